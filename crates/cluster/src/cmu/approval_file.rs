@@ -1,46 +1,50 @@
-//! The file that names a quorum token and the signatures of its approvers (`docs/reference/hsm-model.md` 7.5).
+//! Parses the `approveToken` input file, which lists a quorum token and its approvers' signatures
+//! (`docs/reference/hsm-model.md` 7.5).
 
 use crate::hsm::UserType;
 
-/// The most approvals that a file may have. No quorum needs more than 8.
-const APPROVALS_MAX: usize = 64;
+/// The maximum number of approvals in one file. No quorum needs more than 8.
+const MAX_APPROVALS: usize = 64;
 
-/// What an approval file says. Paths are as written.
+/// A parsed approval file. Its paths are exactly as written, so they may be relative.
 #[derive(Debug, PartialEq, Eq)]
 pub(super) struct ApprovalFile {
-    /// The file that `getToken` has written.
+    /// The path of the token file that `getToken` wrote.
     pub token: String,
     pub approvers: Vec<Approver>,
 }
 
-/// One approver.
 #[derive(Debug, PartialEq, Eq)]
 pub(super) struct Approver {
     pub user_type: UserType,
     pub name: String,
-    /// The file of the signature.
+    /// The path of the file that contains this approver's signature.
     pub signature: String,
 }
 
 impl ApprovalFile {
-    /// Parses the text of a file; `None` for one that lacks something, or has something else.
+    /// Parses an approval file. Returns `None` if a field is missing, invalid, unexpected, or out
+    /// of order.
     pub fn parse(text: &str) -> Option<Self> {
-        let text: String = text
+        let without_comments: String = text
             .lines()
             .map(|line| line.split('#').next().unwrap_or_default())
             .collect();
-        let mut values = text
+        let mut fields = without_comments
             .split(';')
             .map(|statement| statement.split_once('=').unwrap_or((statement, "")));
         let mut next = |name: &str| {
-            let (key, value) = values.next()?;
+            let (key, value) = fields.next()?;
             (key.trim() == name).then(|| value.trim().to_owned())
         };
-        let (several, one) = (next("Multi Token File Path")?, next("Token File Path")?);
+
+        let multi_token_path = next("Multi Token File Path")?;
+        let token_path = next("Token File Path")?;
         let count = next("Number of Approvals")?
             .parse()
             .ok()
-            .filter(|count| *count <= APPROVALS_MAX)?;
+            .filter(|count| *count <= MAX_APPROVALS)?;
+
         let mut approvers = Vec::new();
         for _ in 0..count {
             let user_type = match &*next("Approver Type")? {
@@ -54,13 +58,18 @@ impl ApprovalFile {
                 signature: next("Approval File")?,
             });
         }
-        let token = if several.is_empty() { one } else { several };
-        let is_whole = values.all(|(key, _)| key.trim().is_empty());
+
+        let token = if multi_token_path.is_empty() {
+            token_path
+        } else {
+            multi_token_path
+        };
+        let is_at_end = fields.all(|(key, _)| key.trim().is_empty());
         let has_paths = !token.is_empty()
             && approvers
                 .iter()
                 .all(|approver| !approver.signature.is_empty());
-        (is_whole && has_paths).then_some(Self { token, approvers })
+        (is_at_end && has_paths).then_some(Self { token, approvers })
     }
 }
 
@@ -68,7 +77,7 @@ impl ApprovalFile {
 mod tests {
     use super::*;
 
-    /// The lines of the published example (`docs/reference/hsm-model.md` 7.5).
+    /// The example from the AWS documentation (`docs/reference/hsm-model.md` 7.5).
     const EXAMPLE: &str = "\
 Multi Token File Path = officer1.token;
 Token File Path = ;
@@ -85,7 +94,7 @@ Approval File = officer1.token.sig2;
 ";
 
     #[test]
-    fn the_published_example_is_read() {
+    fn parses_the_published_example() {
         let approver = |name: &str, signature: &str| Approver {
             user_type: UserType::Co,
             name: name.to_owned(),
@@ -100,11 +109,12 @@ Approval File = officer1.token.sig2;
             approvers,
         };
         assert_eq!(ApprovalFile::parse(EXAMPLE), Some(file));
-        let other = EXAMPLE
+
+        let single_token = EXAMPLE
             .replace("Path = officer1.token;", "Path = ;")
             .replace("\nToken File Path = ;", "\nToken File Path = a;");
         assert_eq!(
-            ApprovalFile::parse(&other)
+            ApprovalFile::parse(&single_token)
                 .map(|file| file.token)
                 .as_deref(),
             Some("a")
@@ -112,7 +122,7 @@ Approval File = officer1.token.sig2;
     }
 
     #[test]
-    fn a_file_that_lacks_something_is_none() {
+    fn rejects_missing_or_invalid_fields() {
         for (from, to) in [
             ("Token File Path = ;\n\n", "\n"),
             ("= 2;\n\n", "= 3;\n\n"),
@@ -132,7 +142,8 @@ Approval File = officer1.token.sig2;
         assert_eq!(ApprovalFile::parse(""), None);
         assert_eq!(
             ApprovalFile::parse(
-                "Multi Token File Path = a; Token File Path = ; Number of Approvals = 99999999999999999999;"
+                "Multi Token File Path = a; Token File Path = ; \
+                 Number of Approvals = 99999999999999999999;"
             ),
             None
         );

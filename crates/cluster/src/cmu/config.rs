@@ -1,4 +1,5 @@
-//! The configuration file of CMU: which servers it connects to (`docs/reference/cmu.md` 2.2).
+//! Parses CMU's configuration file, which lists the servers to connect to
+//! (`docs/reference/cmu.md` 2.2).
 
 use dojo_base::saved;
 use serde::Deserialize;
@@ -33,53 +34,50 @@ fn default_port() -> u16 {
 }
 
 impl From<Entry> for Server {
-    fn from(
-        Entry {
-            name,
-            hostname,
-            port,
-            e2e_encryption,
-            ..
-        }: Entry,
-    ) -> Self {
-        let path = e2e_encryption.map_or_else(Server::default_owner_cert_path, |encryption| {
-            encryption.owner_cert_path
-        });
-        Self::new(name, hostname, port, path)
+    fn from(entry: Entry) -> Self {
+        let owner_cert_path = match entry.e2e_encryption {
+            Some(encryption) => encryption.owner_cert_path,
+            None => Server::default_owner_cert_path(),
+        };
+        Self::new(entry.name, entry.hostname, entry.port, owner_cert_path)
     }
 }
 
-/// Parses the servers in their order; one whose `enable` is `no` is left out.
+/// Returns the servers in a configuration file, in order, skipping any whose `enable` is `no`.
 ///
 /// # Errors
-/// What is wrong where the text is not a configuration, names no server, or names one by something that is neither an
-/// address nor the name of a host.
+/// Returns a description of the problem if the file is malformed, has no enabled servers, or has an
+/// enabled server with an invalid hostname.
 pub fn parse(text: &str) -> Result<Vec<Server>, String> {
     let tree = saved::parse(text).map_err(|error| error.to_string())?;
+
     // serde would accept an array of field values in place of an object.
     let mut entries = tree["servers"].as_array().into_iter().flatten();
     if tree.is_array() || entries.any(saved::Value::is_array) {
         return Err("found an array where an object belongs".to_owned());
     }
+
     let file: File = saved::read_tree(&tree).map_err(|error| error.to_string())?;
-    let enabled = file
+    let servers: Vec<_> = file
         .servers
         .into_iter()
-        .filter(|entry| entry.enable.as_deref() != Some("no"));
-    let servers: Vec<_> = enabled.map(Server::from).collect();
+        .filter(|entry| entry.enable.as_deref() != Some("no"))
+        .map(Server::from)
+        .collect();
     if servers.is_empty() {
         return Err("no servers are enabled".to_owned());
     }
-    match servers.iter().find(|server| !is_host(&server.hostname)) {
-        Some(wrong) => Err(format!(
+    if let Some(invalid) = servers.iter().find(|server| !is_host(&server.hostname)) {
+        return Err(format!(
             "'{}' isn't a valid IP address or hostname",
-            wrong.hostname
-        )),
-        None => Ok(servers),
+            invalid.hostname
+        ));
     }
+    Ok(servers)
 }
 
-/// Returns the addresses that a configuration file lists, in its order; empty where the text is not a configuration.
+/// Returns the hostnames of the enabled servers in a CMU configuration file, in order. The list is
+/// empty if the file is invalid.
 pub fn configured_hosts(text: &str) -> Vec<String> {
     parse(text)
         .unwrap_or_default()
@@ -88,7 +86,8 @@ pub fn configured_hosts(text: &str) -> Vec<String> {
         .collect()
 }
 
-/// Returns the paths of the trust anchors that a configuration file names, each once.
+/// Returns the distinct trust anchor paths in a CMU configuration file, sorted. The list is empty
+/// if the file is invalid.
 pub fn configured_trust_anchors(text: &str) -> Vec<String> {
     let mut paths: Vec<_> = parse(text)
         .unwrap_or_default()
@@ -100,7 +99,7 @@ pub fn configured_trust_anchors(text: &str) -> Vec<String> {
     paths
 }
 
-/// Returns what is wrong with a text that is no configuration.
+/// Describes the problem with a CMU configuration file, or returns `None` if it's valid.
 pub fn config_error(text: &str) -> Option<String> {
     parse(text).err()
 }
@@ -110,7 +109,7 @@ mod tests {
     use super::*;
 
     #[test]
-    fn servers_keep_their_order_and_disabled_ones_are_left_out() {
+    fn keeps_server_order_and_skips_disabled_servers() {
         let text = r#"{"servers": [
             {"name": "a", "hostname": "10.0.0.1", "enable": "yes", "port": 2225},
             {"name": "b", "hostname": "10.0.0.2", "enable": "no"},
@@ -124,7 +123,7 @@ mod tests {
     }
 
     #[test]
-    fn text_that_is_not_a_configuration_gives_nothing() {
+    fn rejects_malformed_files() {
         for text in [
             "",
             "{}",
@@ -138,7 +137,7 @@ mod tests {
     }
 
     #[test]
-    fn an_array_does_not_pass_for_an_object() {
+    fn rejects_an_array_in_place_of_an_object() {
         for text in [
             r#"{"servers": [["a", "10.0.2.9"]]}"#,
             r#"[[{"name": "a", "hostname": "10.0.2.9"}]]"#,
@@ -151,9 +150,9 @@ mod tests {
     }
 
     #[test]
-    fn an_error_names_what_is_wrong() {
+    fn error_message_identifies_the_problem() {
         let server = r#"{"name": "a", "hostname": "10.0.0.1", "port": 2225}"#;
-        for (from, to, words) in [
+        for (from, to, expected) in [
             ("2225", "\"2225\"", "servers.0.port"),
             ("\"name\": \"a\",", "", "name"),
             ("10.0.0.1", "10.0.0.1 ", "'10.0.0.1 '"),
@@ -162,13 +161,13 @@ mod tests {
         ] {
             let error =
                 config_error(&format!("{{\"servers\": [{}]}}", server.replace(from, to))).unwrap();
-            assert!(error.contains(words), "{words}: {error}");
+            assert!(error.contains(expected), "{expected}: {error}");
         }
     }
 
     #[test]
-    fn a_hostname_is_an_address_or_a_name() {
-        let parsed = |host: &str, enable: &str| {
+    fn hostname_must_be_an_ip_address_or_dns_name() {
+        let host_count = |host: &str, enable: &str| {
             let text = format!(
                 r#"{{"servers": [{{"name": "a", "hostname": "{host}", "enable": "{enable}"}}]}}"#
             );
@@ -181,8 +180,9 @@ mod tests {
             "fd00::1",
             "1a.example",
         ] {
-            assert_eq!(parsed(host, "yes"), 1, "{host}");
+            assert_eq!(host_count(host, "yes"), 1, "{host}");
         }
+
         let long = "a".repeat(64);
         for host in [
             "",
@@ -198,15 +198,21 @@ mod tests {
             "x:y",
             &long,
         ] {
-            assert_eq!(parsed(host, "yes"), 0, "{host:?}");
-            let other = format!(
-                r#"{{"servers": [{{"name": "a", "hostname": "10.0.1.12"}}, {{"name": "b", "hostname": "{host}"}}]}}"#
+            assert_eq!(host_count(host, "yes"), 0, "{host:?}");
+
+            let two_servers = format!(
+                concat!(
+                    r#"{{"servers": [{{"name": "a", "hostname": "10.0.1.12"}}, "#,
+                    r#"{{"name": "b", "hostname": "{host}"}}]}}"#,
+                ),
+                host = host
             );
             assert!(
-                configured_hosts(&other).is_empty(),
-                "{host:?}: one wrong server makes the file wrong"
+                configured_hosts(&two_servers).is_empty(),
+                "{host:?}: one invalid server should make the whole file invalid"
             );
-            let disabled = other.replace("\"b\"", "\"b\", \"enable\": \"no\"");
+
+            let disabled = two_servers.replace("\"b\"", "\"b\", \"enable\": \"no\"");
             assert_eq!(configured_hosts(&disabled), ["10.0.1.12"], "{host:?}");
         }
     }

@@ -1,4 +1,4 @@
-//! The line syntax of CMU: words, abbreviations, requests, and which words of a line are secret
+//! Parses CMU command lines, including abbreviated command names, and locates the passwords in them
 //! (`docs/reference/cmu.md` 5).
 
 use std::ops::Range;
@@ -14,23 +14,23 @@ use crate::{
     secret::{Salt, Secret},
 };
 
-/// A command with its arguments, ready to run. Its password exists only as a [`Secret`].
+/// A parsed command line that's ready to run. A password is stored only as a [`Secret`].
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
 pub struct Request {
-    /// The command. Its saved form is its name.
+    /// The command to run, which is saved by name.
     #[serde(serialize_with = "write_command", deserialize_with = "read_command")]
     pub command: &'static CmuCommand,
-    /// The words in the order of the parameters, without the password.
+    /// The arguments in parameter order, excluding the password and optional flags such as `-k`.
     pub words: Vec<String>,
-    /// The password, once it is known.
+    /// The password. `None` if the command takes none, or if `-hpswd` hasn't prompted for it yet.
     pub secret: Option<Secret>,
-    /// `-hpswd` stood in place of the password.
+    /// Whether the line had `-hpswd` instead of a password.
     pub hpswd: bool,
 }
 
 #[allow(
     clippy::trivially_copy_pass_by_ref,
-    reason = "the form that serde asks for"
+    reason = "serde's `serialize_with` passes the field by reference"
 )]
 fn write_command<S: Serializer>(
     command: &&'static CmuCommand,
@@ -47,7 +47,7 @@ fn read_command<'de, D: Deserializer<'de>>(
 }
 
 impl Request {
-    /// Returns a command without arguments.
+    /// Creates a request with no arguments.
     pub fn bare(command: &'static CmuCommand) -> Self {
         Self {
             command,
@@ -57,12 +57,12 @@ impl Request {
         }
     }
 
-    /// Returns true while the password is still to be entered without echo.
-    pub fn hides_password(&self) -> bool {
+    /// Returns `true` if the line had `-hpswd` and the password hasn't been entered yet.
+    pub fn needs_password_prompt(&self) -> bool {
         self.hpswd && self.secret.is_none()
     }
 
-    /// Returns the word that must name a server, if the command has such a parameter.
+    /// Returns the argument that should be a server number, if the command takes one.
     pub fn server_word(&self) -> Option<&str> {
         let param = self
             .command
@@ -72,72 +72,76 @@ impl Request {
         Some(self.word(param))
     }
 
-    /// Returns the word of a required parameter other than a password. `param` is the index of the parameter in the
-    /// command's list. Parsing and loading check that all words are there.
+    /// Returns the argument for a required parameter other than a password. `param` is an index
+    /// into [`CmuCommand::params`].
+    ///
+    /// # Panics
+    /// Panics if the argument is missing, which parsing and loading both rule out.
     pub fn word(&self, param: usize) -> &str {
-        let earlier = self.command.params[..param]
-            .iter()
-            .filter(|param| param.kind.is_word());
-        &self.words[earlier.count()]
+        &self.words[self.word_index(param)]
     }
 
-    /// Returns the path of `-2fa`, which is the last word.
-    pub fn authdata(&self) -> Option<&str> {
+    /// Returns the path that follows `-2fa`, if the line had that option.
+    pub fn authdata_path(&self) -> Option<&str> {
         self.optional(ParamKind::TwoFactor)
     }
 
-    /// Returns the word of the last parameter, if that is of this kind and was given.
+    /// Returns the argument for the optional parameter of the given kind, if the line had one.
     pub fn optional(&self, kind: ParamKind) -> Option<&str> {
         let param = self
             .command
             .params
             .iter()
             .position(|param| param.kind == kind)?;
-        let earlier = self.command.params[..param]
-            .iter()
-            .filter(|param| param.kind.is_word());
-        self.words.get(earlier.count()).map(String::as_str)
+        self.words.get(self.word_index(param)).map(String::as_str)
     }
 
-    /// Returns true if the words fit the parameters of the command, as they do in a parsed line.
-    pub fn is_complete(&self) -> bool {
-        let all = self
-            .command
-            .params
+    /// Converts a parameter's index to the index of its argument in `words`.
+    fn word_index(&self, param: usize) -> usize {
+        self.command.params[..param]
             .iter()
             .filter(|param| param.kind.is_word())
-            .count();
-        let optional = self
+            .count()
+    }
+
+    /// Returns `true` if the number of arguments is valid for the command. This is always the case
+    /// after parsing, but not necessarily after loading saved data.
+    pub fn is_complete(&self) -> bool {
+        let word_params = self
             .command
             .params
             .iter()
-            .filter(|param| param.kind.is_word() && param.kind.is_optional())
+            .filter(|param| param.kind.is_word());
+        let max = word_params.clone().count();
+        let min = word_params
+            .filter(|param| !param.kind.is_optional())
             .count();
-        (all - optional..=all).contains(&self.words.len())
+        (min..=max).contains(&self.words.len())
     }
 }
 
-/// What a line is.
+/// The result of parsing a line at the main prompt.
 #[derive(Debug)]
 pub enum Parsed {
-    /// It has no word.
+    /// A blank line.
     Empty,
     /// A command to run.
     Request(Request),
-    /// An unknown command.
+    /// The first word doesn't match any command.
     Unknown { word: String },
-    /// A first word that is the start of several names.
+    /// The first word is a prefix of several command names.
     Ambiguous {
         word: String,
         candidates: Vec<&'static str>,
     },
-    /// Too few or too many arguments.
+    /// The arguments don't match the command's parameters.
     Usage { command: &'static CmuCommand },
 }
 
-/// Parses a line. Some commands exist in server mode only.
+/// Parses a line at the main prompt. `server_mode` matters because some commands exist only in that
+/// mode.
 pub fn parse(line: &str, salt: &Salt, server_mode: bool) -> Parsed {
-    // There is no quoting. A tab is a character of its word.
+    // CMU has no quoting, and doesn't treat a tab as a separator.
     let words: Vec<&str> = line
         .split([' ', '\r'])
         .filter(|word| !word.is_empty())
@@ -145,6 +149,7 @@ pub fn parse(line: &str, salt: &Salt, server_mode: bool) -> Parsed {
     let Some((first, arguments)) = words.split_first() else {
         return Parsed::Empty;
     };
+
     let mut candidates = table::candidates(first);
     candidates.retain(|name| table::find(name).is_some_and(|command| command.exists(server_mode)));
     if candidates.len() > 1 {
@@ -158,72 +163,89 @@ pub fn parse(line: &str, salt: &Salt, server_mode: bool) -> Parsed {
             word: (*first).to_owned(),
         };
     };
+
     match bind(command, arguments) {
-        Some(bound) => Parsed::Request(request(command, arguments, &bound, salt)),
+        Some(bound) => Parsed::Request(build_request(command, arguments, &bound, salt)),
         None => Parsed::Usage { command },
     }
 }
 
-/// Returns the place of the password in a line, also behind a misspelt command. Where there are too many arguments, all
-/// from that place on count. Where there are too few, the last one does, unless it names a user of the cluster.
+/// Returns the byte ranges in `line` that may contain a password, even if the command is
+/// misspelled.
+///
+/// If the line has too many arguments, everything from the password's position onward is included.
+/// If it has too few, the last argument is included unless it's the name of a user in the cluster.
 pub fn passwords(line: &str, cluster: &Cluster) -> Vec<Range<usize>> {
-    // The utility does not divide words at a tab, but who types one means that.
+    // Unlike CMU itself, split at tabs too, because the user meant them as separators.
     let (starts, words): (Vec<usize>, Vec<&str>) = text::words(line).unzip();
     let Some((command, param)) = command_with_password(&words) else {
         return Vec::new();
     };
+
     let end = if matches!(words[..], [.., "-2fa", _]) {
         words.len() - 2
     } else {
         words.len()
     };
-    let first = match command + 1 + param {
-        own if own < end => own,
-        _ if end > command + 1 && !cluster.has_user(words[end - 1]) => end - 1,
-        _ => end,
+    let expected = command + 1 + param;
+    let first = if expected < end {
+        expected
+    } else if end > command + 1 && !cluster.has_user(words[end - 1]) {
+        end - 1
+    } else {
+        end
     };
-    let places = (first..end).filter(|index| words[*index] != "-hpswd");
-    places
+
+    (first..end)
+        .filter(|index| words[*index] != "-hpswd")
         .map(|index| starts[index]..starts[index] + words[index].len())
         .collect()
 }
 
-/// Returns which word is meant as a command with a password, and which of its parameters the password is.
+/// Finds the word that was probably meant as a command that takes a password. Returns the index of
+/// that word, and the index of the password among the command's parameters.
 fn command_with_password(words: &[&str]) -> Option<(usize, usize)> {
+    const PASSWORD_PARAM: usize = 2;
+
     let is_password = |param: &Param| param.kind == ParamKind::Password;
-    let meant = table::meant(words.first()?);
-    let param = meant
+    let intended = table::likely_commands(words.first()?);
+    let param = intended
         .iter()
         .find_map(|name| table::find(name)?.params.iter().position(is_password));
-    if param.is_none() && !meant.is_empty() {
+    if param.is_none() && !intended.is_empty() {
         return None;
     }
-    // Every such command begins with a type, a name and the password, whatever has become of its own name.
+
+    // These commands all start with a user type, a username, and the password, so a user type
+    // reveals the password's position however badly the command name is mangled.
     let is_type = |word: &str| parse_user_type(&word.to_ascii_uppercase()).is_some();
     match words[1..]
-        .windows(3)
+        .windows(PASSWORD_PARAM + 1)
         .position(|arguments| is_type(arguments[0]))
     {
-        Some(command) => Some((command, 2)),
+        Some(command) => Some((command, PASSWORD_PARAM)),
         None => Some((0, param?)),
     }
 }
 
-/// Parses a decimal number (`docs/reference/cmu.md` 5).
+/// Parses a decimal number with no sign (`docs/reference/cmu.md` 5).
 pub fn number(word: &str) -> Option<u32> {
-    word.parse()
-        .ok()
-        .filter(|_| word.bytes().all(|byte| byte.is_ascii_digit()))
+    if !word.bytes().all(|byte| byte.is_ascii_digit()) {
+        return None;
+    }
+    word.parse().ok()
 }
 
-/// Returns the kind of each argument; `None` where they do not fit the parameters.
+/// Matches arguments to a command's parameters. Returns the kind of each argument, or `None` if
+/// they don't match.
 fn bind(command: &CmuCommand, arguments: &[&str]) -> Option<Vec<ParamKind>> {
     let mut bound = Vec::with_capacity(arguments.len());
     for param in command.params {
         match (param.kind, arguments.get(bound.len())) {
             (kind, None) if kind.is_optional() => {}
             (_, None) => return None,
-            // A tab does not divide words, so a password may be behind it. A password itself is judged by the device.
+            // A tab doesn't separate words, so an argument that contains one could be hiding a
+            // password. The password argument itself is left for the HSM to validate.
             (kind, Some(argument))
                 if kind != ParamKind::Password && argument.contains(char::is_control) =>
             {
@@ -240,7 +262,7 @@ fn bind(command: &CmuCommand, arguments: &[&str]) -> Option<Vec<ParamKind>> {
             {
                 return None;
             }
-            // Its path is one more argument. Where that is missing, the numbers differ at the end.
+            // `-2fa` takes a path as well. If that's missing, the final length check fails.
             (ParamKind::TwoFactor, Some(&"-2fa")) => bound.extend([ParamKind::TwoFactor; 2]),
             (ParamKind::TwoFactor, Some(_)) => return None,
             (kind, Some(_)) => bound.push(kind),
@@ -249,24 +271,19 @@ fn bind(command: &CmuCommand, arguments: &[&str]) -> Option<Vec<ParamKind>> {
     (bound.len() == arguments.len()).then_some(bound)
 }
 
-fn request(
+fn build_request(
     command: &'static CmuCommand,
     arguments: &[&str],
     bound: &[ParamKind],
     salt: &Salt,
 ) -> Request {
-    let mut request = Request {
-        command,
-        words: Vec::new(),
-        secret: None,
-        hpswd: false,
-    };
+    let mut request = Request::bare(command);
     for (index, (argument, kind)) in arguments.iter().zip(bound).enumerate() {
         match kind {
             ParamKind::Password if *argument == "-hpswd" => request.hpswd = true,
             ParamKind::Password => request.secret = Some(Secret::new(salt, argument)),
             ParamKind::OptionalLiteral(_) => {}
-            // The option itself. Its path follows.
+            // Skip `-2fa` itself, and keep only the path that follows it.
             ParamKind::TwoFactor if bound[index - 1] != ParamKind::TwoFactor => {}
             _ => request.words.push((*argument).to_owned()),
         }
@@ -279,7 +296,7 @@ mod tests {
     use super::*;
 
     #[test]
-    fn requests_bind_words_and_take_the_password_away() {
+    fn parsing_binds_arguments_and_hashes_the_password() {
         let salt = Salt::from_seed(1);
         let Parsed::Request(request) = parse(" loginH CO  admin co12345 ", &salt, false) else {
             panic!("not a request")
@@ -293,7 +310,7 @@ mod tests {
     }
 
     #[test]
-    fn a_word_is_found_by_its_parameter_also_behind_a_password() {
+    fn finds_an_argument_that_follows_the_password() {
         const fn param(kind: ParamKind) -> Param {
             Param {
                 syntax: "",
@@ -307,12 +324,13 @@ mod tests {
                 param(ParamKind::Password),
                 param(ParamKind::Server),
             ],
-            ..CmuCommand::PLAIN
+            ..CmuCommand::DEFAULT
         };
+
         let Some(bound) = bind(&COPY, &["bob", "secret12", "1"]) else {
-            panic!("it does not fit")
+            panic!("the arguments should match the parameters")
         };
-        let request = request(
+        let request = build_request(
             &COPY,
             &["bob", "secret12", "1"],
             &bound,
@@ -328,9 +346,10 @@ mod tests {
     fn each_kind_of_line_is_recognized() {
         let salt = Salt::from_seed(1);
         assert!(matches!(parse("  \r", &salt, false), Parsed::Empty));
-        assert!(
-            matches!(parse("listUsers\t", &salt, false), Parsed::Unknown { word, .. } if word == "listUsers\t")
-        );
+        assert!(matches!(
+            parse("listUsers\t", &salt, false),
+            Parsed::Unknown { word, .. } if word == "listUsers\t"
+        ));
         assert!(matches!(
             parse("foo bar", &salt, false),
             Parsed::Unknown { .. }
@@ -339,9 +358,10 @@ mod tests {
             parse("list", &salt, false),
             Parsed::Ambiguous { .. }
         ));
-        assert!(
-            matches!(parse("shareK 6 3 1", &salt, false), Parsed::Request(request) if request.command.name == "shareKey")
-        );
+        assert!(matches!(
+            parse("shareK 6 3 1", &salt, false),
+            Parsed::Request(request) if request.command.name == "shareKey"
+        ));
         for line in [
             "listUsers 1",
             "loginHSM",

@@ -1,9 +1,17 @@
-//! The CloudHSM Management Utility: a state machine between a terminal and the devices of a cluster.
+//! The CloudHSM Management Utility (CMU), `cloudhsm_mgmt_util`, as described in
+//! `docs/reference/cmu.md`.
 //!
-//! One record per command says how its line is parsed, what it asks before it runs, and what it does on each server
-//! (`table`, `commands`). `start` connects, `run` carries commands out, and `saved_form` opens what was saved. Every
-//! prompt, file and wait is a position that can be saved, so an interrupt, a reload or an undo in the middle of any of
-//! them is well defined. The utility knows no lesson and no colour. Source: `docs/reference/cmu.md`.
+//! [`Cmu`] is a state machine between a terminal and a cluster's HSMs. The caller passes each event
+//! to [`Cmu::handle`], then calls [`Cmu::waiting`] to find out whether CMU needs a line, a file, a
+//! timer, or a job next. Each of those states can be saved, so it's safe to interrupt, reload, or
+//! undo in the middle of a command.
+//!
+//! Every command is a [`CmuCommand`] in [`COMMANDS`], which defines its parameters, its prompts,
+//! and what it does on each server. In global mode, a command runs on every configured server in
+//! turn. In server mode, it runs on just one.
+//!
+//! CMU knows nothing about lessons or colors. It prints text and reports events through its
+//! [`Context`].
 
 mod approval_file;
 mod commands;
@@ -27,7 +35,7 @@ use dojo_base::{
 pub use line::{Request, passwords};
 use serde::{Deserialize, Serialize};
 pub use table::{COMMANDS, CmuCommand, NAMES, Param, ParamKind, complete};
-use task::{Bytes, Given, Task, WaitsFor};
+use task::{Bytes, Task, TaskInput, WaitsFor};
 
 use crate::{
     assets::Certificates,
@@ -37,48 +45,47 @@ use crate::{
     secret::Salt,
 };
 
-/// The name under which events speak of this program.
+/// The program name that identifies CMU in events.
 pub const PROGRAM: &str = "cloudhsm_mgmt_util";
 
-/// Exit status after an interrupt (`docs/reference/README.md`, "Words and checks").
+/// The exit status after Ctrl-C (`docs/reference/README.md`, "Words and checks").
 const INTERRUPTED: i32 = 130;
 
-/// What CMU reaches while it handles one event.
+/// Everything outside CMU that it needs while handling one event.
 pub struct Context<'a> {
-    /// The cluster, the time, and the process that runs CMU.
+    /// Access to the cluster and the simulated clock.
     pub network: Network<'a>,
-    /// Salt of the lab, for secrets.
+    /// The lab's salt, used to hash passwords as soon as they're entered.
     pub salt: &'a Salt,
-    /// The texts of the devices' certificates; `None` until the front end has fetched them.
+    /// The HSM certificates that `getCert` saves, or `None` until the front end has loaded them.
     pub certificates: Option<&'a Certificates>,
-    /// Where output and events go.
+    /// Receives CMU's output and events.
     pub console: &'a mut Console,
 }
 
-/// A running utility.
+/// A running CMU process. Create one with [`Default`], and send it [`Event::Started`] first.
 #[derive(Clone, Debug, Default, PartialEq, Serialize, Deserialize)]
 #[serde(try_from = "saved_form::SavedForm")]
 pub struct Cmu {
     #[serde(rename = "servers")]
     connections: Connections,
     state: State,
-    /// The server that commands reach in server mode; `None` in global mode, where they reach all of them.
+    /// The index of the selected server in server mode, or `None` in global mode.
     #[serde(rename = "alone")]
     server_mode: Option<usize>,
 }
 
-/// What the utility is doing.
 #[derive(Clone, Debug, Default, PartialEq, Serialize)]
 #[serde(rename_all = "lowercase")]
 enum State {
-    /// It has not been started.
+    /// Waiting for [`Event::Started`].
     #[default]
     New,
-    /// Wants its configuration file.
+    /// Waiting for the contents of the configuration file.
     Configuring { path: String },
-    /// Connecting to server `next`; the outcome is known at `due`.
+    /// Connecting to server `next`. The attempt succeeds or fails at `due`.
     Connecting { next: usize, due: LabTime },
-    /// Wants the trust anchor's file of server `next`, to encrypt the first session with it.
+    /// Waiting for the trust anchor file of server `next`, to encrypt its session during startup.
     Encrypting { next: usize },
     /// At the main prompt.
     Ready,
@@ -87,41 +94,41 @@ enum State {
 }
 
 impl Cmu {
-    /// Handles one event. An event that the utility does not wait for changes nothing. Time comes only when it is due,
-    /// and the end of input only at a prompt.
+    /// Handles one event, ignoring any that CMU isn't waiting for.
     ///
-    /// [`Event::Bytes`] is such an event: the utility reads lines at prompts, so a shell hands over a pipe line by
-    /// line.
+    /// The caller must send [`Event::Time`] only when the time is due, and [`Event::EndOfInput`]
+    /// only at a prompt. [`Event::Bytes`] is always ignored: CMU reads lines at prompts, so a shell
+    /// delivers piped input one line at a time.
     pub fn handle(&mut self, event: Event, context: &mut Context) -> Outcome {
         context.network.select(&self.connections);
         match event {
             Event::Started(arguments) => self.start(&arguments, context),
-            Event::Line(line) => self.line(&line, context),
-            Event::EndOfInput => self.end_of_input(context),
-            Event::Time => self.time(context),
-            Event::File(file) => self.file(file.ok(), context),
+            Event::Line(line) => self.handle_line(&line, context),
+            Event::EndOfInput => self.handle_end_of_input(context),
+            Event::Time => self.handle_timer(context),
+            Event::File(file) => self.handle_file(file.ok(), context),
             Event::Interrupt => {
                 self.connections.close(Closing::Lost, &mut context.network);
                 Outcome::Ended(INTERRUPTED)
             }
-            Event::Job(answer) => self.job(answer, context),
+            Event::Job(output) => self.handle_job(output, context),
             Event::Bytes(_) | Event::ProgramsEnded(_) => Outcome::Running,
         }
     }
 
-    /// Returns what the utility waits for.
+    /// Returns what CMU needs before it can continue.
     pub fn waiting(&self) -> Waiting {
         match &self.state {
             State::New => Waiting::Input,
             State::Configuring { path } => Waiting::File(FileRequest::Read { path: path.clone() }),
             State::Connecting { due, .. } => Waiting::Time(*due),
-            State::Encrypting { next } => Waiting::File(self.trust_anchor(*next)),
+            State::Encrypting { next } => Waiting::File(self.trust_anchor_request(*next)),
             State::Ready => Waiting::Line(Prompt::command(wording::prompt(self.server_mode))),
             State::Running { task, waits_for } => match waits_for {
                 WaitsFor::Confirm => Waiting::Line(Prompt::answer(wording::CONFIRM)),
-                WaitsFor::Failure => {
-                    Waiting::Line(Prompt::answer(wording::retry(task.failure_prompt())))
-                }
+                WaitsFor::Failure => Waiting::Line(Prompt::answer(wording::failure_prompt(
+                    task.failure_prompt(),
+                ))),
                 WaitsFor::Latency { due } => Waiting::Time(*due),
                 WaitsFor::Line {
                     prompt,
@@ -162,7 +169,8 @@ impl Cmu {
         }
     }
 
-    /// Returns true if it asks what to do about a deletion, and the command has deleted a user on another server.
+    /// Returns `true` if CMU is at the `Retry/rollBack/Ignore` prompt and has already deleted the
+    /// user on another server, so rolling back would restore something.
     pub fn can_restore(&self) -> bool {
         match &self.state {
             State::Running { task, .. } => {
@@ -172,97 +180,100 @@ impl Cmu {
         }
     }
 
-    /// Returns who is logged in on each of its servers, by address.
+    /// Returns each server's address, along with the user who's logged in there.
     pub fn logins<'a>(&'a self, cluster: &'a Cluster) -> Vec<(&'a str, Option<&'a User>)> {
         let login = |server: &'a Server| (server.hostname.as_str(), server.logged_in(cluster));
         self.servers().iter().map(login).collect()
     }
 
-    /// Returns the mode by a word: `limited` where a session is not encrypted, else `global` or `server`
-    /// (`docs/reference/cmu.md` 4).
+    /// Returns the name of the current mode: `limited` if any session is unencrypted, and otherwise
+    /// `global` or `server` (`docs/reference/cmu.md` 4).
     pub fn mode(&self, cluster: &Cluster) -> &'static str {
-        match self.server_mode {
-            _ if self.connections.has_unencrypted_session(cluster) => "limited",
-            Some(_) => "server",
-            None => "global",
+        if self.connections.has_unencrypted_session(cluster) {
+            "limited"
+        } else if self.server_mode.is_some() {
+            "server"
+        } else {
+            "global"
         }
     }
 
-    /// Returns the servers of the configuration; empty until it has been read.
+    /// Returns the configured servers. The list is empty until CMU has read its configuration file.
     pub fn servers(&self) -> &[Server] {
         self.connections.servers()
     }
 
-    fn trust_anchor(&self, index: usize) -> FileRequest {
+    fn trust_anchor_request(&self, index: usize) -> FileRequest {
         FileRequest::Read {
             path: self.servers()[index].owner_cert_path.clone(),
         }
     }
 
-    fn line(&mut self, line: &str, context: &mut Context) -> Outcome {
+    fn handle_line(&mut self, line: &str, context: &mut Context) -> Outcome {
         match self.take_state() {
-            State::Ready => self.command(line, context),
-            State::Running { task, waits_for } => self.answer(task, waits_for, line, context),
-            other => self.stay(other),
+            State::Ready => self.run_line(line, context),
+            State::Running { task, waits_for } => {
+                self.handle_answer(task, waits_for, line, context)
+            }
+            other => self.wait_in(other),
         }
     }
 
-    /// Ctrl-D, or the end of a pipe (`docs/reference/README.md`, "Words and checks").
-    fn end_of_input(&mut self, context: &mut Context) -> Outcome {
+    /// Handles Ctrl-D or the end of piped input (`docs/reference/README.md`, "Words and checks").
+    fn handle_end_of_input(&mut self, context: &mut Context) -> Outcome {
         match self.take_state() {
             State::Ready => self.quit(context),
-            State::Running { task, waits_for } => self.no_answer(task, waits_for, context),
-            other => self.stay(other),
+            State::Running { task, waits_for } => self.cancel_prompt(task, waits_for, context),
+            other => self.wait_in(other),
         }
     }
 
-    /// Continues when the time has come for which it waits.
-    fn time(&mut self, context: &mut Context) -> Outcome {
+    fn handle_timer(&mut self, context: &mut Context) -> Outcome {
         match self.take_state() {
-            State::Connecting { next, .. } => self.connected(next, context),
+            State::Connecting { next, .. } => self.finish_connecting(next, context),
             State::Running {
                 task,
                 waits_for: WaitsFor::Latency { .. },
             } => self.proceed(task, context),
-            other => self.stay(other),
+            other => self.wait_in(other),
         }
     }
 
-    fn file(&mut self, file: Option<Vec<u8>>, context: &mut Context) -> Outcome {
+    fn handle_file(&mut self, file: Option<Vec<u8>>, context: &mut Context) -> Outcome {
         match self.take_state() {
-            State::Configuring { path } => self.configured(&path, file, context),
-            State::Encrypting { next } => self.encrypted(next, file, context),
+            State::Configuring { path } => self.load_config(&path, file, context),
+            State::Encrypting { next } => self.encrypt_and_continue(next, file, context),
             State::Running {
                 task,
                 waits_for: WaitsFor::Read { .. } | WaitsFor::Write { .. },
-            } => self.proceed(task.with(Given::File(file.map(Bytes))), context),
-            other => self.stay(other),
+            } => self.proceed(task.with_input(TaskInput::File(file.map(Bytes))), context),
+            other => self.wait_in(other),
         }
     }
 
-    fn job(&mut self, answer: crypto::JobOutput, context: &mut Context) -> Outcome {
+    fn handle_job(&mut self, output: crypto::JobOutput, context: &mut Context) -> Outcome {
         match self.take_state() {
             State::Running {
                 task,
                 waits_for: WaitsFor::Job(_),
-            } => self.proceed(task.with(Given::Job(answer)), context),
-            other => self.stay(other),
+            } => self.proceed(task.with_input(TaskInput::Job(output)), context),
+            other => self.wait_in(other),
         }
     }
 
-    /// Closes all sessions and ends the utility (`docs/reference/cmu.md` 9.5).
+    /// Closes every session and exits (`docs/reference/cmu.md` 9.5).
     fn quit(&mut self, context: &mut Context) -> Outcome {
         context.console.print(wording::DISCONNECTING);
         self.connections.close(Closing::Quit, &mut context.network);
         Outcome::Ended(0)
     }
 
-    /// Takes the state out, to be replaced by the next one. Until then the utility is at its main prompt.
+    /// Takes the current state, leaving CMU at its main prompt unless the caller sets another one.
     fn take_state(&mut self) -> State {
         std::mem::replace(&mut self.state, State::Ready)
     }
 
-    fn stay(&mut self, state: State) -> Outcome {
+    fn wait_in(&mut self, state: State) -> Outcome {
         self.state = state;
         Outcome::Running
     }
@@ -281,16 +292,17 @@ mod tests {
             }
             .input_kind()
         };
-        let running = |command: &'static CmuCommand, waits: WaitsFor| {
+        let running = |command: &'static CmuCommand, waits_for: WaitsFor| {
             input_kind(State::Running {
                 task: Task::new(Request::bare(command)),
-                waits_for: waits,
+                waits_for,
             })
         };
         let line = |hidden: bool| WaitsFor::Line {
             prompt: String::new(),
             hidden,
         };
+
         let kinds = [
             input_kind(State::Ready),
             running(&users::CREATE_USER, line(true)),

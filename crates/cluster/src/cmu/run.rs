@@ -1,7 +1,8 @@
-//! Carries a command out: its questions, its stages, one server after the other, and the answers to a failure
-//! (`docs/reference/cmu.md` 6.3 to 6.6).
+//! Runs a command: steps through its stages, visits each server in turn, and handles the answers to
+//! its prompts (`docs/reference/cmu.md` 6.3 to 6.6).
 //!
-//! There is no transaction: a failure on a server does not undo what the command has done on earlier servers.
+//! Commands aren't transactional. A failure on one server doesn't undo what the command has already
+//! done on earlier servers.
 
 use dojo_base::{
     event::{HsmChange, ToolEvent},
@@ -11,84 +12,79 @@ use dojo_base::{
 use super::{
     Cmu, Context, Request, State, commands,
     line::{self, Parsed},
-    table::{Availability, FailurePrompt, Run, Servers},
+    table::{Availability, FailurePrompt, Run, ServerStages},
     task::{
-        Collected, ConfirmAnswer, FailureAnswer, Given, Item, Next, Refusal, Remembered, Stage,
-        Stop, Target, Task, WaitsFor,
+        Collected, CommandError, ConfirmAnswer, FailureAnswer, Item, Next, Recorded, Stage, Stop,
+        Target, Task, TaskInput, WaitsFor,
     },
     wording,
 };
 use crate::{client::Server, hsm::Operation, inferred, secret::Secret};
 
 impl Cmu {
-    /// Takes a line at the main prompt.
-    pub(super) fn command(&mut self, line: &str, context: &mut Context) -> Outcome {
+    /// Parses and runs a line that was entered at the main prompt.
+    pub(super) fn run_line(&mut self, line: &str, context: &mut Context) -> Outcome {
         match line::parse(line, context.salt, self.server_mode.is_some()) {
             Parsed::Empty => {}
             Parsed::Request(request) => return self.begin(request, context),
-            Parsed::Unknown { word } => commands::unknown(&word, context),
+            Parsed::Unknown { word } => commands::print_unknown(&word, context),
             Parsed::Ambiguous { word, candidates } => {
-                commands::ambiguous(&word, &candidates, context)
+                commands::print_ambiguous(&word, &candidates, context);
             }
-            Parsed::Usage { command } => commands::usage(command, context),
+            Parsed::Usage { command } => commands::print_usage(command, context),
         }
         Outcome::Running
     }
 
-    /// Begins a command, unless the utility refuses it by itself.
+    /// Starts a command, unless it fails CMU's own checks.
     pub(super) fn begin(&mut self, request: Request, context: &mut Context) -> Outcome {
-        if let Err(refusal) = self.check(&request, context) {
-            commands::stop(&request, &refusal, context);
+        if let Err(error) = self.check(&request, context) {
+            commands::reject(&request, &error, context);
             return Outcome::Running;
         }
         self.proceed(Task::new(request), context)
     }
 
-    /// Refuses what the utility refuses by itself, once, before it asks any server (`docs/reference/README.md`, "Words
-    /// and checks").
-    fn check(&self, request: &Request, context: &Context) -> Result<(), Refusal> {
+    /// Runs the checks that CMU makes once, before it contacts any server
+    /// (`docs/reference/README.md`, "Words and checks").
+    fn check(&self, request: &Request, context: &Context) -> Result<(), CommandError> {
         let command = request.command;
-        let refuse = |id, text, key, value: &str| {
-            Err(Refusal {
-                id,
-                reason: inferred::fill(text, &[("cmd", command.name), (key, value)]),
-            })
-        };
-        if command.availability == Availability::RefusedInGlobalMode && self.server_mode.is_none() {
-            return refuse("server-mode-only", inferred::SERVER_MODE_ONLY, "", "");
+        if command.availability == Availability::RejectedInGlobalMode && self.server_mode.is_none()
+        {
+            return Err(CommandError {
+                id: "server-mode-only",
+                reason: inferred::fill(inferred::SERVER_MODE_ONLY, &[("cmd", command.name)]),
+            });
         }
+
         if let Some(word) = request.server_word()
             && self.server_number(word).is_none()
         {
-            return refuse(
-                "bad-server-number",
-                inferred::BAD_SERVER_NUMBER,
-                "value",
-                word,
-            );
+            let values = [("cmd", command.name), ("value", word)];
+            return Err(CommandError {
+                id: "bad-server-number",
+                reason: inferred::fill(inferred::BAD_SERVER_NUMBER, &values),
+            });
         }
-        let cluster = &*context.network.cluster;
-        match self
-            .targets()
-            .find(|index| !command.limited && self.servers()[*index].is_unencrypted(cluster))
-        {
-            Some(index) => {
-                let reason = wording::failed(
-                    command.name,
-                    inferred::NOT_ENCRYPTED,
-                    index,
-                    &self.servers()[index],
-                );
-                Err(Refusal {
+
+        for index in self.targets() {
+            let server = &self.servers()[index];
+            if !command.works_unencrypted && server.is_unencrypted(context.network.cluster) {
+                return Err(CommandError {
                     id: "limited-mode",
-                    reason,
-                })
+                    reason: wording::failed_line(
+                        command.name,
+                        inferred::NOT_ENCRYPTED,
+                        index,
+                        server,
+                    ),
+                });
             }
-            None => Ok(()),
         }
+        Ok(())
     }
 
-    /// Runs the stages of a command, up to one that makes it wait.
+    /// Runs a command's stages until it finishes or has to wait.
     pub(super) fn proceed(&mut self, mut task: Task, context: &mut Context) -> Outcome {
         loop {
             let command = task.request.command;
@@ -96,26 +92,26 @@ impl Cmu {
                 (Stage::Password, _) => Ok(enter_password(&mut task, context)),
                 (Stage::Prepare, _) => (command.prepare)(self, &mut task, context),
                 (_, Run::Once(run)) => run(self, &mut task, context),
-                (Stage::Before, Run::Servers(servers)) => {
-                    (servers.before)(self, &mut task, context)
+                (Stage::Before, Run::Servers(stages)) => (stages.before)(self, &mut task, context),
+                (Stage::Server(index), Run::Servers(stages)) => {
+                    Ok(self.run_on(index, stages, &mut task, context))
                 }
-                (Stage::Server(index), Run::Servers(servers)) => {
-                    Ok(self.run_on(index, servers, &mut task, context))
-                }
-                (Stage::After, Run::Servers(servers)) => (servers.after)(self, &mut task, context),
+                (Stage::After, Run::Servers(stages)) => (stages.after)(self, &mut task, context),
             };
             let next = next.unwrap_or_else(|stop| match stop {
                 Stop::Waits(need) => Next::Wait(need.into()),
-                Stop::Ended(refusal) => commands::stop(&task.request, &refusal, context),
+                Stop::Ended(error) => commands::reject(&task.request, &error, context),
             });
+
             match next {
-                // Only on a server does the command continue after a failure.
+                // A command continues after a failure only if the failure was on a server.
                 Next::Failed if !matches!(task.stage, Stage::Server(_)) => return Outcome::Running,
                 Next::Done | Next::Failed => {}
                 Next::Wait(waits_for) => return self.wait(task, waits_for),
                 Next::Stop => return Outcome::Running,
                 Next::Exit(status) => return Outcome::Ended(status),
             }
+
             if let (Stage::Prepare, Some(before_caution)) = (task.stage, command.before_caution) {
                 context.console.print(before_caution);
                 context.console.print(wording::CAUTION);
@@ -127,35 +123,36 @@ impl Cmu {
         }
     }
 
-    /// Moves to the stage that follows the present one. Returns false where none does.
+    /// Moves `task` to its next stage. Returns `false` if the command has finished.
     fn enter_next(&self, task: &mut Task, context: &mut Context) -> bool {
         let targets = self.targets();
-        let on = |index: usize| {
+        let server_or_after = |index: usize| {
             if targets.contains(&index) {
                 Stage::Server(index)
             } else {
                 Stage::After
             }
         };
+
         let stage = match (task.stage, &task.request.command.run) {
             (Stage::Password, _) => Stage::Prepare,
             (Stage::Prepare, run) => {
-                if let Run::Servers(servers) = run {
-                    let opening =
-                        (servers.opening)(&task.request, targets.len(), self.server_mode.is_some());
-                    context.console.print(&opening);
+                if let Run::Servers(stages) = run {
+                    let header =
+                        (stages.header)(&task.request, targets.len(), self.server_mode.is_some());
+                    context.console.print(&header);
                 }
                 Stage::Before
             }
             (_, Run::Once(_)) | (Stage::After, _) => return false,
-            (Stage::Before, _) => on(targets.start),
-            (Stage::Server(index), _) => on(index + 1),
+            (Stage::Before, _) => server_or_after(targets.start),
+            (Stage::Server(index), _) => server_or_after(index + 1),
         };
         task.enter(stage);
         true
     }
 
-    /// Moves to the stage that follows the present one, and continues there.
+    /// Moves `task` to its next stage, if it has one, and runs it from there.
     fn proceed_to_next(&mut self, mut task: Task, context: &mut Context) -> Outcome {
         if self.enter_next(&mut task, context) {
             self.proceed(task, context)
@@ -164,26 +161,29 @@ impl Cmu {
         }
     }
 
-    /// Runs a command on one server, after the latency of that server. A failure may ask.
+    /// Runs a command on one server, first waiting out that server's latency. If the command fails,
+    /// this prints the error and shows the command's failure prompt, if it has one.
     fn run_on(
         &mut self,
         index: usize,
-        servers: &Servers,
+        stages: &ServerStages,
         task: &mut Task,
         context: &mut Context,
     ) -> Next {
         let latency = self.connections.latency(index, &context.network);
-        if !std::mem::replace(&mut task.waited, true) && latency > 0 {
+        let already_waited = std::mem::replace(&mut task.waited, true);
+        if !already_waited && latency > 0 {
             return Next::Wait(WaitsFor::Latency {
                 due: context.network.clock.plus_micros(latency),
             });
         }
-        let next = match (servers.each)(&mut self.target(index), task, context) {
+
+        let next = match (stages.each)(&mut self.target(index), task, context) {
             Ok(next) => next,
             Err(Stop::Waits(need)) => Next::Wait(need.into()),
-            Err(Stop::Ended(refusal)) => {
-                self.fail(&task.request, servers.second_line, &refusal, index, context);
-                if servers.failure != FailurePrompt::None {
+            Err(Stop::Ended(error)) => {
+                self.fail(&task.request, stages.second_line, &error, index, context);
+                if stages.failure_prompt != FailurePrompt::None {
                     task.failed = true;
                     context.console.print("\n");
                     return Next::Wait(WaitsFor::Failure);
@@ -191,8 +191,9 @@ impl Cmu {
                 Next::Failed
             }
         };
+
         match next {
-            Next::Done if servers.prints_success => {
+            Next::Done if stages.prints_success => {
                 context.console.line(&wording::success(
                     task.request.command.name,
                     &self.target(index),
@@ -204,8 +205,8 @@ impl Cmu {
         next
     }
 
-    /// Takes the answer to a question of a command.
-    pub(super) fn answer(
+    /// Handles a line that was entered while a command is running.
+    pub(super) fn handle_answer(
         &mut self,
         task: Task,
         waits_for: WaitsFor,
@@ -213,19 +214,19 @@ impl Cmu {
         context: &mut Context,
     ) -> Outcome {
         match waits_for {
-            WaitsFor::Confirm => self.confirmed(task, ConfirmAnswer::parse(line), context),
+            WaitsFor::Confirm => {
+                self.handle_confirmation(task, ConfirmAnswer::parse(line), context)
+            }
             WaitsFor::Failure => {
                 let answer = task.failure_prompt().parse(line);
-                self.failure_answered(task, answer, context)
+                self.handle_failure_answer(task, answer, context)
             }
             WaitsFor::Line { hidden: true, .. } => {
-                // The terminal does not echo the Enter of a hidden entry, so the tool moves to the next line itself.
+                // The terminal doesn't echo Enter at a hidden prompt, so CMU prints the newline.
                 context.console.print("\n");
+                let secret = Secret::new(context.salt, line);
                 self.proceed(
-                    task.with(Given::Other(Remembered::Secret(Secret::new(
-                        context.salt,
-                        line,
-                    )))),
+                    task.with_input(TaskInput::Other(Recorded::Secret(secret))),
                     context,
                 )
             }
@@ -239,7 +240,7 @@ impl Cmu {
                     prompt: InputKind::Answer,
                     answer,
                 });
-                self.proceed(task.with(Given::Line(line.to_owned())), context)
+                self.proceed(task.with_input(TaskInput::Line(line.to_owned())), context)
             }
             WaitsFor::Latency { .. }
             | WaitsFor::Read { .. }
@@ -248,8 +249,9 @@ impl Cmu {
         }
     }
 
-    /// Takes the end of input at a question of a command, which is the answer that changes least.
-    pub(super) fn no_answer(
+    /// Handles the end of input at a command's prompt by choosing the answer that changes the
+    /// least.
+    pub(super) fn cancel_prompt(
         &mut self,
         task: Task,
         waits_for: WaitsFor,
@@ -257,16 +259,23 @@ impl Cmu {
     ) -> Outcome {
         context.console.print("\n");
         match waits_for {
-            WaitsFor::Confirm => self.confirmed(task, ConfirmAnswer::No, context),
-            WaitsFor::Failure => self.failure_answered(task, Some(FailureAnswer::Abort), context),
+            WaitsFor::Confirm => self.handle_confirmation(task, ConfirmAnswer::No, context),
+            WaitsFor::Failure => {
+                self.handle_failure_answer(task, Some(FailureAnswer::Abort), context)
+            }
             _ => Outcome::Running,
         }
     }
 
-    fn confirmed(&mut self, task: Task, answer: ConfirmAnswer, context: &mut Context) -> Outcome {
+    fn handle_confirmation(
+        &mut self,
+        task: Task,
+        answer: ConfirmAnswer,
+        context: &mut Context,
+    ) -> Outcome {
         context.console.report(ToolEvent::PromptAnswered {
             prompt: InputKind::Confirm,
-            answer: answer.word(),
+            answer: answer.event_name(),
         });
         match answer {
             ConfirmAnswer::Yes => self.proceed_to_next(task, context),
@@ -278,19 +287,24 @@ impl Cmu {
         }
     }
 
-    /// Does what the answer to a failure says; `None` is an answer that the question does not offer.
-    fn failure_answered(
+    /// Acts on the answer to a failure prompt. `None` is an invalid answer, which repeats the
+    /// prompt.
+    fn handle_failure_answer(
         &mut self,
         mut task: Task,
         answer: Option<FailureAnswer>,
         context: &mut Context,
     ) -> Outcome {
-        let word = answer.map_or(ConfirmAnswer::Invalid.word(), FailureAnswer::word);
+        let name = answer.map_or(
+            ConfirmAnswer::Invalid.event_name(),
+            FailureAnswer::event_name,
+        );
         let prompt = task.failure_prompt().input_kind();
         context.console.report(ToolEvent::PromptAnswered {
             prompt,
-            answer: word,
+            answer: name,
         });
+
         match answer {
             Some(FailureAnswer::Retry) => {
                 task.enter(task.stage);
@@ -306,8 +320,8 @@ impl Cmu {
         }
     }
 
-    /// Restores the users that the command has deleted. It prints nothing of its own
-    /// (`docs/reference/README.md`, "Words and checks"), except where that fails.
+    /// Restores the users that `deleteUser` has deleted so far. This prints nothing unless it fails
+    /// (`docs/reference/README.md`, "Words and checks").
     fn roll_back(&mut self, request: &Request, collected: Vec<Collected>, context: &mut Context) {
         for Collected {
             server: index,
@@ -340,42 +354,47 @@ impl Cmu {
         }
     }
 
-    /// Prints and reports a failure on one server. In server mode there is no second line.
+    /// Prints and reports a failure on one server. `second_line` is omitted in server mode.
     pub(super) fn fail(
         &self,
         request: &Request,
         second_line: Option<&str>,
-        refusal: &Refusal,
+        error: &CommandError,
         index: usize,
         context: &mut Context,
     ) {
-        let second_line = second_line.filter(|_| self.server_mode.is_none());
+        let second_line = if self.server_mode.is_some() {
+            None
+        } else {
+            second_line
+        };
         let server = &self.servers()[index];
-        let lines = wording::failure(
+        let lines = wording::failure_message(
             request.command.name,
             second_line,
-            &refusal.reason,
+            &error.reason,
             index,
             server,
         );
         context.console.print(&lines);
-        commands::refused(request, refusal.id, context);
+        commands::report_rejected_request(request, error.id, context);
     }
 
-    /// Returns the number of the server that a word names, where it is the number of one (`docs/reference/cmu.md` 5).
+    /// Parses a server number, or returns `None` if there's no such server
+    /// (`docs/reference/cmu.md` 5).
     pub(super) fn server_number(&self, word: &str) -> Option<usize> {
         line::number(word)
             .and_then(|number| usize::try_from(number).ok())
             .filter(|index| *index < self.servers().len())
     }
 
-    /// Returns the server that a word names, with its number.
+    /// Parses a server number, and returns it along with the server.
     pub(super) fn named_server(&self, word: &str) -> Option<(usize, &Server)> {
         let index = self.server_number(word)?;
         Some((index, &self.servers()[index]))
     }
 
-    /// Returns the numbers of the servers that commands reach in the present mode.
+    /// Returns the indexes of the servers that commands run on in the current mode.
     pub(super) fn targets(&self) -> std::ops::Range<usize> {
         match self.server_mode {
             Some(index) => index..index + 1,
@@ -392,33 +411,36 @@ impl Cmu {
     }
 
     fn wait(&mut self, task: Task, waits_for: WaitsFor) -> Outcome {
-        self.stay(State::Running { task, waits_for })
+        self.wait_in(State::Running { task, waits_for })
     }
 }
 
-/// Asks for the password of a request with `-hpswd`, as often as the record of the command says
-/// (`docs/reference/cmu.md` 6.6).
+/// Prompts for the password of a request that has `-hpswd`, once for each of the command's hidden
+/// prompts (`docs/reference/cmu.md` 6.6).
 fn enter_password(task: &mut Task, context: &mut Context) -> Next {
     let request = &task.request;
-    if !request.hides_password() {
+    if !request.needs_password_prompt() {
         return Next::Done;
     }
-    let entries = task.stage_answers();
+
+    let entries = task.stage_inputs();
     if let Some(prompt) = request.command.hidden_prompts.get(entries.len()) {
         return Next::Wait(WaitsFor::Line {
             prompt: (*prompt).to_owned(),
             hidden: true,
         });
     }
+
     if entries.windows(2).any(|pair| pair[0] != pair[1]) {
-        let refusal = Refusal {
+        let error = CommandError {
             id: "hpswd-mismatch",
             reason: inferred::HPSWD_MISMATCH.to_owned(),
         };
-        return commands::stop(request, &refusal, context);
+        return commands::reject(request, &error, context);
     }
+
     task.request.secret = match entries.last() {
-        Some(Given::Other(Remembered::Secret(secret))) => Some(secret.clone()),
+        Some(TaskInput::Other(Recorded::Secret(secret))) => Some(secret.clone()),
         _ => None,
     };
     Next::Done

@@ -1,7 +1,8 @@
-//! Opens the saved form of the utility, also that of earlier versions.
+//! Loads and validates a saved [`Cmu`], including formats written by earlier releases.
 //!
-//! A command in the middle of its run has one form: its [`Task`] and what it waits for. Earlier versions had a form for
-//! each question and each file. They are read, and no longer written.
+//! The current format saves every running command the same way, as a [`Task`] and what it's waiting
+//! for. Earlier releases had a separate state for each prompt and file, and those are converted on
+//! load.
 
 use dojo_base::clock::LabTime;
 use serde::Deserialize;
@@ -10,7 +11,7 @@ use super::{
     Cmu, Request, State,
     commands::{certificates::GET_CERT, encryption::ENABLE_E2E},
     table::{FailurePrompt, Run},
-    task::{Bytes, Collected, Given, Item, Remembered, Stage, Task, WaitsFor},
+    task::{Bytes, Collected, Item, Recorded, Stage, Task, TaskInput, WaitsFor},
 };
 use crate::{
     client::Connections,
@@ -18,17 +19,18 @@ use crate::{
     secret::Secret,
 };
 
-/// The saved form of [`Cmu`].
+/// A deserialized [`Cmu`] that hasn't been validated yet.
 #[derive(Deserialize)]
 pub(super) struct SavedForm {
-    servers: Connections,
+    #[serde(rename = "servers")]
+    connections: Connections,
     state: SavedState,
-    /// The server of server mode.
-    #[serde(default)]
-    alone: Option<usize>,
+    #[serde(default, rename = "alone")]
+    server_mode: Option<usize>,
 }
 
-/// The saved form of [`State`], and what earlier versions wrote in place of `Running`.
+/// The variants of [`State`], plus the legacy states that earlier releases wrote instead of
+/// `Running`.
 #[derive(Deserialize)]
 #[serde(rename_all = "lowercase")]
 enum SavedState {
@@ -40,10 +42,11 @@ enum SavedState {
         next: usize,
         due: LabTime,
     },
-    /// The trust anchor's file at the start. With `starting: false` it is that of `enable_e2e` (earlier versions).
+    /// Waiting for a trust anchor file during startup. With `starting: false`, this is a legacy
+    /// state in which `enable_e2e` is waiting for the file.
     Encrypting {
         next: usize,
-        #[serde(default = "yes")]
+        #[serde(default = "default_starting")]
         starting: bool,
         #[serde(default)]
         failed: bool,
@@ -53,23 +56,23 @@ enum SavedState {
         task: Task,
         waits_for: WaitsFor,
     },
-    /// A hidden entry of a password (earlier versions).
+    /// Legacy: at a hidden password prompt.
     Hidden {
         request: Request,
         entries: Vec<Secret>,
     },
-    /// The answer to the CAUTION box (earlier versions).
+    /// Legacy: at the confirmation prompt after the CAUTION box.
     Confirm {
         request: Request,
     },
-    /// The answer to a failure (earlier versions).
+    /// Legacy: at the prompt that follows a failure on a server.
     Retry {
         request: Request,
         server: usize,
         #[serde(default)]
         removed: Vec<Removed>,
     },
-    /// The latency of a server (earlier versions).
+    /// Legacy: waiting out a server's latency.
     Working {
         request: Request,
         server: usize,
@@ -78,7 +81,7 @@ enum SavedState {
         #[serde(default)]
         progress: Progress,
     },
-    /// The file of `getCert` (earlier versions).
+    /// Legacy: waiting for `getCert` to write its file.
     Saving {
         path: String,
         text: Bytes,
@@ -98,102 +101,84 @@ struct Progress {
     failed: bool,
 }
 
-fn yes() -> bool {
+fn default_starting() -> bool {
     true
 }
 
 const NO_SUCH_SERVER: &str = "unknown server";
-const IMPOSSIBLE: &str = "invalid command state";
+const INVALID_STATE: &str = "invalid command state";
 
 impl TryFrom<SavedForm> for Cmu {
     type Error = &'static str;
 
-    fn try_from(
-        SavedForm {
-            servers: connections,
+    fn try_from(saved: SavedForm) -> Result<Self, Self::Error> {
+        let SavedForm {
+            connections,
             state,
-            alone,
-        }: SavedForm,
-    ) -> Result<Self, Self::Error> {
-        let count = connections.len();
-        let is_server = |index: usize| {
-            if index < count {
-                Ok(index)
-            } else {
-                Err(NO_SUCH_SERVER)
+            server_mode,
+        } = saved;
+        if let Some(index) = server_mode {
+            check_server(index, &connections)?;
+        }
+
+        let state = state.into_state(&connections, server_mode)?;
+        match &state {
+            State::Connecting { next, .. } | State::Encrypting { next } => {
+                check_server(*next, &connections)?;
             }
-        };
-        alone.map(is_server).transpose()?;
-        let on = |request: Request, index: usize| Task {
-            stage: Stage::Server(index),
-            ..Task::new(request)
-        };
-        let running = |task: Task, waits_for: WaitsFor| {
-            check(&task, &waits_for, count)?;
-            Ok::<_, Self::Error>(State::Running { task, waits_for })
-        };
-        let state = match state {
-            SavedState::New => State::New,
-            SavedState::Configuring { path } => State::Configuring { path },
-            SavedState::Connecting { next, due } => State::Connecting {
-                next: is_server(next)?,
-                due,
-            },
-            SavedState::Encrypting {
+            State::Running { task, waits_for } => check_task(task, waits_for, &connections)?,
+            State::New | State::Configuring { .. } | State::Ready => {}
+        }
+
+        Ok(Self {
+            connections,
+            state,
+            server_mode,
+        })
+    }
+}
+
+impl SavedState {
+    /// Converts this to a current [`State`], which the caller still has to validate.
+    fn into_state(
+        self,
+        connections: &Connections,
+        server_mode: Option<usize>,
+    ) -> Result<State, &'static str> {
+        let running = |task, waits_for| State::Running { task, waits_for };
+        Ok(match self {
+            Self::New => State::New,
+            Self::Configuring { path } => State::Configuring { path },
+            Self::Connecting { next, due } => State::Connecting { next, due },
+            Self::Encrypting {
                 next,
                 starting: true,
                 ..
-            } => State::Encrypting {
-                next: is_server(next)?,
-            },
-            SavedState::Encrypting {
+            } => State::Encrypting { next },
+            Self::Encrypting {
                 next,
                 starting: false,
                 failed,
             } => {
-                let path = connections.servers()[is_server(next)?]
-                    .owner_cert_path
-                    .clone();
+                check_server(next, connections)?;
+                let path = connections.servers()[next].owner_cert_path.clone();
                 let task = Task {
                     failed,
-                    waited: true,
-                    ..on(Request::bare(&ENABLE_E2E), next)
+                    ..task_on_server(Request::bare(&ENABLE_E2E), next)
                 };
-                running(task, WaitsFor::Read { path })?
+                running(task, WaitsFor::Read { path })
             }
-            SavedState::Ready => State::Ready,
-            SavedState::Running { task, waits_for } => running(task, waits_for)?,
-            SavedState::Hidden { request, entries } => {
-                let prompt = request
-                    .command
-                    .hidden_prompts
-                    .get(entries.len())
-                    .ok_or(IMPOSSIBLE)?;
-                let answers = entries
-                    .into_iter()
-                    .map(Remembered::Secret)
-                    .map(Given::Other)
-                    .collect();
-                let waits_for = WaitsFor::Line {
-                    prompt: (*prompt).to_owned(),
-                    hidden: true,
-                };
-                running(
-                    Task {
-                        answers,
-                        ..Task::new(request)
-                    },
-                    waits_for,
-                )?
-            }
-            SavedState::Confirm { request } => running(
-                Task {
+            Self::Ready => State::Ready,
+            Self::Running { task, waits_for } => running(task, waits_for),
+            Self::Hidden { request, entries } => at_password_prompt(request, entries)?,
+            Self::Confirm { request } => {
+                let task = Task {
                     stage: Stage::Prepare,
                     ..Task::new(request)
-                },
-                WaitsFor::Confirm,
-            )?,
-            SavedState::Retry {
+                };
+                running(task, WaitsFor::Confirm)
+            }
+            Self::Retry {
                 request,
                 server,
                 removed,
@@ -201,12 +186,11 @@ impl TryFrom<SavedForm> for Cmu {
                 let task = Task {
                     collected: collected(removed),
                     failed: true,
-                    waited: true,
-                    ..on(request, server)
+                    ..task_on_server(request, server)
                 };
-                running(task, WaitsFor::Failure)?
+                running(task, WaitsFor::Failure)
             }
-            SavedState::Working {
+            Self::Working {
                 request,
                 server,
                 removed,
@@ -216,12 +200,11 @@ impl TryFrom<SavedForm> for Cmu {
                 let task = Task {
                     collected: collected(removed),
                     failed,
-                    waited: true,
-                    ..on(request, server)
+                    ..task_on_server(request, server)
                 };
-                running(task, WaitsFor::Latency { due })?
+                running(task, WaitsFor::Latency { due })
             }
-            SavedState::Saving {
+            Self::Saving {
                 path,
                 text: bytes,
                 kind,
@@ -231,20 +214,46 @@ impl TryFrom<SavedForm> for Cmu {
                     words: vec![path.clone(), kind.to_string()],
                     ..Request::bare(&GET_CERT)
                 };
-                // It is a command of server mode. Records written by hand may lack that.
-                let task = Task {
-                    waited: true,
-                    ..on(request, alone.unwrap_or_default())
-                };
-                running(task, WaitsFor::Write { path, bytes })?
+                // `getCert` only runs in server mode, but a handwritten record may omit the server.
+                let task = task_on_server(request, server_mode.unwrap_or_default());
+                running(task, WaitsFor::Write { path, bytes })
             }
-        };
-        Ok(Self {
-            connections,
-            state,
-            server_mode: alone,
         })
     }
+}
+
+/// Returns a task that has reached the given server and doesn't need to wait for it again.
+fn task_on_server(request: Request, index: usize) -> Task {
+    Task {
+        stage: Stage::Server(index),
+        waited: true,
+        ..Task::new(request)
+    }
+}
+
+/// Returns the state of a command that's at its next hidden prompt after receiving `entries`.
+fn at_password_prompt(request: Request, entries: Vec<Secret>) -> Result<State, &'static str> {
+    let prompt = request
+        .command
+        .hidden_prompts
+        .get(entries.len())
+        .ok_or(INVALID_STATE)?;
+    let inputs = entries
+        .into_iter()
+        .map(Recorded::Secret)
+        .map(TaskInput::Other)
+        .collect();
+
+    Ok(State::Running {
+        task: Task {
+            inputs,
+            ..Task::new(request)
+        },
+        waits_for: WaitsFor::Line {
+            prompt: (*prompt).to_owned(),
+            hidden: true,
+        },
+    })
 }
 
 fn collected(removed: Vec<Removed>) -> Vec<Collected> {
@@ -257,18 +266,23 @@ fn collected(removed: Vec<Removed>) -> Vec<Collected> {
         .collect()
 }
 
-/// Rejects a saved position that no command can reach.
-fn check(task: &Task, waits_for: &WaitsFor, servers: usize) -> Result<(), &'static str> {
-    let Task {
-        request,
-        stage,
-        answers,
-        earlier_answers,
-        collected,
-        ..
-    } = task;
+fn check_server(index: usize, connections: &Connections) -> Result<(), &'static str> {
+    if index < connections.len() {
+        Ok(())
+    } else {
+        Err(NO_SUCH_SERVER)
+    }
+}
+
+/// Rejects a saved task that no command could have produced, or that refers to an unknown server.
+fn check_task(
+    task: &Task,
+    waits_for: &WaitsFor,
+    connections: &Connections,
+) -> Result<(), &'static str> {
+    let request = &task.request;
     let runs_on_servers = matches!(request.command.run, Run::Servers(_));
-    let is_possible = match (stage, waits_for) {
+    let is_possible = match (task.stage, waits_for) {
         (Stage::Prepare, WaitsFor::Confirm) => request.command.before_caution.is_some(),
         (Stage::Server(_), WaitsFor::Failure) => task.failure_prompt() != FailurePrompt::None,
         (Stage::Server(_), WaitsFor::Latency { .. }) => runs_on_servers,
@@ -276,16 +290,17 @@ fn check(task: &Task, waits_for: &WaitsFor, servers: usize) -> Result<(), &'stat
         (Stage::Password | Stage::Prepare | Stage::Before, _) => true,
         (Stage::Server(_) | Stage::After, _) => runs_on_servers,
     };
-    let has_server = |index: usize| index < servers;
-    let on_a_server = !matches!(stage, Stage::Server(index) if !has_server(*index));
-    let from_servers = collected
-        .iter()
-        .all(|collected| has_server(collected.server));
-    match is_possible && request.is_complete() && *earlier_answers <= answers.len() {
-        false => Err(IMPOSSIBLE),
-        true if on_a_server && from_servers => Ok(()),
-        true => Err(NO_SUCH_SERVER),
+    if !is_possible || !request.is_complete() || task.earlier_inputs > task.inputs.len() {
+        return Err(INVALID_STATE);
     }
+
+    if let Stage::Server(index) = task.stage {
+        check_server(index, connections)?;
+    }
+    for collected in &task.collected {
+        check_server(collected.server, connections)?;
+    }
+    Ok(())
 }
 
 #[cfg(test)]
@@ -312,34 +327,32 @@ mod tests {
     }
 
     fn task(command: &'static CmuCommand, stage: Stage) -> Task {
-        let answers = vec![
-            Given::Line("x".into()),
-            Given::Other(Remembered::Secret(Secret::new(
+        let inputs = vec![
+            TaskInput::Line("x".into()),
+            TaskInput::Other(Recorded::Secret(Secret::new(
                 &Salt::from_seed(1),
                 "secret12",
             ))),
-            Given::File(None),
-            Given::File(Some(Bytes(vec![0xff, 0]))),
-            Given::Other(Remembered::Kept(Bytes(b"reply".to_vec()))),
+            TaskInput::File(None),
+            TaskInput::File(Some(Bytes(vec![0xff, 0]))),
+            TaskInput::Other(Recorded::Cached(Bytes(b"reply".to_vec()))),
         ];
         let item = Item::Bytes(Bytes(b"text".to_vec()));
         let collected = vec![Collected { server: 1, item }];
-        let words = vec![
-            "CU".to_owned();
-            command
-                .params
-                .iter()
-                .filter(|param| param.kind.is_word())
-                .count()
-        ];
+        let word_count = command
+            .params
+            .iter()
+            .filter(|param| param.kind.is_word())
+            .count();
+        let words = vec!["CU".to_owned(); word_count];
         let request = Request {
             words,
             ..Request::bare(command)
         };
         Task {
             stage,
-            answers,
-            earlier_answers: 3,
+            inputs,
+            earlier_inputs: 3,
             collected,
             failed: true,
             waited: true,
@@ -368,7 +381,7 @@ mod tests {
     }
 
     #[test]
-    fn every_state_opens_as_it_was_saved() {
+    fn every_state_round_trips() {
         let list = &listings::LIST_USERS;
         for state in [
             State::New,
@@ -417,13 +430,13 @@ mod tests {
     }
 
     #[test]
-    fn a_state_that_no_command_comes_to_is_an_error() {
+    fn rejects_unreachable_states() {
         let delete = &users::DELETE_USER;
-        let short = Task {
+        let missing_arguments = Task {
             request: Request::bare(delete),
             ..task(delete, Stage::Server(0))
         };
-        let far = vec![Collected {
+        let from_unknown_server = vec![Collected {
             server: 2,
             item: Item::Bytes(Bytes(Vec::new())),
         }];
@@ -441,19 +454,19 @@ mod tests {
             running(delete, Stage::After, latency()),
             running(&help::HELP, Stage::After, line(false)),
             State::Running {
-                task: short,
+                task: missing_arguments,
                 waits_for: WaitsFor::Failure,
             },
             State::Running {
                 task: Task {
-                    collected: far,
+                    collected: from_unknown_server,
                     ..task(delete, Stage::After)
                 },
                 waits_for: line(false),
             },
             State::Running {
                 task: Task {
-                    earlier_answers: 9,
+                    earlier_inputs: 9,
                     ..task(delete, Stage::After)
                 },
                 waits_for: line(false),
@@ -462,6 +475,7 @@ mod tests {
             let text = saved::write(&cmu(state));
             assert!(saved::read::<Cmu>(&text).is_err(), "{text}");
         }
+
         let text = saved::write(&Cmu {
             server_mode: Some(2),
             ..cmu(State::Ready)
@@ -470,8 +484,11 @@ mod tests {
     }
 
     #[test]
-    fn a_state_of_an_earlier_version_that_no_command_came_to_is_an_error() {
-        let delete = r#""request":{"command":"deleteUser","words":["CU","bob"],"secret":null,"hpswd":false,"two_factor":false}"#;
+    fn rejects_unreachable_legacy_states() {
+        let delete = concat!(
+            r#""request":{"command":"deleteUser","words":["CU","bob"],"#,
+            r#""secret":null,"hpswd":false,"two_factor":false}"#,
+        );
         for state in [
             format!(r#"{{"hidden":{{{delete},"entries":[]}}}}"#),
             format!(r#"{{"confirm":{{{delete}}}}}"#),

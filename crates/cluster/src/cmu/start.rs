@@ -1,8 +1,8 @@
-//! The start of the utility: the configuration, a session on each server, and encryption end to end
-//! (`docs/reference/cmu.md` 3).
+//! CMU's startup: reading the configuration, opening a session on each server, and enabling
+//! end-to-end encryption (`docs/reference/cmu.md` 3).
 //!
-//! A server that does not answer ends the utility. A server whose cluster certificate cannot be verified does not: the
-//! utility continues in limited commands mode, until `enable_e2e` succeeds.
+//! CMU exits if it can't connect to a server. If it connects but can't verify the cluster
+//! certificate, it continues in limited commands mode until `enable_e2e` succeeds.
 
 use dojo_base::{
     diagnosis::{self, Expected},
@@ -22,28 +22,28 @@ use crate::{
 };
 
 impl Cmu {
-    /// Asks for the configuration file that the arguments name.
+    /// Requests the configuration file, whose path must be the only argument.
     pub(super) fn start(&mut self, arguments: &[String], context: &mut Context) -> Outcome {
         let [path] = arguments else {
             context.console.line(inferred::START_USAGE);
-            commands::report_start("config-argument", context);
+            commands::report_startup_error("config-argument", context);
             return Outcome::Ended(1);
         };
         self.state = State::Configuring { path: path.clone() };
         Outcome::Running
     }
 
-    /// Reads the configuration and connects to the first server.
-    pub(super) fn configured(
+    /// Parses the configuration file and starts connecting to the first server.
+    pub(super) fn load_config(
         &mut self,
         path: &str,
         file: Option<Vec<u8>>,
         context: &mut Context,
     ) -> Outcome {
-        let Some(servers) = file
+        let servers = file
             .as_ref()
-            .and_then(|file| config::parse(&String::from_utf8_lossy(file)).ok())
-        else {
+            .and_then(|file| config::parse(&String::from_utf8_lossy(file)).ok());
+        let Some(servers) = servers else {
             context.console.line(&inferred::fill(
                 inferred::CONFIG_UNREADABLE,
                 &[("path", path)],
@@ -51,36 +51,38 @@ impl Cmu {
             context
                 .console
                 .explain(file.and_then(|file| diagnosis::explain(path, &file, Expected::Text)));
-            commands::report_start("config-file", context);
+            commands::report_startup_error("config-file", context);
             return Outcome::Ended(1);
         };
+
         self.connections = Connections::new(servers);
         context.network.select(&self.connections);
         context.console.print(wording::START);
         self.connect(0, context)
     }
 
-    /// Connects to a server, or goes to the main prompt if all servers are connected.
+    /// Starts connecting to server `next`, or goes to the main prompt if there are no servers left.
     fn connect(&mut self, next: usize, context: &mut Context) -> Outcome {
         let Some(server) = self.servers().get(next) else {
-            // During the start, a session that is not encrypted is one whose encryption has failed.
+            // During startup, a session can only be unencrypted because its encryption failed.
             let failed = self
                 .connections
                 .has_unencrypted_session(context.network.cluster);
-            encryption::conclude(&Request::bare(&encryption::ENABLE_E2E), failed, context);
+            encryption::report_outcome(&Request::bare(&encryption::ENABLE_E2E), failed, context);
             context
                 .console
                 .report(ToolEvent::ProgramStarted { program: PROGRAM });
             return Outcome::Running;
         };
+
         context.console.print(&wording::connecting(server));
         let due = self.connections.opening_ends_at(next, &context.network);
         self.state = State::Connecting { next, due };
         Outcome::Running
     }
 
-    /// Continues when the outcome of a connection is known.
-    pub(super) fn connected(&mut self, next: usize, context: &mut Context) -> Outcome {
+    /// Completes a connection attempt once its delay has passed, and exits if it failed.
+    pub(super) fn finish_connecting(&mut self, next: usize, context: &mut Context) -> Outcome {
         let outcome = self.connections.open(next, PORT, &mut context.network);
         let server = &self.servers()[next];
         if let Err(error) = outcome {
@@ -94,25 +96,26 @@ impl Cmu {
             self.connections.close(Closing::Quit, &mut context.network);
             return Outcome::Ended(1);
         }
+
         context.console.print(&wording::connected(server));
         self.state = State::Encrypting { next };
         Outcome::Running
     }
 
-    /// Encrypts the session with a server, and connects to the next one.
-    pub(super) fn encrypted(
+    /// Encrypts the session on server `next` using its trust anchor file, then moves on to the
+    /// following server.
+    pub(super) fn encrypt_and_continue(
         &mut self,
         next: usize,
         file: Option<Vec<u8>>,
         context: &mut Context,
     ) -> Outcome {
         let request = Request::bare(&encryption::ENABLE_E2E);
-        if let Err(refusal) = encryption::encrypt(&mut self.target(next), file.as_deref(), context)
-        {
+        if let Err(error) = encryption::encrypt(&mut self.target(next), file.as_deref(), context) {
             self.fail(
                 &request,
                 Some(wording::FAILED_ON_SERVER),
-                &refusal,
+                &error,
                 next,
                 context,
             );

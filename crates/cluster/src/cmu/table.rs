@@ -1,6 +1,7 @@
-//! What the record of a command says, and the list of all commands. Parsing, help and completion are derived from it.
+//! The table of CMU commands, which drives parsing, help, and completion.
 //!
-//! To add a command, write its record and its functions in a file of `commands`, and list it in [`COMMANDS`].
+//! To add a command, define its [`CmuCommand`] and stage functions in a module under `commands`,
+//! and list it in [`COMMANDS`].
 
 use super::{
     Cmu, Context, Request,
@@ -9,31 +10,30 @@ use super::{
     wording,
 };
 
-/// One command of the utility.
+/// The definition of a CMU command: its syntax, help text, prompts, and behavior.
 #[derive(Debug)]
 pub struct CmuCommand {
-    /// Full name.
+    /// The full name, such as `loginHSM`. Users can type any unambiguous prefix.
     pub name: &'static str,
-    /// Parameters in the order of the syntax line.
+    /// The parameters, in the order that they're typed.
     pub params: &'static [Param],
-    /// One sentence for `help`.
+    /// The one-sentence description that `help` prints.
     pub description: &'static str,
-    /// Prompts of the hidden entries that `-hpswd` asks for; two entries must be equal.
+    /// The password prompts that `-hpswd` shows. If there are two, both entries must match.
     pub hidden_prompts: &'static [&'static str],
-    /// What it does before the CAUTION box and its question.
+    /// The stage that runs before the CAUTION box.
     pub(super) prepare: StageFn,
-    /// What is printed before the CAUTION box: an empty line, or nothing (`docs/reference/cmu.md` 6.2). `None` for a
-    /// command without the box.
+    /// The text to print before the CAUTION box, either a blank line or nothing
+    /// (`docs/reference/cmu.md` 6.2). `None` if the command doesn't show the box.
     pub before_caution: Option<&'static str>,
-    /// It also works on a server without E2E (`docs/reference/cmu.md` 3.4).
-    pub(super) limited: bool,
-    /// The modes in which it works.
+    /// Whether the command works without end-to-end encryption, in limited commands mode
+    /// (`docs/reference/cmu.md` 3.4).
+    pub(super) works_unencrypted: bool,
     pub(super) availability: Availability,
-    /// What it does.
     pub(super) run: Run,
 }
 
-/// Two records of one name are the same record.
+/// Commands are compared by name, which is unique.
 impl PartialEq for CmuCommand {
     fn eq(&self, other: &Self) -> bool {
         self.name == other.name
@@ -45,35 +45,35 @@ impl Eq for CmuCommand {}
 /// The modes in which a command works.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub(super) enum Availability {
-    /// Global mode and server mode.
+    /// Both global mode and server mode.
     Everywhere,
-    /// Server mode. In global mode the command says that it needs server mode.
-    RefusedInGlobalMode,
-    /// Server mode. In global mode there is no such command (`docs/reference/cmu.md` 9.4).
+    /// Server mode only. In global mode, the command prints an error saying so.
+    RejectedInGlobalMode,
+    /// Server mode only. In global mode, it's an unknown command (`docs/reference/cmu.md` 9.4).
     UnknownInGlobalMode,
 }
 
-/// One parameter of a command.
+/// One parameter of a [`CmuCommand`].
 #[derive(Debug)]
 pub struct Param {
-    /// As the syntax line writes it.
+    /// How the syntax line shows this parameter, such as `<user-name>`.
     pub syntax: &'static str,
-    /// The line of `help` about it, where there is one.
+    /// The line that `help` prints for this parameter, if any.
     pub help: Option<&'static str>,
-    /// What is typed for it.
+    /// The values that the parser accepts.
     pub kind: ParamKind,
 }
 
-/// What is typed for a parameter.
+/// The kind of value that a parameter accepts.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub enum ParamKind {
-    /// A word, such as the name of a file.
+    /// Any word, such as a filename.
     Word,
-    /// The type of a user.
+    /// A user type, such as `CO` or `CU`.
     UserType,
-    /// The name of a user who exists.
+    /// The name of an existing user.
     User,
-    /// The name of a user who is created.
+    /// The name of a user to create.
     NewUser,
     /// Exactly this word.
     Literal(&'static str),
@@ -81,24 +81,23 @@ pub enum ParamKind {
     Number,
     /// 0 or 1.
     Switch,
-    /// The number of a server.
+    /// The number of a configured server, starting at 0.
     Server,
-    /// The number of a kind of certificate.
+    /// A number that identifies a certificate type for `getCert`.
     Certificate,
     /// A password, or `-hpswd`.
     Password,
-    /// The name of a command; may be left out.
+    /// An optional command name, as in `help loginHSM`.
     OptionalCommandName,
-    /// `-2fa` and a path; may be left out.
+    /// An optional `-2fa`, followed by the path of an authentication data file.
     TwoFactor,
-    /// The name of a file; may be left out.
+    /// An optional output filename.
     OptionalFile,
-    /// Exactly this word, which changes nothing; may be left out.
+    /// An optional flag that's accepted but has no effect, such as `-k`.
     OptionalLiteral(&'static str),
 }
 
 impl ParamKind {
-    /// Returns true if it may be left out.
     pub(super) fn is_optional(self) -> bool {
         matches!(
             self,
@@ -109,48 +108,49 @@ impl ParamKind {
         )
     }
 
-    /// Returns true if a request keeps what was typed among its words.
+    /// Returns `true` if the argument is stored in [`Request::words`].
     pub(super) fn is_word(self) -> bool {
         !matches!(self, Self::Password | Self::OptionalLiteral(_))
     }
 }
 
-/// What a command does.
+/// How a command runs.
 #[derive(Debug)]
 pub(super) enum Run {
-    /// Something that runs once, without a loop over the servers. It may still reach some of them, as `syncUser` does.
+    /// Runs once rather than looping over the servers. It can still contact them, as `syncUser`
+    /// does.
     Once(StageFn),
-    /// The same on one server after the other.
-    Servers(Servers),
+    /// Runs on each target server in turn.
+    Servers(ServerStages),
 }
 
-/// One stage of a command. It is called again after each answer to what it needs, with all answers so far.
+/// The function for one stage of a command. Each time it stops to wait for input, it's called again
+/// from the start with all the input so far.
 pub(super) type StageFn = fn(&mut Cmu, &mut Task, &mut Context) -> Result<Next, Stop>;
 
-/// A command that runs on servers.
+/// The stages and output options of a command that runs on each server in turn.
 #[derive(Debug)]
-pub(super) struct Servers {
-    /// Returns what is printed first, after the answer to the CAUTION box. It is given the number of servers, and
-    /// whether that is server mode.
-    pub opening: fn(&Request, usize, bool) -> String,
-    /// What happens before the first server, after the opening.
+pub(super) struct ServerStages {
+    /// Returns the text to print after the CAUTION box and before the first server. The arguments
+    /// are the request, the number of target servers, and whether CMU is in server mode.
+    pub header: fn(&Request, usize, bool) -> String,
+    /// Runs after the header and before the first server.
     pub before: StageFn,
-    /// The operation on one server, after its latency. It is called again after each answer, like a stage.
+    /// Runs on each server, after waiting out its latency. It's replayed like a [`StageFn`].
     pub each: fn(&mut Target, &mut Task, &mut Context) -> Result<Next, Stop>,
-    /// What happens after the last server.
+    /// Runs after the last server.
     pub after: StageFn,
-    /// `<command> success` is printed after each server on which the command has succeeded.
+    /// Whether to print `<command> success` for each server where the command succeeds.
     pub prints_success: bool,
-    /// Second line of a failure; `None` for a command without one.
+    /// The template for the second line of a failure message, if the command prints one.
     pub second_line: Option<&'static str>,
-    /// What a failure asks.
-    pub failure: FailurePrompt,
+    pub failure_prompt: FailurePrompt,
 }
 
-/// What is asked after a failure on one server (`docs/reference/cmu.md` 6.4).
+/// The prompt that a command shows after it fails on a server (`docs/reference/cmu.md` 6.4).
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub(super) enum FailurePrompt {
-    /// Nothing; the command continues with the next server.
+    /// No prompt. The command continues with the next server.
     None,
     /// `Retry/Ignore/Abort?(R/I/A):`
     RetryIgnoreAbort,
@@ -158,34 +158,34 @@ pub(super) enum FailurePrompt {
     RetryRollBackIgnore,
 }
 
-impl Servers {
-    /// What most commands have in common.
-    pub const PLAIN: Self = Self {
-        opening: commands::no_opening,
+impl ServerStages {
+    /// Default field values, for use with struct update syntax.
+    pub const DEFAULT: Self = Self {
+        header: commands::no_header,
         before: commands::nothing,
         each: |_, _, _| Ok(Next::Done),
         after: commands::nothing,
         prints_success: false,
         second_line: Some(wording::FAILED_ON_SERVER),
-        failure: FailurePrompt::None,
+        failure_prompt: FailurePrompt::None,
     };
 }
 
 impl CmuCommand {
-    /// What most commands have in common.
-    pub(super) const PLAIN: Self = Self {
+    /// Default field values, for use with struct update syntax.
+    pub(super) const DEFAULT: Self = Self {
         name: "",
         params: &[],
         description: "",
         hidden_prompts: &[],
         prepare: commands::nothing,
         before_caution: None,
-        limited: false,
+        works_unencrypted: false,
         availability: Availability::Everywhere,
         run: Run::Once(commands::nothing),
     };
 
-    /// Returns the syntax line.
+    /// Returns the syntax line for help and usage errors, such as `server <server-number>`.
     pub fn syntax(&self) -> String {
         self.params
             .iter()
@@ -194,13 +194,13 @@ impl CmuCommand {
             })
     }
 
-    /// Returns true if there is such a command in the present mode.
+    /// Returns `true` if CMU recognizes this command in the given mode.
     pub(super) fn exists(&self, server_mode: bool) -> bool {
         server_mode || self.availability != Availability::UnknownInGlobalMode
     }
 }
 
-/// The commands, in the order of `help` (`docs/reference/cmu.md` 9.1).
+/// Every CMU command, in the order that `help` lists them (`docs/reference/cmu.md` 9.1).
 pub static COMMANDS: &[&CmuCommand] = &[
     &help::HELP,
     &login::INFO,
@@ -233,9 +233,11 @@ pub static COMMANDS: &[&CmuCommand] = &[
     &quorum::SET_M_VALUE,
 ];
 
-/// Their names. Code that needs only these does not bring the commands into its part of the page.
+/// The names of the [`COMMANDS`]. Code that needs only the names should use this, so that the
+/// command implementations aren't pulled into its chunk of the web app.
 pub static NAMES: [&str; COMMANDS.len()] = {
-    let (mut names, mut index) = ([""; COMMANDS.len()], 0);
+    let mut names = [""; COMMANDS.len()];
+    let mut index = 0;
     while index < names.len() {
         names[index] = COMMANDS[index].name;
         index += 1;
@@ -247,20 +249,20 @@ fn names() -> impl Iterator<Item = &'static str> {
     NAMES.into_iter()
 }
 
-/// Returns the record of a command by its full name.
+/// Looks up a command by its full name.
 pub fn find(name: &str) -> Option<&'static CmuCommand> {
     let found = COMMANDS
         .iter()
         .copied()
         .find(|command| command.name == name);
-    // Saved as any command, the one of the tests opens again.
+    // Tests save and reload their own command, so it has to be found by name too.
     #[cfg(test)]
     let found = found.or_else(|| Some(&commands::COLLECT).filter(|command| command.name == name));
     found
 }
 
-/// Returns the names of the reference that a word may stand for: the one that it equals, or else all that start with
-/// it.
+/// Returns the command names that `word` could stand for: an exact match if there is one, and
+/// otherwise every name that starts with `word`.
 pub fn candidates(word: &str) -> Vec<&'static str> {
     match names().find(|name| *name == word) {
         Some(name) => vec![name],
@@ -268,39 +270,49 @@ pub fn candidates(word: &str) -> Vec<&'static str> {
     }
 }
 
-/// Returns the name of the reference that a word would be if capitals did not count.
-pub fn resembling(word: &str) -> Option<&'static str> {
+/// Returns the command name that matches `word`, ignoring case.
+pub fn find_name_ignoring_case(word: &str) -> Option<&'static str> {
     names().find(|name| name.eq_ignore_ascii_case(word))
 }
 
-/// Returns the candidates of a word, or else the name that it would be with other capitals or without a slip, which the
-/// tool does not know.
-pub fn meant(word: &str) -> Vec<&'static str> {
-    let exact = candidates(word);
-    let slip = || names().find(|name| is_slip(word, name));
-    if exact.is_empty() {
-        resembling(word).or_else(slip).into_iter().collect()
-    } else {
-        exact
+/// Returns the commands that the user probably meant by `word`. Unlike CMU's own matching, this
+/// falls back to names that differ in case or by a typo.
+pub fn likely_commands(word: &str) -> Vec<&'static str> {
+    let matches = candidates(word);
+    if !matches.is_empty() {
+        return matches;
     }
+
+    find_name_ignoring_case(word)
+        .or_else(|| names().find(|name| is_typo_of(word, name)))
+        .into_iter()
+        .collect()
 }
 
-/// Returns true for letters that differ from a long name in one place, and lack two of its letters at most: `loginHMS`,
+/// Returns `true` if `word` looks like a misspelling of `name`, such as `loginHMS` or
 /// `changePassword`.
-fn is_slip(word: &str, name: &str) -> bool {
-    let (word, name) = (word.as_bytes(), name.as_bytes());
-    let is_same = |(one, other): &(&u8, &u8)| one.eq_ignore_ascii_case(other);
-    let start = word.iter().zip(name).take_while(is_same).count();
-    let end = word
-        .iter()
+///
+/// The name must be long, the word must be all letters, and their common prefix and suffix must
+/// cover nearly all of the name.
+fn is_typo_of(word: &str, name: &str) -> bool {
+    const MIN_NAME_LENGTH: usize = 8;
+    const MAX_UNMATCHED: usize = 2;
+
+    let is_same = |(left, right): &(u8, u8)| left.eq_ignore_ascii_case(right);
+    let prefix = word.bytes().zip(name.bytes()).take_while(is_same).count();
+    let suffix = word
+        .bytes()
         .rev()
-        .zip(name.iter().rev())
+        .zip(name.bytes().rev())
         .take_while(is_same)
         .count();
-    name.len() >= 8 && word.iter().all(u8::is_ascii_alphabetic) && start + end + 2 >= name.len()
+
+    name.len() >= MIN_NAME_LENGTH
+        && word.bytes().all(|byte| byte.is_ascii_alphabetic())
+        && prefix + suffix + MAX_UNMATCHED >= name.len()
 }
 
-/// Returns the completions of the last word of a line, where it names a command.
+/// Returns the command names that complete `line`, which may start with `help `.
 pub fn complete(line: &str) -> Vec<&'static str> {
     let line = line.trim_start();
     let word = line.strip_prefix("help ").unwrap_or(line);
@@ -312,9 +324,13 @@ mod tests {
     use super::*;
 
     #[test]
-    fn a_command_is_recognized_behind_a_slip_and_a_password_is_not_taken_for_one() {
-        let takes_password =
-            |word| matches!(meant(word)[..], ["loginHSM" | "createUser" | "changePswd"]);
+    fn recognizes_misspelled_commands_but_not_passwords() {
+        let takes_password = |word| {
+            matches!(
+                likely_commands(word)[..],
+                ["loginHSM" | "createUser" | "changePswd"]
+            )
+        };
         for word in [
             "loginHSM",
             "loginHMS",
@@ -340,7 +356,7 @@ mod tests {
         ] {
             assert!(!takes_password(word), "{word}");
         }
-        assert_eq!(meant("listUser5"), [""; 0]);
+        assert_eq!(likely_commands("listUser5"), [""; 0]);
     }
 
     #[test]
@@ -348,7 +364,7 @@ mod tests {
         for (position, name) in names().enumerate() {
             assert!(
                 names().take(position).all(|other| other != name),
-                "{name} twice"
+                "{name} is listed twice"
             );
             assert!(
                 name.chars().all(|c| c.is_ascii_alphanumeric() || c == '_'),
@@ -373,21 +389,23 @@ mod tests {
             );
             assert!(passwords <= 1, "{}", command.name);
             assert!(command.description.ends_with('.'), "{}", command.name);
+
             let optional = |param: &&Param| param.kind.is_optional();
-            // A literal such as `-k` is known wherever it stands.
-            let is_placed = |param: &Param| {
+            // An optional literal such as `-k` can be recognized in any position.
+            let must_be_last = |param: &Param| {
                 optional(&param) && !matches!(param.kind, ParamKind::OptionalLiteral(_))
             };
             let first = command
                 .params
                 .iter()
-                .position(is_placed)
+                .position(must_be_last)
                 .unwrap_or(command.params.len());
             assert!(
                 command.params[first..].iter().all(|param| optional(&param)),
-                "{}: optional last",
+                "{}: optional parameters must come last",
                 command.name
             );
+
             for param in command.params {
                 let bracketed = param.syntax.starts_with('[') && param.syntax.ends_with(']');
                 assert_eq!(
@@ -402,7 +420,7 @@ mod tests {
     }
 
     #[test]
-    fn a_full_name_wins_over_longer_ones_and_short_words_match_over_all_names() {
+    fn candidates_match_by_full_name_or_case_sensitive_prefix() {
         assert_eq!(candidates("listU"), ["listUsers"]);
         assert_eq!(candidates("logout"), ["logoutHSM"]);
         assert_eq!(
@@ -414,7 +432,7 @@ mod tests {
     }
 
     #[test]
-    fn completion_offers_the_commands() {
+    fn completes_command_names() {
         assert_eq!(complete("lo"), ["loginHSM", "logoutHSM"]);
         assert_eq!(complete("help ch"), ["changePswd"]);
         assert_eq!(complete("shareK"), ["shareKey"]);

@@ -1,18 +1,20 @@
-//! A command in the middle of its run: what it has been given so far, and what it waits for.
+//! The state of a running command: the input it has received so far, and what it's waiting for.
 //!
-//! A command is a few functions, one for each [`Stage`]. Each is [replayed](replay) with the answers of its
-//! stage. What is for a later stage is put into [`Task::collected`].
+//! A command has one function for each [`Stage`]. A function that needs input returns, and is later
+//! [replayed](replay) with all the input for its stage. Data that a later stage needs goes in
+//! [`Task::collected`].
 //!
-//! A command that does not succeed says so in one of these ways:
+//! A function can signal failure in these ways:
 //!
-//! | where | its function returns | who prints and reports why | what follows |
+//! | Stage | Return value | Error is printed and reported by | What happens next |
 //! | --- | --- | --- | --- |
-//! | on a server | `Err(refusal)` | `run` | the question of the command, if it has one, or the next server |
-//! | elsewhere | `Err(refusal)` | `run` | the command ends |
-//! | on a server | [`Next::Failed`] | the function | the next server |
-//! | anywhere | [`Next::Stop`] | the function, by `commands::stop` | the command ends |
+//! | On a server | `Err(error)` | The `run` module | The failure prompt, or else the next server |
+//! | Any other | `Err(error)` | The `run` module | The command stops |
+//! | On a server | [`Next::Failed`] | The function | The next server |
+//! | Any | [`Next::Stop`] | The function, using `commands::reject` | The command stops |
 //!
-//! `Run::Once` has no server of its own. Its function calls `Cmu::fail` for what a server refuses, and stops.
+//! A [`Run::Once`] command has no server stages. If a server rejects one of its operations, it
+//! calls `Cmu::fail` and then stops.
 
 use std::fmt;
 
@@ -39,58 +41,62 @@ use crate::{
     secret::Secret,
 };
 
-/// A command with its progress.
+/// A running command and its progress.
 #[derive(Clone, Debug, PartialEq, Serialize, Deserialize)]
 pub(super) struct Task {
     pub request: Request,
     pub stage: Stage,
-    /// The answers so far, oldest first. Answers on a server are dropped when the next stage begins.
-    pub answers: Vec<Given>,
-    /// Number of answers from earlier stages.
-    pub earlier_answers: usize,
-    /// What it has from the servers so far, for rollBack and for what follows the last server.
+    /// The lines, files, and job results received so far, oldest first. Input from the password
+    /// stage or a server stage is dropped when that stage ends.
+    #[serde(rename = "answers")]
+    pub inputs: Vec<TaskInput>,
+    /// The number of entries in `inputs` that belong to earlier stages.
+    #[serde(rename = "earlier_answers")]
+    pub earlier_inputs: usize,
+    /// Data gathered from the servers so far, for `rollBack` or a later stage.
     pub collected: Vec<Collected>,
-    /// It has failed on a server.
+    /// Whether the command has failed on any server.
     pub failed: bool,
-    /// The latency of the present server has passed.
+    /// Whether the command has already waited out the current server's latency.
     pub waited: bool,
 }
 
-/// How far a command has come. The stages are in their order.
+/// The stages of a command, in the order that they run.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, Serialize, Deserialize)]
 #[serde(rename_all = "lowercase")]
 pub(super) enum Stage {
-    /// The hidden entries of `-hpswd`.
+    /// Prompts for the password if the command line has `-hpswd`.
     Password,
-    /// Before the CAUTION box and its question: what can be refused without a server, such as a file that cannot be
-    /// read.
+    /// Runs checks that don't need a server, such as reading input files. This comes before the
+    /// CAUTION box.
     Prepare,
-    /// After the answer to the CAUTION box and after the opening line, before the first server. A command that runs
-    /// once runs here.
+    /// Runs after the CAUTION box and the header line, but before the first server. A
+    /// [`Run::Once`] command does its work here.
     Before,
-    /// On this server, once its latency has passed.
+    /// Runs on the server with this index, after waiting out its latency.
     Server(usize),
-    /// After the last server.
+    /// Runs after the last server.
     After,
 }
 
-/// What a command waits for.
+/// What a suspended command needs in order to continue.
 #[derive(Clone, Debug, PartialEq, Serialize, Deserialize)]
 #[serde(rename_all = "lowercase")]
 pub(super) enum WaitsFor {
-    /// The answer at `Do you want to continue(y/n)?`.
+    /// An answer to `Do you want to continue(y/n)?`.
     Confirm,
-    /// The answer after a failure on a server: `Retry/Ignore/Abort?(R/I/A):` or `Retry/rollBack/Ignore?(R/B/I):`.
+    /// An answer to `Retry/Ignore/Abort?(R/I/A):` or `Retry/rollBack/Ignore?(R/B/I):`.
     Failure,
-    /// The answer of a slow server, which comes at `due`.
+    /// A slow server's response, which arrives at `due`.
     Latency { due: LabTime },
-    /// A line at a prompt of the command's own. A hidden one is not echoed, and is kept as a secret.
+    /// A line at a command-specific prompt. A hidden line isn't echoed, and is stored as a
+    /// [`Secret`].
     Line { prompt: String, hidden: bool },
-    /// The bytes of a file.
+    /// The contents of a file.
     Read { path: String },
-    /// The write of these bytes to a file.
+    /// The result of writing `bytes` to a file.
     Write { path: String, bytes: Bytes },
-    /// The answer to a cryptographic job.
+    /// The output of a cryptographic job.
     Job(Box<Job>),
 }
 
@@ -102,7 +108,7 @@ impl From<Need> for WaitsFor {
                 hidden: false,
             },
             Need::Read(path) => Self::Read { path },
-            Need::Digest { .. } => unreachable!("no CMU command asks for the digest of a file"),
+            Need::Digest { .. } => unreachable!("no CMU command requests a file digest"),
             Need::Write { path, bytes } => Self::Write {
                 path,
                 bytes: Bytes(bytes.0),
@@ -112,24 +118,26 @@ impl From<Need> for WaitsFor {
     }
 }
 
-pub(super) type Given = replay::Given<Remembered, Bytes>;
+/// One piece of input that a command has received, recorded so that it can be replayed.
+pub(super) type TaskInput = replay::Given<Recorded, Bytes>;
 
-/// What CMU records in addition to the usual answers.
+/// The CMU-specific values that a task records, in addition to lines, files, and job results.
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
 #[serde(rename_all = "lowercase")]
-pub(super) enum Remembered {
+pub(super) enum Recorded {
     /// A line that was entered at a hidden prompt.
     Secret(Secret),
-    /// The result of something that must not be done twice, such as an HSM's reply.
-    Kept(Bytes),
+    /// The result of a step that must not be repeated on replay, such as an HSM's response.
+    #[serde(rename = "kept")]
+    Cached(Bytes),
 }
 
-/// Why a command does not go on.
-pub(super) type Stop = replay::Stop<Refusal>;
+/// An early return from a stage function, either to wait for input or because it failed.
+pub(super) type Stop = replay::Stop<CommandError>;
 
-impl From<Refusal> for Stop {
-    fn from(refusal: Refusal) -> Self {
-        Self::Ended(refusal)
+impl From<CommandError> for Stop {
+    fn from(error: CommandError) -> Self {
+        Self::Ended(error)
     }
 }
 
@@ -139,7 +147,7 @@ impl From<HsmError> for Stop {
     }
 }
 
-/// Bytes, such as those of a file. They are saved as a text where they are one, or else as a list of numbers.
+/// Bytes that are saved as a string if they're valid UTF-8, and as a list of numbers otherwise.
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub(super) struct Bytes(pub Vec<u8>);
 
@@ -182,25 +190,25 @@ impl<'de> Visitor<'de> for BytesVisitor {
     }
 }
 
-/// What a command has from one server.
+/// An item that a command has gathered, along with the index of the server it came from.
 #[derive(Clone, Debug, PartialEq, Serialize, Deserialize)]
 pub(super) struct Collected {
     pub server: usize,
     pub item: Item,
 }
 
-/// Something from a server.
+/// Data from a server that a command holds on to for later.
 #[derive(Clone, Debug, PartialEq, Serialize, Deserialize)]
 #[serde(rename_all = "lowercase")]
 pub(super) enum Item {
-    /// A user that the command has deleted there.
+    /// A user that `deleteUser` has deleted, which `rollBack` can restore.
     User(User),
-    /// Bytes, such as a part of a file that is written after the last server.
+    /// Raw data, such as one server's share of a file that's written after the last server.
     Bytes(Bytes),
 }
 
 impl Collected {
-    /// Returns the bytes from a server; none where it has given a user.
+    /// Returns the item's bytes, or an empty slice if the item is a user.
     pub fn bytes(&self) -> &[u8] {
         match &self.item {
             Item::Bytes(Bytes(bytes)) => bytes,
@@ -209,30 +217,31 @@ impl Collected {
     }
 }
 
-/// What follows from one call of a command's function.
+/// What CMU should do after calling a stage function.
 #[derive(Debug)]
 pub(super) enum Next {
-    /// The stage is done; on a server the command has succeeded.
+    /// The stage succeeded, so move on to the next one.
     Done,
-    /// The command has not succeeded on this server, and has said so.
+    /// The command failed on this server and has already printed the error.
     Failed,
-    /// The utility asks a question of its own, or waits for a server.
+    /// Suspend the command at a prompt, or until a file, job, or server is ready.
     Wait(WaitsFor),
-    /// The command stops; it has said why. What follows the last server is left out.
+    /// Skip all remaining stages. The command has already printed the reason.
     Stop,
-    /// The utility ends with this status.
+    /// Exit CMU with this status.
     Exit(i32),
 }
 
-/// Why a command failed on one server: the id of the situation (`docs/reference/errors.md` 4) and the text after
-/// `failed: `.
+/// The reason that CMU or an HSM rejected a command.
 #[derive(Debug)]
-pub(super) struct Refusal {
+pub(super) struct CommandError {
+    /// The ID that events use for this kind of error (`docs/reference/errors.md` 4).
     pub id: &'static str,
+    /// The message to print. For a failure on a server, it follows `<command> failed: `.
     pub reason: String,
 }
 
-impl From<HsmError> for Refusal {
+impl From<HsmError> for CommandError {
     fn from(error: HsmError) -> Self {
         let reason = match error {
             HsmError::PasswordLength => wording::PASSWORD_LENGTH,
@@ -245,9 +254,9 @@ impl From<HsmError> for Refusal {
     }
 }
 
-impl Refusal {
-    /// Returns the same refusal under the id of a closer situation (`docs/reference/errors.md` 4).
-    pub fn called(self, id: &'static str) -> Self {
+impl CommandError {
+    /// Replaces the error's ID with a more specific one (`docs/reference/errors.md` 4).
+    pub fn with_id(self, id: &'static str) -> Self {
         Self { id, ..self }
     }
 }
@@ -257,62 +266,63 @@ impl Task {
         Self {
             request,
             stage: Stage::Password,
-            answers: Vec::new(),
-            earlier_answers: 0,
+            inputs: Vec::new(),
+            earlier_inputs: 0,
             collected: Vec::new(),
             failed: false,
             waited: false,
         }
     }
 
-    /// Moves to a stage, or to the same one again.
+    /// Starts a stage. Passing the current stage restarts it, for a retry.
     pub fn enter(&mut self, stage: Stage) {
         if matches!(self.stage, Stage::Password | Stage::Server(_)) {
-            self.answers.truncate(self.earlier_answers);
+            self.inputs.truncate(self.earlier_inputs);
         }
-        self.earlier_answers = self.answers.len();
+        self.earlier_inputs = self.inputs.len();
         self.stage = stage;
         self.waited = false;
     }
 
-    /// Returns the answers of the present stage.
-    pub fn stage_answers(&self) -> &[Given] {
-        &self.answers[self.earlier_answers..]
+    /// Returns the input received during the current stage.
+    pub fn stage_inputs(&self) -> &[TaskInput] {
+        &self.inputs[self.earlier_inputs..]
     }
 
-    /// Begins a call of the function of the present stage.
-    pub fn replay(&self) -> Replay<'_, Given> {
-        Replay::new(self.stage_answers())
+    /// Returns a replay of the current stage's input, from the beginning.
+    pub fn replay(&self) -> Replay<'_, TaskInput> {
+        Replay::new(self.stage_inputs())
     }
 
-    /// Returns the bytes of the files that it was given, in their order.
+    /// Returns the contents of the files received so far, in order. A file that was written counts
+    /// as empty.
     pub fn files(&self) -> Vec<&[u8]> {
-        self.answers
+        self.inputs
             .iter()
-            .filter_map(Given::file)
+            .filter_map(TaskInput::file)
             .flatten()
             .collect()
     }
 
-    pub fn with(mut self, answer: Given) -> Self {
-        self.answers.push(answer);
+    pub fn with_input(mut self, input: TaskInput) -> Self {
+        self.inputs.push(input);
         self
     }
 
-    /// Returns what a failure of the command asks.
+    /// Returns the prompt to show when this command fails on a server.
     pub fn failure_prompt(&self) -> FailurePrompt {
         match &self.request.command.run {
-            Run::Servers(servers) => servers.failure,
+            Run::Servers(stages) => stages.failure_prompt,
             Run::Once(_) => FailurePrompt::None,
         }
     }
 }
 
-/// One of the servers that a command runs on, with the connection to it.
+/// The server that a command is currently running on.
 pub(super) struct Target<'a> {
-    /// Number of the server.
+    /// The server's index, which is also the number that CMU prints for it.
     pub index: usize,
-    /// The utility is in server mode.
+    /// Whether CMU is in server mode, where this is the only target.
     pub server_mode: bool,
     pub connections: &'a mut Connections,
 }
@@ -322,7 +332,8 @@ impl Target<'_> {
         &self.connections.servers()[self.index]
     }
 
-    /// Returns true for the first server that a command runs on, where a notice about the whole command belongs.
+    /// Returns `true` if this is the first server that the command runs on. Use this to print a
+    /// notice only once per command.
     pub fn is_first(&self) -> bool {
         self.server_mode || self.index == 0
     }
@@ -336,7 +347,8 @@ impl Target<'_> {
             .perform(self.index, operation, &mut context.network)
     }
 
-    /// Reads from the server for a command.
+    /// Contacts the server for a read-only `command`, and returns its HSM for the caller to
+    /// inspect.
     pub fn read<'n>(
         &mut self,
         command: &str,
@@ -346,9 +358,9 @@ impl Target<'_> {
             .read(self.index, command, &mut context.network)
     }
 
-    /// Returns a user as the simulator knows it, for what is noted about an operation. The utility does not ask the
-    /// server for it, so no fault has an effect and no time passes.
-    pub fn known_user<'n>(
+    /// Looks up a user directly in the simulator's state. This doesn't contact the server, so it
+    /// takes no simulated time and doesn't trigger faults.
+    pub fn peek_user<'n>(
         &self,
         user_type: UserType,
         name: &str,
@@ -361,32 +373,38 @@ impl Target<'_> {
             .user(user_type, name)
     }
 
-    /// Returns who is logged in on the server, and its address, for what is noted about an operation.
+    /// Returns the program, user, and HSM to attribute an event on this server to.
     pub fn origin(&self, context: &Context) -> EventOrigin {
         let server = self.server();
-        let by = server
+        let username = server
             .logged_in(context.network.cluster)
             .map_or("", User::name)
             .to_owned();
         EventOrigin {
             program: PROGRAM,
-            by,
+            by: username,
             address: server.hostname.clone(),
             alone: self.server_mode,
             single: false,
         }
     }
 
-    /// Refuses if no user, or no officer, is logged in. The server is asked for that, so its faults have an effect, but
-    /// not one that is planned for a command.
-    pub fn require_login(&mut self, officer: bool, context: &mut Context) -> Result<(), HsmError> {
+    /// Checks that a user is logged in. If `officer_only` is set, the user must be a crypto
+    /// officer.
+    ///
+    /// This contacts the server, so faults apply, except those scheduled for a specific command.
+    pub fn require_login(
+        &mut self,
+        officer_only: bool,
+        context: &mut Context,
+    ) -> Result<(), HsmError> {
         self.read("", context)?;
         self.connections
-            .require_login(self.index, officer, &mut context.network)
+            .require_login(self.index, officer_only, &mut context.network)
     }
 }
 
-/// The answer at `Do you want to continue(y/n)?` (`docs/reference/cmu.md` 6.3).
+/// An answer to `Do you want to continue(y/n)?` (`docs/reference/cmu.md` 6.3).
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub(super) enum ConfirmAnswer {
     Yes,
@@ -403,8 +421,7 @@ impl ConfirmAnswer {
         }
     }
 
-    /// Returns the word by which events name the answer.
-    pub const fn word(self) -> &'static str {
+    pub const fn event_name(self) -> &'static str {
         match self {
             Self::Yes => "y",
             Self::No => "n",
@@ -413,7 +430,7 @@ impl ConfirmAnswer {
     }
 }
 
-/// The answer after a failure on one server (`docs/reference/cmu.md` 6.4).
+/// An answer to the prompt that follows a failure on a server (`docs/reference/cmu.md` 6.4).
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub(super) enum FailureAnswer {
     Retry,
@@ -423,8 +440,7 @@ pub(super) enum FailureAnswer {
 }
 
 impl FailureAnswer {
-    /// Returns the word by which events name the answer.
-    pub const fn word(self) -> &'static str {
+    pub const fn event_name(self) -> &'static str {
         match self {
             Self::Retry => "r",
             Self::Ignore => "i",
@@ -442,7 +458,7 @@ impl FailurePrompt {
         }
     }
 
-    /// Parses the answer; `None` for one that the question does not offer.
+    /// Parses an answer, or returns `None` if this prompt doesn't offer it.
     pub fn parse(self, line: &str) -> Option<FailureAnswer> {
         match (line.trim_matches(' '), self) {
             ("R" | "r", _) => Some(FailureAnswer::Retry),

@@ -1,4 +1,5 @@
-//! What CMU prints, where a source shows it. Texts that no source shows are in [`crate::inferred`].
+//! CMU output whose wording a public source confirms. Unconfirmed messages are in
+//! [`crate::inferred`].
 
 use dojo_base::clock::LabTime;
 
@@ -10,18 +11,19 @@ use crate::{
     inferred,
 };
 
-/// Returns the prompt of global mode, or of server mode on one server (`docs/reference/cmu.md` 4).
+/// Returns the main prompt for global mode or server mode (`docs/reference/cmu.md` 4).
 pub fn prompt(server_mode: Option<usize>) -> String {
     server_mode.map_or_else(|| "aws-cloudhsm>".to_owned(), |i| format!("server{i}>"))
 }
 
-/// First lines of the start-up (`docs/reference/cmu.md` 3.2).
-pub const START: &str = "Connecting to the server(s), it may take time\ndepending on the server(s) load, please wait...\n";
+/// The first lines that CMU prints at startup (`docs/reference/cmu.md` 3.2).
+pub const START: &str = "Connecting to the server(s), it may take time\n\
+                         depending on the server(s) load, please wait...\n";
 
-/// Cause of a failure to connect: the address does not answer (`docs/reference/host.md` 11.1).
+/// The cause of a connection failure when the HSM is unreachable (`docs/reference/host.md` 11.1).
 pub const TIMED_OUT: &str = "Connection timed out";
 
-/// The box in front of a command that must reach all nodes (`docs/reference/cmu.md` 6.1).
+/// The warning before a command that should run on every HSM (`docs/reference/cmu.md` 6.1).
 pub const CAUTION: &str = "\
 *************************CAUTION********************************
 This is a CRITICAL operation, should be done on all nodes in the
@@ -32,61 +34,66 @@ ensure this operation is executed on all nodes in the cluster.
 
 ";
 
-/// The question after the box; no blank at its end.
+/// The prompt after the CAUTION box. It has no trailing space.
 pub const CONFIRM: &str = "Do you want to continue(y/n)?";
 
-/// The reply to any other answer (`docs/reference/cmu.md` 6.3).
+/// Printed when the answer to [`CONFIRM`] isn't `y` or `n` (`docs/reference/cmu.md` 6.3).
 pub const INVALID_ANSWER: &str = "Invalid option, please type 'y' or 'n'\n\n";
 
-/// Returns the question after a failure of a command that asks (`docs/reference/cmu.md` 6.4).
-pub const fn retry(prompt: FailurePrompt) -> &'static str {
+/// Returns the text of the prompt that follows a failure on a server (`docs/reference/cmu.md` 6.4).
+pub const fn failure_prompt(prompt: FailurePrompt) -> &'static str {
     match prompt {
         FailurePrompt::RetryRollBackIgnore => "Retry/rollBack/Ignore?(R/B/I):",
         FailurePrompt::None | FailurePrompt::RetryIgnoreAbort => "Retry/Ignore/Abort?(R/I/A):",
     }
 }
 
-/// Hidden entry at login (`docs/reference/cmu.md` 6.6).
+/// The `-hpswd` prompt for `loginHSM` and `createUser` (`docs/reference/cmu.md` 6.6).
 pub const ENTER_PASSWORD: &str = "Enter password: ";
-/// First hidden entry of changePswd.
+/// The first `-hpswd` prompt for `changePswd`.
 pub const ENTER_NEW_PASSWORD: &str = "Enter new password: ";
-/// Second hidden entry of changePswd.
+/// The second `-hpswd` prompt for `changePswd`.
 pub const REENTER_NEW_PASSWORD: &str = "Re-enter new password: ";
 
-/// The certificate at `owner_cert_path` has not signed the cluster certificate (`docs/reference/cmu.md` 3.5).
-pub const FOREIGN_CERTIFICATE: &str = "Certificate ERROR: [Certificate signature failure]";
-/// Last line where a server is left without encryption (`docs/reference/cmu.md` 3.4).
+/// Printed when the certificate at `owner_cert_path` didn't sign the cluster certificate
+/// (`docs/reference/cmu.md` 3.5).
+pub const CERTIFICATE_SIGNATURE_FAILURE: &str =
+    "Certificate ERROR: [Certificate signature failure]";
+/// Printed last if any server's session is still unencrypted (`docs/reference/cmu.md` 3.4).
 pub const ENABLING_FAILED: &str = "Enabling E2E failed";
 
-/// Result of getCert (`docs/reference/cmu.md` 9.22).
+/// Printed after `getCert` has saved its file (`docs/reference/cmu.md` 9.22).
 pub const GET_CERT_SUCCESS: &str = "getCert Success";
-/// What syncUser says when the source has sent the user (`docs/reference/cmu.md` 9.20).
+/// Printed by `syncUser` after the source HSM has exported the user (`docs/reference/cmu.md` 9.20).
 pub const EXTRACTED: &str = "ExtractMaskedObject: 0x0 !";
-/// What syncUser says when the destination has taken the user.
+/// Printed by `syncUser` after the destination HSM has imported the user.
 pub const INSERTED: &str = "InsertMaskedObject: 0x0 !";
-/// What syncUser says when the destination has such a user (`docs/reference/errors.md` 1.12).
+/// Printed by `syncUser` if the destination already has the user (`docs/reference/errors.md` 1.12).
 pub const NOT_INSERTED: &str = "user already created, unable to insert object";
 
-/// Second line of a failure of createUser (`docs/reference/errors.md` 6).
+/// The second line of a `createUser` failure (`docs/reference/errors.md` 6).
 pub const CREATING_FAILED: &str = "creating user on server {i}({name}) failed";
-/// Second line of a failure of changePswd (`docs/reference/errors.md` 1.17).
+/// The second line of a `changePswd` failure (`docs/reference/errors.md` 1.17).
 pub const CHANGING_FAILED: &str = "Changing password on node {i}({name}) failed";
-/// Second line of a failure of deleteUser (`docs/reference/errors.md` 1.4). That most other commands have it too is
-/// inferred (`docs/reference/errors.md` 6).
+/// The second line of a `deleteUser` failure (`docs/reference/errors.md` 1.4). Its use for most
+/// other commands is inferred (`docs/reference/errors.md` 6).
 pub const FAILED_ON_SERVER: &str = "{cmd} failed on server {i}({name})";
-/// What opens server mode (`docs/reference/cmu.md` 9.3).
+/// Printed on entering server mode with an encrypted session (`docs/reference/cmu.md` 9.3).
 pub const SERVER_MODE: &str = "Server is in 'E2' mode...";
 
-/// A password outside 7 to 32 characters (`docs/reference/errors.md` 1.7).
+/// The error for a password that's too short or too long (`docs/reference/errors.md` 1.7).
 pub const PASSWORD_LENGTH: &str = "min pswd len 7 and max pswd len 32";
 
-/// Words of `quit` (`docs/reference/cmu.md` 9.5).
+/// Printed by `quit` (`docs/reference/cmu.md` 9.5).
 pub const DISCONNECTING: &str = "\ndisconnecting from servers, please wait...\n";
 
-/// Heading of the user table (`docs/reference/cmu.md` 9.9).
-pub const USERS_HEADING: &str = "    User Id             User Type       User Name                          MofnPubKey    LoginFailureCnt         2FA";
+/// The column headings for `listUsers` (`docs/reference/cmu.md` 9.9).
+pub const USERS_HEADING: &str = concat!(
+    "    User Id             User Type       User Name                          ",
+    "MofnPubKey    LoginFailureCnt         2FA",
+);
 
-/// Returns the line before a connection is tried, with the empty line before it.
+/// Formats the line printed before each connection attempt, with a leading blank line.
 pub fn connecting(server: &Server) -> String {
     let Server {
         name,
@@ -97,7 +104,7 @@ pub fn connecting(server: &Server) -> String {
     format!("\nConnecting to server '{name}': hostname '{hostname}', port {port}...\n")
 }
 
-/// Returns the line of a server that is connected.
+/// Formats the line printed after a successful connection.
 pub fn connected(server: &Server) -> String {
     let Server {
         name,
@@ -108,12 +115,12 @@ pub fn connected(server: &Server) -> String {
     format!("Connected to server '{name}': hostname '{hostname}', port {port}.\n")
 }
 
-/// Returns the line of a server with an encrypted session.
+/// Formats the line printed after end-to-end encryption is enabled on a server.
 pub fn encrypted(index: usize, server: &Server) -> String {
     format!("E2E enabled on server {index}({})\n", server.name)
 }
 
-/// Returns the lines of a missing trust anchor (`docs/reference/cmu.md` 3.4).
+/// Formats the error for a missing trust anchor file (`docs/reference/cmu.md` 3.4).
 pub fn missing_certificate(server: &Server) -> String {
     format!(
         "{},\npartition owner certificate not exist at given path",
@@ -121,22 +128,29 @@ pub fn missing_certificate(server: &Server) -> String {
     )
 }
 
-/// Returns the lines of a server whose session is not encrypted; `missing` where there is no certificate to verify
-/// with.
-pub fn unencrypted(index: usize, server: &Server, cause: &str, missing: bool) -> String {
-    let error = if missing {
+/// Formats the error for a server whose session couldn't be encrypted. `certificate_missing` adds a
+/// line for the case where there was no certificate to verify against.
+pub fn unencrypted(
+    index: usize,
+    server: &Server,
+    cause: &str,
+    certificate_missing: bool,
+) -> String {
+    let error = if certificate_missing {
         "Error: partition owner certificate doesn't exist at given path.\n"
     } else {
         ""
     };
     format!(
-        "{cause}\nServer {index}({}) is in unencrypted mode now...\nrunning in limited commands mode\n\
+        "{cause}\nServer {index}({}) is in unencrypted mode now...\n\
+         running in limited commands mode\n\
          {error}Failed to create client ssl ctx\nE2E Session failed: E2E setup failed\n",
         server.name
     )
 }
 
-/// Returns the lines of a failed connection, which ends the utility (`docs/reference/host.md` 11.1).
+/// Formats the error that CMU prints before it exits because a connection failed
+/// (`docs/reference/host.md` 11.1).
 pub fn connection_failed(server: &Server, cause: &str) -> String {
     let Server { hostname, port, .. } = server;
     format!(
@@ -145,44 +159,47 @@ pub fn connection_failed(server: &Server, cause: &str) -> String {
     )
 }
 
-/// Returns the result line of one server; in server mode it does not name the server.
+/// Formats the success line for one server. In server mode, the line doesn't name the server.
 pub fn success(command: &str, target: &Target) -> String {
-    match target.server_mode {
-        true => format!("{command} success"),
-        false => format!(
+    if target.server_mode {
+        format!("{command} success")
+    } else {
+        format!(
             "{command} success on server {}({})",
             target.index,
             target.server().name
-        ),
+        )
     }
 }
 
-/// Returns the first line of a failure.
-pub fn failed(command: &str, reason: &str, index: usize, server: &Server) -> String {
+/// Formats the `<command> failed: <reason>` line, without a trailing newline.
+pub fn failed_line(command: &str, reason: &str, index: usize, server: &Server) -> String {
     format!(
         "{command} failed: {}",
-        filled(reason, command, index, server)
+        fill_template(reason, command, index, server)
     )
 }
 
-/// Returns the lines of a failure on one server (`docs/reference/errors.md` 6).
-pub fn failure(
+/// Formats the one- or two-line message for a failure on a server (`docs/reference/errors.md` 6).
+pub fn failure_message(
     command: &str,
     second_line: Option<&str>,
     reason: &str,
     index: usize,
     server: &Server,
 ) -> String {
-    let first = failed(command, reason, index, server) + "\n";
-    second_line.map_or(first.clone(), |second| {
-        first + &filled(second, command, index, server) + "\n"
-    })
+    let mut lines = failed_line(command, reason, index, server) + "\n";
+    if let Some(template) = second_line {
+        lines += &fill_template(template, command, index, server);
+        lines.push('\n');
+    }
+    lines
 }
 
-/// Fills the keys of a text for a command and a server.
-fn filled(text: &str, command: &str, index: usize, server: &Server) -> String {
+/// Replaces the `{cmd}`, `{i}`, and `{name}` placeholders in `template`.
+fn fill_template(template: &str, command: &str, index: usize, server: &Server) -> String {
     inferred::fill(
-        text,
+        template,
         &[
             ("cmd", command),
             ("i", &index.to_string()),
@@ -191,62 +208,65 @@ fn filled(text: &str, command: &str, index: usize, server: &Server) -> String {
     )
 }
 
-/// Returns the line that opens createUser, with the words as typed.
-pub fn creating(user_type: &str, user: &str, nodes: usize) -> String {
+/// Formats the header line for `createUser`, which echoes the arguments as they were typed.
+pub fn create_user_header(user_type: &str, user: &str, nodes: usize) -> String {
     format!("Creating User {user}({user_type}) on {nodes} nodes\n")
 }
 
-/// Returns the line that opens deleteUser, with the words as typed.
-pub fn deleting(user_type: &str, user: &str, nodes: usize) -> String {
+/// Formats the header line for `deleteUser`, which echoes the arguments as they were typed.
+pub fn delete_user_header(user_type: &str, user: &str, nodes: usize) -> String {
     format!("Deleting user {user}({user_type}) on {nodes} nodes\n")
 }
 
-/// Returns the line that opens changePswd, with the words as typed.
-pub fn changing(user_type: &str, user: &str, nodes: usize) -> String {
+/// Formats the header line for `changePswd`, which echoes the arguments as they were typed.
+pub fn change_password_header(user_type: &str, user: &str, nodes: usize) -> String {
     format!("Changing password for {user}({user_type}) on {nodes} nodes\n")
 }
 
-/// Returns the lines above the users of one server.
-pub fn users_on(target: &Target, count: usize) -> String {
-    let (index, name) = (target.index, &target.server().name);
+/// Formats the lines above one server's rows in `listUsers`.
+pub fn users_header(target: &Target, count: usize) -> String {
+    let index = target.index;
+    let name = &target.server().name;
     format!("Users on server {index}({name}):\nNumber of users found:{count}\n\n{USERS_HEADING}\n")
 }
 
-/// Returns the row of one user; `"%10u%14s%-16s%-31s%12s%16u%17s\n"` in the notation of `docs/reference/cmu.md` 9.9.
+/// Formats one `listUsers` row, using the layout `"%10u%14s%-16s%-31s%12s%16u%17s\n"` from
+/// `docs/reference/cmu.md` 9.9.
 pub fn user_row(user: &User) -> String {
-    let yes = |set| if set { "YES" } else { "NO" };
+    let yes_no = |value| if value { "YES" } else { "NO" };
+
+    // A full HSM has about a thousand rows, and `format!` is several times slower than this.
     let mut row = String::with_capacity(128);
-    right(&mut row, &user.id().to_string(), 10);
-    right(&mut row, "", 14);
-    left(&mut row, user_type_word(user.user_type()), 16);
-    left(&mut row, user.name(), 31);
-    right(&mut row, yes(user.has_quorum_key()), 12);
-    right(&mut row, &user.login_failures().to_string(), 16);
-    right(&mut row, yes(user.has_two_factor()), 17);
+    push_right_aligned(&mut row, &user.id().to_string(), 10);
+    push_right_aligned(&mut row, "", 14);
+    push_left_aligned(&mut row, user_type_word(user.user_type()), 16);
+    push_left_aligned(&mut row, user.name(), 31);
+    push_right_aligned(&mut row, yes_no(user.has_quorum_key()), 12);
+    push_right_aligned(&mut row, &user.login_failures().to_string(), 16);
+    push_right_aligned(&mut row, yes_no(user.has_two_factor()), 17);
     row.push('\n');
     row
 }
 
-/// Writes a word at the right end of a column. A full HSM has a thousand rows, and `format!` is several times slower.
-fn right(row: &mut String, word: &str, width: usize) {
-    blanks(row, word, width);
-    row.push_str(word);
+fn push_right_aligned(row: &mut String, text: &str, width: usize) {
+    push_padding(row, text, width);
+    row.push_str(text);
 }
 
-/// Writes a word at the left end of a column.
-fn left(row: &mut String, word: &str, width: usize) {
-    row.push_str(word);
-    blanks(row, word, width);
+fn push_left_aligned(row: &mut String, text: &str, width: usize) {
+    row.push_str(text);
+    push_padding(row, text, width);
 }
 
-fn blanks(row: &mut String, word: &str, width: usize) {
-    const BLANKS: &str = "                                ";
-    let missing = width.saturating_sub(word.chars().count());
-    row.push_str(&BLANKS[..missing.min(BLANKS.len())]);
+/// Appends the spaces needed to pad `text` to `width` characters, up to a maximum of 32.
+fn push_padding(row: &mut String, text: &str, width: usize) {
+    const SPACES: &str = "                                ";
+    let padding = width.saturating_sub(text.chars().count());
+    row.push_str(&SPACES[..padding.min(SPACES.len())]);
 }
 
-/// Returns the two lines of `info server`; rows are `"%-8u%-24s%-16s%-8u%-16s%-24s%s\n"` in the notation of
-/// `docs/reference/cmu.md` 9.2.
+/// Formats the heading and row for `info server`, using the layout
+/// `"%-8u%-24s%-16s%-8u%-16s%-24s%s\n"` from `docs/reference/cmu.md` 9.2.
 pub fn server_info(
     index: usize,
     server: &Server,
@@ -254,43 +274,39 @@ pub fn server_info(
     user: Option<&User>,
     connected: bool,
 ) -> String {
-    let login = user.map_or_else(
-        || inferred::NOT_LOGGED_IN_STATE.to_owned(),
-        |user| {
-            format!(
-                "Logged in as '{}({})'",
-                user.name(),
-                user_type_word(user.user_type())
-            )
-        },
-    );
+    let login = match user {
+        Some(user) => format!(
+            "Logged in as '{}({})'",
+            user.name(),
+            user_type_word(user.user_type())
+        ),
+        None => inferred::NOT_LOGGED_IN_STATE.to_owned(),
+    };
     let state = if connected {
         "Connected"
     } else {
         inferred::NOT_CONNECTED
     };
+
     let mut row = String::from(SERVER_INFO_HEADING);
-    let (number, port) = (index.to_string(), server.port.to_string());
-    for (word, width) in [
-        (&*number, 8),
-        (&server.name, 24),
-        (&server.hostname, 16),
-        (&port, 8),
-        (state, 16),
-        (partition, 24),
-    ] {
-        left(&mut row, word, width);
-    }
+    push_left_aligned(&mut row, &index.to_string(), 8);
+    push_left_aligned(&mut row, &server.name, 24);
+    push_left_aligned(&mut row, &server.hostname, 16);
+    push_left_aligned(&mut row, &server.port.to_string(), 8);
+    push_left_aligned(&mut row, state, 16);
+    push_left_aligned(&mut row, partition, 24);
     row + &login + "\n"
 }
 
-/// Heading of `info server`.
-const SERVER_INFO_HEADING: &str = "Id      Name                    Hostname         Port   State           Partition               LoginState\n";
+const SERVER_INFO_HEADING: &str = concat!(
+    "Id      Name                    Hostname         Port   State           ",
+    "Partition               LoginState\n",
+);
 
-/// Question for the file with the signatures of a second factor (`docs/reference/cmu.md` 9.10.1).
+/// The `-2fa` prompt for the signed authentication data file (`docs/reference/cmu.md` 9.10.1).
 pub const ENTER_FILENAME: &str = "Enter filename:";
 
-/// Returns what is printed once the file of a second factor is written.
+/// Formats the signing instructions that `-2fa` prints after writing the authentication data file.
 pub fn authentication_data(path: &str) -> String {
     format!(
         "Authentication data written to: \"{path}\"\n\
@@ -302,7 +318,8 @@ pub fn authentication_data(path: &str) -> String {
     )
 }
 
-/// Returns the text of that file: the id of each HSM with its digest (`docs/reference/cmu.md` 9.10.1).
+/// Formats the authentication data file from pairs of an HSM ID and a Base64 digest
+/// (`docs/reference/cmu.md` 9.10.1).
 pub fn authentication_file(data: &[(String, String)]) -> String {
     let entry = |(hsm, digest): &(String, String)| {
         format!(
@@ -316,12 +333,13 @@ pub fn authentication_file(data: &[(String, String)]) -> String {
     )
 }
 
-/// Returns the line that opens setMValue (`docs/reference/cmu.md` 9.24), with the words as typed.
-pub fn setting_m_value(m: &str, service: &str, nodes: usize) -> String {
+/// Formats the header line for `setMValue`, which echoes the arguments as they were typed
+/// (`docs/reference/cmu.md` 9.24).
+pub fn set_m_value_header(m: &str, service: &str, nodes: usize) -> String {
     format!("Setting M Value({m}) for {service} on {nodes} nodes\n")
 }
 
-/// Returns the line of getMValue (`docs/reference/cmu.md` 9.25).
+/// Formats one server's line for `getMValue` (`docs/reference/cmu.md` 9.25).
 pub fn m_value(service: Service, index: usize, value: u32) -> String {
     let name = match service {
         Service::Users => "USER_MGMT",
@@ -333,8 +351,8 @@ pub fn m_value(service: Service, index: usize, value: u32) -> String {
     )
 }
 
-/// Returns the lines of a token (`docs/reference/cmu.md` 9.26).
-pub fn token(token: &Token, hsm: &Hsm) -> String {
+/// Formats a quorum token's details for `getToken` and `listTokens` (`docs/reference/cmu.md` 9.26).
+pub fn token_details(token: &Token, hsm: &Hsm) -> String {
     let user = hsm.user_by_id(token.user()).map_or("", User::name);
     format!(
         "Token:\nId:{}\nService:{}\nNode:{}\nKey Handle:{}\nUser:{user}\n",
@@ -345,43 +363,51 @@ pub fn token(token: &Token, hsm: &Hsm) -> String {
     )
 }
 
-/// Returns the block of one server of listTokens (`docs/reference/cmu.md` 9.28).
-pub fn tokens(index: usize, name: &str, hsm: &Hsm, now: LabTime) -> String {
-    let (tokens, rule) = (hsm.tokens(), "=".repeat(21));
+/// Formats one server's section of `listTokens` (`docs/reference/cmu.md` 9.28).
+pub fn token_list(index: usize, name: &str, hsm: &Hsm, now: LabTime) -> String {
+    let tokens = hsm.tokens();
+    let rule = "=".repeat(21);
+
     let mut block = format!("\n{rule}\n    Server {index}({name})\n{rule}\n");
-    for (number, one) in tokens.iter().enumerate() {
-        block += &format!("-------- Token - {number} ----------\n{}", token(one, hsm));
+    for (number, token) in tokens.iter().enumerate() {
         block += &format!(
-            "Token Validity: {} sec\nRequired num of approvers : {}\nCurrent num of approvals : {}\n",
-            one.seconds_left(now),
-            hsm.m_value(one.service()),
-            one.approvers().len()
+            "-------- Token - {number} ----------\n{}",
+            token_details(token, hsm)
         );
-        for (number, approver) in one.approvers().iter().enumerate() {
+        block += &format!(
+            "Token Validity: {} sec\n\
+             Required num of approvers : {}\n\
+             Current num of approvals : {}\n",
+            token.seconds_left(now),
+            hsm.m_value(token.service()),
+            token.approvers().len()
+        );
+        for (number, approver) in token.approvers().iter().enumerate() {
             block += &format!("Approver-{number}: {approver}\n");
         }
     }
     block + &format!("Num of tokens = {}\n", tokens.len())
 }
 
-/// Last lines of listTokens.
+/// Printed at the end of `listTokens` if it succeeded on every server.
 pub const TOKENS_LISTED: &str = "\nlistTokens success\n";
 
-/// Returns the line that opens getHSMInfo (`docs/reference/cmu.md` 9.21).
-pub fn getting_hsm_info(nodes: usize) -> String {
+/// Formats the header line for `getHSMInfo` (`docs/reference/cmu.md` 9.21).
+pub fn hsm_info_header(nodes: usize) -> String {
     format!("Getting HSM Info on {nodes} nodes\n")
 }
 
-/// Returns the block of one server of getHSMInfo (`docs/reference/cmu.md` 9.21), with an empty line between servers.
+/// Formats one server's section of `getHSMInfo`, with a blank line between servers
+/// (`docs/reference/cmu.md` 9.21).
 pub fn hsm_info(target: &Target, serial: &str) -> String {
     let index = target.index;
-    let between = if index > 0 && !target.server_mode {
+    let separator = if index > 0 && !target.server_mode {
         "\n"
     } else {
         ""
     };
     format!(
-        "{between}                *** Server {index} HSM Info ***\n\n{}",
+        "{separator}                *** Server {index} HSM Info ***\n\n{}",
         hardware_lines(serial)
     )
 }

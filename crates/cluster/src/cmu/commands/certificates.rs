@@ -1,13 +1,14 @@
-//! `getCert` (`docs/reference/cmu.md` 9.22): saves a certificate of the server of server mode to a file.
+//! The `getCert` command, which saves one of the selected server's certificates to a file
+//! (`docs/reference/cmu.md` 9.22).
 
 use dojo_base::event::ToolEvent;
 
-use super::{file_failure, param, stop};
+use super::{file_error, param, reject};
 use crate::{
     assets,
     cmu::{
         CmuCommand, Context, ParamKind, line,
-        table::{Availability, Run, Servers},
+        table::{Availability, Run, ServerStages},
         task::{Next, Stop, Target, Task},
         wording,
     },
@@ -26,25 +27,23 @@ pub static GET_CERT: CmuCommand = CmuCommand {
         ),
     ],
     description: inferred::HELP_GET_CERT,
-    limited: true,
-    availability: Availability::RefusedInGlobalMode,
-    run: Run::Servers(Servers {
+    works_unencrypted: true,
+    availability: Availability::RejectedInGlobalMode,
+    run: Run::Servers(ServerStages {
         each: get_cert,
-        ..Servers::PLAIN
+        ..ServerStages::DEFAULT
     }),
-    ..CmuCommand::PLAIN
+    ..CmuCommand::DEFAULT
 };
 
-/// Reads the certificate from the server, and asks for it to be written.
 fn get_cert(target: &mut Target, task: &mut Task, context: &mut Context) -> Result<Next, Stop> {
     let request = &task.request;
-    let (mut replay, path, number) = (
-        task.replay(),
-        request.word(0),
-        line::number(request.word(1)),
-    );
+    let mut replay = task.replay();
+    let path = request.word(0);
+    let number = line::number(request.word(1));
+
+    // Contact the server only on the first call. On a replay, the file is already written.
     let mut bytes = Vec::new();
-    // The server is asked once. In a later call the file is written already.
     if replay.is_caught_up() {
         let kind = number
             .and_then(CertificateKind::from_number)
@@ -53,35 +52,39 @@ fn get_cert(target: &mut Target, task: &mut Task, context: &mut Context) -> Resu
             .read(request.command.name, context)?
             .certificate(kind)
             .ok_or(HsmError::NoCertificate)?;
-        let own = context.network.cluster.own_trust_anchor();
-        let signed = context
-            .network
-            .cluster
-            .certificate()
-            .filter(|_| kind == CertificateKind::Cluster);
-        if own.is_some() && kind == CertificateKind::Cluster && signed.is_none() {
+
+        let custom_trust_anchor = context.network.cluster.own_trust_anchor();
+        let custom_certificate = match kind {
+            CertificateKind::CustomerRoot => custom_trust_anchor,
+            CertificateKind::Cluster => context.network.cluster.certificate(),
+            _ => None,
+        };
+        if kind == CertificateKind::Cluster
+            && custom_trust_anchor.is_some()
+            && custom_certificate.is_none()
+        {
             context.console.not_simulated(
-                "HSM Dojo can't produce this cluster's certificate because it must be signed by your CA, and HSM Dojo \
-                 doesn't have your CA's private key. No file was saved.",
+                "HSM Dojo can't produce this cluster's certificate because it must be signed by \
+                 your CA, and HSM Dojo doesn't have your CA's private key. No file was saved.",
             );
             return Ok(Next::Stop);
         }
-        let own = own
-            .filter(|_| kind == CertificateKind::CustomerRoot)
-            .or(signed);
-        let Some(text) = own
+
+        let Some(text) = custom_certificate
             .or(assets::installed(&name))
             .or_else(|| context.certificates?.text(&name))
         else {
-            context
-                .console
-                .notice("HSM Dojo is still loading its certificates, so no file was saved. Try again in a moment.");
+            context.console.notice(
+                "HSM Dojo is still loading its certificates, so no file was saved. Try again in a \
+                 moment.",
+            );
             return Ok(Next::Stop);
         };
         bytes = text.into();
     }
+
     if !replay.write(path, bytes)? {
-        return Ok(stop(request, &file_failure("file-write", path), context));
+        return Ok(reject(request, &file_error("file-write", path), context));
     }
     context.console.line(wording::GET_CERT_SUCCESS);
     context.console.report(ToolEvent::CertificateSaved {

@@ -1,17 +1,18 @@
-//! `enable_e2e` (`docs/reference/cmu.md` 9.6), and what it shares with the start of the utility.
+//! The `enable_e2e` command (`docs/reference/cmu.md` 9.6), and the encryption steps that it shares
+//! with CMU's startup.
 
 use dojo_base::{
     diagnosis::{self, Expected},
     event::ToolEvent,
 };
 
-use super::refused;
+use super::report_rejected_request;
 use crate::{
     client::Encryption,
     cmu::{
         Cmu, CmuCommand, Context, Request,
-        table::{Run, Servers},
-        task::{Next, Refusal, Stop, Target, Task},
+        table::{Run, ServerStages},
+        task::{CommandError, Next, Stop, Target, Task},
         wording,
     },
     inferred,
@@ -20,43 +21,46 @@ use crate::{
 pub static ENABLE_E2E: CmuCommand = CmuCommand {
     name: "enable_e2e",
     description: inferred::HELP_ENABLE_E2E,
-    limited: true,
-    run: Run::Servers(Servers {
+    works_unencrypted: true,
+    run: Run::Servers(ServerStages {
         each: enable,
         after: finish,
-        ..Servers::PLAIN
+        ..ServerStages::DEFAULT
     }),
-    ..CmuCommand::PLAIN
+    ..CmuCommand::DEFAULT
 };
 
 fn enable(target: &mut Target, task: &mut Task, context: &mut Context) -> Result<Next, Stop> {
     let file = task.replay().read(&target.server().owner_cert_path)?;
-    Ok(if encrypt(target, file, context)? {
-        Next::Done
+    if encrypt(target, file, context)? {
+        Ok(Next::Done)
     } else {
-        Next::Failed
-    })
+        Ok(Next::Failed)
+    }
 }
 
 fn finish(_: &mut Cmu, task: &mut Task, context: &mut Context) -> Result<Next, Stop> {
-    conclude(&task.request, task.failed, context);
+    report_outcome(&task.request, task.failed, context);
     Ok(Next::Done)
 }
 
-/// Encrypts the session with a server, and prints how that went. Returns true if it is encrypted now.
+/// Tries to encrypt a server's session using its trust anchor `file`, and prints the outcome.
+/// Returns `true` if the session is now encrypted.
 pub fn encrypt(
     target: &mut Target,
     file: Option<&[u8]>,
     context: &mut Context,
-) -> Result<bool, Refusal> {
+) -> Result<bool, CommandError> {
     let encryption = target
         .connections
         .encrypt(target.index, file, &mut context.network)?;
-    let (index, server) = (target.index, target.server());
+
+    let index = target.index;
+    let server = target.server();
     let lines = match encryption {
         Encryption::Established => wording::encrypted(index, server),
         Encryption::WrongTrustAnchor => {
-            wording::unencrypted(index, server, wording::FOREIGN_CERTIFICATE, false)
+            wording::unencrypted(index, server, wording::CERTIFICATE_SIGNATURE_FAILURE, false)
         }
         Encryption::NotACertificate => {
             wording::unencrypted(index, server, inferred::NOT_A_CERTIFICATE, true)
@@ -66,6 +70,8 @@ pub fn encrypt(
         }
     };
     context.console.print(&lines);
+
+    // Explain a bad file only once, even if several servers use it.
     let path = &server.owner_cert_path;
     let is_repeat = !target.is_first()
         && target.connections.servers()[..index]
@@ -79,11 +85,12 @@ pub fn encrypt(
     Ok(encryption == Encryption::Established)
 }
 
-/// Says, once and at the end, whether a server was left without encryption (`docs/reference/cmu.md` 3.4).
-pub fn conclude(request: &Request, failed: bool, context: &mut Context) {
+/// Reports the overall outcome after the last server, and prints an error if any session is still
+/// unencrypted (`docs/reference/cmu.md` 3.4).
+pub fn report_outcome(request: &Request, failed: bool, context: &mut Context) {
     if failed {
         context.console.line(wording::ENABLING_FAILED);
-        refused(request, "certificate", context);
+        report_rejected_request(request, "certificate", context);
     } else {
         context.console.report(ToolEvent::E2eEnabled);
     }

@@ -1,6 +1,6 @@
-//! `help` (`docs/reference/cmu.md` 9.1).
+//! The `help` command (`docs/reference/cmu.md` 9.1).
 
-use super::{ambiguous, unknown};
+use super::{print_ambiguous, print_unknown};
 use crate::{
     cmu::{
         COMMANDS, Cmu, CmuCommand, Context, Param, ParamKind, table,
@@ -18,9 +18,9 @@ pub static HELP: CmuCommand = CmuCommand {
         kind: ParamKind::OptionalCommandName,
     }],
     description: inferred::HELP_HELP,
-    limited: true,
+    works_unencrypted: true,
     run: Run::Once(help),
-    ..CmuCommand::PLAIN
+    ..CmuCommand::DEFAULT
 };
 
 fn help(cmu: &mut Cmu, task: &mut Task, context: &mut Context) -> Result<Next, Stop> {
@@ -32,26 +32,28 @@ fn help(cmu: &mut Cmu, task: &mut Task, context: &mut Context) -> Result<Next, S
 }
 
 fn list(context: &mut Context) {
-    let listed = COMMANDS
-        .iter()
-        .filter(|command| command.availability != Availability::UnknownInGlobalMode);
-    listed.for_each(|command| context.console.line(command.name));
+    for command in COMMANDS {
+        if command.availability != Availability::UnknownInGlobalMode {
+            context.console.line(command.name);
+        }
+    }
 }
 
 fn help_on(word: &str, server_mode: bool, context: &mut Context) {
     let candidates = table::candidates(word);
     match candidates.as_slice() {
-        [] => unknown(word, context),
+        [] => print_unknown(word, context),
         [name] => match table::find(name) {
             Some(command) if command.exists(server_mode) => describe(command, context),
-            _ => unknown(word, context),
+            _ => print_unknown(word, context),
         },
-        _ => ambiguous(word, &candidates, context),
+        _ => print_ambiguous(word, &candidates, context),
     }
 }
 
 fn describe(command: &CmuCommand, context: &mut Context) {
     context.console.line(&command.syntax());
+
     let arguments: Vec<&str> = command
         .params
         .iter()
@@ -59,10 +61,11 @@ fn describe(command: &CmuCommand, context: &mut Context) {
         .collect();
     if !arguments.is_empty() {
         context.console.line(inferred::HELP_ARGUMENTS);
-        arguments
-            .into_iter()
-            .for_each(|line| context.console.line(line));
+        for line in arguments {
+            context.console.line(line);
+        }
     }
+
     context.console.line(inferred::HELP_DESCRIPTION);
     context.console.line(command.description);
 }

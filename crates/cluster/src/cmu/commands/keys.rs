@@ -1,4 +1,5 @@
-//! The commands about keys (`docs/reference/cmu.md` 9.13 to 9.19). This utility makes none.
+//! Commands that inspect, change, and copy existing keys (`docs/reference/cmu.md` 9.13 to 9.19).
+//! CMU can't create keys.
 
 use dojo_base::event::{HsmChange, ToolEvent};
 
@@ -7,7 +8,7 @@ use crate::{
     client::{event_about, key_event},
     cmu::{
         Cmu, CmuCommand, Context, PROGRAM, Param, ParamKind, Request, line,
-        table::{Availability, Run, Servers},
+        table::{Availability, Run, ServerStages},
         task::{Bytes, Collected, Item, Next, Stop, Target, Task},
         wording,
     },
@@ -17,6 +18,9 @@ use crate::{
     },
     inferred, key_text,
 };
+
+/// The user ID that makes `findAllKeys` list every user's keys.
+const ALL_USERS: u32 = 0;
 
 const KEY: Param = param(ParamKind::Number, "<key handle>", inferred::HELP_ARG_KEY);
 const ATTRIBUTE: Param = param(
@@ -31,11 +35,11 @@ const OUTPUT: Param = param(
     inferred::HELP_ARG_OUTPUT,
 );
 
-/// What the commands that show keys have in common.
-const SHOWING: Servers = Servers {
+/// The stages shared by commands that print key information or write it to an output file.
+const KEY_QUERY_STAGES: ServerStages = ServerStages {
     before: synchronize,
-    after: save,
-    ..Servers::PLAIN
+    after: write_output_file,
+    ..ServerStages::DEFAULT
 };
 
 pub static FIND_ALL_KEYS: CmuCommand = CmuCommand {
@@ -50,12 +54,12 @@ pub static FIND_ALL_KEYS: CmuCommand = CmuCommand {
         OUTPUT,
     ],
     description: inferred::HELP_FIND_ALL_KEYS,
-    run: Run::Servers(Servers {
+    run: Run::Servers(ServerStages {
         each: find_all_keys,
         second_line: None,
-        ..SHOWING
+        ..KEY_QUERY_STAGES
     }),
-    ..CmuCommand::PLAIN
+    ..CmuCommand::DEFAULT
 };
 
 pub static GET_KEY_INFO: CmuCommand = CmuCommand {
@@ -73,11 +77,11 @@ pub static GET_KEY_INFO: CmuCommand = CmuCommand {
         OUTPUT,
     ],
     description: inferred::HELP_GET_KEY_INFO,
-    run: Run::Servers(Servers {
+    run: Run::Servers(ServerStages {
         each: key_info,
-        ..SHOWING
+        ..KEY_QUERY_STAGES
     }),
-    ..CmuCommand::PLAIN
+    ..CmuCommand::DEFAULT
 };
 
 pub static GET_ATTRIBUTE: CmuCommand = CmuCommand {
@@ -91,11 +95,11 @@ pub static GET_ATTRIBUTE: CmuCommand = CmuCommand {
         },
     ],
     description: inferred::HELP_GET_ATTRIBUTE,
-    run: Run::Servers(Servers {
+    run: Run::Servers(ServerStages {
         each: get_attribute,
-        ..SHOWING
+        ..KEY_QUERY_STAGES
     }),
-    ..CmuCommand::PLAIN
+    ..CmuCommand::DEFAULT
 };
 
 pub static LIST_ATTRIBUTES: CmuCommand = CmuCommand {
@@ -107,7 +111,7 @@ pub static LIST_ATTRIBUTES: CmuCommand = CmuCommand {
     }],
     description: inferred::HELP_LIST_ATTRIBUTES,
     run: Run::Once(list_attributes),
-    ..CmuCommand::PLAIN
+    ..CmuCommand::DEFAULT
 };
 
 pub static SET_ATTRIBUTE: CmuCommand = CmuCommand {
@@ -119,13 +123,13 @@ pub static SET_ATTRIBUTE: CmuCommand = CmuCommand {
     ],
     description: inferred::HELP_SET_ATTRIBUTE,
     before_caution: Some(""),
-    run: Run::Servers(Servers {
+    run: Run::Servers(ServerStages {
         before: synchronize,
         each: set_attribute,
         prints_success: true,
-        ..Servers::PLAIN
+        ..ServerStages::DEFAULT
     }),
-    ..CmuCommand::PLAIN
+    ..CmuCommand::DEFAULT
 };
 
 pub static SHARE_KEY: CmuCommand = CmuCommand {
@@ -141,13 +145,13 @@ pub static SHARE_KEY: CmuCommand = CmuCommand {
     ],
     description: inferred::HELP_SHARE_KEY,
     before_caution: Some(""),
-    run: Run::Servers(Servers {
+    run: Run::Servers(ServerStages {
         before: synchronize,
         each: share_key,
         prints_success: true,
-        ..Servers::PLAIN
+        ..ServerStages::DEFAULT
     }),
-    ..CmuCommand::PLAIN
+    ..CmuCommand::DEFAULT
 };
 
 pub static SYNC_KEY: CmuCommand = CmuCommand {
@@ -160,12 +164,12 @@ pub static SYNC_KEY: CmuCommand = CmuCommand {
         },
     ],
     description: inferred::HELP_SYNC_KEY,
-    availability: Availability::RefusedInGlobalMode,
+    availability: Availability::RejectedInGlobalMode,
     run: Run::Once(sync_key),
-    ..CmuCommand::PLAIN
+    ..CmuCommand::DEFAULT
 };
 
-/// Returns a parameter that is a number.
+/// Returns the value of a numeric argument, which the parser has already validated.
 fn number(request: &Request, param: usize) -> u32 {
     line::number(request.word(param)).unwrap_or_default()
 }
@@ -178,38 +182,35 @@ fn synchronize(_: &mut Cmu, _: &mut Task, context: &mut Context) -> Result<Next,
     Ok(Next::Done)
 }
 
-/// Prints a text, or keeps it for the file that the command names.
-fn show(text: String, target: &Target, task: &mut Task, context: &mut Context) {
-    match task.request.optional(ParamKind::OptionalFile) {
-        Some(_) => task.collected.push(Collected {
+/// Prints `text`, or collects it for [`write_output_file`] if the command has an output file.
+fn output(text: String, target: &Target, task: &mut Task, context: &mut Context) {
+    if task.request.optional(ParamKind::OptionalFile).is_some() {
+        task.collected.push(Collected {
             server: target.index,
             item: Item::Bytes(Bytes(text.into_bytes())),
-        }),
-        None => context.console.print(&text),
+        });
+    } else {
+        context.console.print(&text);
     }
 }
 
-/// Writes what was kept. A command that has failed everywhere leaves the file as it is.
-fn save(_: &mut Cmu, task: &mut Task, _: &mut Context) -> Result<Next, Stop> {
-    if let Some(path) = task
-        .request
-        .optional(ParamKind::OptionalFile)
-        .filter(|_| !task.collected.is_empty())
+/// Writes the collected output. If the command failed on every server, the file is left untouched.
+fn write_output_file(_: &mut Cmu, task: &mut Task, _: &mut Context) -> Result<Next, Stop> {
+    if let Some(path) = task.request.optional(ParamKind::OptionalFile)
+        && !task.collected.is_empty()
     {
-        write_file(
-            &mut task.replay(),
-            path,
-            task.collected
-                .iter()
-                .flat_map(Collected::bytes)
-                .copied()
-                .collect(),
-        )?;
+        let bytes = task
+            .collected
+            .iter()
+            .flat_map(Collected::bytes)
+            .copied()
+            .collect();
+        write_file(&mut task.replay(), path, bytes)?;
     }
     Ok(Next::Done)
 }
 
-/// Reads from a server, and returns its device with the session.
+/// Contacts the server for the current command, and returns its HSM and CMU's session on it.
 fn read<'c>(
     target: &mut Target,
     task: &Task,
@@ -228,15 +229,19 @@ fn find_all_keys(
     task: &mut Task,
     context: &mut Context,
 ) -> Result<Next, Stop> {
-    let (id, with_hash) = (number(&task.request, 0), task.request.word(1) == "1");
+    let user_id = number(&task.request, 0);
+    let with_hash = task.request.word(1) == "1";
     let heading = format!(
         "Keys on server {}({}):\n",
         target.index,
         target.server().name
     );
-    let listed =
-        read(target, task, context).and_then(|(hsm, session)| keys_of(hsm, session, id, with_hash));
-    let listed = listed.inspect_err(|_| context.console.print(&heading))?;
+
+    // The heading is printed even if the command fails.
+    let listing = read(target, task, context)
+        .and_then(|(hsm, session)| format_key_list(hsm, session, user_id, with_hash))
+        .inspect_err(|_| context.console.print(&heading))?;
+
     let success = wording::success(FIND_ALL_KEYS.name, target) + "\n";
     if task.request.optional(ParamKind::OptionalFile).is_some() {
         context.console.print(&success);
@@ -246,7 +251,7 @@ fn find_all_keys(
     } else {
         "\n"
     };
-    show(heading + &listed + &success + gap, target, task, context);
+    output(heading + &listing + &success + gap, target, task, context);
     context.console.report(ToolEvent::KeysListed {
         program: PROGRAM,
         verbose: with_hash,
@@ -254,32 +259,37 @@ fn find_all_keys(
     Ok(Next::Done)
 }
 
-/// Returns the lines about the keys of a user; of all users for the id 0.
-fn keys_of(
+/// Formats the `findAllKeys` listing for one user, or for [`ALL_USERS`]. Each handle is marked
+/// `(o)` for owned or `(s)` for shared.
+fn format_key_list(
     hsm: &Hsm,
     session: SessionHandle,
-    id: u32,
+    user_id: u32,
     with_hash: bool,
 ) -> Result<String, HsmError> {
-    if hsm
-        .logged_in(session)
-        .ok_or(HsmError::NotLoggedIn)
-        .map(|user| !user.user_type().is_officer())?
-    {
+    let caller = hsm.logged_in(session).ok_or(HsmError::NotLoggedIn)?;
+    if !caller.user_type().is_officer() {
         return Err(HsmError::NotPermitted);
     }
-    let user = Some(id)
-        .filter(|id| *id != 0)
-        .map(|id| hsm.user_by_id(id).ok_or(HsmError::NoSuchUser))
-        .transpose()?;
-    let marked = |key: &Key| match user {
+    let user = if user_id == ALL_USERS {
+        None
+    } else {
+        Some(hsm.user_by_id(user_id).ok_or(HsmError::NoSuchUser)?)
+    };
+
+    let format_handle = |key: &Key| match user {
         Some(user) if user.user_type() != UserType::Cu => None,
         Some(user) if !key.is_owned_by(user.name()) => key
             .is_shared_with(user.name())
             .then(|| format!("{}(s)", key.handle)),
         _ => Some(format!("{}(o)", key.handle)),
     };
-    let handles: Vec<_> = hsm.keys().iter().filter_map(|key| marked(key)).collect();
+    let handles: Vec<_> = hsm
+        .keys()
+        .iter()
+        .filter_map(|key| format_handle(key))
+        .collect();
+
     let mut text = format!("Number of keys found {}\n", handles.len());
     if !handles.is_empty() {
         text += &format!(
@@ -287,7 +297,9 @@ fn keys_of(
             handles.len(),
             handles.join(",")
         );
-        text.extend(with_hash.then(|| format!("Key Hash:\n{}\n\n", hsm.key_hash())));
+        if with_hash {
+            text += &format!("Key Hash:\n{}\n\n", hsm.key_hash());
+        }
     }
     Ok(text)
 }
@@ -295,6 +307,7 @@ fn keys_of(
 fn key_info(target: &mut Target, task: &mut Task, context: &mut Context) -> Result<Next, Stop> {
     let (hsm, session) = read(target, task, context)?;
     let key = hsm.users_key(session, number(&task.request, 1))?;
+
     let lifetime = if key.is_token() {
         "Token/Flash Key,"
     } else {
@@ -311,7 +324,7 @@ fn key_info(target: &mut Target, task: &mut Task, context: &mut Context) -> Resu
         target.index,
         target.server().name
     );
-    show(text, target, task, context);
+    output(text, target, task, context);
     Ok(Next::Done)
 }
 
@@ -321,32 +334,26 @@ fn get_attribute(
     context: &mut Context,
 ) -> Result<Next, Stop> {
     let (hsm, session) = read(target, task, context)?;
-    let (key, asked) = (
-        hsm.usable_key(session, number(&task.request, 0))?,
-        [number(&task.request, 1)],
-    );
-    let values = key_text::values(
-        key,
-        if asked == [key_text::ALL] {
-            &key_text::ORDER
-        } else {
-            &asked
-        },
-    );
+    let key = hsm.usable_key(session, number(&task.request, 0))?;
+    let attribute = number(&task.request, 1);
+    let values = if attribute == key_text::ALL {
+        key_text::values(key, &key_text::ORDER)
+    } else {
+        key_text::values(key, &[attribute])
+    };
     if values.is_empty() {
         return Err(HsmError::BadAttribute.into());
     }
+
     let mut text = format!(
         "\nAttribute Value on server {}({}):\n",
         target.index,
         target.server().name
     );
-    text.extend(
-        values
-            .iter()
-            .map(|(name, value)| format!("{name}\n{value}\n")),
-    );
-    show(text, target, task, context);
+    for (name, value) in &values {
+        text += &format!("{name}\n{value}\n");
+    }
+    output(text, target, task, context);
     Ok(Next::Done)
 }
 
@@ -358,8 +365,8 @@ fn list_attributes(_: &mut Cmu, _: &mut Task, context: &mut Context) -> Result<N
     Ok(Next::Done)
 }
 
-/// Performs an operation, and reports it.
-fn change(
+/// Performs a key operation, and reports its event if it succeeds.
+fn perform_and_report(
     operation: KeyOperation,
     target: &mut Target,
     context: &mut Context,
@@ -367,9 +374,9 @@ fn change(
     let hsm = context.network.cluster.at(&target.server().hostname);
     let event = hsm.and_then(|hsm| key_event(operation, hsm, &target.origin(context)));
     target.perform(&Operation::Key(operation), context)?;
-    event
-        .into_iter()
-        .for_each(|event| context.console.report(event));
+    if let Some(event) = event {
+        context.console.report(event);
+    }
     Ok(Next::Done)
 }
 
@@ -378,8 +385,9 @@ fn set_attribute(
     task: &mut Task,
     context: &mut Context,
 ) -> Result<Next, Stop> {
-    let (request, value) = (&task.request, task.request.word(2));
-    let new = match key_text::attribute(number(request, 1)) {
+    let request = &task.request;
+    let value = request.word(2);
+    let change = match key_text::attribute(number(request, 1)) {
         Some(Attribute::Label) => Change::Label(value.to_owned()),
         Some(Attribute::Flag(flag)) if flag != Flag::Extractable && ["0", "1"].contains(&value) => {
             Change::Flag(flag, value == "1")
@@ -391,65 +399,47 @@ fn set_attribute(
         }
         Some(_) => Change::Impossible,
     };
-    Ok(change(
-        KeyOperation::Change(number(request, 0), &new),
-        target,
-        context,
-    )?)
+
+    let operation = KeyOperation::Change(number(request, 0), &change);
+    Ok(perform_and_report(operation, target, context)?)
 }
 
 fn share_key(target: &mut Target, task: &mut Task, context: &mut Context) -> Result<Next, Stop> {
     let request = &task.request;
-    let user = context
+    let username = context
         .network
         .cluster
         .at(&target.server().hostname)
-        .and_then(|hsm| hsm.user_by_id(number(request, 1)));
-    let user = &user
+        .and_then(|hsm| hsm.user_by_id(number(request, 1)))
         .filter(|user| user.user_type() == UserType::Cu)
         .map_or("", |user| user.name())
         .to_owned();
-    match change(
-        KeyOperation::Share {
-            key: number(request, 0),
-            user,
-            begins: request.word(2) == "1",
-        },
-        target,
-        context,
-    ) {
+
+    let operation = KeyOperation::Share {
+        key: number(request, 0),
+        user: &username,
+        begins: request.word(2) == "1",
+    };
+    match perform_and_report(operation, target, context) {
         Err(HsmError::NoSuchUser) => Err(HsmError::InvalidInput.into()),
         outcome => Ok(outcome?),
     }
 }
 
 fn sync_key(cmu: &mut Cmu, task: &mut Task, context: &mut Context) -> Result<Next, Stop> {
-    let (request, handle) = (&task.request, number(&task.request, 0));
-    let Some((from, to)) = sync::ends(cmu, request)? else {
+    let request = &task.request;
+    let handle = number(request, 0);
+    let Some((from, to)) = sync::source_and_destination(cmu, request)? else {
         return Ok(Next::Stop);
     };
-    let copied = sync::perform(
-        cmu,
-        from,
-        &Operation::Key(KeyOperation::Extract(handle)),
-        context,
-    )
-    .and_then(|reply| {
-        let Reply::MaskedKey(key) = reply else {
-            return Err((from, HsmError::BadObjectHandle));
-        };
-        sync::perform(
-            cmu,
-            to,
-            &Operation::Key(KeyOperation::Insert(&key)),
-            context,
-        )
-    });
-    if let Err((index, error)) = copied {
+
+    if let Err((index, error)) = copy_key(cmu, handle, from, to, context) {
         cmu.fail(request, None, &error.into(), index, context);
         return Ok(Next::Stop);
     }
-    let (target, cluster) = (cmu.target(to), &*context.network.cluster);
+
+    let target = cmu.target(to);
+    let cluster = &*context.network.cluster;
     let key = cluster
         .at(&target.server().hostname)
         .and_then(|hsm| hsm.key(handle));
@@ -457,8 +447,27 @@ fn sync_key(cmu: &mut Cmu, task: &mut Task, context: &mut Context) -> Result<Nex
     context
         .console
         .line(&wording::success(request.command.name, &target));
-    event
-        .into_iter()
-        .for_each(|event| context.console.report(event));
+    if let Some(event) = event {
+        context.console.report(event);
+    }
     Ok(Next::Done)
+}
+
+/// Copies a key from one server to another as a masked object. An error includes the index of the
+/// server that returned it.
+fn copy_key(
+    cmu: &mut Cmu,
+    handle: u32,
+    from: usize,
+    to: usize,
+    context: &mut Context,
+) -> Result<(), (usize, HsmError)> {
+    let extract = Operation::Key(KeyOperation::Extract(handle));
+    let Reply::MaskedKey(key) = sync::perform(cmu, from, &extract, context)? else {
+        return Err((from, HsmError::BadObjectHandle));
+    };
+
+    let insert = Operation::Key(KeyOperation::Insert(&key));
+    sync::perform(cmu, to, &insert, context)?;
+    Ok(())
 }

@@ -1,11 +1,11 @@
-//! What is on the servers: `listUsers` and `getHSMInfo` (`docs/reference/cmu.md` 9.9 and 9.21).
+//! The `listUsers` and `getHSMInfo` commands (`docs/reference/cmu.md` 9.9 and 9.21).
 
 use dojo_base::event::ToolEvent;
 
 use crate::{
     cmu::{
         CmuCommand, Context, PROGRAM, Request,
-        table::{Run, Servers},
+        table::{Run, ServerStages},
         task::{Next, Stop, Target, Task},
         wording,
     },
@@ -15,31 +15,32 @@ use crate::{
 pub static LIST_USERS: CmuCommand = CmuCommand {
     name: "listUsers",
     description: inferred::HELP_LIST_USERS,
-    run: Run::Servers(Servers {
+    run: Run::Servers(ServerStages {
         each: list_users,
-        ..Servers::PLAIN
+        ..ServerStages::DEFAULT
     }),
-    ..CmuCommand::PLAIN
+    ..CmuCommand::DEFAULT
 };
 
 pub static GET_HSM_INFO: CmuCommand = CmuCommand {
     name: "getHSMInfo",
     description: inferred::HELP_GET_HSM_INFO,
-    limited: true,
-    run: Run::Servers(Servers {
-        opening: getting_hsm_info,
+    works_unencrypted: true,
+    run: Run::Servers(ServerStages {
+        header: hsm_info_header,
         each: hsm_info,
-        ..Servers::PLAIN
+        ..ServerStages::DEFAULT
     }),
-    ..CmuCommand::PLAIN
+    ..CmuCommand::DEFAULT
 };
 
 fn list_users(target: &mut Target, _: &mut Task, context: &mut Context) -> Result<Next, Stop> {
     let users = target.read(LIST_USERS.name, context)?.users();
-    let mut block = wording::users_on(target, users.len());
-    users
-        .iter()
-        .for_each(|user| block.push_str(&wording::user_row(user)));
+    let mut block = wording::users_header(target, users.len());
+    for user in users {
+        block.push_str(&wording::user_row(user));
+    }
+
     context.console.print(&block);
     context.console.report(ToolEvent::UsersListed {
         program: PROGRAM,
@@ -48,8 +49,8 @@ fn list_users(target: &mut Target, _: &mut Task, context: &mut Context) -> Resul
     Ok(Next::Done)
 }
 
-fn getting_hsm_info(_: &Request, nodes: usize, _: bool) -> String {
-    wording::getting_hsm_info(nodes)
+fn hsm_info_header(_: &Request, nodes: usize, _: bool) -> String {
+    wording::hsm_info_header(nodes)
 }
 
 fn hsm_info(target: &mut Target, _: &mut Task, context: &mut Context) -> Result<Next, Stop> {

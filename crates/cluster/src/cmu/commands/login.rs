@@ -1,14 +1,16 @@
-//! Logins, modes and connections: `info`, `server`, `exit`, `quit`, `loginHSM`, `logoutHSM`
-//! (`docs/reference/cmu.md` 9.2 to 9.5, 9.7 and 9.8).
+//! Commands for logins, modes, and connections: `info`, `server`, `exit`, `quit`, `loginHSM`, and
+//! `logoutHSM` (`docs/reference/cmu.md` 9.2 to 9.5, 9.7 and 9.8).
 
 use dojo_base::{event::ToolEvent, program::Outcome};
 
-use super::{SERVER_PARAM, TWO_FACTOR_PARAM, empty_line, param, password_param, two_factor, users};
+use super::{
+    SERVER_PARAM, TWO_FACTOR_PARAM, blank_line_header, param, password_param, two_factor, users,
+};
 use crate::{
     cmu::{
         Cmu, CmuCommand, Context, ParamKind,
-        table::{Availability, Run, Servers},
-        task::{Next, Refusal, Stop, Target, Task},
+        table::{Availability, Run, ServerStages},
+        task::{CommandError, Next, Stop, Target, Task},
         wording,
     },
     hsm::{HsmError, Operation, PublicKey, User},
@@ -23,26 +25,26 @@ pub static SERVER: CmuCommand = CmuCommand {
         inferred::HELP_ARG_SERVER,
     )],
     description: inferred::HELP_SERVER,
-    limited: true,
+    works_unencrypted: true,
     run: Run::Once(server),
-    ..CmuCommand::PLAIN
+    ..CmuCommand::DEFAULT
 };
 
 pub static EXIT: CmuCommand = CmuCommand {
     name: "exit",
     description: inferred::HELP_EXIT,
-    limited: true,
+    works_unencrypted: true,
     availability: Availability::UnknownInGlobalMode,
     run: Run::Once(exit),
-    ..CmuCommand::PLAIN
+    ..CmuCommand::DEFAULT
 };
 
 pub static QUIT: CmuCommand = CmuCommand {
     name: "quit",
     description: inferred::HELP_QUIT,
-    limited: true,
+    works_unencrypted: true,
     run: Run::Once(quit),
-    ..CmuCommand::PLAIN
+    ..CmuCommand::DEFAULT
 };
 
 pub static LOGIN: CmuCommand = CmuCommand {
@@ -59,26 +61,26 @@ pub static LOGIN: CmuCommand = CmuCommand {
     ],
     description: inferred::HELP_LOGIN,
     hidden_prompts: &[wording::ENTER_PASSWORD],
-    run: Run::Servers(Servers {
-        opening: empty_line,
-        before: exchange_factor,
+    run: Run::Servers(ServerStages {
+        header: blank_line_header,
+        before: collect_second_factor,
         each: login,
         prints_success: true,
-        ..Servers::PLAIN
+        ..ServerStages::DEFAULT
     }),
-    ..CmuCommand::PLAIN
+    ..CmuCommand::DEFAULT
 };
 
 pub static LOGOUT: CmuCommand = CmuCommand {
     name: "logoutHSM",
     description: inferred::HELP_LOGOUT,
-    run: Run::Servers(Servers {
-        opening: empty_line,
+    run: Run::Servers(ServerStages {
+        header: blank_line_header,
         each: logout,
         prints_success: true,
-        ..Servers::PLAIN
+        ..ServerStages::DEFAULT
     }),
-    ..CmuCommand::PLAIN
+    ..CmuCommand::DEFAULT
 };
 
 pub static INFO: CmuCommand = CmuCommand {
@@ -92,18 +94,18 @@ pub static INFO: CmuCommand = CmuCommand {
         SERVER_PARAM,
     ],
     description: inferred::HELP_INFO,
-    limited: true,
+    works_unencrypted: true,
     run: Run::Once(info),
-    ..CmuCommand::PLAIN
+    ..CmuCommand::DEFAULT
 };
 
 fn server(cmu: &mut Cmu, task: &mut Task, context: &mut Context) -> Result<Next, Stop> {
     let Some((index, server)) = cmu.named_server(task.request.word(0)) else {
         return Ok(Next::Stop);
     };
-    // A lost connection is reported by the next command.
-    let plain = server.is_unencrypted(context.network.cluster);
-    let mode = if plain {
+
+    // A lost connection isn't reported here. The next command reports it.
+    let mode = if server.is_unencrypted(context.network.cluster) {
         inferred::SERVER_MODE_PLAIN
     } else {
         wording::SERVER_MODE
@@ -137,27 +139,31 @@ fn quit(cmu: &mut Cmu, _: &mut Task, context: &mut Context) -> Result<Next, Stop
     }
 }
 
-/// `info server` (`docs/reference/cmu.md` 9.2) prints what the utility knows of its connection, and asks the server
-/// nothing.
+/// Prints the state of a connection without contacting the server (`docs/reference/cmu.md` 9.2).
 fn info(cmu: &mut Cmu, task: &mut Task, context: &mut Context) -> Result<Next, Stop> {
     let Some((index, server)) = cmu.named_server(task.request.word(1)) else {
         return Ok(Next::Stop);
     };
+
     let cluster = &*context.network.cluster;
-    let (partition, user) = (server.hsm_id(cluster), server.logged_in(cluster));
+    let partition = server.hsm_id(cluster);
+    let user = server.logged_in(cluster);
     let lines = wording::server_info(index, server, partition, user, server.is_connected(cluster));
     context.console.print(&lines);
-    let address = server.hostname.clone();
     context.console.report(ToolEvent::ServerInfoShown {
-        address: address.to_owned(),
+        address: server.hostname.clone(),
     });
     Ok(Next::Done)
 }
 
-/// Asks for the signatures of the second factor, unless the servers refuse the type.
-fn exchange_factor(cmu: &mut Cmu, task: &mut Task, context: &mut Context) -> Result<Next, Stop> {
+/// Collects the `-2fa` signatures, unless the user type is invalid and the login will fail anyway.
+fn collect_second_factor(
+    cmu: &mut Cmu,
+    task: &mut Task,
+    context: &mut Context,
+) -> Result<Next, Stop> {
     match users::user_type(task.request.word(0)) {
-        Ok(_) => two_factor::exchange_file(cmu, task, context),
+        Ok(_) => two_factor::collect_signatures(cmu, task, context),
         Err(_) => Ok(Next::Done),
     }
 }
@@ -165,7 +171,9 @@ fn exchange_factor(cmu: &mut Cmu, task: &mut Task, context: &mut Context) -> Res
 fn login(target: &mut Target, task: &mut Task, context: &mut Context) -> Result<Next, Stop> {
     let request = &task.request;
     let user_type = users::user_type(request.word(0))?;
-    let (name, address) = (request.word(1), target.server().hostname.clone());
+    let name = request.word(1);
+    let has_second_factor = request.authdata_path().is_some();
+    let address = target.server().hostname.clone();
     let is_locked = |context: &Context| {
         let hsm = context.network.cluster.at(&address);
         hsm.is_some_and(|hsm| {
@@ -174,54 +182,53 @@ fn login(target: &mut Target, task: &mut Task, context: &mut Context) -> Result<
         })
     };
     let was_locked = is_locked(context);
-    // Without two-factor authentication the second factor does not matter.
+
+    // A second factor is ignored for a user who doesn't have two-factor authentication.
     let key = target
-        .known_user(user_type, name, context)
+        .peek_user(user_type, name, context)
         .and_then(User::two_factor)
         .and_then(PublicKey::pem);
-    let second_factor = match key.filter(|_| request.authdata().is_some()) {
-        Some(key) => Some(two_factor::proof(target, task, Some(key))?),
-        None => None,
+    let second_factor = if key.is_some() && has_second_factor {
+        Some(two_factor::proof(target, task, key)?)
+    } else {
+        None
     };
+    let password = users::secret(request)?;
     let operation = Operation::Login {
         user_type,
         name,
-        password: users::secret(request)?,
+        password,
         second_factor: second_factor.as_ref(),
     };
-    let answer = target.perform(&operation, context);
-    if matches!(
-        answer,
+    let response = target.perform(&operation, context);
+
+    let bad_credentials = matches!(
+        response,
         Err(HsmError::LoginFailure | HsmError::BadAuthenticationData)
-    ) && is_locked(context)
-    {
+    );
+    if bad_credentials && is_locked(context) {
         context.console.report(ToolEvent::LockedOut {
             user_type: request.word(0).to_owned(),
             user: name.to_owned(),
             new: !was_locked,
         });
     }
-    // The tool does not learn what is missing. The event tells it.
-    let knows = |user: &User| {
-        user.has_two_factor()
-            && request
-                .secret
-                .as_ref()
-                .is_some_and(|own| user.has_password(own))
-    };
-    let gives_factor = request.authdata().is_some();
-    if answer == Err(HsmError::LoginFailure)
-        && !gives_factor
+
+    // CMU prints a generic login failure when only the second factor is missing, but the event
+    // gives the real reason.
+    if response == Err(HsmError::LoginFailure)
+        && !has_second_factor
         && !was_locked
-        && target
-            .known_user(user_type, name, context)
-            .is_some_and(knows)
+        && let Some(user) = target.peek_user(user_type, name, context)
+        && user.has_two_factor()
+        && user.has_password(password)
     {
-        return Err(Refusal::from(HsmError::LoginFailure)
-            .called("2fa-required")
+        return Err(CommandError::from(HsmError::LoginFailure)
+            .with_id("2fa-required")
             .into());
     }
-    answer?;
+
+    response?;
     Ok(Next::Done)
 }
 

@@ -1,6 +1,8 @@
-//! The commands, by subject: each is one record with the functions that it runs. `table` lists them.
+//! CMU's commands, grouped by subject.
 //!
-//! This module has the texts that several commands share, and the answers to lines that are not a command.
+//! Each submodule defines one or more [`CmuCommand`]s along with their stage functions, and
+//! [`table::COMMANDS`] lists them all. This module has the parameters and helpers that they share,
+//! and prints the errors for lines that aren't valid commands.
 
 pub(super) mod certificates;
 pub(super) mod encryption;
@@ -22,7 +24,7 @@ use dojo_base::{
 use super::{
     Cmu, CmuCommand, Context, PROGRAM, Request,
     table::{self, Param, ParamKind},
-    task::{Given, Next, Refusal, Task},
+    task::{CommandError, Next, Task, TaskInput},
 };
 use crate::{cmu::task::Stop, hsm_text::parse_user_type, inferred, inferred::fill, secret::Secret};
 
@@ -46,14 +48,15 @@ const TWO_FACTOR_PARAM: Param = param(
 
 const SERVER_PARAM: Param = param(ParamKind::Server, "<server ID>", inferred::HELP_ARG_SERVER);
 
-/// The opening of a command that prints nothing before the first server.
-pub(super) fn no_opening(_: &Request, _: usize, _: bool) -> String {
+/// The header for a command that prints nothing before the first server.
+pub(super) fn no_header(_: &Request, _: usize, _: bool) -> String {
     String::new()
 }
 
-/// The empty line that opens loginHSM and logoutHSM. With a second factor it comes after the answer about its file.
-fn empty_line(request: &Request, _: usize, _: bool) -> String {
-    if request.authdata().is_some() {
+/// The header for `loginHSM` and `logoutHSM`, which is a blank line. With `-2fa`, that line comes
+/// after the filename prompt instead.
+fn blank_line_header(request: &Request, _: usize, _: bool) -> String {
+    if request.authdata_path().is_some() {
         String::new()
     } else {
         "\n".to_owned()
@@ -65,85 +68,91 @@ pub(super) fn nothing(_: &mut Cmu, _: &mut Task, _: &mut Context) -> Result<Next
     Ok(Next::Done)
 }
 
-/// Answers an unknown command. The event names a command that the word resembles: one of the other mode, or one with
-/// other capitals.
-pub(super) fn unknown(word: &str, context: &mut Context) {
-    // A whole line with tabs is one word.
+/// Prints the error for an unknown command. If `word` is a command from another mode or has the
+/// wrong case, the event names the command that was meant.
+pub(super) fn print_unknown(word: &str, context: &mut Context) {
+    // A tab-separated line parses as a single word, so the word may contain a password.
     let passwords = super::passwords(word, context.network.cluster)
         .into_iter()
         .map(|range| &word[range]);
-    let answer = fill(inferred::UNKNOWN_COMMAND, &[("word", word)]) + "\n";
+    let message = fill(inferred::UNKNOWN_COMMAND, &[("word", word)]) + "\n";
     context
         .console
-        .ask(Effect::Print(output_hiding(&answer, passwords)));
-    let (known, reason) = match table::resembling(word) {
+        .ask(Effect::Print(output_hiding(&message, passwords)));
+
+    let (command, reason) = match table::find_name_ignoring_case(word) {
         Some(name) if name == word => (name, "unknown-command"),
         Some(name) => (name, "wrong-capitals"),
         None => ("", "unknown-command"),
     };
-    report_refusal(known, reason, None, context);
+    report_rejection(command, reason, None, context);
 }
 
-/// Reports that the utility did not start.
-pub(super) fn report_start(reason: &'static str, context: &mut Context) {
-    report_refusal("", reason, None, context);
+/// Reports an event for an error that prevents CMU from starting.
+pub(super) fn report_startup_error(reason: &'static str, context: &mut Context) {
+    report_rejection("", reason, None, context);
 }
 
-/// Answers a word that is the start of several commands.
-pub(super) fn ambiguous(word: &str, candidates: &[&str], context: &mut Context) {
+/// Prints the error for a prefix that matches several commands, followed by their names.
+pub(super) fn print_ambiguous(word: &str, candidates: &[&str], context: &mut Context) {
     context
         .console
         .line(&fill(inferred::AMBIGUOUS_COMMAND, &[("word", word)]));
-    candidates
-        .iter()
-        .for_each(|name| context.console.line(name));
-    report_refusal("", "ambiguous-command", None, context);
+    for name in candidates {
+        context.console.line(name);
+    }
+    report_rejection("", "ambiguous-command", None, context);
 }
 
-/// Answers a line with the wrong arguments.
-pub(super) fn usage(command: &CmuCommand, context: &mut Context) {
+/// Prints the usage line for a command that was given invalid arguments.
+pub(super) fn print_usage(command: &CmuCommand, context: &mut Context) {
     context
         .console
         .line(&fill(inferred::USAGE, &[("syntax", &command.syntax())]));
-    report_refusal(command.name, "usage", None, context);
+    report_rejection(command.name, "usage", None, context);
 }
 
-/// Stops a command that is refused before or between the servers: prints why, and reports it.
-pub(super) fn stop(request: &Request, refusal: &Refusal, context: &mut Context) -> Next {
-    context.console.line(&refusal.reason);
-    refused(request, refusal.id, context);
+/// Prints and reports an error that stops the whole command, rather than failing it on one server.
+pub(super) fn reject(request: &Request, error: &CommandError, context: &mut Context) -> Next {
+    context.console.line(&error.reason);
+    report_rejected_request(request, error.id, context);
     Next::Stop
 }
 
-/// Returns the refusal of a file that cannot be read or written: `file-read` or `file-write`.
-fn file_failure(id: &'static str, path: &str) -> Refusal {
-    Refusal {
+/// Returns the error for a file that can't be opened. `id` is `file-read` or `file-write`.
+fn file_error(id: &'static str, path: &str) -> CommandError {
+    CommandError {
         id,
         reason: fill(inferred::FILE_NOT_OPENED, &[("path", path)]),
     }
 }
 
-/// Reads a file, or refuses the command.
-fn read_file<'a>(replay: &mut Replay<'a, Given>, path: &str) -> Result<&'a [u8], Stop> {
+/// Reads a file, failing the command if it can't be read.
+fn read_file<'a>(replay: &mut Replay<'a, TaskInput>, path: &str) -> Result<&'a [u8], Stop> {
     replay
         .read(path)?
-        .ok_or_else(|| file_failure("file-read", path).into())
+        .ok_or_else(|| file_error("file-read", path).into())
 }
 
-/// Writes a file, or refuses the command.
-fn write_file(replay: &mut Replay<Given>, path: &str, bytes: Vec<u8>) -> Result<(), Stop> {
-    replay
-        .write(path, bytes)?
-        .then_some(())
-        .ok_or_else(|| file_failure("file-write", path).into())
+/// Writes a file, failing the command if it can't be written.
+fn write_file(replay: &mut Replay<TaskInput>, path: &str, bytes: Vec<u8>) -> Result<(), Stop> {
+    if replay.write(path, bytes)? {
+        Ok(())
+    } else {
+        Err(file_error("file-write", path).into())
+    }
 }
 
-/// Reports the refusal of a request.
-pub(super) fn refused(request: &Request, reason: &'static str, context: &mut Context) {
-    report_refusal(request.command.name, reason, Some(request), context);
+/// Reports an event for a rejected request, without printing anything.
+pub(super) fn report_rejected_request(
+    request: &Request,
+    reason: &'static str,
+    context: &mut Context,
+) {
+    report_rejection(request.command.name, reason, Some(request), context);
 }
 
-fn report_refusal(
+fn report_rejection(
     command: &str,
     reason: &'static str,
     request: Option<&Request>,
@@ -153,30 +162,32 @@ fn report_refusal(
         program: PROGRAM,
         command: command.to_owned(),
         reason,
-        user_type: request.and_then(|request| request.words.first().map(|word| word.to_string())),
-        user: request.and_then(|request| request.words.get(1).map(|word| word.to_string())),
+        user_type: request.and_then(|request| request.words.first().cloned()),
+        user: request.and_then(|request| request.words.get(1).cloned()),
         placeholder: request
             .and_then(|request| request.secret.as_ref())
             .is_some_and(Secret::is_placeholder),
-        right_password: request.is_some_and(|request| has_right_password(request, context)),
+        right_password: request.is_some_and(|request| has_correct_password(request, context)),
     }));
 }
 
-/// Returns true if the password of a request is the one that its user has on some server.
-fn has_right_password(request: &Request, context: &Context) -> bool {
-    let (Some(password), [typed, name, ..]) = (&request.secret, request.words.as_slice()) else {
+/// Returns `true` if the request's password is correct for its user on at least one HSM.
+fn has_correct_password(request: &Request, context: &Context) -> bool {
+    let Some(password) = &request.secret else {
         return false;
     };
-    let Some(user_type) = parse_user_type(typed) else {
+    let [type_name, name, ..] = request.words.as_slice() else {
         return false;
     };
-    let mut users = context
-        .network
-        .cluster
-        .nodes()
+    let Some(user_type) = parse_user_type(type_name) else {
+        return false;
+    };
+
+    let nodes = context.network.cluster.nodes();
+    nodes
         .iter()
-        .filter_map(|node| node.hsm().user(user_type, name));
-    users.any(|user| user.has_password(password))
+        .filter_map(|node| node.hsm().user(user_type, name))
+        .any(|user| user.has_password(password))
 }
 
 #[cfg(test)]
@@ -184,11 +195,10 @@ pub(super) use tests::COLLECT;
 
 #[cfg(test)]
 mod tests {
-    use dojo_base::program::InputKind;
     use dojo_base::{
         clock::LabTime,
         console::{Console, Effect, Prompt},
-        program::{Event, FileFailure, FileRequest, Outcome, Waiting},
+        program::{Event, FileFailure, FileRequest, InputKind, Outcome, Waiting},
         saved,
     };
 
@@ -198,8 +208,8 @@ mod tests {
         client::Network,
         cloud::{Cluster, Fault, Node},
         cmu::{
-            table::{FailurePrompt, Run, Servers},
-            task::{Bytes, Collected, Given, Item, Remembered, Target, WaitsFor},
+            table::{FailurePrompt, Run, ServerStages},
+            task::{Bytes, Collected, Item, Recorded, Target, TaskInput, WaitsFor},
             wording,
         },
         hsm::{Client, Hsm, HsmError, Policy, UserType},
@@ -207,26 +217,29 @@ mod tests {
         service::Clusters,
     };
 
-    /// A command that uses every stage: it reads a file before the CAUTION box, asks for another one and for a pass
-    /// phrase, asks on every server about what the server has replied, and writes a file after the last one.
+    /// A test command that uses every stage.
+    ///
+    /// It reads a file before the CAUTION box, then prompts for a second file and a passphrase. On
+    /// each server, it shows a prompt that includes the server's response. Finally, it writes a
+    /// file.
     pub static COLLECT: CmuCommand = CmuCommand {
         name: "collect",
         prepare,
         before_caution: Some(""),
-        run: Run::Servers(Servers {
-            opening: |_, nodes, _| format!("Collecting on {nodes} nodes\n"),
+        run: Run::Servers(ServerStages {
+            header: |_, nodes, _| format!("Collecting on {nodes} nodes\n"),
             before: gather,
             each: collect,
             after: write,
             prints_success: true,
-            failure: FailurePrompt::RetryIgnoreAbort,
-            ..Servers::PLAIN
+            failure_prompt: FailurePrompt::RetryIgnoreAbort,
+            ..ServerStages::DEFAULT
         }),
-        ..CmuCommand::PLAIN
+        ..CmuCommand::DEFAULT
     };
 
     fn prepare(_: &mut Cmu, task: &mut Task, _: &mut Context) -> Result<Next, Stop> {
-        task.replay().read("first")?.ok_or(Refusal {
+        task.replay().read("first")?.ok_or(CommandError {
             id: "file-read",
             reason: "no file".into(),
         })?;
@@ -241,38 +254,38 @@ mod tests {
             prompt: "Enter pass phrase:".to_owned(),
             hidden: true,
         };
-        Ok(if replay.is_caught_up() {
-            Next::Wait(hidden)
+        if replay.is_caught_up() {
+            Ok(Next::Wait(hidden))
         } else {
-            Next::Done
-        })
+            Ok(Next::Done)
+        }
     }
 
     fn collect(target: &mut Target, task: &mut Task, context: &mut Context) -> Result<Next, Stop> {
         if task.replay().is_caught_up() {
             let id = target.read(COLLECT.name, context)?.id().into();
-            task.answers.push(Given::Other(Remembered::Kept(Bytes(id))));
+            task.inputs
+                .push(TaskInput::Other(Recorded::Cached(Bytes(id))));
         }
+
         let mut replay = task.replay();
         let id = replay
-            .take(|given| {
-                if let Given::Other(Remembered::Kept(id)) = given {
-                    Some(id.clone())
-                } else {
-                    None
-                }
+            .take(|input| match input {
+                TaskInput::Other(Recorded::Cached(id)) => Some(id.clone()),
+                _ => None,
             })
             .unwrap();
         if replay.line(&format!("Take {}?", String::from_utf8_lossy(&id.0)))? != "yes" {
-            return Ok(stop(
+            return Ok(reject(
                 &task.request,
-                &Refusal {
+                &CommandError {
                     id: "stopped",
                     reason: "stopped".into(),
                 },
                 context,
             ));
         }
+
         task.collected.push(Collected {
             server: target.index,
             item: Item::Bytes(id),
@@ -303,7 +316,7 @@ mod tests {
     }
 
     impl Fixture {
-        /// The utility at its prompt, on two servers.
+        /// Starts CMU on a two-HSM cluster and leaves it at the main prompt.
         fn new() -> Self {
             let salt = Salt::from_seed(1);
             let node = |id: &str, ip: &str| {
@@ -318,16 +331,18 @@ mod tests {
                 "cluster-1",
                 vec![node("hsm-1", "10.0.0.1"), node("hsm-2", "10.0.0.2")],
             );
-            let (clock, console, cmu) = (LabTime::default(), Console::default(), Cmu::default());
             let mut fixture = Self {
                 cluster: cluster.into(),
-                clock,
+                clock: LabTime::default(),
                 salt,
-                console,
-                cmu,
+                console: Console::default(),
+                cmu: Cmu::default(),
             };
-            let config =
-                br#"{"servers": [{"name": "a", "hostname": "10.0.0.1"}, {"name": "b", "hostname": "10.0.0.2"}]}"#;
+
+            let config = concat!(
+                r#"{"servers": [{"name": "a", "hostname": "10.0.0.1"}, "#,
+                r#"{"name": "b", "hostname": "10.0.0.2"}]}"#,
+            );
             let anchor = assets::installed(assets::CUSTOMER_CA).unwrap().as_bytes();
             fixture.handle(Event::Started(vec!["my.cfg".to_owned()]));
             assert_eq!(
@@ -336,7 +351,7 @@ mod tests {
                     path: "my.cfg".to_owned()
                 })
             );
-            fixture.handle(Event::File(Ok(config.to_vec())));
+            fixture.handle(Event::File(Ok(config.as_bytes().to_vec())));
             for _ in 0..2 {
                 fixture.handle(Event::Time);
                 fixture.handle(Event::File(Ok(anchor.to_vec())));
@@ -345,8 +360,8 @@ mod tests {
             fixture
         }
 
-        /// Does something, and then saves and opens the utility.
-        fn act(&mut self, act: impl FnOnce(&mut Cmu, &mut Context) -> Outcome) {
+        /// Runs `action`, then checks that CMU survives being saved and reloaded.
+        fn run(&mut self, action: impl FnOnce(&mut Cmu, &mut Context) -> Outcome) {
             let Self {
                 cluster,
                 clock,
@@ -357,30 +372,27 @@ mod tests {
             if let Waiting::Time(due) = cmu.waiting() {
                 *clock = due;
             }
+
             let network = Network {
                 cluster,
                 clock,
                 client: Client(1),
             };
-            assert_eq!(
-                act(
-                    cmu,
-                    &mut Context {
-                        network,
-                        salt,
-                        certificates: None,
-                        console
-                    }
-                ),
-                Outcome::Running
-            );
-            let opened = saved::read(&saved::write(cmu)).unwrap();
-            assert_eq!(*cmu, opened);
-            *cmu = opened;
+            let mut context = Context {
+                network,
+                salt,
+                certificates: None,
+                console,
+            };
+            assert_eq!(action(cmu, &mut context), Outcome::Running);
+
+            let reloaded = saved::read(&saved::write(cmu)).unwrap();
+            assert_eq!(*cmu, reloaded);
+            *cmu = reloaded;
         }
 
         fn handle(&mut self, event: Event) {
-            self.act(|cmu, context| cmu.handle(event, context));
+            self.run(|cmu, context| cmu.handle(event, context));
         }
 
         fn line(&mut self, line: &str) {
@@ -388,10 +400,10 @@ mod tests {
         }
 
         fn collect(&mut self) {
-            self.act(|cmu, context| cmu.begin(Request::bare(&COLLECT), context));
+            self.run(|cmu, context| cmu.begin(Request::bare(&COLLECT), context));
         }
 
-        /// Begins the command and answers whatever it asks before the servers.
+        /// Starts the command and supplies all the input that it needs before the first server.
         fn collect_up_to_the_servers(&mut self) {
             self.collect();
             self.handle(Event::File(Ok(b"1 ".to_vec())));
@@ -417,7 +429,7 @@ mod tests {
             self.console.take_events().pop().unwrap()
         }
 
-        fn asks(&self, prompt: Prompt) -> bool {
+        fn is_at(&self, prompt: Prompt) -> bool {
             self.cmu.waiting() == Waiting::Line(prompt)
         }
     }
@@ -436,35 +448,40 @@ mod tests {
     }
 
     #[test]
-    fn a_command_can_read_ask_run_on_servers_and_write() {
+    fn command_runs_through_every_stage() {
         let mut fixture = Fixture::new();
         fixture.printed();
         fixture.collect();
         assert_eq!(fixture.cmu.waiting(), reads("first"));
         fixture.line("ignored");
-        assert_eq!(fixture.printed(), "", "the box comes after the file");
+        assert_eq!(
+            fixture.printed(),
+            "",
+            "the CAUTION box should wait for the file"
+        );
+
         fixture.handle(Event::File(Ok(b"1 ".to_vec())));
-        assert_eq!(
-            (fixture.cmu.input_kind(), fixture.printed().as_str()),
-            (Some(InputKind::Confirm), wording::CAUTION)
-        );
+        assert_eq!(fixture.cmu.input_kind(), Some(InputKind::Confirm));
+        assert_eq!(fixture.printed(), wording::CAUTION);
+
         fixture.line("y");
-        assert!(fixture.asks(Prompt::answer("Enter filename:")));
-        assert_eq!(
-            (fixture.cmu.input_kind(), fixture.printed().as_str()),
-            (Some(InputKind::Answer), "Collecting on 2 nodes\n")
-        );
+        assert!(fixture.is_at(Prompt::answer("Enter filename:")));
+        assert_eq!(fixture.cmu.input_kind(), Some(InputKind::Answer));
+        assert_eq!(fixture.printed(), "Collecting on 2 nodes\n");
+
         fixture.line("second");
         assert_eq!(fixture.cmu.waiting(), reads("second"));
         fixture.handle(Event::File(Ok(b"2\xff ".to_vec())));
-        assert!(fixture.asks(Prompt::hidden("Enter pass phrase:")));
+        assert!(fixture.is_at(Prompt::hidden("Enter pass phrase:")));
         assert_eq!(fixture.cmu.input_kind(), Some(InputKind::Hidden));
         fixture.line("hunter22");
         assert!(!saved::write(&fixture.cmu).contains("hunter22"));
+
         for id in ["hsm-1", "hsm-2"] {
-            assert!(fixture.asks(Prompt::answer(format!("Take {id}?"))));
+            assert!(fixture.is_at(Prompt::answer(format!("Take {id}?"))));
             fixture.line("yes");
         }
+
         assert_eq!(fixture.cmu.waiting(), writes_all());
         fixture.handle(Event::File(Ok(Vec::new())));
         assert_eq!(
@@ -475,7 +492,7 @@ mod tests {
     }
 
     #[test]
-    fn a_failure_on_a_server_asks_and_the_answers_of_before_are_kept() {
+    fn retry_keeps_input_from_earlier_stages() {
         let mut fixture = Fixture::new();
         fixture
             .cluster
@@ -483,6 +500,7 @@ mod tests {
         fixture.collect_up_to_the_servers();
         fixture.line("yes");
         assert_eq!(fixture.cmu.input_kind(), Some(InputKind::Retry));
+
         fixture.cluster.set_fault("10.0.0.2", Fault::Slow);
         fixture.line("R");
         assert!(matches!(fixture.cmu.waiting(), Waiting::Time(_)));
@@ -494,19 +512,19 @@ mod tests {
     }
 
     #[test]
-    fn what_a_server_has_replied_is_kept_while_the_command_asks() {
+    fn server_response_is_cached_across_a_prompt() {
         let mut fixture = Fixture::new();
         fixture.collect_up_to_the_servers();
         fixture.cluster.set_fault("10.0.0.1", Fault::Unreachable);
         fixture.line("yes");
         assert!(
-            fixture.asks(Prompt::answer("Take hsm-2?")),
-            "the first server was not asked again"
+            fixture.is_at(Prompt::answer("Take hsm-2?")),
+            "the first server should not be contacted again"
         );
     }
 
     #[test]
-    fn an_answer_is_reported_and_its_text_is_not() {
+    fn answer_event_omits_the_typed_text() {
         let mut fixture = Fixture::new();
         fixture.collect();
         fixture.handle(Event::File(Ok(Vec::new())));
@@ -534,10 +552,9 @@ mod tests {
         fixture.printed();
         fixture.collect();
         fixture.handle(Event::File(Err(FileFailure)));
-        assert_eq!(
-            (fixture.cmu.input_kind(), fixture.printed().as_str()),
-            (Some(InputKind::Command), "no file\n")
-        );
+        assert_eq!(fixture.cmu.input_kind(), Some(InputKind::Command));
+        assert_eq!(fixture.printed(), "no file\n");
+
         fixture.collect_up_to_the_servers();
         fixture.line("yes");
         fixture.line("no");
@@ -557,13 +574,14 @@ mod tests {
     }
 
     #[test]
-    fn the_end_of_input_and_an_abort_skip_what_follows() {
+    fn end_of_input_and_abort_skip_the_remaining_stages() {
         let mut fixture = Fixture::new();
         fixture.collect();
         fixture.handle(Event::File(Ok(Vec::new())));
         fixture.line("y");
         fixture.handle(Event::EndOfInput);
         assert_eq!(fixture.cmu.input_kind(), Some(InputKind::Command));
+
         fixture.cluster.set_fault("10.0.0.1", Fault::Unreachable);
         fixture.collect_up_to_the_servers();
         fixture.handle(Event::Time);
@@ -573,7 +591,7 @@ mod tests {
     }
 
     #[test]
-    fn a_saved_command_that_does_not_exist_is_an_error() {
+    fn loading_an_unknown_command_fails() {
         let mut fixture = Fixture::new();
         fixture.collect();
         let error =

@@ -1,5 +1,5 @@
-//! Quorum authentication: `registerQuorumPubKey`, `getToken`, `approveToken`, `listTokens`, `delToken`, `getMValue`,
-//! `setMValue` (`docs/reference/cmu.md` 9.23 to 9.29).
+//! Commands for quorum authentication: `registerQuorumPubKey`, `getToken`, `approveToken`,
+//! `listTokens`, `delToken`, `getMValue`, and `setMValue` (`docs/reference/cmu.md` 9.23 to 9.29).
 
 use dojo_base::{
     diagnosis::{self, Expected},
@@ -10,19 +10,19 @@ use sha2::{Digest, Sha256};
 use super::{param, read_file, users, write_file};
 use crate::{
     cmu::{
-        Cmu, CmuCommand, Context, ParamKind, Request,
+        Cmu, CmuCommand, Context, PROGRAM, Param, ParamKind, Request,
         approval_file::ApprovalFile,
         line,
-        table::{Run, Servers},
-        task::{Bytes, Collected, Item, Next, Refusal, Stop, Target, Task},
+        table::{Run, ServerStages},
+        task::{Bytes, Collected, CommandError, Item, Next, Stop, Target, Task},
         wording,
     },
     hsm::{Approval, HsmError, Operation, Proof, PublicKey, Reply, Service, TokenScope, User},
     inferred,
 };
 
-/// Bytes that a registration token has at most (`docs/reference/hsm-model.md` 11).
-const REGISTRATION_TOKEN_MAX: usize = 245;
+/// The maximum size of a registration token, in bytes (`docs/reference/hsm-model.md` 11).
+const MAX_REGISTRATION_TOKEN_SIZE: usize = 245;
 
 pub static REGISTER: CmuCommand = CmuCommand {
     name: "registerQuorumPubKey",
@@ -52,12 +52,12 @@ pub static REGISTER: CmuCommand = CmuCommand {
     description: inferred::HELP_REGISTER,
     prepare: read_registration,
     before_caution: Some("\n"),
-    run: Run::Servers(Servers {
+    run: Run::Servers(ServerStages {
         each: register,
         prints_success: true,
-        ..Servers::PLAIN
+        ..ServerStages::DEFAULT
     }),
-    ..CmuCommand::PLAIN
+    ..CmuCommand::DEFAULT
 };
 
 pub static GET_TOKEN: CmuCommand = CmuCommand {
@@ -68,12 +68,12 @@ pub static GET_TOKEN: CmuCommand = CmuCommand {
         param(ParamKind::Word, "<token file>", inferred::HELP_ARG_TOKEN),
     ],
     description: inferred::HELP_GET_TOKEN,
-    run: Run::Servers(Servers {
+    run: Run::Servers(ServerStages {
         each: get_token,
         after: write_tokens,
-        ..Servers::PLAIN
+        ..ServerStages::DEFAULT
     }),
-    ..CmuCommand::PLAIN
+    ..CmuCommand::DEFAULT
 };
 
 pub static APPROVE_TOKEN: CmuCommand = CmuCommand {
@@ -85,23 +85,23 @@ pub static APPROVE_TOKEN: CmuCommand = CmuCommand {
     )],
     description: inferred::HELP_APPROVE_TOKEN,
     prepare: read_approvals,
-    run: Run::Servers(Servers {
+    run: Run::Servers(ServerStages {
         each: approve,
         prints_success: true,
-        ..Servers::PLAIN
+        ..ServerStages::DEFAULT
     }),
-    ..CmuCommand::PLAIN
+    ..CmuCommand::DEFAULT
 };
 
 pub static LIST_TOKENS: CmuCommand = CmuCommand {
     name: "listTokens",
     description: inferred::HELP_LIST_TOKENS,
-    run: Run::Servers(Servers {
+    run: Run::Servers(ServerStages {
         each: list_tokens,
-        after: tokens_listed,
-        ..Servers::PLAIN
+        after: finish_token_list,
+        ..ServerStages::DEFAULT
     }),
-    ..CmuCommand::PLAIN
+    ..CmuCommand::DEFAULT
 };
 
 pub static DELETE_TOKEN: CmuCommand = CmuCommand {
@@ -112,23 +112,23 @@ pub static DELETE_TOKEN: CmuCommand = CmuCommand {
         inferred::HELP_ARG_TOKEN_ID,
     )],
     description: inferred::HELP_DELETE_TOKEN,
-    run: Run::Servers(Servers {
+    run: Run::Servers(ServerStages {
         each: delete_token,
         prints_success: true,
-        ..Servers::PLAIN
+        ..ServerStages::DEFAULT
     }),
-    ..CmuCommand::PLAIN
+    ..CmuCommand::DEFAULT
 };
 
 pub static GET_M_VALUE: CmuCommand = CmuCommand {
     name: "getMValue",
     params: &[SERVICE_PARAM],
     description: inferred::HELP_GET_M_VALUE,
-    run: Run::Servers(Servers {
+    run: Run::Servers(ServerStages {
         each: get_m_value,
-        ..Servers::PLAIN
+        ..ServerStages::DEFAULT
     }),
-    ..CmuCommand::PLAIN
+    ..CmuCommand::DEFAULT
 };
 
 pub static SET_M_VALUE: CmuCommand = CmuCommand {
@@ -139,27 +139,27 @@ pub static SET_M_VALUE: CmuCommand = CmuCommand {
     ],
     description: inferred::HELP_SET_M_VALUE,
     before_caution: Some(""),
-    run: Run::Servers(Servers {
-        opening: setting,
+    run: Run::Servers(ServerStages {
+        header: set_m_value_header,
         each: set_m_value,
         prints_success: true,
-        ..Servers::PLAIN
+        ..ServerStages::DEFAULT
     }),
-    ..CmuCommand::PLAIN
+    ..CmuCommand::DEFAULT
 };
 
-const SERVICE_PARAM: crate::cmu::Param =
-    param(ParamKind::Number, "<service>", inferred::HELP_ARG_SERVICE);
+const SERVICE_PARAM: Param = param(ParamKind::Number, "<service>", inferred::HELP_ARG_SERVICE);
 
-/// Reads the token, its signature and the public key.
+/// Reads the registration token, its signature, and the public key.
 fn read_registration(_: &mut Cmu, task: &mut Task, _: &mut Context) -> Result<Next, Stop> {
     let mut replay = task.replay();
     let token = read_file(&mut replay, task.request.word(2))?;
     read_file(&mut replay, task.request.word(3))?;
     read_file(&mut replay, task.request.word(4))?;
-    if token.len() > REGISTRATION_TOKEN_MAX {
+
+    if token.len() > MAX_REGISTRATION_TOKEN_SIZE {
         let reason = inferred::REGISTRATION_TOKEN_TOO_LONG.to_owned();
-        return Err(Refusal {
+        return Err(CommandError {
             id: "token-file-too-long",
             reason,
         }
@@ -169,29 +169,27 @@ fn read_registration(_: &mut Cmu, task: &mut Task, _: &mut Context) -> Result<Ne
 }
 
 fn register(target: &mut Target, task: &mut Task, context: &mut Context) -> Result<Next, Stop> {
-    let (user_type, name) = (
-        users::user_type(task.request.word(0))?,
-        task.request.word(1),
-    );
+    let user_type = users::user_type(task.request.word(0))?;
+    let name = task.request.word(1);
     let [token, signature, key_file] = task.files()[..] else {
         return Err(HsmError::InvalidInput.into());
     };
-    let (key, digest) = (
-        String::from_utf8_lossy(key_file),
-        Sha256::digest(token).to_vec(),
-    );
-    let answer = task
+
+    let key = String::from_utf8_lossy(key_file);
+    let digest = Sha256::digest(token).to_vec();
+    let output = task
         .replay()
         .job(Proof::job(&key, digest.clone(), signature.to_vec()))?;
-    let proof = &Proof::new(&key, digest, answer);
-    // A device takes the key of a crypto user, too. This utility is documented for officers only.
-    if target
-        .server()
-        .logged_in(context.network.cluster)
-        .is_some_and(|user| !user.user_type().is_officer())
+    let proof = &Proof::new(&key, digest, output);
+
+    // An HSM would accept a crypto user's key too, but CMU documents this command only for
+    // officers.
+    if let Some(user) = target.server().logged_in(context.network.cluster)
+        && !user.user_type().is_officer()
     {
         return Err(HsmError::NotPermitted.into());
     }
+
     let registered = target.perform(
         &Operation::RegisterQuorumKey {
             user_type,
@@ -208,20 +206,21 @@ fn register(target: &mut Target, task: &mut Task, context: &mut Context) -> Resu
         ));
         context
             .console
-            .explain(Proof::explain_key(task.request.word(4), key_file, answer));
+            .explain(Proof::explain_key(task.request.word(4), key_file, output));
     }
     registered?;
-    let (user, origin) = (name.to_owned(), target.origin(context));
+
+    let origin = target.origin(context);
     context.console.report(ToolEvent::Changed(
         HsmChange::QuorumKeyRegistered {
-            user: user.to_owned(),
+            user: name.to_owned(),
         },
         origin,
     ));
     Ok(Next::Done)
 }
 
-fn service(word: &str) -> Result<Service, Refusal> {
+fn parse_service(word: &str) -> Result<Service, CommandError> {
     line::number(word)
         .and_then(Service::find)
         .ok_or_else(|| HsmError::BadService.into())
@@ -230,7 +229,7 @@ fn service(word: &str) -> Result<Service, Refusal> {
 fn get_token(target: &mut Target, task: &mut Task, context: &mut Context) -> Result<Next, Stop> {
     let request = &task.request;
     target.require_login(true, context)?;
-    let service = service(request.word(0))?;
+    let service = parse_service(request.word(0))?;
     let user = target
         .server()
         .logged_in(context.network.cluster)
@@ -238,6 +237,7 @@ fn get_token(target: &mut Target, task: &mut Task, context: &mut Context) -> Res
     if !user.eq_ignore_ascii_case(request.word(1)) {
         return Err(HsmError::NotPermitted.into());
     }
+
     let Reply::Token(token) = target.perform(&Operation::GetToken { service }, context)? else {
         return Err(HsmError::InvalidInput.into());
     };
@@ -245,13 +245,16 @@ fn get_token(target: &mut Target, task: &mut Task, context: &mut Context) -> Res
         .console
         .line(&wording::success(request.command.name, target));
     if let Some(hsm) = context.network.cluster.at(&target.server().hostname) {
-        context.console.print(&wording::token(&token, hsm));
+        context.console.print(&wording::token_details(&token, hsm));
     }
-    let (service, origin) = (service.number(), target.origin(context));
+    let origin = target.origin(context);
     context.console.report(ToolEvent::Changed(
-        HsmChange::TokenIssued { service },
+        HsmChange::TokenIssued {
+            service: service.number(),
+        },
         origin,
     ));
+
     let item = Item::Bytes(Bytes(token.record().to_vec()));
     task.collected.push(Collected {
         server: target.index,
@@ -260,7 +263,7 @@ fn get_token(target: &mut Target, task: &mut Task, context: &mut Context) -> Res
     Ok(Next::Done)
 }
 
-/// Writes the tokens of all servers to one file.
+/// Writes every server's token to a single file, unless no server issued one.
 fn write_tokens(_: &mut Cmu, task: &mut Task, _: &mut Context) -> Result<Next, Stop> {
     let records: Vec<u8> = task
         .collected
@@ -274,7 +277,7 @@ fn write_tokens(_: &mut Cmu, task: &mut Task, _: &mut Context) -> Result<Next, S
     Ok(Next::Done)
 }
 
-/// Reads the approval file, and the files that it names.
+/// Reads the approval file, then the token and signature files that it lists.
 fn read_approvals(_: &mut Cmu, task: &mut Task, context: &mut Context) -> Result<Next, Stop> {
     let mut replay = task.replay();
     let path = task.request.word(0);
@@ -283,12 +286,13 @@ fn read_approvals(_: &mut Cmu, task: &mut Task, context: &mut Context) -> Result
         context
             .console
             .explain(diagnosis::explain(path, bytes, Expected::Text));
-        return Err(Refusal {
+        return Err(CommandError {
             id: "approval-file",
             reason: inferred::BAD_APPROVAL_FILE.to_owned(),
         }
         .into());
     };
+
     read_file(&mut replay, &file.token)?;
     for approver in &file.approvers {
         read_file(&mut replay, &approver.signature)?;
@@ -300,38 +304,44 @@ fn approval_file(task: &Task) -> Option<ApprovalFile> {
     ApprovalFile::parse(str::from_utf8(task.files().first()?).ok()?)
 }
 
-/// Compares each signature with the key that its approver has on this server, and hands them in.
+/// Verifies each signature against the approver's public key on this server, then submits the
+/// approvals.
 fn approve(target: &mut Target, task: &mut Task, context: &mut Context) -> Result<Next, Stop> {
     let files = task.files();
-    let (Some(file), [_, records, signatures @ ..]) = (approval_file(task), &files[..]) else {
+    let Some(file) = approval_file(task) else {
         return Err(HsmError::InvalidInput.into());
     };
+    let [_, records, signatures @ ..] = &files[..] else {
+        return Err(HsmError::InvalidInput.into());
+    };
+
     let digest = Sha256::digest(records).to_vec();
     let mut replay = task.replay();
     let mut approvals = Vec::new();
     for (approver, signature) in file.approvers.iter().zip(signatures) {
-        let user = target.known_user(approver.user_type, &approver.name, context);
-        // The server refuses an approver without a key.
+        let user = target.peek_user(approver.user_type, &approver.name, context);
+        // The HSM rejects an approver who has no registered key.
         let key = user
             .and_then(User::quorum_key)
             .and_then(PublicKey::pem)
             .unwrap_or_default();
-        let answer = replay.job(Proof::job(key, digest.clone(), signature.to_vec()))?;
-        let proof = Proof::new(key, digest.clone(), answer);
+        let output = replay.job(Proof::job(key, digest.clone(), signature.to_vec()))?;
+        let proof = Proof::new(key, digest.clone(), output);
         approvals.push(Approval {
             user_type: approver.user_type,
             name: approver.name.clone(),
             proof,
         });
     }
-    let answer = target.perform(
+
+    let response = target.perform(
         &Operation::ApproveToken {
             records,
             approvals: &approvals,
         },
         context,
     );
-    if answer.is_err() && target.is_first() {
+    if response.is_err() && target.is_first() {
         context
             .console
             .explain(diagnosis::explain(&file.token, records, Expected::Binary));
@@ -343,14 +353,17 @@ fn approve(target: &mut Target, task: &mut Task, context: &mut Context) -> Resul
             ));
         }
     }
-    answer.map_err(|error| match error {
-        HsmError::NoSuchUser => Refusal::from(error).called("approver-unknown"),
-        HsmError::QuorumMissing => Refusal::from(error).called("approval-too-few"),
+    response.map_err(|error| match error {
+        HsmError::NoSuchUser => CommandError::from(error).with_id("approver-unknown"),
+        HsmError::QuorumMissing => CommandError::from(error).with_id("approval-too-few"),
         _ => error.into(),
     })?;
-    let (approvals, origin) = (approvals.len(), target.origin(context));
+
+    let origin = target.origin(context);
     context.console.report(ToolEvent::Changed(
-        HsmChange::TokenApproved { approvals },
+        HsmChange::TokenApproved {
+            approvals: approvals.len(),
+        },
         origin,
     ));
     Ok(Next::Done)
@@ -358,27 +371,19 @@ fn approve(target: &mut Target, task: &mut Task, context: &mut Context) -> Resul
 
 fn list_tokens(target: &mut Target, task: &mut Task, context: &mut Context) -> Result<Next, Stop> {
     target.require_login(true, context)?;
-    let (now, index, name) = (
-        *context.network.clock,
-        target.index,
-        target.server().name.clone(),
-    );
-    let lines = wording::tokens(
-        index,
-        &name,
-        target.read(task.request.command.name, context)?,
-        now,
-    );
+
+    let now = *context.network.clock;
+    let hsm = target.read(task.request.command.name, context)?;
+    let lines = wording::token_list(target.index, &target.server().name, hsm, now);
     context.console.print(&lines);
-    let address = target.server().hostname.clone();
     context.console.report(ToolEvent::TokensListed {
-        program: crate::cmu::PROGRAM,
-        address: address.to_owned(),
+        program: PROGRAM,
+        address: target.server().hostname.clone(),
     });
     Ok(Next::Done)
 }
 
-fn tokens_listed(_: &mut Cmu, task: &mut Task, context: &mut Context) -> Result<Next, Stop> {
+fn finish_token_list(_: &mut Cmu, task: &mut Task, context: &mut Context) -> Result<Next, Stop> {
     if !task.failed {
         context.console.print(wording::TOKENS_LISTED);
     }
@@ -397,42 +402,48 @@ fn delete_token(target: &mut Target, task: &mut Task, context: &mut Context) -> 
 
 fn get_m_value(target: &mut Target, task: &mut Task, context: &mut Context) -> Result<Next, Stop> {
     target.require_login(true, context)?;
-    let service = service(task.request.word(0))?;
+    let service = parse_service(task.request.word(0))?;
     let value = target
         .read(task.request.command.name, context)?
         .m_value(service);
+
     context
         .console
         .line(&wording::m_value(service, target.index, value));
-    let (service, address) = (service.number(), target.server().hostname.clone());
     context.console.report(ToolEvent::MValueShown {
-        service,
-        address: address.to_owned(),
+        service: service.number(),
+        address: target.server().hostname.clone(),
     });
     Ok(Next::Done)
 }
 
-/// The line that opens setMValue; server mode has none (`docs/reference/README.md`, "Words and checks").
-fn setting(request: &Request, nodes: usize, server_mode: bool) -> String {
+/// The header for `setMValue`, which is omitted in server mode
+/// (`docs/reference/README.md`, "Words and checks").
+fn set_m_value_header(request: &Request, nodes: usize, server_mode: bool) -> String {
     if server_mode {
         String::new()
     } else {
-        wording::setting_m_value(request.word(1), request.word(0), nodes)
+        wording::set_m_value_header(request.word(1), request.word(0), nodes)
     }
 }
 
 fn set_m_value(target: &mut Target, task: &mut Task, context: &mut Context) -> Result<Next, Stop> {
     target.require_login(true, context)?;
-    let service = service(task.request.word(0))?;
+    let service = parse_service(task.request.word(0))?;
     let value = line::number(task.request.word(1)).ok_or(HsmError::InvalidInput)?;
-    let answer = target.perform(&Operation::SetMValue { service, value }, context);
-    answer.map_err(|error| match error {
-        HsmError::InvalidInput => Refusal::from(error).called("bad-m-value"),
+
+    let response = target.perform(&Operation::SetMValue { service, value }, context);
+    response.map_err(|error| match error {
+        HsmError::InvalidInput => CommandError::from(error).with_id("bad-m-value"),
         _ => error.into(),
     })?;
-    let (service, origin) = (service.number(), target.origin(context));
+
+    let origin = target.origin(context);
     context.console.report(ToolEvent::Changed(
-        HsmChange::MValueSet { service, value },
+        HsmChange::MValueSet {
+            service: service.number(),
+            value,
+        },
         origin,
     ));
     Ok(Next::Done)

@@ -1,7 +1,9 @@
-//! `syncUser` (`docs/reference/cmu.md` 9.20): copies a user from the server of server mode to another one.
+//! The `syncUser` command, which copies a user from the selected server to another one
+//! (`docs/reference/cmu.md` 9.20).
 //!
-//! It is no template for other commands. It reaches two servers with one operation each, so it runs once and not in a
-//! loop, and it lets the latency of both pass at once instead of waiting for it.
+//! Don't use this as a model for other commands. It sends one operation to each of two servers, so
+//! it runs once rather than looping, and it advances the clock past their latency instead of
+//! waiting.
 
 use dojo_base::event::{HsmChange, ToolEvent};
 
@@ -10,7 +12,7 @@ use crate::{
     cmu::{
         Cmu, CmuCommand, Context, ParamKind, Request, line,
         table::{Availability, Run},
-        task::{Next, Refusal, Stop, Task},
+        task::{CommandError, Next, Stop, Task},
         wording,
     },
     hsm::{HsmError, Operation, Reply},
@@ -25,16 +27,20 @@ pub static SYNC_USER: CmuCommand = CmuCommand {
         SERVER_PARAM,
     ],
     description: inferred::HELP_SYNC_USER,
-    availability: Availability::RefusedInGlobalMode,
+    availability: Availability::RejectedInGlobalMode,
     run: Run::Once(sync_user),
-    ..CmuCommand::PLAIN
+    ..CmuCommand::DEFAULT
 };
 
 fn sync_user(cmu: &mut Cmu, task: &mut Task, context: &mut Context) -> Result<Next, Stop> {
     let request = &task.request;
-    let (Some((from, to)), Some(id)) = (ends(cmu, request)?, line::number(request.word(0))) else {
+    let Some((from, to)) = source_and_destination(cmu, request)? else {
         return Ok(Next::Stop);
     };
+    let Some(id) = line::number(request.word(0)) else {
+        return Ok(Next::Stop);
+    };
+
     match copy_user(cmu, id, from, to, context) {
         Ok(user) => {
             context
@@ -42,10 +48,7 @@ fn sync_user(cmu: &mut Cmu, task: &mut Task, context: &mut Context) -> Result<Ne
                 .line(&wording::success(request.command.name, &cmu.target(to)));
             let origin = cmu.target(to).origin(context);
             context.console.report(ToolEvent::Changed(
-                HsmChange::UserSynced {
-                    id,
-                    user: user.to_owned(),
-                },
+                HsmChange::UserSynced { id, user },
                 origin,
             ));
             Ok(Next::Done)
@@ -53,7 +56,7 @@ fn sync_user(cmu: &mut Cmu, task: &mut Task, context: &mut Context) -> Result<Ne
         Err((_, HsmError::UserExists)) => {
             context.console.line(wording::NOT_INSERTED);
             let reason = inferred::NOT_SYNCED.to_owned();
-            Err(Refusal {
+            Err(CommandError {
                 id: "user-exists-on-destination",
                 reason,
             }
@@ -66,22 +69,26 @@ fn sync_user(cmu: &mut Cmu, task: &mut Task, context: &mut Context) -> Result<Ne
     }
 }
 
-/// Returns the server of server mode, and the other one that a request names.
-pub(super) fn ends(cmu: &Cmu, request: &Request) -> Result<Option<(usize, usize)>, Refusal> {
+/// Returns the indexes of the selected server and of the destination server in `request`, or `None`
+/// if either is missing. Fails if they're the same server.
+pub(super) fn source_and_destination(
+    cmu: &Cmu,
+    request: &Request,
+) -> Result<Option<(usize, usize)>, CommandError> {
     match cmu.server_mode.zip(cmu.server_number(request.word(1))) {
         Some((from, to)) if from == to => {
             let reason = fill(inferred::BAD_SERVER_NUMBER, &[("value", request.word(1))]);
-            Err(Refusal {
+            Err(CommandError {
                 id: "bad-server-number",
                 reason,
             })
         }
-        ends => Ok(ends),
+        servers => Ok(servers),
     }
 }
 
-/// Sends a user as a masked object from one server to another, and prints how far that has come. Returns the name of
-/// the user. An error comes with the number of its server.
+/// Copies a user from one server to another as a masked object, printing each step, and returns the
+/// username. An error includes the index of the server that returned it.
 fn copy_user(
     cmu: &mut Cmu,
     id: u32,
@@ -89,30 +96,34 @@ fn copy_user(
     to: usize,
     context: &mut Context,
 ) -> Result<String, (usize, HsmError)> {
-    for officer in [false, true] {
+    // A missing login on either server takes precedence over the wrong type of user.
+    for officer_only in [false, true] {
         for index in [from, to] {
-            let login = cmu
-                .connections
-                .require_login(index, officer, &mut context.network);
-            login.map_err(|error| (index, error))?;
+            cmu.connections
+                .require_login(index, officer_only, &mut context.network)
+                .map_err(|error| (index, error))?;
         }
     }
+
     let source = context.network.cluster.at(&cmu.servers()[from].hostname);
     let name = source
         .and_then(|hsm| hsm.user_by_id(id))
         .map_or_else(String::new, |user| user.name().to_owned());
+
     let extract = Operation::ExtractUser { id };
     let reply = perform(cmu, from, &extract, context)?;
     let Reply::MaskedUser(user) = reply else {
         return Err((from, HsmError::NoSuchUser));
     };
     context.console.line(wording::EXTRACTED);
+
     perform(cmu, to, &Operation::InsertUser(&user), context)?;
     context.console.line(wording::INSERTED);
     Ok(name)
 }
 
-/// Performs an operation on a server, and lets its latency pass first.
+/// Advances the clock by a server's latency, then performs an operation on it. An error includes
+/// the server's index.
 pub(super) fn perform(
     cmu: &mut Cmu,
     index: usize,

@@ -1,8 +1,9 @@
-//! The option `-2fa` of `loginHSM`, `createUser` and `changePswd` (`docs/reference/cmu.md` 9.7.1, 9.10.1 and 9.11;
-//! `docs/reference/hsm-model.md` 8).
+//! The `-2fa` option of `loginHSM`, `createUser`, and `changePswd`
+//! (`docs/reference/cmu.md` 9.7.1, 9.10.1 and 9.11; `docs/reference/hsm-model.md` 8).
 //!
-//! The utility asks each server for a challenge and writes their digests to a file. The operator signs them there. Each
-//! server then checks its own signature.
+//! CMU requests a challenge from each server and writes the challenges' digests to a file. The user
+//! signs the digests and adds the signatures to the file. Each server then checks its own
+//! signature.
 
 use base64::{Engine, prelude::BASE64_STANDARD};
 use dojo_base::{
@@ -16,13 +17,14 @@ use super::{read_file, write_file};
 use crate::{
     cmu::{
         Cmu, Context,
-        task::{Bytes, Collected, Given, Item, Next, Remembered, Stop, Target, Task},
+        task::{Bytes, Collected, Item, Next, Recorded, Stop, Target, Task, TaskInput},
         wording,
     },
     hsm::{Operation, Proof, Reply},
 };
 
-/// The file in which the operator signs. What is missing there counts as empty.
+/// The authentication data file, after the user has added signatures. Missing fields are treated as
+/// empty.
 #[derive(Default, Deserialize)]
 #[serde(default, rename_all = "PascalCase")]
 struct Authdata {
@@ -30,7 +32,7 @@ struct Authdata {
     data: Vec<Entry>,
 }
 
-/// The part of one server.
+/// One server's digest and signature, both in Base64.
 #[derive(Default, Deserialize)]
 #[serde(default, rename_all = "PascalCase")]
 struct Entry {
@@ -39,54 +41,56 @@ struct Entry {
 }
 
 impl Authdata {
-    /// Reads the file that the operator has given. One that is damaged has no signature, so each server refuses it.
-    fn of(task: &Task) -> Self {
+    /// Parses the last file that `task` received. A malformed file is treated as having no
+    /// signatures, so every server rejects it.
+    fn from_task(task: &Task) -> Self {
         let file = task.files().pop();
         file.and_then(|file| saved::read(&String::from_utf8_lossy(file)).ok())
             .unwrap_or_default()
     }
 }
 
-/// Writes the file with the digests, and asks for the one with the signatures. It runs before the first server.
-pub fn exchange_file(cmu: &mut Cmu, task: &mut Task, context: &mut Context) -> Result<Next, Stop> {
-    let Some(path) = task.request.authdata().map(str::to_owned) else {
+/// The stage that writes the digests to a file and then prompts for the signed file. It runs before
+/// the first server, and does nothing without `-2fa`.
+pub fn collect_signatures(
+    cmu: &mut Cmu,
+    task: &mut Task,
+    context: &mut Context,
+) -> Result<Next, Stop> {
+    let Some(path) = task.request.authdata_path().map(str::to_owned) else {
         return Ok(Next::Done);
     };
+
+    // Request the challenges only on the first call. On a replay, the file is already written.
     let mut text = String::new();
-    // The servers are asked once. In a later call the file is written already.
     if task.replay().is_caught_up() {
-        text = challenge(cmu, task, context);
-        task.answers
-            .push(Given::Other(Remembered::Kept(Bytes(Vec::new()))));
+        text = request_challenges(cmu, task, context);
+        // Record a marker, so that a replay skips this block.
+        task.inputs
+            .push(TaskInput::Other(Recorded::Cached(Bytes(Vec::new()))));
     }
+
     let mut replay = task.replay();
     write_file(&mut replay, &path, text.into_bytes())?;
     if replay.is_caught_up() {
         context.console.print(&wording::authentication_data(&path));
     }
-    let answer = replay.line(wording::ENTER_FILENAME)?;
-    let signed_path = chosen(answer, &path);
+
+    let answer = replay.line(wording::ENTER_FILENAME)?.trim();
+    let signed_path = if answer.is_empty() { &path } else { answer };
     let signed = read_file(&mut replay, signed_path)?;
     context.console.print("\n");
-    // Every server rejects a file that can't be parsed, and their error only mentions the signature.
+
+    // Every server rejects a file that can't be parsed, but its error only mentions the signature.
     context
         .console
         .explain(diagnosis::explain(signed_path, signed, Expected::Json));
     Ok(Next::Done)
 }
 
-/// Returns the path that was answered. An empty answer means the first one.
-fn chosen<'a>(line: &'a str, path: &'a str) -> &'a str {
-    if line.trim().is_empty() {
-        path
-    } else {
-        line.trim()
-    }
-}
-
-/// Asks every server for a challenge, and returns the text of the file. A server that does not answer is left out, and
-/// fails when its turn comes.
-fn challenge(cmu: &mut Cmu, task: &mut Task, context: &mut Context) -> String {
+/// Requests a challenge from every target server, and returns the contents of the file to sign. A
+/// server that doesn't respond is left out, and fails later when the command reaches it.
+fn request_challenges(cmu: &mut Cmu, task: &mut Task, context: &mut Context) -> String {
     let mut data = Vec::new();
     for server in cmu.targets() {
         let mut target = cmu.target(server);
@@ -105,9 +109,10 @@ fn challenge(cmu: &mut Cmu, task: &mut Task, context: &mut Context) -> String {
     wording::authentication_file(&data)
 }
 
-/// Returns the signature for one server, compared with a public key: that of the file, unless one is given.
+/// Verifies the signature for `target` against `key`, or against the public key in the
+/// authentication data file if `key` is `None`.
 pub fn proof(target: &Target, task: &Task, key: Option<&str>) -> Result<Proof, Stop> {
-    let file = Authdata::of(task);
+    let file = Authdata::from_task(task);
     let key = key.unwrap_or(&file.public_key);
     let digest = task
         .collected
@@ -115,13 +120,18 @@ pub fn proof(target: &Target, task: &Task, key: Option<&str>) -> Result<Proof, S
         .find_map(|collected| match &collected.item {
             Item::Bytes(Bytes(digest)) if collected.server == target.index => Some(digest.clone()),
             _ => None,
-        });
-    let digest = digest.unwrap_or_default();
-    let own = BASE64_STANDARD.encode(&digest);
-    let entry = file.data.iter().find(|entry| entry.digest == own);
+        })
+        .unwrap_or_default();
+
+    let encoded_digest = BASE64_STANDARD.encode(&digest);
+    let entry = file
+        .data
+        .iter()
+        .find(|entry| entry.digest == encoded_digest);
     let signature = Proof::decoded(entry.map_or("", |entry| &entry.signature));
-    let answer = task
+
+    let output = task
         .replay()
         .job(Proof::job(key, digest.clone(), signature))?;
-    Ok(Proof::new(key, digest, answer))
+    Ok(Proof::new(key, digest, output))
 }

@@ -1,4 +1,5 @@
-//! Users: `createUser`, `deleteUser`, `changePswd` (`docs/reference/cmu.md` 9.10 to 9.12).
+//! Commands that manage users: `createUser`, `deleteUser`, and `changePswd`
+//! (`docs/reference/cmu.md` 9.10 to 9.12).
 
 use dojo_base::event::{HsmChange, ToolEvent};
 
@@ -6,8 +7,8 @@ use super::{TWO_FACTOR_PARAM, param, password_param, two_factor};
 use crate::{
     cmu::{
         Cmu, CmuCommand, Context, ParamKind, Request,
-        table::{FailurePrompt, Run, Servers},
-        task::{Collected, Item, Next, Refusal, Stop, Target, Task},
+        table::{FailurePrompt, Run, ServerStages},
+        task::{Collected, CommandError, Item, Next, Stop, Target, Task},
         wording,
     },
     hsm::{HsmError, KeyChange, Operation, Proof, UserType},
@@ -35,16 +36,16 @@ pub static CREATE_USER: CmuCommand = CmuCommand {
     description: inferred::HELP_CREATE_USER,
     hidden_prompts: &[wording::ENTER_PASSWORD, inferred::REENTER_PASSWORD],
     before_caution: Some("\n"),
-    run: Run::Servers(Servers {
-        opening: creating,
-        before: exchange_new_factor,
-        each: create,
+    run: Run::Servers(ServerStages {
+        header: create_user_header,
+        before: collect_new_second_factor,
+        each: create_user,
         prints_success: true,
         second_line: Some(wording::CREATING_FAILED),
-        failure: FailurePrompt::RetryIgnoreAbort,
-        ..Servers::PLAIN
+        failure_prompt: FailurePrompt::RetryIgnoreAbort,
+        ..ServerStages::DEFAULT
     }),
-    ..CmuCommand::PLAIN
+    ..CmuCommand::DEFAULT
 };
 
 pub static DELETE_USER: CmuCommand = CmuCommand {
@@ -58,14 +59,14 @@ pub static DELETE_USER: CmuCommand = CmuCommand {
         param(ParamKind::User, "<user-name>", inferred::HELP_ARG_NAME),
     ],
     description: inferred::HELP_DELETE_USER,
-    run: Run::Servers(Servers {
-        opening: deleting,
-        each: delete,
+    run: Run::Servers(ServerStages {
+        header: delete_user_header,
+        each: delete_user,
         prints_success: true,
-        failure: FailurePrompt::RetryRollBackIgnore,
-        ..Servers::PLAIN
+        failure_prompt: FailurePrompt::RetryRollBackIgnore,
+        ..ServerStages::DEFAULT
     }),
-    ..CmuCommand::PLAIN
+    ..CmuCommand::DEFAULT
 };
 
 pub static CHANGE_PASSWORD: CmuCommand = CmuCommand {
@@ -83,46 +84,49 @@ pub static CHANGE_PASSWORD: CmuCommand = CmuCommand {
     description: inferred::HELP_CHANGE_PSWD,
     hidden_prompts: &[wording::ENTER_NEW_PASSWORD, wording::REENTER_NEW_PASSWORD],
     before_caution: Some("\n"),
-    run: Run::Servers(Servers {
-        opening: changing,
-        before: exchange_new_factor,
-        each: change,
+    run: Run::Servers(ServerStages {
+        header: change_password_header,
+        before: collect_new_second_factor,
+        each: change_password,
         prints_success: true,
         second_line: Some(wording::CHANGING_FAILED),
-        failure: FailurePrompt::RetryIgnoreAbort,
-        ..Servers::PLAIN
+        failure_prompt: FailurePrompt::RetryIgnoreAbort,
+        ..ServerStages::DEFAULT
     }),
-    ..CmuCommand::PLAIN
+    ..CmuCommand::DEFAULT
 };
 
-/// The line that opens createUser; server mode has none (`docs/reference/README.md`, "Words and checks").
-fn creating(request: &Request, nodes: usize, server_mode: bool) -> String {
+/// The header for `createUser`, which is omitted in server mode
+/// (`docs/reference/README.md`, "Words and checks").
+fn create_user_header(request: &Request, nodes: usize, server_mode: bool) -> String {
     if server_mode {
         String::new()
     } else {
-        wording::creating(request.word(0), request.word(1), nodes)
+        wording::create_user_header(request.word(0), request.word(1), nodes)
     }
 }
 
-fn create(target: &mut Target, task: &mut Task, context: &mut Context) -> Result<Next, Stop> {
+fn create_user(target: &mut Target, task: &mut Task, context: &mut Context) -> Result<Next, Stop> {
     let request = &task.request;
     let user_type = match request.word(0) {
         "CU" => UserType::Cu,
         "CO" | "PCO" => UserType::Co,
         _ => {
-            // The device checks the login before anything about the words (`docs/reference/hsm-model.md` 12).
+            // The HSM checks the login before the arguments (`docs/reference/hsm-model.md` 12).
             target.require_login(true, context)?;
             return Err(bad_user_type().into());
         }
     };
-    let factor = new_factor(target, task, user_type, context)?;
-    let (name, password, second_factor) = (request.word(1), secret(request)?, factor.as_ref());
+    let second_factor = new_second_factor(target, task, user_type, context)?;
+    let name = request.word(1);
+    let password = secret(request)?;
+
     target.perform(
         &Operation::CreateUser {
             user_type,
             name,
             password,
-            second_factor,
+            second_factor: second_factor.as_ref(),
         },
         context,
     )?;
@@ -137,64 +141,79 @@ fn create(target: &mut Target, task: &mut Task, context: &mut Context) -> Result
     Ok(Next::Done)
 }
 
-fn deleting(request: &Request, nodes: usize, _: bool) -> String {
-    wording::deleting(request.word(0), request.word(1), nodes)
+fn delete_user_header(request: &Request, nodes: usize, _: bool) -> String {
+    wording::delete_user_header(request.word(0), request.word(1), nodes)
 }
 
-fn delete(target: &mut Target, task: &mut Task, context: &mut Context) -> Result<Next, Stop> {
-    let (word, name) = (task.request.word(0), task.request.word(1));
-    let Some(user_type) = parse_user_type(word) else {
+fn delete_user(target: &mut Target, task: &mut Task, context: &mut Context) -> Result<Next, Stop> {
+    let type_name = task.request.word(0);
+    let name = task.request.word(1);
+    let Some(user_type) = parse_user_type(type_name) else {
         target.require_login(true, context)?;
         return Err(bad_user_type().into());
     };
-    // For rollBack: the restored user has what no tool could read, such as the password.
-    let deleted = target.known_user(user_type, name, context).cloned();
+
+    // Keep a full copy for `rollBack`, which restores data that no tool can read, such as the
+    // password.
+    let deleted = target.peek_user(user_type, name, context).cloned();
     target.perform(&Operation::DeleteUser { user_type, name }, context)?;
     context.console.report(ToolEvent::Changed(
         HsmChange::UserDeleted {
-            user_type: word.to_owned(),
+            user_type: type_name.to_owned(),
             user: name.to_owned(),
         },
         target.origin(context),
     ));
-    let collected = deleted.map(|user| Collected {
-        server: target.index,
-        item: Item::User(user),
-    });
-    task.collected.extend(collected);
+
+    if let Some(user) = deleted {
+        task.collected.push(Collected {
+            server: target.index,
+            item: Item::User(user),
+        });
+    }
     Ok(Next::Done)
 }
 
-/// Asks for the signatures of a new second factor. The servers refuse a wrong type, and a second factor for a crypto
-/// user, so there is nothing to sign then.
-fn exchange_new_factor(
+/// Collects the `-2fa` signatures for a new second factor. This is skipped for an invalid user type
+/// or a crypto user, because the servers will reject the command anyway.
+fn collect_new_second_factor(
     cmu: &mut Cmu,
     task: &mut Task,
     context: &mut Context,
 ) -> Result<Next, Stop> {
     match user_type(task.request.word(0)) {
-        Ok(user_type) if user_type != UserType::Cu => two_factor::exchange_file(cmu, task, context),
+        Ok(user_type) if user_type != UserType::Cu => {
+            two_factor::collect_signatures(cmu, task, context)
+        }
         _ => Ok(Next::Done),
     }
 }
 
-/// The line that opens changePswd; server mode has none.
-fn changing(request: &Request, nodes: usize, server_mode: bool) -> String {
+/// The header for `changePswd`, which is omitted in server mode.
+fn change_password_header(request: &Request, nodes: usize, server_mode: bool) -> String {
     if server_mode {
         String::new()
     } else {
-        wording::changing(request.word(0), request.word(1), nodes)
+        wording::change_password_header(request.word(0), request.word(1), nodes)
     }
 }
 
-fn change(target: &mut Target, task: &mut Task, context: &mut Context) -> Result<Next, Stop> {
+fn change_password(
+    target: &mut Target,
+    task: &mut Task,
+    context: &mut Context,
+) -> Result<Next, Stop> {
     let request = &task.request;
-    let known = user_type(request.word(0));
-    if known.is_err() {
-        target.require_login(false, context)?;
-    }
-    let (user_type, name, password) = (known?, request.word(1), secret(request)?);
-    let factor = new_factor(target, task, user_type, context)?;
+    let user_type = match user_type(request.word(0)) {
+        Ok(user_type) => user_type,
+        Err(error) => {
+            target.require_login(false, context)?;
+            return Err(error.into());
+        }
+    };
+    let name = request.word(1);
+    let password = secret(request)?;
+    let factor = new_second_factor(target, task, user_type, context)?;
     let keys = match &factor {
         Some(proof) => KeyChange::Register {
             proof,
@@ -202,9 +221,10 @@ fn change(target: &mut Target, task: &mut Task, context: &mut Context) -> Result
         },
         None => KeyChange::EndTwoFactor,
     };
-    // For the event: a tool cannot compare passwords.
+
+    // This is only for the event. A real tool can't compare the old and new passwords.
     let unchanged = target
-        .known_user(user_type, name, context)
+        .peek_user(user_type, name, context)
         .is_some_and(|user| user.has_password(password));
     target.perform(
         &Operation::ChangePassword {
@@ -227,40 +247,42 @@ fn change(target: &mut Target, task: &mut Task, context: &mut Context) -> Result
     Ok(Next::Done)
 }
 
-/// Returns the second factor that a user gets, where the command has `-2fa`.
-fn new_factor(
+/// Returns the proof for the user's new second factor, or `None` if the command has no `-2fa`.
+fn new_second_factor(
     target: &mut Target,
     task: &Task,
     user_type: UserType,
     context: &mut Context,
 ) -> Result<Option<Proof>, Stop> {
-    if task.request.authdata().is_none() {
+    if task.request.authdata_path().is_none() {
         return Ok(None);
     }
-    // Only officers have a second factor in this tool (`docs/reference/errors.md` 4, 2fa-not-co).
+
+    // In CMU, only officers can have a second factor (`docs/reference/errors.md` 4, 2fa-not-co).
     if user_type == UserType::Cu {
         target.require_login(true, context)?;
-        return Err(Refusal::from(HsmError::InvalidInput)
-            .called("2fa-not-co")
+        return Err(CommandError::from(HsmError::InvalidInput)
+            .with_id("2fa-not-co")
             .into());
     }
     two_factor::proof(target, task, None).map(Some)
 }
 
-/// Parses a type word. `AU` is no role for a learner (`docs/reference/cmu.md` 7.2), and is refused like an unknown
-/// word.
-pub fn user_type(word: &str) -> Result<UserType, Refusal> {
+/// Parses a user type argument. `AU` is rejected like an unknown type, because customers can't act
+/// as the appliance user (`docs/reference/cmu.md` 7.2).
+pub fn user_type(word: &str) -> Result<UserType, CommandError> {
     parse_user_type(word)
         .filter(|user_type| *user_type != UserType::Au)
         .ok_or_else(bad_user_type)
 }
 
-fn bad_user_type() -> Refusal {
+fn bad_user_type() -> CommandError {
     HsmError::BadUserType.into()
 }
 
-/// Returns the password of a request. Where a damaged record lost it, it is refused as a bad value.
-pub fn secret(request: &Request) -> Result<&Secret, Refusal> {
+/// Returns the request's password. It can only be missing if saved data was damaged, which is
+/// reported as invalid input.
+pub fn secret(request: &Request) -> Result<&Secret, CommandError> {
     request
         .secret
         .as_ref()
