@@ -1,4 +1,5 @@
-//! `genSymKey`, `genRSAKeyPair` and `genECCKeyPair` (`docs/reference/kmu.md` 6.8 to 6.11).
+//! Commands that generate keys: `genSymKey`, `genRSAKeyPair`, and `genECCKeyPair`
+//! (`docs/reference/kmu.md` 6.8 to 6.11).
 
 use dojo_base::{
     bytes::Bytes,
@@ -6,8 +7,8 @@ use dojo_base::{
 };
 
 use super::{
-    Answer, Context, Kmu, Replay,
-    table::{Request, decimal},
+    CommandResult, Context, Kmu, Replay,
+    table::{Request, parse_decimal},
     wording::{self, Failure},
 };
 use crate::{
@@ -15,11 +16,18 @@ use crate::{
     hsm::{Class, Flag, Hsm, HsmError, Key, KeyQuorum, Lifetime, SessionHandle, UserType},
 };
 
-const SECRET: &str = "GenerateSymmetricKey";
-const PAIR: &str = "GenerateKeyPair";
+// The library functions that KMU names in its output.
+const GENERATE_SYMMETRIC_KEY: &str = "GenerateSymmetricKey";
+const GENERATE_KEY_PAIR: &str = "GenerateKeyPair";
 
-/// The largest m value of a key.
-const M_MAX: u32 = 8;
+// The PKCS #11 key type numbers for `genSymKey -t`.
+const TYPE_GENERIC_SECRET: u32 = 16;
+const TYPE_RC4: u32 = 18;
+const TYPE_DES3: u32 = 21;
+const TYPE_AES: u32 = 31;
+
+/// The largest quorum size that `-m_value` accepts.
+const MAX_M_VALUE: u32 = 8;
 
 impl Kmu {
     pub(super) fn generate_secret(
@@ -27,16 +35,17 @@ impl Kmu {
         request: &Request,
         replay: &mut Replay,
         context: &mut Context,
-    ) -> Answer {
-        self.check_flags(SECRET, request, context)?;
+    ) -> CommandResult {
+        self.check_flags(GENERATE_SYMMETRIC_KEY, request, context)?;
+
         let algorithm = match request.number("-t") {
-            Some(31) => Algorithm::Aes,
-            Some(21) => Algorithm::Des3,
-            Some(16) => Algorithm::GenericSecret,
-            Some(18) => {
+            Some(TYPE_AES) => Algorithm::Aes,
+            Some(TYPE_DES3) => Algorithm::Des3,
+            Some(TYPE_GENERIC_SECRET) => Algorithm::GenericSecret,
+            Some(TYPE_RC4) => {
                 return Err(Failure {
                     reason: HsmError::PolicyViolation.id(),
-                    text: wording::RC4.to_owned(),
+                    text: wording::RC4_NOT_ALLOWED.to_owned(),
                 }
                 .into());
             }
@@ -44,21 +53,16 @@ impl Kmu {
                 let error = self
                     .client(context)
                     .rejected_everywhere(HsmError::InvalidInput);
-                return Err(Failure::of(SECRET, error).into());
+                return Err(Failure::from_error(GENERATE_SYMMETRIC_KEY, error).into());
             }
         };
-        let size = request.number("-s").unwrap_or_default() as usize;
-        self.generate(
-            SECRET,
-            KeyOrder {
-                algorithm,
-                size,
-                exponent: 0,
-            },
-            request,
-            replay,
-            context,
-        )
+
+        let spec = KeyOrder {
+            algorithm,
+            size: request.number("-s").unwrap_or_default() as usize,
+            exponent: 0,
+        };
+        self.generate(GENERATE_SYMMETRIC_KEY, spec, request, replay, context)
     }
 
     pub(super) fn generate_rsa(
@@ -66,8 +70,9 @@ impl Kmu {
         request: &Request,
         replay: &mut Replay,
         context: &mut Context,
-    ) -> Answer {
-        self.check_flags(PAIR, request, context)?;
+    ) -> CommandResult {
+        self.check_flags(GENERATE_KEY_PAIR, request, context)?;
+
         let exponent = request.number("-e").ok_or_else(|| {
             Failure::usage(
                 "Public exponant (-e) is missing or invalid input passed",
@@ -87,17 +92,13 @@ impl Kmu {
             }
             .into());
         };
-        self.generate(
-            PAIR,
-            KeyOrder {
-                algorithm: Algorithm::Rsa,
-                size: size as usize,
-                exponent,
-            },
-            request,
-            replay,
-            context,
-        )
+
+        let spec = KeyOrder {
+            algorithm: Algorithm::Rsa,
+            size: size as usize,
+            exponent,
+        };
+        self.generate(GENERATE_KEY_PAIR, spec, request, replay, context)
     }
 
     pub(super) fn generate_ec(
@@ -105,53 +106,48 @@ impl Kmu {
         request: &Request,
         replay: &mut Replay,
         context: &mut Context,
-    ) -> Answer {
-        self.check_flags(PAIR, request, context)?;
+    ) -> CommandResult {
+        self.check_flags(GENERATE_KEY_PAIR, request, context)?;
+
         let curve = match request.number("-i") {
             Some(2) => Curve::P256,
             Some(14) => Curve::P384,
             Some(16) => Curve::K256,
-            // The line of the node says nothing about that HSM.
+            // For the other known curves, KMU always reports node 0 as unavailable, regardless of
+            // that HSM's actual state.
             Some(1..=15) => {
                 let error = DaemonError::Failed(
                     HsmError::PolicyViolation,
                     vec![(0, Err(HsmError::SessionLost))],
                 );
-                return Err(Failure::of(PAIR, error).into());
+                return Err(Failure::from_error(GENERATE_KEY_PAIR, error).into());
             }
             _ => return Err(Failure::usage("Invalid EC Curve ID.", request).into()),
         };
-        self.generate(
-            PAIR,
-            KeyOrder {
-                algorithm: Algorithm::Ec(curve),
-                size: 0,
-                exponent: 0,
-            },
-            request,
-            replay,
-            context,
-        )
+
+        let spec = KeyOrder {
+            algorithm: Algorithm::Ec(curve),
+            size: 0,
+            exponent: 0,
+        };
+        self.generate(GENERATE_KEY_PAIR, spec, request, replay, context)
     }
 
-    /// Refuses what the utility sees by itself in the flags that all generators have.
+    /// Validates the flags that all three commands share, and checks that a user is logged in.
+    /// Doesn't contact any HSM.
     fn check_flags(
         &mut self,
         function: &str,
         request: &Request,
         context: &mut Context,
     ) -> Result<(), Failure> {
-        let is_wrong = |flag, most| {
-            request.has(flag) && request.number(flag).is_none_or(|number| number > most)
-        };
-        if is_wrong("-m_value", M_MAX)
-            || is_wrong("-min_srv", u32::MAX)
-            || is_wrong("-timeout", u32::MAX)
+        let is_invalid =
+            |flag, max| request.has(flag) && request.number(flag).is_none_or(|number| number > max);
+        if is_invalid("-m_value", MAX_M_VALUE)
+            || is_invalid("-min_srv", u32::MAX)
+            || is_invalid("-timeout", u32::MAX)
         {
-            return Err(Failure {
-                reason: "usage",
-                text: request.help(),
-            });
+            return Err(Failure::help(request));
         }
         if request.has("-timeout") && !request.has("-min_srv") {
             return Err(Failure::usage(
@@ -165,19 +161,20 @@ impl Kmu {
                 request,
             ));
         }
+
         self.client(context)
             .require_login()
-            .map_err(|error| Failure::of(function, error))
+            .map_err(|error| Failure::from_error(function, error))
     }
 
     fn generate(
         &mut self,
         function: &str,
-        order: KeyOrder,
+        spec: KeyOrder,
         request: &Request,
         replay: &mut Replay,
         context: &mut Context,
-    ) -> Answer {
+    ) -> CommandResult {
         let cluster = &context.network.cluster;
         let now = context.network.clock.micros();
         let seed = context.salt.chance(&format!(
@@ -187,18 +184,18 @@ impl Kmu {
         ));
 
         let mut client = self.client(context);
-        let rejected = |error| Failure::of(function, client.rejected_everywhere(error));
+        let rejected = |error| Failure::from_error(function, client.rejected_everywhere(error));
         let creator = client
             .key_creator()
-            .map_err(|error| Failure::of(function, error))?;
+            .map_err(|error| Failure::from_error(function, error))?;
         let (hsm, _) = client.hsm_and_session(creator).map_err(rejected)?;
-        order.check(hsm).map_err(rejected)?;
-        let shared = shares(request, hsm).map_err(rejected)?;
-        let material = order
+        spec.check(hsm).map_err(rejected)?;
+        let shared = shared_users(request, hsm).map_err(rejected)?;
+        let material = spec
             .generate_material(seed, replay)?
             .ok_or_else(|| rejected(HsmError::InvalidInput))?;
 
-        let classes: &[_] = if function == PAIR {
+        let classes: &[_] = if function == GENERATE_KEY_PAIR {
             &[Class::Public, Class::Private]
         } else {
             &[Class::Secret]
@@ -211,11 +208,11 @@ impl Kmu {
         let created = match client.create_keys(creator, &mut keys, min_copies) {
             Ok(created) => created,
             Err(error) => {
-                let failure = Failure::of(function, client.rejected_everywhere(error));
-                if error == HsmError::PolicyViolation && order.algorithm == Algorithm::Des3 {
+                let failure = Failure::from_error(function, client.rejected_everywhere(error));
+                if error == HsmError::PolicyViolation && spec.algorithm == Algorithm::Des3 {
                     context.console.notice(
-                        "As of January 1, 2024, clusters in FIPS mode can't generate Triple DES keys. Use AES (-t 31) \
-                         instead.",
+                        "As of January 1, 2024, clusters in FIPS mode can't generate Triple DES \
+                         keys. Use AES (-t 31) instead.",
                     );
                 }
                 return Err(failure.into());
@@ -237,29 +234,31 @@ impl Kmu {
     }
 }
 
-/// Returns the names of the users of `-u`. Refuses them, an m value without them, and an id that is taken.
-fn shares(request: &Request, hsm: &Hsm) -> Result<Vec<String>, HsmError> {
-    let id = request.text("-id").as_bytes();
-    let is_taken = !id.is_empty() && hsm.keys().iter().any(|key| key.id.0 == id);
-    if is_taken || request.number("-m_value").is_some_and(|m| m > 0) && !request.has("-u") {
+/// Returns the names of the users that `-u` shares the new key with.
+///
+/// Fails if one of them isn't a crypto user, if `-m_value` sets a quorum without `-u`, or if
+/// another key already has the `-id`.
+fn shared_users(request: &Request, hsm: &Hsm) -> Result<Vec<String>, HsmError> {
+    let key_id = request.text("-id").as_bytes();
+    let is_id_taken = !key_id.is_empty() && hsm.keys().iter().any(|key| key.id.0 == key_id);
+    let has_quorum = request.number("-m_value").is_some_and(|m| m > 0);
+    if is_id_taken || (has_quorum && !request.has("-u")) {
         return Err(HsmError::InvalidInput);
     }
-    let name = |id| {
-        Some(
-            hsm.user_by_id(decimal(id)?)
-                .filter(|user| user.user_type() == UserType::Cu)?
-                .name()
-                .to_owned(),
-        )
+
+    let crypto_user_name = |id| {
+        let user = hsm.user_by_id(parse_decimal(id)?)?;
+        (user.user_type() == UserType::Cu).then(|| user.name().to_owned())
     };
     request
         .text("-u")
         .split_terminator(',')
-        .map(|id| name(id).ok_or(HsmError::InvalidInput))
+        .map(|id| crypto_user_name(id).ok_or(HsmError::InvalidInput))
         .collect()
 }
 
-/// Returns a key with the uses that this utility gives it (`docs/reference/hsm-model.md` 6.5).
+/// Builds a key from the request's flags, with KMU's default usage attributes
+/// (`docs/reference/hsm-model.md` 6.5).
 fn new_key(class: Class, material: &Material, shared: &[String], request: &Request) -> Key {
     let mut key = Key::new(class, material.clone(), request.text("-l"));
     let uses: &[_] = match (material.algorithm, class) {
@@ -270,23 +269,23 @@ fn new_key(class: Class, material: &Material, shared: &[String], request: &Reque
         (_, Class::Public) => &[Flag::Verify],
         (_, Class::Private) => &[Flag::Sign],
     };
-    [Flag::Sign, Flag::Verify]
-        .into_iter()
-        .for_each(|flag| key.flags.set(flag, false));
-    uses.iter().for_each(|flag| key.flags.set(*flag, true));
+    key.flags.set(Flag::Sign, false);
+    key.flags.set(Flag::Verify, false);
+    for flag in uses {
+        key.flags.set(*flag, true);
+    }
+
     key.id = Bytes(request.text("-id").into());
     if request.has("-sess") {
         key.lifetime = Lifetime::Session(SessionHandle::THIS);
     }
     if class != Class::Public {
         let approvals = request.number("-m_value").unwrap_or(0);
-        (key.shared, key.quorum) = (
-            shared.to_vec(),
-            KeyQuorum {
-                management: approvals,
-                usage: approvals,
-            },
-        );
+        key.shared = shared.to_vec();
+        key.quorum = KeyQuorum {
+            management: approvals,
+            usage: approvals,
+        };
         key.flags.set(Flag::Extractable, !request.has("-nex"));
     }
     key

@@ -1,4 +1,5 @@
-//! The commands about keys that exist (`docs/reference/kmu.md` 6.12 to 6.18).
+//! Commands that find, inspect, change, and delete existing keys
+//! (`docs/reference/kmu.md` 6.12 to 6.18).
 
 use dojo_base::{
     bytes::to_hex,
@@ -7,8 +8,8 @@ use dojo_base::{
 };
 
 use super::{
-    Answer, Context, Kmu, PROGRAM, Replay,
-    table::{Request, decimal},
+    CommandResult, Context, Kmu, PROGRAM, Replay,
+    table::{Request, parse_decimal},
     wording::{self, Failure},
 };
 use crate::{
@@ -18,17 +19,25 @@ use crate::{
     key_text::{self, class_number, type_number},
 };
 
-const FIND: &str = "FindKey";
+/// The library function that KMU names in the result of a key search.
+const FIND_KEY: &str = "FindKey";
 
-/// The attributes that `getAttribute` has.
-const ATTRIBUTES: usize = 20;
+/// The values that `findKey -c` accepts: public, private, and secret.
+const KEY_CLASSES: &[u32] = &[2, 3, 4];
 
-/// Returns the handle after a flag.
-fn handle(request: &Request, flag: &str) -> Result<u32, Failure> {
-    request.number(flag).ok_or_else(|| Failure {
-        reason: "usage",
-        text: request.help(),
-    })
+/// The PKCS #11 key type numbers that `findKey -t` accepts.
+const KEY_TYPES: &[u32] = &[0, 1, 3, 16, 18, 21, 31];
+
+/// The number of attributes, from the start of [`key_text::ORDER`], that `getAttribute` includes
+/// when it's asked for all of them.
+const ATTRIBUTE_COUNT: usize = 20;
+
+/// The ID of `OBJ_ATTR_TOKEN`, the only attribute that `setAttribute` can change.
+const TOKEN_ATTRIBUTE: u32 = 1;
+
+/// Returns the numeric value of a flag, or a usage error if it's missing or isn't a number.
+fn required_number(request: &Request, flag: &str) -> Result<u32, Failure> {
+    request.number(flag).ok_or_else(|| Failure::help(request))
 }
 
 impl Kmu {
@@ -37,52 +46,65 @@ impl Kmu {
         request: &Request,
         replay: &mut Replay,
         context: &mut Context,
-    ) -> Answer {
-        let users: Option<Vec<_>> = request
+    ) -> CommandResult {
+        let user_ids = request
             .text("-u")
             .split_terminator(',')
-            .map(decimal)
-            .collect();
-        let is_wrong = |flag, known: &[u32]| {
-            request.has(flag) && request.number(flag).is_none_or(|it| !known.contains(&it))
+            .map(parse_decimal)
+            .collect::<Option<Vec<_>>>()
+            .ok_or_else(|| Failure::help(request))?;
+        let is_invalid = |flag, allowed: &[u32]| {
+            request.has(flag)
+                && request
+                    .number(flag)
+                    .is_none_or(|value| !allowed.contains(&value))
         };
-        let are_wrong = is_wrong("-c", &[2, 3, 4])
-            || is_wrong("-t", &[0, 1, 3, 16, 18, 21, 31])
-            || is_wrong("-sess", &[0, 1]);
-        let users = users.filter(|_| !are_wrong).ok_or_else(|| Failure {
-            reason: "usage",
-            text: request.help(),
-        })?;
-        let modulus = match request.has("-m") {
-            true => Some(
+        if is_invalid("-c", KEY_CLASSES)
+            || is_invalid("-t", KEY_TYPES)
+            || is_invalid("-sess", &[0, 1])
+        {
+            return Err(Failure::help(request).into());
+        }
+
+        let modulus = if request.has("-m") {
+            let path = request.text("-m");
+            Some(
                 replay
-                    .read(request.text("-m"))?
-                    .ok_or_else(|| unopened("file-read", request.text("-m")))?,
-            ),
-            false => None,
+                    .read(path)?
+                    .ok_or_else(|| file_error("file-read", path))?,
+            )
+        } else {
+            None
         };
+
         let mut client = self.client(context);
         let nodes = client
             .read_keys("findKey")
-            .map_err(|error| Failure::of(FIND, error))?;
-        let is = |flag, number: u32| request.number(flag).is_none_or(|wanted| wanted == number);
-        let has = |flag, value: &[u8]| !request.has(flag) || request.text(flag).as_bytes() == value;
-        let check = request.text("-kcv").to_ascii_lowercase();
-        let fits = |hsm: &Hsm, key: &Key| {
-            is("-c", class_number(key.class))
-                && is("-t", type_number(key.material.algorithm))
-                && is("-sess", u32::from(!key.is_token()))
-                && has("-l", key.label.as_bytes())
-                && has("-id", &key.id.0)
-                && (check.is_empty()
-                    || check.trim_start_matches("0x") == to_hex(&key.material.check.0))
+            .map_err(|error| Failure::from_error(FIND_KEY, error))?;
+
+        let number_matches =
+            |flag, number: u32| request.number(flag).is_none_or(|wanted| wanted == number);
+        let text_matches =
+            |flag, value: &[u8]| !request.has(flag) || request.text(flag).as_bytes() == value;
+        let check_value = request.text("-kcv").to_ascii_lowercase();
+        let key_matches = |hsm: &Hsm, key: &Key| {
+            number_matches("-c", class_number(key.class))
+                && number_matches("-t", type_number(key.material.algorithm))
+                && number_matches("-sess", u32::from(!key.is_token()))
+                && text_matches("-l", key.label.as_bytes())
+                && text_matches("-id", &key.id.0)
+                && (check_value.is_empty()
+                    || check_value.trim_start_matches("0x") == to_hex(&key.material.check.0))
                 && modulus.is_none_or(|file| has_modulus(file, key))
-                && users
+                && user_ids
                     .iter()
                     .all(|id| hsm.user_by_id(*id).is_some_and(|user| key.serves(user)))
         };
-        let handles = client.key_handles(fits);
-        if let Some(file) = modulus.filter(|_| handles.is_empty()) {
+        let handles = client.key_handles(key_matches);
+
+        if let Some(file) = modulus
+            && handles.is_empty()
+        {
             context
                 .console
                 .explain(explain_modulus(request.text("-m"), file));
@@ -91,21 +113,22 @@ impl Kmu {
             program: PROGRAM,
             verbose: false,
         });
-        Ok(wording::found(&handles, &nodes))
+        Ok(wording::key_list(&handles, &nodes))
     }
 
-    pub(super) fn find_key(
+    pub(super) fn find_single_key(
         &mut self,
         request: &Request,
         _: &mut Replay,
         context: &mut Context,
-    ) -> Answer {
-        let key = handle(request, "-k")?;
-        let failed = |error| Failure::of(FIND, error);
+    ) -> CommandResult {
+        let handle = required_number(request, "-k")?;
+        let failed = |error| Failure::from_error(FIND_KEY, error);
+
         let mut client = self.client(context);
         client.read_keys("findKey").map_err(failed)?;
-        let nodes = client.check_key_everywhere(key).map_err(failed)?;
-        Ok(wording::done(FIND, &nodes))
+        let nodes = client.check_key_everywhere(handle).map_err(failed)?;
+        Ok(wording::success(FIND_KEY, &nodes))
     }
 
     pub(super) fn key_info(
@@ -113,13 +136,16 @@ impl Kmu {
         request: &Request,
         _: &mut Replay,
         context: &mut Context,
-    ) -> Answer {
+    ) -> CommandResult {
         const FUNCTION: &str = "GetKey";
-        let key = handle(request, "-k")?;
-        let failed = |error| Failure::of(FUNCTION, error);
+        let handle = required_number(request, "-k")?;
+        let failed = |error| Failure::from_error(FUNCTION, error);
+
         let mut client = self.client(context);
         client.read_keys("getKeyInfo").map_err(failed)?;
-        let (hsm, key) = client.key(key).map_err(failed)?;
+        let (hsm, key) = client.key(handle).map_err(failed)?;
+
+        // The possible approvers are the owner and the users that the key is shared with.
         let is_unusable = key.quorum.usage as usize > key.shared.len() + 1;
         let warning = if is_unusable {
             "         This key is unusable as M > N. Better delete this.\n"
@@ -138,71 +164,76 @@ impl Kmu {
         request: &Request,
         replay: &mut Replay,
         context: &mut Context,
-    ) -> Answer {
+    ) -> CommandResult {
         const FUNCTION: &str = "GetAttribute";
-        let (key, asked, path) = (
-            handle(request, "-o")?,
-            [handle(request, "-a")?],
-            request.text("-out"),
-        );
-        let failed = |error| Failure::of(FUNCTION, error);
+        let handle = required_number(request, "-o")?;
+        let attribute = required_number(request, "-a")?;
+        let path = request.text("-out");
+        let failed = |error| Failure::from_error(FUNCTION, error);
+
         let mut client = self.client(context);
         if replay.is_caught_up() {
             client.read_keys("getAttribute").map_err(failed)?;
         }
-        let are_all = asked == [key_text::ALL];
-        let numbers = if are_all {
-            &key_text::ORDER[..ATTRIBUTES]
+        let (_, key) = client.key(handle).map_err(failed)?;
+        let wants_all = attribute == key_text::ALL;
+        let values = if wants_all {
+            key_text::values(key, &key_text::ORDER[..ATTRIBUTE_COUNT])
         } else {
-            &asked
+            key_text::values(key, &[attribute])
         };
-        let values = key_text::values(client.key(key).map_err(failed)?.1, numbers);
         if values.is_empty() {
             return Err(failed(DaemonError::Rejected(HsmError::BadAttribute)).into());
         }
+
         if !replay.write(path, wording::attribute_file(&values).into_bytes())? {
-            return Err(unopened("file-write", path).into());
+            return Err(file_error("file-write", path).into());
         }
-        Ok(wording::dumped(are_all.then_some(values.len()), path)
-            + &wording::result(FUNCTION, Ok(())))
+        Ok(
+            wording::attributes_dumped(wants_all.then_some(values.len()), path)
+                + &wording::result(FUNCTION, Ok(())),
+        )
     }
 
-    /// Makes a session key a token key.
+    /// Runs `setAttribute`, which in KMU can only turn a session key into a token key.
     pub(super) fn set_attribute(
         &mut self,
         request: &Request,
         replay: &mut Replay,
         context: &mut Context,
-    ) -> Answer {
+    ) -> CommandResult {
         const FUNCTION: &str = "SetAttribute";
-        let key = handle(request, "-o")?;
-        let failed = |error| Failure::of(FUNCTION, error);
-        let unfit = || failed(DaemonError::Rejected(HsmError::BadAttribute));
+        let handle = required_number(request, "-o")?;
+        let failed = |error| Failure::from_error(FUNCTION, error);
+        let bad_attribute = || failed(DaemonError::Rejected(HsmError::BadAttribute));
+
         self.client(context).require_login().map_err(failed)?;
-        if handle(request, "-a")? != 1 {
-            let failure = unfit();
+        if required_number(request, "-a")? != TOKEN_ATTRIBUTE {
+            let failure = bad_attribute();
             return Err(Failure {
                 text: format!("{}{}", wording::NOT_MODIFIABLE, failure.text),
                 ..failure
             }
             .into());
         }
+
         if replay.is_caught_up() {
-            context.console.print(wording::BOOLEAN);
+            context.console.print(wording::BOOLEAN_ATTRIBUTE);
         }
-        match decimal(replay.line(wording::ENTER_BOOLEAN)?.trim()) {
+        match parse_decimal(replay.line(wording::ENTER_BOOLEAN)?.trim()) {
             None => {
                 return Err(Failure {
                     reason: "usage",
-                    text: wording::NO_NUMBER.to_owned(),
+                    text: wording::INVALID_NUMBER.to_owned(),
                 }
                 .into());
             }
             Some(1) => {}
-            Some(_) => return Err(unfit().into()),
+            Some(_) => return Err(bad_attribute().into()),
         }
-        let nodes = self.client(context).persist_key(key).map_err(failed)?;
-        Ok(wording::done(FUNCTION, &nodes))
+
+        let nodes = self.client(context).persist_key(handle).map_err(failed)?;
+        Ok(wording::success(FUNCTION, &nodes))
     }
 
     pub(super) fn delete_key(
@@ -210,26 +241,27 @@ impl Kmu {
         request: &Request,
         _: &mut Replay,
         context: &mut Context,
-    ) -> Answer {
+    ) -> CommandResult {
         const FUNCTION: &str = "DeleteKey";
-        let key = handle(request, "-k")?;
+        let handle = required_number(request, "-k")?;
+
         let mut client = self.client(context);
         client
             .read_keys("")
-            .map_err(|error| Failure::of(FUNCTION, error))?;
-        let nodes = client.delete_key(key).map_err(|error| match error {
+            .map_err(|error| Failure::from_error(FUNCTION, error))?;
+        let nodes = client.delete_key(handle).map_err(|error| match error {
             // KMU prints the cluster status heading with nothing under it.
             DaemonError::Rejected(error) => {
-                Failure::of(FUNCTION, DaemonError::Failed(error, Vec::new()))
+                Failure::from_error(FUNCTION, DaemonError::Failed(error, Vec::new()))
             }
             // KMU looks the key up first, so a missing key is reported as a failed search.
-            _ => Failure::of(FIND, error),
+            _ => Failure::from_error(FIND_KEY, error),
         })?;
-        Ok(wording::done(FUNCTION, &nodes))
+        Ok(wording::success(FUNCTION, &nodes))
     }
 }
 
-fn unopened(reason: &'static str, path: &str) -> Failure {
+fn file_error(reason: &'static str, path: &str) -> Failure {
     Failure {
         reason,
         text: format!("\n{}\n", fill(inferred::FILE_NOT_OPENED, &[("path", path)])),
@@ -242,19 +274,17 @@ fn explain_modulus(path: &str, file: &[u8]) -> Option<String> {
         Some(Cause::NotPem) => None,
         Some(Cause::Empty | Cause::Utf16) => diagnosis::explain(path, file, Expected::Text),
         _ => Some(format!(
-            "{path} is a key or certificate file, but the -m option expects a file that contains only an RSA modulus. \
-             The modulus must be in the format written by the getAttribute command."
+            "{path} is a key or certificate file, but the -m option expects a file that contains \
+             only an RSA modulus. The modulus must be in the format written by the getAttribute \
+             command."
         )),
     }
 }
 
-/// Returns true if a file has the modulus of a key: as bytes, or as `getAttribute` writes it.
+/// Returns `true` if `file` contains the key's modulus, either as raw bytes or in the hex format
+/// that `getAttribute` writes.
 fn has_modulus(file: &[u8], key: &Key) -> bool {
-    let (modulus, digits) = (
-        &key.material.number.0,
-        String::from_utf8_lossy(file)
-            .split_whitespace()
-            .collect::<String>(),
-    );
+    let modulus = &key.material.number.0;
+    let digits: String = String::from_utf8_lossy(file).split_whitespace().collect();
     !modulus.is_empty() && (file == modulus || digits.contains(&to_hex(modulus)))
 }

@@ -1,8 +1,12 @@
-//! The Key Management Utility, `key_mgmt_util`: a state machine between a terminal and the client daemon, which reaches
-//! all HSMs of a cluster.
+//! The Key Management Utility (KMU), `key_mgmt_util`, as described in `docs/reference/kmu.md`.
 //!
-//! `table` has the commands and reads their lines, `session` and `keys` carry them out, and `wording` prints. A command
-//! is [replayed](dojo_base::replay). Source: `docs/reference/kmu.md`.
+//! [`Kmu`] is a state machine between a terminal and the client daemon, which connects to every HSM
+//! in a cluster. The caller passes each event to [`Kmu::handle`], then calls [`Kmu::waiting`] to
+//! find out what KMU needs next.
+//!
+//! [`table`] defines the commands and parses their lines. Each command is a function that calls a
+//! [`DaemonClient`](crate::client::DaemonClient) and returns the text to print. A command that
+//! needs a line, file, or job returns early and is [replayed](dojo_base::replay) once that arrives.
 
 mod generate;
 mod keys;
@@ -30,148 +34,166 @@ use crate::{
     secret::{Salt, Secret},
 };
 
-/// The name under which events speak of this program.
+/// The program name that identifies KMU in events.
 pub const PROGRAM: &str = "key_mgmt_util";
 
-/// Exit status without the daemon (`docs/reference/kmu.md` 3).
+/// The exit status when KMU can't connect to the client daemon (`docs/reference/kmu.md` 3).
 const NO_DAEMON: i32 = 255;
 
-/// Exit status after an interrupt (`docs/reference/README.md`, "Words and checks").
+/// The exit status after Ctrl-C (`docs/reference/README.md`, "Words and checks").
 const INTERRUPTED: i32 = 130;
 
-/// What the utility reaches while it handles one event.
+/// Everything outside KMU that it needs while handling one event.
 pub struct Context<'a> {
-    /// The cluster, the time, and the process that runs the utility.
+    /// Access to the cluster and the simulated clock.
     pub network: Network<'a>,
-    /// The state of the client daemon.
+    /// The current state of the client daemon on KMU's machine.
     pub daemon: Daemon,
-    /// Salt of the lab, for secrets.
+    /// The lab's salt, used to hash passwords and to seed key generation.
     pub salt: &'a Salt,
-    /// Where output and events go.
+    /// Receives KMU's output and events.
     pub console: &'a mut Console,
 }
 
-/// A running utility.
+/// A running KMU process. Create one with [`Default`], and send it [`Event::Started`] first.
 #[derive(Clone, Debug, Default, PartialEq, Serialize, Deserialize)]
 pub struct Kmu {
     #[serde(rename = "servers")]
     connections: Connections,
     state: State,
-    /// The words of the command after the login of `singlecmd`; none once that has begun. `None` at the prompt.
-    single: Option<Vec<String>>,
-    /// The number of logins that were tried. It decides which HSM checks the next password first.
-    logins: usize,
-    /// Who is logged in. The daemon logs this user in on an HSM that comes later.
-    login: Option<(String, Secret)>,
+    /// In `singlecmd` mode, the command to run after the login, which is emptied when that command
+    /// starts. `None` in interactive mode.
+    #[serde(rename = "single")]
+    single_command: Option<Vec<String>>,
+    /// The number of login attempts so far, which determines the HSM that checks the next password.
+    #[serde(rename = "logins")]
+    login_attempts: usize,
+    /// The logged-in user's name and password, which the daemon reuses on HSMs that join later.
+    #[serde(rename = "login")]
+    credentials: Option<(String, Secret)>,
 }
 
-/// What the utility is doing.
 #[derive(Clone, Debug, Default, PartialEq, Serialize, Deserialize)]
 #[serde(rename_all = "lowercase")]
 enum State {
-    /// It has not been started.
+    /// Waiting for [`Event::Started`].
     #[default]
     New,
-    /// At its prompt.
+    /// At the main prompt.
     Ready,
-    /// Asks for the password of a login.
-    Asking(Request),
-    /// Waits for the slowest HSM.
+    /// At the hidden password prompt of `loginHSM -hpswd`.
+    #[serde(rename = "asking")]
+    PasswordPrompt(Request),
+    /// Waiting out the latency of the slowest HSM before running a command.
     Working { request: Request, due: LabTime },
-    /// In the middle of a command that needs more: with what it was given so far.
+    /// In the middle of a command that needs a line, file, or job.
     Replaying {
         request: Request,
-        given: Vec<Given>,
-        wants: Need,
+        /// The input that the command has received so far.
+        #[serde(rename = "given")]
+        inputs: Vec<Given>,
+        #[serde(rename = "wants")]
+        need: Need,
     },
 }
 
 type Replay<'a> = replay::Replay<'a, Given>;
 
-/// What a command prints, or why it does not go on.
-type Answer = Result<String, replay::Stop<Failure>>;
+/// A command's output, or the reason that it stopped early.
+type CommandResult = Result<String, replay::Stop<Failure>>;
 
 impl Kmu {
-    /// Handles one event. An event that the utility does not wait for changes nothing.
+    /// Handles one event, ignoring any that KMU isn't waiting for.
     pub fn handle(&mut self, event: Event, context: &mut Context) -> Outcome {
         match (std::mem::replace(&mut self.state, State::Ready), event) {
-            (_, Event::Interrupt) => self.end(INTERRUPTED, Closing::Lost, context),
+            (_, Event::Interrupt) => self.exit(INTERRUPTED, Closing::Lost, context),
             (State::New, Event::Started(arguments)) => self.start(&arguments, context),
             (State::Ready, Event::Line(line)) => {
-                self.command(&line.split_whitespace().collect::<Vec<_>>(), context)
+                self.run_command(&line.split_whitespace().collect::<Vec<_>>(), context)
             }
-            (State::Ready, Event::EndOfInput) => self.end(0, Closing::Quit, context),
-            (State::Asking(request), Event::Line(line)) => {
-                // The terminal does not echo the Enter of a hidden entry.
+            (State::Ready, Event::EndOfInput) => self.exit(0, Closing::Quit, context),
+            (State::PasswordPrompt(request), Event::Line(line)) => {
+                // The terminal doesn't echo Enter at a hidden prompt, so KMU prints the newline.
                 context.console.print("\n");
-                self.begin(
-                    Request {
-                        password: Some(Secret::new(context.salt, &line)),
-                        ..request
-                    },
-                    context,
-                )
+                let request = Request {
+                    password: Some(Secret::new(context.salt, &line)),
+                    ..request
+                };
+                self.begin(request, context)
             }
             (
-                State::Asking(_)
+                State::PasswordPrompt(_)
                 | State::Replaying {
-                    wants: Need::Line(_),
+                    need: Need::Line(_),
                     ..
                 },
                 Event::EndOfInput,
             ) => {
                 context.console.print("\n");
-                self.go_on(false, context)
+                self.finish_command(false, context)
             }
             (State::Working { request, .. }, Event::Time) => {
-                self.carry_out(request, Vec::new(), context)
+                self.execute(request, Vec::new(), context)
             }
             (
                 State::Replaying {
                     request,
-                    mut given,
-                    wants,
+                    inputs,
+                    need,
                 },
                 event,
-            ) => {
-                given.push(match (&wants, event) {
-                    (Need::Line(_), Event::Line(line)) => Given::Line(line),
-                    (
-                        Need::Read(_) | Need::Digest { .. } | Need::Write { .. },
-                        Event::File(file),
-                    ) => Given::File(file.ok().map(Bytes)),
-                    (Need::Job(_), Event::Job(output)) => match output.next_job() {
-                        Some(job) => {
-                            return self.stay(State::Replaying {
-                                request,
-                                given,
-                                wants: Need::Job(job),
-                            });
-                        }
-                        None => Given::Job(output),
-                    },
-                    _ => {
-                        return self.stay(State::Replaying {
-                            request,
-                            given,
-                            wants,
-                        });
-                    }
-                });
-                self.carry_out(request, given, context)
-            }
-            (state, _) => self.stay(state),
+            ) => self.resume(request, inputs, need, event, context),
+            (state, _) => self.wait_in(state),
         }
     }
 
-    /// Returns what the utility waits for.
+    /// Reruns a suspended command if `event` provides the input that it needs.
+    fn resume(
+        &mut self,
+        request: Request,
+        mut inputs: Vec<Given>,
+        need: Need,
+        event: Event,
+        context: &mut Context,
+    ) -> Outcome {
+        let input = match (&need, event) {
+            (Need::Line(_), Event::Line(line)) => Given::Line(line),
+            (Need::Read(_) | Need::Digest { .. } | Need::Write { .. }, Event::File(file)) => {
+                Given::File(file.ok().map(Bytes))
+            }
+            (Need::Job(_), Event::Job(output)) => {
+                // Only the last output in a chain of jobs is recorded.
+                if let Some(job) = output.next_job() {
+                    let need = Need::Job(job);
+                    return self.wait_in(State::Replaying {
+                        request,
+                        inputs,
+                        need,
+                    });
+                }
+                Given::Job(output)
+            }
+            _ => {
+                return self.wait_in(State::Replaying {
+                    request,
+                    inputs,
+                    need,
+                });
+            }
+        };
+
+        inputs.push(input);
+        self.execute(request, inputs, context)
+    }
+
+    /// Returns what KMU needs before it can continue.
     pub fn waiting(&self) -> Waiting {
         match &self.state {
             State::New => Waiting::Input,
             State::Ready => Waiting::Line(Prompt::command(wording::PROMPT)),
-            State::Asking(_) => Waiting::Line(Prompt::hidden(wording::ENTER_PASSWORD)),
+            State::PasswordPrompt(_) => Waiting::Line(Prompt::hidden(wording::ENTER_PASSWORD)),
             State::Working { due, .. } => Waiting::Time(*due),
-            State::Replaying { wants, .. } => wants.clone().into(),
+            State::Replaying { need, .. } => need.clone().into(),
         }
     }
 
@@ -179,21 +201,21 @@ impl Kmu {
     pub fn input_kind(&self) -> Option<InputKind> {
         match self.state {
             State::Ready => Some(InputKind::Command),
-            State::Asking(_) => Some(InputKind::Hidden),
+            State::PasswordPrompt(_) => Some(InputKind::Hidden),
             State::Replaying {
-                wants: Need::Line(_),
+                need: Need::Line(_),
                 ..
             } => Some(InputKind::Answer),
             _ => None,
         }
     }
 
-    /// Returns the HSMs that the daemon knows.
+    /// Returns the HSMs that the daemon knew about when the last command ran.
     pub fn servers(&self) -> &[Server] {
         self.connections.servers()
     }
 
-    /// Returns who is logged in on each HSM that it is connected to, by address.
+    /// Returns each connected HSM's address, along with the user who's logged in there.
     pub fn logins<'a>(&'a self, cluster: &'a Cluster) -> Vec<(&'a str, Option<&'a User>)> {
         let login = |server: &'a Server| (server.hostname.as_str(), server.logged_in(cluster));
         self.servers()
@@ -205,7 +227,7 @@ impl Kmu {
 
     fn start(&mut self, arguments: &[String], context: &mut Context) -> Outcome {
         if context.daemon == Daemon::Connected {
-            self.connect(context);
+            self.refresh_connections(context);
         }
         if self.connections.connected().is_empty() {
             context.console.print(wording::NO_DAEMON);
@@ -217,76 +239,76 @@ impl Kmu {
         context
             .console
             .report(ToolEvent::ProgramStarted { program: PROGRAM });
-        let Some((_, words)) = arguments
-            .split_first()
-            .filter(|(first, _)| *first == "singlecmd")
-        else {
-            return self.go_on(true, context);
+
+        let words = match arguments {
+            [first, words @ ..] if first == "singlecmd" => words,
+            _ => return self.finish_command(true, context),
         };
         let (first, rest) = table::split_login(words);
-        self.single = Some(rest.to_vec());
-        self.command(
+        self.single_command = Some(rest.to_vec());
+        self.run_command(
             &first.iter().map(String::as_str).collect::<Vec<_>>(),
             context,
         )
     }
 
-    fn command(&mut self, words: &[&str], context: &mut Context) -> Outcome {
+    fn run_command(&mut self, words: &[&str], context: &mut Context) -> Outcome {
         let name = words.first().copied().unwrap_or_default();
         match table::parse(words, context.salt) {
             Parsed::Request(request) if request.command == "exit" => {
-                return self.end(0, Closing::Quit, context);
+                return self.exit(0, Closing::Quit, context);
             }
             Parsed::Request(request) if request.has("-hpswd") => {
-                return self.stay(State::Asking(request));
+                return self.wait_in(State::PasswordPrompt(request));
             }
             Parsed::Request(request) => return self.begin(request, context),
             Parsed::Text(text) => {
                 context.console.print(&text);
-                return self.go_on(true, context);
+                return self.finish_command(true, context);
             }
-            Parsed::Wrong(reason, text) => {
+            Parsed::Invalid { reason, text } => {
                 context.console.print(&text);
-                // A word that is no command may be a password.
-                context.console.report(ToolEvent::refused(
-                    PROGRAM,
-                    table::find(name).map_or("", |it| it.name),
-                    reason,
-                ));
+                // An unknown command could be a mistyped password, so leave it out of the event.
+                let command = table::find(name).map_or("", |command| command.name);
+                context
+                    .console
+                    .report(ToolEvent::refused(PROGRAM, command, reason));
             }
             Parsed::NotSimulated => {
                 context.console.not_simulated(format!(
-                    "HSM Dojo doesn't simulate {name} in key_mgmt_util. Nothing was sent to the cluster."
+                    "HSM Dojo doesn't simulate {name} in key_mgmt_util. Nothing was sent to the \
+                     cluster."
                 ));
                 context
                     .console
                     .report(ToolEvent::refused(PROGRAM, name, "not-yet"));
             }
         }
-        self.go_on(false, context)
+        self.finish_command(false, context)
     }
 
     fn begin(&mut self, request: Request, context: &mut Context) -> Outcome {
         match self.connections.longest_latency(&context.network) {
-            0 => self.carry_out(request, Vec::new(), context),
-            latency => self.stay(State::Working {
+            0 => self.execute(request, Vec::new(), context),
+            latency => self.wait_in(State::Working {
                 request,
                 due: context.network.clock.plus_micros(latency),
             }),
         }
     }
 
-    /// Carries a command out, up to what it needs next.
-    fn carry_out(&mut self, request: Request, given: Vec<Given>, context: &mut Context) -> Outcome {
-        self.connect(context);
-        let run = table::find(&request.command).map(|command| command.run);
-        let answer = run.map_or(Ok(String::new()), |run| {
-            run(self, &request, &mut Replay::new(&given), context)
-        });
-        match answer {
+    /// Runs a command with the input it has received so far, until it finishes or needs more.
+    fn execute(&mut self, request: Request, inputs: Vec<Given>, context: &mut Context) -> Outcome {
+        self.refresh_connections(context);
+        let result = match table::find(&request.command) {
+            Some(command) => (command.run)(self, &request, &mut Replay::new(&inputs), context),
+            None => Ok(String::new()),
+        };
+
+        match result {
             Ok(text) => {
                 context.console.print(&text);
-                self.go_on(true, context)
+                self.finish_command(true, context)
             }
             Err(replay::Stop::Ended(failure)) => {
                 context.console.print(&failure.text);
@@ -295,37 +317,40 @@ impl Kmu {
                     &request.command,
                     failure.reason,
                 ));
-                self.go_on(false, context)
+                self.finish_command(false, context)
             }
-            Err(replay::Stop::Waits(wants)) => self.stay(State::Replaying {
+            Err(replay::Stop::Waits(need)) => self.wait_in(State::Replaying {
                 request,
-                given,
-                wants,
+                inputs,
+                need,
             }),
         }
     }
 
-    /// Goes to the prompt after a command, or to what is left of `singlecmd`.
-    fn go_on(&mut self, has_succeeded: bool, context: &mut Context) -> Outcome {
+    /// Returns to the prompt. In `singlecmd` mode, this runs the pending command instead, or exits
+    /// if there isn't one or the previous command failed.
+    fn finish_command(&mut self, succeeded: bool, context: &mut Context) -> Outcome {
         context.console.print("\n");
-        match self.single.as_mut().map(std::mem::take) {
-            None => Outcome::Running,
-            Some(words) if words.is_empty() || !has_succeeded => {
-                self.end(i32::from(!has_succeeded), Closing::Quit, context)
-            }
-            Some(words) => {
-                context
-                    .console
-                    .line(&format!("Command: {}", words.join(" ")));
-                self.command(
-                    &words.iter().map(String::as_str).collect::<Vec<_>>(),
-                    context,
-                )
-            }
+        let Some(words) = self.single_command.as_mut().map(std::mem::take) else {
+            return Outcome::Running;
+        };
+        if !succeeded {
+            return self.exit(1, Closing::Quit, context);
         }
+        if words.is_empty() {
+            return self.exit(0, Closing::Quit, context);
+        }
+
+        context
+            .console
+            .line(&format!("Command: {}", words.join(" ")));
+        self.run_command(
+            &words.iter().map(String::as_str).collect::<Vec<_>>(),
+            context,
+        )
     }
 
-    fn end(&mut self, status: i32, closing: Closing, context: &mut Context) -> Outcome {
+    fn exit(&mut self, status: i32, closing: Closing, context: &mut Context) -> Outcome {
         self.connections.close(closing, &mut context.network);
         context.console.report(ToolEvent::ProgramEnded {
             program: PROGRAM,
@@ -334,7 +359,7 @@ impl Kmu {
         Outcome::Ended(status)
     }
 
-    fn stay(&mut self, state: State) -> Outcome {
+    fn wait_in(&mut self, state: State) -> Outcome {
         self.state = state;
         Outcome::Running
     }

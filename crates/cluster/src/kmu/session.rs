@@ -1,9 +1,10 @@
-//! `loginHSM`, `logoutHSM`, and the commands that work without a login (`docs/reference/kmu.md` 6.3 to 6.6).
+//! `loginHSM`, `logoutHSM`, and the commands that work without a login
+//! (`docs/reference/kmu.md` 6.3 to 6.6).
 
 use dojo_base::event::ToolEvent;
 
 use super::{
-    Answer, Context, Kmu, PROGRAM, Replay,
+    CommandResult, Context, Kmu, PROGRAM, Replay,
     table::Request,
     wording::{self, Failure},
 };
@@ -15,10 +16,10 @@ use crate::{
 impl Kmu {
     pub(super) fn client<'a>(&'a mut self, context: &'a mut Context) -> DaemonClient<'a> {
         let network = context.network.reborrow();
-        let single = self.single.is_some();
+        let single = self.single_command.is_some();
         DaemonClient::new(
             &mut self.connections,
-            &mut self.login,
+            &mut self.credentials,
             network,
             context.console,
             PROGRAM,
@@ -26,7 +27,7 @@ impl Kmu {
         )
     }
 
-    pub(super) fn connect(&mut self, context: &mut Context) {
+    pub(super) fn refresh_connections(&mut self, context: &mut Context) {
         let daemon = context.daemon;
         self.client(context).refresh(daemon);
     }
@@ -36,29 +37,34 @@ impl Kmu {
         request: &Request,
         _: &mut Replay,
         context: &mut Context,
-    ) -> Answer {
+    ) -> CommandResult {
         const FUNCTION: &str = "LoginHSM";
-        let (Some(user_type), Some(password)) =
-            (parse_user_type(request.text("-u")), &request.password)
-        else {
-            return Err(Failure::usage("Invalid user type specified.", request).into());
-        };
-        let mut attempts = self.logins;
+        let usage_error = || Failure::usage("Invalid user type specified.", request);
+        let user_type = parse_user_type(request.text("-u")).ok_or_else(usage_error)?;
+        let password = request.password.as_ref().ok_or_else(usage_error)?;
+
+        let mut attempts = self.login_attempts;
         let result =
             self.client(context)
                 .log_in(user_type, request.text("-s"), password, &mut attempts);
-        self.logins = attempts;
-        let nodes = result.map_err(|error| Failure::of_login(FUNCTION, error))?;
-        Ok(wording::session_block(FUNCTION, &nodes))
+        self.login_attempts = attempts;
+
+        let nodes = result.map_err(|error| Failure::from_login_error(FUNCTION, error))?;
+        Ok(wording::session_success(FUNCTION, &nodes))
     }
 
-    pub(super) fn log_out(&mut self, _: &Request, _: &mut Replay, context: &mut Context) -> Answer {
+    pub(super) fn log_out(
+        &mut self,
+        _: &Request,
+        _: &mut Replay,
+        context: &mut Context,
+    ) -> CommandResult {
         const FUNCTION: &str = "LogoutHSM";
         let nodes = self
             .client(context)
             .log_out()
-            .map_err(|error| Failure::of(FUNCTION, error).unindented())?;
-        Ok(wording::session_block(FUNCTION, &nodes))
+            .map_err(|error| Failure::from_error(FUNCTION, error).unindented())?;
+        Ok(wording::session_success(FUNCTION, &nodes))
     }
 
     pub(super) fn list_users(
@@ -66,11 +72,11 @@ impl Kmu {
         request: &Request,
         _: &mut Replay,
         context: &mut Context,
-    ) -> Answer {
+    ) -> CommandResult {
         let mut client = self.client(context);
         let (hsm, address) = client
             .read_first_hsm(&request.command)
-            .map_err(|error| Failure::of("ListUsers", error))?;
+            .map_err(|error| Failure::from_error("ListUsers", error))?;
         let text = wording::users(hsm);
         let event = ToolEvent::UsersListed {
             program: PROGRAM,
@@ -85,11 +91,11 @@ impl Kmu {
         request: &Request,
         _: &mut Replay,
         context: &mut Context,
-    ) -> Answer {
+    ) -> CommandResult {
         let mut client = self.client(context);
         let (hsm, _) = client
             .read_first_hsm(&request.command)
-            .map_err(|error| Failure::of("GetHSMInfo", error))?;
+            .map_err(|error| Failure::from_error("GetHSMInfo", error))?;
         let text = wording::hardware(&hardware_lines(hsm.serial_number()));
         context.console.report(ToolEvent::HsmInfoShown);
         Ok(text)

@@ -1,59 +1,61 @@
-//! The commands of the utility with their flags, and how a line is read (`docs/reference/kmu.md` 4 and 6).
+//! The table of KMU commands and their flags, which drives parsing, help, and completion
+//! (`docs/reference/kmu.md` 4 and 6).
 
 use std::{collections::BTreeMap, ops::Range};
 
 use dojo_base::text;
 use serde::{Deserialize, Serialize};
 
-use super::{Answer, Context, Kmu, Replay, wording};
+use super::{CommandResult, Context, Kmu, Replay, wording};
 use crate::{
     inferred,
     secret::{Salt, Secret},
 };
 
-/// A command.
+/// The definition of a KMU command: its name, help text, flags, and behavior.
 pub struct KmuCommand {
-    /// Its name.
+    /// The name as it must be typed, such as `genSymKey`.
     pub name: &'static str,
-    /// One sentence for its help.
+    /// The one-line description in the command's help.
     pub description: &'static str,
-    /// Its flags.
+    /// The flags that the command accepts, in groups so that commands can share them.
     pub flags: &'static [&'static [Flag]],
-    pub(super) run: fn(&mut Kmu, &Request, &mut Replay, &mut Context) -> Answer,
+    pub(super) run: fn(&mut Kmu, &Request, &mut Replay, &mut Context) -> CommandResult,
 }
 
-/// A flag of a command.
+/// A flag that a [`KmuCommand`] accepts.
 pub struct Flag {
-    /// Its word, such as `-k`.
+    /// The flag as it's typed, such as `-k`.
     pub name: &'static str,
-    /// What follows it; empty for nothing.
+    /// The placeholder for the flag's value in help, such as `key handle`. Empty if the flag takes
+    /// no value.
     pub value: &'static str,
-    /// What is printed where the command lacks it; empty for a flag that may be left out.
-    missing: &'static str,
+    /// The error to print if the flag is missing. Empty if the flag is optional.
+    missing_error: &'static str,
 }
 
-const fn needed(name: &'static str, value: &'static str, missing: &'static str) -> Flag {
+const fn required(name: &'static str, value: &'static str, missing_error: &'static str) -> Flag {
     Flag {
         name,
         value,
-        missing,
+        missing_error,
     }
 }
 
 const fn optional(name: &'static str, value: &'static str) -> Flag {
-    needed(name, value, "")
+    required(name, value, "")
 }
 
-const KEY: &[Flag] = &[needed("-k", "key handle", "Key handle (-k) is missing.")];
+const KEY: &[Flag] = &[required("-k", "key handle", "Key handle (-k) is missing.")];
 
 const ATTRIBUTE: &[Flag] = &[
-    needed("-o", "object handle", "Object handle (-o) is missing."),
-    needed("-a", "attribute", "Attribute ID (-a) is missing."),
+    required("-o", "object handle", "Object handle (-o) is missing."),
+    required("-a", "attribute", "Attribute ID (-a) is missing."),
 ];
 
-/// The flags of all three generators (`docs/reference/kmu.md` 6.8).
+/// The flags that all three key generation commands share (`docs/reference/kmu.md` 6.8).
 const NEW_KEY: &[Flag] = &[
-    needed("-l", "label", "Key label (-l) is missing."),
+    required("-l", "label", "Key label (-l) is missing."),
     optional("-id", "key ID"),
     optional("-min_srv", "minimum number of servers"),
     optional("-m_value", "0..8"),
@@ -64,7 +66,7 @@ const NEW_KEY: &[Flag] = &[
     optional("-attest", ""),
 ];
 
-/// The commands that HSM Dojo has.
+/// The KMU commands that HSM Dojo simulates, which are a subset of those that `help` lists.
 pub static COMMANDS: &[KmuCommand] = &[
     KmuCommand {
         name: "exit",
@@ -94,10 +96,10 @@ pub static COMMANDS: &[KmuCommand] = &[
         name: "loginHSM",
         description: "Login to the HSM",
         flags: &[&[
-            needed("-u", "user type", "User type (-u) is missing."),
-            needed("-p", "password", "Password (-p) is missing."),
+            required("-u", "user type", "User type (-u) is missing."),
+            required("-p", "password", "Password (-p) is missing."),
             optional("-hpswd", ""),
-            needed("-s", "username", "Username (-s) is missing."),
+            required("-s", "username", "Username (-s) is missing."),
         ]],
         run: Kmu::log_in,
     },
@@ -112,8 +114,8 @@ pub static COMMANDS: &[KmuCommand] = &[
         description: "Generates an RSA Key Pair",
         flags: &[
             &[
-                needed("-m", "modulus length", "Modulus size (-m) is missing."),
-                needed(
+                required("-m", "modulus length", "Modulus size (-m) is missing."),
+                required(
                     "-e",
                     "public exponent",
                     "Public exponant (-e) is missing or invalid input passed",
@@ -127,7 +129,7 @@ pub static COMMANDS: &[KmuCommand] = &[
         name: "genECCKeyPair",
         description: "Generates an ECC Key Pair",
         flags: &[
-            &[needed("-i", "EC curve id", "Curve id (-i) is missing.")],
+            &[required("-i", "EC curve id", "Curve id (-i) is missing.")],
             NEW_KEY,
         ],
         run: Kmu::generate_ec,
@@ -137,8 +139,8 @@ pub static COMMANDS: &[KmuCommand] = &[
         description: "Generates a Symmetric keys",
         flags: &[
             &[
-                needed("-t", "key-type", "Key type (-t) is missing."),
-                needed("-s", "key-size", "Key size (-s) is missing."),
+                required("-t", "key-type", "Key type (-t) is missing."),
+                required("-s", "key-size", "Key size (-s) is missing."),
             ],
             NEW_KEY,
         ],
@@ -181,21 +183,25 @@ pub static COMMANDS: &[KmuCommand] = &[
         name: "findSingleKey",
         description: "Find single Key",
         flags: &[KEY],
-        run: Kmu::find_key,
+        run: Kmu::find_single_key,
     },
     KmuCommand {
         name: "getAttribute",
         description: "Reads an attribute from an object",
         flags: &[
             ATTRIBUTE,
-            &[needed("-out", "file", "Attribute File (-out) is missing.")],
+            &[required(
+                "-out",
+                "file",
+                "Attribute File (-out) is missing.",
+            )],
         ],
         run: Kmu::get_attribute,
     },
     KmuCommand {
         name: "Error2String",
         description: "Converts Error codes to Strings",
-        flags: &[&[needed(
+        flags: &[&[required(
             "-r",
             "response-code",
             "Response code (-r) is missing.",
@@ -210,7 +216,7 @@ pub static COMMANDS: &[KmuCommand] = &[
     },
 ];
 
-/// Returns the command with this name.
+/// Looks up a command by its exact name. Unlike CMU, KMU doesn't accept abbreviations.
 pub fn find(name: &str) -> Option<&'static KmuCommand> {
     COMMANDS.iter().find(|command| command.name == name)
 }
@@ -220,15 +226,15 @@ impl KmuCommand {
         self.flags.iter().copied().flatten()
     }
 
-    /// Returns its name and its flags.
+    /// Returns the syntax line for help, such as `deleteKey -h -k <key handle>`.
     pub fn syntax(&self) -> String {
-        let written = |flag: &Flag| {
+        let format_flag = |flag: &Flag| {
             let text = if flag.value.is_empty() {
                 flag.name.to_owned()
             } else {
                 format!("{} <{}>", flag.name, flag.value)
             };
-            if flag.missing.is_empty() {
+            if flag.missing_error.is_empty() {
                 format!(" [{text}]")
             } else {
                 format!(" {text}")
@@ -237,13 +243,20 @@ impl KmuCommand {
         format!(
             "{} -h{}",
             self.name,
-            self.all_flags().map(written).collect::<String>()
+            self.all_flags().map(format_flag).collect::<String>()
         )
     }
 
-    /// Returns its help block.
+    /// Returns the text that `<command> -h` prints.
     pub(super) fn help(&self) -> String {
-        let (description, syntax) = (self.description, self.syntax());
+        let description = self.description;
+        let syntax = self.syntax();
+        let suffix = if self.name == "deleteKey" {
+            " to delete"
+        } else {
+            ""
+        };
+
         let mut block =
             format!("\n\nDescription\n===========\n{description}\n\nSyntax: {syntax}\n\n\n");
         block += "Where: -h  displays this information\n";
@@ -251,22 +264,18 @@ impl KmuCommand {
             .all_flags()
             .filter(|flag| flag.value.starts_with(char::is_alphabetic))
         {
-            let end = if self.name == "deleteKey" {
-                " to delete"
-            } else {
-                ""
-            };
             block += &inferred::fill(
                 inferred::KMU_FLAG,
                 &[("flag", flag.name), ("value", flag.value)],
             );
-            block = block + end + "\n";
+            block += suffix;
+            block += "\n";
         }
         block
     }
 }
 
-/// A command with its flags. Its password exists only as a [`Secret`].
+/// A parsed command line that's ready to run. A password is stored only as a [`Secret`].
 #[derive(Clone, Debug, PartialEq, Serialize, Deserialize)]
 pub(super) struct Request {
     pub command: String,
@@ -279,17 +288,17 @@ impl Request {
         self.flags.contains_key(flag)
     }
 
-    /// Returns the value of a flag; empty where it is missing.
+    /// Returns a flag's value, or an empty string if the flag is missing.
     pub fn text(&self, flag: &str) -> &str {
         self.flags.get(flag).map_or("", String::as_str)
     }
 
-    /// Returns the value of a flag that is a decimal number.
+    /// Returns a flag's value as a number, or `None` if the flag is missing or isn't a number.
     pub fn number(&self, flag: &str) -> Option<u32> {
-        decimal(self.text(flag))
+        parse_decimal(self.text(flag))
     }
 
-    /// Returns the help block of its command.
+    /// Returns the help text for the request's command.
     pub fn help(&self) -> String {
         find(&self.command)
             .map(KmuCommand::help)
@@ -297,22 +306,43 @@ impl Request {
     }
 }
 
-pub(super) fn decimal(word: &str) -> Option<u32> {
-    word.parse()
-        .ok()
-        .filter(|_| word.bytes().all(|byte| byte.is_ascii_digit()))
+/// Parses a decimal number with no sign.
+pub(super) fn parse_decimal(word: &str) -> Option<u32> {
+    if !word.bytes().all(|byte| byte.is_ascii_digit()) {
+        return None;
+    }
+    word.parse().ok()
 }
 
-/// What a line is.
+/// The result of parsing a command line.
 pub(super) enum Parsed {
     /// A command to run.
     Request(Request),
-    /// It asks for this text.
+    /// Text to print without running anything, such as the help for `-h`.
     Text(String),
-    /// It is refused for this reason, with this text.
-    Wrong(&'static str, String),
-    /// A command that the help lists, and HSM Dojo does not have.
+    /// An unknown command or a usage error. `reason` is the ID for the event, and `text` is
+    /// printed.
+    Invalid { reason: &'static str, text: String },
+    /// A real KMU command that HSM Dojo doesn't simulate.
     NotSimulated,
+}
+
+impl Parsed {
+    fn usage_error(text: String) -> Self {
+        Self::Invalid {
+            reason: "usage",
+            text,
+        }
+    }
+}
+
+/// Returns `true` if the output of `help` lists a command with this name.
+fn is_listed_in_help(name: &str) -> bool {
+    wording::HELP
+        .lines()
+        .skip_while(|line| !line.contains("exit"))
+        .filter_map(|line| line.strip_prefix("   "))
+        .any(|line| line.split(' ').next() == Some(name))
 }
 
 pub(super) fn parse(words: &[&str], salt: &Salt) -> Parsed {
@@ -320,39 +350,39 @@ pub(super) fn parse(words: &[&str], salt: &Salt) -> Parsed {
         return Parsed::Text(String::new());
     };
     let Some(command) = find(name) else {
-        let is_listed = |line: &str| {
-            line.strip_prefix("   ")
-                .is_some_and(|line| line.split(' ').next() == Some(name))
-        };
-        return match wording::HELP
-            .lines()
-            .skip_while(|line| !line.contains("exit"))
-            .any(is_listed)
-        {
-            true => Parsed::NotSimulated,
-            false => Parsed::Wrong("unknown-command", wording::HELP.to_owned()),
+        if is_listed_in_help(name) {
+            return Parsed::NotSimulated;
+        }
+        return Parsed::Invalid {
+            reason: "unknown-command",
+            text: wording::HELP.to_owned(),
         };
     };
+
     let mut flags = BTreeMap::new();
     while let Some((word, rest)) = words.split_first() {
+        if *word == "-h" {
+            return Parsed::Text(command.help());
+        }
         let (value, rest) = match (command.all_flags().find(|flag| flag.name == *word), rest) {
-            _ if *word == "-h" => return Parsed::Text(command.help()),
             (Some(Flag { value: "", .. }), _) => ("", rest),
             (Some(_), [value, rest @ ..]) => (*value, rest),
-            _ => return Parsed::Wrong("usage", command.help()),
+            _ => return Parsed::usage_error(command.help()),
         };
         flags.insert((*word).to_owned(), value.to_owned());
         words = rest;
     }
-    let is_there = |flag: &Flag| {
-        flags.contains_key(flag.name) || flag.name == "-p" && flags.contains_key("-hpswd")
+
+    let is_present = |flag: &Flag| {
+        flags.contains_key(flag.name) || (flag.name == "-p" && flags.contains_key("-hpswd"))
     };
     if let Some(flag) = command
         .all_flags()
-        .find(|flag| !flag.missing.is_empty() && !is_there(flag))
+        .find(|flag| !flag.missing_error.is_empty() && !is_present(flag))
     {
-        return Parsed::Wrong("usage", wording::error(flag.missing) + &command.help());
+        return Parsed::usage_error(wording::error(flag.missing_error) + &command.help());
     }
+
     let password = flags.remove("-p").map(|text| Secret::new(salt, &text));
     Parsed::Request(Request {
         command: command.name.to_owned(),
@@ -361,50 +391,75 @@ pub(super) fn parse(words: &[&str], salt: &Salt) -> Parsed {
     })
 }
 
-/// Divides the words of `singlecmd` into a login and the command after it. That ends with any `-p`, because a
-/// password would have to wait as a text. So it fails for lack of a value.
+/// Splits the arguments of `singlecmd` into the first command to run and, if that's `loginHSM`, the
+/// command that follows it.
+///
+/// The second command is truncated after any `-p`, because it's saved as plain text until it runs
+/// and mustn't contain a password. It then fails because the flag has no value.
 pub(super) fn split_login(words: &[String]) -> (&[String], &[String]) {
     if words.first().is_none_or(|first| first != "loginHSM") {
         return (words, &[]);
     }
+
     let mut end = 1;
     while let Some(flag) = words.get(end).filter(|word| word.starts_with('-')) {
         end += if flag == "-hpswd" { 1 } else { 2 };
     }
     let (login, rest) = words.split_at(end.min(words.len()));
-    (
-        login,
-        rest.split_inclusive(|word| word == "-p")
-            .next()
-            .unwrap_or_default(),
-    )
+    let command = rest
+        .split_inclusive(|word| word == "-p")
+        .next()
+        .unwrap_or_default();
+    (login, command)
 }
 
-/// Returns the places of the passwords in a line: what follows `-p`, up to the next flag. In a login with flags, every
-/// other word counts, too, that is no flag, type or name.
+/// Returns the byte ranges in `line` that may contain a password.
+///
+/// That's everything between `-p` and the next flag. In a login command that uses flags, it's also
+/// any word that isn't a known flag or the value of `-u`, `-s`, or `-2fa`.
 pub fn passwords(line: &str) -> Vec<Range<usize>> {
-    const NAMING: [&str; 3] = ["-u", "-s", "-2fa"];
+    const NON_SECRET_FLAGS: [&str; 3] = ["-u", "-s", "-2fa"];
+
+    /// What the previous word was.
+    enum Previous {
+        PasswordFlag,
+        Password,
+        Other,
+    }
+
     let is_login = line.trim_start().to_lowercase().starts_with("log")
         && line.contains(" -")
         && !line.contains(" --");
-    let (mut places, mut follows, mut before) = (Vec::new(), 0, "");
+
+    let mut ranges = Vec::new();
+    let mut previous = Previous::Other;
+    let mut previous_word = "";
     for (start, word) in text::words(line) {
-        let is_known = before.is_empty()
-            || NAMING.contains(&before)
-            || NAMING.contains(&word)
+        let is_recognized = previous_word.is_empty()
+            || NON_SECRET_FLAGS.contains(&previous_word)
+            || NON_SECRET_FLAGS.contains(&word)
             || ["-p", "-hpswd"].contains(&word);
-        if follows == 1 || follows > 1 && !word.starts_with('-') || is_login && !is_known {
-            places.push(start..start + word.len());
-            follows += 1 + usize::from(follows == 0);
+        let continues_password = match previous {
+            Previous::PasswordFlag => true,
+            Previous::Password => !word.starts_with('-'),
+            Previous::Other => false,
+        };
+
+        if continues_password || (is_login && !is_recognized) {
+            ranges.push(start..start + word.len());
+            previous = Previous::Password;
+        } else if word == "-p" {
+            previous = Previous::PasswordFlag;
         } else {
-            follows = usize::from(word == "-p");
+            previous = Previous::Other;
         }
-        before = word;
+        previous_word = word;
     }
-    places
+    ranges
 }
 
-/// Returns the completions of the last word of a line.
+/// Returns the completions for the last word of `line`: command names for the first word, and
+/// otherwise the command's flags that haven't been used yet.
 pub fn complete(line: &str) -> Vec<&'static str> {
     let (before, last) = line.rsplit_once(' ').unwrap_or(("", line));
     let mut words = match before.split_whitespace().next() {
@@ -414,7 +469,7 @@ pub fn complete(line: &str) -> Vec<&'static str> {
         }),
     };
     words.retain(|word| {
-        word.starts_with(last) && !before.split_whitespace().any(|other| other == *word)
+        word.starts_with(last) && !before.split_whitespace().any(|typed| typed == *word)
     });
     words
 }

@@ -1,5 +1,8 @@
-//! What the utility prints (`docs/reference/kmu.md` 5, 6 and 8). A text begins with its empty line, and ends with a
-//! line break.
+//! Formats KMU's output (`docs/reference/kmu.md` 5, 6 and 8).
+//!
+//! Most messages start with a blank line and end with a newline, so they can be concatenated. A
+//! `function` parameter is the name of the library call that KMU reports, without its `Cfm3`
+//! prefix.
 
 use dojo_base::replay::Stop;
 
@@ -13,24 +16,28 @@ use crate::{
 
 pub const PROMPT: &str = "Command:  ";
 pub const ENTER_PASSWORD: &str = "Enter password: ";
-pub const NO_DAEMON: &str = "\n        Cfm3Initialize() returned 0x40000040 : LIQUIDSECURITY: Daemon socket connection error\n";
-pub const RC4: &str = "\n RC4 is not allowed in FIPS mode\n\n Current FIPS mode: 00000002\n";
-pub const BOOLEAN: &str = "         This attribute is defined as a boolean value.\n";
+pub const NO_DAEMON: &str = "\n        Cfm3Initialize() returned 0x40000040 : \
+                             LIQUIDSECURITY: Daemon socket connection error\n";
+pub const RC4_NOT_ALLOWED: &str =
+    "\n RC4 is not allowed in FIPS mode\n\n Current FIPS mode: 00000002\n";
+pub const BOOLEAN_ATTRIBUTE: &str = "         This attribute is defined as a boolean value.\n";
 pub const ENTER_BOOLEAN: &str = "          Enter the boolean attribute value (0 or 1):";
 pub const NOT_MODIFIABLE: &str = "\n        This attribute is either not modifiable or unknown\n";
-pub const NO_NUMBER: &str = "\n        Error reading the user input value\n";
+pub const INVALID_NUMBER: &str = "\n        Error reading the user input value\n";
 pub const HELP: &str = include_str!("help.txt");
 
-/// The answer of one HSM, or of all.
+/// The result from one HSM, or the overall result of a command.
 pub type Status = Result<(), HsmError>;
 
-/// A node id with its answer.
-pub type Node = (u32, Status);
+/// An HSM's node ID and its result.
+pub type NodeStatus = (u32, Status);
 
-/// Why a command has failed: the id of the situation, and what is printed.
+/// The error from a failed KMU command.
 #[derive(Debug)]
 pub struct Failure {
+    /// The ID that events use for this kind of error, such as `no-daemon`.
     pub reason: &'static str,
+    /// The complete output to print.
     pub text: String,
 }
 
@@ -42,12 +49,13 @@ impl From<Failure> for Stop<Failure> {
 
 impl Failure {
     /// Formats an error that the library call `function` returned.
-    pub fn of(function: &str, error: DaemonError) -> Self {
+    pub fn from_error(function: &str, error: DaemonError) -> Self {
         match error {
             DaemonError::NotConnected => {
                 let code = inferred::KMU_NO_DAEMON_CODE;
                 let text = format!(
-                    "\n        Cfm3{function} returned: {code:#x} : LIQUIDSECURITY: Invalid Operation\n"
+                    "\n        Cfm3{function} returned: {code:#x} : \
+                     LIQUIDSECURITY: Invalid Operation\n"
                 );
                 Self {
                     reason: "no-daemon",
@@ -60,28 +68,36 @@ impl Failure {
             },
             DaemonError::Failed(error, nodes) => Self {
                 reason: error.id(),
-                text: result(function, Err(error)) + &block(&nodes),
+                text: result(function, Err(error)) + &cluster_status(&nodes),
             },
         }
     }
 
-    /// Like [`Failure::of`], but an HSM's rejection isn't indented.
-    pub fn of_login(function: &str, error: DaemonError) -> Self {
+    /// Like [`Failure::from_error`], but an HSM's rejection isn't indented.
+    pub fn from_login_error(function: &str, error: DaemonError) -> Self {
         match error {
-            DaemonError::NotConnected => Self::of(function, error),
-            _ => Self::of(function, error).unindented(),
+            DaemonError::NotConnected => Self::from_error(function, error),
+            _ => Self::from_error(function, error).unindented(),
         }
     }
 
-    /// Returns an error of the line, with the help of its command.
-    pub(super) fn usage(words: &str, request: &Request) -> Self {
+    /// Returns a usage error that prints `message`, followed by the command's help.
+    pub(super) fn usage(message: &str, request: &Request) -> Self {
         Self {
             reason: "usage",
-            text: error(words) + &request.help(),
+            text: error(message) + &request.help(),
         }
     }
 
-    /// Returns the same for a login or a logout, whose lines begin at the margin.
+    /// Returns a usage error that prints only the command's help.
+    pub(super) fn help(request: &Request) -> Self {
+        Self {
+            reason: "usage",
+            text: request.help(),
+        }
+    }
+
+    /// Removes the indentation, which `loginHSM` and `logoutHSM` don't use.
     pub fn unindented(self) -> Self {
         Self {
             text: unindented(&self.text),
@@ -94,12 +110,12 @@ fn unindented(text: &str) -> String {
     text.replace("\n        ", "\n")
 }
 
-pub fn error(words: &str) -> String {
-    format!("\n        Error: {words}\n")
+pub fn error(message: &str) -> String {
+    format!("\n        Error: {message}\n")
 }
 
-/// Returns the code of an answer, and its text.
-fn code(status: Status) -> (u32, &'static str) {
+/// Returns the numeric code and the message that KMU prints for a result.
+fn code_and_message(status: Status) -> (u32, &'static str) {
     let Err(error) = status else {
         return (0, "HSM Return: SUCCESS");
     };
@@ -118,15 +134,17 @@ fn code(status: Status) -> (u32, &'static str) {
     }
 }
 
+/// Formats the `Cfm3<function> returned` line.
 pub fn result(function: &str, status: Status) -> String {
-    let (code, words) = code(status);
-    format!("\n        Cfm3{function} returned: {code:#04x} : {words}\n")
+    let (code, message) = code_and_message(status);
+    format!("\n        Cfm3{function} returned: {code:#04x} : {message}\n")
 }
 
-fn block(nodes: &[Node]) -> String {
-    let line = |(id, status): &Node| {
-        let (code, words) = code(*status);
-        format!("        Node id {id} and err state {code:#010x} : {words}\n")
+/// Formats the `Cluster Error Status` block, which has one line for each HSM.
+fn cluster_status(nodes: &[NodeStatus]) -> String {
+    let line = |(id, status): &NodeStatus| {
+        let (code, message) = code_and_message(*status);
+        format!("        Node id {id} and err state {code:#010x} : {message}\n")
     };
     format!(
         "\n        Cluster Error Status\n{}",
@@ -134,17 +152,18 @@ fn block(nodes: &[Node]) -> String {
     )
 }
 
-/// Returns a success with its cluster block.
-pub fn done(function: &str, nodes: &[Node]) -> String {
-    result(function, Ok(())) + &block(nodes)
+/// Formats a successful result, followed by each HSM's status.
+pub fn success(function: &str, nodes: &[NodeStatus]) -> String {
+    result(function, Ok(())) + &cluster_status(nodes)
 }
 
-/// Returns the same for a login or a logout.
-pub fn session_block(function: &str, nodes: &[Node]) -> String {
-    unindented(&done(function, nodes)).replace("Cluster Error Status", "Cluster Status")
+/// Like [`success`], but in the unindented form that `loginHSM` and `logoutHSM` use.
+pub fn session_success(function: &str, nodes: &[NodeStatus]) -> String {
+    unindented(&success(function, nodes)).replace("Cluster Error Status", "Cluster Status")
 }
 
-pub fn generated(function: &str, keys: &[Key], attests: bool, nodes: &[Node]) -> String {
+/// Formats the result of generating a symmetric key or a key pair.
+pub fn generated(function: &str, keys: &[Key], attest: bool, nodes: &[NodeStatus]) -> String {
     let handles = match keys {
         [public, private] => {
             format!(
@@ -157,7 +176,7 @@ pub fn generated(function: &str, keys: &[Key], attests: bool, nodes: &[Node]) ->
             keys.first().map_or(0, |key| key.handle)
         ),
     };
-    let attestation = if attests {
+    let attestation = if attest {
         "\n        Attestation Check : [PASS]\n"
     } else {
         ""
@@ -165,10 +184,11 @@ pub fn generated(function: &str, keys: &[Key], attests: bool, nodes: &[Node]) ->
     format!(
         "{}\n        {handles}\n{attestation}{}",
         result(function, Ok(())),
-        block(nodes)
+        cluster_status(nodes)
     )
 }
 
+/// Formats the warning for a `-min_srv` that's larger than the cluster.
 pub fn too_few_servers(servers: usize) -> String {
     format!(
         "\n Not a valid min_srv count, please check the number of servers in cluster !!\n \
@@ -176,12 +196,14 @@ pub fn too_few_servers(servers: usize) -> String {
     )
 }
 
+/// Formats the error for a new key that was deleted because it didn't reach `-min_srv` HSMs.
 pub fn rolled_back(servers: usize) -> String {
     format!("\n        Couldn't verify key sync on {servers} servers\n\n        Rolling back\n")
         + &result("DeleteKey", Ok(()))
 }
 
-pub fn found(handles: &[u32], nodes: &[Node]) -> String {
+/// Formats the output of `findKey`.
+pub fn key_list(handles: &[u32], nodes: &[NodeStatus]) -> String {
     let mut text = format!("\nTotal number of keys present {}\n", handles.len());
     if let Some(last) = handles.len().checked_sub(1) {
         let list: Vec<_> = handles.iter().map(u32::to_string).collect();
@@ -190,36 +212,40 @@ pub fn found(handles: &[u32], nodes: &[Node]) -> String {
             list.join(", ")
         );
     }
-    text + &block(nodes) + &result("FindKey", Ok(()))
+    text + &cluster_status(nodes) + &result("FindKey", Ok(()))
 }
 
+/// Formats the output of `listUsers`.
 pub fn users(hsm: &Hsm) -> String {
     let mut text = format!(
-        "\n        Number Of Users found {}\n\n        Index       User ID     User Type       User Name           \
+        "\n        Number Of Users found {}\n\n        \
+         Index       User ID     User Type       User Name           \
          MofnPubKey    LoginFailureCnt         2FA\n",
         hsm.users().len()
     );
-    let word = |is_so| if is_so { "YES" } else { "NO" };
+
+    let yes_no = |value| if value { "YES" } else { "NO" };
     for (index, user) in (1..).zip(hsm.users()) {
-        let (id, user_type, name, failures) = (
-            user.id(),
-            user_type_word(user.user_type()),
-            user.name(),
-            user.login_failures(),
-        );
-        let (key, factor) = (word(user.has_quorum_key()), word(user.has_two_factor()));
+        let id = user.id();
+        let user_type = user_type_word(user.user_type());
+        let name = user.name();
+        let key = yes_no(user.has_quorum_key());
+        let failures = user.login_failures();
+        let factor = yes_no(user.has_two_factor());
         text += &format!(
-            "        {index:<8}{id:>10}      {user_type:<16}{name:<26}{key:<3}{failures:>15}{factor:>17}\n"
+            "        {index:<8}{id:>10}      {user_type:<16}{name:<26}\
+             {key:<3}{failures:>15}{factor:>17}\n"
         );
     }
     text + &result("ListUsers", Ok(()))
 }
 
-/// Returns the lines about a device, from those of CMU.
+/// Adapts CMU's `getHSMInfo` output to KMU's spacing.
 pub fn hardware(lines: &str) -> String {
     format!("\n{}", lines.replacen("\n\n", "\n", 1))
 }
 
+/// Formats the output of `Error2String`, or its help if `word` isn't a `0x`-prefixed hex number.
 pub fn error_to_string(word: &str) -> String {
     let Some(number) = word
         .strip_prefix("0x")
@@ -229,7 +255,8 @@ pub fn error_to_string(word: &str) -> String {
             .map(|command| command.help())
             .unwrap_or_default();
     };
-    let known = [
+
+    let known_errors = [
         HsmError::LoginFailure,
         HsmError::BadObjectHandle,
         HsmError::PolicyViolation,
@@ -242,20 +269,20 @@ pub fn error_to_string(word: &str) -> String {
         HsmError::BadAttribute,
         HsmError::TooManyKeys,
     ];
-    let daemon = (
+    let daemon_error = (
         0x4000_0040,
         "LIQUIDSECURITY: Daemon socket connection error",
     );
-    let mut all = known
+    let message = known_errors
         .into_iter()
-        .map(|error| code(Err(error)))
-        .chain([code(Ok(())), daemon]);
-    let words = all
+        .map(|error| code_and_message(Err(error)))
+        .chain([code_and_message(Ok(())), daemon_error])
         .find(|(code, _)| *code == number)
-        .map_or(inferred::KMU_UNKNOWN_CODE, |(_, words)| words);
-    format!("\n        Error Code {number:x} maps to {words}\n")
+        .map_or(inferred::KMU_UNKNOWN_CODE, |(_, message)| message);
+    format!("\n        Error Code {number:x} maps to {message}\n")
 }
 
+/// Formats the output of `listAttributes`.
 pub fn attributes() -> String {
     const LISTED: [u32; 18] = [
         0, 1, 2, 3, 256, 260, 261, 262, 263, 264, 266, 355, 288, 289, 290, 353, 354, 371,
@@ -264,7 +291,7 @@ pub fn attributes() -> String {
         + &key_text::attribute_lines(|number| LISTED.contains(&number))
 }
 
-/// Returns the file of `getAttribute`. A modulus stands in lines of 80.
+/// Formats the file that `getAttribute` writes. A modulus is wrapped at 80 columns.
 pub fn attribute_file(values: &[(String, String)]) -> String {
     let lines = |(name, value): &(String, String)| {
         let width = if name == "OBJ_ATTR_MODULUS" {
@@ -282,21 +309,19 @@ pub fn attribute_file(values: &[(String, String)]) -> String {
     values.iter().map(lines).collect()
 }
 
-/// Returns what `getAttribute` says of its file. `count` is for all attributes.
-pub fn dumped(count: Option<usize>, path: &str) -> String {
-    let size = |count: usize| match count {
-        19 => 529,
-        20 => 731,
-        _ => 274 + 10 * count,
-    };
-    let all = count.map(|count| {
-        format!(
-            "got all attributes of size {} attr cnt {count}\n",
-            size(count)
-        )
-    });
-    format!(
-        "\n{}Attributes dumped into {path} file\n",
-        all.unwrap_or_default()
-    )
+/// Formats the message that `getAttribute` prints after writing its file. `count` is the number of
+/// attributes if all of them were requested, and `None` for a single attribute.
+pub fn attributes_dumped(count: Option<usize>, path: &str) -> String {
+    let mut text = "\n".to_owned();
+    if let Some(count) = count {
+        // The sizes for 17, 19, and 20 attributes are attested, and the formula is inferred
+        // (`docs/reference/kmu.md` 6.16).
+        let size = match count {
+            19 => 529,
+            20 => 731,
+            _ => 274 + 10 * count,
+        };
+        text += &format!("got all attributes of size {size} attr cnt {count}\n");
+    }
+    text + &format!("Attributes dumped into {path} file\n")
 }
