@@ -1,20 +1,20 @@
-//! Takes the certificates and keys that are files of a machine out of the file of all, and computes its digest.
+//! Extracts the certificates and keys that are installed on the emulated machines from
+//! `static/assets.pem`, and computes that file's digest. `src/assets.rs` includes the results.
 
 #![allow(
     clippy::disallowed_macros,
     clippy::disallowed_methods,
     clippy::disallowed_types,
-    reason = "build script"
+    reason = "the ban on I/O and environment variables is for simulator code, not build scripts"
 )]
 
 use std::{env, error::Error, fs, path::PathBuf};
 
 use sha2::{Digest, Sha256};
 
-/// Certificates and keys of the emulated world.
 const ASSETS: &str = "../../static/assets.pem";
 
-/// Names of those that `src/assets.rs` includes.
+/// The entries that `src/assets.rs` compiles into every build.
 const INSTALLED: [&str; 4] = [
     "customerCA.crt",
     "client.crt",
@@ -24,20 +24,23 @@ const INSTALLED: [&str; 4] = [
 
 fn main() -> Result<(), Box<dyn Error>> {
     println!("cargo::rerun-if-changed={ASSETS}");
-    let folder = PathBuf::from(env::var("OUT_DIR")?);
-    let file = fs::read_to_string(ASSETS)?;
-    let digest: [u8; 32] = Sha256::digest(&file).into();
-    fs::write(folder.join("digest.rs"), format!("{digest:?}"))?;
+    let out_dir = PathBuf::from(env::var("OUT_DIR")?);
+    let bundle = fs::read_to_string(ASSETS)?;
+
+    let digest: [u8; 32] = Sha256::digest(&bundle).into();
+    fs::write(out_dir.join("digest.rs"), format!("{digest:?}"))?;
+
     for name in INSTALLED {
-        let text = file.split('#').find_map(|text| {
-            text.strip_prefix(' ')?
-                .strip_prefix(name)?
-                .strip_prefix('\n')
-        });
-        fs::write(
-            folder.join(name),
-            text.ok_or_else(|| format!("{ASSETS}: there is no {name}"))?,
-        )?;
+        let pem = bundle
+            .split('#')
+            .find_map(|entry| {
+                entry
+                    .strip_prefix(' ')?
+                    .strip_prefix(name)?
+                    .strip_prefix('\n')
+            })
+            .ok_or_else(|| format!("{ASSETS} has no entry named {name}"))?;
+        fs::write(out_dir.join(name), pem)?;
     }
     Ok(())
 }

@@ -1,28 +1,30 @@
-//! The certificates and keys of the emulated machines and HSMs.
+//! Pregenerated certificates and keys for the emulated machines and HSMs.
 //!
-//! They are one file, `static/assets.pem`, each text after a line with its name; `scripts/chain` makes it. The texts
-//! that are files of a machine are part of every program. The others, which only `getCert` shows, are [`Certificates`]:
-//! a value that a front end hands to its labs. The native program has the file; the page fetches it. A lab saves only
-//! names.
+//! `scripts/chain` writes them all to one bundle, `static/assets.pem`, where each entry follows a
+//! `# name` line. The entries that are [`installed`] on a machine are compiled into every build.
+//! The rest are only needed by `getCert`, so a front end supplies them as [`Certificates`]: the
+//! `hsm-dojo` command embeds the bundle, and the web app downloads it. A saved lab refers to
+//! entries by name only.
 
 use std::fmt;
 
 use sha2::{Digest, Sha256};
 
-/// The file. The page fetches it.
+/// The complete bundle, which the web app downloads instead of embedding.
 #[cfg(not(target_arch = "wasm32"))]
 const FILE: &str = include_str!("../../../static/assets.pem");
 
-/// The owner's certificate, with which the cluster was claimed: the trust anchor (`docs/reference/host.md` 3.5).
+/// Names the customer's CA certificate, which is the trust anchor that the cluster was initialized
+/// with (`docs/reference/host.md` 3.5).
 pub const CUSTOMER_CA: &str = "customerCA.crt";
-/// The client's default certificate (`docs/reference/host.md` 3.1).
+/// Names the client software's default certificate (`docs/reference/host.md` 3.1).
 pub const CLIENT_CRT: &str = "client.crt";
-/// The key of the client's default certificate (`docs/reference/host.md` 3.1).
+/// Names the private key for the client's default certificate (`docs/reference/host.md` 3.1).
 pub const CLIENT_KEY: &str = "client.key";
-/// The key with which the learner gets to the client instance.
+/// Names the SSH key that the learner uses to connect to the client instance.
 pub const LEARNER_KEY: &str = "cloudhsm-client.pem";
 
-/// The texts that are files of a machine. The build script takes them out of the file.
+/// The name and contents of each entry that the build script extracts from the bundle.
 const INSTALLED: [(&str, &str); 4] = [
     (
         CUSTOMER_CA,
@@ -42,10 +44,10 @@ const INSTALLED: [(&str, &str); 4] = [
     ),
 ];
 
-/// SHA-256 digest of the file that belongs to this program.
+/// The SHA-256 digest of the bundle that this build expects.
 pub const DIGEST: [u8; 32] = include!(concat!(env!("OUT_DIR"), "/digest.rs"));
 
-/// The file that was fetched is not the one that belongs to this program.
+/// The error returned when a downloaded bundle doesn't match [`DIGEST`].
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub struct Error;
 
@@ -57,25 +59,26 @@ impl fmt::Display for Error {
 
 impl std::error::Error for Error {}
 
-/// Returns the text of this name, if it is a file of a machine.
+/// Returns the PEM text of the entry `name`, or `None` if it isn't one of the entries that are
+/// installed on an emulated machine.
 pub fn installed(name: &str) -> Option<&'static str> {
     INSTALLED
         .iter()
-        .find(|(known, _)| *known == name)
-        .map(|(_, text)| *text)
+        .find(|(entry_name, _)| *entry_name == name)
+        .map(|(_, pem)| *pem)
 }
 
-/// All texts of the file.
+/// The complete bundle of certificates and keys, known to match this build.
 #[derive(Clone, PartialEq, Eq)]
 pub struct Certificates {
     file: String,
 }
 
 impl Certificates {
-    /// Returns the texts of a fetched file.
+    /// Verifies and wraps a downloaded bundle.
     ///
     /// # Errors
-    /// [`Error`] if it is not the file that belongs to this program.
+    /// Returns an error if the digest of `file` isn't [`DIGEST`].
     pub fn new(file: String) -> Result<Self, Error> {
         if Sha256::digest(&file) == DIGEST {
             Ok(Self { file })
@@ -84,7 +87,7 @@ impl Certificates {
         }
     }
 
-    /// Returns the texts of the file that is part of the native program.
+    /// Returns the bundle that's embedded in native builds.
     #[cfg(not(target_arch = "wasm32"))]
     pub fn built_in() -> Self {
         Self {
@@ -92,7 +95,7 @@ impl Certificates {
         }
     }
 
-    /// Returns the text of this name.
+    /// Returns the PEM text of the entry `name`, or `None` if the bundle has no such entry.
     pub fn text(&self, name: &str) -> Option<&str> {
         section(&self.file, name)
     }
@@ -104,7 +107,7 @@ impl fmt::Debug for Certificates {
     }
 }
 
-/// Returns the text after the line with this name, up to the next such line.
+/// Returns the text between the line `# name` and the next `#` in `file`.
 pub(crate) fn section<'a>(file: &'a str, name: &str) -> Option<&'a str> {
     file.split('#').find_map(|text| {
         text.strip_prefix(' ')?
@@ -118,20 +121,21 @@ mod tests {
     use super::*;
 
     #[test]
-    fn texts_are_found_by_their_names() {
+    fn finds_entries_by_name() {
         let certificates = Certificates::built_in();
         for (name, text) in INSTALLED {
-            assert!(
-                text.starts_with("-----BEGIN ") && text.ends_with("-----\n"),
-                "{name}"
-            );
+            assert!(text.starts_with("-----BEGIN "), "{name}");
+            assert!(text.ends_with("-----\n"), "{name}");
             assert_eq!(
                 (installed(name), certificates.text(name)),
                 (Some(text), Some(text)),
                 "{name}"
             );
         }
-        assert!(certificates.text("root").is_some() && installed("root").is_none());
+
+        assert!(certificates.text("root").is_some());
+        assert!(installed("root").is_none());
+
         for name in [
             "",
             "customerCA",
@@ -147,7 +151,7 @@ mod tests {
     }
 
     #[test]
-    fn only_the_file_that_belongs_to_this_program_is_taken() {
+    fn rejects_modified_bundle() {
         assert_eq!(
             Certificates::new(FILE.to_owned()),
             Ok(Certificates::built_in())

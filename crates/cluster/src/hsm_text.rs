@@ -1,7 +1,9 @@
-//! Texts about a device: the text of each refusal, the words for types of users, and the raw records of its audit log.
+//! Text that describes an HSM: error messages, user type names, hardware details, and raw audit log
+//! records.
 //!
-//! A device knows names and codes only. The tools quote these texts, and the log service prints them, so they share
-//! them. Texts without a source are in `inferred`.
+//! The HSM model deals only in enums and response codes. The tools and the audit log print the same
+//! messages for them, so the wording is defined once here. Messages that no public source confirms
+//! come from [`inferred`].
 
 use std::fmt;
 
@@ -10,7 +12,8 @@ use crate::{
     inferred,
 };
 
-/// Returns the text of a refusal (`docs/reference/errors.md` 1 and 2). A tool may word some refusals in its own way.
+/// Returns the standard message for an error (`docs/reference/errors.md` 1 and 2). A tool may use
+/// its own wording for some errors.
 pub const fn error_text(error: HsmError) -> &'static str {
     match error {
         HsmError::LoginFailure => "HSM Error: RET_USER_LOGIN_FAILURE",
@@ -59,7 +62,8 @@ pub const fn error_text(error: HsmError) -> &'static str {
     }
 }
 
-/// Returns the word for a type of users (`docs/reference/cmu.md` 5).
+/// Returns the abbreviation that CMU uses for a user type, such as `CO`
+/// (`docs/reference/cmu.md` 5).
 pub const fn user_type_word(user_type: UserType) -> &'static str {
     match user_type {
         UserType::Preco => "PRECO",
@@ -70,15 +74,16 @@ pub const fn user_type_word(user_type: UserType) -> &'static str {
     }
 }
 
-/// Parses the word for a type of users as typed. Case matters (`docs/reference/cmu.md` 5).
-pub fn parse_user_type(word: &str) -> Option<UserType> {
+/// Parses a user type abbreviation, such as `CO`. It's case-sensitive (`docs/reference/cmu.md` 5).
+pub fn parse_user_type(name: &str) -> Option<UserType> {
     UserType::ALL
         .iter()
         .copied()
-        .find(|user_type| user_type_word(*user_type) == word)
+        .find(|user_type| user_type_word(*user_type) == name)
 }
 
-/// Returns what CMU and KMU say of the hardware of a device (`docs/reference/cmu.md` 9.21).
+/// Formats the hardware details that `getHSMInfo` prints in CMU and KMU
+/// (`docs/reference/cmu.md` 9.21).
 pub fn hardware_lines(serial: &str) -> String {
     let mut block = String::new();
     for (name, value) in [
@@ -116,28 +121,33 @@ pub fn hardware_lines(serial: &str) -> String {
         ("", ""),
         ("Firmware ID", "CNN35XX-NFBE-FW-2.06-16"),
     ] {
-        block += &if name.is_empty() {
-            "\n".to_owned()
+        if name.is_empty() {
+            block.push('\n');
         } else {
-            format!("        {name:<21}:{value}\n")
-        };
+            block += &format!("        {name:<21}:{value}\n");
+        }
     }
     block
 }
 
-/// Returns the text of a response: the one that its record was written with, or that of its code.
+/// Returns the message for an audit response, or an empty string if its code is unknown.
+///
+/// A message that was saved with the record takes precedence over the standard one for the code.
 pub fn response_text(response: &AuditResponse) -> &str {
-    let of_code = || match response.code {
+    if let Some(text) = &response.text {
+        return text;
+    }
+    match response.code {
         0 => "HSM Return: SUCCESS",
         code => HsmError::ALL
             .iter()
             .find(|error| error.code() == Some(code))
             .map_or("", |error| error_text(*error)),
-    };
-    response.text.as_deref().unwrap_or_else(of_code)
+    }
 }
 
-/// Prints a record as the log service delivers it (`docs/reference/hsm-model.md` 10.2). A line break ends each line.
+/// Displays an audit event in the raw format of CloudHSM's audit logs, including the final newline
+/// (`docs/reference/hsm-model.md` 10.2).
 #[derive(Clone, Copy, Debug)]
 pub struct RawRecord<'a>(pub &'a AuditEvent);
 
@@ -163,6 +173,7 @@ impl fmt::Display for RawRecord<'_> {
             event.response.code,
             response_text(&event.response)
         )?;
+
         if let Some((secret, public)) = event.keys {
             writeln!(f, "Log type\t\t: MGMT_KEY_DETAILS_LOG (1)")?;
             writeln!(f, "Priv/Secret Key Handle\t: {secret}")?;
@@ -192,14 +203,14 @@ mod tests {
         secret::{Salt, Secret},
     };
 
-    /// A record with the session handle of an initialized device.
+    /// Builds a login event that uses the session handle from an HSM's initialization.
     fn event(response: AuditResponse) -> AuditEvent {
         let officer = (
             UserType::Co,
             "admin",
             Secret::new(&Salt::from_seed(1), "co12345"),
         );
-        let device = Hsm::initialized("hsm-aaaaaaaaaaa", Policy::default(), officer);
+        let hsm = Hsm::initialized("hsm-aaaaaaaaaaa", Policy::default(), officer);
         AuditEvent {
             at: LabTime::from_micros(326_973),
             sequence: 0xd,
@@ -207,13 +218,14 @@ mod tests {
             opcode: Opcode::Login,
             response,
             about: Some(("ahahah".to_owned(), UserType::Cu)),
-            ..device.audit_log()[0].clone()
+            ..hsm.audit_log()[0].clone()
         }
     }
 
     #[test]
-    fn a_record_prints_as_the_published_raw_record() {
-        // `docs/reference/hsm-model.md` 10.2, but for its date (a lab begins later) and its session.
+    fn raw_record_matches_published_sample() {
+        // The sample is from `docs/reference/hsm-model.md` 10.2. Only the session handle and the
+        // date differ, since a lab's clock starts later.
         let expected = "Time: 05/12/23 14:02:11.326973, usecs:1683900131326973\n\
                         Sequence No\t\t: 0xd\n\
                         Reboot counter\t\t: 0xd\n\
@@ -231,16 +243,16 @@ mod tests {
     }
 
     #[test]
-    fn words_for_types_are_read_in_their_case_only() {
+    fn user_type_parsing_is_case_sensitive() {
         for user_type in UserType::ALL {
-            let word = user_type_word(*user_type);
-            assert_eq!(parse_user_type(word), Some(*user_type));
-            assert_eq!(parse_user_type(&word.to_lowercase()), None);
+            let name = user_type_word(*user_type);
+            assert_eq!(parse_user_type(name), Some(*user_type));
+            assert_eq!(parse_user_type(&name.to_lowercase()), None);
         }
     }
 
     #[test]
-    fn a_record_of_an_earlier_version_keeps_its_text() {
+    fn saved_response_text_overrides_standard_message() {
         let text = Some("HSM Error: User is currently logged in".to_owned());
         let printed = RawRecord(&event(AuditResponse { code: 210, text })).to_string();
         assert!(
@@ -255,7 +267,7 @@ mod tests {
     }
 
     #[test]
-    fn attested_texts_are_exact() {
+    fn attested_messages_match_reference() {
         for (error, text) in [
             // `docs/reference/errors.md` 1.1, 1.2, 1.9, 1.17, 1.18, 1.19 and 2.
             (HsmError::LoginFailure, "HSM Error: RET_USER_LOGIN_FAILURE"),
@@ -280,7 +292,7 @@ mod tests {
                 "HSM Error: The current logged in user is not authorized to do this operation",
             ),
             (HsmError::NoSuchUser, "HSM Error: This user doesn't exist"),
-            // 1.3, 1.8 and 2.
+            // `docs/reference/errors.md` 1.3, 1.8 and 2.
             (HsmError::QuorumMissing, "RET_MXN_AUTH_FAILED"),
             (HsmError::BadUserType, "invalid user type"),
             (

@@ -1,5 +1,5 @@
-//! Keys in the words of Client SDK 3, which CMU and KMU share (`docs/reference/hsm-model.md` 6.3 and 6.4,
-//! `docs/reference/cmu.md` 9.13 to 9.16).
+//! Client SDK 3's names, numbers, and output formats for key attributes, shared by CMU and KMU
+//! (`docs/reference/hsm-model.md` 6.3 and 6.4, `docs/reference/cmu.md` 9.13 to 9.16).
 
 use dojo_base::{
     bytes::to_hex,
@@ -8,10 +8,11 @@ use dojo_base::{
 
 use crate::hsm::{Attribute, AttributeValue, Class, Flag, Hsm, Key};
 
-/// The number that stands for all attributes.
+/// The attribute number that requests every attribute at once (`OBJ_ATTR_ALL`).
 pub const ALL: u32 = 512;
 
-/// The attributes in the order of `listAttributes`: name without `OBJ_ATTR_`, number, and what is simulated.
+/// The attributes in `listAttributes` order. Each row has the name without its `OBJ_ATTR_` prefix,
+/// the number, and the matching [`Attribute`] if it's simulated.
 const ATTRIBUTES: [(&str, u32, Option<Attribute>); 29] = [
     ("CLASS", 0, Some(Attribute::Class)),
     ("TOKEN", 1, Some(Attribute::Token)),
@@ -44,34 +45,45 @@ const ATTRIBUTES: [(&str, u32, Option<Attribute>); 29] = [
     ("ALL", ALL, None),
 ];
 
-/// The order in which all attributes are printed. KMU prints the first 20.
+/// The attribute numbers that `getAttribute` prints for [`ALL`], in order. KMU stops after 20.
 pub const ORDER: [u32; 26] = [
     0, 256, 1, 2, 260, 261, 262, 263, 264, 266, 355, 259, 354, 3, 258, 353, 371, 288, 289, 290,
     134, 528, 370, 268, 357, 356,
 ];
 
-#[allow(clippy::unnecessary_wraps, reason = "a row of the table")]
+#[allow(
+    clippy::unnecessary_wraps,
+    reason = "shorthand for the optional column in `ATTRIBUTES`"
+)]
 const fn flag(flag: Flag) -> Option<Attribute> {
     Some(Attribute::Flag(flag))
 }
 
-/// Finds an attribute by its number.
+/// Looks up an attribute by number. Returns `None` if it's unknown or isn't simulated.
 pub fn attribute(number: u32) -> Option<Attribute> {
-    ATTRIBUTES.iter().find(|(_, other, _)| *other == number)?.2
+    find_attribute(number).map(|(_, attribute)| attribute)
 }
 
-/// Returns the lines of `listAttributes` for the attributes that pass a test.
-pub fn attribute_lines(is_listed: impl Fn(u32) -> bool) -> String {
-    let line =
-        |(name, number, _): &(&str, u32, _)| format!("      OBJ_ATTR_{name:<23}= {number}\n");
-    ATTRIBUTES
+/// Looks up a simulated attribute by number, and returns it along with its name.
+fn find_attribute(number: u32) -> Option<(&'static str, Attribute)> {
+    let (name, _, attribute) = ATTRIBUTES
         .iter()
-        .filter(|(_, number, _)| is_listed(*number))
-        .map(line)
-        .collect()
+        .find(|(_, candidate, _)| *candidate == number)?;
+    Some((name, (*attribute)?))
 }
 
-/// Returns the number of a class.
+/// Formats the `listAttributes` line for each attribute whose number satisfies `is_listed`.
+pub fn attribute_lines(is_listed: impl Fn(u32) -> bool) -> String {
+    let mut lines = String::new();
+    for (name, number, _) in ATTRIBUTES {
+        if is_listed(number) {
+            lines += &format!("      OBJ_ATTR_{name:<23}= {number}\n");
+        }
+    }
+    lines
+}
+
+/// Returns the value of `OBJ_ATTR_CLASS` for a key class.
 pub const fn class_number(class: Class) -> u32 {
     match class {
         Class::Public => 2,
@@ -80,7 +92,7 @@ pub const fn class_number(class: Class) -> u32 {
     }
 }
 
-/// Returns the number of a key type. That of ML-DSA is the one of PKCS #11, as the others are.
+/// Returns the value of `OBJ_ATTR_KEY_TYPE` for an algorithm, as defined by PKCS #11.
 pub const fn type_number(algorithm: Algorithm) -> u32 {
     match algorithm {
         Algorithm::Rsa => 0,
@@ -92,38 +104,48 @@ pub const fn type_number(algorithm: Algorithm) -> u32 {
     }
 }
 
-/// Returns the name and the value of each of these attributes that a key has. Among several, small numbers have two
-/// digits.
+/// Returns the name and formatted value of each attribute in `numbers`, skipping any that `key`
+/// doesn't have.
+///
+/// Booleans, classes, and key types are printed with eight hex digits when one attribute is
+/// requested, and with two when several are.
 pub fn values(key: &Key, numbers: &[u32]) -> Vec<(String, String)> {
-    let digits = if numbers.len() > 1 { 4 } else { 10 };
-    let one = |number: &u32| {
-        let (name, _, attribute) = ATTRIBUTES.iter().find(|(_, other, _)| other == number)?;
-        let value = match ((*attribute)?, key.material.algorithm) {
-            // A key on a curve has its point here, and the number that OpenSSL has for the curve.
-            (Attribute::Modulus, Algorithm::Ec(_)) => key.attribute(Attribute::Point)?,
-            (Attribute::ModulusBits, Algorithm::Ec(curve)) => {
-                AttributeValue::Number(curve_number(curve))
-            }
-            (attribute, _) => key.attribute(attribute)?,
-        };
-        let text = match value {
-            AttributeValue::Bytes(id) if *attribute == Some(Attribute::Id) => {
-                String::from_utf8_lossy(id).into_owned()
-            }
-            AttributeValue::Bytes(bytes) => format!("0x{}", to_hex(bytes)),
-            AttributeValue::Text(text) => text.to_owned(),
-            AttributeValue::Number(number) => format!("{number:#010x}"),
-            AttributeValue::Truth(truth) => format!("{:#0digits$x}", u32::from(truth)),
-            AttributeValue::Class(class) => format!("{:#0digits$x}", class_number(class)),
-            AttributeValue::Algorithm(algorithm) => {
-                format!("{:#0digits$x}", type_number(algorithm))
-            }
-        };
-        Some((format!("OBJ_ATTR_{name}"), text))
-    };
-    numbers.iter().filter_map(one).collect()
+    // The width includes the `0x` prefix.
+    let width = if numbers.len() > 1 { 4 } else { 10 };
+    numbers
+        .iter()
+        .filter_map(|number| {
+            let (name, attribute) = find_attribute(*number)?;
+            let value = format_value(key, attribute, width)?;
+            Some((format!("OBJ_ATTR_{name}"), value))
+        })
+        .collect()
 }
 
+fn format_value(key: &Key, attribute: Attribute, width: usize) -> Option<String> {
+    let value = match (attribute, key.material.algorithm) {
+        // EC keys reuse the RSA modulus attributes for their public point and curve.
+        (Attribute::Modulus, Algorithm::Ec(_)) => key.attribute(Attribute::Point)?,
+        (Attribute::ModulusBits, Algorithm::Ec(curve)) => {
+            AttributeValue::Number(curve_number(curve))
+        }
+        _ => key.attribute(attribute)?,
+    };
+
+    Some(match value {
+        AttributeValue::Bytes(id) if attribute == Attribute::Id => {
+            String::from_utf8_lossy(id).into_owned()
+        }
+        AttributeValue::Bytes(bytes) => format!("0x{}", to_hex(bytes)),
+        AttributeValue::Text(text) => text.to_owned(),
+        AttributeValue::Number(number) => format!("{number:#010x}"),
+        AttributeValue::Truth(is_set) => format!("{:#0width$x}", u32::from(is_set)),
+        AttributeValue::Class(class) => format!("{:#0width$x}", class_number(class)),
+        AttributeValue::Algorithm(algorithm) => format!("{:#0width$x}", type_number(algorithm)),
+    })
+}
+
+/// Returns OpenSSL's numeric identifier (NID) for a curve.
 const fn curve_number(curve: Curve) -> usize {
     match curve {
         Curve::P224 => 713,
@@ -135,12 +157,11 @@ const fn curve_number(curve: Curve) -> usize {
     }
 }
 
-/// Returns the lines of `getKeyInfo` about owner, shares and quorum.
+/// Formats the `getKeyInfo` lines that show a key's owner, shared users, and quorum.
 pub fn users_of(key: &Key, hsm: &Hsm) -> String {
-    let (mut text, shared) = (
-        format!("        Owned by user {}\n", hsm.owner_id(key)),
-        hsm.shared_ids(key),
-    );
+    let mut text = format!("        Owned by user {}\n", hsm.owner_id(key));
+
+    let shared = hsm.shared_ids(key);
     if !shared.is_empty() {
         text += &format!(
             "\n        also, shared to following {} user(s):\n\n",
@@ -148,10 +169,10 @@ pub fn users_of(key: &Key, hsm: &Hsm) -> String {
         );
         text.extend(shared.iter().map(|id| format!("                 {id}\n")));
     }
-    match key.quorum.management.max(key.quorum.usage) {
-        0 => text,
-        approvals => {
-            text + &format!("         {approvals} Users need to approve to use/manage this key\n")
-        }
+
+    let approvals = key.quorum.management.max(key.quorum.usage);
+    if approvals > 0 {
+        text += &format!("         {approvals} Users need to approve to use/manage this key\n");
     }
+    text
 }

@@ -1,8 +1,11 @@
-//! Secrets: an HSM tool has a password as text only between the keyboard and [`Secret::new`].
+//! Password handling for the HSM tools.
 //!
-//! A secret keeps a salted digest (so that equal passwords compare equal within one lab), a length and a few
-//! properties. A fast digest with a known salt does not protect a guessable password from somebody who has the saved
-//! state.
+//! A tool converts a password to a [`Secret`] as soon as it's entered. A secret stores only a
+//! salted digest, the length, and a few properties, so equal passwords compare equal within one
+//! lab. The digest is fast and the salt is saved with the lab, so this doesn't protect a guessable
+//! password from someone who has the saved state.
+//!
+//! When input is recorded, each password is replaced with a [`stand_in`] that can be replayed.
 
 use std::{fmt, ops::Range};
 
@@ -13,12 +16,19 @@ use dojo_base::{
 use serde::{Deserialize, Serialize};
 use sha2::{Digest, Sha256};
 
-/// The salt of a lab, derived from its seed.
+/// The prefix that identifies a stand-in.
+const STAND_IN_PREFIX: &str = "typed-digest:";
+
+/// Leading characters that make a tool treat a word as a placeholder, an option, or a comment.
+const SIGILS: [char; 3] = ['<', '-', '#'];
+
+/// The per-lab salt for password digests and deterministic random bytes.
 #[derive(Clone, Debug, Serialize, Deserialize)]
 #[serde(transparent)]
 pub struct Salt {
     bytes: Hex,
-    /// The lab is replayed, so a [`stand_in`] counts as its password. Otherwise a digest from a saved lab would log in.
+    /// Whether a [`stand_in`] is accepted in place of its password. Set this only during replay,
+    /// or anyone could log in with a digest copied from a saved lab.
     #[serde(skip)]
     pub takes_stand_ins: bool,
 }
@@ -32,7 +42,7 @@ impl PartialEq for Salt {
 impl Eq for Salt {}
 
 impl Salt {
-    /// Derives the salt of the lab that starts from `seed`.
+    /// Derives a lab's salt from its random seed.
     pub fn from_seed(seed: u64) -> Self {
         let mut hasher = Sha256::new();
         hasher.update(b"hsm-dojo salt 1");
@@ -43,17 +53,17 @@ impl Salt {
         }
     }
 
-    /// Returns 32 bytes of chance for a program. They are the same for the same words.
-    pub fn chance(&self, words: &str) -> [u8; 32] {
+    /// Derives 32 deterministic pseudo-random bytes from the salt and `label`.
+    pub fn chance(&self, label: &str) -> [u8; 32] {
         let mut hasher = Sha256::new();
         hasher.update(b"hsm-dojo chance 1");
         hasher.update(self.bytes.0);
-        hasher.update(words);
+        hasher.update(label);
         hasher.finalize().into()
     }
 }
 
-/// A password as the lab keeps it. It is never printed or serialised in clear.
+/// A hashed password. The plaintext isn't stored, so it can't be printed or serialized.
 #[derive(Clone, Serialize, Deserialize)]
 pub struct Secret {
     digest: Hex,
@@ -64,19 +74,24 @@ pub struct Secret {
 }
 
 impl Secret {
-    /// Computes the digest and the properties of a password. The text itself is not kept. In a replay a
-    /// [`stand_in`] gives the secret of the password that it stands for.
+    /// Hashes a password and records its length and other properties.
+    ///
+    /// During replay, `text` can also be a [`stand_in`], which yields the same secret as the
+    /// original password.
     pub fn new(salt: &Salt, text: &str) -> Self {
-        Self::of_stand_in(text)
-            .filter(|_| salt.takes_stand_ins)
-            .unwrap_or_else(|| Self::of_password(salt, text))
+        if salt.takes_stand_ins
+            && let Some(secret) = Self::from_stand_in(text)
+        {
+            return secret;
+        }
+        Self::from_password(salt, text)
     }
 
-    fn of_stand_in(text: &str) -> Option<Self> {
+    fn from_stand_in(text: &str) -> Option<Self> {
         let fields = text
-            .trim_start_matches(SIGNS)
+            .trim_start_matches(SIGILS)
             .trim_end_matches('>')
-            .strip_prefix(STAND_IN)?;
+            .strip_prefix(STAND_IN_PREFIX)?;
         let (digest, rest) = fields.split_once(':')?;
         let (length, printable) = rest.split_once(':')?;
         Some(Self {
@@ -87,7 +102,7 @@ impl Secret {
         })
     }
 
-    fn of_password(salt: &Salt, text: &str) -> Self {
+    fn from_password(salt: &Salt, text: &str) -> Self {
         let mut hasher = Sha256::new();
         hasher.update(salt.bytes.0);
         hasher.update(text.as_bytes());
@@ -101,34 +116,31 @@ impl Secret {
         }
     }
 
-    /// Returns the number of characters.
+    /// Returns the password's length in characters, not bytes.
     pub fn length(&self) -> usize {
         self.length
     }
 
-    /// Returns true if every character is printable and none is a blank (`docs/reference/cmu.md` 7.4).
+    /// Returns `true` if the password has only printable characters and no whitespace
+    /// (`docs/reference/cmu.md` 7.4).
     pub fn is_printable(&self) -> bool {
         self.printable
     }
 
-    /// Returns true if the password was written in angle brackets, as a manual writes `<NewPassword>`.
+    /// Returns `true` if the password is in angle brackets, like `<NewPassword>` in the AWS docs.
     pub fn is_placeholder(&self) -> bool {
         self.placeholder
     }
 }
 
-/// What a stand-in begins with.
-const STAND_IN: &str = "typed-digest:";
-
-/// Signs at the start of a word that give it a meaning for a tool: a placeholder, an option, a comment.
-const SIGNS: [char; 3] = ['<', '-', '#'];
-
 fn is_placeholder(text: &str) -> bool {
     text.starts_with('<') && text.ends_with('>')
 }
 
-/// Returns one word that every tool takes as it takes this password. It has the digest, and of the password only the
-/// signs to which a tool reacts. So a line can be recorded and typed again without its password.
+/// Encodes a password as a single word that can be recorded and replayed in its place.
+///
+/// The word contains the password's digest and properties. Of the password itself, it keeps only
+/// the leading and trailing punctuation that affects how a tool parses it.
 pub fn stand_in(salt: &Salt, password: &str) -> String {
     let Secret {
         digest,
@@ -136,38 +148,41 @@ pub fn stand_in(salt: &Salt, password: &str) -> String {
         printable,
         ..
     } = Secret::new(salt, password);
-    let signs = &password[..password.len() - password.trim_start_matches(SIGNS).len()];
-    let (signs, end) = (
-        &signs[..signs.len().min(2)],
-        if password.ends_with('>') { ">" } else { "" },
-    );
+
+    let sigil_count = password.len() - password.trim_start_matches(SIGILS).len();
+    let sigils = &password[..sigil_count.min(2)];
+    let suffix = if password.ends_with('>') { ">" } else { "" };
     format!(
-        "{signs}{STAND_IN}{}:{length}:{}{end}",
+        "{sigils}{STAND_IN_PREFIX}{}:{length}:{}{suffix}",
         to_hex(&digest.0),
         u8::from(printable)
     )
 }
 
-/// Returns a line with stand-ins in these places, which are in order. A request for help is no password.
-pub fn with_stand_ins(salt: &Salt, line: &str, places: Vec<Range<usize>>) -> String {
-    let mut kept = line.to_owned();
-    for place in places
-        .into_iter()
-        .rev()
-        .filter(|place| &line[place.clone()] != "-h")
-    {
-        kept.replace_range(place.clone(), &stand_in(salt, &line[place]));
+/// Replaces the passwords in `line` with stand-ins.
+///
+/// `ranges` holds the byte range of each password, in ascending order. A range that contains `-h`
+/// is left alone, because that's a request for help.
+pub fn with_stand_ins(salt: &Salt, line: &str, ranges: Vec<Range<usize>>) -> String {
+    let mut redacted = line.to_owned();
+    for range in ranges.into_iter().rev() {
+        let password = &line[range.clone()];
+        if password != "-h" {
+            redacted.replace_range(range, &stand_in(salt, password));
+        }
     }
-    kept
+    redacted
 }
 
-/// Returns a recorded line for people to read: with a mask in place of each stand-in.
+/// Prepares a recorded line for display by replacing each stand-in with asterisks.
 pub fn masked(line: &str) -> String {
-    let mut parts = line.split(STAND_IN);
-    let first = parts.next().unwrap_or_default().to_owned();
-    parts.fold(first, |shown, part| {
-        shown + MASK + part.trim_start_matches(|c: char| c.is_ascii_hexdigit() || c == ':')
-    })
+    let mut segments = line.split(STAND_IN_PREFIX);
+    let mut output = segments.next().unwrap_or_default().to_owned();
+    for segment in segments {
+        output.push_str(MASK);
+        output.push_str(segment.trim_start_matches(|c: char| c.is_ascii_hexdigit() || c == ':'));
+    }
+    output
 }
 
 impl PartialEq for Secret {
@@ -184,7 +199,7 @@ impl fmt::Debug for Secret {
     }
 }
 
-/// 32 bytes, serialised as hexadecimal digits.
+/// A SHA-256 digest that's serialized as 64 hexadecimal digits.
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
 #[serde(try_from = "String", into = "String")]
 struct Hex([u8; 32]);
@@ -213,18 +228,19 @@ mod tests {
     use super::*;
 
     #[test]
-    fn equal_passwords_compare_equal_in_one_lab_and_differ_between_labs() {
-        let (here, there) = (Salt::from_seed(1), Salt::from_seed(2));
-        assert_eq!(Secret::new(&here, "co12345"), Secret::new(&here, "co12345"));
-        assert_ne!(Secret::new(&here, "co12345"), Secret::new(&here, "co12346"));
+    fn secrets_are_equal_only_for_same_password_and_salt() {
+        let salt = Salt::from_seed(1);
+        let other_salt = Salt::from_seed(2);
+        assert_eq!(Secret::new(&salt, "co12345"), Secret::new(&salt, "co12345"));
+        assert_ne!(Secret::new(&salt, "co12345"), Secret::new(&salt, "co12346"));
         assert_ne!(
-            Secret::new(&here, "co12345"),
-            Secret::new(&there, "co12345")
+            Secret::new(&salt, "co12345"),
+            Secret::new(&other_salt, "co12345")
         );
     }
 
     #[test]
-    fn the_text_is_in_no_print_and_no_json() {
+    fn debug_output_and_json_omit_password() {
         let secret = Secret::new(&Salt::from_seed(1), "correct-horse");
         let json = saved::write(&secret);
         assert!(!format!("{secret:?}{json}").contains("horse"));
@@ -232,7 +248,7 @@ mod tests {
     }
 
     #[test]
-    fn properties_of_the_text_are_kept() {
+    fn records_password_properties() {
         let salt = Salt::from_seed(1);
         assert!(Secret::new(&salt, "<NewPassword>").is_placeholder());
         assert_eq!(Secret::new(&salt, "pässword").length(), 8);
@@ -242,19 +258,18 @@ mod tests {
     }
 
     #[test]
-    fn a_stand_in_is_the_same_secret_without_the_password() {
-        let (live, salt) = (
-            Salt::from_seed(1),
-            Salt {
-                takes_stand_ins: true,
-                ..Salt::from_seed(1)
-            },
-        );
+    fn stand_in_replays_as_same_secret_without_revealing_password() {
+        let live_salt = Salt::from_seed(1);
         assert_ne!(
-            Secret::new(&live, &stand_in(&live, "horse")),
-            Secret::new(&live, "horse"),
-            "only in a replay"
+            Secret::new(&live_salt, &stand_in(&live_salt, "horse")),
+            Secret::new(&live_salt, "horse"),
+            "stand-ins should only be accepted during replay"
         );
+
+        let salt = Salt {
+            takes_stand_ins: true,
+            ..Salt::from_seed(1)
+        };
         for password in [
             "correct-horse",
             "<horse>",
@@ -266,25 +281,21 @@ mod tests {
             "",
         ] {
             let word = stand_in(&salt, password);
-            assert!(!word.contains("rse") && !word.contains(' '), "{word}");
+            assert!(!word.contains("rse"), "{word}");
+            assert!(!word.contains(' '), "{word}");
             assert_eq!(
                 saved::write(&Secret::new(&salt, &word)),
                 saved::write(&Secret::new(&salt, password)),
                 "{word}"
             );
         }
-        assert_eq!(
-            masked(&with_stand_ins(
-                &salt,
-                "a horse -h <horse>",
-                vec![2..7, 8..10, 11..18]
-            )),
-            "a ******** -h <********>"
-        );
+
+        let recorded = with_stand_ins(&salt, "a horse -h <horse>", vec![2..7, 8..10, 11..18]);
+        assert_eq!(masked(&recorded), "a ******** -h <********>");
     }
 
     #[test]
-    fn a_damaged_digest_is_an_error() {
+    fn rejects_malformed_digest() {
         for digest in ["", "xyz", &"g".repeat(64), &"é".repeat(32)] {
             assert!(
                 saved::read::<Hex>(&saved::write(digest)).is_err(),
