@@ -1,7 +1,8 @@
-//! One fault of an HSM, and its words: a condition that lasts, or what is planned for the operations to come.
+//! A single simulated HSM fault and its text syntax.
 //!
-//! A planned fault may name a command and a user, and is used up by the operations that it takes. Source:
-//! `docs/reference/errors.md` 4 (connection-lost) and 2 (codes).
+//! A *persistent* fault makes an HSM slow or unreachable until it's cleared. A *scheduled* fault
+//! affects upcoming operations, optionally only for one command and user, and is used up as it
+//! fires. See `docs/reference/errors.md` 4 (connection-lost) and 2 (codes).
 
 use std::fmt;
 
@@ -9,47 +10,53 @@ use serde::{Deserialize, Serialize};
 
 use crate::hsm::{HsmError, KeyOperation, Operation};
 
-/// One fault, or the end of all faults. Its words are the same everywhere: typed, in a lesson, and in saved records.
+/// A simulated problem with an HSM.
+///
+/// Command lines, lessons, and saved data all use the syntax that [`Fault::find`] parses.
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
 #[serde(try_from = "String", into = "String")]
 pub enum Fault {
-    /// It answers as usual, and nothing is planned.
+    /// The absence of a fault. Setting this clears all of an HSM's faults.
     Healthy,
-    /// It answers late.
+    /// Every response is delayed by a few seconds.
     Slow,
-    /// Its address does not answer. Sessions on it stay open.
+    /// The HSM doesn't respond at all, although its sessions stay open.
     Unreachable,
-    /// It loses the connection at its next operation.
+    /// The connection drops during the next matching operation.
     Drops {
-        /// Whether the device carries out the operation before that. The client does not learn it.
+        /// Whether the HSM performs the operation first. The client can't tell either way.
         done: bool,
-        /// The operations that are meant.
-        on: Trigger,
+        /// Selects the operation that causes the drop.
+        trigger: Trigger,
     },
-    /// It refuses its next operations.
+    /// The HSM rejects the next few matching operations.
     Fails {
-        /// Number of operations left to refuse.
+        /// How many more operations to reject.
         times: u32,
-        /// The error of each.
+        /// The error that each rejected operation returns.
         error: HsmError,
-        /// The operations that are meant.
-        on: Trigger,
+        /// Selects the operations to reject.
+        trigger: Trigger,
     },
 }
 
-/// The operations that a planned fault is for. Without a command it takes any operation. With one, it takes only what
-/// the device would carry out, so that a mistake of the learner does not use it up.
+/// Selects the operations that a scheduled fault applies to.
+///
+/// The default trigger matches every operation. A trigger with a command matches only operations
+/// that the HSM would otherwise accept, so that a learner's mistake doesn't use up the fault.
 #[derive(Clone, Debug, Default, PartialEq, Eq)]
 pub struct Trigger {
-    /// One of [`COMMANDS`].
+    /// One of [`COMMANDS`], or `None` to match any command.
     command: Option<&'static str>,
-    /// Name of the user that the operation is about, in small letters. Capitals do not count, as on a device.
+    /// The target user's name, stored in lowercase because user names are case-insensitive.
     user: Option<String>,
 }
 
-/// The commands of CMU and of KMU that ask something of a device. A planned fault names an operation by them. A
-/// roll-back creates a user; `syncUser` and `syncKey` read from one device and write to the other. `genSymKey` stands
-/// for every new key, and `sign` for every use of one.
+/// The CMU and KMU command names that a [`Trigger`] can use to select operations.
+///
+/// Some names cover more than one command. `createUser` includes rolling back a deletion,
+/// `genSymKey` includes creating any key, and `sign` includes any use of a key. `syncUser` and
+/// `syncKey` match on both the source and the destination HSM.
 pub const COMMANDS: &[&str] = &[
     "loginHSM",
     "logoutHSM",
@@ -80,8 +87,8 @@ pub const COMMANDS: &[&str] = &[
     "sign",
 ];
 
-/// Those of them that are about a user.
-const ABOUT_USER: &[&str] = &[
+/// The commands whose triggers can also name a user.
+const USER_COMMANDS: &[&str] = &[
     "loginHSM",
     "logoutHSM",
     "createUser",
@@ -90,7 +97,7 @@ const ABOUT_USER: &[&str] = &[
     "syncUser",
 ];
 
-/// Returns the command for an operation; empty for one that has none.
+/// Returns the name in [`COMMANDS`] that covers `operation`, or an empty string if none does.
 pub(super) fn command_of(operation: &Operation) -> &'static str {
     match operation {
         Operation::Login { .. } => "loginHSM",
@@ -120,180 +127,194 @@ pub(super) fn command_of(operation: &Operation) -> &'static str {
 }
 
 impl Trigger {
-    /// Parses nothing, `createUser`, or `createUser payments`. A command that is about no user takes none.
-    fn find(words: &[&str]) -> Option<Self> {
-        let (command, user) = match words {
-            [] => return Some(Self::default()),
-            [command] => (*command, None),
-            [command, user] if !user.is_empty() && ABOUT_USER.contains(command) => {
-                (*command, Some(user.to_ascii_lowercase()))
+    /// The trigger that matches every operation.
+    const ANY: Self = Self {
+        command: None,
+        user: None,
+    };
+
+    /// Parses `[COMMAND [USER]]`. A user is allowed only after one of [`USER_COMMANDS`].
+    fn parse(args: &[&str]) -> Option<Self> {
+        let (name, user) = match args {
+            [] => return Some(Self::ANY),
+            [name] => (*name, None),
+            [name, user] if !user.is_empty() && USER_COMMANDS.contains(name) => {
+                (*name, Some(user.to_ascii_lowercase()))
             }
             _ => return None,
         };
-        let command = COMMANDS.iter().copied().find(|known| *known == command)?;
+        let command = COMMANDS.iter().copied().find(|command| *command == name)?;
         Some(Self {
             command: Some(command),
             user,
         })
     }
 
-    /// Returns true for an operation that is meant.
-    fn fits(&self, asked: &Asked) -> bool {
+    fn matches(&self, request: &Request) -> bool {
         let Some(command) = self.command else {
             return true;
         };
-        let is_user = |name: &String| {
-            asked
-                .user
-                .as_ref()
-                .is_some_and(|user| user.eq_ignore_ascii_case(name))
+        let user_matches = match (&self.user, &request.user) {
+            (None, _) => true,
+            (Some(expected), Some(actual)) => actual.eq_ignore_ascii_case(expected),
+            (Some(_), None) => false,
         };
-        asked.permitted && command == asked.command && self.user.as_ref().is_none_or(is_user)
+        request.permitted && command == request.command && user_matches
     }
 
-    /// Returns the words, each after a blank.
-    fn words(&self) -> String {
-        let words = [self.command, self.user.as_deref()];
-        words
-            .into_iter()
-            .flatten()
-            .fold(String::new(), |words, word| words + " " + word)
+    /// Formats the trigger as part of a fault's syntax, with a space before each argument.
+    fn to_spec(&self) -> String {
+        let mut spec = String::new();
+        for arg in [self.command, self.user.as_deref()].into_iter().flatten() {
+            spec.push(' ');
+            spec.push_str(arg);
+        }
+        spec
     }
 
-    /// Returns the same in a sentence: `createUser operation for payments`.
-    fn sentence(&self, times: u32) -> String {
-        let mut words = String::new();
+    /// Describes the matching operations, as in "2 createUser operations for payments".
+    fn describe(&self, times: u32) -> String {
+        let mut phrase = String::new();
         if times > 1 {
-            words += &format!("{times} ");
+            phrase += &format!("{times} ");
         }
         if let Some(command) = self.command {
-            words = words + command + " ";
+            phrase += command;
+            phrase += " ";
         }
-        words += if times > 1 { "operations" } else { "operation" };
+        phrase += if times > 1 { "operations" } else { "operation" };
         if let Some(user) = &self.user {
-            words = words + " for " + user.as_str();
+            phrase += " for ";
+            phrase += user;
         }
-        words
+        phrase
     }
 }
 
-/// What a client asks of a device.
-pub(super) struct Asked<'a> {
-    /// The command of the utility.
+/// The details of a client request that a [`Trigger`] is matched against.
+pub(super) struct Request<'a> {
+    /// The request's name in [`COMMANDS`].
     pub command: &'a str,
-    /// The user that it is about.
+    /// The name of the user that the request targets, if any.
     pub user: Option<String>,
-    /// The device would do it.
+    /// Whether the HSM would accept the request if there were no fault.
     pub permitted: bool,
 }
 
 impl Fault {
-    /// Parses `healthy`, `slow`, `unreachable`, `drops [done] [COMMAND [USER]]` or
-    /// `fails [COMMAND [USER]] TIMES ERROR`: the number of refusals, at least one, and the id or the code of a device's
-    /// error.
-    pub fn find(words: &str) -> Option<Self> {
-        let words: Vec<&str> = words.split(' ').collect();
-        Some(match words.as_slice() {
+    /// Parses a fault in one of these forms, or returns `None` if `spec` is invalid:
+    ///
+    /// - `healthy`, `slow`, or `unreachable`
+    /// - `drops [done] [COMMAND [USER]]`
+    /// - `fails [COMMAND [USER]] TIMES ERROR`, where `TIMES` is at least 1 and `ERROR` is an HSM
+    ///   error's ID or code
+    pub fn find(spec: &str) -> Option<Self> {
+        let args: Vec<&str> = spec.split(' ').collect();
+        Some(match args.as_slice() {
             ["healthy"] => Self::Healthy,
             ["slow"] => Self::Slow,
             ["unreachable"] => Self::Unreachable,
-            ["drops", "done", on @ ..] => Self::Drops {
+            ["drops", "done", trigger @ ..] => Self::Drops {
                 done: true,
-                on: Trigger::find(on)?,
+                trigger: Trigger::parse(trigger)?,
             },
-            ["drops", on @ ..] => Self::Drops {
+            ["drops", trigger @ ..] => Self::Drops {
                 done: false,
-                on: Trigger::find(on)?,
+                trigger: Trigger::parse(trigger)?,
             },
-            ["fails", on @ .., times, error] => Self::Fails {
+            ["fails", trigger @ .., times, error] => Self::Fails {
                 times: Self::times(times)?,
                 error: HsmError::named(error)?,
-                on: Trigger::find(on)?,
+                trigger: Trigger::parse(trigger)?,
             },
             _ => return None,
         })
     }
 
-    /// Parses one fault, or several with `; ` between them. They are set one after the other.
-    pub fn find_all(words: &str) -> Option<Vec<Self>> {
-        words
+    /// Parses a semicolon-separated list of faults, or returns `None` if any of them is invalid.
+    pub fn find_all(specs: &str) -> Option<Vec<Self>> {
+        specs
             .split(';')
-            .map(|words| Self::find(words.trim_matches(' ')))
+            .map(|spec| Self::find(spec.trim_matches(' ')))
             .collect()
     }
 
-    /// Parses a number of refusals: at least one, digits only.
-    pub fn times(word: &str) -> Option<u32> {
-        let times = word.parse().ok()?;
-        (times > 0 && word.bytes().all(|byte| byte.is_ascii_digit())).then_some(times)
+    /// Parses the `TIMES` argument of a `fails` fault, which is a positive integer with no sign.
+    pub fn times(text: &str) -> Option<u32> {
+        let times = text.parse().ok()?;
+        (times > 0 && text.bytes().all(|byte| byte.is_ascii_digit())).then_some(times)
     }
 
-    /// Returns a fault that refuses any operation.
+    /// Creates a fault that rejects the next `times` operations of any kind.
     pub const fn fails(times: u32, error: HsmError) -> Self {
         Self::Fails {
             times,
             error,
-            on: Trigger {
-                command: None,
-                user: None,
-            },
+            trigger: Trigger::ANY,
         }
     }
 
-    /// Returns a fault that loses the connection at any operation.
+    /// Creates a fault that drops the connection during the next operation of any kind. If `done`
+    /// is true, the HSM performs the operation first.
     pub const fn drops(done: bool) -> Self {
         Self::Drops {
             done,
-            on: Trigger {
-                command: None,
-                user: None,
-            },
+            trigger: Trigger::ANY,
         }
     }
 
-    /// Returns the words that [`Fault::find`] parses.
+    /// Formats the fault in the syntax that [`Fault::find`] parses.
     pub fn words(&self) -> String {
         match self {
             Self::Healthy => "healthy".to_owned(),
             Self::Slow => "slow".to_owned(),
             Self::Unreachable => "unreachable".to_owned(),
-            Self::Drops { done: false, on } => "drops".to_owned() + on.words().as_str(),
-            Self::Drops { done: true, on } => "drops done".to_owned() + on.words().as_str(),
-            Self::Fails { times, error, on } => {
-                format!("fails{} {times} {}", on.words(), error.id())
+            Self::Drops { done, trigger } => {
+                let keyword = if *done { "drops done" } else { "drops" };
+                format!("{keyword}{}", trigger.to_spec())
+            }
+            Self::Fails {
+                times,
+                error,
+                trigger,
+            } => {
+                format!("fails{} {times} {}", trigger.to_spec(), error.id())
             }
         }
     }
 
-    /// Returns true for a condition that lasts until another one is set.
-    pub(super) fn lasts(&self) -> bool {
+    /// Returns `true` for a fault that stays in effect until it's replaced or cleared.
+    pub(super) fn is_persistent(&self) -> bool {
         matches!(self, Self::Slow | Self::Unreachable)
     }
 
-    /// Returns true if this takes the place of the other: of another condition that lasts, or of the same planned fault
-    /// with another count.
+    /// Returns `true` if setting this fault should replace `other`, because both are persistent or
+    /// they differ only in their count.
     pub(super) fn replaces(&self, other: &Self) -> bool {
+        self.eq_ignoring_count(other) || (self.is_persistent() && other.is_persistent())
+    }
+
+    /// Compares two faults, ignoring how many more times they'll fire.
+    pub(super) fn eq_ignoring_count(&self, other: &Self) -> bool {
         match (self, other) {
             (
-                Self::Fails { error, on, .. },
+                Self::Fails { error, trigger, .. },
                 Self::Fails {
-                    error: other,
-                    on: others,
+                    error: other_error,
+                    trigger: other_trigger,
                     ..
                 },
-            ) => error == other && on == others,
-            _ => self == other || self.lasts() && other.lasts(),
+            ) => error == other_error && trigger == other_trigger,
+            _ => self == other,
         }
     }
 
-    /// Returns true if this is what is left of the other: the same fault, whatever its count.
-    pub(super) fn is_rest_of(&self, other: &Self) -> bool {
-        self == other || !self.lasts() && self.replaces(other)
-    }
-
-    /// Returns true for an operation that a planned fault takes.
-    pub(super) fn takes(&self, asked: &Asked) -> bool {
-        matches!(self, Self::Drops { on, .. } | Self::Fails { on, .. } if on.fits(asked))
+    /// Returns `true` if this is a scheduled fault whose trigger matches `request`.
+    pub(super) fn is_triggered_by(&self, request: &Request) -> bool {
+        match self {
+            Self::Drops { trigger, .. } | Self::Fails { trigger, .. } => trigger.matches(request),
+            Self::Healthy | Self::Slow | Self::Unreachable => false,
+        }
     }
 }
 
@@ -306,31 +327,32 @@ impl From<Fault> for String {
 impl TryFrom<String> for Fault {
     type Error = String;
 
-    fn try_from(words: String) -> Result<Self, String> {
-        Self::find(&words).ok_or_else(|| format!("unknown fault {words:?}"))
+    fn try_from(spec: String) -> Result<Self, String> {
+        Self::find(&spec).ok_or_else(|| format!("unknown fault {spec:?}"))
     }
 }
 
-/// Describes the fault as a state ("slow") or as what the HSM will do ("will reject its next operation").
+/// Describes the fault as a state ("slow") or as what the HSM will do ("will reject its next
+/// operation").
 impl fmt::Display for Fault {
     fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
         match self {
             Self::Healthy | Self::Slow | Self::Unreachable => f.write_str(&self.words()),
-            Self::Drops { done, on } => {
+            Self::Drops { done, trigger } => {
                 let when = if *done { "after" } else { "before" };
+                let operation = trigger.describe(1);
                 write!(
                     f,
-                    "will drop the connection {when} performing its next {}",
-                    on.sentence(1)
+                    "will drop the connection {when} performing its next {operation}"
                 )
             }
-            Self::Fails { times, error, on } => {
-                write!(
-                    f,
-                    "will reject its next {} ({})",
-                    on.sentence(*times),
-                    error.id()
-                )
+            Self::Fails {
+                times,
+                error,
+                trigger,
+            } => {
+                let operations = trigger.describe(*times);
+                write!(f, "will reject its next {operations} ({})", error.id())
             }
         }
     }

@@ -1,7 +1,7 @@
-//! The faults of an HSM: at most one condition that lasts, and any number of planned faults.
+//! The faults that are active on one HSM, and how they affect requests to it.
 //!
-//! A fault is between the tools and a device. The device records an operation that reaches it, so the audit log says
-//! what a real one would.
+//! Faults sit between the tools and the HSM. The HSM logs only the operations that reach it, so its
+//! audit log looks the way a real one would.
 
 use std::fmt;
 
@@ -10,64 +10,76 @@ use serde::{Deserialize, Serialize};
 
 use super::{
     Node,
-    fault::{Asked, Fault, command_of},
+    fault::{Fault, Request, command_of},
 };
 use crate::hsm::{Closing, Hsm, HsmError, Operation, Reply, SessionHandle};
 
-/// Lab time, in microseconds, that the answer of a slow HSM takes longer.
+/// The extra simulated time that a slow HSM takes to respond.
 const SLOW_MICROS: u64 = 4_000_000;
-/// Lab time, in microseconds, until a client gives up an address that does not answer. Real systems wait minutes.
-pub(super) const GIVEN_UP_MICROS: u64 = 3_000_000;
 
-/// All faults of one HSM; none for a healthy one. The saved form is that of [`Fault::find_all`].
+/// How long a client waits for an unresponsive address, in simulated time. Real clients wait for
+/// minutes.
+pub(super) const TIMEOUT_MICROS: u64 = 3_000_000;
+
+/// An HSM's active faults: at most one persistent fault, followed by any number of scheduled ones.
+///
+/// The list is empty for a healthy HSM. It's saved in the syntax that [`Fault::find_all`] parses.
 #[derive(Clone, Debug, Default, PartialEq, Eq, Serialize, Deserialize)]
 #[serde(try_from = "String", into = "String")]
 pub struct Faults(Vec<Fault>);
 
 impl Faults {
-    /// Sets a fault. A healthy HSM has no other one. A condition that lasts ends the one before, and planned faults
-    /// stay. A planned fault comes after those that are planned already. The same one with another count replaces it,
-    /// and with the count 0 removes it.
+    /// Adds, replaces, or clears faults, depending on the kind of `fault`.
+    ///
+    /// - [`Fault::Healthy`] clears every fault.
+    /// - A persistent fault replaces the previous one and leaves the scheduled faults alone.
+    /// - A scheduled fault is queued after the others. If the same fault is already queued, its
+    ///   count is updated instead, and a count of 0 removes it.
     pub fn set(&mut self, fault: Fault) {
-        match self.0.iter().position(|other| fault.replaces(other)) {
-            _ if matches!(fault, Fault::Healthy) => self.0.clear(),
-            found if matches!(fault, Fault::Fails { times: 0, .. }) => {
-                found.map(|index| self.0.remove(index));
+        let existing = self.0.iter().position(|active| fault.replaces(active));
+        match (&fault, existing) {
+            (Fault::Healthy, _) => self.0.clear(),
+            (Fault::Fails { times: 0, .. }, Some(index)) => {
+                self.0.remove(index);
             }
-            Some(index) => self.0[index] = fault,
-            None if fault.lasts() => self.0.insert(0, fault),
-            None => self.0.push(fault),
+            (Fault::Fails { times: 0, .. }, None) => {}
+            (_, Some(index)) => self.0[index] = fault,
+            (_, None) if fault.is_persistent() => self.0.insert(0, fault),
+            (_, None) => self.0.push(fault),
         }
     }
 
-    /// Returns the faults: the one that lasts, then the planned ones in the order in which they take operations.
+    /// Returns the persistent fault, if any, followed by the scheduled faults in matching order.
     pub fn list(&self) -> &[Fault] {
         &self.0
     }
 
-    /// Ends what is left of these faults, written as in [`Fault::find_all`]. Other faults stay.
-    pub fn end(&mut self, words: &str) {
-        for ended in Fault::find_all(words).unwrap_or_default() {
-            self.0.retain(|fault| !fault.is_rest_of(&ended));
+    /// Removes the faults listed in `specs`, regardless of their remaining counts.
+    ///
+    /// `specs` uses the syntax of [`Fault::find_all`]. If it's invalid, nothing is removed.
+    pub fn remove(&mut self, specs: &str) {
+        for target in Fault::find_all(specs).unwrap_or_default() {
+            self.0.retain(|fault| !fault.eq_ignoring_count(&target));
         }
     }
 
-    /// Returns true if something is left of one of these faults.
-    pub fn has_planned(&self, words: &str) -> bool {
-        let planned = Fault::find_all(words).unwrap_or_default();
-        planned
+    /// Returns `true` if any fault listed in `specs` is still active, regardless of its remaining
+    /// count.
+    pub fn has_planned(&self, specs: &str) -> bool {
+        let targets = Fault::find_all(specs).unwrap_or_default();
+        targets
             .iter()
-            .any(|planned| self.0.iter().any(|fault| fault.is_rest_of(planned)))
+            .any(|target| self.0.iter().any(|fault| fault.eq_ignoring_count(target)))
     }
 
-    /// Returns true if there is none.
+    /// Returns `true` if there are no faults, either persistent or scheduled.
     pub fn is_healthy(&self) -> bool {
         self.0.is_empty()
     }
 
     /// Describes the faults as a sentence about the HSM at `address`, without a final period.
     pub fn describe(&self, address: &str) -> String {
-        let starts_with_state = self.0.first().is_none_or(Fault::lasts);
+        let starts_with_state = self.0.first().is_none_or(Fault::is_persistent);
         if starts_with_state {
             format!("{address} is {self}")
         } else {
@@ -75,47 +87,52 @@ impl Faults {
         }
     }
 
-    /// Returns true if the address answers at all.
+    /// Returns `true` unless the HSM is unreachable. A slow HSM still responds.
     pub fn answers(&self) -> bool {
-        !self.has(&Fault::Unreachable)
+        !self.has_persistent(&Fault::Unreachable)
     }
 
-    /// Returns true if answers come late.
+    /// Returns `true` if the HSM responds, but with a delay.
     pub fn is_slow(&self) -> bool {
-        self.has(&Fault::Slow)
+        self.has_persistent(&Fault::Slow)
     }
 
-    /// Returns the lab time, in microseconds, that an answer takes longer than usual.
+    /// Returns the extra simulated time, in microseconds, that a client waits for each response.
     pub(super) fn delay(&self) -> u64 {
         match self.0.first() {
             Some(Fault::Slow) => SLOW_MICROS,
-            Some(Fault::Unreachable) => GIVEN_UP_MICROS,
+            Some(Fault::Unreachable) => TIMEOUT_MICROS,
             _ => 0,
         }
     }
 
-    fn has(&self, fault: &Fault) -> bool {
+    fn has_persistent(&self, fault: &Fault) -> bool {
         self.0.first() == Some(fault)
     }
 
-    /// Returns what happens to a request. The first planned fault that takes it is used up by one.
-    fn deliver(&mut self, asked: &Asked) -> Delivery {
+    /// Decides what happens to a request, and uses up one firing of the first matching fault.
+    fn deliver(&mut self, request: &Request) -> Delivery {
         if !self.answers() {
-            return Delivery::Unanswered;
+            return Delivery::TimedOut;
         }
-        let Some(index) = self.0.iter().position(|fault| fault.takes(asked)) else {
-            return Delivery::Answered;
+        let Some(index) = self
+            .0
+            .iter()
+            .position(|fault| fault.is_triggered_by(request))
+        else {
+            return Delivery::Delivered;
         };
+
         if let Fault::Fails { times, error, .. } = &mut self.0[index]
             && *times > 1
         {
             *times -= 1;
-            return Delivery::Refused(*error);
+            return Delivery::Rejected(*error);
         }
         match self.0.remove(index) {
             Fault::Drops { done, .. } => Delivery::Lost { done },
-            Fault::Fails { error, .. } => Delivery::Refused(error),
-            Fault::Healthy | Fault::Slow | Fault::Unreachable => Delivery::Answered,
+            Fault::Fails { error, .. } => Delivery::Rejected(error),
+            Fault::Healthy | Fault::Slow | Fault::Unreachable => Delivery::Delivered,
         }
     }
 }
@@ -123,18 +140,20 @@ impl Faults {
 impl From<Vec<Fault>> for Faults {
     fn from(list: Vec<Fault>) -> Self {
         let mut faults = Self::default();
-        list.into_iter().for_each(|fault| faults.set(fault));
+        for fault in list {
+            faults.set(fault);
+        }
         faults
     }
 }
 
 impl From<Faults> for String {
     fn from(faults: Faults) -> Self {
-        let words: Vec<_> = faults.0.iter().map(Fault::words).collect();
-        if words.is_empty() {
+        let specs: Vec<_> = faults.0.iter().map(Fault::words).collect();
+        if specs.is_empty() {
             Fault::Healthy.words()
         } else {
-            words.join("; ")
+            specs.join("; ")
         }
     }
 }
@@ -142,8 +161,8 @@ impl From<Faults> for String {
 impl TryFrom<String> for Faults {
     type Error = &'static str;
 
-    fn try_from(words: String) -> Result<Self, Self::Error> {
-        Fault::find_all(&words)
+    fn try_from(specs: String) -> Result<Self, Self::Error> {
+        Fault::find_all(&specs)
             .map(Self::from)
             .ok_or("invalid HSM fault")
     }
@@ -152,8 +171,8 @@ impl TryFrom<String> for Faults {
 /// Lists the faults, as in "slow and will reject its next operation (user-missing)".
 impl fmt::Display for Faults {
     fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
-        let words: Vec<_> = self.0.iter().map(Fault::to_string).collect();
-        match words.as_slice() {
+        let descriptions: Vec<_> = self.0.iter().map(Fault::to_string).collect();
+        match descriptions.as_slice() {
             [] => Fault::Healthy.fmt(f),
             [only] => f.write_str(only),
             [first, second] => write!(f, "{first} and {second}"),
@@ -162,23 +181,23 @@ impl fmt::Display for Faults {
     }
 }
 
-/// What happens to a request that is sent to an HSM.
+/// What happens to a request on its way to an HSM.
 enum Delivery {
-    /// The device gets it, and its answer comes back.
-    Answered,
-    /// The device refuses it with this error.
-    Refused(HsmError),
-    /// No answer comes back, and the session stays open.
-    Unanswered,
-    /// The connection is lost, after the device got it or before.
+    /// The HSM handles the request normally.
+    Delivered,
+    /// A scheduled fault makes the HSM reject the request.
+    Rejected(HsmError),
+    /// No response arrives, but the session stays open.
+    TimedOut,
+    /// The connection drops. If `done` is true, the HSM handles the request first.
     Lost { done: bool },
 }
 
 impl Node {
-    /// Carries an operation out as far as the condition of the HSM lets it.
+    /// Performs an operation on the HSM, subject to its faults.
     ///
-    /// A fault that counts operations does not affect encrypting and closing a session, and does not count them. A
-    /// session that is closed while the HSM is unreachable ends as lost.
+    /// Session control operations never trigger a scheduled fault. Closing a session while the HSM
+    /// is unreachable counts as a lost connection.
     pub(super) fn perform(
         &mut self,
         at: LabTime,
@@ -188,52 +207,62 @@ impl Node {
         if !self.hsm().has_session(handle) {
             return Err(HsmError::SessionLost);
         }
-        match (operation, self.faults.answers()) {
-            (Operation::Close(_), false) => return self.lose(at, handle),
-            (_, false) if operation.is_about_session() => return Err(HsmError::SessionLost),
-            // Nothing would change, so the device stays shared with its snapshots.
-            (Operation::Encrypt, _) if self.hsm().is_encrypted(handle) => return Ok(Reply::Done),
-            _ if operation.is_about_session() => {
-                return self.device_mut().perform(at, handle, operation);
-            }
-            _ => {}
+        if operation.is_session_control() {
+            return self.perform_session_control(at, handle, operation);
         }
-        let delivery = match self.faults.is_healthy() {
-            true => Delivery::Answered,
-            false => {
-                let (hsm, command) = (self.hsm(), command_of(operation));
-                let (user, permitted) = (
-                    hsm.user_named(handle, operation),
-                    hsm.authorise(at, handle, operation).is_ok(),
-                );
-                self.faults.deliver(&Asked {
-                    command,
-                    user,
-                    permitted,
-                })
-            }
+
+        let delivery = if self.faults.is_healthy() {
+            Delivery::Delivered
+        } else {
+            let request = Request {
+                command: command_of(operation),
+                user: self.hsm().audited_user_name(handle, operation),
+                permitted: self.hsm().authorise(at, handle, operation).is_ok(),
+            };
+            self.faults.deliver(&request)
         };
+
         match delivery {
-            Delivery::Answered => self.device_mut().perform(at, handle, operation),
-            Delivery::Refused(error) => {
-                self.device_mut().refuse(at, handle, operation, error);
+            Delivery::Delivered => self.hsm_mut().perform(at, handle, operation),
+            Delivery::Rejected(error) => {
+                self.hsm_mut().refuse(at, handle, operation, error);
                 Err(error)
             }
-            Delivery::Unanswered => Err(HsmError::SessionLost),
+            Delivery::TimedOut => Err(HsmError::SessionLost),
             Delivery::Lost { done } => {
                 if done {
-                    // The client does not learn the outcome.
-                    let _ = self.device_mut().perform(at, handle, operation);
+                    // The response never reaches the client.
+                    let _ = self.hsm_mut().perform(at, handle, operation);
                 }
-                let _ = self.lose(at, handle);
+                let _ = self.drop_connection(at, handle);
                 Err(HsmError::SessionLost)
             }
         }
     }
 
-    /// Lets a client read from the device for a command, as far as the condition of the HSM lets it. A fault affects
-    /// reading as it affects any operation. Reading leaves nothing in the audit log (`docs/reference/hsm-model.md`
-    /// 10.6), and does not change the device.
+    fn perform_session_control(
+        &mut self,
+        at: LabTime,
+        handle: SessionHandle,
+        operation: &Operation,
+    ) -> Result<Reply, HsmError> {
+        if !self.faults.answers() {
+            return match operation {
+                Operation::Close(_) => self.drop_connection(at, handle),
+                _ => Err(HsmError::SessionLost),
+            };
+        }
+
+        // Nothing would change, so avoid copying an HSM that's shared with snapshots.
+        if matches!(operation, Operation::Encrypt) && self.hsm().is_encrypted(handle) {
+            return Ok(Reply::Done);
+        }
+        self.hsm_mut().perform(at, handle, operation)
+    }
+
+    /// Returns the HSM for a read-only `command`, subject to the same faults as any operation.
+    ///
+    /// Reads aren't logged (`docs/reference/hsm-model.md` 10.6).
     pub(super) fn read(
         &mut self,
         at: LabTime,
@@ -243,23 +272,25 @@ impl Node {
         if !self.hsm().has_session(handle) {
             return Err(HsmError::SessionLost);
         }
-        match self.faults.deliver(&Asked {
+
+        let request = Request {
             command,
             user: None,
             permitted: true,
-        }) {
-            Delivery::Answered => Ok(self.hsm()),
-            Delivery::Refused(error) => Err(error),
-            Delivery::Unanswered => Err(HsmError::SessionLost),
+        };
+        match self.faults.deliver(&request) {
+            Delivery::Delivered => Ok(self.hsm()),
+            Delivery::Rejected(error) => Err(error),
+            Delivery::TimedOut => Err(HsmError::SessionLost),
             Delivery::Lost { .. } => {
-                let _ = self.lose(at, handle);
+                let _ = self.drop_connection(at, handle);
                 Err(HsmError::SessionLost)
             }
         }
     }
 
-    fn lose(&mut self, at: LabTime, handle: SessionHandle) -> Result<Reply, HsmError> {
-        self.device_mut()
+    fn drop_connection(&mut self, at: LabTime, handle: SessionHandle) -> Result<Reply, HsmError> {
+        self.hsm_mut()
             .perform(at, handle, &Operation::Close(Closing::Lost))
     }
 }
@@ -282,7 +313,7 @@ mod tests {
         Secret::new(&Salt::from_seed(1), text)
     }
 
-    /// A cluster of one HSM in a condition, with a session on it.
+    /// Builds a one-HSM cluster, opens an encrypted session, and then sets `fault`.
     fn cluster(fault: Fault) -> (Cluster, SessionHandle) {
         let hsm = Hsm::initialized(
             "hsm-1",
@@ -300,32 +331,26 @@ mod tests {
 
     fn login(cluster: &mut Cluster, handle: SessionHandle) -> Result<Reply, HsmError> {
         let password = &secret("co12345");
-        cluster.perform(
-            IP,
-            AT,
-            handle,
-            &Operation::Login {
-                user_type: UserType::Co,
-                name: "Admin",
-                password,
-                second_factor: None,
-            },
-        )
+        let operation = Operation::Login {
+            user_type: UserType::Co,
+            name: "Admin",
+            password,
+            second_factor: None,
+        };
+        cluster.perform(IP, AT, handle, &operation)
     }
 
-    /// The saved form of the faults.
-    fn words(cluster: &Cluster) -> String {
+    fn saved_faults(cluster: &Cluster) -> String {
         String::from(cluster.faults(IP).unwrap().clone())
     }
 
-    /// Sets faults one after the other.
-    fn set(cluster: &mut Cluster, words: &str) {
-        for fault in Fault::find_all(words).expect(words) {
+    fn set_faults(cluster: &mut Cluster, specs: &str) {
+        for fault in Fault::find_all(specs).expect(specs) {
             assert!(cluster.set_fault(IP, fault));
         }
     }
 
-    /// The operations in the log, with their codes, after the set-up and the start of the session.
+    /// Returns the opcode and response code of each event logged after the session was encrypted.
     fn log(cluster: &Cluster) -> Vec<(Opcode, u16)> {
         cluster
             .at(IP)
@@ -337,24 +362,20 @@ mod tests {
     }
 
     #[test]
-    fn a_healthy_and_a_slow_hsm_carry_operations_out() {
+    fn healthy_and_slow_hsms_perform_operations() {
         for (fault, delay) in [(Fault::Healthy, 0), (Fault::Slow, 4_000_000)] {
             let (mut cluster, handle) = cluster(fault);
-            assert_eq!(
-                (
-                    login(&mut cluster, handle),
-                    cluster.delay(IP),
-                    cluster.answers(IP)
-                ),
-                (Ok(Reply::Done), delay, true)
-            );
+            assert_eq!(login(&mut cluster, handle), Ok(Reply::Done));
+            assert_eq!(cluster.delay(IP), delay);
+            assert!(cluster.answers(IP));
         }
     }
 
     #[test]
-    fn an_unreachable_hsm_keeps_sessions_open_and_records_their_end_as_lost() {
+    fn unreachable_hsm_keeps_sessions_open_and_logs_close_as_lost() {
         let (mut cluster, handle) = cluster(Fault::Healthy);
         login(&mut cluster, handle).unwrap();
+
         cluster.set_fault(IP, Fault::Unreachable);
         assert_eq!(
             cluster.perform(IP, AT, handle, &Operation::Logout),
@@ -365,15 +386,13 @@ mod tests {
             Err(HsmError::SessionLost)
         );
         assert_eq!(cluster.open_session(IP, Client(2)), None);
-        assert_eq!((cluster.answers(IP), cluster.delay(IP)), (false, 3_000_000));
+        assert!(!cluster.answers(IP));
+        assert_eq!(cluster.delay(IP), 3_000_000);
+
         cluster.set_fault(IP, Fault::Healthy);
-        assert!(
-            cluster
-                .read(IP, AT, handle, "listUsers")
-                .unwrap()
-                .logged_in(handle)
-                .is_some()
-        );
+        let hsm = cluster.read(IP, AT, handle, "listUsers").unwrap();
+        assert!(hsm.logged_in(handle).is_some());
+
         cluster.set_fault(IP, Fault::Unreachable);
         cluster
             .perform(IP, AT, handle, &Operation::Close(Closing::Quit))
@@ -385,7 +404,7 @@ mod tests {
     }
 
     #[test]
-    fn a_lost_connection_ends_the_session_and_hides_whether_the_operation_was_done() {
+    fn dropped_connection_closes_session_and_hides_outcome() {
         for done in [false, true] {
             let (mut cluster, handle) = cluster(Fault::drops(done));
             assert_eq!(login(&mut cluster, handle), Err(HsmError::SessionLost));
@@ -395,41 +414,35 @@ mod tests {
                 &[]
             };
             assert_eq!(log(&cluster), expected);
-            assert_eq!(
-                (
-                    words(&cluster).as_str(),
-                    cluster.at(IP).unwrap().clients().count()
-                ),
-                ("healthy", 0)
-            );
+            assert_eq!(saved_faults(&cluster), "healthy");
+            assert_eq!(cluster.at(IP).unwrap().clients().count(), 0);
             assert_eq!(
                 login(&mut cluster, handle),
                 Err(HsmError::SessionLost),
-                "the session stays lost"
+                "the session should stay closed"
             );
         }
     }
 
     #[test]
-    fn operations_fail_as_often_as_asked_and_each_leaves_a_record() {
+    fn fails_fault_rejects_requested_number_of_operations() {
         let (mut cluster, handle) = cluster(Fault::fails(2, HsmError::InvalidInput));
         assert_eq!(login(&mut cluster, handle), Err(HsmError::InvalidInput));
-        assert_eq!(words(&cluster), "fails 1 invalid-input");
+        assert_eq!(saved_faults(&cluster), "fails 1 invalid-input");
         assert_eq!(
             cluster.read(IP, AT, handle, "listUsers"),
             Err(HsmError::InvalidInput)
         );
-        assert_eq!(
-            (login(&mut cluster, handle), words(&cluster).as_str()),
-            (Ok(Reply::Done), "healthy")
-        );
+        assert_eq!(login(&mut cluster, handle), Ok(Reply::Done));
+        assert_eq!(saved_faults(&cluster), "healthy");
+
         assert_eq!(log(&cluster), [(Opcode::Login, 0xd3), (Opcode::Login, 0)]);
-        let refused = &cluster.at(IP).unwrap().audit_log()[5];
-        assert_eq!(refused.about, Some(("Admin".to_owned(), UserType::Co)));
+        let rejected = &cluster.at(IP).unwrap().audit_log()[5];
+        assert_eq!(rejected.about, Some(("Admin".to_owned(), UserType::Co)));
     }
 
     #[test]
-    fn a_refusal_is_about_the_user_that_the_operation_itself_would_name() {
+    fn injected_rejection_logs_target_user() {
         let (mut cluster, handle) = cluster(Fault::Healthy);
         login(&mut cluster, handle).unwrap();
         cluster.set_fault(IP, Fault::fails(9, HsmError::UserBusy));
@@ -468,13 +481,15 @@ mod tests {
     }
 
     #[test]
-    fn a_fault_that_names_a_command_and_a_user_takes_no_other_operation() {
+    fn trigger_matches_only_its_command_and_user() {
         let (mut cluster, handle) = cluster(Fault::Healthy);
         login(&mut cluster, handle).unwrap();
-        set(
+        set_faults(
             &mut cluster,
-            "fails createUser Payments 1 invalid-input; fails deleteUser 1 user-busy; drops getCert",
+            "fails createUser Payments 1 invalid-input; fails deleteUser 1 user-busy; \
+             drops getCert",
         );
+
         let password = &secret("password1");
         let create = |name| Operation::CreateUser {
             user_type: UserType::Cu,
@@ -482,30 +497,28 @@ mod tests {
             password,
             second_factor: None,
         };
-        let mut act = |operation| cluster.perform(IP, AT, handle, &operation).map(|_| ());
-        assert_eq!(act(create("bob")), Ok(()));
+        let mut perform = |operation| cluster.perform(IP, AT, handle, &operation).map(|_| ());
+        assert_eq!(perform(create("bob")), Ok(()));
         assert_eq!(
-            act(create("payments")),
+            perform(create("payments")),
             Err(HsmError::InvalidInput),
-            "names have no case"
-        );
-        assert_eq!(act(create("payments")), Ok(()), "it is used up");
-        assert_eq!(
-            act(Operation::DeleteUser {
-                user_type: UserType::Cu,
-                name: "bob"
-            }),
-            Err(HsmError::UserBusy)
+            "user names should be case-insensitive"
         );
         assert_eq!(
-            act(Operation::DeleteUser {
-                user_type: UserType::Cu,
-                name: "bob"
-            }),
-            Ok(())
+            perform(create("payments")),
+            Ok(()),
+            "the fault should be used up"
         );
+
+        let delete = Operation::DeleteUser {
+            user_type: UserType::Cu,
+            name: "bob",
+        };
+        assert_eq!(perform(delete.clone()), Err(HsmError::UserBusy));
+        assert_eq!(perform(delete), Ok(()));
+
         assert!(cluster.read(IP, AT, handle, "listUsers").is_ok());
-        assert_eq!(words(&cluster), "drops getCert");
+        assert_eq!(saved_faults(&cluster), "drops getCert");
         assert_eq!(
             cluster.read(IP, AT, handle, "getCert"),
             Err(HsmError::SessionLost)
@@ -514,24 +527,20 @@ mod tests {
     }
 
     #[test]
-    fn every_operation_is_named_by_its_command() {
+    fn user_operations_match_their_command_names() {
         let (mut cluster, handle) = cluster(Fault::Healthy);
         login(&mut cluster, handle).unwrap();
         let password = &secret("password1");
-        let (user_type, name) = (UserType::Cu, "bob");
-        cluster
-            .perform(
-                IP,
-                AT,
-                handle,
-                &Operation::CreateUser {
-                    user_type,
-                    name,
-                    password,
-                    second_factor: None,
-                },
-            )
-            .unwrap();
+        let user_type = UserType::Cu;
+        let name = "bob";
+        let create = Operation::CreateUser {
+            user_type,
+            name,
+            password,
+            second_factor: None,
+        };
+        cluster.perform(IP, AT, handle, &create).unwrap();
+
         let user = cluster
             .at(IP)
             .unwrap()
@@ -540,18 +549,19 @@ mod tests {
             .clone();
         let extract = Operation::ExtractUser { id: user.id() };
         let Ok(Reply::MaskedUser(masked)) = cluster.perform(IP, AT, handle, &extract) else {
-            panic!()
+            panic!("extracting a user should return a masked user");
         };
-        let mut refused = |command: &str, operation: Operation| {
+
+        let mut assert_triggers = |command: &str, operation: Operation| {
             cluster.set_fault(IP, Fault::Healthy);
-            set(&mut cluster, &format!("fails {command} 1 168"));
+            set_faults(&mut cluster, &format!("fails {command} 1 168"));
             assert_eq!(
                 cluster.perform(IP, AT, handle, &operation),
                 Err(HsmError::BadObjectHandle),
                 "{command}"
             );
         };
-        refused(
+        assert_triggers(
             "changePswd BOB",
             Operation::ChangePassword {
                 user_type,
@@ -560,10 +570,10 @@ mod tests {
                 keys: KeyChange::EndTwoFactor,
             },
         );
-        refused("syncUser bob", extract);
-        refused("deleteUser bob", Operation::DeleteUser { user_type, name });
-        refused("logoutHSM admin", Operation::Logout);
-        refused(
+        assert_triggers("syncUser bob", extract);
+        assert_triggers("deleteUser bob", Operation::DeleteUser { user_type, name });
+        assert_triggers("logoutHSM admin", Operation::Logout);
+        assert_triggers(
             "loginHSM admin",
             Operation::Login {
                 user_type: UserType::Co,
@@ -572,6 +582,7 @@ mod tests {
                 second_factor: None,
             },
         );
+
         cluster.set_fault(IP, Fault::Healthy);
         cluster
             .perform(IP, AT, handle, &Operation::DeleteUser { user_type, name })
@@ -580,7 +591,7 @@ mod tests {
             ("createUser bob", Operation::RestoreUser(&user)),
             ("syncUser bob", Operation::InsertUser(&masked)),
         ] {
-            set(&mut cluster, &format!("fails {command} 1 168"));
+            set_faults(&mut cluster, &format!("fails {command} 1 168"));
             assert_eq!(
                 cluster.perform(IP, AT, handle, &operation),
                 Err(HsmError::BadObjectHandle),
@@ -590,9 +601,9 @@ mod tests {
     }
 
     #[test]
-    fn what_the_device_refuses_by_itself_uses_up_no_fault_that_names_a_command() {
+    fn invalid_operation_does_not_use_up_command_fault() {
         let (mut cluster, handle) = cluster(Fault::Healthy);
-        set(&mut cluster, "fails createUser 1 user-exists");
+        set_faults(&mut cluster, "fails createUser 1 user-exists");
         let password = &secret("password1");
         let create = Operation::CreateUser {
             user_type: UserType::Cu,
@@ -613,9 +624,9 @@ mod tests {
     }
 
     #[test]
-    fn faults_are_set_side_by_side_and_healthy_ends_them() {
+    fn faults_accumulate_until_cleared() {
         let (mut cluster, handle) = cluster(Fault::Healthy);
-        for (change, now) in [
+        for (change, expected) in [
             (
                 "fails createUser bob 1 user-exists",
                 "fails createUser bob 1 user-exists",
@@ -637,38 +648,40 @@ mod tests {
             ("drops; drops", "fails 2 user-missing; drops"),
             ("slow", "slow; fails 2 user-missing; drops"),
         ] {
-            set(&mut cluster, change);
-            assert_eq!(words(&cluster), now, "{change}");
+            set_faults(&mut cluster, change);
+            assert_eq!(saved_faults(&cluster), expected, "{change}");
         }
         assert_eq!(
             cluster.faults(IP).unwrap().to_string(),
-            "slow, will reject its next 2 operations (user-missing), and will drop the connection before performing \
-             its next operation"
+            "slow, will reject its next 2 operations (user-missing), and will drop the connection \
+             before performing its next operation"
         );
-        assert_eq!(
-            (login(&mut cluster, handle), cluster.delay(IP)),
-            (Err(HsmError::NoSuchUser), 4_000_000)
-        );
-        assert_eq!(words(&cluster), "slow; fails 1 user-missing; drops");
+
+        assert_eq!(login(&mut cluster, handle), Err(HsmError::NoSuchUser));
+        assert_eq!(cluster.delay(IP), 4_000_000);
+        assert_eq!(saved_faults(&cluster), "slow; fails 1 user-missing; drops");
+
         cluster.set_fault(IP, Fault::fails(0, HsmError::NoSuchUser));
         assert_eq!(login(&mut cluster, handle), Err(HsmError::SessionLost));
-        assert_eq!(words(&cluster), "slow");
-        set(&mut cluster, "healthy");
+        assert_eq!(saved_faults(&cluster), "slow");
+
+        set_faults(&mut cluster, "healthy");
         assert!(cluster.faults(IP).unwrap().list().is_empty());
-        set(
+
+        set_faults(
             &mut cluster,
             "fails createUser Bob 1 user-exists; fails createUser bob 2 user-exists",
         );
         assert_eq!(
-            words(&cluster),
+            saved_faults(&cluster),
             "fails createUser bob 2 user-exists",
-            "capitals do not count"
+            "user names should be case-insensitive"
         );
     }
 
     #[test]
-    fn a_planned_fault_is_described_with_its_command_and_user() {
-        for (words, described) in [
+    fn description_includes_command_and_user() {
+        for (spec, description) in [
             (
                 "fails createUser 1 user-exists",
                 "will reject its next createUser operation (user-exists)",
@@ -682,12 +695,12 @@ mod tests {
                 "will drop the connection after performing its next changePswd operation for admin",
             ),
         ] {
-            assert_eq!(Fault::find(words).unwrap().to_string(), described);
+            assert_eq!(Fault::find(spec).unwrap().to_string(), description);
         }
     }
 
     #[test]
-    fn opening_and_closing_a_session_uses_no_fault_up() {
+    fn opening_and_closing_sessions_does_not_use_up_faults() {
         for fault in [Fault::drops(true), Fault::fails(1, HsmError::UserBusy)] {
             let (mut cluster, handle) = cluster(fault.clone());
             cluster
@@ -698,28 +711,28 @@ mod tests {
                 cluster.perform(IP, AT, handle, &Operation::Logout),
                 Err(HsmError::SessionLost)
             );
-            assert_eq!(words(&cluster), fault.words());
+            assert_eq!(saved_faults(&cluster), fault.words());
         }
     }
 
     #[test]
-    fn an_address_without_an_hsm_has_no_condition_and_does_not_answer() {
+    fn unknown_address_has_no_faults_and_times_out() {
         let (mut cluster, handle) = cluster(Fault::Healthy);
-        assert!(!cluster.set_fault("10.9.9.9", Fault::Slow) && !cluster.answers("10.9.9.9"));
-        assert_eq!(
-            (cluster.faults("10.9.9.9"), cluster.delay("10.9.9.9")),
-            (None, 3_000_000)
-        );
+        assert!(!cluster.set_fault("10.9.9.9", Fault::Slow));
+        assert!(!cluster.answers("10.9.9.9"));
+        assert_eq!(cluster.faults("10.9.9.9"), None);
+        assert_eq!(cluster.delay("10.9.9.9"), 3_000_000);
         assert_eq!(
             cluster.read("10.9.9.9", AT, handle, "listUsers"),
             Err(HsmError::SessionLost)
         );
+
         cluster.set_fault(IP, Fault::fails(0, HsmError::UserBusy));
-        assert_eq!(words(&cluster), "healthy");
+        assert_eq!(saved_faults(&cluster), "healthy");
     }
 
     #[test]
-    fn a_condition_is_saved_with_its_hsm_and_an_earlier_world_has_none() {
+    fn faults_survive_save_and_load() {
         for fault in [
             Fault::Slow,
             Fault::Unreachable,
@@ -730,7 +743,11 @@ mod tests {
             let (cluster, _) = cluster(fault);
             assert_eq!(saved::read::<Cluster>(&saved::write(&cluster)), Ok(cluster));
         }
-        for words in [
+    }
+
+    #[test]
+    fn rejects_invalid_saved_faults() {
+        for spec in [
             "",
             "Slow",
             "slow;",
@@ -756,12 +773,16 @@ mod tests {
             "drops getCert admin",
             "fails createUser  1 user-busy",
         ] {
-            let error = saved::read::<Faults>(&format!("{words:?}")).unwrap_err();
-            assert_eq!(error.to_string(), "invalid HSM fault", "{words}");
+            let error = saved::read::<Faults>(&format!("{spec:?}")).unwrap_err();
+            assert_eq!(error.to_string(), "invalid HSM fault", "{spec}");
         }
+    }
+
+    #[test]
+    fn healthy_hsm_is_saved_without_fault_field() {
         let (cluster, _) = cluster(Fault::Healthy);
         let text = saved::write(&cluster);
-        assert!(!text.contains("fault"), "as it was written before");
+        assert!(!text.contains("fault"), "{text}");
         assert_eq!(saved::read::<Cluster>(&text), Ok(cluster));
     }
 }

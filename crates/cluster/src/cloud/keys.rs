@@ -1,18 +1,19 @@
-//! What the cluster does for keys: it gives handles, and copies token keys to the HSMs that lack them
-//! (`docs/reference/hsm-model.md` 9).
+//! Cluster-wide key management: allocating handles, and copying token keys to the HSMs that don't
+//! have them (`docs/reference/hsm-model.md` 9).
 
 use std::rc::Rc;
 
 use dojo_base::clock::LabTime;
 
-use super::{Cluster, Node};
+use super::Cluster;
 use crate::hsm::Key;
 
-/// Minutes of lab time after which the service has copied a token key to every HSM that answers.
+/// How long after a token key is created, in simulated minutes, AWS copies it to every reachable
+/// HSM.
 pub const SYNCHRONIZATION_MINUTES: u64 = 20;
 
 impl Cluster {
-    /// Returns a handle that no HSM has given.
+    /// Returns a key handle that no HSM in the cluster has used.
     pub fn next_key(&self) -> u32 {
         self.nodes
             .iter()
@@ -21,49 +22,50 @@ impl Cluster {
             .unwrap_or_default()
     }
 
-    /// Returns true if any HSM has a key.
+    /// Returns `true` if any HSM has a key. This doesn't parse stored key lists.
     pub fn has_keys(&self) -> bool {
         self.nodes
             .iter()
             .any(|node| !node.hsm().key_list().is_empty())
     }
 
-    /// Returns true if its HSMs can read the masked objects of another cluster: both go back to one initialization.
+    /// Returns `true` if both clusters descend from the same initialization, which lets their HSMs
+    /// exchange masked objects.
     pub fn is_clone_of(&self, other: &Self) -> bool {
-        (&self.certificate, &self.trust_anchor) == (&other.certificate, &other.trust_anchor)
+        self.certificate == other.certificate && self.trust_anchor == other.trust_anchor
     }
 
-    /// Copies the keys that are due. A key that was deleted somewhere is not brought back. The log has no record of the
-    /// service's own work (`docs/reference/hsm-model.md` 10.1).
+    /// Copies token keys that are at least [`SYNCHRONIZATION_MINUTES`] old between the reachable
+    /// HSMs, skipping any key that was deleted from one of them.
+    ///
+    /// AWS's own operations don't appear in the audit log (`docs/reference/hsm-model.md` 10.1).
     pub fn synchronize_keys(&mut self, now: LabTime) {
-        let answers = |node: &&Node| node.faults.answers();
-        let is_due = |key: &&Rc<Key>| {
-            key.is_token()
-                && key
-                    .created
-                    .plus_micros(SYNCHRONIZATION_MINUTES * 60_000_000)
-                    <= now
-                && !self.deleted_keys.contains(&key.handle)
-        };
-        let keys = self
+        let delay_micros = SYNCHRONIZATION_MINUTES * 60_000_000;
+        let due_copies = self
             .nodes
             .iter()
-            .filter(answers)
-            .flat_map(|node| node.hsm().keys());
-        let due: Vec<_> = merged(keys.filter(is_due))
+            .filter(|node| node.faults.answers())
+            .flat_map(|node| node.hsm().keys())
+            .filter(|key| {
+                key.is_token()
+                    && key.created.plus_micros(delay_micros) <= now
+                    && !self.deleted_keys.contains(&key.handle)
+            });
+        let due: Vec<_> = merged(due_copies)
             .into_iter()
             .map(|copies| Rc::clone(copies[0]))
             .collect();
+
         for node in self.nodes.iter_mut().filter(|node| node.faults.answers()) {
             for key in &due {
                 if node.hsm().takes(key) {
-                    node.device_mut().put_key(key);
+                    node.hsm_mut().put_key(key);
                 }
             }
         }
     }
 
-    /// Remembers that a key was deleted on one HSM, as long as another one has it.
+    /// Records that a key was deleted from one HSM. The record is dropped once no HSM has the key.
     pub(super) fn note_deleted(&mut self, key: u32) {
         self.deleted_keys.retain(|other| *other != key);
         if self.nodes.iter().any(|node| node.hsm().key(key).is_some()) {
@@ -72,11 +74,12 @@ impl Cluster {
     }
 }
 
-/// Returns the copies of each key, in rising handle. Copies keep their order.
+/// Groups copies of the same key together, in ascending handle order. Each group keeps its input
+/// order.
 pub fn merged<'a>(keys: impl Iterator<Item = &'a Rc<Key>>) -> Vec<Vec<&'a Rc<Key>>> {
     let mut keys: Vec<_> = keys.collect();
     keys.sort_by_key(|key| key.handle);
-    keys.chunk_by(|one, other| one.handle == other.handle)
+    keys.chunk_by(|a, b| a.handle == b.handle)
         .map(<[_]>::to_vec)
         .collect()
 }

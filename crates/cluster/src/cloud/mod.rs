@@ -1,7 +1,13 @@
-//! What the provider's API knows: the cluster, its state, and its devices with their addresses.
+//! A cluster of HSMs and the simulated network in front of them.
 //!
-//! The state of the cluster follows from its devices: the PRECO's password change makes it ACTIVE
-//! (`docs/reference/hsm-model.md` 2.2). The cluster knows no tool and no lesson.
+//! A [`Cluster`] is a list of [`Node`]s, each of which pairs an [`Hsm`] with an IP address and any
+//! simulated [`Faults`]. Clients reach an HSM by IP address through [`Cluster::open_session`],
+//! [`Cluster::perform`], and [`Cluster::read`], which apply those faults. The cluster also
+//! synchronizes token keys between its HSMs, but never users.
+//!
+//! The AWS API drives most [`ClusterState`] changes. The exception is activation, which happens
+//! when the PRECO's password is changed (`docs/reference/hsm-model.md` 2.2). This module doesn't
+//! depend on any tool or lesson.
 
 mod fault;
 mod faults;
@@ -9,7 +15,7 @@ mod keys;
 
 use std::{fmt, rc::Rc};
 
-use dojo_base::clock::LabTime;
+use dojo_base::{clock::LabTime, saved};
 pub use fault::{COMMANDS, Fault, Trigger};
 pub use faults::Faults;
 pub use keys::{SYNCHRONIZATION_MINUTES, merged};
@@ -23,28 +29,28 @@ use crate::{
     },
 };
 
-/// State of a cluster, as far as labs have it (`docs/reference/lifecycle.md` 3).
+/// The cluster lifecycle states that the simulator models (`docs/reference/lifecycle.md` 3).
 #[derive(Clone, Copy, Debug, PartialEq, Eq, Serialize, Deserialize)]
 #[serde(rename_all = "SCREAMING_SNAKE_CASE")]
 pub enum ClusterState {
-    /// There is no cluster: it was deleted, or none was ever created.
+    /// The cluster was deleted, or was never created.
     Deleted,
-    /// The service builds it.
+    /// AWS is still creating the cluster.
     CreateInProgress,
-    /// Nobody has claimed it.
+    /// The cluster exists, but no owner has claimed it with `initialize-cluster`.
     Uninitialized,
-    /// The service installs the owner's certificate.
+    /// AWS is installing the owner's certificates.
     InitializeInProgress,
-    /// The service removes it.
+    /// AWS has accepted `delete-cluster` but hasn't finished removing the cluster.
     DeleteInProgress,
-    /// The trust chain is in place; the PRECO has its first password.
+    /// The owner's certificates are installed, but the PRECO still has its default password.
     Initialized,
-    /// A crypto officer administers it.
+    /// The PRECO has become a crypto officer, and the cluster is ready for use.
     Active,
 }
 
 impl ClusterState {
-    /// Returns the word that the API prints. It has none for a cluster that is not there.
+    /// Returns the state's name in the AWS API, except that [`Self::Deleted`] is `NO CLUSTER`.
     pub const fn word(self) -> &'static str {
         match self {
             Self::Deleted => "NO CLUSTER",
@@ -57,7 +63,8 @@ impl ClusterState {
         }
     }
 
-    /// Returns true if the service has accepted the certificates of an owner.
+    /// Returns `true` if AWS has accepted an owner's certificates and the cluster isn't being
+    /// deleted.
     pub const fn is_claimed(self) -> bool {
         matches!(
             self,
@@ -72,102 +79,93 @@ impl fmt::Display for ClusterState {
     }
 }
 
-/// One HSM of a cluster: a device behind an address.
+/// An HSM in a cluster, together with its network location and any simulated faults.
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
 pub struct Node {
-    /// Address of its network interface.
+    /// The IP that clients connect to, which belongs to the HSM's elastic network interface (ENI).
     pub eni_ip: String,
-    /// Availability zone, such as `us-west-2a`.
+    /// The Availability Zone that the HSM is in, such as `us-west-2a`.
     pub availability_zone: String,
-    /// How it fails. Records of versions without faults have none.
     #[serde(default, rename = "fault", skip_serializing_if = "Faults::is_healthy")]
     faults: Faults,
-    /// Shared with snapshots until it changes, so that a snapshot is cheap.
-    device: Rc<Hsm>,
+    /// Shared with snapshots until it changes, which keeps snapshots cheap.
+    #[serde(rename = "device")]
+    hsm: Rc<Hsm>,
 }
 
 impl Node {
-    /// Returns a healthy HSM: a device behind an address.
-    pub fn new(
-        eni_ip: impl Into<String>,
-        availability_zone: impl Into<String>,
-        device: Hsm,
-    ) -> Self {
-        let (eni_ip, availability_zone) = (eni_ip.into(), availability_zone.into());
+    /// Creates a node with no faults.
+    pub fn new(eni_ip: impl Into<String>, availability_zone: impl Into<String>, hsm: Hsm) -> Self {
         Self {
-            eni_ip,
-            availability_zone,
+            eni_ip: eni_ip.into(),
+            availability_zone: availability_zone.into(),
             faults: Faults::default(),
-            device: Rc::new(device),
+            hsm: Rc::new(hsm),
         }
     }
 
-    /// Returns the device.
+    /// Returns the HSM directly, regardless of any faults.
     pub fn hsm(&self) -> &Hsm {
-        &self.device
+        &self.hsm
     }
 
-    /// Returns the faults.
+    /// Returns the simulated faults that affect requests to this HSM.
     pub fn faults(&self) -> &Faults {
         &self.faults
     }
 
-    /// Returns true if both hold the same device in memory, so that neither has cost a copy.
+    /// Returns `true` if both nodes point to the same HSM in memory, as unchanged snapshots do.
     pub fn shares_device(&self, other: &Self) -> bool {
-        Rc::ptr_eq(&self.device, &other.device)
+        Rc::ptr_eq(&self.hsm, &other.hsm)
     }
 
-    fn device_mut(&mut self) -> &mut Hsm {
-        Rc::make_mut(&mut self.device)
+    fn hsm_mut(&mut self) -> &mut Hsm {
+        Rc::make_mut(&mut self.hsm)
     }
 }
 
-/// Number of HSMs of the largest cluster (`docs/reference/hsm-model.md` 1).
+/// The maximum number of HSMs in a cluster (`docs/reference/hsm-model.md` 1).
 pub const HSMS_MAX: usize = 28;
 
-/// Returns true for a count that is left out of the record.
-#[allow(
-    clippy::trivially_copy_pass_by_ref,
-    reason = "the form that serde asks for"
-)]
-fn is_zero(count: &u32) -> bool {
-    *count == 0
-}
-
-/// A cluster of 0 to 28 HSMs.
+/// A CloudHSM cluster with up to [`HSMS_MAX`] HSMs, which are addressed by their ENI IP addresses.
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
 pub struct Cluster {
     id: String,
     state: ClusterState,
     nodes: Vec<Node>,
-    /// What the backup of the last HSM holds, where no HSM is left (`docs/reference/lifecycle.md` 5.6).
+    /// A backup of the last HSM, kept while the cluster is empty
+    /// (`docs/reference/lifecycle.md` 5.6).
     #[serde(default, skip_serializing_if = "Vec::is_empty")]
     backup: Vec<Node>,
-    /// First session handle of an added HSM: larger than any that a removed HSM gave, because an address is used again.
-    /// 0 where none was removed.
-    #[serde(default, skip_serializing_if = "is_zero")]
-    sessions_given: u32,
-    /// The owner's certificate in PEM, where that is not the one of the lab.
+    /// The lowest session handle that an added HSM may assign, or 0 if no HSM has been removed. IP
+    /// addresses are reused, so this keeps new handles distinct from a removed HSM's.
+    #[serde(
+        rename = "sessions_given",
+        default,
+        skip_serializing_if = "saved::is_default"
+    )]
+    min_session_handle: u32,
+    /// The owner's CA certificate in PEM format, or `None` for the built-in one.
     #[serde(default, skip_serializing_if = "Option::is_none")]
     trust_anchor: Option<String>,
-    /// The owner's certificate for the cluster in PEM, where the service was given one.
+    /// The signed cluster certificate in PEM format, if the owner supplied one.
     #[serde(default, skip_serializing_if = "Option::is_none")]
     certificate: Option<String>,
-    /// The ports that its security group closes to the client instance.
+    /// The ports that the cluster's security group blocks for the client instance.
     #[serde(default, skip_serializing_if = "Vec::is_empty")]
     closed_ports: Vec<u16>,
-    /// The handles of the keys that were deleted on some HSMs only.
+    /// The handles of keys that were deleted from only some HSMs. Synchronization skips them.
     #[serde(default, skip_serializing_if = "Vec::is_empty")]
     deleted_keys: Vec<u32>,
 }
 
 impl Cluster {
-    /// Returns a cluster of initialized devices: ACTIVE unless one of them still has its PRECO.
+    /// Creates a cluster from initialized HSMs. It's `ACTIVE` unless it's empty or an HSM still has
+    /// a PRECO.
     pub fn new(id: impl Into<String>, nodes: Vec<Node>) -> Self {
-        let (id, state) = (id.into(), ClusterState::Initialized);
         let mut cluster = Self {
-            id,
-            state,
+            id: id.into(),
+            state: ClusterState::Initialized,
             nodes,
             ..Self::none()
         };
@@ -175,14 +173,14 @@ impl Cluster {
         cluster
     }
 
-    /// Returns what stands in the place of a cluster that is not there.
+    /// Creates an empty placeholder in the `Deleted` state, for when there's no cluster.
     pub fn none() -> Self {
         Self {
             id: String::new(),
             state: ClusterState::Deleted,
             nodes: Vec::new(),
             backup: Vec::new(),
-            sessions_given: 0,
+            min_session_handle: 0,
             trust_anchor: None,
             certificate: None,
             closed_ports: Vec::new(),
@@ -190,26 +188,26 @@ impl Cluster {
         }
     }
 
-    /// Returns the cluster as a backup of its first HSM has it: without HSMs. `None` where it has none.
+    /// Returns a copy of the cluster that has no HSMs, only a backup of the first one. Returns
+    /// `None` if there's no HSM to back up.
     pub(crate) fn backed_up(&self, at: LabTime) -> Option<Self> {
-        let device = self
+        let hsm = self
             .nodes
             .first()?
             .hsm()
             .restored(String::new(), Card::default(), at);
         Some(Self {
             nodes: Vec::new(),
-            backup: vec![Node::new("", "", device)],
+            backup: vec![Node::new("", "", hsm)],
             ..self.clone()
         })
     }
 
-    /// Sets a state to which the service has brought it.
     pub(crate) fn set_state(&mut self, state: ClusterState) {
         self.state = state;
     }
 
-    /// Returns the owner's certificate for the cluster in PEM, where the service was given one.
+    /// Returns the signed cluster certificate in PEM format, if the owner supplied one.
     pub fn certificate(&self) -> Option<&str> {
         self.certificate.as_deref()
     }
@@ -222,64 +220,68 @@ impl Cluster {
         self.closed_ports = ports;
     }
 
-    /// Returns true if its security group lets the client instance open a connection to a port.
+    /// Returns `true` if the cluster's security group lets the client instance connect to `port`.
     pub fn admits(&self, port: u16) -> bool {
         !self.closed_ports.contains(&port)
     }
 
-    /// Returns true if an HSM at an address answers when the client instance opens a connection to a port.
+    /// Returns `true` if the client instance can connect to an HSM at `eni_ip` on `port`.
     pub fn is_reached(&self, eni_ip: &str, port: u16) -> bool {
         self.answers(eni_ip) && self.admits(port)
     }
 
-    /// Returns the lab time, in microseconds, that opening such a connection takes longer than usual.
+    /// Returns the extra simulated time, in microseconds, that it takes to connect to `eni_ip` on
+    /// `port`. If the connection can't be made, this is the client's timeout.
     pub fn opening_delay(&self, eni_ip: &str, port: u16) -> u64 {
         if self.admits(port) {
             self.delay(eni_ip)
         } else {
-            faults::GIVEN_UP_MICROS
+            faults::TIMEOUT_MICROS
         }
     }
 
-    /// Returns the identifier, such as `cluster-igklspoyj5v`.
+    /// Returns the cluster's ID in the AWS API, such as `cluster-igklspoyj5v`.
     pub fn id(&self) -> &str {
         &self.id
     }
 
-    /// Gives the cluster another identifier.
+    /// Replaces the cluster's ID. The IDs of its HSMs don't change.
     pub fn set_id(&mut self, id: &str) {
         id.clone_into(&mut self.id);
     }
 
-    /// Returns the owner's certificate in PEM, where that is not the one of the lab.
+    /// Returns the owner's CA certificate in PEM format, or `None` if it's the built-in one.
     pub fn own_trust_anchor(&self) -> Option<&str> {
         self.trust_anchor.as_deref()
     }
 
-    /// Returns the owner's certificate in PEM.
+    /// Returns the owner's CA certificate in PEM format, falling back to the built-in one.
     pub fn trust_anchor(&self) -> &str {
         self.own_trust_anchor()
             .or(assets::installed(assets::CUSTOMER_CA))
             .unwrap_or_default()
     }
 
-    /// Makes all HSMs trust the first certificate in a text. Nothing changes if it has none.
+    /// Makes the first certificate in `pem` the trust anchor for every HSM. Does nothing if `pem`
+    /// has no valid certificate.
     pub fn trust(&mut self, pem: &str) {
         let Some(certificate) = first_certificate(pem) else {
             return;
         };
-        self.devices_mut().for_each(|hsm| hsm.trust(&certificate));
+        for hsm in self.devices_mut() {
+            hsm.trust(&certificate);
+        }
         self.trust_anchor = Some(pem.to_owned());
     }
 
-    /// Returns true if a file has the trust anchor of every HSM.
+    /// Returns `true` if the certificate in `file` matches every HSM's trust anchor.
     pub fn is_owned_by(&self, file: &[u8]) -> bool {
         self.nodes
             .iter()
             .all(|node| node.hsm().verify_trust_anchor(file) == Verdict::Right)
     }
 
-    /// Returns the state.
+    /// Returns the lifecycle state, as `describe-clusters` would report it.
     pub fn state(&self) -> ClusterState {
         self.state
     }
@@ -289,7 +291,7 @@ impl Cluster {
         &self.nodes
     }
 
-    /// Returns true if an HSM has a user of this name.
+    /// Returns `true` if any HSM has a user named `name`, ignoring case and user type.
     pub fn has_user(&self, name: &str) -> bool {
         self.nodes.iter().any(|node| {
             node.hsm()
@@ -299,60 +301,66 @@ impl Cluster {
         })
     }
 
-    /// Returns the device at an address.
+    /// Returns the HSM at `eni_ip`, even if it's unreachable.
     pub fn at(&self, eni_ip: &str) -> Option<&Hsm> {
         self.node(eni_ip).map(Node::hsm)
     }
 
-    /// Returns the faults of the HSM at an address; `None` where there is no HSM.
+    /// Returns the faults of the HSM at `eni_ip`, or `None` if there's no HSM there.
     pub fn faults(&self, eni_ip: &str) -> Option<&Faults> {
         self.node(eni_ip).map(Node::faults)
     }
 
-    /// Sets a fault of the HSM at an address, as [`Faults::set`]. Returns false where there is no HSM.
+    /// Applies [`Faults::set`] to the HSM at `eni_ip`. Returns `false` if there's no HSM there.
     pub fn set_fault(&mut self, eni_ip: &str, fault: Fault) -> bool {
-        self.node_mut(eni_ip)
-            .map(|node| node.faults.set(fault))
-            .is_some()
+        let Some(node) = self.node_mut(eni_ip) else {
+            return false;
+        };
+        node.faults.set(fault);
+        true
     }
 
-    /// Replaces all faults of the HSM at an address. Returns false where there is no HSM.
+    /// Replaces all faults of the HSM at `eni_ip`. Returns `false` if there's no HSM there.
     pub fn set_faults(&mut self, eni_ip: &str, faults: Faults) -> bool {
-        self.node_mut(eni_ip)
-            .map(|node| node.faults = faults)
-            .is_some()
+        let Some(node) = self.node_mut(eni_ip) else {
+            return false;
+        };
+        node.faults = faults;
+        true
     }
 
-    /// Ends the planned faults of the HSM at an address that have these words, as [`Faults::end`].
-    pub fn end_fault(&mut self, eni_ip: &str, words: &str) {
+    /// Clears the faults listed in `spec` from the HSM at `eni_ip`. See [`Faults::remove`].
+    pub fn end_fault(&mut self, eni_ip: &str, spec: &str) {
         if let Some(node) = self.node_mut(eni_ip) {
-            node.faults.end(words);
+            node.faults.remove(spec);
         }
     }
 
-    /// Returns the lab time, in microseconds, that an answer from an address takes longer than usual. Where none comes,
-    /// it is the time until a client gives up.
+    /// Returns the extra simulated time, in microseconds, that a response from `eni_ip` takes. If
+    /// nothing responds there, this is the client's timeout.
     pub fn delay(&self, eni_ip: &str) -> u64 {
         self.faults(eni_ip)
-            .map_or(faults::GIVEN_UP_MICROS, Faults::delay)
+            .map_or(faults::TIMEOUT_MICROS, Faults::delay)
     }
 
-    /// Returns true if an HSM answers at an address.
+    /// Returns `true` if there's an HSM at `eni_ip` and no fault makes it unreachable.
     pub fn answers(&self, eni_ip: &str) -> bool {
         self.faults(eni_ip).is_some_and(Faults::answers)
     }
 
-    /// Opens a session on the device at an address. It is not encrypted end to end yet. `None` where no device answers.
+    /// Opens an unencrypted session on the HSM at `eni_ip`, or returns `None` if nothing responds.
     pub fn open_session(&mut self, eni_ip: &str, client: Client) -> Option<SessionHandle> {
         let node = self.node_mut(eni_ip).filter(|node| node.faults.answers())?;
-        Some(node.device_mut().open_session(client))
+        Some(node.hsm_mut().open_session(client))
     }
 
-    /// Returns the device at an address to a client that reads from it for a command, as far as its faults let it
-    /// answer. Only a planned fault changes; the device itself is not touched.
+    /// Gives a client read access to the HSM at `eni_ip`, subject to that HSM's faults.
+    ///
+    /// `command` is the name that scheduled faults are matched against, such as `listUsers`.
     ///
     /// # Errors
-    /// Why the device refuses; [`HsmError::SessionLost`] where no device answers, or the session is gone.
+    /// Returns the error from a scheduled fault, or [`HsmError::SessionLost`] if the HSM doesn't
+    /// respond or the session is closed.
     pub fn read(
         &mut self,
         eni_ip: &str,
@@ -365,11 +373,12 @@ impl Cluster {
             .read(at, handle, command)
     }
 
-    /// Carries an operation out on the device at an address, as far as its faults let it, and updates the cluster's
-    /// state.
+    /// Performs an operation on the HSM at `eni_ip`, subject to that HSM's faults, and then
+    /// activates the cluster if no PRECO remains.
     ///
     /// # Errors
-    /// Why the device refuses; [`HsmError::SessionLost`] where no device answers, or the session is gone.
+    /// Returns an error if the HSM or a scheduled fault rejects the operation, or
+    /// [`HsmError::SessionLost`] if the HSM doesn't respond or the session is closed.
     pub fn perform(
         &mut self,
         eni_ip: &str,
@@ -377,19 +386,22 @@ impl Cluster {
         handle: SessionHandle,
         operation: &Operation,
     ) -> Result<Reply, HsmError> {
-        let deleted = match operation {
-            Operation::Key(KeyOperation::Delete(key) | KeyOperation::Discard(key)) => {
-                self.at(eni_ip).and_then(|hsm| hsm.key(*key)).map(|_| *key)
+        let has_key = |hsm: &Hsm, key: u32| hsm.key(key).is_some();
+        let key_to_delete = match operation {
+            Operation::Key(KeyOperation::Delete(key) | KeyOperation::Discard(key))
+                if self.at(eni_ip).is_some_and(|hsm| has_key(hsm, *key)) =>
+            {
+                Some(*key)
             }
             _ => None,
         };
-        let outcome = self
-            .node_mut(eni_ip)
-            .ok_or(HsmError::SessionLost)?
-            .perform(at, handle, operation);
-        // The answer does not tell: a connection may be lost after the work.
-        if let Some(key) =
-            deleted.filter(|key| self.at(eni_ip).is_some_and(|hsm| hsm.key(*key).is_none()))
+
+        let node = self.node_mut(eni_ip).ok_or(HsmError::SessionLost)?;
+        let outcome = node.perform(at, handle, operation);
+
+        // Check the HSM instead of `outcome`, since the connection can drop after the deletion.
+        if let Some(key) = key_to_delete
+            && !has_key(node.hsm(), key)
         {
             self.note_deleted(key);
         }
@@ -397,45 +409,53 @@ impl Cluster {
         outcome
     }
 
-    /// Returns the device that an added HSM is a copy of: the first one, or the last one that was removed.
+    /// Returns the HSM that a new one is cloned from: the first HSM, or the backup if the cluster
+    /// is empty.
     pub fn source_of_added(&self) -> Option<&Hsm> {
         self.nodes.first().or(self.backup.first()).map(Node::hsm)
     }
 
-    /// Appends an HSM. The caller checks that the cluster has room for it ([`HSMS_MAX`]).
+    /// Adds an HSM. The caller must check that the cluster has fewer than [`HSMS_MAX`].
     pub fn add(&mut self, mut node: Node) {
-        node.device_mut().begin_sessions_at(self.sessions_given);
+        node.hsm_mut().begin_sessions_at(self.min_session_handle);
         self.backup.clear();
         self.nodes.push(node);
     }
 
-    /// Removes the HSM at an address, and keeps a backup of the last one. Returns false where there is no HSM.
+    /// Removes the HSM at `eni_ip`, keeping it as a backup if it was the last one. Returns `false`
+    /// if there's no HSM there.
     pub fn remove(&mut self, eni_ip: &str) -> bool {
         let Some(index) = self.nodes.iter().position(|node| node.eni_ip == eni_ip) else {
             return false;
         };
         let removed = self.nodes.remove(index);
-        self.sessions_given = self.sessions_given.max(removed.hsm().next_session());
+        self.min_session_handle = self.min_session_handle.max(removed.hsm().next_session());
         if self.nodes.is_empty() {
             self.backup.push(removed);
         }
         true
     }
 
-    /// Changes the device at an address for the simulator; `None` where there is no HSM.
-    pub fn change_device<T>(&mut self, eni_ip: &str, act: impl FnOnce(&mut Hsm) -> T) -> Option<T> {
-        Some(act(self.node_mut(eni_ip)?.device_mut()))
+    /// Calls `change` on the HSM at `eni_ip`, bypassing its faults. Returns `None` if there's no
+    /// HSM there.
+    pub fn change_device<T>(
+        &mut self,
+        eni_ip: &str,
+        change: impl FnOnce(&mut Hsm) -> T,
+    ) -> Option<T> {
+        Some(change(self.node_mut(eni_ip)?.hsm_mut()))
     }
 
-    /// Returns all devices, the one in the backup too, so that the saver can detach and attach chunks of the log.
+    /// Iterates mutably over every HSM, including the backup. Saving uses this to detach and
+    /// reattach the data that's stored separately.
     pub fn devices_mut(&mut self) -> impl Iterator<Item = &mut Hsm> {
         self.nodes
             .iter_mut()
             .chain(&mut self.backup)
-            .map(Node::device_mut)
+            .map(Node::hsm_mut)
     }
 
-    /// Returns the clients that hold a session on any device, each once.
+    /// Returns the clients that have a session on any HSM, without duplicates.
     pub fn clients(&self) -> Vec<Client> {
         let mut clients = Vec::new();
         for client in self.nodes.iter().flat_map(|node| node.hsm().clients()) {
@@ -446,27 +466,26 @@ impl Cluster {
         clients
     }
 
-    /// Ends every session of a client whose process is gone.
+    /// Closes a client's sessions on every HSM after its process has died.
     pub fn drop_client(&mut self, at: LabTime, client: Client) {
         for node in &mut self.nodes {
             if node.hsm().clients().any(|other| other == client) {
-                node.device_mut().drop_client(at, client);
+                node.hsm_mut().drop_client(at, client);
             }
         }
     }
 
-    /// Ends the sessions of all clients that are not `alive`. [`Client::ELSEWHERE`] is no process, and keeps its own.
-    pub fn drop_lost_clients(&mut self, at: LabTime, alive: &dyn Fn(Client) -> bool) {
-        for client in self
-            .clients()
-            .into_iter()
-            .filter(|client| *client != Client::ELSEWHERE && !alive(*client))
-        {
-            self.drop_client(at, client);
+    /// Closes the sessions of every client for which `is_alive` returns `false`.
+    /// [`Client::ELSEWHERE`] is exempt because it has no process.
+    pub fn drop_lost_clients(&mut self, at: LabTime, is_alive: &dyn Fn(Client) -> bool) {
+        for client in self.clients() {
+            if client != Client::ELSEWHERE && !is_alive(client) {
+                self.drop_client(at, client);
+            }
         }
     }
 
-    /// Makes the cluster ACTIVE once no device has a PRECO. It stays ACTIVE.
+    /// Activates an initialized cluster once none of its HSMs has a PRECO. This is never reversed.
     fn update_state(&mut self) {
         let has_preco = |node: &Node| {
             node.hsm()

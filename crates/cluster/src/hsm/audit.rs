@@ -1,7 +1,7 @@
-//! One record of the audit log: what was done, on which session, and how the device answered
+//! Audit events, which record an operation, its session, and the HSM's response
 //! (`docs/reference/hsm-model.md` 10).
 //!
-//! `hsm_text` prints a record in the published format.
+//! [`RawRecord`](crate::hsm_text::RawRecord) formats an event the way CloudHSM does.
 
 use std::fmt;
 
@@ -10,71 +10,71 @@ use serde::{Deserialize, Serialize};
 
 use super::{HsmError, SessionHandle, UserType};
 
-/// The operation of a record, as the log names it (`docs/reference/hsm-model.md` 10.3).
+/// The kind of operation that an audit event records (`docs/reference/hsm-model.md` 10.3).
 #[derive(Clone, Copy, Debug, PartialEq, Eq, Serialize, Deserialize)]
 pub enum Opcode {
-    /// Initialization starts.
+    /// The HSM started initializing. This is the first event in a new HSM's log.
     InitToken,
-    /// Password encryption key generated.
+    /// The HSM generated its password encryption key during initialization.
     GenPswdEncKey,
-    /// Appliance user created.
+    /// The HSM created `app_user` during initialization.
     CreateApplianceUser,
-    /// Initialization complete.
+    /// The HSM finished initializing.
     InitDone,
-    /// End-to-end channel set up.
+    /// A client enabled end-to-end encryption on a session.
     EncryptSession,
-    /// The restore of a backup starts.
+    /// The HSM started restoring from a backup. This is the first event in a restored HSM's log.
     RestoreBegin,
-    /// The restore of a backup is complete.
+    /// The HSM finished restoring from a backup.
     RestoreEnd,
-    /// Login.
+    /// A login attempt. The event has the user name as it was entered.
     Login,
-    /// Logout.
+    /// An explicit logout, which leaves the session open.
     Logout,
-    /// Crypto user created.
+    /// A request to create a crypto user (CU).
     CreateUser,
-    /// Crypto officer created.
+    /// A request to create a crypto officer (CO).
     CreateOfficer,
-    /// User deleted.
+    /// A request to delete either a crypto user or an officer.
     DeleteUser,
-    /// Password changed.
+    /// A password change. The event names the user whose password it is.
     ChangePassword,
-    /// Number of approvals set.
+    /// A change to the number of approvals that a quorum service requires.
     SetMValue,
-    /// Quorum token issued.
+    /// A request for a quorum token.
     GetToken,
-    /// Quorum token approved.
+    /// A submission of signed approvals for a quorum token.
     ApproveToken,
-    /// Quorum token deleted.
+    /// A request to delete one or more quorum tokens.
     DeleteToken,
-    /// Masked object sent.
+    /// An export of a user or a key as a masked object.
     ExtractUser,
-    /// Masked object received.
+    /// An import of a user or a key from a masked object.
     InsertUser,
-    /// Session closed without logout.
+    /// A client closed its session while a user was still logged in.
     CloseSession,
-    /// Connection lost without logout.
+    /// A connection was lost while a user was still logged in.
     AppFinalize,
-    /// Symmetric key made.
+    /// A request to generate a symmetric key.
     GenerateKey,
-    /// Key pair made.
+    /// A request to generate a key pair. The event has the handles of both keys.
     GenerateKeyPair,
-    /// Public key imported.
+    /// A request to import a public key.
     CreateObject,
-    /// Attribute set.
+    /// A change to one of a key's attributes.
     ModifyObject,
-    /// Key deleted.
+    /// A request to delete a key.
     DestroyObject,
-    /// Key shared, or no longer.
+    /// A request to share or unshare a key.
     ShareObject,
-    /// Key wrapped.
+    /// An export of a key in wrapped form. The event has the exported key's handle.
     WrapKey,
-    /// Key unwrapped.
+    /// An import of a wrapped key. The event has the new key's handle.
     UnwrapKey,
 }
 
 impl Opcode {
-    /// Every opcode.
+    /// Every opcode, in declaration order.
     pub const ALL: [Self; 29] = [
         Self::InitToken,
         Self::GenPswdEncKey,
@@ -107,12 +107,12 @@ impl Opcode {
         Self::UnwrapKey,
     ];
 
-    /// Returns the opcode with a name.
+    /// Looks up an opcode by its exact name in the log, such as `CN_LOGIN`.
     pub fn find(name: &str) -> Option<Self> {
         Self::ALL.into_iter().find(|opcode| opcode.name() == name)
     }
 
-    /// Returns the name.
+    /// Returns the name that appears in the log, such as `CN_LOGIN`.
     pub const fn name(self) -> &'static str {
         match self {
             Self::InitToken => "CN_INIT_TOKEN",
@@ -147,7 +147,7 @@ impl Opcode {
         }
     }
 
-    /// Returns the number, if it is published.
+    /// Returns the numeric opcode, or `None` if no public source gives it.
     pub const fn number(self) -> Option<u16> {
         match self {
             Self::InitToken => Some(0x1),
@@ -192,54 +192,53 @@ impl fmt::Display for Opcode {
     }
 }
 
-/// How the device answered.
+/// The outcome of an operation, as recorded in the audit log.
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
 pub struct AuditResponse {
-    /// Decimal code; 0 is success.
+    /// The response code, which the log prints in decimal. Zero means success.
     pub code: u16,
-    /// The text of the code, in records of versions that saved it. A record keeps the text that it was written with.
+    /// The message that an older release saved with the event. If present, it's shown instead of
+    /// the standard message for `code`.
     #[serde(default, skip_serializing_if = "Option::is_none")]
     pub text: Option<String>,
 }
 
 impl AuditResponse {
-    /// Returns the response with this code.
+    /// Creates a response that uses the standard message for `code`.
     pub const fn new(code: u16) -> Self {
         Self { code, text: None }
     }
 
-    /// Returns code 0.
+    /// Creates the response for a successful operation, which has code 0.
     pub const fn success() -> Self {
         Self::new(0)
     }
 
-    /// Returns the response to an operation with this outcome; `None` where the device records nothing.
-    pub(super) fn to_outcome<T>(outcome: &Result<T, HsmError>) -> Option<Self> {
-        match outcome {
-            Ok(_) => Some(Self::success()),
-            Err(error) => error.code().map(Self::new),
-        }
+    /// Creates the response for a rejected operation, or returns `None` if `error` isn't logged.
+    pub(super) fn from_error(error: HsmError) -> Option<Self> {
+        error.code().map(Self::new)
     }
 }
 
-/// One record of the log.
+/// One entry in an HSM's audit log.
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
 pub struct AuditEvent {
-    /// Lab time of the operation.
+    /// The simulated time when the HSM received the operation.
     pub at: LabTime,
-    /// Number of the record in its log, counted from 0 without gaps.
+    /// The event's zero-based position in the log.
     pub sequence: u64,
-    /// The same in all records of a log.
+    /// The HSM's reboot count. Simulated HSMs never reboot, so it's the same throughout a log.
     pub reboot_counter: u32,
-    /// The operation.
+    /// The operation that was attempted, whether or not it succeeded.
     pub opcode: Opcode,
-    /// The session that it was done on.
+    /// The session that the operation was sent on.
     pub session: SessionHandle,
-    /// How the device answered.
+    /// Whether the operation succeeded, and the error code if it didn't.
     pub response: AuditResponse,
-    /// The user the event is about: name and type.
+    /// The name and type of the user that the operation targeted, if any.
     pub about: Option<(String, UserType)>,
-    /// The handles of the keys that it is about: the private or secret one, and the public one; 0 for none.
+    /// For a key operation, the private or secret key's handle and then the public key's. An absent
+    /// key is 0.
     #[serde(default, skip_serializing_if = "Option::is_none")]
     pub keys: Option<(u32, u32)>,
 }
@@ -249,7 +248,7 @@ mod tests {
     use super::*;
 
     #[test]
-    fn an_opcode_without_a_published_number_prints_only_its_name() {
+    fn opcode_display_omits_unpublished_number() {
         assert_eq!(Opcode::AppFinalize.to_string(), "CN_APP_FINALIZE");
         assert_eq!(Opcode::ChangePassword.to_string(), "CN_CHANGE_PSWD (0x9)");
     }

@@ -1,7 +1,8 @@
-//! The audit log of a device: cheap to clone, and cheap to save again and again.
+//! An append-only audit log that's cheap to clone and to save repeatedly.
 //!
-//! Undo snapshots clone devices, and a front end saves after every command. So the log is a list of sealed chunks that
-//! never change and are shared, and a short tail. Its saved form is a plain list.
+//! Every undo snapshot clones the HSM, and front ends save after every command. To keep both fast,
+//! the log consists of immutable, shared ("sealed") chunks followed by a short tail. It serializes
+//! as a flat list of events.
 
 use std::{ops::Index, rc::Rc};
 
@@ -9,42 +10,42 @@ use serde::{Deserialize, Serialize, Serializer};
 
 use super::{AuditEvent, Hsm};
 
-/// Records in a sealed chunk. Saved labs have chunks of this size, so it must stay.
+/// The number of events in a sealed chunk. Saved labs depend on this value, so it can't change.
 pub const CHUNK_EVENTS: usize = 64;
 
-/// [`CHUNK_EVENTS`] records that never change.
+/// An immutable run of [`CHUNK_EVENTS`] consecutive audit events.
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub struct AuditChunk(Vec<AuditEvent>);
 
 impl AuditChunk {
-    /// Returns a chunk of these records; `None` unless there are exactly [`CHUNK_EVENTS`].
+    /// Creates a chunk, or returns `None` unless there are exactly [`CHUNK_EVENTS`] events.
     pub fn new(events: Vec<AuditEvent>) -> Option<Rc<Self>> {
         (events.len() == CHUNK_EVENTS).then(|| Rc::new(Self(events)))
     }
 
-    /// Returns a chunk in place of one that is not in memory. It counts as [`CHUNK_EVENTS`] records, and has none of
-    /// them.
+    /// Creates a placeholder for a chunk that isn't in memory. It's empty, but still counts as
+    /// [`CHUNK_EVENTS`] events so that later events keep their positions.
     pub fn absent() -> Rc<Self> {
         Rc::new(Self(Vec::new()))
     }
 
-    /// Returns the records, oldest first; none if the chunk is not in memory.
+    /// Returns the events, oldest first. The slice is empty for a placeholder chunk.
     pub fn events(&self) -> &[AuditEvent] {
         &self.0
     }
 }
 
-/// The records of a device, oldest first.
+/// An HSM's audit events, oldest first and indexed by sequence number.
 #[derive(Clone, Debug, Default, PartialEq, Eq, Deserialize)]
 #[serde(from = "Vec<AuditEvent>")]
 pub struct AuditLog {
     sealed: Vec<Rc<AuditChunk>>,
-    /// Fewer than [`CHUNK_EVENTS`] records.
+    /// Always shorter than [`CHUNK_EVENTS`], because it's sealed as soon as it fills up.
     tail: Vec<AuditEvent>,
 }
 
 impl AuditLog {
-    /// Puts a log together from what [`AuditLog::sealed`] and [`AuditLog::tail`] gave.
+    /// Reassembles a log from its [`sealed`](Self::sealed) chunks and its [`tail`](Self::tail).
     pub fn from_parts(sealed: Vec<Rc<AuditChunk>>, tail: Vec<AuditEvent>) -> Self {
         let mut log = Self {
             sealed,
@@ -54,17 +55,17 @@ impl AuditLog {
         log
     }
 
-    /// Returns the number of records, also of those that are not in memory.
+    /// Returns the number of events, including any that aren't in memory.
     pub fn len(&self) -> usize {
         self.sealed.len() * CHUNK_EVENTS + self.tail.len()
     }
 
-    /// Returns true if there is no record.
+    /// Returns `true` if nothing has been logged.
     pub fn is_empty(&self) -> bool {
         self.len() == 0
     }
 
-    /// Returns the record with this number; `None` also for one that is not in memory.
+    /// Returns the event at `index`, or `None` if it doesn't exist or isn't in memory.
     pub fn get(&self, index: usize) -> Option<&AuditEvent> {
         match self.sealed.get(index / CHUNK_EVENTS) {
             Some(chunk) => chunk.0.get(index % CHUNK_EVENTS),
@@ -74,22 +75,22 @@ impl AuditLog {
         }
     }
 
-    /// Returns the newest record.
+    /// Returns the newest event, or `None` if the log is empty or that event isn't in memory.
     pub fn last(&self) -> Option<&AuditEvent> {
         self.get(self.len().checked_sub(1)?)
     }
 
-    /// Returns the records, oldest first.
+    /// Iterates over the events that are in memory, oldest first.
     pub fn iter(&self) -> impl DoubleEndedIterator<Item = &AuditEvent> + Clone {
         self.since(0)
     }
 
-    /// Returns the records from this number on, without a walk over those before it.
+    /// Iterates over the events from `index` onward, without visiting the earlier ones.
     pub fn since(&self, index: usize) -> impl DoubleEndedIterator<Item = &AuditEvent> + Clone {
         (index..self.len()).filter_map(|index| self.get(index))
     }
 
-    /// Appends a record.
+    /// Appends an event, and seals the tail into a new chunk if it's now full.
     pub fn push(&mut self, event: AuditEvent) {
         self.tail.push(event);
         if self.tail.len() == CHUNK_EVENTS {
@@ -98,26 +99,26 @@ impl AuditLog {
         }
     }
 
-    /// Returns the chunks that never change, oldest first. A chunk that was saved once need not be saved again.
+    /// Returns the sealed chunks, oldest first. They never change, so each only needs saving once.
     pub fn sealed(&self) -> &[Rc<AuditChunk>] {
         &self.sealed
     }
 
-    /// Returns the records after the sealed chunks: fewer than [`CHUNK_EVENTS`].
+    /// Returns the newest events, which don't fill a chunk yet.
     pub fn tail(&self) -> &[AuditEvent] {
         &self.tail
     }
 }
 
 impl Hsm {
-    /// Removes the sealed chunks from the front of the audit log, and returns them in order.
+    /// Removes and returns the audit log's sealed chunks so that they can be saved separately.
     ///
-    /// The device is not usable until [`Hsm::attach_sealed`] has put them back.
+    /// The HSM is unusable until you put them back with [`Hsm::attach_sealed`].
     pub fn detach_sealed(&mut self) -> Vec<Rc<AuditChunk>> {
         std::mem::take(&mut self.log.sealed)
     }
 
-    /// Puts chunks back in front of the audit log.
+    /// Prepends `chunks` to the audit log, undoing [`Hsm::detach_sealed`].
     pub fn attach_sealed(&mut self, mut chunks: Vec<Rc<AuditChunk>>) {
         chunks.append(&mut self.log.sealed);
         self.log.sealed = chunks;
@@ -126,7 +127,9 @@ impl Hsm {
 
 impl Extend<AuditEvent> for AuditLog {
     fn extend<T: IntoIterator<Item = AuditEvent>>(&mut self, events: T) {
-        events.into_iter().for_each(|event| self.push(event));
+        for event in events {
+            self.push(event);
+        }
     }
 }
 
@@ -146,10 +149,10 @@ impl Index<usize> for AuditLog {
     type Output = AuditEvent;
 
     /// # Panics
-    /// Where there is no record with this number, as with any list.
+    /// Panics if the event doesn't exist or isn't in memory.
     fn index(&self, index: usize) -> &AuditEvent {
         self.get(index)
-            .expect("the caller asks for a record that exists")
+            .expect("audit event should exist and be in memory")
     }
 }
 
@@ -161,18 +164,13 @@ mod tests {
     use crate::hsm::{AuditResponse, Opcode, SessionHandle};
 
     fn event(sequence: u64) -> AuditEvent {
-        let (at, session, response) = (
-            LabTime::from_micros(sequence),
-            SessionHandle(1),
-            AuditResponse::success(),
-        );
         AuditEvent {
-            at,
+            at: LabTime::from_micros(sequence),
             sequence,
             reboot_counter: 1,
             opcode: Opcode::Login,
-            session,
-            response,
+            session: SessionHandle(1),
+            response: AuditResponse::success(),
             about: None,
             keys: None,
         }
@@ -183,37 +181,36 @@ mod tests {
     }
 
     #[test]
-    fn a_log_of_any_length_is_a_list() {
+    fn behaves_like_vec_across_chunk_boundaries() {
         for count in [0, 1, 63, 64, 65, 128, 200] {
             let log = log(count);
             let all: Vec<_> = (0..count).map(event).collect();
-            assert_eq!((log.len(), log.is_empty()), (all.len(), count == 0));
-            assert!(
-                log.iter().eq(&all) && log.iter().rev().eq(all.iter().rev()),
-                "{count}"
-            );
+            assert_eq!(log.len(), all.len());
+            assert_eq!(log.is_empty(), count == 0);
+            assert!(log.iter().eq(&all), "{count}");
+            assert!(log.iter().rev().eq(all.iter().rev()), "{count}");
             assert!(log.since(64).eq(all.iter().skip(64)), "{count}");
-            assert_eq!((log.get(all.len()), log.last()), (None, all.last()));
+            assert_eq!(log.get(all.len()), None);
+            assert_eq!(log.last(), all.last());
             assert_eq!(saved::write(&log), saved::write(&all));
             assert_eq!(saved::read::<AuditLog>(&saved::write(&all)), Ok(log));
         }
     }
 
     #[test]
-    fn clones_share_what_is_sealed() {
-        let one = log(200);
-        let mut other = one.clone();
-        other.push(event(200));
-        assert!(
-            one.sealed()
-                .iter()
-                .zip(other.sealed())
-                .all(|(one, other)| Rc::ptr_eq(one, other))
-        );
-        assert_eq!((one.sealed().len(), one.tail().len()), (3, 8));
+    fn clones_share_sealed_chunks() {
+        let original = log(200);
+        let mut clone = original.clone();
+        clone.push(event(200));
+
+        for (original_chunk, cloned_chunk) in original.sealed().iter().zip(clone.sealed()) {
+            assert!(Rc::ptr_eq(original_chunk, cloned_chunk));
+        }
+        assert_eq!(original.sealed().len(), 3);
+        assert_eq!(original.tail().len(), 8);
         assert_eq!(
-            AuditLog::from_parts(one.sealed().to_vec(), one.tail().to_vec()),
-            one
+            AuditLog::from_parts(original.sealed().to_vec(), original.tail().to_vec()),
+            original
         );
     }
 }

@@ -1,8 +1,9 @@
-//! The certificates of a device: who made its card, which card it lives on, and who owns it
+//! The certificates that identify an HSM's manufacturer, hardware card, and owner
 //! (`docs/reference/lifecycle.md` 9).
 //!
-//! `scripts/chain` made them in advance. A device knows their names; the texts are assets. The serial numbers of the
-//! cards and the digest of the owner's certificate are here, because they are always needed.
+//! `scripts/chain` generates the certificates in advance, and an HSM refers to them by their names
+//! in [`assets`]. The card serial numbers and the digest of the owner's certificate are hard-coded
+//! here because they're needed even when the asset bundle isn't loaded.
 
 use base64::{
     Engine, alphabet,
@@ -15,11 +16,15 @@ use sha2::{Digest, Sha256};
 use super::Hsm;
 use crate::assets;
 
-/// A hardware card of the provider. No two HSMs of a cluster are on the same card.
+const PEM_BEGIN: &str = "-----BEGIN CERTIFICATE-----";
+const PEM_END: &str = "-----END CERTIFICATE-----";
+
+/// The physical card that hosts an HSM. No two HSMs in a cluster share a card.
 #[derive(Clone, Copy, Debug, Default, PartialEq, Eq, Serialize, Deserialize)]
 pub struct Card(u8);
 
-/// Serial numbers of the cards (`docs/reference/lifecycle.md` 9.2 and 11), one for each HSM of the largest cluster.
+/// The cards' serial numbers, enough for the largest cluster
+/// (`docs/reference/lifecycle.md` 9.2 and 11).
 const SERIAL_NUMBERS: [&str; 28] = [
     "5.3G1953-ICM001225",
     "5.3G1941-ICM000590",
@@ -52,51 +57,54 @@ const SERIAL_NUMBERS: [&str; 28] = [
 ];
 
 impl Card {
-    /// Returns the card of an HSM by its index in a new cluster. The first HSM of every cluster is on the first card,
-    /// which the cluster's certificate names. The others follow from the seed of the lab.
+    /// Picks the card for the HSM at `index` in a new cluster.
+    ///
+    /// The first HSM is always on the first card, because the cluster certificate names that card.
+    /// The other HSMs get consecutive cards, starting from an offset that depends on `seed`.
     pub fn of_hsm(seed: u64, index: usize) -> Self {
-        let others = SERIAL_NUMBERS.len() - 1;
-        match index {
-            0 => Self(0),
-            _ => Self((1 + ((seed % others as u64) as usize + index - 1) % others) as u8),
+        if index == 0 {
+            return Self(0);
         }
+        let other_cards = SERIAL_NUMBERS.len() - 1;
+        let offset = (seed % other_cards as u64) as usize;
+        Self((1 + (offset + index - 1) % other_cards) as u8)
     }
 
-    /// Returns a card for an HSM that joins others: the next free one after that of the last HSM.
+    /// Picks the card for an added HSM: the first free one after the last card in `taken`.
     pub fn next_free(taken: &[Self]) -> Self {
         let count = SERIAL_NUMBERS.len() as u8;
         let last = taken.last().map_or(0, |card| card.0);
         (1..=count)
-            .map(|step| Self(last % count + step))
-            .map(|card| Self(card.0 % count))
+            .map(|step| Self((last % count + step) % count))
             .find(|card| !taken.contains(card))
             .unwrap_or_default()
     }
 
     /// Returns the serial number, such as `5.3G1953-ICM001225`.
     pub fn serial_number(self) -> &'static str {
-        // A record from outside may have any number.
+        // Saved data isn't validated, so the index may be out of range.
         SERIAL_NUMBERS[usize::from(self.0) % SERIAL_NUMBERS.len()]
     }
 }
 
-/// Which certificate of a device (`docs/reference/cmu.md` 9.22).
+/// One of the certificates that `getCert` can retrieve (`docs/reference/cmu.md` 9.22).
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub enum CertificateKind {
-    /// The manufacturer's root.
+    /// The manufacturer's root certificate (type 1).
     ManufacturerRoot,
-    /// The manufacturer's certificate for the card.
+    /// The certificate that the manufacturer issued for the card (type 2).
     ManufacturerHardware,
-    /// The owner's root certificate, which is the trust anchor.
+    /// The owner's root certificate, which is the trust anchor (type 4).
     CustomerRoot,
-    /// The owner's certificate for the cluster.
+    /// The cluster certificate that the owner signed (type 8).
     Cluster,
-    /// The card's certificate for the HSM, which leads to the manufacturer's root.
+    /// The certificate that the card issued for the HSM, which chains to the manufacturer's root
+    /// (type 16).
     ClusterByManufacturer,
 }
 
 impl CertificateKind {
-    /// Returns the kind with this number; the numbers are bits.
+    /// Converts a `getCert` certificate type, which must be 1, 2, 4, 8, or 16.
     pub const fn from_number(number: u32) -> Option<Self> {
         Some(match number {
             1 => Self::ManufacturerRoot,
@@ -109,48 +117,52 @@ impl CertificateKind {
     }
 }
 
-/// What a client finds out about a file that should be the owner's certificate (`docs/reference/lifecycle.md` 10.4).
+/// The result of comparing a client's certificate file with an HSM's trust anchor
+/// (`docs/reference/lifecycle.md` 10.4).
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub enum Verdict {
-    /// It is the owner's.
+    /// The file contains the owner's certificate.
     Right,
-    /// It is another certificate.
+    /// The file contains a different certificate, or the HSM has no owner yet.
     Foreign,
-    /// It is not a certificate.
+    /// The file doesn't contain a well-formed PEM certificate.
     NotACertificate,
 }
 
-/// SHA-256 of the owner's certificate in DER.
+/// The SHA-256 digest of the built-in owner certificate, in DER form.
 const TRUST_ANCHOR: [u8; 32] = [
     0xf5, 0x4b, 0xb9, 0x1e, 0xa3, 0xd4, 0x4d, 0x7d, 0xff, 0x0b, 0x3b, 0x87, 0xb3, 0x50, 0x69, 0x2c,
     0x2e, 0x2d, 0x27, 0x62, 0x0a, 0x51, 0x81, 0xc2, 0xa7, 0x18, 0x72, 0x81, 0xcf, 0x74, 0x87, 0x95,
 ];
-/// SHA-256 of the owner's certificate in labs saved before `scripts/chain` existed, which hold it in a file.
-const TRUST_ANCHOR_BEFORE: [u8; 32] = [
+
+/// The digest of the owner certificate that older saved labs have in their file systems.
+const LEGACY_TRUST_ANCHOR: [u8; 32] = [
     0x82, 0x2a, 0xbd, 0xef, 0x0b, 0x15, 0x9a, 0xad, 0x80, 0x22, 0x6b, 0xcb, 0x2c, 0x5f, 0x38, 0x6b,
     0xbe, 0xa5, 0xe0, 0x66, 0xcc, 0x7f, 0xeb, 0x19, 0x13, 0xfd, 0x48, 0x37, 0xe4, 0x73, 0xbb, 0x86,
 ];
 
 impl Hsm {
-    /// Returns the card that the device is on.
+    /// Returns the card that hosts this HSM, which determines its hardware certificates.
     pub fn card(&self) -> Card {
         self.card
     }
 
-    /// Returns the same device on another card.
+    /// Moves the HSM to `card`, which changes its serial number and hardware certificates.
     #[must_use]
     pub fn on_card(mut self, card: Card) -> Self {
         self.card = card;
         self
     }
 
-    /// Returns the serial number of the device, which is that of its card.
+    /// Returns the HSM's serial number, which comes from its card.
     pub fn serial_number(&self) -> &'static str {
         self.card.serial_number()
     }
 
-    /// Returns the name of one of the device's certificates (`docs/reference/cmu.md` 9.22); `None` if the device has
-    /// none of this kind, because it has no owner yet. Those of the owner are the same on all devices of a cluster.
+    /// Returns the asset name of one of the HSM's certificates (`docs/reference/cmu.md` 9.22).
+    ///
+    /// The owner's certificates are the same on every HSM in a cluster. They're `None` if the HSM
+    /// has no owner yet.
     pub fn certificate(&self, kind: CertificateKind) -> Option<String> {
         let serial = self.serial_number();
         match kind {
@@ -163,64 +175,62 @@ impl Hsm {
         }
     }
 
-    /// Compares the file that a client takes for the owner's certificate with the trust anchor of this device. The file
-    /// may have any line endings and other text around the certificate. Only its first certificate counts.
+    /// Compares a client's copy of the owner certificate with this HSM's trust anchor.
+    ///
+    /// Only the first certificate in `file` counts. Line endings and surrounding text are ignored.
     pub fn verify_trust_anchor(&self, file: &[u8]) -> Verdict {
-        let der = first_certificate(&String::from_utf8_lossy(file));
-        der.map_or(Verdict::NotACertificate, |der| {
-            self.verdict(Sha256::digest(der).into())
-        })
+        let Some(der) = first_certificate(&String::from_utf8_lossy(file)) else {
+            return Verdict::NotACertificate;
+        };
+
+        let digest: [u8; 32] = Sha256::digest(der).into();
+        let is_owners = match &self.owner {
+            Some(owner) => owner.0 == digest,
+            None => [TRUST_ANCHOR, LEGACY_TRUST_ANCHOR].contains(&digest),
+        };
+        if is_owners && !self.unclaimed {
+            Verdict::Right
+        } else {
+            Verdict::Foreign
+        }
     }
 
-    /// Makes the device trust this certificate in DER, in place of that of the lab.
+    /// Replaces the HSM's trust anchor with a DER-encoded certificate.
     pub(crate) fn trust(&mut self, certificate: &[u8]) {
         self.owner = Some(Bytes(Sha256::digest(certificate).to_vec()));
     }
-
-    fn verdict(&self, digest: [u8; 32]) -> Verdict {
-        let of_lab = || [TRUST_ANCHOR, TRUST_ANCHOR_BEFORE].contains(&digest);
-        match self
-            .owner
-            .as_ref()
-            .map_or_else(of_lab, |owner| owner.0 == digest)
-            && !self.unclaimed
-        {
-            true => Verdict::Right,
-            false => Verdict::Foreign,
-        }
-    }
 }
 
-/// Returns the DER of the first certificate in a text.
+/// Decodes the first PEM certificate in `text` to DER. Returns `None` if it's missing or malformed.
 pub fn first_certificate(text: &str) -> Option<Vec<u8>> {
     let mut lines = text.lines().map(str::trim_end);
-    lines.find(|line| *line == "-----BEGIN CERTIFICATE-----")?;
-    // Where the end line is missing, a part of the certificate is missing too.
-    base64(lines.take_while(|line| *line != "-----END CERTIFICATE-----"))
-        .filter(|der| is_sequence(der))
+    lines.find(|line| *line == PEM_BEGIN)?;
+    // The end marker isn't required, because the DER length check catches a truncated certificate.
+    decode_base64(lines.take_while(|line| *line != PEM_END)).filter(|der| is_der_sequence(der))
 }
 
-/// Returns the certificates in PEM text exactly as written, without anything else, such as a private key.
+/// Extracts the certificates from PEM text exactly as written, and drops everything else, such as
+/// private keys.
 pub fn only_certificates(text: &str) -> String {
-    const BEGIN: &str = "-----BEGIN CERTIFICATE-----";
-    const END: &str = "-----END CERTIFICATE-----";
-    let block = |after_begin: &str| {
-        // The next marker must be the end line. Otherwise the block would run on into whatever follows it.
+    let extract_block = |after_begin: &str| {
+        // The next marker must be the end marker, or the block would swallow whatever follows it.
         let (body, rest) = after_begin.split_at(after_begin.find("-----")?);
-        let rest = rest.strip_prefix(END)?;
+        let rest = rest.strip_prefix(PEM_END)?;
         let line_break = ["\r\n", "\n"]
             .into_iter()
-            .find(|line_break| rest.starts_with(line_break));
-        Some(format!(
-            "{BEGIN}{body}{END}{}",
-            line_break.unwrap_or_default()
-        ))
+            .find(|line_break| rest.starts_with(line_break))
+            .unwrap_or_default();
+        Some(format!("{PEM_BEGIN}{body}{PEM_END}{line_break}"))
     };
-    text.split(BEGIN).skip(1).filter_map(block).collect()
+    text.split(PEM_BEGIN)
+        .skip(1)
+        .filter_map(extract_block)
+        .collect()
 }
 
-/// Decodes base64 up to its padding, and skips blanks. The caller checks whether the content is complete.
-fn base64<'a>(lines: impl Iterator<Item = &'a str>) -> Option<Vec<u8>> {
+/// Decodes Base64 leniently, skipping spaces and stopping at the first `=`. The caller must check
+/// that the result is complete.
+fn decode_base64<'a>(lines: impl Iterator<Item = &'a str>) -> Option<Vec<u8>> {
     const LENIENT: GeneralPurpose = GeneralPurpose::new(
         &alphabet::STANDARD,
         NO_PAD.with_decode_allow_trailing_bits(true),
@@ -232,8 +242,10 @@ fn base64<'a>(lines: impl Iterator<Item = &'a str>) -> Option<Vec<u8>> {
     LENIENT.decode(digits.collect::<Vec<_>>()).ok()
 }
 
-/// Returns true if the bytes are one SEQUENCE of DER and nothing else, as a certificate is.
-fn is_sequence(der: &[u8]) -> bool {
+/// Returns `true` if `der` is exactly one DER `SEQUENCE`, the outer structure of a certificate.
+fn is_der_sequence(der: &[u8]) -> bool {
+    // 0x30 is the `SEQUENCE` tag. A length of 0x81 or 0x82 means that the real length follows in
+    // one or two bytes.
     let (length, content) = match der {
         [0x30, 0x82, high, low, content @ ..] => {
             (usize::from(u16::from_be_bytes([*high, *low])), content)
@@ -254,7 +266,7 @@ mod tests {
         secret::{Salt, Secret},
     };
 
-    fn device() -> Hsm {
+    fn new_hsm() -> Hsm {
         let officer = (
             UserType::Co,
             "admin",
@@ -264,93 +276,97 @@ mod tests {
     }
 
     fn verify_trust_anchor(text: &str) -> Verdict {
-        device().verify_trust_anchor(text.as_bytes())
+        new_hsm().verify_trust_anchor(text.as_bytes())
     }
 
     #[test]
-    fn the_hsms_of_a_cluster_are_on_different_cards() {
+    fn hsms_in_cluster_get_distinct_cards() {
         for seed in [0, 1, 26, 27, u64::MAX] {
             let mut cards: Vec<_> = (0..28).map(|index| Card::of_hsm(seed, index)).collect();
             for _ in 0..100 {
                 let serials: std::collections::BTreeSet<_> =
                     cards.iter().map(|card| card.serial_number()).collect();
                 assert_eq!(serials.len(), 28, "{seed}");
-                // HSMs are added and removed.
+                // Replace one HSM with a new one.
                 cards.remove(seed as usize % 27);
                 cards.push(Card::next_free(&cards));
             }
         }
+
         assert_eq!(Card::of_hsm(5, 0).serial_number(), "5.3G1953-ICM001225");
         assert_ne!(Card::of_hsm(5, 1), Card::of_hsm(6, 1));
         assert_eq!(Card(255).serial_number(), Card(255 % 28).serial_number());
         assert_eq!(
             Card::next_free(&[Card(255)]),
             Card(255 % 28 + 1),
-            "a saved lab may hold any number"
+            "an out-of-range card from saved data should wrap around"
         );
     }
 
     #[test]
-    fn kinds_have_the_numbers_of_the_utility() {
-        let known: Vec<_> = (0..=64)
+    fn certificate_kinds_use_cmu_numbers() {
+        let valid: Vec<_> = (0..=64)
             .filter(|number| CertificateKind::from_number(*number).is_some())
             .collect();
-        assert_eq!(known, [1, 2, 4, 8, 16]);
+        assert_eq!(valid, [1, 2, 4, 8, 16]);
     }
 
     #[test]
-    fn clones_share_the_owners_certificates_but_not_those_of_the_card() {
-        let (one, other) = (device(), device().on_card(Card(7)));
+    fn only_hardware_certificates_differ_between_cards() {
+        let first = new_hsm();
+        let second = new_hsm().on_card(Card(7));
         let certificates = Certificates::built_in();
         for number in [1, 2, 4, 8, 16] {
             let kind = CertificateKind::from_number(number).unwrap();
-            let (here, there) = (one.certificate(kind), other.certificate(kind));
-            let text = here.as_deref().and_then(|name| certificates.text(name));
+            let name = first.certificate(kind);
+            let text = name.as_deref().and_then(|name| certificates.text(name));
             assert!(first_certificate(text.unwrap()).is_some(), "{number}");
-            assert_eq!(here == there, !matches!(number, 2 | 16), "{number}");
+
+            let is_shared = name == second.certificate(kind);
+            assert_eq!(is_shared, !matches!(number, 2 | 16), "{number}");
         }
     }
 
     #[test]
-    fn a_device_without_an_owner_has_no_certificates_of_an_owner_and_trusts_none() {
-        let device = Hsm {
+    fn unclaimed_hsm_has_no_owner_certificates_or_trust_anchor() {
+        let hsm = Hsm {
             unclaimed: true,
-            ..device()
+            ..new_hsm()
         };
         for (number, stored) in [(1, true), (2, true), (4, false), (8, false), (16, true)] {
             let kind = CertificateKind::from_number(number).unwrap();
-            assert_eq!(device.certificate(kind).is_some(), stored, "{number}");
+            assert_eq!(hsm.certificate(kind).is_some(), stored, "{number}");
         }
         let anchor = assets::installed(assets::CUSTOMER_CA).unwrap();
-        assert_eq!(
-            device.verify_trust_anchor(anchor.as_bytes()),
-            Verdict::Foreign
-        );
+        assert_eq!(hsm.verify_trust_anchor(anchor.as_bytes()), Verdict::Foreign);
     }
 
     #[test]
-    fn the_owners_certificate_is_recognized_in_every_form() {
+    fn accepts_owner_certificate_regardless_of_formatting() {
         let text = assets::installed(assets::CUSTOMER_CA).unwrap();
         let in_one_line = text
             .replace('\n', "")
             .replace("E-----", "E-----\n")
             .replace("-----END", "\n-----END");
         let chain = format!("{text}{}", Certificates::built_in().text("root").unwrap());
-        for right in [
+        for file in [
             text,
             &text.replace('\n', "\r\n"),
             &format!("subject=...\n\n{text}more"),
             &in_one_line,
             &chain,
         ] {
-            assert_eq!(verify_trust_anchor(right), Verdict::Right, "{right}");
+            assert_eq!(verify_trust_anchor(file), Verdict::Right, "{file}");
         }
         let between_bytes = [b"\xff\n", text.as_bytes(), b"\xff"].concat();
-        assert_eq!(device().verify_trust_anchor(&between_bytes), Verdict::Right);
+        assert_eq!(
+            new_hsm().verify_trust_anchor(&between_bytes),
+            Verdict::Right
+        );
     }
 
     #[test]
-    fn a_certificate_that_is_not_the_owners_is_foreign() {
+    fn rejects_other_certificates() {
         let text = assets::installed(assets::CUSTOMER_CA).unwrap();
         let certificates = Certificates::built_in();
         let [root, cluster] = ["root", "cluster"].map(|name| certificates.text(name).unwrap());
@@ -369,19 +385,19 @@ mod tests {
     }
 
     #[test]
-    fn text_that_is_not_a_certificate_is_recognized() {
+    fn detects_malformed_certificates() {
         let text = assets::installed(assets::CUSTOMER_CA).unwrap();
         let lines: Vec<_> = text.lines().collect();
         let without_a_line = [&lines[..5], &lines[6..]].concat().join("\n");
         let key = assets::installed(assets::CLIENT_KEY).unwrap();
         let empty = "-----BEGIN CERTIFICATE-----\n-----END CERTIFICATE-----\n";
-        let cut = &text[..text.len() / 2];
+        let truncated = &text[..text.len() / 2];
         for garbage in [
             "",
             "x",
             empty,
             key,
-            cut,
+            truncated,
             &without_a_line,
             &text.replacen("MII", "M!I", 1),
             &text.replacen("MII", "NII", 1),
@@ -395,18 +411,16 @@ mod tests {
     }
 
     #[test]
-    fn short_and_long_der_lengths_are_understood() {
-        let of = |head: &[u8], length: usize| is_sequence(&[head, &vec![0; length]].concat());
-        assert!(
-            of(&[0x30, 0x7f], 0x7f)
-                && of(&[0x30, 0x81, 0x80], 0x80)
-                && of(&[0x30, 0x82, 1, 2], 0x102)
-        );
-        assert!(
-            !of(&[0x30, 0x82, 1, 2], 0x101)
-                && !of(&[0x30, 0x80], 0)
-                && !of(&[0x31, 1], 1)
-                && !of(&[], 0)
-        );
+    fn parses_short_and_long_der_lengths() {
+        let is_valid =
+            |header: &[u8], length: usize| is_der_sequence(&[header, &vec![0; length]].concat());
+        assert!(is_valid(&[0x30, 0x7f], 0x7f));
+        assert!(is_valid(&[0x30, 0x81, 0x80], 0x80));
+        assert!(is_valid(&[0x30, 0x82, 1, 2], 0x102));
+
+        assert!(!is_valid(&[0x30, 0x82, 1, 2], 0x101));
+        assert!(!is_valid(&[0x30, 0x80], 0));
+        assert!(!is_valid(&[0x31, 1], 1));
+        assert!(!is_valid(&[], 0));
     }
 }

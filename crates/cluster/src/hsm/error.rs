@@ -1,87 +1,89 @@
-//! Why a device refuses: a name and the code in its audit log. The texts are in `hsm_text`, which tools and printers
-//! share.
+//! The errors that an HSM returns, with their IDs and audit log response codes.
+//!
+//! The messages that go with them are in [`crate::hsm_text`].
 
 use crate::inferred;
 
-/// A refusal by a device.
+/// The reason that an HSM rejected an operation.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub enum HsmError {
-    /// Wrong password, or the user is locked (`docs/reference/errors.md` 2 and 4, locked).
+    /// The password is wrong or the user is locked out
+    /// (`docs/reference/errors.md` 2 and 4, locked).
     LoginFailure,
-    /// No user with that name and type.
+    /// No user has the given name and type.
     NoSuchUser,
-    /// No user is logged in on this session.
+    /// The operation requires a login, and the session doesn't have one.
     NotLoggedIn,
-    /// The logged-in user's type may not do this.
+    /// The logged-in user isn't allowed to perform the operation.
     NotPermitted,
-    /// The user is logged in on another session.
+    /// The target user is logged in, so it can't be deleted or given a new password.
     UserBusy,
-    /// The password is shorter than 7 or longer than 32 characters (`docs/reference/cmu.md` 7.4).
+    /// The password isn't 7 to 32 characters long (`docs/reference/cmu.md` 7.4).
     PasswordLength,
-    /// A user of that name and type exists.
+    /// A user with the same name and type already exists.
     UserExists,
-    /// The name is empty, longer than 31 characters, or has characters other than letters, digits and underscores
-    /// (`docs/reference/cmu.md` 7.3).
+    /// The name isn't 1 to 31 letters, digits, or underscores (`docs/reference/cmu.md` 7.3).
     BadUserName,
-    /// The device holds the largest number of users.
+    /// The HSM already has [`USERS_MAX`](super::USERS_MAX) users.
     TooManyUsers,
-    /// A value the device cannot take.
+    /// An argument is invalid, and no more specific error applies.
     InvalidInput,
-    /// The session is not encrypted end to end.
+    /// The operation requires end-to-end encryption, which the session hasn't enabled.
     NotEncrypted,
-    /// The session is not, or no longer, open.
+    /// The session isn't open, or the connection to the HSM was lost.
     SessionLost,
-    /// The user is not initialized, or there is none: what older firmware says (`docs/reference/errors.md` 2).
+    /// Older firmware's error for a missing or uninitialized user (`docs/reference/errors.md` 2).
     UserNotInitialized,
-    /// There is no object with this handle (`docs/reference/errors.md` 2).
+    /// No key has the given handle (`docs/reference/errors.md` 2).
     BadObjectHandle,
-    /// The FIPS policy of the device forbids it (`docs/reference/errors.md` 2).
+    /// The HSM's FIPS policy or configuration forbids the operation (`docs/reference/errors.md` 2).
     PolicyViolation,
-    /// The user has no access to the key (`docs/reference/errors.md` 2).
+    /// The key belongs to another user (`docs/reference/errors.md` 2).
     KeyAccessDenied,
-    /// A user of this type may not use this tool (`docs/reference/errors.md` 2).
+    /// This type of user can't log in with this tool (`docs/reference/errors.md` 2).
     UserTypeDenied,
-    /// A quorum has not approved it (`docs/reference/errors.md` 1.3 and 1.4).
+    /// The operation doesn't have the quorum approval that it requires
+    /// (`docs/reference/errors.md` 1.3 and 1.4).
     QuorumMissing,
-    /// The word is no type of users (`docs/reference/errors.md` 1.8).
+    /// The user type isn't recognized (`docs/reference/errors.md` 1.8).
     BadUserType,
-    /// The user owns keys.
+    /// The user can't be deleted because it still owns keys.
     UserOwnsKeys,
-    /// The signature of a second factor is refused.
+    /// The two-factor signature is invalid, or was made with the wrong key.
     BadAuthenticationData,
-    /// There is no such attribute of a key, or its value has another form.
+    /// The key attribute is unknown, or its value is invalid.
     BadAttribute,
-    /// The attribute of a key cannot be changed.
+    /// The key attribute can't be changed, or can't be changed to this value.
     AttributeReadOnly,
-    /// The device has an object with this handle.
+    /// The HSM already has a key with this handle, or already has this trust anchor.
     ObjectExists,
-    /// The masked object comes from another cluster.
+    /// The masked object came from an unrelated cluster.
     ForeignMaskedObject,
-    /// The device has no such certificate.
+    /// The HSM doesn't have the requested certificate or trust anchor.
     NoCertificate,
-    /// A signature does not verify.
+    /// A signature for a quorum approval or key registration failed verification.
     BadSignature,
-    /// The text is no public key.
+    /// The public key isn't a 2048-bit RSA key in PEM format.
     BadPublicKey,
-    /// The user has a second factor, so the key of the quorum cannot be registered.
+    /// The user's quorum key can't be changed while two-factor authentication is enabled.
     TwoFactorEnabled,
-    /// There is no such service of a quorum.
+    /// The HSM doesn't support the given quorum service.
     BadService,
-    /// No quorum is needed for this service.
+    /// A token was requested for a service that doesn't require quorum approval.
     QuorumNotEnabled,
-    /// The device holds the largest number of quorum tokens.
+    /// The HSM already has [`TOKENS_MAX`](super::TOKENS_MAX) quorum tokens, and none has expired.
     TooManyTokens,
-    /// The session has no such quorum token.
+    /// The quorum token doesn't exist, or belongs to another session.
     NoSuchToken,
-    /// The device holds the largest number of keys.
+    /// The HSM has no room for more keys.
     TooManyKeys,
-    /// The attributes of a key do not allow it.
+    /// The key's attributes don't allow the operation.
     KeyUseDenied,
 }
 
 impl HsmError {
-    /// Returns the response code in the audit log (`docs/reference/errors.md` 2); `None` where the device records
-    /// nothing.
+    /// Returns the response code for the audit log (`docs/reference/errors.md` 2), or `None` for a
+    /// connection error, which the HSM doesn't log.
     pub const fn code(self) -> Option<u16> {
         match self {
             Self::LoginFailure => Some(163),
@@ -120,9 +122,10 @@ impl HsmError {
         }
     }
 
-    /// Returns the stable id of the situation (`docs/reference/errors.md` 4). Lessons name situations by it, and
-    /// faults are saved with it, so no id is renamed. `limited-mode` is the mode of a tool whose sessions are not
-    /// encrypted.
+    /// Returns the error's stable ID, such as `user-missing` (`docs/reference/errors.md` 4).
+    ///
+    /// Lessons and saved faults refer to errors by ID, so an ID must never change. `limited-mode`
+    /// is named for the mode that CMU is in when its sessions aren't encrypted.
     pub const fn id(self) -> &'static str {
         match self {
             Self::LoginFailure => "login-failure",
@@ -163,8 +166,9 @@ impl HsmError {
         }
     }
 
-    /// Every refusal: first those that a device of this simulator gives by itself, then those that only a planned fault
-    /// gives. Of several with the same code the first is meant.
+    /// Every error, starting with those in [`Self::OWN`]. The rest come from faults or tools.
+    ///
+    /// When several errors share a response code, a lookup by code finds the first one.
     pub const ALL: &[Self] = &[
         Self::LoginFailure,
         Self::NoSuchUser,
@@ -203,28 +207,29 @@ impl HsmError {
         Self::ForeignMaskedObject,
     ];
 
-    /// The refusals that a device of this simulator gives by itself.
+    /// The errors that can occur on a simulated HSM without an injected fault.
     pub const OWN: &[Self] = Self::ALL.split_at(31).0;
 
-    /// Returns the refusal of a device that a word names: by its id, by its code, by its name in the published texts
-    /// (`RET_MXN_AUTH_FAILED`), or by the id of another situation with the same answer (`docs/reference/errors.md` 4).
-    /// A lost connection is not an answer of a device, so it has no code.
-    pub fn named(word: &str) -> Option<Self> {
-        let id = match word {
+    /// Parses an error from its ID, its decimal response code, its published name (such as
+    /// `RET_MXN_AUTH_FAILED`), or the ID of another situation that produces the same response
+    /// (`docs/reference/errors.md` 4).
+    ///
+    /// Returns `None` for connection errors, because they aren't responses from an HSM.
+    pub fn named(name: &str) -> Option<Self> {
+        let id = match name {
             "RET_USER_LOGIN_FAILURE" | "locked" | "2fa-required" => "login-failure",
             "RET_MXN_AUTH_FAILED" | "approval-too-few" => "quorum-missing",
             "approver-unknown" => "user-missing",
-            // Several errors have the code 211. This one fits any command.
+            // Several errors share code 211, and this is the one that suits any command.
             "2fa-not-co" | "bad-m-value" | "211" => "invalid-input",
             "user-exists-on-destination" => "user-exists",
             id => id,
         };
-        let mut answers = Self::ALL
-            .iter()
-            .copied()
-            .filter(|error| error.code().is_some());
-        answers.find(|error| {
-            error.id() == id || error.code().is_some_and(|code| code.to_string() == id)
+
+        Self::ALL.iter().copied().find(|error| {
+            error
+                .code()
+                .is_some_and(|code| error.id() == id || code.to_string() == id)
         })
     }
 }
@@ -234,13 +239,14 @@ mod tests {
     use super::*;
 
     #[test]
-    fn an_answer_of_a_device_is_named_by_its_id_its_code_or_its_published_name() {
+    fn parses_error_from_id_code_or_published_name() {
         for error in HsmError::ALL.iter().filter(|error| error.code().is_some()) {
             assert_eq!(HsmError::named(error.id()), Some(*error));
-            let of_code = HsmError::named(&error.code().unwrap().to_string()).unwrap();
-            assert_eq!(of_code.code(), error.code());
+            let by_code = HsmError::named(&error.code().unwrap().to_string()).unwrap();
+            assert_eq!(by_code.code(), error.code());
         }
-        for (word, error) in [
+
+        for (name, error) in [
             ("157", HsmError::UserNotInitialized),
             ("163", HsmError::LoginFailure),
             ("168", HsmError::BadObjectHandle),
@@ -253,9 +259,10 @@ mod tests {
             ("locked", HsmError::LoginFailure),
             ("approver-unknown", HsmError::NoSuchUser),
         ] {
-            assert_eq!(HsmError::named(word), Some(error), "{word}");
+            assert_eq!(HsmError::named(name), Some(error), "{name}");
         }
-        for word in [
+
+        for name in [
             "",
             "0",
             "0163",
@@ -264,12 +271,12 @@ mod tests {
             "ret_mxn_auth_failed",
             "user-missing ",
         ] {
-            assert_eq!(HsmError::named(word), None, "{word}");
+            assert_eq!(HsmError::named(name), None, "{name}");
         }
     }
 
     #[test]
-    fn a_device_gives_the_first_refusals_by_itself() {
+    fn intrinsic_errors_end_with_key_use_denied() {
         assert_eq!(HsmError::OWN.last(), Some(&HsmError::KeyUseDenied));
     }
 }

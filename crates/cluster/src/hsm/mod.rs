@@ -1,9 +1,17 @@
-//! One hardware security module: its users, keys, sessions, failure counters and audit log.
+//! A model of one hardware security module (HSM).
 //!
-//! A device knows no command line, no cluster and no lesson. The time comes with each operation. Every change that a
-//! client asks for goes through [`Hsm::perform`], which authorises, applies and records. Reading takes `&Hsm` and
-//! leaves nothing. Source: `docs/reference/hsm-model.md`, sections 3 to 5, 10 and 12; `docs/reference/lifecycle.md` 9
-//! for certificates.
+//! An [`Hsm`] holds [`User`]s, [`Key`]s, quorum [`Token`]s, open sessions, and an [`AuditLog`]. A
+//! client opens a session with [`Hsm::open_session`] and passes each [`Operation`] to
+//! [`Hsm::perform`], which authorizes it, applies it, and logs it. The result is a [`Reply`] or an
+//! [`HsmError`]. A rejected operation affects only the login failure counters and the audit log.
+//! Reads take `&Hsm` and are never logged.
+//!
+//! An HSM is independent of command lines, clusters, and lessons. It has no clock either, so the
+//! caller passes in the time with each operation. Users, keys, and most of the audit log are
+//! reference-counted, which makes an HSM cheap to clone for an undo snapshot.
+//!
+//! The behavior follows `docs/reference/hsm-model.md`, sections 3 to 5, 10 and 12. For
+//! certificates, see `docs/reference/lifecycle.md` 9.
 
 mod audit;
 mod audit_log;
@@ -17,6 +25,7 @@ mod proof;
 mod quorum;
 mod rules;
 mod setup;
+mod two_factor;
 mod user;
 mod users;
 
@@ -33,7 +42,7 @@ pub use keys::{
 };
 pub use mtls::{MtlsOperation, MutualTls, TrustAnchor};
 pub use operation::{Closing, MaskedUser, Operation, Reply};
-use perform::Subject;
+use perform::AuditSubject;
 pub use proof::{Proof, SignatureVerdict};
 use quorum::MValues;
 pub use quorum::{Approval, RECORD_LENGTH, Service, TOKENS_MAX, Token, TokenScope, VALIDITY};
@@ -44,12 +53,13 @@ pub use users::user_pages;
 
 use crate::secret::Secret;
 
-/// Names one session on one device, as the audit log prints it.
+/// Identifies a session on one HSM. It's displayed in hexadecimal, as in the audit log.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord, Serialize, Deserialize)]
 pub struct SessionHandle(u32);
 
 impl SessionHandle {
-    /// Stands for the session of an operation, in a key that a device is asked to store.
+    /// A placeholder for the lifetime of a new session key. The HSM replaces it with the handle of
+    /// the session that creates the key.
     pub const THIS: Self = Self(0);
 }
 
@@ -59,49 +69,50 @@ impl fmt::Display for SessionHandle {
     }
 }
 
-/// Names the process that holds a session, so that the sessions of a lost process can be dropped.
+/// Identifies the process that owns a session, so that its sessions can be closed if it dies.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord, Serialize, Deserialize)]
 pub struct Client(pub u32);
 
 impl Client {
-    /// The client of simulated logins from elsewhere. No process stands behind it, so its sessions are never dropped.
+    /// The client for simulated logins from another machine. It has no process, so its sessions
+    /// are never cleaned up as abandoned.
     pub const ELSEWHERE: Self = Self(u32::MAX);
 }
 
-/// An open session of a client on this device; at most one user is logged in on it.
+/// A client's connection to an HSM, with at most one user logged in.
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
 struct Session {
     handle: SessionHandle,
     client: Client,
+    /// The ID of the logged-in user.
     user: Option<u32>,
-    /// Encrypted end to end. Records of earlier versions have only such sessions.
+    /// Whether end-to-end encryption is on. In saved data without this field, it always is.
     #[serde(default = "is_encrypted_by_default")]
     encrypted: bool,
-    /// The digest that a second factor has to sign.
+    /// The digest that the client must sign for two-factor authentication.
     #[serde(default, skip_serializing_if = "Option::is_none")]
     challenge: Option<Bytes>,
-    /// The client has shown a certificate of a trust anchor.
-    #[serde(default, skip_serializing_if = "saved::is_default")]
-    mutual: bool,
+    /// Whether the client presented a certificate issued by one of the mutual TLS trust anchors.
+    #[serde(rename = "mutual", default, skip_serializing_if = "saved::is_default")]
+    has_client_certificate: bool,
 }
 
-/// Returns what a session is where the record does not say.
 fn is_encrypted_by_default() -> bool {
     true
 }
 
-/// Settings of a device that its cluster prescribes.
+/// The settings that an HSM inherits from its cluster.
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
 pub struct Policy {
-    /// Failed logins before the one that locks a user (`docs/reference/cmu.md` 7.5): 5, or 20 in clusters of before
-    /// February 2018.
+    /// How many consecutive failed logins are allowed. One more locks the user out
+    /// (`docs/reference/cmu.md` 7.5). The limit is 5, or 20 in clusters from before February 2018.
     pub login_failures_max: u32,
-    /// Its type and its mode.
+    /// Determines the HSM's key capacity and the algorithms and features that it supports.
     #[serde(default, skip_serializing_if = "saved::is_default")]
     pub kind: DeviceKind,
 }
 
-/// The type of a device, and its mode.
+/// An HSM's hardware type, together with its FIPS mode.
 #[derive(Clone, Copy, Debug, Default, PartialEq, Eq, Serialize, Deserialize)]
 #[serde(rename_all = "kebab-case")]
 pub enum DeviceKind {
@@ -110,12 +121,12 @@ pub enum DeviceKind {
     Hsm1,
     /// `hsm2m.medium` in FIPS mode.
     Hsm2m,
-    /// `hsm2m.medium` outside of it.
+    /// `hsm2m.medium` in non-FIPS mode.
     Hsm2mNonFips,
 }
 
 impl DeviceKind {
-    /// Returns the number of keys that it holds at most (`docs/reference/hsm-model.md` 11).
+    /// Returns how many keys this type of HSM can store (`docs/reference/hsm-model.md` 11).
     pub const fn keys_max(self) -> usize {
         if matches!(self, Self::Hsm1) {
             3_300
@@ -134,26 +145,26 @@ impl Default for Policy {
     }
 }
 
-/// One device.
+/// The complete state of one HSM. Clients change it through [`Hsm::perform`].
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
 pub struct Hsm {
     id: String,
     policy: Policy,
-    /// Shared with snapshots until they change, as each user is.
+    /// Sorted by ID. Both the list and each user are shared with snapshots until they change.
     users: Rc<Vec<Rc<User>>>,
     sessions: Vec<Session>,
     next_session: u32,
     reboot_counter: u32,
     log: AuditLog,
-    /// The highest user id ever given; 0 in records of versions that could not delete users.
+    /// The highest user ID assigned as of the last deletion, or 0. It prevents ID reuse.
     #[serde(default)]
     last_user: u32,
     #[serde(default)]
     card: Card,
-    /// It has no owner yet: it holds the certificates of its manufacturer only.
+    /// Whether the HSM has no owner yet, and so has only its manufacturer's certificates.
     #[serde(default)]
     unclaimed: bool,
-    /// SHA-256 of its owner's certificate in DER, where that is not the one of the lab.
+    /// The SHA-256 digest of the owner's DER certificate, or `None` for the built-in one.
     #[serde(default, skip_serializing_if = "Option::is_none")]
     owner: Option<Bytes>,
     #[serde(default)]
@@ -162,36 +173,46 @@ pub struct Hsm {
     m_values: MValues,
     #[serde(default, skip_serializing_if = "Vec::is_empty")]
     tokens: Vec<Token>,
-    /// The highest number ever given to a token.
+    /// The ID of the most recently issued token.
     #[serde(default)]
     last_token: u32,
-    /// In rising handle, and shared with snapshots and other devices as the users are.
+    /// Sorted by handle, and shared with snapshots and other HSMs until they change.
     #[serde(default, skip_serializing_if = "KeyList::is_empty")]
     keys: KeyList,
-    /// The highest handle that a key has ever had.
+    /// The highest key handle ever used, including by keys that have been deleted.
     #[serde(default, skip_serializing_if = "saved::is_default")]
     last_key: u32,
     #[serde(default, skip_serializing_if = "saved::is_default")]
     mutual_tls: Rc<MutualTls>,
 }
 
-/// Users that a device holds at most (`docs/reference/hsm-model.md` 11).
+/// The maximum number of users on one HSM (`docs/reference/hsm-model.md` 11).
 pub const USERS_MAX: usize = 1_024;
 
-/// Users and keys are saved in pages that each cover this many consecutive IDs or handles. Saved pages are named by
-/// their content, so changing this would only make them stop being shared.
+/// The number of consecutive user IDs or key handles in one saved page.
+///
+/// Saved pages are named by their content, so changing this would only stop existing pages from
+/// being shared.
 pub const PAGE_SIZE: u32 = 64;
 
-/// Characters of a user name at most (`docs/reference/cmu.md` 7.3). The log cuts a longer one.
+/// The maximum length of a user name, in characters (`docs/reference/cmu.md` 7.3). The audit log
+/// truncates longer names.
 const NAME_MAX: usize = 31;
-/// First session handle of a device; the form is that of published logs (`docs/reference/hsm-model.md` 5).
+
+/// The first session handle that an HSM assigns, chosen to resemble the handles in published logs
+/// (`docs/reference/hsm-model.md` 5).
 const FIRST_SESSION: u32 = 0x0201_0003;
-/// Session handle of the events that set a device up (`docs/reference/hsm-model.md` 10.5).
+
+/// The session handle in the audit events for initializing or restoring an HSM
+/// (`docs/reference/hsm-model.md` 10.5).
 const SETUP_SESSION: SessionHandle = SessionHandle(0x0100_4001);
 
 impl Hsm {
-    /// Returns a device after its initialization, with the audit events of its set-up and the appliance user
-    /// (`docs/reference/hsm-model.md` 2.3 and 10.5), on the first card. `officer` becomes user 1.
+    /// Creates a newly initialized HSM on the first card.
+    ///
+    /// `officer` gives the type, name, and password of user 1, and the appliance user is user 2.
+    /// The audit log starts with the initialization events
+    /// (`docs/reference/hsm-model.md` 2.3 and 10.5).
     pub fn initialized(
         id: impl Into<String>,
         policy: Policy,
@@ -217,77 +238,68 @@ impl Hsm {
             last_key: 0,
             mutual_tls: Rc::default(),
         };
+
         let (user_type, name, password) = officer;
-        hsm.add(User::new(1, user_type, name, Some(password)));
-        hsm.add(User::new(2, UserType::Au, "app_user", None));
-        let start = LabTime::default();
-        for (opcode, about) in [
-            (Opcode::InitToken, None),
-            (Opcode::GenPswdEncKey, None),
-            (
-                Opcode::CreateApplianceUser,
-                Some(("app_user".to_owned(), UserType::Au)),
-            ),
-            (Opcode::InitDone, None),
+        hsm.add_user(User::new(1, user_type, name, Some(password)));
+        hsm.add_user(User::new(2, UserType::Au, "app_user", None));
+
+        let app_user = ("app_user".to_owned(), UserType::Au);
+        for subject in [
+            AuditSubject::new(Opcode::InitToken, None),
+            AuditSubject::new(Opcode::GenPswdEncKey, None),
+            AuditSubject::new(Opcode::CreateApplianceUser, Some(app_user)),
+            AuditSubject::new(Opcode::InitDone, None),
         ] {
             hsm.record(
-                start,
+                LabTime::default(),
                 SETUP_SESSION,
-                Subject {
-                    opcode,
-                    about,
-                    keys: None,
-                },
+                subject,
                 AuditResponse::success(),
             );
         }
         hsm
     }
 
-    /// Returns the same device with this number in its cluster.
+    /// Sets the number that identifies this HSM within its cluster.
     #[must_use]
     pub fn with_node_id(self, node_id: u32) -> Self {
         Self { node_id, ..self }
     }
 
-    /// Returns the same device as one of this kind.
+    /// Sets the hardware type and FIPS mode.
     #[must_use]
     pub fn of_kind(mut self, kind: DeviceKind) -> Self {
         self.policy.kind = kind;
         self
     }
 
-    /// Returns the same device with one more user, who has the next id.
+    /// Adds a user with the next ID, bypassing authorization and the audit log.
     #[must_use]
     pub fn with_user(mut self, user_type: UserType, name: &str, password: Secret) -> Self {
         let id = self.users.last().map_or(1, |user| user.id() + 1);
-        self.add(User::new(id, user_type, name, Some(password)));
+        self.add_user(User::new(id, user_type, name, Some(password)));
         self
     }
 
-    /// Returns the same device with this many more crypto users, named `user_3` and so on by their ids, who share a
-    /// password.
+    /// Adds `count` crypto users with the same password. Each is named for its ID, as in `user_3`.
     #[must_use]
     pub fn with_crypto_users(mut self, count: u32, password: &Secret) -> Self {
-        let first = self.users.last().map_or(1, |user| user.id() + 1);
-        let user = |id| {
-            Rc::new(User::new(
-                id,
-                UserType::Cu,
-                &format!("user_{id}"),
-                Some(password.clone()),
-            ))
-        };
-        Rc::make_mut(&mut self.users).extend((first..first + count).map(user));
+        let first_id = self.users.last().map_or(1, |user| user.id() + 1);
+        let new_users = (first_id..first_id + count).map(|id| {
+            let name = format!("user_{id}");
+            Rc::new(User::new(id, UserType::Cu, &name, Some(password.clone())))
+        });
+        Rc::make_mut(&mut self.users).extend(new_users);
         self
     }
 
-    /// Returns the identifier, such as `hsm-udw0tkfg1ab`.
+    /// Returns the HSM's ID in the AWS API, such as `hsm-udw0tkfg1ab`.
     pub fn id(&self) -> &str {
         &self.id
     }
 
-    /// Returns about how many bytes it has in memory that an earlier or later state of it does not share.
+    /// Estimates how many bytes of memory this HSM doesn't share with `other`, which is an earlier
+    /// or later snapshot of it.
     pub fn bytes_apart(&self, other: &Self) -> usize {
         let users = if Rc::ptr_eq(&self.users, &other.users) {
             0
@@ -302,18 +314,18 @@ impl Hsm {
         size_of::<Self>() + (users + keys) * size_of::<Rc<User>>() + size_of_val(self.log.tail())
     }
 
-    /// Returns `true` if it has more users or keys than fit on one saved page.
+    /// Returns `true` if the HSM has more users or keys than fit on one saved page.
     pub fn exceeds_one_page(&self) -> bool {
         self.users.len().max(self.keys.len()) > PAGE_SIZE as usize
     }
 
-    /// Returns the users in rising user id.
+    /// Returns the users in ascending ID order.
     pub fn users(&self) -> &[Rc<User>] {
         &self.users
     }
 
-    /// Returns the user with this name (in any case) and type; a PCO is found as a CO (`docs/reference/cmu.md` 7.1,
-    /// 7.3).
+    /// Finds a user by type and case-insensitive name. PCO and CO count as the same type
+    /// (`docs/reference/cmu.md` 7.1, 7.3).
     pub fn user(&self, user_type: UserType, name: &str) -> Option<&User> {
         self.users
             .iter()
@@ -321,7 +333,7 @@ impl Hsm {
             .find(|user| user.is(user_type, name))
     }
 
-    /// Returns the user with this id.
+    /// Finds a user by ID. The same user can have different IDs on different HSMs.
     pub fn user_by_id(&self, id: u32) -> Option<&User> {
         self.users
             .iter()
@@ -329,58 +341,57 @@ impl Hsm {
             .find(|user| user.id() == id)
     }
 
-    /// Returns the user logged in on a session.
+    /// Returns the session's user, or `None` if the session is closed or no one is logged in.
     pub fn logged_in(&self, handle: SessionHandle) -> Option<&User> {
         self.user_by_id(self.session(handle)?.user?)
     }
 
-    /// Returns the users logged in on any session, in the order of the sessions.
+    /// Returns the user of each session that has one, oldest session first.
     pub fn logged_in_users(&self) -> impl Iterator<Item = &User> {
         self.sessions().filter_map(|(_, user)| user)
     }
 
-    /// Returns the open sessions in the order they were opened: the client, and the user logged in.
+    /// Returns the client and logged-in user of each open session, oldest first.
     pub fn sessions(&self) -> impl Iterator<Item = (Client, Option<&User>)> {
         self.sessions
             .iter()
             .map(|session| (session.client, self.logged_in(session.handle)))
     }
 
-    /// Returns the tokens of the sessions of a client.
+    /// Returns the quorum tokens that belong to any of `client`'s sessions.
     pub fn tokens_of(&self, client: Client) -> impl Iterator<Item = &Token> {
-        let is_its = move |token: &&Token| {
+        self.tokens.iter().filter(move |token| {
             self.session(token.session())
                 .is_some_and(|session| session.client == client)
-        };
-        self.tokens.iter().filter(is_its)
+        })
     }
 
-    /// Returns true if the user has more failures than the limit.
+    /// Returns `true` if `user` has exceeded the limit on failed logins.
     pub fn is_locked(&self, user: &User) -> bool {
         user.login_failures() > self.policy.login_failures_max
     }
 
-    /// Returns the settings.
+    /// Returns the settings that the HSM inherited from its cluster.
     pub fn policy(&self) -> &Policy {
         &self.policy
     }
 
-    /// Returns the audit log, oldest event first, sequence numbers without gaps.
+    /// Returns the audit log. Its events are in order, with no gaps in their sequence numbers.
     pub fn audit_log(&self) -> &AuditLog {
         &self.log
     }
 
-    /// Returns the client of each session.
+    /// Returns the client of each open session. A client with several sessions is repeated.
     pub fn clients(&self) -> impl Iterator<Item = Client> {
         self.sessions.iter().map(|session| session.client)
     }
 
-    /// Returns true if the session is open.
+    /// Returns `true` if `handle` refers to an open session.
     pub fn has_session(&self, handle: SessionHandle) -> bool {
         self.session(handle).is_some()
     }
 
-    /// Returns true if the session is open and encrypted end to end.
+    /// Returns `true` if the session is open and has end-to-end encryption enabled.
     pub fn is_encrypted(&self, handle: SessionHandle) -> bool {
         self.session(handle)
             .is_some_and(|session| session.encrypted)

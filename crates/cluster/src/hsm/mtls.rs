@@ -1,5 +1,7 @@
-//! Mutual TLS: the CAs whose clients a device knows, and whether it admits others
-//! (`docs/reference/cloudhsm-cli-keys.md` 6). No record of these operations is published, so they leave none.
+//! Mutual TLS, which lets an HSM require client certificates from CAs that it trusts
+//! (`docs/reference/cloudhsm-cli-keys.md` 6).
+//!
+//! No audit events have been published for these operations, so they aren't logged.
 
 use std::rc::Rc;
 
@@ -7,47 +9,49 @@ use serde::{Deserialize, Serialize};
 
 use super::{DeviceKind, Hsm, HsmError, Service, SessionHandle};
 
-/// The references that trust anchors can have.
+/// The reference numbers available to trust anchors, which limits an HSM to two of them.
 const REFERENCES: [u32; 2] = [1, 2];
 
-/// A CA whose certificates identify clients.
+/// A CA certificate that an HSM trusts to issue client certificates.
 #[derive(Clone, Debug, PartialEq, Eq, PartialOrd, Ord, Serialize, Deserialize)]
 pub struct TrustAnchor {
-    /// Its number.
+    /// The number that identifies this trust anchor in CloudHSM CLI, either 1 or 2.
     pub reference: u32,
-    /// Its certificate in PEM.
+    /// The CA certificate in PEM format. Trust anchors are matched by this exact text.
     pub pem: String,
 }
 
-/// What a device knows of mutual TLS.
+/// An HSM's mutual TLS settings.
 #[derive(Clone, Debug, Default, PartialEq, Eq, Serialize, Deserialize)]
 pub struct MutualTls {
-    /// The trust anchors in rising reference.
+    /// The registered trust anchors, sorted by reference number.
     pub anchors: Vec<TrustAnchor>,
-    /// It admits only clients with a certificate.
+    /// Whether the HSM rejects clients that don't present a trusted certificate.
     pub is_enforced: bool,
 }
 
-/// An operation about mutual TLS.
+/// An operation that uses or configures mutual TLS.
 #[derive(Clone, Copy, Debug)]
 pub enum MtlsOperation<'a> {
-    /// Show that the client has a certificate of the CA with this PEM, before the session is encrypted.
+    /// Presents a client certificate, identified by its issuer's PEM text. A client sends this
+    /// before it encrypts the session.
     Present(&'a str),
-    /// Register a trust anchor. Its reference is the one that is asked for, where that is free.
+    /// Registers a trust anchor under the requested reference number, or under a free one if that
+    /// number is taken.
     Register(&'a TrustAnchor),
-    /// Remove the trust anchor with this reference.
+    /// Removes the trust anchor with this reference number.
     Deregister(u32),
-    /// Admit only clients with a certificate, or all.
+    /// Turns enforcement on or off. Turning it on closes sessions that have no client certificate.
     Enforce(bool),
 }
 
 impl MutualTls {
-    /// Returns the trust anchor with this PEM.
+    /// Finds the trust anchor whose PEM text is exactly `pem`.
     pub fn anchor(&self, pem: &str) -> Option<&TrustAnchor> {
         self.anchors.iter().find(|anchor| anchor.pem == pem)
     }
 
-    /// Returns the references that no trust anchor has.
+    /// Returns the unused reference numbers in ascending order.
     pub fn free(&self) -> impl Iterator<Item = u32> {
         REFERENCES.into_iter().filter(|reference| {
             self.anchors
@@ -58,45 +62,56 @@ impl MutualTls {
 }
 
 impl Hsm {
-    /// Returns what it knows of mutual TLS.
+    /// Returns the HSM's trust anchors and enforcement setting.
     pub fn mutual_tls(&self) -> &MutualTls {
         &self.mutual_tls
     }
 
-    /// Returns true if it lets a session be encrypted.
-    pub(super) fn admits(&self, session: SessionHandle) -> bool {
-        !self.mutual_tls.is_enforced || self.is_mutual(session)
+    /// Returns `true` if the session meets the mutual TLS requirement, or if there isn't one.
+    pub(super) fn satisfies_mtls(&self, session: SessionHandle) -> bool {
+        !self.mutual_tls.is_enforced || self.has_client_certificate(session)
     }
 
-    fn is_mutual(&self, session: SessionHandle) -> bool {
-        self.session(session).is_some_and(|session| session.mutual)
+    fn has_client_certificate(&self, session: SessionHandle) -> bool {
+        self.session(session)
+            .is_some_and(|session| session.has_client_certificate)
     }
 
-    pub(super) fn authorise_mtls(
+    pub(super) fn authorize_mtls(
         &self,
         session: SessionHandle,
         operation: MtlsOperation,
     ) -> Result<(), HsmError> {
-        let known = &self.mutual_tls;
+        let settings = &self.mutual_tls;
         if let MtlsOperation::Present(pem) = operation {
-            return known.anchor(pem).map(|_| ()).ok_or(HsmError::NoCertificate);
+            return settings
+                .anchor(pem)
+                .map(|_| ())
+                .ok_or(HsmError::NoCertificate);
         }
+
         self.check_officer(session)?;
+        if self.policy.kind == DeviceKind::Hsm1 {
+            return Err(HsmError::PolicyViolation);
+        }
+
         match operation {
-            _ if self.policy.kind == DeviceKind::Hsm1 => Err(HsmError::PolicyViolation),
-            MtlsOperation::Register(anchor) if known.anchor(&anchor.pem).is_some() => {
+            MtlsOperation::Register(anchor) if settings.anchor(&anchor.pem).is_some() => {
                 Err(HsmError::ObjectExists)
             }
-            MtlsOperation::Register(_) if known.free().next().is_none() => {
+            MtlsOperation::Register(_) if settings.free().next().is_none() => {
                 Err(HsmError::InvalidInput)
             }
             MtlsOperation::Deregister(reference)
-                if known.anchors.iter().all(|one| one.reference != reference) =>
+                if settings
+                    .anchors
+                    .iter()
+                    .all(|anchor| anchor.reference != reference) =>
             {
                 Err(HsmError::NoCertificate)
             }
-            // Nobody could connect any more.
-            MtlsOperation::Deregister(_) if known.is_enforced && known.anchors.len() == 1 => {
+            // Removing the last trust anchor would lock every client out.
+            MtlsOperation::Deregister(_) if settings.is_enforced && settings.anchors.len() == 1 => {
                 Err(HsmError::PolicyViolation)
             }
             MtlsOperation::Enforce(_)
@@ -105,7 +120,7 @@ impl Hsm {
                 Err(HsmError::NotPermitted)
             }
             MtlsOperation::Enforce(true)
-                if !self.is_mutual(session) || known.anchors.is_empty() =>
+                if !self.has_client_certificate(session) || settings.anchors.is_empty() =>
             {
                 Err(HsmError::NoCertificate)
             }
@@ -113,39 +128,44 @@ impl Hsm {
         }
     }
 
-    /// Changes the device. Returns the sessions that it no longer admits.
+    /// Applies an authorized operation, and returns the sessions that must be closed as a result.
     pub(super) fn apply_mtls(
         &mut self,
         session: SessionHandle,
         operation: MtlsOperation,
     ) -> Vec<SessionHandle> {
-        let known = Rc::make_mut(&mut self.mutual_tls);
+        let settings = Rc::make_mut(&mut self.mutual_tls);
         match operation {
             MtlsOperation::Present(_) => {
-                self.change_session(session, |session| session.mutual = true);
+                self.change_session(session, |session| session.has_client_certificate = true);
                 return Vec::new();
             }
             MtlsOperation::Register(anchor) => {
-                let free = known
+                let reference = settings
                     .free()
-                    .find(|free| *free == anchor.reference)
-                    .or_else(|| known.free().next());
-                known.anchors.extend(free.map(|reference| TrustAnchor {
-                    reference,
-                    pem: anchor.pem.clone(),
-                }));
-                known.anchors.sort_by_key(|anchor| anchor.reference);
+                    .find(|reference| *reference == anchor.reference)
+                    .or_else(|| settings.free().next());
+                if let Some(reference) = reference {
+                    settings.anchors.push(TrustAnchor {
+                        reference,
+                        pem: anchor.pem.clone(),
+                    });
+                }
+                settings.anchors.sort_by_key(|anchor| anchor.reference);
             }
             MtlsOperation::Deregister(reference) => {
-                known.anchors.retain(|anchor| anchor.reference != reference)
+                settings
+                    .anchors
+                    .retain(|anchor| anchor.reference != reference);
             }
-            MtlsOperation::Enforce(is_enforced) => known.is_enforced = is_enforced,
+            MtlsOperation::Enforce(is_enforced) => settings.is_enforced = is_enforced,
         }
+
         self.spend_token(session, Service::Cluster);
         self.sessions
             .iter()
             .map(|session| session.handle)
-            .filter(|handle| !self.admits(*handle))
+            .filter(|handle| !self.satisfies_mtls(*handle))
             .collect()
     }
 }

@@ -1,4 +1,4 @@
-//! What a client can ask of a device on a session, and what the device replies.
+//! The requests that a client can send to an HSM, and the HSM's replies.
 
 use super::{
     Approval, KeyChange, KeyOperation, MaskedKey, MtlsOperation, Service, Token, TokenScope, User,
@@ -6,105 +6,109 @@ use super::{
 };
 use crate::{hsm::Proof, secret::Secret};
 
-/// Something a client asks a device to do on a session.
+/// A request that a client sends on a session. See [`Hsm::perform`](super::Hsm::perform).
 #[derive(Clone, Debug)]
 pub enum Operation<'a> {
-    /// Log a user in; a second login replaces the first (`docs/reference/cmu.md` 8).
+    /// Logs a user in, replacing any current login on the session (`docs/reference/cmu.md` 8).
     Login {
-        /// Type as given by the client.
+        /// The type to log in as. A PCO can log in as a CO.
         user_type: UserType,
-        /// Name as typed.
+        /// The user name, which is case-insensitive.
         name: &'a str,
-        /// Password.
+        /// The password to check. A wrong one counts toward locking the user out.
         password: &'a Secret,
-        /// The signature of the second factor over the challenge of the device.
+        /// A signature over the session's challenge, required for users with two-factor
+        /// authentication.
         second_factor: Option<&'a Proof>,
     },
-    /// Log the user out; the session stays open.
+    /// Logs the user out but leaves the session open.
     Logout,
-    /// Set a user's password.
+    /// Sets a user's password. Only an officer can change another user's password.
     ChangePassword {
-        /// Present type of the user.
+        /// The target user's type before the change, which turns a PRECO into a CO.
         user_type: UserType,
-        /// Name as typed.
+        /// The target user's name, which is case-insensitive.
         name: &'a str,
-        /// New password.
+        /// The new password, which must be 7 to 32 printable characters.
         password: &'a Secret,
-        /// What happens to the user's public keys.
+        /// How to update the user's quorum and two-factor keys.
         keys: KeyChange<'a>,
     },
-    /// Create a user; a PCO is created as a CO (`docs/reference/cmu.md` 9.10).
+    /// Creates a user (`docs/reference/cmu.md` 9.10).
     CreateUser {
-        /// Type of the new user.
+        /// Must be CO, PCO, or CU. A PCO is created as a CO.
         user_type: UserType,
-        /// Name as typed.
+        /// The new user's name, which must satisfy [`is_user_name`](super::is_user_name).
         name: &'a str,
-        /// Password.
+        /// The initial password, which must be 7 to 32 printable characters.
         password: &'a Secret,
-        /// The key of this signature over the challenge of the device becomes the second factor.
+        /// A signature over the session's challenge. If present, its key is registered for the new
+        /// user's two-factor authentication.
         second_factor: Option<&'a Proof>,
     },
-    /// Delete a user.
+    /// Deletes a user who isn't logged in and doesn't own any keys.
     DeleteUser {
-        /// Type of the user.
+        /// The target user's type. The PRECO and the appliance user can't be deleted.
         user_type: UserType,
-        /// Name as typed.
+        /// The target user's name, which is case-insensitive.
         name: &'a str,
     },
-    /// Restore a user that the same command has deleted (`docs/reference/cmu.md` 6.4, rollBack).
+    /// Restores a deleted user when CMU rolls back the command (`docs/reference/cmu.md` 6.4).
     RestoreUser(&'a User),
-    /// Send a user as a masked object (`docs/reference/cmu.md` 9.20).
+    /// Exports a user as a masked object, for `syncUser` (`docs/reference/cmu.md` 9.20).
     ExtractUser {
-        /// Id of the user.
+        /// The user's ID on the source HSM.
         id: u32,
     },
-    /// Receive a user as a masked object.
+    /// Imports a user that was extracted from another HSM.
     InsertUser(&'a MaskedUser),
-    /// Ask for a challenge, whose digest a second factor signs (`docs/reference/hsm-model.md` 8).
+    /// Requests a challenge to sign for two-factor authentication
+    /// (`docs/reference/hsm-model.md` 8).
     Challenge,
-    /// Register the public key of a user for quorum (`docs/reference/cmu.md` 9.23).
+    /// Registers a user's public key for quorum approvals (`docs/reference/cmu.md` 9.23).
     RegisterQuorumKey {
-        /// The user's type.
+        /// Must match the logged-in user's type.
         user_type: UserType,
-        /// The name of the user who is logged in.
+        /// Must match the logged-in user's name, since users can only register their own keys.
         name: &'a str,
-        /// The signature with the key over the registration token.
+        /// The key to register, with its signature over the registration token.
         proof: &'a Proof,
     },
-    /// Set the number of approvals that a service needs.
+    /// Sets the number of approvals that a service requires.
     SetMValue {
-        /// The service.
+        /// The service to protect, which must be one that the HSM supports.
         service: Service,
-        /// 2 to 8.
+        /// The new minimum. It must be 2 to 8, and no more than the number of officers.
         value: u32,
     },
-    /// Ask for a quorum token.
+    /// Requests a quorum token, which the HSM returns in [`Reply::Token`].
     GetToken {
-        /// What it is for.
+        /// The service that the token will authorize one operation for.
         service: Service,
     },
-    /// Hand in the approvals for a token of this session.
+    /// Submits approvals for one of this session's tokens.
     ApproveToken {
-        /// The records of the token on all devices, one after the other.
+        /// The token's records from all of the HSMs, concatenated. Approvers sign their digest.
         records: &'a [u8],
-        /// The approvals.
+        /// One signature from each approver.
         approvals: &'a [Approval],
     },
-    /// Delete quorum tokens.
+    /// Deletes the quorum tokens in the given scope. Requires an officer.
     DeleteTokens(TokenScope),
-    /// Something about keys.
+    /// Creates, uses, changes, or deletes a key.
     Key(KeyOperation<'a>),
-    /// Something about mutual TLS.
+    /// Presents a client certificate or changes the mutual TLS settings.
     Mtls(MtlsOperation<'a>),
-    /// Encrypt the session end to end.
+    /// Enables end-to-end encryption, which most other operations require.
     Encrypt,
-    /// End the session.
+    /// Closes the session, discarding its quorum tokens and session keys.
     Close(Closing),
 }
 
 impl Operation<'_> {
-    /// Returns true for an operation on the session itself. No planned fault takes one.
-    pub fn is_about_session(&self) -> bool {
+    /// Returns `true` if the operation only sets up or closes the session. These operations don't
+    /// require encryption and never trigger a scheduled fault.
+    pub fn is_session_control(&self) -> bool {
         matches!(
             self,
             Self::Challenge
@@ -115,31 +119,33 @@ impl Operation<'_> {
     }
 }
 
-/// How a session ends (`docs/reference/README.md`, "Words and checks").
+/// The reason that a session was closed (`docs/reference/README.md`, "Words and checks").
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub enum Closing {
-    /// The tool closed it.
+    /// The tool closed the session normally.
     Quit,
-    /// The process or the connection was lost.
+    /// The process died or the connection dropped.
     Lost,
 }
 
-/// What a device gives to its client for an operation that it has carried out. What its log says is an
-/// [`AuditResponse`](super::AuditResponse).
+/// The result of a successful [`Operation`].
+///
+/// This is what the client receives. The audit log stores an
+/// [`AuditResponse`](super::AuditResponse) instead.
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub enum Reply {
-    /// The operation has succeeded.
+    /// The operation has no data to return.
     Done,
-    /// The user that was asked for. Only devices of the same cluster can unwrap it.
+    /// An extracted user, which only HSMs in the same cluster can unwrap.
     MaskedUser(MaskedUser),
-    /// The key that was asked for, in the same form.
+    /// An extracted key, ready to be inserted into another HSM.
     MaskedKey(MaskedKey),
-    /// The new quorum token.
+    /// A newly issued quorum token, which has no approvals yet.
     Token(Token),
-    /// The record of a challenge; a second factor signs its SHA-256 digest.
+    /// A two-factor challenge record. The client signs its SHA-256 digest.
     Challenge(Vec<u8>),
 }
 
-/// A user as a masked object, as it travels from one device to another. Only devices read what is in it.
+/// A user in transit from one HSM to another. The contents are opaque to clients.
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub struct MaskedUser(pub(super) User);

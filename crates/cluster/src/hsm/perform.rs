@@ -1,7 +1,7 @@
-//! The only way to change a device: [`Hsm::perform`] authorises, applies and records.
+//! Applies operations to an HSM and writes their audit events.
 //!
-//! `rules` says who may do what. This module changes the device, and says once which audit record an operation leaves.
-//! A refused operation changes nothing but what the real device changes: failure counters and the audit log.
+//! [`Hsm::perform`] is the entry point, and the authorization checks that it runs are in `rules`.
+//! As on a real HSM, a rejected operation affects only the failure counters and the audit log.
 
 use dojo_base::clock::LabTime;
 
@@ -10,15 +10,27 @@ use super::{
     Opcode, Operation, PublicKey, Reply, Service, Session, SessionHandle, User, UserType,
 };
 
-/// What the audit log says of an operation: its name there, and the user or the keys that it is about.
-pub(super) struct Subject {
+/// The parts of an audit event that identify an operation and its target.
+pub(super) struct AuditSubject {
     pub opcode: Opcode,
-    pub about: Option<(String, UserType)>,
+    pub user: Option<(String, UserType)>,
+    /// The private or secret key's handle, then the public key's, with 0 for an absent key.
     pub keys: Option<(u32, u32)>,
 }
 
+impl AuditSubject {
+    /// Creates the subject for an operation that doesn't involve keys.
+    pub fn new(opcode: Opcode, user: Option<(String, UserType)>) -> Self {
+        Self {
+            opcode,
+            user,
+            keys: None,
+        }
+    }
+}
+
 impl Hsm {
-    /// Opens a session for a client. It is not encrypted end to end yet.
+    /// Opens an unencrypted session. Most operations fail until [`Operation::Encrypt`] is sent.
     pub fn open_session(&mut self, client: Client) -> SessionHandle {
         let handle = SessionHandle(self.next_session);
         self.next_session = self.next_session.wrapping_add(1);
@@ -28,56 +40,57 @@ impl Hsm {
             user: None,
             encrypted: false,
             challenge: None,
-            mutual: false,
+            has_client_certificate: false,
         });
         handle
     }
 
-    /// Carries an operation out.
+    /// Authorizes an operation, applies it, and records it in the audit log.
     ///
     /// # Errors
-    /// Why the device refuses. The refusal is in its audit log.
+    /// Returns an error if the HSM rejects the operation. Rejections are logged too, and a failed
+    /// login counts toward locking the user out.
     pub fn perform(
         &mut self,
         at: LabTime,
         handle: SessionHandle,
         operation: &Operation,
     ) -> Result<Reply, HsmError> {
-        // Before anything changes: the log names a user as it was.
-        let subject = self.subject(handle, operation);
+        // Capture this first, because the log describes the user as it was before the operation.
+        let subject = self.audit_subject(handle, operation);
         let outcome = self
             .authorise(at, handle, operation)
             .and_then(|()| self.apply(at, handle, operation));
-        if let (
-            Operation::Login {
-                user_type, name, ..
-            },
-            true,
-        ) = (operation, is_failed_login(operation, &outcome))
-        {
-            self.count_failure(*user_type, name);
-        }
-        // A logout without a login leaves no record.
-        let is_silent = matches!(
-            (operation, &outcome),
-            (Operation::Logout, Err(HsmError::NotLoggedIn))
-        );
-        if let (Some(subject), false) = (subject, is_silent) {
-            match is_failed_login(operation, &outcome) {
-                true => self.record_outcome(
-                    at,
-                    handle,
-                    subject,
-                    &Err::<Reply, _>(HsmError::LoginFailure),
-                ),
-                false => self.record_outcome(at, handle, subject, &outcome),
+
+        let response = match (operation, &outcome) {
+            // A bad second factor is counted and logged like a wrong password
+            // (`docs/reference/README.md`, "Words and checks").
+            (
+                Operation::Login {
+                    user_type, name, ..
+                },
+                Err(HsmError::LoginFailure | HsmError::BadAuthenticationData),
+            ) => {
+                self.count_failure(*user_type, name);
+                AuditResponse::from_error(HsmError::LoginFailure)
             }
+            // Logging out when no one is logged in doesn't produce an audit event.
+            (Operation::Logout, Err(HsmError::NotLoggedIn)) => None,
+            (_, Err(error)) => AuditResponse::from_error(*error),
+            (_, Ok(_)) => Some(AuditResponse::success()),
+        };
+        if let Some(subject) = subject
+            && let Some(response) = response
+        {
+            self.record(at, handle, subject, response);
         }
+
         outcome
     }
 
-    /// Records that an operation was refused with this error, and changes nothing else. An operation on the session
-    /// itself cannot be refused, and an error that never comes from a device leaves no record.
+    /// Logs an operation as rejected with `error`, without attempting it.
+    ///
+    /// Nothing is logged for a session control operation or for an error with no response code.
     pub fn refuse(
         &mut self,
         at: LabTime,
@@ -85,115 +98,111 @@ impl Hsm {
         operation: &Operation,
         error: HsmError,
     ) {
-        if let Some(subject) = self
-            .subject(handle, operation)
-            .filter(|_| !operation.is_about_session())
+        if !operation.is_session_control()
+            && let Some(subject) = self.audit_subject(handle, operation)
+            && let Some(response) = AuditResponse::from_error(error)
         {
-            self.record_outcome(at, handle, subject, &Err::<Reply, _>(error));
+            self.record(at, handle, subject, response);
         }
     }
 
-    /// Ends every session of a client whose process is gone.
+    /// Closes all of a client's sessions after its process has died.
     pub fn drop_client(&mut self, at: LabTime, client: Client) {
-        let lost: Vec<_> = self
+        let handles: Vec<_> = self
             .sessions
             .iter()
-            .filter(|s| s.client == client)
-            .map(|s| s.handle)
+            .filter(|session| session.client == client)
+            .map(|session| session.handle)
             .collect();
-        for handle in lost {
+        for handle in handles {
             self.close(at, handle, Closing::Lost);
         }
     }
 
-    // The next two operations can't be rejected, and they write their own audit records.
-
-    /// Encrypts a session. It leaves one record, however often that is asked for.
+    /// Enables end-to-end encryption and logs it. Does nothing if it's already enabled.
     pub(super) fn encrypt(&mut self, at: LabTime, handle: SessionHandle) {
         if !self.is_encrypted(handle) {
             self.change_session(handle, |session| session.encrypted = true);
-            let subject = Subject {
-                opcode: Opcode::EncryptSession,
-                about: None,
-                keys: None,
-            };
+            let subject = AuditSubject::new(Opcode::EncryptSession, None);
             self.record(at, handle, subject, AuditResponse::success());
         }
     }
 
-    /// Ends a session. One that ends after its logout leaves no record.
-    fn close(&mut self, at: LabTime, handle: SessionHandle, closing: Closing) {
-        let about = self.logged_in(handle).map(named);
+    /// Closes a session. This is logged only if a user was still logged in.
+    fn close(&mut self, at: LabTime, handle: SessionHandle, reason: Closing) {
+        let user = self.logged_in(handle).map(audit_identity);
         self.end_login(handle);
         self.sessions.retain(|session| session.handle != handle);
-        if about.is_some() {
-            self.record(
-                at,
-                handle,
-                Subject {
-                    opcode: ending(closing),
-                    about,
-                    keys: None,
-                },
-                AuditResponse::success(),
-            );
+
+        if user.is_some() {
+            let subject = AuditSubject::new(close_opcode(reason), user);
+            self.record(at, handle, subject, AuditResponse::success());
         }
     }
 
-    /// Returns the name of the user that the audit log would name for an operation.
-    pub fn user_named(&self, handle: SessionHandle, operation: &Operation) -> Option<String> {
-        self.subject(handle, operation)?.about.map(|(name, _)| name)
+    /// Returns the user name that would appear in the operation's audit event, if any.
+    pub fn audited_user_name(
+        &self,
+        handle: SessionHandle,
+        operation: &Operation,
+    ) -> Option<String> {
+        self.audit_subject(handle, operation)?
+            .user
+            .map(|(name, _)| name)
     }
 
-    /// Returns what the audit log says of an operation; `None` for one that leaves no record.
-    fn subject(&self, handle: SessionHandle, operation: &Operation) -> Option<Subject> {
-        let typed = |user_type: &UserType, name: &str| Some((name.to_owned(), *user_type));
-        let known = |user_type: &UserType, name| {
-            self.user(*user_type, name)
-                .map(named)
-                .or(typed(user_type, name))
+    /// Describes an operation for the audit log, or returns `None` if `perform` shouldn't log it.
+    fn audit_subject(&self, handle: SessionHandle, operation: &Operation) -> Option<AuditSubject> {
+        let as_entered = |user_type: UserType, name: &str| Some((name.to_owned(), user_type));
+        let as_stored = |user_type: UserType, name: &str| match self.user(user_type, name) {
+            Some(user) => Some(audit_identity(user)),
+            None => as_entered(user_type, name),
         };
-        let logged_in = || self.logged_in(handle).map(named);
-        let (opcode, about) = match operation {
+
+        let (opcode, user) = match operation {
             Operation::Login {
                 user_type, name, ..
-            } => (Opcode::Login, typed(user_type, name)),
-            Operation::Logout => (Opcode::Logout, logged_in()),
+            } => (Opcode::Login, as_entered(*user_type, name)),
+            Operation::Logout => (Opcode::Logout, self.logged_in(handle).map(audit_identity)),
             Operation::ChangePassword {
                 user_type, name, ..
-            } => (Opcode::ChangePassword, known(user_type, name)),
+            } => (Opcode::ChangePassword, as_stored(*user_type, name)),
             Operation::CreateUser {
                 user_type, name, ..
             } => {
-                let created = created_type(*user_type);
-                (creation(created), typed(&created, name))
+                let user_type = created_type(*user_type);
+                (create_opcode(user_type), as_entered(user_type, name))
             }
             Operation::DeleteUser { user_type, name } => {
-                (Opcode::DeleteUser, known(user_type, name))
+                (Opcode::DeleteUser, as_stored(*user_type, name))
             }
-            Operation::RestoreUser(user) => (creation(user.user_type()), Some(named(user))),
-            Operation::ExtractUser { id } => (Opcode::ExtractUser, self.user_by_id(*id).map(named)),
-            Operation::InsertUser(MaskedUser(user)) => (Opcode::InsertUser, Some(named(user))),
+            Operation::RestoreUser(user) => {
+                (create_opcode(user.user_type()), Some(audit_identity(user)))
+            }
+            Operation::ExtractUser { id } => (
+                Opcode::ExtractUser,
+                self.user_by_id(*id).map(audit_identity),
+            ),
+            Operation::InsertUser(MaskedUser(user)) => {
+                (Opcode::InsertUser, Some(audit_identity(user)))
+            }
             Operation::SetMValue { .. } => (Opcode::SetMValue, None),
             Operation::GetToken { .. } => (Opcode::GetToken, None),
             Operation::ApproveToken { .. } => (Opcode::ApproveToken, None),
             Operation::DeleteTokens(_) => (Opcode::DeleteToken, None),
-            Operation::Key(operation) => return self.key_subject(*operation),
-            // No record of the first three is published. The others write their own.
+            Operation::Key(operation) => return self.key_audit_subject(*operation),
+            // No audit events have been published for the first three. `encrypt` and `close` write
+            // their own.
             Operation::Mtls(_)
             | Operation::Challenge
             | Operation::RegisterQuorumKey { .. }
             | Operation::Encrypt
             | Operation::Close(_) => return None,
         };
-        Some(Subject {
-            opcode,
-            about,
-            keys: None,
-        })
+        Some(AuditSubject::new(opcode, user))
     }
 
-    /// Changes the device as an authorised operation asks.
+    /// Applies an operation that has already been authorized.
     fn apply(
         &mut self,
         at: LabTime,
@@ -217,7 +226,7 @@ impl Hsm {
                 if self.needs_quorum(handle, *user_type, name) {
                     self.spend_token(handle, Service::Users);
                 }
-                if let Some(user) = self.find_mut(*user_type, name) {
+                if let Some(user) = self.user_mut(*user_type, name) {
                     user.set_password((*password).clone());
                     user.change_keys(*keys);
                 }
@@ -229,7 +238,8 @@ impl Hsm {
                 second_factor,
             } => {
                 self.spend_token(handle, Service::Users);
-                let (id, user_type) = (self.next_user_id(), created_type(*user_type));
+                let id = self.next_user_id();
+                let user_type = created_type(*user_type);
                 let mut user = User::new(id, user_type, name, Some((*password).clone()));
                 if let Some(proof) = second_factor {
                     user.change_keys(KeyChange::Register {
@@ -237,13 +247,13 @@ impl Hsm {
                         rotates_quorum: true,
                     });
                 }
-                self.add(user);
+                self.add_user(user);
             }
             Operation::DeleteUser { user_type, name } => {
                 self.spend_token(handle, Service::Users);
-                self.remove(*user_type, name);
+                self.delete_user(*user_type, name);
             }
-            Operation::RestoreUser(user) => self.take_in((*user).clone()),
+            Operation::RestoreUser(user) => self.import_user((*user).clone()),
             Operation::ExtractUser { id } => {
                 let user = self.user_by_id(*id).ok_or(HsmError::NoSuchUser)?;
                 return Ok(Reply::MaskedUser(MaskedUser(user.clone())));
@@ -251,7 +261,7 @@ impl Hsm {
             Operation::InsertUser(MaskedUser(user)) => {
                 let mut user = user.clone();
                 user.clear_failures();
-                self.take_in(user);
+                self.import_user(user);
             }
             Operation::Challenge => return Ok(Reply::Challenge(self.new_challenge(at, handle))),
             Operation::RegisterQuorumKey {
@@ -259,7 +269,7 @@ impl Hsm {
                 name,
                 proof,
             } => {
-                if let Some(user) = self.find_mut(*user_type, name) {
+                if let Some(user) = self.user_mut(*user_type, name) {
                     user.register_quorum_key(PublicKey::new(&proof.key));
                 }
             }
@@ -268,24 +278,25 @@ impl Hsm {
                 return self.new_token(at, handle, *service, None).map(Reply::Token);
             }
             Operation::ApproveToken { records, approvals } => {
-                self.approve(handle, records, approvals)
+                self.approve(handle, records, approvals);
             }
             Operation::DeleteTokens(scope) => self.delete_tokens(handle, *scope),
             Operation::Key(operation) => return self.apply_key(at, handle, *operation),
             Operation::Mtls(operation) => {
-                for cut in self.apply_mtls(handle, *operation) {
-                    self.close(at, cut, Closing::Lost);
+                for evicted in self.apply_mtls(handle, *operation) {
+                    self.close(at, evicted, Closing::Lost);
                 }
             }
             Operation::Encrypt => self.encrypt(at, handle),
-            Operation::Close(closing) => self.close(at, handle, *closing),
+            Operation::Close(reason) => self.close(at, handle, *reason),
         }
         Ok(Reply::Done)
     }
 
-    /// Logs a user in on a session, and clears the failure counter (`docs/reference/cmu.md` 7.5).
+    /// Logs a user in without checking credentials, and resets the user's failure counter
+    /// (`docs/reference/cmu.md` 7.5).
     pub(super) fn log_in(&mut self, handle: SessionHandle, user_type: UserType, name: &str) {
-        let Some(user) = self.find_mut(user_type, name) else {
+        let Some(user) = self.user_mut(user_type, name) else {
             return;
         };
         user.clear_failures();
@@ -294,18 +305,17 @@ impl Hsm {
         self.change_session(handle, |session| session.user = Some(id));
     }
 
-    /// Counts a wrong password. The counter of a locked user stays as it is.
+    /// Counts a failed login. The counter stops increasing once the user is locked out.
     fn count_failure(&mut self, user_type: UserType, name: &str) {
         let limit = self.policy.login_failures_max;
-        if let Some(user) = self
-            .find_mut(user_type, name)
-            .filter(|user| user.login_failures() <= limit)
+        if let Some(user) = self.user_mut(user_type, name)
+            && user.login_failures() <= limit
         {
             user.count_failure();
         }
     }
 
-    /// Forgets the quorum tokens and the session keys of a login: its session has ended, or has another user.
+    /// Discards a session's quorum tokens and session keys, which last only as long as the login.
     fn end_login(&mut self, handle: SessionHandle) {
         self.tokens.retain(|token| token.session() != handle);
         self.remove_session_keys(|session| session == handle);
@@ -325,64 +335,37 @@ impl Hsm {
         }
     }
 
-    fn record_outcome<T>(
-        &mut self,
-        at: LabTime,
-        handle: SessionHandle,
-        subject: Subject,
-        outcome: &Result<T, HsmError>,
-    ) {
-        if let Some(response) = AuditResponse::to_outcome(outcome) {
-            self.record(at, handle, subject, response);
-        }
-    }
-
+    /// Appends an event to the audit log, truncating the user name to [`NAME_MAX`] characters.
     pub(super) fn record(
         &mut self,
         at: LabTime,
         session: SessionHandle,
-        subject: Subject,
+        subject: AuditSubject,
         response: AuditResponse,
     ) {
-        let (sequence, reboot_counter) = (self.log.len() as u64, self.reboot_counter);
-        let Subject {
-            opcode,
-            about,
-            keys,
-        } = subject;
-        let about =
-            about.map(|(name, user_type)| (name.chars().take(NAME_MAX).collect(), user_type));
+        let user = subject
+            .user
+            .map(|(name, user_type)| (name.chars().take(NAME_MAX).collect(), user_type));
         self.log.push(AuditEvent {
             at,
-            sequence,
-            reboot_counter,
-            opcode,
+            sequence: self.log.len() as u64,
+            reboot_counter: self.reboot_counter,
+            opcode: subject.opcode,
             session,
             response,
-            about,
-            keys,
+            about: user,
+            keys: subject.keys,
         });
     }
 }
 
-/// Returns true for a login that counts as a failure, and that the log calls one: with a wrong password, or with a
-/// wrong second factor (`docs/reference/README.md`, "Words and checks").
-fn is_failed_login(operation: &Operation, outcome: &Result<Reply, HsmError>) -> bool {
-    matches!(
-        (operation, outcome),
-        (
-            Operation::Login { .. },
-            Err(HsmError::LoginFailure | HsmError::BadAuthenticationData)
-        )
-    )
-}
-
-/// Returns name and type of a user, as the log has them.
-pub(super) fn named(user: &User) -> (String, UserType) {
+/// Returns the name and type that identify `user` in an audit event.
+pub(super) fn audit_identity(user: &User) -> (String, UserType) {
     (user.name().to_owned(), user.user_type())
 }
 
-/// Returns the type that a new user gets: a PCO is created as a CO (`docs/reference/cmu.md` 9.10).
+/// Maps a requested user type to the one that's created. A PCO is created as a CO
+/// (`docs/reference/cmu.md` 9.10).
 fn created_type(user_type: UserType) -> UserType {
     if user_type == UserType::Pco {
         UserType::Co
@@ -391,17 +374,17 @@ fn created_type(user_type: UserType) -> UserType {
     }
 }
 
-/// Returns the name of a user's creation in the log (`docs/reference/cmu.md` 9.10).
-const fn creation(user_type: UserType) -> Opcode {
+/// Returns the opcode that's logged when this type of user is created
+/// (`docs/reference/cmu.md` 9.10).
+const fn create_opcode(user_type: UserType) -> Opcode {
     match user_type {
         UserType::Cu => Opcode::CreateUser,
         _ => Opcode::CreateOfficer,
     }
 }
 
-/// Returns the name of a session's end in the log.
-const fn ending(closing: Closing) -> Opcode {
-    match closing {
+const fn close_opcode(reason: Closing) -> Opcode {
+    match reason {
         Closing::Quit => Opcode::CloseSession,
         Closing::Lost => Opcode::AppFinalize,
     }
@@ -421,7 +404,7 @@ mod tests {
         Secret::new(&Salt::from_seed(1), text)
     }
 
-    fn device() -> (Hsm, SessionHandle) {
+    fn hsm_with_session() -> (Hsm, SessionHandle) {
         let officer = (UserType::Preco, "admin", secret("password"));
         let mut hsm = Hsm::initialized("hsm-udw0tkfg1ab", Policy::default(), officer);
         let handle = open(&mut hsm, 1);
@@ -446,7 +429,7 @@ mod tests {
         hsm.perform(LabTime::default(), handle, &operation)
     }
 
-    fn change(
+    fn change_password(
         hsm: &mut Hsm,
         handle: SessionHandle,
         name: &str,
@@ -463,8 +446,8 @@ mod tests {
     }
 
     #[test]
-    fn the_sixth_wrong_password_locks_and_the_counter_stops_there() {
-        let (mut hsm, handle) = device();
+    fn sixth_failed_login_locks_user_and_stops_counter() {
+        let (mut hsm, handle) = hsm_with_session();
         for failures in 1..=6 {
             assert_eq!(
                 login(&mut hsm, handle, "wrong"),
@@ -481,8 +464,8 @@ mod tests {
     }
 
     #[test]
-    fn a_right_password_after_five_failures_clears_the_counter() {
-        let (mut hsm, handle) = device();
+    fn successful_login_resets_failure_counter() {
+        let (mut hsm, handle) = hsm_with_session();
         for _ in 0..5 {
             login(&mut hsm, handle, "wrong").unwrap_err();
         }
@@ -491,10 +474,11 @@ mod tests {
     }
 
     #[test]
-    fn a_preco_that_changes_its_password_becomes_a_co_and_stays_logged_in() {
-        let (mut hsm, handle) = device();
+    fn preco_becomes_co_and_stays_logged_in_after_password_change() {
+        let (mut hsm, handle) = hsm_with_session();
         login(&mut hsm, handle, "password").unwrap();
-        change(&mut hsm, handle, "admin", "officer1").unwrap();
+        change_password(&mut hsm, handle, "admin", "officer1").unwrap();
+
         let officer = hsm.logged_in(handle).unwrap();
         assert_eq!((officer.id(), officer.user_type()), (1, UserType::Co));
         let last = hsm.audit_log().last().unwrap();
@@ -502,57 +486,63 @@ mod tests {
     }
 
     #[test]
-    fn only_officers_change_other_passwords_and_never_that_of_a_logged_in_user() {
-        let (mut hsm, _) = device();
-        let officer = Rc::new(User::new(1, UserType::Co, "admin", Some(secret("co12345"))));
-        Rc::make_mut(&mut hsm.users)[0] = officer;
-        hsm.add(User::new(3, UserType::Cu, "bob", Some(secret("bob1234"))));
-        let [officer, user] = [1, 2].map(|client| open(&mut hsm, client));
-        let mut act =
-            |handle, operation: Operation| hsm.perform(LabTime::default(), handle, &operation);
-        let (co12345, bob1234, fresh) =
-            (&secret("co12345"), &secret("bob1234"), &secret("fresh-one"));
-        let (co, cu) = (UserType::Co, UserType::Cu);
-        act(
-            officer,
-            Operation::Login {
-                user_type: co,
-                name: "admin",
-                password: co12345,
-                second_factor: None,
-            },
+    fn changing_another_users_password_requires_officer_and_logged_out_target() {
+        let (mut hsm, _) = hsm_with_session();
+        let admin_password = secret("co12345");
+        let bob_password = secret("bob1234");
+        let admin = User::new(1, UserType::Co, "admin", Some(admin_password.clone()));
+        Rc::make_mut(&mut hsm.users)[0] = Rc::new(admin);
+        hsm.add_user(User::new(
+            3,
+            UserType::Cu,
+            "bob",
+            Some(bob_password.clone()),
+        ));
+
+        let admin_session = open(&mut hsm, 1);
+        let bob_session = open(&mut hsm, 2);
+        let mut perform =
+            |handle, operation: &Operation| hsm.perform(LabTime::default(), handle, operation);
+        let log_in = |user_type, name, password| Operation::Login {
+            user_type,
+            name,
+            password,
+            second_factor: None,
+        };
+        perform(
+            admin_session,
+            &log_in(UserType::Co, "admin", &admin_password),
         )
         .unwrap();
-        act(
-            user,
-            Operation::Login {
-                user_type: cu,
-                name: "bob",
-                password: bob1234,
-                second_factor: None,
-            },
-        )
-        .unwrap();
+        perform(bob_session, &log_in(UserType::Cu, "bob", &bob_password)).unwrap();
+
+        let new_password = secret("fresh-one");
         let change = |user_type, name| Operation::ChangePassword {
             user_type,
             name,
-            password: fresh,
+            password: &new_password,
             keys: KeyChange::EndTwoFactor,
         };
-        assert_eq!(act(user, change(co, "admin")), Err(HsmError::NotPermitted));
-        assert_eq!(act(officer, change(cu, "bob")), Err(HsmError::UserBusy));
+        let change_admin = change(UserType::Co, "admin");
+        let change_bob = change(UserType::Cu, "bob");
         assert_eq!(
-            act(user, change(cu, "bob")),
-            Ok(Reply::Done),
-            "the own password, while logged in"
+            perform(bob_session, &change_admin),
+            Err(HsmError::NotPermitted)
         );
-        act(user, Operation::Logout).unwrap();
-        assert_eq!(act(officer, change(cu, "bob")), Ok(Reply::Done));
+        assert_eq!(perform(admin_session, &change_bob), Err(HsmError::UserBusy));
+        assert_eq!(
+            perform(bob_session, &change_bob),
+            Ok(Reply::Done),
+            "logged-in users should be able to change their own password"
+        );
+
+        perform(bob_session, &Operation::Logout).unwrap();
+        assert_eq!(perform(admin_session, &change_bob), Ok(Reply::Done));
     }
 
     #[test]
-    fn passwords_outside_7_to_32_characters_are_refused() {
-        let (mut hsm, handle) = device();
+    fn rejects_password_outside_7_to_32_characters() {
+        let (mut hsm, handle) = hsm_with_session();
         login(&mut hsm, handle, "password").unwrap();
         for (length, outcome) in [
             (6, Err(HsmError::PasswordLength)),
@@ -560,7 +550,7 @@ mod tests {
             (7, Ok(Reply::Done)),
         ] {
             assert_eq!(
-                change(&mut hsm, handle, "admin", &"x".repeat(length)),
+                change_password(&mut hsm, handle, "admin", &"x".repeat(length)),
                 outcome,
                 "{length}"
             );
@@ -568,8 +558,8 @@ mod tests {
     }
 
     #[test]
-    fn a_closed_session_refuses_operations_and_is_recorded_only_if_a_user_was_logged_in() {
-        let (mut hsm, handle) = device();
+    fn closing_session_blocks_operations_and_is_logged_only_with_user() {
+        let (mut hsm, handle) = hsm_with_session();
         let before = hsm.audit_log().len();
         hsm.perform(LabTime::default(), handle, &Operation::Close(Closing::Quit))
             .unwrap();

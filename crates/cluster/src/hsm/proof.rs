@@ -1,4 +1,7 @@
-//! A signature that was checked, as a tool shows it to a device.
+//! Signature verification results, for quorum and two-factor authentication.
+//!
+//! Cryptography runs in jobs, outside the HSM model. A tool verifies a signature with
+//! [`Proof::job`] and passes the outcome to the HSM as a [`Proof`].
 
 use base64::{Engine, prelude::BASE64_STANDARD};
 use dojo_base::{
@@ -8,42 +11,48 @@ use dojo_base::{
 };
 use serde::{Deserialize, Serialize};
 
-/// The bits of the only keys that an HSM registers (`docs/reference/hsm-model.md` 7.3 and 8).
+use super::PublicKey;
+
+/// The only RSA key size that an HSM registers (`docs/reference/hsm-model.md` 7.3 and 8).
 const KEY_BITS: u32 = 2_048;
 
-/// A signature over a digest, and whether it is that of a key. The device decides what follows: it compares the key and
-/// the digest with its own.
+/// The result of verifying a signature against a particular key and digest.
+///
+/// A valid proof isn't enough on its own. The HSM also checks that the key and digest are the ones
+/// that it expects.
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
 pub struct Proof {
-    /// The public key: the text of its file.
+    /// The public key that the signature was checked against, exactly as it appears in its file.
     pub key: String,
-    /// The SHA-256 digest that was signed.
+    /// The SHA-256 digest that the signature is supposed to cover.
     pub digest: Bytes,
-    /// How the signature was found.
+    /// Whether the signature matched `key` and `digest`.
     pub verdict: SignatureVerdict,
 }
 
-/// How a signature was found.
+/// The outcome of verifying a signature.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, Serialize, Deserialize)]
 #[serde(rename_all = "kebab-case")]
 pub enum SignatureVerdict {
-    /// It is the key's signature over the digest.
+    /// The digest was signed with the matching private key.
     Valid,
-    /// It is another one, or none.
+    /// The signature is malformed, or doesn't match the key and digest.
     Invalid,
-    /// The text is no public key that an HSM takes: RSA with 2,048 bits.
+    /// The public key is unreadable or isn't 2048-bit RSA, the only kind that an HSM accepts.
     BadKey,
 }
 
 impl Proof {
-    /// Reads a signature, or what was signed, from base64. What is none counts as empty, and no signature is empty.
-    pub fn decoded(letters: &str) -> Vec<u8> {
+    /// Decodes a Base64 signature or digest, ignoring whitespace.
+    ///
+    /// Invalid input decodes to an empty vector, which never passes verification.
+    pub fn decoded(encoded: &str) -> Vec<u8> {
         BASE64_STANDARD
-            .decode(letters.split_whitespace().collect::<String>())
+            .decode(encoded.split_whitespace().collect::<String>())
             .unwrap_or_default()
     }
 
-    /// Returns the job that checks a signature.
+    /// Creates the job that verifies `signature`. Pass the job's output to [`Self::new`].
     pub fn job(key: &str, digest: Vec<u8>, signature: Vec<u8>) -> Job {
         Job::Verify {
             key: Bytes(key.as_bytes().to_vec()),
@@ -52,9 +61,10 @@ impl Proof {
         }
     }
 
-    /// Explains why an HSM won't register the public key in a file. `answer` is the output of [`Self::job`] for it.
-    pub fn explain_key(path: &str, file: &[u8], answer: &JobOutput) -> Option<String> {
-        let found = match answer {
+    /// Explains why an HSM won't register the public key in `file`, or returns `None` if the key is
+    /// acceptable. `output` is the result of running [`Self::job`] with that key.
+    pub fn explain_key(path: &str, file: &[u8], output: &JobOutput) -> Option<String> {
+        let problem = match output {
             JobOutput::Verified {
                 kind: KeyKind::Rsa(KEY_BITS),
                 ..
@@ -70,13 +80,13 @@ impl Proof {
             },
         };
         Some(format!(
-            "{path} {found}. The HSM only accepts {KEY_BITS}-bit RSA keys for signing tokens."
+            "{path} {problem}. The HSM only accepts {KEY_BITS}-bit RSA keys for signing tokens."
         ))
     }
 
-    /// Returns what the answer to that job proves.
-    pub fn new(key: &str, digest: Vec<u8>, answer: &JobOutput) -> Self {
-        let verdict = match answer {
+    /// Creates a proof from the output of [`Self::job`] for the same `key` and `digest`.
+    pub fn new(key: &str, digest: Vec<u8>, output: &JobOutput) -> Self {
+        let verdict = match output {
             JobOutput::Verified {
                 kind: KeyKind::Rsa(KEY_BITS),
                 is_valid: true,
@@ -93,6 +103,11 @@ impl Proof {
             verdict,
         }
     }
+
+    /// Returns `true` if the signature was checked against `key`, whatever the verdict.
+    pub(super) fn uses_key(&self, key: &PublicKey) -> bool {
+        key.pem() == Some(&self.key)
+    }
 }
 
 #[cfg(test)]
@@ -100,13 +115,13 @@ mod tests {
     use super::*;
 
     #[test]
-    fn an_ec_key_is_none_for_an_hsm() {
-        let answer = JobOutput::Verified {
+    fn rejects_ec_key() {
+        let output = JobOutput::Verified {
             kind: KeyKind::P256,
             is_valid: true,
         };
         assert_eq!(
-            Proof::new("key", vec![3; 32], &answer).verdict,
+            Proof::new("key", vec![3; 32], &output).verdict,
             SignatureVerdict::BadKey
         );
     }

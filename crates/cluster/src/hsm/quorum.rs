@@ -1,46 +1,52 @@
-//! Quorum authentication: how many officers must approve an operation, and the tokens that they approve
-//! (`docs/reference/hsm-model.md` 7), and the challenges of two-factor authentication (8).
+//! Quorum (M of N) authentication (`docs/reference/hsm-model.md` 7).
+//!
+//! Each [`Service`] has an M value, which is the number of approvals that its operations require.
+//! To perform one, a user requests a [`Token`], collects an [`Approval`] from each approver, and
+//! submits them. The operation then spends the token.
 
 use dojo_base::{bytes::Bytes, clock::LabTime, saved};
 use serde::{Deserialize, Serialize};
 use sha2::{Digest, Sha256};
 
-use super::{DeviceKind, Hsm, HsmError, Key, PublicKey, SessionHandle, User, UserType};
+use super::{DeviceKind, Hsm, HsmError, Key, SessionHandle, User, UserType};
 use crate::hsm::{Proof, proof::SignatureVerdict};
 
-/// Tokens that a device holds at most (`docs/reference/hsm-model.md` 11).
+/// The maximum number of quorum tokens on one HSM (`docs/reference/hsm-model.md` 11).
 pub const TOKENS_MAX: usize = 1_024;
 
-/// Seconds for which a token is valid.
+/// How long after it's issued a quorum token expires, in seconds.
 pub const VALIDITY: u64 = 600;
 
-/// Bytes of the record of a token (`docs/reference/cloudhsm-cli.md` 8.2).
+/// The length of a token's record, in bytes (`docs/reference/cloudhsm-cli.md` 8.2).
 pub const RECORD_LENGTH: usize = 80;
 
-/// The fewest and the most officers that a quorum can have.
-const M_VALUES: std::ops::RangeInclusive<u32> = 2..=8;
+/// The smallest M value that turns quorum authentication on.
+const QUORUM_MIN: u32 = 2;
 
-/// The operations that a quorum approves (`docs/reference/hsm-model.md` 7.1).
+/// The M values that a service can be set to.
+const M_VALUES: std::ops::RangeInclusive<u32> = QUORUM_MIN..=8;
+
+/// A group of operations that can require quorum approval (`docs/reference/hsm-model.md` 7.1).
 #[derive(Clone, Copy, Debug, PartialEq, Eq, Serialize, Deserialize)]
 #[serde(rename_all = "kebab-case")]
 pub enum Service {
-    /// Users: create and delete them, set the password of another one.
+    /// Creating users, deleting them, and changing another user's password.
     Users,
-    /// The m values.
+    /// Changing the number of approvals that a service requires.
     Quorum,
-    /// Mutual TLS, on `hsm2m.medium`.
+    /// Changing the mutual TLS settings. Only `hsm2m.medium` has this service.
     Cluster,
-    /// Signatures with one key.
+    /// Signing with a particular key.
     KeyUsage,
-    /// Wrapping, unwrapping, shares and attributes of one key.
+    /// Wrapping, unwrapping, sharing, or changing the attributes of a particular key.
     KeyManagement,
 }
 
 impl Service {
-    /// The services that have an m value on every device.
+    /// The services that have an M value on every type of HSM.
     pub const ALL: [Self; 2] = [Self::Users, Self::Quorum];
 
-    /// Returns its number on the device.
+    /// Returns the number that identifies the service in CMU commands and token records.
     pub const fn number(self) -> u16 {
         match self {
             Self::Users => 3,
@@ -51,7 +57,7 @@ impl Service {
         }
     }
 
-    /// Finds one of [`Service::ALL`] by its number.
+    /// Looks up a service by number. Only the services in [`Service::ALL`] are recognized.
     pub fn find(number: u32) -> Option<Self> {
         Self::ALL
             .into_iter()
@@ -59,12 +65,12 @@ impl Service {
     }
 }
 
-/// The number of approvals that each service needs. 1 means that it needs none.
+/// The number of approvals that each service requires. A value of 1 means that quorum is off.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, Serialize, Deserialize)]
 pub(super) struct MValues {
     users: u32,
     quorum: u32,
-    /// 0 until it is set.
+    /// Stays 0 until it's set, so that it's omitted from saved data. `get` treats 0 as 1.
     #[serde(default, skip_serializing_if = "saved::is_default")]
     cluster: u32,
 }
@@ -80,7 +86,7 @@ impl Default for MValues {
 }
 
 impl MValues {
-    /// Returns true for the values of a device without a quorum, which are not saved.
+    /// Returns `true` if no quorum has been set, in which case the values aren't saved.
     pub fn is_default(&self) -> bool {
         *self == Self::default()
     }
@@ -104,8 +110,9 @@ impl MValues {
     }
 }
 
-/// A token: the right to one operation, once enough officers have approved it. It belongs to the session that asked for
-/// it.
+/// A quorum token, which authorizes one operation once it has enough approvals.
+///
+/// Only the session that requested a token can use it.
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
 pub struct Token {
     id: u32,
@@ -120,73 +127,76 @@ pub struct Token {
 }
 
 impl Token {
-    /// Returns its number on the device.
+    /// Returns the token's ID, which is unique only within one HSM.
     pub fn id(&self) -> u32 {
         self.id
     }
 
-    /// Returns what it is for.
+    /// Returns the group of operations that the token can be spent on.
     pub fn service(&self) -> Service {
         self.service
     }
 
-    /// Returns the handle of the key that it is for.
+    /// Returns the handle of the key that the token applies to, or `None` if it isn't for a key.
     pub fn key(&self) -> Option<u32> {
         self.key
     }
 
-    /// Returns the id of the user who asked for it.
+    /// Returns the ID of the user who requested the token.
     pub fn user(&self) -> u32 {
         self.user
     }
 
-    /// Returns the session that it belongs to.
+    /// Returns the session that requested the token, which is the only one that can use it.
     pub fn session(&self) -> SessionHandle {
         self.session
     }
 
-    /// Returns the names of the officers who have approved it.
+    /// Returns the names of the users who approved the token. It's empty until approval succeeds.
     pub fn approvers(&self) -> &[String] {
         &self.approvers
     }
 
-    /// Returns the 80 bytes by which tools name it (`docs/reference/cloudhsm-cli.md` 8.2).
+    /// Returns the 80-byte record that identifies the token to tools
+    /// (`docs/reference/cloudhsm-cli.md` 8.2).
     pub fn record(&self) -> &[u8] {
         &self.record.0
     }
 
-    /// Returns the seconds for which it is still valid. A token without any left works until the device needs its
-    /// place.
+    /// Returns the number of seconds until the token expires, or 0 if it already has.
+    ///
+    /// An expired token keeps working until the HSM evicts it to make room for a new one.
     pub fn seconds_left(&self, now: LabTime) -> u64 {
         let age = now.micros().saturating_sub(self.issued.micros()) / 1_000_000;
         VALIDITY.saturating_sub(age)
     }
 }
 
-/// The approval of one officer.
+/// One user's signed approval of a quorum token.
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub struct Approval {
-    /// The officer's type.
+    /// The approver's type: CO for an administrative service, or CU for a key's token.
     pub user_type: UserType,
-    /// The officer's name.
+    /// The approver's user name, which is case-insensitive.
     pub name: String,
-    /// The signature over the records of the token on all devices.
+    /// The approver's signature over the token's records from all of the HSMs.
     pub proof: Proof,
 }
 
-/// Which tokens are deleted.
+/// Selects the quorum tokens to delete.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub enum TokenScope {
-    /// The one with this number.
+    /// The token with this ID.
     One(u32),
-    /// Those of the user who is logged in.
+    /// The tokens that the logged-in user requested.
     Own,
-    /// All of them.
+    /// Every token on the HSM, no matter who requested it.
     All,
 }
 
 impl Key {
-    /// Returns the number of approvals that it needs for a service.
+    /// Returns the number of approvals that this key requires for `service`. A value below 2 means
+    /// that none are required.
     pub fn approvals(&self, service: Service) -> u32 {
         match service {
             Service::KeyUsage => self.quorum.usage,
@@ -197,7 +207,7 @@ impl Key {
 }
 
 impl Hsm {
-    /// Returns the services that have an m value.
+    /// Returns the services that have an M value on this type of HSM.
     pub fn services(&self) -> &'static [Service] {
         match self.policy.kind {
             DeviceKind::Hsm1 => &Service::ALL,
@@ -207,25 +217,24 @@ impl Hsm {
         }
     }
 
-    /// Returns the number of approvals that a token needs.
+    /// Returns the number of approvals that `token` requires, based on its key if it has one and on
+    /// its service otherwise.
     pub fn approvals_for(&self, token: &Token) -> u32 {
-        token
-            .key
-            .and_then(|key| self.key(key))
-            .map_or(self.m_value(token.service), |key| {
-                key.approvals(token.service)
-            })
+        match token.key.and_then(|handle| self.key(handle)) {
+            Some(key) => key.approvals(token.service),
+            None => self.m_value(token.service),
+        }
     }
 
-    /// Refuses an operation with a key that a quorum must approve and has not.
+    /// Checks that the session has an approved token for `key`, if the key requires one.
     pub(super) fn check_key_quorum(
         &self,
         handle: SessionHandle,
         key: &Key,
         service: Service,
     ) -> Result<(), HsmError> {
-        let is_approved =
-            key.approvals(service) < 2 || self.key_token(handle, key.handle, service).is_some();
+        let is_approved = key.approvals(service) < QUORUM_MIN
+            || self.find_key_token(handle, key.handle, service).is_some();
         if is_approved {
             Ok(())
         } else {
@@ -233,75 +242,78 @@ impl Hsm {
         }
     }
 
-    /// Uses up the token with which a quorum has approved an operation with a key.
+    /// Spends the session's approved token for `key`, if it has one.
     pub(super) fn spend_key_token(&mut self, handle: SessionHandle, key: u32, service: Service) {
-        if let Some(index) = self.key_token(handle, key, service) {
+        if let Some(index) = self.find_key_token(handle, key, service) {
             self.tokens.remove(index);
         }
     }
 
-    /// Returns the place of an approved token of this session for a key.
-    fn key_token(&self, handle: SessionHandle, key: u32, service: Service) -> Option<usize> {
-        let is_meant = |token: &Token| {
-            (token.session, token.key, token.service) == (handle, Some(key), service)
-        };
-        self.tokens
-            .iter()
-            .position(|token| is_meant(token) && !token.approvers.is_empty())
+    /// Returns the index of the session's approved token for `key` and `service`.
+    fn find_key_token(&self, handle: SessionHandle, key: u32, service: Service) -> Option<usize> {
+        self.tokens.iter().position(|token| {
+            token.session == handle
+                && token.key == Some(key)
+                && token.service == service
+                && !token.approvers.is_empty()
+        })
     }
 
-    /// Returns the number of approvals that a service needs; 1 where it needs none.
+    /// Returns the number of approvals that `service` requires, or 1 if quorum is off for it.
     pub fn m_value(&self, service: Service) -> u32 {
         self.m_values.get(service)
     }
 
-    /// Returns the tokens, the oldest first.
+    /// Returns the unspent quorum tokens from all sessions, oldest first.
     pub fn tokens(&self) -> &[Token] {
         &self.tokens
     }
 
-    /// Returns the number of the device in its cluster, which tools print as `Node`.
+    /// Returns the HSM's number within its cluster, which tools print as `Node`.
     pub fn node_id(&self) -> u32 {
         self.node_id
     }
 
-    /// Refuses an operation that a quorum must approve and has not.
+    /// Checks that the session has an approved token for `service`, if the service requires one.
     pub(super) fn check_quorum(
         &self,
         handle: SessionHandle,
         service: Service,
     ) -> Result<(), HsmError> {
-        let m = self.m_value(service);
-        if m < 2 || self.approved_token(handle, service, m).is_some() {
+        let required = self.m_value(service);
+        if required < QUORUM_MIN
+            || self
+                .find_approved_token(handle, service, required)
+                .is_some()
+        {
             Ok(())
         } else {
             Err(HsmError::QuorumMissing)
         }
     }
 
-    /// Uses up the token with which a quorum has approved an operation. Where none is needed, there is none.
+    /// Spends the session's approved token for `service`, if it has one.
     pub(super) fn spend_token(&mut self, handle: SessionHandle, service: Service) {
-        if let Some(index) = self.approved_token(handle, service, self.m_value(service)) {
+        if let Some(index) = self.find_approved_token(handle, service, self.m_value(service)) {
             self.tokens.remove(index);
         }
     }
 
-    /// Returns the place of a token of this session that enough officers have approved.
-    fn approved_token(
+    /// Returns the index of the session's first token for `service` with at least `approvals`.
+    fn find_approved_token(
         &self,
         handle: SessionHandle,
         service: Service,
         approvals: u32,
     ) -> Option<usize> {
-        let is_approved = |token: &Token| {
+        self.tokens.iter().position(|token| {
             token.session == handle
                 && token.service == service
                 && token.approvers.len() >= approvals as usize
-        };
-        self.tokens.iter().position(is_approved)
+        })
     }
 
-    /// Decides about a new m value (`docs/reference/hsm-model.md` 7.2).
+    /// Checks a request to change a service's M value (`docs/reference/hsm-model.md` 7.2).
     pub(super) fn check_m_value(
         &self,
         handle: SessionHandle,
@@ -319,41 +331,37 @@ impl Hsm {
         if !self.services().contains(&service) {
             return Err(HsmError::BadService);
         }
-        match self.approvals_for_change(service) {
-            0 => Ok(()),
-            approvals
-                if self
-                    .approved_token(handle, Service::Quorum, approvals)
-                    .is_some() =>
-            {
-                Ok(())
-            }
-            _ => Err(HsmError::QuorumMissing),
+
+        let required = self.approvals_for_change(service);
+        if required > 0
+            && self
+                .find_approved_token(handle, Service::Quorum, required)
+                .is_none()
+        {
+            return Err(HsmError::QuorumMissing);
         }
+        Ok(())
     }
 
-    /// Returns the number of approvals that a change of an m value needs; 0 for one that needs no token.
+    /// Returns how many approvals it takes to change a service's M value, or 0 if no token is
+    /// needed. Both the service's own quorum and the one that protects M values must be met.
     fn approvals_for_change(&self, service: Service) -> u32 {
-        let (guard, present) = (self.m_value(Service::Quorum), self.m_value(service));
-        if guard < 2 && present < 2 {
-            0
-        } else {
-            guard.max(present)
-        }
+        let required = self.m_value(Service::Quorum).max(self.m_value(service));
+        if required < QUORUM_MIN { 0 } else { required }
     }
 
     pub(super) fn set_m_value(&mut self, handle: SessionHandle, service: Service, value: u32) {
         if let Some(index) =
-            self.approved_token(handle, Service::Quorum, self.approvals_for_change(service))
+            self.find_approved_token(handle, Service::Quorum, self.approvals_for_change(service))
         {
             self.tokens.remove(index);
         }
         self.m_values.set(service, value);
     }
 
-    /// Refuses a token that nobody needs, and one for which there is no room.
+    /// Checks that quorum is on for `service` and that the HSM has room for another token.
     pub(super) fn check_new_token(&self, at: LabTime, service: Service) -> Result<(), HsmError> {
-        if self.m_value(service) < 2 {
+        if self.m_value(service) < QUORUM_MIN {
             return Err(HsmError::QuorumNotEnabled);
         }
         self.check_room_for_token(at)
@@ -367,7 +375,7 @@ impl Hsm {
         Err(HsmError::TooManyTokens)
     }
 
-    /// Adds a token of the user who is logged in. An expired one makes room for it where the device is full.
+    /// Issues a token to the logged-in user. If the HSM is full, an expired token is evicted.
     pub(super) fn new_token(
         &mut self,
         at: LabTime,
@@ -376,11 +384,10 @@ impl Hsm {
         key: Option<u32>,
     ) -> Result<Token, HsmError> {
         let user = self.logged_in(handle).ok_or(HsmError::NotLoggedIn)?;
-        let (id, user, name) = (
-            self.last_token.saturating_add(1),
-            user.id(),
-            user.name().to_owned(),
-        );
+        let user_id = user.id();
+        let user_name = user.name().to_owned();
+        let id = self.last_token.saturating_add(1);
+
         if self.tokens.len() >= TOKENS_MAX
             && let Some(index) = self
                 .tokens
@@ -389,19 +396,22 @@ impl Hsm {
         {
             self.tokens.remove(index);
         }
-        let mut record = Bytes(self.record_of(at, handle, service.number(), id, &name));
-        // `docs/reference/cloudhsm-cli-keys.md` 7.3.
+
+        let mut record = self.build_record(at, handle, service.number(), id, &user_name);
+        // The record for a key's token starts with 2 instead of 1, and includes the key handle
+        // (`docs/reference/cloudhsm-cli-keys.md` 7.3).
         if let Some(key) = key {
-            record.0[1] = 2;
-            record.0[12..16].copy_from_slice(&key.to_be_bytes());
+            record[1] = 2;
+            record[12..16].copy_from_slice(&key.to_be_bytes());
         }
+
         let token = Token {
             id,
             service,
-            user,
+            user: user_id,
             session: handle,
             issued: at,
-            record,
+            record: Bytes(record),
             approvers: Vec::new(),
             key,
         };
@@ -410,8 +420,9 @@ impl Hsm {
         Ok(token)
     }
 
-    /// Returns a record in the published form: 80 bytes, big-endian, with bytes that no other record has.
-    fn record_of(
+    /// Builds the 80-byte, big-endian record for a token or a two-factor challenge
+    /// (`docs/reference/cloudhsm-cli.md` 8.2).
+    pub(super) fn build_record(
         &self,
         at: LabTime,
         handle: SessionHandle,
@@ -419,62 +430,65 @@ impl Hsm {
         id: u32,
         user: &str,
     ) -> Vec<u8> {
+        let nonce_seed = format!("{} {handle} {service} {id} {}", self.id, at.micros());
+        let padded_name = user.bytes().chain(std::iter::repeat(0)).take(32);
+        let unix_seconds = at.unix_micros() / 1_000_000;
+
         let mut record = Vec::with_capacity(RECORD_LENGTH);
-        record.extend(1_u16.to_be_bytes());
+        record.extend(1_u16.to_be_bytes()); // Version
         record.extend(service.to_be_bytes());
         record.extend(id.to_be_bytes());
-        record.extend([0; 8]);
-        let own = format!("{} {handle} {service} {id} {}", self.id, at.micros());
-        record.extend(&Sha256::digest(own)[..16]);
-        record.extend(
-            user.as_bytes()
-                .iter()
-                .copied()
-                .chain(std::iter::repeat(0))
-                .take(32),
-        );
-        record.extend((at.unix_micros() / 1_000_000).to_be_bytes());
+        record.extend([0; 8]); // Key handle
+        record.extend(&Sha256::digest(nonce_seed)[..16]);
+        record.extend(padded_name);
+        record.extend(unix_seconds.to_be_bytes());
         record.extend([0; 8]);
         record
     }
 
-    /// Decides about the approvals for a token of this session. `records` holds its record on every device.
+    /// Checks the approvals for one of the session's tokens. `records` is the concatenation of the
+    /// token's records from all of the HSMs.
     pub(super) fn check_approvals(
         &self,
         handle: SessionHandle,
         records: &[u8],
         approvals: &[Approval],
     ) -> Result<(), HsmError> {
-        let token = &self.tokens[self
-            .token_in(handle, records)
-            .ok_or(HsmError::NoSuchToken)?];
+        let token_index = self
+            .find_token_by_record(handle, records)
+            .ok_or(HsmError::NoSuchToken)?;
+        let token = &self.tokens[token_index];
         let digest = Sha256::digest(records);
-        for (
-            index,
-            Approval {
-                user_type,
-                name,
-                proof,
-            },
-        ) in approvals.iter().enumerate()
-        {
-            let approver = self.user(*user_type, name).ok_or(HsmError::NoSuchUser)?;
-            let is_same = |other: &Approval| approver.is(other.user_type, &other.name);
-            if approvals[..index].iter().any(is_same) {
+
+        for (index, approval) in approvals.iter().enumerate() {
+            let approver = self
+                .user(approval.user_type, &approval.name)
+                .ok_or(HsmError::NoSuchUser)?;
+            let is_duplicate = approvals[..index]
+                .iter()
+                .any(|earlier| approver.is(earlier.user_type, &earlier.name));
+            if is_duplicate {
                 return Err(HsmError::InvalidInput);
             }
+
             let may_approve = match token.key {
                 Some(key) => self.key(key).is_some_and(|key| key.serves(approver)),
                 None => approver.user_type().is_officer(),
             };
-            let key = approver.quorum_key().filter(|_| may_approve);
-            if !is_key(key.ok_or(HsmError::NoSuchUser)?, proof) {
-                return Err(HsmError::BadSignature);
+            if !may_approve {
+                return Err(HsmError::NoSuchUser);
             }
-            if proof.verdict != SignatureVerdict::Valid || proof.digest.0 != digest[..] {
+
+            let quorum_key = approver.quorum_key().ok_or(HsmError::NoSuchUser)?;
+            let proof = &approval.proof;
+            if !proof.uses_key(quorum_key)
+                || proof.verdict != SignatureVerdict::Valid
+                || proof.digest.0 != digest[..]
+            {
                 return Err(HsmError::BadSignature);
             }
         }
+
         if approvals.len() < self.approvals_for(token) as usize {
             Err(HsmError::QuorumMissing)
         } else {
@@ -488,29 +502,30 @@ impl Hsm {
         records: &[u8],
         approvals: &[Approval],
     ) {
-        let names = |approval: &Approval| {
-            self.user(approval.user_type, &approval.name)
-                .map_or(approval.name.clone(), |user| user.name().to_owned())
-        };
-        let names = approvals.iter().map(names).collect();
-        if let Some(index) = self.token_in(handle, records) {
+        let names = approvals
+            .iter()
+            .map(|approval| {
+                self.user(approval.user_type, &approval.name)
+                    .map_or(approval.name.as_str(), User::name)
+                    .to_owned()
+            })
+            .collect();
+        if let Some(index) = self.find_token_by_record(handle, records) {
             self.tokens[index].approvers = names;
         }
     }
 
-    /// Returns the place of the token of this session whose record is among these.
-    fn token_in(&self, handle: SessionHandle, records: &[u8]) -> Option<usize> {
-        let is_among = |token: &Token| {
-            records
-                .chunks(RECORD_LENGTH)
-                .any(|record| record == token.record())
-        };
-        self.tokens
-            .iter()
-            .position(|token| token.session == handle && is_among(token))
+    /// Returns the index of the session's token whose record appears in `records`.
+    fn find_token_by_record(&self, handle: SessionHandle, records: &[u8]) -> Option<usize> {
+        self.tokens.iter().position(|token| {
+            token.session == handle
+                && records
+                    .chunks(RECORD_LENGTH)
+                    .any(|record| record == token.record())
+        })
     }
 
-    /// Returns true if such a token is there.
+    /// Returns `false` only if `scope` names a specific token that doesn't exist.
     pub(super) fn has_token(&self, scope: TokenScope) -> bool {
         match scope {
             TokenScope::One(id) => self.tokens.iter().any(|token| token.id == id),
@@ -527,63 +542,9 @@ impl Hsm {
         });
     }
 
-    /// Removes the tokens that are no longer valid, as a device does when it needs their place.
+    /// Removes all expired tokens, simulating the eviction that happens when an HSM runs out of
+    /// room for them.
     pub fn purge_tokens(&mut self, now: LabTime) {
         self.tokens.retain(|token| token.seconds_left(now) > 0);
     }
-
-    /// Returns a new record whose digest a second factor signs, and remembers it for the session.
-    pub(super) fn new_challenge(&mut self, at: LabTime, handle: SessionHandle) -> Vec<u8> {
-        let user = self.logged_in(handle).map_or("", User::name).to_owned();
-        let record = self.record_of(at, handle, 0, 0, &user);
-        let digest = Bytes(Sha256::digest(&record).to_vec());
-        if let Some(session) = self
-            .sessions
-            .iter_mut()
-            .find(|session| session.handle == handle)
-        {
-            session.challenge = Some(digest);
-        }
-        record
-    }
-
-    /// Decides about the signature of a second factor over the challenge of the session.
-    pub(super) fn check_factor(
-        &self,
-        handle: SessionHandle,
-        proof: &Proof,
-    ) -> Result<(), HsmError> {
-        let challenge = self
-            .session(handle)
-            .and_then(|session| session.challenge.as_ref());
-        match proof.verdict == SignatureVerdict::Valid && challenge == Some(&proof.digest) {
-            true => Ok(()),
-            false => Err(HsmError::BadAuthenticationData),
-        }
-    }
-
-    /// Decides about the login of a user who may have two-factor authentication. Without it the second factor does not
-    /// matter.
-    pub(super) fn check_second_factor(
-        &self,
-        handle: SessionHandle,
-        user: &User,
-        factor: Option<&Proof>,
-    ) -> Result<(), HsmError> {
-        let Some(key) = user.two_factor() else {
-            return Ok(());
-        };
-        let proof = factor.ok_or(HsmError::LoginFailure)?;
-        self.check_factor(handle, proof)?;
-        if is_key(key, proof) {
-            Ok(())
-        } else {
-            Err(HsmError::BadAuthenticationData)
-        }
-    }
-}
-
-/// Returns true if a signature was compared with this key.
-fn is_key(key: &PublicKey, proof: &Proof) -> bool {
-    key.pem() == Some(&proof.key)
 }

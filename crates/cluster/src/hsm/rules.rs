@@ -1,4 +1,7 @@
-//! Who may do what on a device, in the order in which it checks (`docs/reference/hsm-model.md` 12).
+//! Authorization rules for HSM operations (`docs/reference/hsm-model.md` 12).
+//!
+//! The order of the checks matters, because it decides which error a client sees when an operation
+//! breaks more than one rule.
 
 use dojo_base::clock::LabTime;
 
@@ -12,10 +15,10 @@ use crate::{
 };
 
 impl Hsm {
-    /// Decides whether the device carries an operation out. Nothing changes.
+    /// Checks whether the HSM would accept an operation, without changing or logging anything.
     ///
     /// # Errors
-    /// Why it would refuse.
+    /// Returns the error that [`Hsm::perform`] would reject the operation with.
     pub fn authorise(
         &self,
         at: LabTime,
@@ -25,14 +28,15 @@ impl Hsm {
         if !self.has_session(handle) {
             return Err(HsmError::SessionLost);
         }
-        if !operation.is_about_session() && !self.is_encrypted(handle) {
+        if !operation.is_session_control() && !self.is_encrypted(handle) {
             return Err(HsmError::NotEncrypted);
         }
+
         match operation {
-            Operation::Encrypt if !self.admits(handle) => Err(HsmError::SessionLost),
+            Operation::Encrypt if !self.satisfies_mtls(handle) => Err(HsmError::SessionLost),
             Operation::Challenge | Operation::Encrypt | Operation::Close(_) => Ok(()),
-            Operation::Key(operation) => self.authorise_key(at, handle, *operation),
-            Operation::Mtls(operation) => self.authorise_mtls(handle, *operation),
+            Operation::Key(operation) => self.authorize_key(at, handle, *operation),
+            Operation::Mtls(operation) => self.authorize_mtls(handle, *operation),
             Operation::Login {
                 user_type,
                 name,
@@ -49,12 +53,12 @@ impl Hsm {
                 password,
                 keys,
             } => {
-                self.check_change(handle, *user_type, name, password)?;
-                self.check_keys(handle, *user_type, name, *keys)?;
-                match self.needs_quorum(handle, *user_type, name) {
-                    true => self.check_quorum(handle, Service::Users),
-                    false => Ok(()),
+                self.check_password_change(handle, *user_type, name, password)?;
+                self.check_key_change(handle, *user_type, name, *keys)?;
+                if self.needs_quorum(handle, *user_type, name) {
+                    self.check_quorum(handle, Service::Users)?;
                 }
+                Ok(())
             }
             Operation::CreateUser {
                 user_type,
@@ -62,21 +66,21 @@ impl Hsm {
                 password,
                 second_factor,
             } => {
-                self.check_create(handle, *user_type, name, password)?;
+                self.check_create_user(handle, *user_type, name, password)?;
                 if let Some(proof) = second_factor {
-                    self.check_factor(handle, proof)?;
+                    self.check_challenge_signature(handle, proof)?;
                 }
                 self.check_quorum(handle, Service::Users)
             }
             Operation::DeleteUser { user_type, name } => {
-                self.check_delete(handle, *user_type, name)?;
+                self.check_delete_user(handle, *user_type, name)?;
                 self.check_quorum(handle, Service::Users)
             }
             Operation::RegisterQuorumKey {
                 user_type,
                 name,
                 proof,
-            } => self.check_registration(handle, *user_type, name, proof),
+            } => self.check_quorum_key_registration(handle, *user_type, name, proof),
             Operation::SetMValue { service, value } => {
                 self.check_officer(handle)?;
                 self.check_m_value(handle, *service, *value)
@@ -101,8 +105,8 @@ impl Hsm {
                 self.check_officer(handle)?;
                 self.user_by_id(*id).map(|_| ()).ok_or(HsmError::NoSuchUser)
             }
-            Operation::RestoreUser(user) => self.check_received(handle, user),
-            Operation::InsertUser(MaskedUser(user)) => self.check_received(handle, user),
+            Operation::RestoreUser(user) => self.check_import_user(handle, user),
+            Operation::InsertUser(MaskedUser(user)) => self.check_import_user(handle, user),
         }
     }
 
@@ -120,7 +124,8 @@ impl Hsm {
         }
     }
 
-    /// Returns true for the password of another user, which a quorum must approve (`docs/reference/hsm-model.md` 7.1).
+    /// Returns `true` if the target of a password change isn't the logged-in user. Only those
+    /// changes are subject to quorum approval (`docs/reference/hsm-model.md` 7.1).
     pub(super) fn needs_quorum(
         &self,
         handle: SessionHandle,
@@ -131,7 +136,7 @@ impl Hsm {
             .is_none_or(|actor| !actor.is(user_type, name))
     }
 
-    fn check_keys(
+    fn check_key_change(
         &self,
         handle: SessionHandle,
         user_type: UserType,
@@ -140,8 +145,8 @@ impl Hsm {
     ) -> Result<(), HsmError> {
         let has_two_factor = self.user(user_type, name).is_some_and(User::has_two_factor);
         match keys {
-            KeyChange::Register { proof, .. } => self.check_factor(handle, proof),
-            // Who has a second factor has a key for quorum.
+            KeyChange::Register { proof, .. } => self.check_challenge_signature(handle, proof),
+            // A user with two-factor authentication must always have a quorum key.
             KeyChange::Remove {
                 two_factor: false,
                 quorum: true,
@@ -150,8 +155,8 @@ impl Hsm {
         }
     }
 
-    /// Decides about the key that a user registers for quorum (`docs/reference/hsm-model.md` 12).
-    fn check_registration(
+    /// Checks a request to register a quorum key (`docs/reference/hsm-model.md` 12).
+    fn check_quorum_key_registration(
         &self,
         handle: SessionHandle,
         user_type: UserType,
@@ -163,15 +168,18 @@ impl Hsm {
         {
             return Err(HsmError::NotPermitted);
         }
+        if actor.has_two_factor() {
+            return Err(HsmError::TwoFactorEnabled);
+        }
+
         match proof.verdict {
-            _ if actor.has_two_factor() => Err(HsmError::TwoFactorEnabled),
             SignatureVerdict::Valid => Ok(()),
             SignatureVerdict::Invalid => Err(HsmError::BadSignature),
             SignatureVerdict::BadKey => Err(HsmError::BadPublicKey),
         }
     }
 
-    fn check_change(
+    fn check_password_change(
         &self,
         handle: SessionHandle,
         user_type: UserType,
@@ -192,7 +200,7 @@ impl Hsm {
         }
     }
 
-    fn check_create(
+    fn check_create_user(
         &self,
         handle: SessionHandle,
         user_type: UserType,
@@ -207,10 +215,10 @@ impl Hsm {
             return Err(HsmError::BadUserName);
         }
         check_password(password)?;
-        self.check_room(user_type, name)
+        self.check_room_for_user(user_type, name)
     }
 
-    fn check_delete(
+    fn check_delete_user(
         &self,
         handle: SessionHandle,
         user_type: UserType,
@@ -233,21 +241,23 @@ impl Hsm {
         }
     }
 
-    fn check_received(&self, handle: SessionHandle, user: &User) -> Result<(), HsmError> {
+    fn check_import_user(&self, handle: SessionHandle, user: &User) -> Result<(), HsmError> {
         self.check_officer(handle)?;
-        self.check_room(user.user_type(), user.name())
+        self.check_room_for_user(user.user_type(), user.name())
     }
 
-    /// Refuses a user who exists, or for whom there is no room.
-    fn check_room(&self, user_type: UserType, name: &str) -> Result<(), HsmError> {
-        match self.user(user_type, name) {
-            Some(_) => Err(HsmError::UserExists),
-            None if self.users.len() >= USERS_MAX => Err(HsmError::TooManyUsers),
-            None => Ok(()),
+    /// Checks that the user doesn't already exist and that the HSM has room for another.
+    fn check_room_for_user(&self, user_type: UserType, name: &str) -> Result<(), HsmError> {
+        if self.user(user_type, name).is_some() {
+            return Err(HsmError::UserExists);
         }
+        if self.users.len() >= USERS_MAX {
+            return Err(HsmError::TooManyUsers);
+        }
+        Ok(())
     }
 
-    /// Refuses if no officer is logged in.
+    /// Checks that a crypto officer is logged in on the session.
     pub(super) fn check_officer(&self, handle: SessionHandle) -> Result<(), HsmError> {
         if self.actor(handle)?.user_type().is_officer() {
             Ok(())
@@ -256,11 +266,12 @@ impl Hsm {
         }
     }
 
+    /// Returns the session's logged-in user, or fails with [`HsmError::NotLoggedIn`].
     pub(super) fn actor(&self, handle: SessionHandle) -> Result<&User, HsmError> {
         self.logged_in(handle).ok_or(HsmError::NotLoggedIn)
     }
 
-    /// Returns true if the user is logged in on any session.
+    /// Returns `true` if `user` is logged in on any session.
     fn is_busy(&self, user: &User) -> bool {
         self.sessions
             .iter()
@@ -268,7 +279,8 @@ impl Hsm {
     }
 }
 
-/// Returns true for a name that a new user can have (`docs/reference/cmu.md` 7.3).
+/// Returns `true` if `name` is 1 to 31 ASCII letters, digits, or underscores
+/// (`docs/reference/cmu.md` 7.3).
 pub fn is_user_name(name: &str) -> bool {
     (1..=NAME_MAX).contains(&name.len())
         && name
@@ -276,11 +288,13 @@ pub fn is_user_name(name: &str) -> bool {
             .all(|byte| byte.is_ascii_alphanumeric() || byte == b'_')
 }
 
-/// Refuses a password that does not have 7 to 32 printable characters (`docs/reference/cmu.md` 7.4).
+/// Checks that a new password is 7 to 32 printable characters (`docs/reference/cmu.md` 7.4).
 fn check_password(password: &Secret) -> Result<(), HsmError> {
-    match password.length() {
-        7..=32 if password.is_printable() => Ok(()),
-        7..=32 => Err(HsmError::InvalidInput),
-        _ => Err(HsmError::PasswordLength),
+    if !(7..=32).contains(&password.length()) {
+        return Err(HsmError::PasswordLength);
     }
+    if !password.is_printable() {
+        return Err(HsmError::InvalidInput);
+    }
+    Ok(())
 }

@@ -1,27 +1,29 @@
-//! What the simulator does to a device by itself: the state that a lesson starts from, restores, and logins from
-//! elsewhere.
+//! Changes that the simulator makes to an HSM directly: setting up a lesson, restoring a backup,
+//! and simulating a login from another machine.
 //!
-//! A login from elsewhere is recorded like any login, so that the audit log stays true. What a lesson sets up is not.
+//! Simulated logins are logged like any others, so that the audit log stays consistent with the
+//! HSM's state. Lesson setup isn't logged.
 
 use dojo_base::clock::LabTime;
 
 use super::{
     AuditLog, AuditResponse, Card, Client, FIRST_SESSION, Hsm, HsmError, Opcode, Operation,
     PublicKey, SETUP_SESSION, Session, User, UserType,
-    perform::{Subject, named},
+    perform::{AuditSubject, audit_identity},
 };
 use crate::secret::Secret;
 
 impl Hsm {
-    /// Creates a user with this password, or sets the password of one who exists. Returns true, because that always
-    /// works.
+    /// Sets a user's password and turns off two-factor authentication, creating the user if needed.
+    ///
+    /// Always returns `true`, since unlike the other setup methods, it can't fail.
     pub fn set_user_password(&mut self, user_type: UserType, name: &str, password: Secret) -> bool {
-        match self.find_mut(user_type, name) {
+        match self.user_mut(user_type, name) {
             Some(user) => {
                 user.set_password(password);
                 user.end_two_factor();
             }
-            None => self.add(User::new(
+            None => self.add_user(User::new(
                 self.next_user_id(),
                 user_type,
                 name,
@@ -31,30 +33,37 @@ impl Hsm {
         true
     }
 
-    /// Removes a user. Returns false where there is none.
+    /// Deletes a user without any authorization checks. Returns `false` if there's no such user.
     pub fn remove_user(&mut self, user_type: UserType, name: &str) -> bool {
         let found = self.user(user_type, name).is_some();
-        self.remove(user_type, name);
+        self.delete_user(user_type, name);
         found
     }
 
-    /// Sets the failure counter of a user. Returns false where there is none.
+    /// Overwrites a user's count of failed logins. Returns `false` if there's no such user.
     pub fn set_login_failures(&mut self, user_type: UserType, name: &str, failures: u32) -> bool {
-        self.find_mut(user_type, name)
-            .map(|user| user.set_failures(failures))
-            .is_some()
+        let Some(user) = self.user_mut(user_type, name) else {
+            return false;
+        };
+        user.set_failures(failures);
+        true
     }
 
-    /// Registers a public key for quorum with a user. Returns false where there is no such user.
+    /// Sets a user's quorum key without requiring a signature. Returns `false` if there's no such
+    /// user.
     pub fn register_quorum_key(&mut self, user_type: UserType, name: &str, key: PublicKey) -> bool {
-        self.find_mut(user_type, name)
-            .map(|user| user.register_quorum_key(key))
-            .is_some()
+        let Some(user) = self.user_mut(user_type, name) else {
+            return false;
+        };
+        user.register_quorum_key(key);
+        true
     }
 
-    /// Returns a new device with what a backup of this one holds: users with their ids and counters, token keys,
-    /// the policy and the m values (`docs/reference/hsm-model.md` 2.4). Its audit log is its own, and begins with the
-    /// restore.
+    /// Creates the HSM that restoring a backup of this one would produce
+    /// (`docs/reference/hsm-model.md` 2.4).
+    ///
+    /// It has the same users (with their IDs and failure counters), token keys, policy, and M
+    /// values. It has no sessions, and its audit log starts with the restore.
     #[must_use]
     pub fn restored(&self, id: String, card: Card, at: LabTime) -> Self {
         let mut hsm = Self {
@@ -78,38 +87,38 @@ impl Hsm {
             mutual_tls: self.mutual_tls.clone(),
         };
         hsm.remove_session_keys(|_| true);
+
         for opcode in [Opcode::RestoreBegin, Opcode::RestoreEnd] {
-            hsm.record(
-                at,
-                SETUP_SESSION,
-                Subject {
-                    opcode,
-                    about: None,
-                    keys: None,
-                },
-                AuditResponse::success(),
-            );
+            let subject = AuditSubject::new(opcode, None);
+            hsm.record(at, SETUP_SESSION, subject, AuditResponse::success());
         }
         hsm
     }
 
-    /// Returns the handle of the next session. Those of all earlier sessions are lower.
+    /// Returns the handle that the next session will get, which is higher than all earlier ones.
     pub fn next_session(&self) -> u32 {
         self.next_session
     }
 
-    /// Skips the session handles below this one. No earlier handle then names a session of this device.
+    /// Makes new session handles start at `handle` or higher, so that a stale handle from a removed
+    /// HSM can't match a session on this one.
     pub fn begin_sessions_at(&mut self, handle: u32) {
         self.next_session = self.next_session.max(handle);
     }
 
-    /// Logs a user in from elsewhere, without a password. There is one session for that, so a second login replaces the
-    /// first (`docs/reference/cmu.md` 8).
+    /// Simulates a login from another machine, without requiring a password.
+    ///
+    /// These logins all share one session, so each replaces the previous one
+    /// (`docs/reference/cmu.md` 8).
     ///
     /// # Errors
-    /// Nothing has changed then: [`HsmError::NoSuchUser`]; [`HsmError::LoginFailure`] for a locked user;
-    /// [`HsmError::NotPermitted`] for an appliance user, whose logins no log has (`docs/reference/hsm-model.md` 10.1);
-    /// [`HsmError::UserBusy`] for one who is logged in from elsewhere already.
+    /// Fails without changing anything, and returns:
+    ///
+    /// - [`HsmError::NoSuchUser`] if the user doesn't exist.
+    /// - [`HsmError::LoginFailure`] if the user is locked out.
+    /// - [`HsmError::NotPermitted`] for the appliance user, whose logins never appear in an audit
+    ///   log (`docs/reference/hsm-model.md` 10.1).
+    /// - [`HsmError::UserBusy`] if the user is already logged in this way.
     pub fn log_in_elsewhere(
         &mut self,
         at: LabTime,
@@ -123,77 +132,71 @@ impl Hsm {
         if user.user_type() == UserType::Au {
             return Err(HsmError::NotPermitted);
         }
-        let (id, about) = (user.id(), Some(named(user)));
-        let handle = match self
-            .sessions
-            .iter()
-            .find(|session| session.client == Client::ELSEWHERE)
-        {
+
+        let id = user.id();
+        let subject = AuditSubject::new(Opcode::Login, Some(audit_identity(user)));
+        let handle = match self.session_from_elsewhere() {
             Some(session) if session.user == Some(id) => return Err(HsmError::UserBusy),
             Some(session) => session.handle,
             None => self.open_session(Client::ELSEWHERE),
         };
-        // Whoever is elsewhere has what it takes to connect.
-        let mutual = self.mutual_tls.is_enforced;
-        self.change_session(handle, |session| session.mutual = mutual);
+
+        // Assume that the other machine has a client certificate if it needs one.
+        let is_enforced = self.mutual_tls.is_enforced;
+        self.change_session(handle, |session| {
+            session.has_client_certificate = is_enforced;
+        });
         self.encrypt(at, handle);
         self.log_in(handle, user_type, name);
-        self.record(
-            at,
-            handle,
-            Subject {
-                opcode: Opcode::Login,
-                about,
-                keys: None,
-            },
-            AuditResponse::success(),
-        );
+        self.record(at, handle, subject, AuditResponse::success());
         Ok(())
     }
 
-    /// Logs out the user who is logged in from elsewhere, and ends the session for that. Returns false if no user is.
+    /// Logs out and closes the session that [`Hsm::log_in_elsewhere`] opened. Returns `false` if no
+    /// one was logged in on it.
     pub fn log_out_elsewhere(&mut self, at: LabTime) -> bool {
-        let sessions = std::mem::take(&mut self.sessions).into_iter();
-        let (ended, kept): (Vec<Session>, _) =
-            sessions.partition(|session| session.client == Client::ELSEWHERE);
-        self.sessions = kept;
-        let mut changed = false;
-        for Session { handle, user, .. } in ended {
+        let (closed, remaining): (Vec<Session>, _) = std::mem::take(&mut self.sessions)
+            .into_iter()
+            .partition(|session| session.client == Client::ELSEWHERE);
+        self.sessions = remaining;
+
+        let mut logged_out = false;
+        for Session { handle, user, .. } in closed {
             if let Some(user) = user.and_then(|id| self.user_by_id(id)) {
-                // The session ends after its logout, so it leaves no record of its own.
-                let subject = Subject {
-                    opcode: Opcode::Logout,
-                    about: Some(named(user)),
-                    keys: None,
-                };
+                // Closing a session after a logout isn't logged, so this is the only event.
+                let subject = AuditSubject::new(Opcode::Logout, Some(audit_identity(user)));
                 self.record(at, handle, subject, AuditResponse::success());
-                changed = true;
+                logged_out = true;
             }
         }
-        changed
+        logged_out
     }
 
-    /// Carries an operation out for the user who is logged in from elsewhere.
+    /// Performs an operation on the session that [`Hsm::log_in_elsewhere`] opened.
     ///
     /// # Errors
-    /// As [`Hsm::perform`].
+    /// Returns [`HsmError::NotLoggedIn`] if there's no such session, or any error from
+    /// [`Hsm::perform`].
     pub fn perform_elsewhere(
         &mut self,
         at: LabTime,
         operation: &Operation,
     ) -> Result<(), HsmError> {
-        let session = self
-            .sessions
-            .iter()
-            .find(|session| session.client == Client::ELSEWHERE);
-        self.perform(at, session.ok_or(HsmError::NotLoggedIn)?.handle, operation)
-            .map(|_| ())
+        let session = self.session_from_elsewhere().ok_or(HsmError::NotLoggedIn)?;
+        self.perform(at, session.handle, operation)?;
+        Ok(())
     }
 
-    /// Returns the user who is logged in from elsewhere.
+    /// Returns the user that [`Hsm::log_in_elsewhere`] logged in, if that login is still active.
     pub fn logged_in_elsewhere(&self) -> Option<&User> {
         self.sessions()
             .filter(|(client, _)| *client == Client::ELSEWHERE)
             .find_map(|(_, user)| user)
+    }
+
+    fn session_from_elsewhere(&self) -> Option<&Session> {
+        self.sessions
+            .iter()
+            .find(|session| session.client == Client::ELSEWHERE)
     }
 }

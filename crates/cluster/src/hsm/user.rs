@@ -1,35 +1,36 @@
-//! Users of a device (`docs/reference/hsm-model.md` 3, `docs/reference/cmu.md` 7).
+//! HSM users and their credentials (`docs/reference/hsm-model.md` 3, `docs/reference/cmu.md` 7).
 
 use serde::{Deserialize, Serialize};
 
 use crate::{hsm::Proof, secret::Secret};
 
-/// The type of a user.
+/// A user's role, which determines the operations that the user can perform.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord, Serialize, Deserialize)]
 #[serde(rename_all = "UPPERCASE")]
 pub enum UserType {
-    /// Precrypto officer: exists only until the cluster is activated.
+    /// The precrypto officer, which exists only until the cluster is activated.
     Preco,
-    /// Crypto officer.
+    /// A crypto officer, who manages users.
     Co,
-    /// Primary crypto officer of early clusters; has the rights of a crypto officer.
+    /// The primary crypto officer in early clusters, who has the same permissions as a CO.
     Pco,
-    /// Crypto user.
+    /// A crypto user, who creates and uses keys.
     Cu,
-    /// Appliance user; belongs to the service.
+    /// The appliance user, which belongs to the CloudHSM service.
     Au,
 }
 
 impl UserType {
-    /// Every type.
+    /// Every user type, in declaration order.
     pub const ALL: &[Self] = &[Self::Preco, Self::Co, Self::Pco, Self::Cu, Self::Au];
 
-    /// Returns true for the types that manage users.
+    /// Returns `true` for CO and PCO, the types that can manage users.
     pub const fn is_officer(self) -> bool {
         matches!(self, Self::Co | Self::Pco)
     }
 
-    /// Returns name and code in the audit log (`docs/reference/hsm-model.md` 3.1).
+    /// Returns the type's name and code as the audit log prints them
+    /// (`docs/reference/hsm-model.md` 3.1).
     pub const fn audit_name(self) -> &'static str {
         match self {
             Self::Cu => "CN_CRYPTO_USER (1)",
@@ -39,75 +40,76 @@ impl UserType {
         }
     }
 
+    /// Compares two types, treating CO and PCO as the same.
     fn matches(self, other: Self) -> bool {
         self == other || (self.is_officer() && other.is_officer())
     }
 }
 
-/// A user of one device.
+/// A user account on one HSM. Each HSM in a cluster has its own copy, and the copies can differ.
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
 pub struct User {
     id: u32,
     user_type: UserType,
     name: String,
-    /// `None` for a user whose password the customer does not know.
+    /// `None` if the customer doesn't know the password, as with the appliance user.
     password: Option<Secret>,
     login_failures: u32,
-    /// The public key for quorum authentication.
     #[serde(with = "saved_key")]
     quorum_key: Option<PublicKey>,
-    /// The public key of the second factor; the user has two-factor authentication while there is one.
+    /// Two-factor authentication is enabled whenever this key is present.
     #[serde(with = "saved_key")]
     two_factor: Option<PublicKey>,
 }
 
-/// A public key that a user has registered, as its file had it.
+/// A public key that a user registered for quorum approvals or two-factor authentication.
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
 pub struct PublicKey {
-    /// PEM; `None` for a key of which only a flag was saved.
+    /// The key file's exact contents, or `None` if saved data recorded only that a key exists.
     pem: Option<String>,
 }
 
 impl PublicKey {
-    /// Returns the key of this PEM text.
+    /// Wraps PEM text without parsing or validating it.
     pub fn new(pem: impl Into<String>) -> Self {
         Self {
             pem: Some(pem.into()),
         }
     }
 
-    /// Returns the PEM text; `None` for a key of which only a flag was saved.
+    /// Returns the PEM text, or `None` if the key came from saved data that recorded only its
+    /// existence.
     pub fn pem(&self) -> Option<&str> {
         self.pem.as_deref()
     }
 }
 
-/// What a new password does to the public keys of its user.
+/// How a password change affects the user's registered public keys.
 #[derive(Clone, Copy, Debug)]
 pub enum KeyChange<'a> {
-    /// They stay.
+    /// Leaves both keys as they are.
     Keep,
-    /// Two-factor authentication ends, and its key is no longer registered for quorum: the rule of CMU
-    /// (`docs/reference/hsm-model.md` 3.3).
+    /// If two-factor authentication is on, turns it off and removes the quorum key too. This is
+    /// CMU's behavior (`docs/reference/hsm-model.md` 3.3).
     EndTwoFactor,
-    /// These keys are no longer registered.
+    /// Unregisters either key or both.
     Remove {
-        /// The second factor.
+        /// Whether to remove the two-factor key.
         two_factor: bool,
-        /// The key for quorum.
+        /// Whether to remove the quorum key.
         quorum: bool,
     },
-    /// The key of this signature becomes the second factor. A user without a key for quorum gets it for that, too.
+    /// Registers a two-factor key, which also becomes the quorum key if the user doesn't have one.
     Register {
-        /// The signature over the challenge of the device.
+        /// The new key, with its signature over the session's challenge.
         proof: &'a Proof,
-        /// It replaces another key for quorum.
+        /// Whether the new key also replaces an existing quorum key.
         rotates_quorum: bool,
     },
 }
 
-/// The saved form of a registered key: `false` for none, `true` for a key of unknown content, otherwise the fields of
-/// the key. Earlier versions saved the flags, or the PEM text alone.
+/// Serializes an optional key as `false` if there's no key, `true` if its contents are unknown, or
+/// an object otherwise. For compatibility with older saved data, a bare PEM string is accepted too.
 mod saved_key {
     use std::fmt;
 
@@ -118,7 +120,10 @@ mod saved_key {
 
     use super::PublicKey;
 
-    #[allow(clippy::ref_option, reason = "the form that serde asks for")]
+    #[allow(
+        clippy::ref_option,
+        reason = "serde's `with` attribute requires this signature"
+    )]
     pub fn serialize<S: Serializer>(
         key: &Option<PublicKey>,
         serializer: S,
@@ -132,20 +137,20 @@ mod saved_key {
     pub fn deserialize<'de, D: Deserializer<'de>>(
         deserializer: D,
     ) -> Result<Option<PublicKey>, D::Error> {
-        deserializer.deserialize_any(Form)
+        deserializer.deserialize_any(KeyVisitor)
     }
 
-    struct Form;
+    struct KeyVisitor;
 
-    impl<'de> Visitor<'de> for Form {
+    impl<'de> Visitor<'de> for KeyVisitor {
         type Value = Option<PublicKey>;
 
         fn expecting(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
             f.write_str("a public key or a boolean")
         }
 
-        fn visit_bool<E: Error>(self, is_there: bool) -> Result<Self::Value, E> {
-            Ok(is_there.then_some(PublicKey { pem: None }))
+        fn visit_bool<E: Error>(self, has_key: bool) -> Result<Self::Value, E> {
+            Ok(has_key.then_some(PublicKey { pem: None }))
         }
 
         fn visit_str<E: Error>(self, pem: &str) -> Result<Self::Value, E> {
@@ -160,11 +165,10 @@ mod saved_key {
 
 impl User {
     pub(super) fn new(id: u32, user_type: UserType, name: &str, password: Option<Secret>) -> Self {
-        let name = name.to_owned();
         Self {
             id,
             user_type,
-            name,
+            name: name.to_owned(),
             password,
             login_failures: 0,
             quorum_key: None,
@@ -172,67 +176,67 @@ impl User {
         }
     }
 
-    /// Returns the user id on this device.
+    /// Returns the user's ID on this HSM, which may differ from its ID on the others.
     pub fn id(&self) -> u32 {
         self.id
     }
 
-    /// Returns the type.
+    /// Returns the user's current role. A PRECO becomes a CO when its password changes.
     pub fn user_type(&self) -> UserType {
         self.user_type
     }
 
-    /// Returns the name in the case it was created with.
+    /// Returns the name with its original capitalization.
     pub fn name(&self) -> &str {
         &self.name
     }
 
-    /// Returns the number of failed logins since the last success.
+    /// Returns the number of failed logins since the last successful login or password change.
     pub fn login_failures(&self) -> u32 {
         self.login_failures
     }
 
-    /// Returns true if a public key is registered for quorum (`MofnPubKey`).
+    /// Returns `true` if the user has a quorum key, which `listUsers` shows as `MofnPubKey`.
     pub fn has_quorum_key(&self) -> bool {
         self.quorum_key.is_some()
     }
 
-    /// Returns the public key that is registered for quorum.
+    /// Returns the public key that verifies this user's quorum approvals, if one is registered.
     pub fn quorum_key(&self) -> Option<&PublicKey> {
         self.quorum_key.as_ref()
     }
 
-    /// Returns the public key of the second factor.
+    /// Returns the two-factor public key, or `None` if two-factor authentication is off.
     pub fn two_factor(&self) -> Option<&PublicKey> {
         self.two_factor.as_ref()
     }
 
-    /// Returns true if the password was written in angle brackets.
+    /// Returns `true` if the password is a placeholder in angle brackets, like `<NewPassword>`.
     pub fn has_placeholder(&self) -> bool {
         self.password.as_ref().is_some_and(Secret::is_placeholder)
     }
 
-    /// Returns true if two-factor authentication is on.
+    /// Returns `true` if the user must sign a challenge to log in.
     pub fn has_two_factor(&self) -> bool {
         self.two_factor.is_some()
     }
 
-    /// Returns true if this is the user's password. The password of an appliance user is unknown.
+    /// Returns `true` if `password` is correct. No password matches for the appliance user.
     pub fn has_password(&self, password: &Secret) -> bool {
         self.password.as_ref() == Some(password)
     }
 
-    /// Returns true if both users have the same password, or if neither password is known to the customer.
+    /// Returns `true` if both users have the same password, or if both passwords are unknown.
     pub fn shares_password(&self, other: &Self) -> bool {
         self.password == other.password
     }
 
-    /// Returns true if the type and the name, in any case, are those of this user.
+    /// Returns `true` if the user has this type and name. Names are case-insensitive, and CO and
+    /// PCO count as the same type.
     pub fn is(&self, user_type: UserType, name: &str) -> bool {
         self.user_type.matches(user_type) && self.name.eq_ignore_ascii_case(name)
     }
 
-    /// Returns the same user under another id.
     #[must_use]
     pub(super) fn with_id(self, id: u32) -> Self {
         Self { id, ..self }
@@ -254,21 +258,24 @@ impl User {
         self.quorum_key = Some(key);
     }
 
-    /// Ends two-factor authentication. Its key is no longer registered for quorum, either.
+    /// Turns off two-factor authentication if it's on, which also unregisters the quorum key.
     pub(super) fn end_two_factor(&mut self) {
         if self.two_factor.take().is_some() {
             self.quorum_key = None;
         }
     }
 
-    /// Changes the registered keys together with the password.
     pub(super) fn change_keys(&mut self, change: KeyChange) {
         match change {
             KeyChange::Keep => {}
             KeyChange::EndTwoFactor => self.end_two_factor(),
             KeyChange::Remove { two_factor, quorum } => {
-                self.two_factor.take_if(|_| two_factor);
-                self.quorum_key.take_if(|_| quorum);
+                if two_factor {
+                    self.two_factor = None;
+                }
+                if quorum {
+                    self.quorum_key = None;
+                }
             }
             KeyChange::Register {
                 proof,
@@ -283,8 +290,8 @@ impl User {
         }
     }
 
-    /// Sets the password with its consequences (`docs/reference/hsm-model.md` 3.3): the failure counter is reset, and a
-    /// PRECO becomes a CO.
+    /// Sets the password, resets the failure counter, and promotes a PRECO to a CO
+    /// (`docs/reference/hsm-model.md` 3.3).
     pub(super) fn set_password(&mut self, password: Secret) {
         self.password = Some(password);
         self.login_failures = 0;
@@ -302,14 +309,16 @@ mod tests {
     use crate::secret::Salt;
 
     #[test]
-    fn a_pco_answers_to_co_and_names_ignore_case() {
+    fn pco_matches_co_and_names_ignore_case() {
         let user = User::new(1, UserType::Pco, "Admin", None);
-        assert!(user.is(UserType::Co, "aDMIN") && user.is(UserType::Pco, "admin"));
-        assert!(!user.is(UserType::Cu, "admin") && !user.is(UserType::Preco, "admin"));
+        assert!(user.is(UserType::Co, "aDMIN"));
+        assert!(user.is(UserType::Pco, "admin"));
+        assert!(!user.is(UserType::Cu, "admin"));
+        assert!(!user.is(UserType::Preco, "admin"));
     }
 
     #[test]
-    fn a_new_password_ends_two_factor_with_its_key_and_keeps_a_mere_quorum_key() {
+    fn password_change_removes_quorum_key_only_with_two_factor() {
         let secret = Secret::new(&Salt::from_seed(1), "password1");
         let key = Some(PublicKey::new("-----BEGIN PUBLIC KEY-----"));
         let alice = User::new(3, UserType::Co, "alice", None);
@@ -320,7 +329,9 @@ mod tests {
         };
         user.set_password(secret.clone());
         user.change_keys(KeyChange::EndTwoFactor);
-        assert!(!user.has_two_factor() && !user.has_quorum_key());
+        assert!(!user.has_two_factor());
+        assert!(!user.has_quorum_key());
+
         user.quorum_key = key;
         user.set_password(secret);
         user.change_keys(KeyChange::EndTwoFactor);
@@ -328,13 +339,14 @@ mod tests {
     }
 
     #[test]
-    fn keys_are_saved_with_their_fields_and_forms_of_earlier_versions_open() {
+    fn reads_every_saved_key_format() {
         let user = User::new(3, UserType::Co, "alice", None);
         let text = saved::write(&user);
         assert!(
             text.contains(r#""quorum_key":false,"two_factor":false"#),
             "{text}"
         );
+
         let with_key =
             |key: &str| text.replace(r#""quorum_key":false"#, &format!(r#""quorum_key":{key}"#));
         for (key, pem, written) in [
@@ -351,6 +363,7 @@ mod tests {
             assert_eq!(user.quorum_key.as_ref().map(PublicKey::pem), Some(pem));
             assert_eq!(saved::write(&user), with_key(written));
         }
+
         for damaged in ["7", "[]", r#"{"pem":7}"#] {
             assert!(
                 saved::read::<User>(&with_key(damaged)).is_err(),

@@ -1,4 +1,5 @@
-//! The list of a device's users: in rising id, and no id is given twice (`docs/reference/hsm-model.md` 3.2).
+//! Maintains an HSM's user list, which is sorted by ID. New users never get the ID of a deleted
+//! user (`docs/reference/hsm-model.md` 3.2).
 
 use std::rc::Rc;
 
@@ -6,49 +7,49 @@ use super::{Hsm, PAGE_SIZE, User, UserType};
 
 /// Splits users into the pages they're saved in, so that changing one user changes one page.
 pub fn user_pages(users: &[Rc<User>]) -> impl Iterator<Item = &[Rc<User>]> {
-    users.chunk_by(|one, next| one.id() / PAGE_SIZE == next.id() / PAGE_SIZE)
+    users.chunk_by(|a, b| a.id() / PAGE_SIZE == b.id() / PAGE_SIZE)
 }
 
 impl Hsm {
-    /// Removes all users and returns them, so that they can be saved apart.
+    /// Removes and returns all users so that they can be saved separately.
     ///
-    /// The device is not usable until [`Hsm::attach_users`] has put them back.
+    /// The HSM is unusable until you put them back with [`Hsm::attach_users`].
     pub fn detach_users(&mut self) -> Rc<Vec<Rc<User>>> {
         std::mem::take(&mut self.users)
     }
 
-    /// Puts the users back.
+    /// Restores the users that [`Hsm::detach_users`] removed.
     pub fn attach_users(&mut self, users: Rc<Vec<Rc<User>>>) {
         self.users = users;
     }
 
-    /// Adds a user under its own id, or under the next free id if another user has that id.
-    pub(super) fn take_in(&mut self, user: User) {
+    /// Adds an existing user, keeping its ID unless another user already has it.
+    pub(super) fn import_user(&mut self, user: User) {
         let is_taken = self.user_by_id(user.id()).is_some();
         let id = if is_taken {
             self.next_user_id()
         } else {
             user.id()
         };
-        self.add(user.with_id(id));
+        self.add_user(user.with_id(id));
     }
 
-    /// Removes a user. The highest id stays known, so that it is not given again.
-    pub(super) fn remove(&mut self, user_type: UserType, name: &str) {
+    /// Deletes a user and unshares any keys that were shared with it. Its ID isn't reused.
+    pub(super) fn delete_user(&mut self, user_type: UserType, name: &str) {
         self.last_user = self.next_user_id() - 1;
         if user_type == UserType::Cu {
-            self.end_shares(name);
+            self.unshare_keys_from(name);
         }
         Rc::make_mut(&mut self.users).retain(|user| !user.is(user_type, name));
     }
 
-    /// Inserts a user in the order of ids.
-    pub(super) fn add(&mut self, user: User) {
+    /// Inserts a user, keeping the list sorted by ID.
+    pub(super) fn add_user(&mut self, user: User) {
         let index = self.users.partition_point(|other| other.id() < user.id());
         Rc::make_mut(&mut self.users).insert(index, Rc::new(user));
     }
 
-    /// Returns the highest id used so far plus 1.
+    /// Returns an ID above every ID used so far, including those of deleted users.
     pub(super) fn next_user_id(&self) -> u32 {
         let highest = self
             .users
@@ -58,7 +59,7 @@ impl Hsm {
         highest.saturating_add(1)
     }
 
-    pub(super) fn find_mut(&mut self, user_type: UserType, name: &str) -> Option<&mut User> {
+    pub(super) fn user_mut(&mut self, user_type: UserType, name: &str) -> Option<&mut User> {
         let index = self
             .users
             .iter()

@@ -1,145 +1,157 @@
-//! The attributes of a key. Each tool has its own names for them, in `key_text`.
+//! Key attributes, independent of how each tool names them. Client SDK 3's names and numbers are in
+//! [`crate::key_text`].
 
 use dojo_base::{bytes::Bytes, crypto::keys::Algorithm};
 use serde::{Deserialize, Serialize};
 
 use super::{Class, Key, Lifetime};
 
-/// An attribute that is true or false. Its number is its bit in saved keys, so new ones go to the end.
+/// A Boolean key attribute.
+///
+/// Each variant's position is its bit number in saved keys, so add new variants at the end.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub enum Flag {
-    /// It may encrypt.
+    /// The key can be used to encrypt data.
     Encrypt,
-    /// It may decrypt.
+    /// The key can be used to decrypt data.
     Decrypt,
-    /// It may wrap other keys.
+    /// The key can be used to wrap other keys for export.
     Wrap,
-    /// It may unwrap other keys.
+    /// The key can be used to unwrap other keys into the HSM.
     Unwrap,
-    /// It may sign.
+    /// The key can be used to create signatures.
     Sign,
-    /// It may verify.
+    /// The key can be used to verify signatures.
     Verify,
-    /// Other keys may be derived from it.
+    /// Other keys can be derived from the key.
     Derive,
-    /// It may leave the HSM, wrapped.
+    /// The key can be exported from the HSM in wrapped form.
     Extractable,
-    /// It was made on an HSM, and could never leave it.
+    /// The key was generated on an HSM and has never been extractable.
     NeverExtractable,
-    /// Its bytes cannot be read.
+    /// The key's value can't be read in plaintext.
     Sensitive,
-    /// It was made on an HSM, and its bytes could never be read.
+    /// The key was generated on an HSM and has always been sensitive.
     AlwaysSensitive,
-    /// It was made on an HSM.
+    /// The key was generated on an HSM, not imported or unwrapped.
     Local,
-    /// Only users who are logged in see it.
+    /// The key is visible only to logged-in users.
     Private,
-    /// Its attributes may be changed.
+    /// The key's attributes can be changed. Once cleared, this flag can't be set again.
     Modifiable,
-    /// It may be deleted.
+    /// The key's owner can delete it.
     Destroyable,
-    /// An officer has marked it for wrapping keys that ask for that.
+    /// An officer has approved the key for wrapping [`WrapWithTrusted`](Self::WrapWithTrusted)
+    /// keys.
     Trusted,
-    /// Only a trusted key may wrap it.
+    /// Only a [`Trusted`](Self::Trusted) key can wrap the key.
     WrapWithTrusted,
 }
 
 impl Flag {
-    /// Returns false if the flag can never be true for a key of this class (`docs/reference/cloudhsm-cli-keys.md` 9).
+    /// Returns `false` if the flag can never be set on a key of this class
+    /// (`docs/reference/cloudhsm-cli-keys.md` 9).
     pub fn applies_to(self, class: Class) -> bool {
-        class.can(self) && (self, class) != (Self::Derive, Class::Public)
+        class.supports(self) && (self, class) != (Self::Derive, Class::Public)
     }
 }
 
-/// The flags that are true.
+/// A set of [`Flag`]s, stored as a bit mask.
 #[derive(Clone, Copy, Debug, Default, PartialEq, Eq, Serialize, Deserialize)]
 pub struct Flags(u32);
 
 impl Flags {
-    /// Returns these flags.
+    /// Creates a set that contains exactly `flags`.
     pub fn of(flags: &[Flag]) -> Self {
-        Self(flags.iter().fold(0, |bits, flag| bits | 1 << *flag as u32))
+        Self(flags.iter().fold(0, |bits, flag| bits | Self::bit(*flag)))
     }
 
-    /// Returns true if a flag is among them.
+    /// Returns `true` if `flag` is in the set.
     pub fn has(self, flag: Flag) -> bool {
-        self.0 & Self::of(&[flag]).0 != 0
+        self.0 & Self::bit(flag) != 0
     }
 
-    /// Makes a flag true or false.
+    /// Adds `flag` to the set if `is_on` is true, and removes it otherwise.
     pub fn set(&mut self, flag: Flag, is_on: bool) {
-        let Self(bit) = Self::of(&[flag]);
-        self.0 = if is_on { self.0 | bit } else { self.0 & !bit };
+        if is_on {
+            self.0 |= Self::bit(flag);
+        } else {
+            self.0 &= !Self::bit(flag);
+        }
+    }
+
+    fn bit(flag: Flag) -> u32 {
+        1 << flag as u32
     }
 }
 
-/// An attribute.
+/// Selects an attribute to read with [`Key::attribute`].
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub enum Attribute {
-    /// One that is true or false.
+    /// One of the Boolean attributes in [`Key::flags`].
     Flag(Flag),
-    /// It is no session key.
+    /// Whether the key is a token key rather than a session key.
     Token,
-    /// The class.
+    /// Whether the key is secret, public, or private.
     Class,
-    /// The algorithm.
+    /// The key's algorithm, such as AES or RSA.
     KeyType,
-    /// The label.
+    /// The key's user-chosen name, which doesn't have to be unique.
     Label,
-    /// The id.
+    /// The user-chosen ID bytes, which are unrelated to the key's handle.
     Id,
-    /// The check value.
+    /// The key check value (KCV), a three-byte fingerprint of the key.
     CheckValue,
-    /// The length in bytes.
+    /// The length in bytes, as reported by [`Key::length`].
     Length,
-    /// The modulus of RSA.
+    /// An RSA key's modulus, as big-endian bytes.
     Modulus,
-    /// Its bits.
+    /// The size of an RSA key's modulus, such as 2048.
     ModulusBits,
-    /// The public exponent of RSA.
+    /// An RSA key's public exponent.
     Exponent,
-    /// The public point on a curve.
+    /// An EC key's public point.
     Point,
-    /// The curve.
+    /// An EC key's named curve, such as P-256.
     Curve,
-    /// The set of parameters of ML-DSA.
+    /// An ML-DSA key's parameter set: 44, 65, or 87.
     Parameters,
 }
 
-/// The value of an attribute.
+/// The value of a key attribute, before a tool formats it.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub enum AttributeValue<'a> {
-    /// True or false.
+    /// The value of a [`Flag`] or of [`Attribute::Token`].
     Truth(bool),
-    /// A number.
+    /// A size, such as the key length or modulus size.
     Number(usize),
-    /// A text.
+    /// The value of [`Attribute::Label`].
     Text(&'a str),
-    /// Bytes.
+    /// Binary data, such as an ID, check value, or modulus.
     Bytes(&'a [u8]),
-    /// A class.
+    /// The value of [`Attribute::Class`].
     Class(Class),
-    /// The algorithm, for an attribute that is a part of it.
+    /// The key's algorithm, which provides its key type, curve, or parameter set.
     Algorithm(Algorithm),
 }
 
-/// A new value of an attribute.
+/// A requested change to one key attribute.
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub enum Change {
-    /// A flag.
+    /// Sets or clears a Boolean attribute.
     Flag(Flag, bool),
-    /// The label.
+    /// Replaces the label, which is limited to [`LABEL_MAX`](super::LABEL_MAX) bytes.
     Label(String),
-    /// The id.
+    /// Replaces the ID. Only `hsm2m.medium` allows this.
     Id(Bytes),
-    /// A session key becomes a token key.
+    /// Converts a session key to a token key.
     Persist,
-    /// A value that nobody can set.
+    /// Represents any change to a read-only attribute. The HSM always rejects it.
     Impossible,
 }
 
 impl Key {
-    /// Makes a change, whether a device would allow it or not.
+    /// Applies `change` without checking whether an HSM would allow it.
     pub fn apply(&mut self, change: &Change) {
         match change {
             Change::Flag(flag, is_on) => self.flags.set(*flag, *is_on),
@@ -150,7 +162,7 @@ impl Key {
         }
     }
 
-    /// Returns an attribute; `None` for one that such a key does not have.
+    /// Returns the value of `attribute`, or `None` if it doesn't apply to this kind of key.
     pub fn attribute(&self, attribute: Attribute) -> Option<AttributeValue<'_>> {
         let material = &*self.material;
         Some(match (attribute, material.algorithm) {

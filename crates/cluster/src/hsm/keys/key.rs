@@ -1,4 +1,4 @@
-//! One key.
+//! A stored key, with its owner, sharing, and lifetime.
 
 use std::rc::Rc;
 
@@ -13,21 +13,21 @@ use serde::{Deserialize, Serialize};
 use super::{Flag, Flags};
 use crate::hsm::{SessionHandle, User, UserType};
 
-/// The class of a key.
+/// A key's PKCS #11 object class.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, Serialize, Deserialize)]
 #[serde(rename_all = "lowercase")]
 pub enum Class {
-    /// A symmetric key.
+    /// A symmetric key, such as an AES key.
     Secret,
-    /// The public half of a pair.
+    /// The public half of a key pair, which every crypto user can use.
     Public,
-    /// The private half of a pair.
+    /// The private half of a key pair.
     Private,
 }
 
 impl Class {
-    /// Returns false for what a half of a pair cannot do: a public key unwraps nothing, and a private one wraps none.
-    pub fn can(self, flag: Flag) -> bool {
+    /// Returns `false` if `flag` would let a public key unwrap or a private key wrap.
+    pub fn supports(self, flag: Flag) -> bool {
         !matches!(
             (self, flag),
             (Self::Public, Flag::Unwrap) | (Self::Private, Flag::Wrap)
@@ -35,60 +35,66 @@ impl Class {
     }
 }
 
-/// How long a key lives.
+/// Whether a key is a persistent token key or a temporary session key.
 #[derive(Clone, Copy, Debug, Default, PartialEq, Eq, Serialize, Deserialize)]
 #[serde(rename_all = "lowercase")]
 pub enum Lifetime {
-    /// Until it is deleted. It is copied to the other HSMs.
+    /// The key persists until it's deleted, and is copied to the cluster's other HSMs.
     #[default]
     Token,
-    /// As long as the login of this session. It is on one HSM only.
+    /// The key exists on only one HSM, and is deleted when this session's login ends.
     Session(SessionHandle),
 }
 
-/// The approvals that a key needs (`docs/reference/cloudhsm-cli-keys.md` 3.4). Values below 2 ask for none.
+/// The number of approvals that operations on a key require
+/// (`docs/reference/cloudhsm-cli-keys.md` 3.4). A value below 2 means that none are required.
 #[derive(Clone, Copy, Debug, Default, PartialEq, Eq, Serialize, Deserialize)]
 pub struct KeyQuorum {
-    /// To wrap, unwrap, share and change.
+    /// The approvals required to wrap, unwrap, share, or modify the key.
     pub management: u32,
-    /// To sign.
+    /// The approvals required to sign with the key.
     pub usage: u32,
 }
 
-/// A key. It names users by their names, because their ids may differ between the HSMs. So equal copies are one value.
+/// A key stored on an HSM.
+///
+/// It refers to users by name because their IDs can differ between HSMs. That lets the HSMs in a
+/// cluster share one copy of the key in memory.
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
 pub struct Key {
-    /// Its handle, which is the same on every HSM.
+    /// The number that identifies the key, which is the same on every HSM in the cluster.
     pub handle: u32,
-    /// Its class.
+    /// Whether this is a secret, public, or private key.
     pub class: Class,
-    /// Its label. It need not be unique.
+    /// A user-chosen name, which doesn't have to be unique.
     pub label: String,
-    /// Its id.
+    /// The optional, user-chosen `id` attribute. It's empty by default and unrelated to the handle.
     #[serde(default, skip_serializing_if = "saved::is_default")]
     pub id: Bytes,
-    /// Its attributes that are true.
+    /// The key's Boolean attributes, such as whether it's extractable.
     pub flags: Flags,
-    /// The crypto user who has made it.
+    /// The name of the crypto user who created the key.
     pub owner: String,
-    /// The crypto users with whom it is shared, in the order of their shares.
+    /// The names of the crypto users that the key is shared with, in the order they were added.
     #[serde(default, skip_serializing_if = "Vec::is_empty")]
     pub shared: Vec<String>,
-    /// The approvals that it needs.
+    /// How many of the key's users must approve using or managing it.
     #[serde(default, skip_serializing_if = "saved::is_default")]
     pub quorum: KeyQuorum,
-    /// How long it lives.
+    /// Whether this is a token key or a session key.
     #[serde(default, skip_serializing_if = "saved::is_default")]
     pub lifetime: Lifetime,
-    /// When it was made.
+    /// The simulated creation time, which determines when the key is due for synchronization.
     pub created: LabTime,
-    /// Its numbers.
+    /// The algorithm and key bytes. A public key's material has no private part.
     pub material: Rc<Material>,
 }
 
 impl Key {
-    /// Returns a token key with the defaults of CloudHSM CLI (`docs/reference/cloudhsm-cli-keys.md` 9). A device gives
-    /// it its owner, its time, and the attributes that follow from its source.
+    /// Creates a token key with CloudHSM CLI's default attributes
+    /// (`docs/reference/cloudhsm-cli-keys.md` 9).
+    ///
+    /// The HSM fills in the owner, creation time, and origin attributes when it stores the key.
     pub fn new(class: Class, material: Material, label: &str) -> Self {
         let mut flags = Flags::of(&[
             Flag::Destroyable,
@@ -99,6 +105,12 @@ impl Key {
         flags.set(Flag::Sensitive, class != Class::Public);
         flags.set(Flag::Sign, class == Class::Secret);
         flags.set(Flag::Verify, class == Class::Secret);
+
+        let material = if class == Class::Public {
+            material.public_half()
+        } else {
+            material
+        };
         Self {
             handle: 0,
             class,
@@ -110,15 +122,12 @@ impl Key {
             quorum: KeyQuorum::default(),
             lifetime: Lifetime::Token,
             created: LabTime::default(),
-            material: Rc::new(if class == Class::Public {
-                material.public_half()
-            } else {
-                material
-            }),
+            material: Rc::new(material),
         }
     }
 
-    /// Sets the attributes that say where it comes from: a device has made it, or not.
+    /// Sets the `local`, `always-sensitive`, and `never-extractable` attributes, which depend on
+    /// whether the key was generated on an HSM.
     pub fn set_origin(&mut self, is_local: bool) {
         self.flags.set(Flag::Local, is_local);
         self.flags
@@ -129,29 +138,34 @@ impl Key {
         );
     }
 
-    /// Returns true if this attribute is true.
+    /// Returns the value of one of the key's Boolean attributes.
     pub fn has(&self, flag: Flag) -> bool {
         self.flags.has(flag)
     }
 
-    /// Returns true for a key that is no session key.
+    /// Returns `true` for a persistent token key and `false` for a session key.
     pub fn is_token(&self) -> bool {
         self.lifetime == Lifetime::Token
     }
 
-    /// Returns true if this crypto user owns it.
+    /// Returns `true` if `name` is the key's owner, ignoring case.
     pub fn is_owned_by(&self, name: &str) -> bool {
         self.owner.eq_ignore_ascii_case(name)
     }
 
-    /// Returns true if it is shared with this crypto user.
+    /// Returns `true` if the key is shared with `name`, ignoring case. The owner doesn't count.
     pub fn is_shared_with(&self, name: &str) -> bool {
         self.shared
             .iter()
-            .any(|other| other.eq_ignore_ascii_case(name))
+            .any(|user| user.eq_ignore_ascii_case(name))
     }
 
-    /// Returns true if a user may use it. A public key serves every crypto user.
+    pub(super) fn unshare(&mut self, name: &str) {
+        self.shared.retain(|user| !user.eq_ignore_ascii_case(name));
+    }
+
+    /// Returns `true` if `user` is a crypto user who owns or shares the key. Every crypto user can
+    /// use a public key.
     pub fn serves(&self, user: &User) -> bool {
         user.user_type() == UserType::Cu
             && (self.class == Class::Public
@@ -159,8 +173,9 @@ impl Key {
                 || self.is_shared_with(user.name()))
     }
 
-    /// Returns the length that tools print. That of a pair is not the one that people expect
-    /// (`docs/reference/cloudhsm-cli-keys.md` 9).
+    /// Returns the length in bytes that the tools report.
+    ///
+    /// For a key pair, this isn't the nominal key size (`docs/reference/cloudhsm-cli-keys.md` 9).
     pub fn length(&self) -> usize {
         let Material {
             algorithm,
@@ -181,7 +196,7 @@ impl Key {
         }
     }
 
-    /// Returns the bits of the modulus of an RSA key.
+    /// Returns the modulus size in bits. The result is only meaningful for an RSA key.
     pub fn modulus_bits(&self) -> usize {
         let modulus = &self.material.number.0;
         modulus.first().map_or(0, |first| {

@@ -1,4 +1,4 @@
-//! The list of keys on one HSM.
+//! An HSM's key list, which is parsed on first use.
 
 use std::rc::Rc;
 
@@ -9,8 +9,8 @@ use super::Key;
 
 /// An HSM's keys, in ascending handle order.
 ///
-/// A list read from a state file stays unparsed until a command looks at a key. Its [`KeyCounts`] answer the questions
-/// that every command asks, such as whether logging out has any session keys to remove.
+/// A list read from a state file stays unparsed until a command looks at a key. Its [`KeyCounts`]
+/// cover what every command needs to know, such as whether a logout has session keys to remove.
 #[derive(Clone, Debug, Default, Serialize, Deserialize)]
 #[serde(from = "Lazy<Vec<Rc<Key>>>", into = "Lazy<Vec<Rc<Key>>>")]
 pub struct KeyList {
@@ -19,17 +19,17 @@ pub struct KeyList {
     stored_counts: Option<KeyCounts>,
 }
 
-/// What is known about a stored [`KeyList`] without parsing it.
+/// A summary of a stored [`KeyList`] that's available without parsing the list.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, Serialize, Deserialize)]
 pub struct KeyCounts {
     /// Token keys and session keys together.
     pub total: usize,
-    /// Keys that end with their session.
+    /// The number of session keys, across all sessions.
     pub session: usize,
 }
 
 impl KeyCounts {
-    /// Counts the given keys.
+    /// Counts `keys` and the session keys among them.
     pub fn of(keys: &[Rc<Key>]) -> Self {
         Self {
             total: keys.len(),
@@ -39,7 +39,7 @@ impl KeyCounts {
 }
 
 impl KeyList {
-    /// Creates a list from keys that may not have been parsed yet, and the counts that were stored with them.
+    /// Creates a list from keys that may still be unparsed, and the counts stored with them.
     pub fn stored(keys: Lazy<Vec<Rc<Key>>>, counts: KeyCounts) -> Self {
         Self {
             keys,
@@ -47,18 +47,18 @@ impl KeyList {
         }
     }
 
-    /// Returns the keys without parsing them.
+    /// Returns the underlying lazy value without parsing it.
     pub fn contents(&self) -> &Lazy<Vec<Rc<Key>>> {
         &self.keys
     }
 
-    /// Counts the keys without parsing them.
+    /// Counts the keys, using the stored counts if there are any to avoid parsing.
     pub fn counts(&self) -> KeyCounts {
         self.stored_counts
             .unwrap_or_else(|| KeyCounts::of(self.as_slice()))
     }
 
-    /// Returns the number of keys without parsing them.
+    /// Returns the number of keys, using the stored counts if there are any to avoid parsing.
     pub fn len(&self) -> usize {
         self.stored_counts
             .map_or_else(|| self.as_slice().len(), |counts| counts.total)

@@ -1,7 +1,12 @@
-//! The keys of a device (`docs/reference/hsm-model.md` 6, `docs/reference/cloudhsm-cli-keys.md` 9).
+//! Key storage and access control on one HSM (`docs/reference/hsm-model.md` 6,
+//! `docs/reference/cloudhsm-cli-keys.md` 9).
 //!
-//! A device computes nothing. A tool has a job make the numbers of a key, or a signature, and asks the device. So the
-//! device decides, and a result that it refuses is never shown.
+//! The HSM model does no cryptography. A tool runs a job to compute key material or a signature,
+//! then sends a [`KeyOperation`] for the HSM to authorize. If the HSM rejects it, the job's result
+//! is never shown.
+//!
+//! A [`Key`] has the same handle on every HSM in a cluster. Each HSM keeps its keys in a
+//! [`KeyList`], which is parsed on first use.
 
 mod attribute;
 mod key;
@@ -22,21 +27,24 @@ use sha2::{Digest, Sha256};
 
 use super::{Hsm, HsmError, PAGE_SIZE, SessionHandle, User, UserType};
 
-/// The handle of the first key (`docs/reference/hsm-model.md` 6.1).
+/// The lowest handle that an HSM assigns to a key (`docs/reference/hsm-model.md` 6.1).
 const FIRST_KEY: u32 = 6;
 
-/// Divides keys into the pages in which they are saved. A change of one key changes one page.
+/// Splits keys into the pages they're saved in, so that changing one key changes one page.
 pub fn key_pages(keys: &[Rc<Key>]) -> impl Iterator<Item = &[Rc<Key>]> {
-    keys.chunk_by(|one, next| one.handle / PAGE_SIZE == next.handle / PAGE_SIZE)
+    keys.chunk_by(|a, b| a.handle / PAGE_SIZE == b.handle / PAGE_SIZE)
 }
 
-/// Returns false for a session key of another session.
-fn lives_in(key: &Key, session: SessionHandle) -> bool {
-    !matches!(key.lifetime, Lifetime::Session(other) if other != session)
+/// Returns `true` unless `key` is a session key that belongs to a different session.
+fn is_visible_in(key: &Key, session: SessionHandle) -> bool {
+    match key.lifetime {
+        Lifetime::Token => true,
+        Lifetime::Session(owner) => owner == session,
+    }
 }
 
 impl Hsm {
-    /// Returns the keys in rising handle.
+    /// Returns the keys in ascending handle order, parsing them on first use.
     pub fn keys(&self) -> &[Rc<Key>] {
         self.keys.as_slice()
     }
@@ -46,46 +54,54 @@ impl Hsm {
         &self.keys
     }
 
-    /// Returns the key with this handle.
+    /// Finds a key by handle, without any access checks.
     pub fn key(&self, handle: u32) -> Option<&Rc<Key>> {
-        self.keys().get(self.place_of(handle).ok()?)
+        self.keys().get(self.key_index(handle).ok()?)
     }
 
-    /// Returns a handle above those of all keys that it has ever had.
+    /// Returns a handle above every handle that this HSM has used, including for deleted keys.
     pub fn next_key(&self) -> u32 {
         self.last_key.saturating_add(1).max(FIRST_KEY)
     }
 
-    /// Returns the keys that the user of a session finds. An officer finds all.
+    /// Returns the keys that the session's user can list, excluding other sessions' session keys.
+    ///
+    /// An officer sees everyone's keys, and a crypto user sees only the ones that it can use.
     ///
     /// # Errors
-    /// Nobody is logged in.
+    /// Returns an error if no one is logged in.
     pub fn keys_found(
         &self,
         session: SessionHandle,
     ) -> Result<impl Iterator<Item = &Rc<Key>>, HsmError> {
         let user = self.actor(session)?;
-        let is_seen = move |key: &Key| user.user_type().is_officer() || key.serves(user);
+        let is_officer = user.user_type().is_officer();
         Ok(self
             .keys()
             .iter()
-            .filter(move |key| lives_in(key, session) && is_seen(key)))
+            .filter(move |key| is_visible_in(key, session) && (is_officer || key.serves(user))))
     }
 
-    /// Returns a key that the crypto user of a session may use.
+    /// Returns a key for the session's crypto user to use.
     ///
     /// # Errors
-    /// No crypto user is logged in, there is no such key, or it is that of others.
+    /// Fails for the same reasons as [`Hsm::users_key`], or if the key is a session key that
+    /// belongs to a different session.
     pub fn usable_key(&self, session: SessionHandle, handle: u32) -> Result<&Rc<Key>, HsmError> {
-        Some(self.users_key(session, handle)?)
-            .filter(|key| lives_in(key, session))
-            .ok_or(HsmError::BadObjectHandle)
+        let key = self.users_key(session, handle)?;
+        if is_visible_in(key, session) {
+            Ok(key)
+        } else {
+            Err(HsmError::BadObjectHandle)
+        }
     }
 
-    /// The same for a key that is only looked at, which may be one of another session.
+    /// Returns a key for the session's crypto user to inspect, even if it's a session key that
+    /// belongs to a different session.
     ///
     /// # Errors
-    /// As [`Hsm::usable_key`].
+    /// Fails if no crypto user is logged in, the key doesn't exist, or the user has no access to
+    /// it.
     pub fn users_key(&self, session: SessionHandle, handle: u32) -> Result<&Rc<Key>, HsmError> {
         let user = self.crypto_user(session)?;
         let key = self.key(handle).ok_or(HsmError::BadObjectHandle)?;
@@ -96,22 +112,25 @@ impl Hsm {
         }
     }
 
-    /// Returns the crypto user of a session.
+    /// Returns the crypto user who's logged in on `session`.
     ///
     /// # Errors
-    /// Nobody is logged in, or a user of another type.
+    /// Fails if no one is logged in, or if the user isn't a crypto user.
     pub fn crypto_user(&self, session: SessionHandle) -> Result<&User, HsmError> {
-        Some(self.actor(session)?)
-            .filter(|user| user.user_type() == UserType::Cu)
-            .ok_or(HsmError::NotPermitted)
+        let user = self.actor(session)?;
+        if user.user_type() == UserType::Cu {
+            Ok(user)
+        } else {
+            Err(HsmError::NotPermitted)
+        }
     }
 
-    /// Returns the id that the owner of a key has on this device; 0 if it lacks the user.
+    /// Returns the user ID of the key's owner on this HSM, or 0 if that user doesn't exist here.
     pub fn owner_id(&self, key: &Key) -> u32 {
         self.user(UserType::Cu, &key.owner).map_or(0, User::id)
     }
 
-    /// Returns the ids of the users with whom a key is shared, rising.
+    /// Returns the IDs of the users that `key` is shared with, in ascending order.
     pub fn shared_ids(&self, key: &Key) -> Vec<u32> {
         let mut ids: Vec<_> = key
             .shared
@@ -122,7 +141,8 @@ impl Hsm {
         ids
     }
 
-    /// Returns the hash over handles, owners and shares of all token keys (`docs/reference/hsm-model.md` 9).
+    /// Hashes the handle, owner, and shared users of every token key, so that HSMs can be compared
+    /// (`docs/reference/hsm-model.md` 9).
     pub fn key_hash(&self) -> String {
         let mut hash = Sha256::new();
         for key in self.keys().iter().filter(|key| key.is_token()) {
@@ -136,47 +156,54 @@ impl Hsm {
         to_hex(&hash.finalize())
     }
 
-    /// Removes all keys and returns them, so that they can be saved apart.
+    /// Removes and returns all keys so that they can be saved separately.
     ///
-    /// The device is not usable until [`Hsm::attach_keys`] has put them back.
+    /// The HSM is unusable until you put them back with [`Hsm::attach_keys`].
     pub fn detach_keys(&mut self) -> KeyList {
         std::mem::take(&mut self.keys)
     }
 
-    /// Puts the keys back.
+    /// Restores the keys that [`Hsm::detach_keys`] removed.
     pub fn attach_keys(&mut self, keys: KeyList) {
         self.keys = keys;
     }
 
-    /// Returns true if it would take a key from another device.
+    /// Returns `true` if the key's handle is free, its owner exists here, and the HSM has room.
     pub fn takes(&self, key: &Key) -> bool {
-        self.check_arrival(key).is_ok()
+        self.check_import_key(key).is_ok()
     }
 
-    /// Gives it a key, as a lesson or the service does. Users that it lacks lose their share. Returns false where it
-    /// lacks the owner, has the handle, or is full.
+    /// Stores a key directly, bypassing authorization and the audit log.
+    ///
+    /// Shared users that don't exist on this HSM are dropped from its copy of the key. Returns
+    /// `false` if the owner doesn't exist here, the handle is taken, or the HSM is full.
     pub fn put_key(&mut self, key: &Rc<Key>) -> bool {
-        let (true, Err(place)) = (self.takes(key), self.place_of(key.handle)) else {
+        if !self.takes(key) {
+            return false;
+        }
+        let Err(index) = self.key_index(key.handle) else {
             return false;
         };
+
         let mut key = Rc::clone(key);
-        let is_here = |name: &String| self.user(UserType::Cu, name).is_some();
-        if !key.shared.iter().all(is_here) {
-            Rc::make_mut(&mut key).shared.retain(is_here);
+        let user_exists = |name: &String| self.user(UserType::Cu, name).is_some();
+        if !key.shared.iter().all(user_exists) {
+            Rc::make_mut(&mut key).shared.retain(user_exists);
         }
+
         self.last_key = self.last_key.max(key.handle);
-        self.keys.make_mut().insert(place, key);
+        self.keys.make_mut().insert(index, key);
         true
     }
 
-    /// Removes the keys that pass a test. Without any, the list stays shared with snapshots.
-    pub fn remove_keys(&mut self, is_meant: impl Fn(&Key) -> bool) {
-        if self.keys().iter().any(|key| is_meant(key)) {
-            self.keys.make_mut().retain(|key| !is_meant(key));
+    /// Removes the keys that satisfy `predicate`. If none do, the list stays shared with snapshots.
+    pub fn remove_keys(&mut self, predicate: impl Fn(&Key) -> bool) {
+        if self.keys().iter().any(|key| predicate(key)) {
+            self.keys.make_mut().retain(|key| !predicate(key));
         }
     }
 
-    /// Removes the keys of the sessions that have ended. Leaves the list unparsed if it has no session keys.
+    /// Removes the keys of sessions that have ended. A list with no session keys stays unparsed.
     pub(super) fn remove_session_keys(&mut self, has_ended: impl Fn(SessionHandle) -> bool) {
         if self.keys.counts().session > 0 {
             self.remove_keys(
@@ -185,27 +212,28 @@ impl Hsm {
         }
     }
 
-    /// Ends the shares of a crypto user who is deleted, so that a new user of that name does not get them.
-    pub(super) fn end_shares(&mut self, name: &str) {
-        let shared = self
+    /// Unshares all keys from a user who's being deleted, so that a new user with the same name
+    /// doesn't inherit access.
+    pub(super) fn unshare_keys_from(&mut self, name: &str) {
+        let handles: Vec<_> = self
             .keys()
             .iter()
             .filter(|key| key.is_shared_with(name))
-            .map(|key| key.handle);
-        for handle in shared.collect::<Vec<_>>() {
-            self.change_key(handle, |key| {
-                key.shared.retain(|other| !other.eq_ignore_ascii_case(name))
-            });
+            .map(|key| key.handle)
+            .collect();
+        for handle in handles {
+            self.change_key(handle, |key| key.unshare(name));
         }
     }
 
     fn change_key(&mut self, handle: u32, change: impl FnOnce(&mut Key)) {
-        if let Ok(place) = self.place_of(handle) {
-            change(Rc::make_mut(&mut self.keys.make_mut()[place]));
+        if let Ok(index) = self.key_index(handle) {
+            change(Rc::make_mut(&mut self.keys.make_mut()[index]));
         }
     }
 
-    fn place_of(&self, handle: u32) -> Result<usize, usize> {
+    /// Returns the index of the key with `handle`, or `Err` with the index to insert it at.
+    fn key_index(&self, handle: u32) -> Result<usize, usize> {
         self.keys().binary_search_by_key(&handle, |key| key.handle)
     }
 }

@@ -1,66 +1,67 @@
-//! What a client can ask of a device about keys.
+//! The key operations that a client can send to an HSM.
 
 use std::rc::Rc;
 
 use super::{Change, Flag, Key};
 use crate::hsm::Service;
 
-/// An operation on keys. Keys are named by their handles.
+/// An operation on keys. Each `u32` is a key handle.
 #[derive(Clone, Copy, Debug)]
 pub enum KeyOperation<'a> {
-    /// Store one new key, or a pair with its public key first.
+    /// Stores either one new key or a new key pair, with the public key first.
     Create(&'a [Key], Source),
-    /// Send a token key as a masked object.
+    /// Exports a token key as a masked object, for copying to another HSM.
     Extract(u32),
-    /// Receive a key as a masked object.
+    /// Imports a key that was extracted from another HSM.
     Insert(&'a MaskedKey),
-    /// Delete a key.
+    /// Deletes a key. The user must own it, and it must be destroyable.
     Delete(u32),
-    /// Delete a key that has just been made, and has not reached enough devices. It need not be destroyable.
+    /// Rolls back a new key that didn't reach enough HSMs, even if it isn't destroyable.
     Discard(u32),
-    /// Share a key with a crypto user, or end that.
+    /// Shares a key with another crypto user, or unshares it.
     Share {
-        /// The key.
+        /// The handle of a secret or private token key that the logged-in user owns.
         key: u32,
-        /// The name of the user.
+        /// The name of the crypto user who gains or loses access.
         user: &'a str,
-        /// The share begins, or else it ends.
+        /// `true` to share the key, or `false` to unshare it.
         begins: bool,
     },
-    /// Change an attribute.
+    /// Changes one attribute. Only an officer can change `trusted`, and only the owner can change
+    /// the others.
     Change(u32, &'a Change),
-    /// Use a key as this flag allows: to sign or to verify. The log has no record of it.
+    /// Authorizes signing or verifying, depending on the flag. This isn't logged.
     Use(u32, Flag),
-    /// Let a key leave, under another one.
+    /// Authorizes exporting one key encrypted under another.
     Wrap {
-        /// The key that leaves.
+        /// The key to export, which must be extractable.
         payload: u32,
-        /// The key that encrypts it.
+        /// The key that encrypts the payload.
         with: u32,
     },
-    /// Ask for a quorum token for a key.
+    /// Requests a quorum token for using or managing a key.
     GetToken(u32, Service),
-    /// Give up an approved token for a key, which has served on another device. The log has no record of it.
+    /// Discards a key's approved token after it was used on another HSM. This isn't logged.
     SpendToken(u32, Service),
 }
 
 /// Where a new key comes from.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub enum Source {
-    /// The device has made it.
+    /// The key was generated on the HSM.
     Generated,
-    /// It is a public key from a file.
+    /// The key is a public key that was imported from a file.
     Imported,
-    /// It was wrapped under this key.
+    /// The key was unwrapped using the key with this handle.
     Unwrapped(u32),
 }
 
-/// A key as a masked object, as it travels from one device to another. Only devices read what is in it.
+/// A key in transit from one HSM to another. The contents are opaque to clients.
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub struct MaskedKey(pub(super) Rc<Key>);
 
 impl MaskedKey {
-    /// Returns the same key under another handle. Another cluster has handles of its own.
+    /// Returns a copy with a new handle, for use in another cluster that assigns its own handles.
     #[must_use]
     pub fn with_handle(&self, handle: u32) -> Self {
         Self(Rc::new(Key {

@@ -1,4 +1,5 @@
-//! What an operation on keys changes, and which record it leaves (`docs/reference/hsm-model.md` 10.3 and 10.5).
+//! Applies key operations and describes them for the audit log
+//! (`docs/reference/hsm-model.md` 10.3 and 10.5).
 
 use std::rc::Rc;
 
@@ -6,11 +7,15 @@ use dojo_base::clock::LabTime;
 
 use super::{Change, Class, Flag, Key, KeyOperation, Lifetime, MaskedKey, Source};
 use crate::hsm::{
-    Hsm, HsmError, Opcode, Reply, Service, SessionHandle, UserType, perform::Subject,
+    Hsm, HsmError, Opcode, Reply, Service, SessionHandle, UserType, perform::AuditSubject,
 };
 
 impl Hsm {
-    pub(in crate::hsm) fn key_subject(&self, operation: KeyOperation) -> Option<Subject> {
+    /// Describes a key operation for the audit log, or returns `None` if it isn't logged.
+    pub(in crate::hsm) fn key_audit_subject(
+        &self,
+        operation: KeyOperation,
+    ) -> Option<AuditSubject> {
         let (opcode, keys) = match operation {
             KeyOperation::Create([public, private], _) => (
                 Opcode::GenerateKeyPair,
@@ -23,14 +28,12 @@ impl Hsm {
                     Source::Unwrapped(_) => Opcode::UnwrapKey,
                 };
                 let key = keys.first()?;
-                (
-                    opcode,
-                    Some(if key.class == Class::Public {
-                        (0, key.handle)
-                    } else {
-                        (key.handle, 0)
-                    }),
-                )
+                let handles = if key.class == Class::Public {
+                    (0, key.handle)
+                } else {
+                    (key.handle, 0)
+                };
+                (opcode, Some(handles))
             }
             KeyOperation::Extract(key) => (Opcode::ExtractUser, Some((key, 0))),
             KeyOperation::Insert(MaskedKey(key)) => (Opcode::InsertUser, Some((key.handle, 0))),
@@ -43,9 +46,9 @@ impl Hsm {
             KeyOperation::GetToken(..) => (Opcode::GetToken, None),
             KeyOperation::Use(..) | KeyOperation::SpendToken(..) => return None,
         };
-        Some(Subject {
+        Some(AuditSubject {
             opcode,
-            about: None,
+            user: None,
             keys,
         })
     }
@@ -58,33 +61,33 @@ impl Hsm {
     ) -> Result<Reply, HsmError> {
         match operation {
             KeyOperation::Create(keys, source) => {
-                if let Source::Unwrapped(with) = source {
-                    self.spend_key_token(session, with, Service::KeyManagement);
+                if let Source::Unwrapped(unwrapping_key) = source {
+                    self.spend_key_token(session, unwrapping_key, Service::KeyManagement);
                 }
                 for key in keys {
-                    let key = self.completed(key, source, at, session)?;
+                    let key = self.finalize_key(key, source, at, session)?;
                     self.put_key(&Rc::new(key));
                 }
             }
-            KeyOperation::Extract(key) => {
-                return Ok(Reply::MaskedKey(MaskedKey(Rc::clone(
-                    self.key(key).ok_or(HsmError::BadObjectHandle)?,
-                ))));
+            KeyOperation::Extract(handle) => {
+                let key = self.key(handle).ok_or(HsmError::BadObjectHandle)?;
+                return Ok(Reply::MaskedKey(MaskedKey(Rc::clone(key))));
             }
-            KeyOperation::Insert(MaskedKey(key)) => _ = self.put_key(key),
-            KeyOperation::Delete(key) | KeyOperation::Discard(key) => {
-                self.remove_keys(|other| other.handle == key);
-                self.tokens.retain(|token| token.key() != Some(key));
+            KeyOperation::Insert(MaskedKey(key)) => {
+                self.put_key(key);
+            }
+            KeyOperation::Delete(handle) | KeyOperation::Discard(handle) => {
+                self.remove_keys(|key| key.handle == handle);
+                self.tokens.retain(|token| token.key() != Some(handle));
             }
             KeyOperation::Share { key, user, begins } => {
                 self.spend_key_token(session, key, Service::KeyManagement);
-                let name = self.spelling(user);
-                self.change_key(key, |key| match begins {
-                    true => key.shared.push(name),
-                    false => key
-                        .shared
-                        .retain(|other| !other.eq_ignore_ascii_case(&name)),
-                });
+                let name = self.canonical_name(user);
+                if begins {
+                    self.change_key(key, |key| key.shared.push(name));
+                } else {
+                    self.change_key(key, |key| key.unshare(&name));
+                }
             }
             KeyOperation::Change(key, change) => {
                 if !matches!(change, Change::Flag(Flag::Trusted, _)) {
@@ -95,9 +98,8 @@ impl Hsm {
             KeyOperation::Use(key, _) => self.spend_key_token(session, key, Service::KeyUsage),
             KeyOperation::SpendToken(key, service) => self.spend_key_token(session, key, service),
             KeyOperation::Wrap { payload, with } => {
-                [payload, with]
-                    .into_iter()
-                    .for_each(|key| self.spend_key_token(session, key, Service::KeyManagement));
+                self.spend_key_token(session, payload, Service::KeyManagement);
+                self.spend_key_token(session, with, Service::KeyManagement);
             }
             KeyOperation::GetToken(key, service) => {
                 return self
@@ -108,8 +110,8 @@ impl Hsm {
         Ok(Reply::Done)
     }
 
-    /// Returns a new key with what the device decides: its owner, its time, its session and its origin.
-    fn completed(
+    /// Copies a new key and fills in the owner, creation time, session, and origin attributes.
+    fn finalize_key(
         &self,
         key: &Key,
         source: Source,
@@ -118,7 +120,11 @@ impl Hsm {
     ) -> Result<Key, HsmError> {
         let mut key = Key {
             owner: self.actor(session)?.name().to_owned(),
-            shared: key.shared.iter().map(|name| self.spelling(name)).collect(),
+            shared: key
+                .shared
+                .iter()
+                .map(|name| self.canonical_name(name))
+                .collect(),
             lifetime: if key.is_token() {
                 Lifetime::Token
             } else {
@@ -131,8 +137,9 @@ impl Hsm {
         Ok(key)
     }
 
-    /// Returns the name of a crypto user as it was created.
-    fn spelling(&self, name: &str) -> String {
+    /// Returns a crypto user's name with its original capitalization, or `name` itself if there's
+    /// no such user.
+    fn canonical_name(&self, name: &str) -> String {
         self.user(UserType::Cu, name)
             .map_or(name, |user| user.name())
             .to_owned()
