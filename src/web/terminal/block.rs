@@ -1,4 +1,4 @@
-//! One command with its output. It is drawn again only when it changes.
+//! Renders a block, which is one command and its output.
 
 use std::rc::Rc;
 
@@ -7,113 +7,82 @@ use yew::prelude::*;
 
 use crate::view::Block;
 
-/// Maximum number of lines of a block that are elements of their own.
-pub const LINES_PLAIN: usize = 1_000;
+/// The most lines that a block can have and still get an element for each line. A longer block's
+/// output is rendered as plain text.
+pub const MAX_STYLED_LINES: usize = 1_000;
 
-/// Lines in a piece of a longer block.
-const LINES_PIECE: usize = 1_000;
+/// The number of lines in each segment of plain text.
+const SEGMENT_LINES: usize = 1_000;
 
-/// A block, and whether it is open.
 #[derive(Clone, Properties)]
 pub struct BlockProps {
-    /// The block.
     pub block: Rc<Block>,
-    /// It is the last block: its last line is drawn at the prompt, not here.
-    pub open: bool,
+    /// Whether this is the screen's last block, whose final line is rendered by the prompt line.
+    pub is_last: bool,
 }
 
 impl PartialEq for BlockProps {
-    /// Compares addresses: a changed block is another one. Comparing the text of thousands would be slow.
+    /// Compares blocks by pointer, because comparing thousands of them by text would be slow. A
+    /// block that changes is always a new allocation.
     fn eq(&self, other: &Self) -> bool {
-        Rc::ptr_eq(&self.block, &other.block) && self.open == other.open
+        Rc::ptr_eq(&self.block, &other.block) && self.is_last == other.is_last
     }
 }
 
-/// The lines of a block.
 #[function_component]
-pub fn BlockView(BlockProps { block, open }: &BlockProps) -> Html {
-    let lines = match (block.lines.split_last(), open) {
-        (Some((_, finished)), true) => finished,
+pub fn BlockView(BlockProps { block, is_last }: &BlockProps) -> Html {
+    let lines = match block.lines.split_last() {
+        Some((_, finished)) if *is_last => finished,
         _ => block.shown(),
     };
     if lines.is_empty() {
         return Html::default();
     }
-    let (first, long) = if lines.len() > LINES_PLAIN {
+
+    // In a long block, only the first line, which has the command, keeps its styling.
+    let (styled, unstyled) = if lines.len() > MAX_STYLED_LINES {
         lines.split_at(1)
     } else {
         (lines, &[][..])
     };
-    let line = |(index, text): (usize, &Text)| {
-        let last = index + 1 == lines.len();
-        let end = if last {
-            last_end()
-        } else {
-            html! { "\n" }
-        };
-        let class = classes!(
-            "line",
-            (last && text.is_empty()).then_some("blank"),
-            is_row(text).then_some("in-columns")
-        );
-        // Without a key, a line would reuse the element of another one when lines are added, and be announced as new.
-        // Keys work only where all siblings have one, so the lines are a list of their own.
-        html! { <span key={index} {class}>{ for text.0.iter().map(span) }{ end }</span> }
-    };
+    let styled_lines = styled
+        .iter()
+        .enumerate()
+        .map(|(index, line)| styled_line(index, line, index + 1 == lines.len()));
+
+    // Yew uses keys only if every sibling has one, so the lines get their own fragment.
     html! {
         <div class="block" role="group" aria-label={format!("Command {}", block.id + 1)}>
-            <>{ for first.iter().enumerate().map(line) }</>
-            if !long.is_empty() { { pieces(block.id, long) } }
+            <>{ for styled_lines }</>
+            if !unstyled.is_empty() {
+                { long_output(block.id, unstyled) }
+            }
         </div>
     }
 }
 
-/// Returns true for a line in columns, which must not be wrapped.
-fn is_row(line: &Text) -> bool {
-    line.0
-        .iter()
-        .any(|span| span.meaning == Meaning::Output && span.text.trim().contains("    "))
+fn styled_line(index: usize, line: &Text, ends_block: bool) -> Html {
+    // The block's last newline is hidden so that it takes no space, but it stays in the DOM so that
+    // it's included in copied text.
+    let newline = if ends_block {
+        html! { <span hidden=true>{ "\n" }</span> }
+    } else {
+        html! { "\n" }
+    };
+    let class = classes!(
+        "line",
+        (ends_block && line.is_empty()).then_some("blank"),
+        is_table_row(line).then_some("in-columns")
+    );
+
+    // Without a key, Yew would reuse this element for a different line when lines are added, and
+    // screen readers would announce it again.
+    html! { <span key={index} {class}>{ for line.0.iter().map(styled_span) }{ newline }</span> }
 }
 
-/// Returns long output as text. It is not announced: the terminal says in one sentence how long it is, and the button
-/// opens it as plain text. The label of the button is in the style sheet, so that it is not part of the output.
-fn pieces(block: u64, lines: &[Text]) -> Html {
-    html! {
-        <>
-            <button type="button" class="open-plain" data-open={block.to_string()}
-                aria-label={format!("View these {} lines as plain text", lines.len())}></button>
-            { text_of(lines) }
-        </>
-    }
-}
-
-/// Returns lines as text that is not announced, in pieces that the browser lays out only when they come into view.
-pub fn text_of<'a>(lines: impl IntoIterator<Item = &'a Text>) -> Html {
-    let (mut pieces, mut text, mut count) = (Vec::new(), String::new(), 0);
-    for line in lines {
-        line.0.iter().for_each(|span| text.push_str(&span.text));
-        text.push('\n');
-        count += 1;
-        if count == LINES_PIECE {
-            pieces.push(html! { <div class="piece full">{ std::mem::take(&mut text) }</div> });
-            count = 0;
-        }
-    }
-    if count > 0 {
-        pieces.push(html! { <div class="piece">{ text }</div> });
-    }
-    html! { <div class="block" aria-live="off">{ pieces }</div> }
-}
-
-/// Returns the line break at the end of a block. It is hidden, because the block ends there anyway. It is part of the
-/// document's text nevertheless, which is what copying takes.
-fn last_end() -> Html {
-    html! { <span hidden=true>{ "\n" }</span> }
-}
-
-/// Returns a span of text with the class of its meaning. Output is the most frequent meaning and has no class, so it
-/// needs no element.
-fn span(span: &Span) -> Html {
+/// Renders a span with a CSS class for its meaning. Ordinary output, by far the most common kind,
+/// is a bare text node.
+fn styled_span(span: &Span) -> Html {
     let class = match span.meaning {
         Meaning::Output => return html! { &span.text },
         Meaning::Prompt => "prompt",
@@ -121,4 +90,53 @@ fn span(span: &Span) -> Html {
         Meaning::Secret => "secret",
     };
     html! { <span {class}>{ &span.text }</span> }
+}
+
+/// Returns `true` if `line` appears to be laid out in columns, so wrapping would garble it.
+fn is_table_row(line: &Text) -> bool {
+    line.0
+        .iter()
+        .any(|span| span.meaning == Meaning::Output && span.text.trim().contains("    "))
+}
+
+/// Renders long output, preceded by a button that opens it in the plain text dialog.
+///
+/// The button's visible label comes from the style sheet, so it isn't part of the output's text.
+fn long_output(block_id: u64, lines: &[Text]) -> Html {
+    html! {
+        <>
+            <button
+                type="button"
+                class="open-plain"
+                data-open={block_id.to_string()}
+                aria-label={format!("View these {} lines as plain text", lines.len())}
+            ></button>
+            { unstyled_lines(lines) }
+        </>
+    }
+}
+
+/// Renders lines as plain text that screen readers don't announce.
+///
+/// The text is split into segments that the browser lays out only when they scroll into view.
+pub fn unstyled_lines<'a>(lines: impl IntoIterator<Item = &'a Text>) -> Html {
+    let mut segments = Vec::new();
+    let mut text = String::new();
+    let mut line_count = 0;
+    for line in lines {
+        for span in &line.0 {
+            text.push_str(&span.text);
+        }
+        text.push('\n');
+
+        line_count += 1;
+        if line_count == SEGMENT_LINES {
+            segments.push(html! { <div class="piece full">{ std::mem::take(&mut text) }</div> });
+            line_count = 0;
+        }
+    }
+    if line_count > 0 {
+        segments.push(html! { <div class="piece">{ text }</div> });
+    }
+    html! { <div class="block" aria-live="off">{ segments }</div> }
 }

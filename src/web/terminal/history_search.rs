@@ -1,6 +1,7 @@
-//! The search in the lines that were typed before (Ctrl-R).
+//! Reverse search through the command history (Ctrl-R).
 //!
-//! Enter takes a line without running it, because it may be one that cannot be undone.
+//! Unlike in Bash, Enter accepts a match without running it, because the command might be
+//! irreversible.
 
 use web_sys::{HtmlInputElement, KeyboardEvent};
 use yew::prelude::*;
@@ -8,92 +9,91 @@ use yew::prelude::*;
 use super::editing;
 use crate::web::state::LabHandle;
 
-/// A search in the lines that were typed before.
+/// The state of a history search that's in progress.
 #[derive(Clone, Debug, Default, PartialEq, Eq)]
-pub struct Search {
-    /// What is looked for.
-    pub text: String,
-    /// How many later matches are skipped.
+pub struct HistorySearch {
+    pub query: String,
+    /// The number of more recent matches to skip.
     pub skip: usize,
-    /// The line before the search began.
-    pub before: String,
+    /// The line to restore if the search is canceled.
+    pub original_line: String,
 }
 
-/// Handles a key of the search in earlier lines. Ctrl-R starts the search and goes to the match before. Enter and Tab
-/// take the found line without running it. Escape and Ctrl-G end the search. So do the arrow keys, which then continue
-/// from the line before the search. Returns false for any other key.
-pub fn search_key(
+/// Handles the keys that control a history search. Returns `true` if the key was consumed.
+///
+/// - Ctrl-R starts a search or moves to an older match.
+/// - Enter and Tab put the match on the line.
+/// - Escape and Ctrl-G cancel the search and restore the original line. So do the up and down
+///   arrows, which then browse the history as usual.
+/// - Ctrl-C and Ctrl-D end the search and then have their usual effect.
+pub fn handle_search_key(
     handle: &LabHandle,
     input: &HtmlInputElement,
     event: &KeyboardEvent,
-    search: &UseStateHandle<Option<Search>>,
+    state: &UseStateHandle<Option<HistorySearch>>,
 ) -> bool {
     if event.is_composing() || input.type_() == "password" {
         return false;
     }
-    let again = event.ctrl_key() && event.key() == "r";
-    let Some(now) = &**search else {
-        if again {
-            search.set(Some(Search {
-                text: input.value(),
+
+    let key = event.key();
+    let is_ctrl = event.ctrl_key();
+    let Some(search) = &**state else {
+        let starts_search = is_ctrl && key == "r";
+        if starts_search {
+            state.set(Some(HistorySearch {
+                query: input.value(),
                 skip: 0,
-                before: input.value(),
+                original_line: input.value(),
             }));
         }
-        return again;
+        return starts_search;
     };
-    let found = |skip| {
-        handle
-            .terminal()
-            .history()
-            .find(&now.text, skip)
-            .map(str::to_owned)
+
+    let find_match = |skip| {
+        let history = handle.terminal().history();
+        history.find(&search.query, skip).map(str::to_owned)
     };
-    match event.key().as_str() {
-        "r" if again => {
-            let skip = if found(now.skip + 1).is_some() {
-                now.skip + 1
-            } else {
-                now.skip
-            };
-            search.set(Some(Search {
-                skip,
-                ..now.clone()
-            }));
-        }
-        "Enter" | "Tab" => {
-            if let Some(line) = found(now.skip) {
-                editing::fill(input, &line);
+    match (is_ctrl, key.as_str()) {
+        (true, "r") => {
+            let mut next = search.clone();
+            if find_match(search.skip + 1).is_some() {
+                next.skip += 1;
             }
-            search.set(None);
+            state.set(Some(next));
+            true
         }
-        key if matches!(key, "Escape" | "ArrowUp" | "ArrowDown")
-            || (key == "g" && event.ctrl_key()) =>
-        {
-            editing::fill(input, &now.before);
-            search.set(None);
-            return !key.starts_with("Arrow");
+        (_, "Enter" | "Tab") => {
+            if let Some(line) = find_match(search.skip) {
+                editing::set_line(input, &line);
+            }
+            state.set(None);
+            true
         }
-        "c" | "d" if event.ctrl_key() => {
-            search.set(None);
-            return false;
+        (_, "Escape" | "ArrowUp" | "ArrowDown") | (true, "g") => {
+            editing::set_line(input, &search.original_line);
+            state.set(None);
+            !key.starts_with("Arrow")
         }
-        _ => return false,
+        (true, "c" | "d") => {
+            state.set(None);
+            false
+        }
+        _ => false,
     }
-    true
 }
 
-/// Returns what is shown below the line during a search.
-pub fn search_words(handle: &LabHandle, search: &Option<Search>) -> String {
-    let Some(Search { text, skip, .. }) = search else {
+/// Returns the message to show below the prompt, which is empty if no search is in progress.
+pub fn search_status(handle: &LabHandle, search: Option<&HistorySearch>) -> String {
+    let Some(search) = search else {
         return String::new();
     };
-    match handle.terminal().history().find(text, *skip) {
-        _ if text.is_empty() => {
-            "Type part of a previous command. Press Ctrl-R for an older match, Enter to use the current match, or Esc \
-             to cancel."
-                .into()
-        }
+    if search.query.is_empty() {
+        let help = "Type part of a previous command. Press Ctrl-R for an older match, Enter to use \
+            the current match, or Esc to cancel.";
+        return help.into();
+    }
+    match handle.terminal().history().find(&search.query, search.skip) {
         Some(line) => format!("History match: {line}"),
         None => "No matches in your command history.".into(),
     }

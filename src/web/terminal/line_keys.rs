@@ -1,11 +1,12 @@
-//! What keys do in a prompt line.
+//! Key bindings for the prompt line.
 
 use web_sys::{HtmlInputElement, KeyboardEvent};
 use yew::prelude::*;
 
 use super::{
+    completion::{Completion, complete},
     editing::{self, Edit},
-    history_search::{Search, search_key},
+    history_search::{HistorySearch, handle_search_key},
 };
 use crate::{
     lab::{Input, PromptKind},
@@ -15,57 +16,63 @@ use crate::{
     },
 };
 
-/// What a key does, where it is not left to the browser.
-enum Key {
+/// An action that's bound to a key. The browser handles any key that isn't bound.
+enum KeyAction {
     Submit,
     Interrupt,
     EndOfInput,
-    Clear,
-    Older,
-    Newer,
+    ClearScreen,
+    PreviousCommand,
+    NextCommand,
     Complete,
     Edit(Edit),
 }
 
-/// Returns the handler of the keys in a prompt line.
-pub fn on_key(
+/// Returns the prompt line's `keydown` handler. It sets `completions` to the candidates to list.
+pub fn on_key_down(
     handle: &LabHandle,
-    choices: UseStateSetter<Vec<String>>,
-    search: &UseStateHandle<Option<Search>>,
+    completions: UseStateSetter<Vec<String>>,
+    search: &UseStateHandle<Option<HistorySearch>>,
 ) -> Callback<KeyboardEvent> {
-    let (handle, search) = (handle.clone(), search.clone());
+    let handle = handle.clone();
+    let search = search.clone();
     Callback::from(move |event: KeyboardEvent| {
         let Some(input) = event.target_dyn_into::<HtmlInputElement>() else {
             return;
         };
-        if search_key(&handle, &input, &event, &search) {
-            return event.prevent_default();
+        if handle_search_key(&handle, &input, &event, &search) {
+            event.prevent_default();
+            return;
         }
-        if let Some(key) =
-            page_key(&event.key()).filter(|_| asks_for_key(&handle) && input.value().is_empty())
+        if let Some(key) = pager_key(&event.key())
+            && expects_single_key(&handle)
+            && input.value().is_empty()
         {
             handle.act(Action::Submit(vec![key.to_owned()]));
-            return event.prevent_default();
+            event.prevent_default();
+            return;
         }
-        let Some(key) = key(&event, &input) else {
+
+        let Some(action) = bound_action(&event, &input) else {
             return;
         };
-        if let Key::Complete = key {
-            let Some(completion) = completion(&handle, &input) else {
+        if let KeyAction::Complete = action {
+            // If there's nothing to complete, let Tab move focus as usual.
+            let Some(completion) = complete_line(&handle, &input) else {
                 return;
             };
-            editing::fill(&input, &completion.line);
-            choices.set(completion.choices);
+            editing::set_line(&input, &completion.line);
+            completions.set(completion.choices);
         } else {
-            choices.set(Vec::new());
-            act(&handle, &input, key);
+            completions.set(Vec::new());
+            perform(&handle, &input, action);
         }
         event.prevent_default();
     })
 }
 
-/// Returns true where the program takes single keys.
-fn asks_for_key(handle: &LabHandle) -> bool {
+/// Returns `true` if the running program reads single keys instead of lines, as a pager does.
+fn expects_single_key(handle: &LabHandle) -> bool {
     handle
         .terminal()
         .screen
@@ -73,8 +80,8 @@ fn asks_for_key(handle: &LabHandle) -> bool {
         .is_some_and(|prompt| prompt.kind == PromptKind::Key)
 }
 
-/// Returns the letter that does the same as a key without a character, where text is shown page by page.
-fn page_key(name: &str) -> Option<&'static str> {
+/// Translates a navigation key into the equivalent pager command.
+fn pager_key(name: &str) -> Option<&'static str> {
     Some(match name {
         "ArrowDown" => "j",
         "ArrowUp" => "k",
@@ -86,87 +93,91 @@ fn page_key(name: &str) -> Option<&'static str> {
     })
 }
 
-/// Submits a character at once where the program takes single keys. It is taken from the input, because on-screen
-/// keyboards do not name their keys.
-pub fn submit_character(handle: &LabHandle, input: &HtmlInputElement) {
+/// Submits a typed character immediately if the running program reads single keys.
+///
+/// The character comes from the input's value, because key events from on-screen keyboards don't
+/// identify the key.
+pub fn submit_if_single_key(handle: &LabHandle, input: &HtmlInputElement) {
     let typed = input.value();
-    let is_key = typed.chars().count() == 1 && !matches!(&*typed, "/" | ":");
-    // What a demonstration types is entered by itself.
-    if is_key && asks_for_key(handle) && handle.model().demonstration().is_none() {
+    // A slash or colon starts a longer pager command, which ends with Enter.
+    let is_single_key = typed.chars().count() == 1 && !matches!(typed.as_str(), "/" | ":");
+    // A demonstration submits its own input.
+    if is_single_key && expects_single_key(handle) && handle.model().demonstration().is_none() {
         handle.act(Action::Submit(vec![take_line(input)]));
     }
 }
 
-/// Returns what a key does on this line. An input method handles keys itself while it is composing.
-fn key(event: &KeyboardEvent, input: &HtmlInputElement) -> Option<Key> {
+/// Returns the action that's bound to a key. Nothing is bound while an input method is composing.
+fn bound_action(event: &KeyboardEvent, input: &HtmlInputElement) -> Option<KeyAction> {
     if event.is_composing() || event.alt_key() || event.meta_key() {
         return None;
     }
     let name = event.key();
     match (event.ctrl_key(), event.shift_key(), name.as_str()) {
-        (false, _, "Enter") => Some(Key::Submit),
-        (false, false, "ArrowUp") => Some(Key::Older),
-        (false, false, "ArrowDown") => Some(Key::Newer),
-        (false, false, "Tab") => Some(Key::Complete),
-        (true, false, name) => control_key(name, input),
+        (false, _, "Enter") => Some(KeyAction::Submit),
+        (false, false, "ArrowUp") => Some(KeyAction::PreviousCommand),
+        (false, false, "ArrowDown") => Some(KeyAction::NextCommand),
+        (false, false, "Tab") => Some(KeyAction::Complete),
+        (true, false, name) => ctrl_action(name, input),
         _ => None,
     }
 }
 
-fn control_key(name: &str, input: &HtmlInputElement) -> Option<Key> {
+fn ctrl_action(name: &str, input: &HtmlInputElement) -> Option<KeyAction> {
     Some(match name {
-        // With a selection, the browser copies it.
+        // If text is selected, let the browser copy it.
         "c" if browser::has_selection() || editing::has_selection(input) => return None,
-        "c" => Key::Interrupt,
-        "d" => Key::EndOfInput,
-        "l" => Key::Clear,
-        "a" => Key::Edit(Edit::Start),
-        "e" => Key::Edit(Edit::End),
-        "u" => Key::Edit(Edit::CutToStart),
-        "k" => Key::Edit(Edit::CutToEnd),
-        "w" => Key::Edit(Edit::CutWord),
+        "c" => KeyAction::Interrupt,
+        "d" => KeyAction::EndOfInput,
+        "l" => KeyAction::ClearScreen,
+        "a" => KeyAction::Edit(Edit::MoveToStart),
+        "e" => KeyAction::Edit(Edit::MoveToEnd),
+        "u" => KeyAction::Edit(Edit::DeleteToStart),
+        "k" => KeyAction::Edit(Edit::DeleteToEnd),
+        "w" => KeyAction::Edit(Edit::DeletePreviousWord),
         _ => return None,
     })
 }
 
-fn act(handle: &LabHandle, input: &HtmlInputElement, key: Key) {
-    let masked = input.type_() == "password";
-    match key {
-        // The line in the input is not the learner's.
-        Key::Submit if handle.model().demonstration().is_some() => {
-            handle.act(Action::StopDemonstration)
+fn perform(handle: &LabHandle, input: &HtmlInputElement, action: KeyAction) {
+    let is_masked = input.type_() == "password";
+    match action {
+        // Don't submit a line that "Show me" is in the middle of typing.
+        KeyAction::Submit if handle.model().demonstration().is_some() => {
+            handle.act(Action::StopDemonstration);
         }
-        Key::Submit => handle.act(Action::Submit(vec![take_line(input)])),
-        Key::Interrupt => {
+        KeyAction::Submit => handle.act(Action::Submit(vec![take_line(input)])),
+        KeyAction::Interrupt => {
             browser::write(input, "");
             handle.input(Input::Interrupt);
         }
-        // The key does nothing on a line with text.
-        Key::EndOfInput if input.value().is_empty() => handle.input(Input::EndOfInput),
-        Key::Clear => handle.act(Action::ClearScreen),
-        // A hidden entry must not get into the history, and the history must not show at a hidden prompt.
-        Key::Older if !masked => handle.act(Action::Older(input.value())),
-        Key::Newer if !masked => handle.act(Action::Newer),
-        Key::Edit(edit) => editing::edit(input, edit),
-        Key::Older | Key::Newer | Key::EndOfInput | Key::Complete => {}
+        KeyAction::EndOfInput if input.value().is_empty() => handle.input(Input::EndOfInput),
+        KeyAction::ClearScreen => handle.act(Action::ClearScreen),
+        // History is disabled at a password prompt so that a password can't end up in it.
+        KeyAction::PreviousCommand if !is_masked => handle.act(Action::Older(input.value())),
+        KeyAction::NextCommand if !is_masked => handle.act(Action::Newer),
+        KeyAction::Edit(edit) => editing::apply(input, edit),
+        KeyAction::PreviousCommand
+        | KeyAction::NextCommand
+        | KeyAction::EndOfInput
+        | KeyAction::Complete => {}
     }
 }
 
-/// Removes the line from the input, so that the page no longer has it, and returns it.
+/// Clears the input and returns the line that it contained.
 fn take_line(input: &HtmlInputElement) -> String {
     let line = input.value();
     browser::write(input, "");
     line
 }
 
-/// Returns what Tab makes of the line. With `None` the browser handles the key and moves the focus.
-fn completion(handle: &LabHandle, input: &HtmlInputElement) -> Option<editing::Completion> {
+/// Returns the line's completion, or `None` if the line is blank, assistance is off, or nothing
+/// matches.
+fn complete_line(handle: &LabHandle, input: &HtmlInputElement) -> Option<Completion> {
     let line = input.value();
     if line.trim().is_empty() || handle.settings().is("assist", "off") {
         return None;
     }
-    editing::complete(
-        &line,
-        handle.model().lab().complete(handle.terminal_id(), &line),
-    )
+    let candidates = handle.model().lab().complete(handle.terminal_id(), &line);
+    complete(&line, candidates)
 }

@@ -1,19 +1,26 @@
-//! The terminals: each has one scrollback of plain text elements, and a native input at the prompt.
+//! The lab's terminals.
 //!
-//! Input methods, on-screen keyboards, paste and screen readers work because the input is a native element.
+//! [`terminals`] renders a toolbar, a scrollback, and a prompt line for each terminal. The
+//! scrollback comes from a [`Screen`](crate::view::Screen), which groups output into blocks (one
+//! per command) and blocks into pages. A block or page is rendered again only when it changes, so
+//! long sessions stay fast.
+//!
+//! The prompt line is a native `<input>`, so input methods, on-screen keyboards, pasting, and
+//! screen readers all work as usual.
 
-mod bar;
+mod auto_scroll;
 mod block;
+mod completion;
 mod editing;
 mod find;
 mod history_search;
-mod latest;
 mod line_keys;
 mod names;
 mod page;
 mod pane;
-mod plain;
+mod plain_text;
 mod prompt_line;
+mod toolbar;
 mod touch;
 
 pub use pane::terminals;

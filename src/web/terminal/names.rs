@@ -1,18 +1,21 @@
-//! The names of a terminal and its parts, on which outside tools rely.
+//! A terminal's accessible names and element IDs. External tools depend on these, so don't change
+//! them.
 
 use crate::lab::{FIRST_TERMINAL, TerminalId};
 
-/// Returns the accessible name of a terminal or a part of it, such as `Terminal input` or `Terminal 2 output`.
-pub fn name(terminal: TerminalId, part: &str) -> String {
+/// Returns an accessible name such as `Terminal input` or `Terminal 2 output`.
+///
+/// `suffix` is either empty or starts with a space.
+pub fn accessible_name(terminal: TerminalId, suffix: &str) -> String {
     let number = if terminal == FIRST_TERMINAL {
         String::new()
     } else {
         format!(" {terminal}")
     };
-    format!("Terminal{number}{part}")
+    format!("Terminal{number}{suffix}")
 }
 
-/// Returns the id of the output of a terminal.
+/// Returns the ID of the element that contains a terminal's scrollback.
 pub fn output_id(terminal: TerminalId) -> String {
     format!("terminal-{terminal}-output")
 }

@@ -1,60 +1,68 @@
-//! The pages of a scrollback. The latest lines are elements with their meanings. Earlier pages are plain text, so that
-//! the document does not grow with every command.
+//! Renders the scrollback one page of blocks at a time.
+//!
+//! Recent pages have styled elements for each line. Older pages become plain text, so that the
+//! number of elements doesn't keep growing with every command.
 
 use std::rc::Rc;
 
 use yew::prelude::*;
 
-use super::block::{BlockView, text_of};
-use crate::view::{Block, PAGE_BLOCKS, Page, Screen};
+use super::block::{BlockView, unstyled_lines};
+use crate::view::{PAGE_BLOCKS, Page, Screen};
 
-/// Lines at the end of a screen that are elements, at least.
-const LINES_ELEMENTS: usize = 500;
+/// A page becomes plain text once more than this many lines come after it.
+const RECENT_LINES: usize = 500;
 
-/// The properties of a page.
 #[derive(Clone, Properties)]
 struct PageProps {
     page: Rc<Page>,
-    /// Its last block is the last on the screen.
-    open: bool,
-    /// It is far up.
-    early: bool,
+    is_last: bool,
+    /// Whether the page is far enough back to be rendered as plain text.
+    is_old: bool,
 }
 
 impl PartialEq for PageProps {
-    /// Compares addresses, as single blocks do.
+    /// Compares pages by pointer, because comparing their text would be slow.
     fn eq(&self, other: &Self) -> bool {
-        Rc::ptr_eq(&self.page, &other.page) && self.open == other.open && self.early == other.early
+        Rc::ptr_eq(&self.page, &other.page)
+            && self.is_last == other.is_last
+            && self.is_old == other.is_old
     }
 }
 
-/// Blocks that are drawn again only when one of them has changed.
 #[function_component]
-fn PageView(PageProps { page, open, early }: &PageProps) -> Html {
-    // What has become text stays text, also after an undo: new elements would be announced.
-    let is_text = use_mut_ref(|| false);
-    *is_text.borrow_mut() |= *early;
-    if *is_text.borrow() {
-        return text_of(page.iter().flat_map(|block| block.shown()));
+fn PageView(props: &PageProps) -> Html {
+    let page = &props.page;
+
+    // Once a page is plain text, it stays that way even after an undo. Switching back would create
+    // new elements, which screen readers would announce.
+    let is_plain_text = use_mut_ref(|| false);
+    *is_plain_text.borrow_mut() |= props.is_old;
+    if *is_plain_text.borrow() {
+        return unstyled_lines(page.iter().flat_map(|block| block.shown()));
     }
-    let last = page.len() - 1;
-    let block = |(index, block): (usize, &Rc<Block>)| {
-        html! { <BlockView key={block.id} block={block.clone()} open={*open && index == last} /> }
-    };
-    html! { <>{ for page.iter().enumerate().map(block) }</> }
+
+    let last_index = page.len() - 1;
+    let blocks = page.iter().enumerate().map(|(index, block)| {
+        let is_last = props.is_last && index == last_index;
+        html! { <BlockView key={block.id} block={Rc::clone(block)} {is_last} /> }
+    });
+    html! { <>{ for blocks }</> }
 }
 
-/// Returns all pages of a screen.
-pub fn pages(screen: &Screen) -> Html {
-    let (mut below, mut open) = (0, true);
-    let page = |page: &Rc<Page>| {
-        let early = below > LINES_ELEMENTS;
-        if !early {
-            below += page.iter().map(|block| block.lines.len()).sum::<usize>();
+pub fn scrollback(screen: &Screen) -> Html {
+    // Work backward from the newest page to count the lines that follow each one.
+    let mut pages = Vec::new();
+    let mut lines_below = 0;
+    for page in screen.pages().iter().rev() {
+        let is_last = pages.is_empty();
+        let is_old = lines_below > RECENT_LINES;
+        if !is_old {
+            lines_below += page.iter().map(|block| block.lines.len()).sum::<usize>();
         }
-        html! { <PageView key={page[0].id / PAGE_BLOCKS} page={page.clone()} open={std::mem::take(&mut open)} {early} /> }
-    };
-    let mut pages: Vec<Html> = screen.pages().iter().rev().map(page).collect();
-    pages.reverse();
-    pages.into_iter().collect()
+        pages.push(html! {
+            <PageView key={page[0].id / PAGE_BLOCKS} page={Rc::clone(page)} {is_last} {is_old} />
+        });
+    }
+    pages.into_iter().rev().collect()
 }

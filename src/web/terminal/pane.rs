@@ -1,152 +1,176 @@
-//! The terminals of a lab, one of which is shown.
+//! Assembles each terminal from its toolbar, scrollback, and prompt line.
 
 use wasm_bindgen::JsCast;
-use web_sys::{ClipboardEvent, Element};
+use web_sys::{ClipboardEvent, Element, HtmlInputElement};
 use yew::prelude::*;
 
 use super::{
-    bar::bar,
-    block::LINES_PLAIN,
-    find,
-    latest::{Latest, use_latest},
-    names::{name, output_id},
-    page::pages,
-    plain,
+    auto_scroll::use_auto_scroll,
+    block::MAX_STYLED_LINES,
+    find::{search_bar, search_field_id},
+    names::{accessible_name, output_id},
+    page::scrollback,
+    plain_text,
     prompt_line::PromptLine,
+    toolbar::toolbar,
     touch::touch_row,
 };
 use crate::{
-    lab::TerminalId,
     view::{SAVED_LINES, SCREEN_LINES},
     web::{browser, effects::when_drawn, state::LabHandle},
 };
 
-/// Returns the terminals of a lab, one of which is shown. The others keep their state, also a line that is half typed.
+/// Renders all of the lab's terminals, only one of which is visible.
+///
+/// Hidden terminals stay mounted so that they keep their state, such as a partially typed line.
 pub fn terminals(handle: &LabHandle) -> Html {
     let model = handle.model();
-    let pane = |id: TerminalId| html! { <TerminalPane key={id} handle={handle.at(id)} hidden={id != model.shown()} /> };
-    // A list of its own, in which all elements have keys: otherwise a new terminal could reuse the element of an old
-    // one.
-    let all: Html = model
+    // Yew uses keys only if every sibling has one, so the terminals get their own list. Otherwise,
+    // a new terminal could reuse the elements of a closed one.
+    let panes: Html = model
         .terminals()
         .iter()
-        .map(|terminal| pane(terminal.id))
+        .map(|terminal| {
+            let id = terminal.id;
+            html! { <TerminalPane key={id} handle={handle.at(id)} hidden={id != model.shown()} /> }
+        })
         .collect();
-    html! { <>{ all }{ plain::dialog() }</> }
+    html! { <>{ panes }{ plain_text::dialog() }</> }
 }
 
-/// The properties of a terminal.
 #[derive(Clone, PartialEq, Properties)]
-struct TerminalProps {
-    /// The lab, at this terminal.
+struct TerminalPaneProps {
+    /// A handle that refers to this terminal, which isn't necessarily the visible one.
     handle: LabHandle,
-    /// Another one is shown.
     hidden: bool,
 }
 
-/// A terminal with its bar.
 #[function_component]
-fn TerminalPane(TerminalProps { handle, hidden }: &TerminalProps) -> Html {
+fn TerminalPane(TerminalPaneProps { handle, hidden }: &TerminalPaneProps) -> Html {
     let terminal = handle.terminal_id();
     let screen = &handle.terminal().screen;
-    let Latest {
-        scroller,
-        far_up,
-        on_scroll,
-        on_latest,
-    } = use_latest(handle.terminal().entered());
-    let finding = use_state_eq(|| false);
-    let before = use_mut_ref(|| "all");
-    let on_latest = Callback::from(move |_| {
-        on_latest.emit(());
+    let auto_scroll = use_auto_scroll(handle.terminal().entered());
+    let is_searching = use_state_eq(|| false);
+    let previous_view = use_mut_ref(|| "all");
+
+    let on_jump = Callback::from(move |_| {
+        auto_scroll.jump_to_latest.emit(());
         browser::focus_terminal(terminal);
     });
-    let on_find = {
-        let finding = finding.setter();
+    let open_search = {
+        let is_searching = is_searching.setter();
         Callback::from(move |()| {
-            finding.set(true);
-            when_drawn(move || browser::focus(&find::field(terminal)));
+            is_searching.set(true);
+            when_drawn(move || browser::focus(&search_field_id(terminal)));
         })
     };
-    let end_find = {
-        let finding = finding.setter();
+    let close_search = {
+        let is_searching = is_searching.setter();
         Callback::from(move |()| {
-            finding.set(false);
+            is_searching.set(false);
             browser::focus_terminal(terminal);
         })
     };
+
     html! {
-        <section class="terminal" aria-label={name(terminal, "")} hidden={*hidden}
-            data-busy={screen.prompt().is_none().to_string()}>
-            { bar(handle, &on_find, &mut before.borrow_mut()) }
-            if *finding && !*hidden { { find::find(handle, end_find) } }
-            <div class="scroller" ref={scroller} onscroll={on_scroll} onclick={on_click(handle)} oncopy={Callback::from(on_copy)}>
+        <section
+            class="terminal"
+            aria-label={accessible_name(terminal, "")}
+            hidden={*hidden}
+            data-busy={screen.prompt().is_none().to_string()}
+        >
+            { toolbar(handle, &open_search, &mut previous_view.borrow_mut()) }
+            if *is_searching && !*hidden {
+                { search_bar(handle, close_search) }
+            }
+            <div
+                class="scroller"
+                ref={auto_scroll.scroller}
+                onscroll={auto_scroll.on_scroll}
+                onclick={on_output_click(handle)}
+                oncopy={Callback::from(copy_exact_text)}
+            >
                 <div class="paper">
                     if screen.is_cut() {
-                        <p class="dropped">{ dropped_sentence() }</p>
+                        <p class="dropped">{ truncation_notice() }</p>
                     }
-                    <div role="log" id={output_id(terminal)} aria-label={name(terminal, " output")}
-                        aria-live="polite" class="log">
-                        { pages(screen) }
+                    <div
+                        role="log"
+                        id={output_id(terminal)}
+                        aria-label={accessible_name(terminal, " output")}
+                        aria-live="polite"
+                        class="log"
+                    >
+                        { scrollback(screen) }
                     </div>
                     <PromptLine handle={handle.clone()} hidden={*hidden} />
                 </div>
             </div>
-            if far_up {
-                <button type="button" class="to-latest" onclick={on_latest}>{ "↓ Jump to latest" }</button>
+            if auto_scroll.is_scrolled_up {
+                <button type="button" class="to-latest" onclick={on_jump}>
+                    { "↓ Jump to latest" }
+                </button>
             }
             { touch_row(handle) }
-            <p class="visually-hidden" role="status" aria-label="Output length">{ length_sentence(handle) }</p>
+            <p class="visually-hidden" role="status" aria-label="Output length">
+                { long_output_announcement(handle) }
+            </p>
         </section>
     }
 }
 
-/// Opens long output as plain text, or moves the focus to the prompt. While text is selected the focus stays, because
-/// moving it would undo the selection. The first click of two does not scroll, so that the second one meets the same
-/// word.
-fn on_click(handle: &LabHandle) -> Callback<MouseEvent> {
+/// Returns a click handler that focuses the prompt, or opens the plain text dialog if the click was
+/// on a long block's button.
+///
+/// Focus doesn't move while text is selected, because that would clear the selection. Focusing
+/// doesn't scroll either, so both clicks of a double-click land on the same word.
+fn on_output_click(handle: &LabHandle) -> Callback<MouseEvent> {
     let handle = handle.clone();
     Callback::from(move |event: MouseEvent| {
-        let block = event
+        let block_id = event
             .target_dyn_into::<Element>()
-            .and_then(|element| element.get_attribute("data-open"));
-        if let Some(block) = block.and_then(|id| id.parse().ok()) {
-            plain::open(&handle, Some(block));
+            .and_then(|element| element.get_attribute("data-open"))
+            .and_then(|id| id.parse().ok());
+        if let Some(block_id) = block_id {
+            plain_text::open(&handle, Some(block_id));
         } else if !browser::has_selection() {
             browser::focus_terminal_in_place(handle.terminal_id());
         }
     })
 }
 
-/// Copies the exact characters. Without this, browsers add line breaks between elements.
-fn on_copy(event: Event) {
+/// Puts exactly the selected output on the clipboard. By default, browsers add line breaks between
+/// elements.
+fn copy_exact_text(event: Event) {
     let Some(event) = event.dyn_ref::<ClipboardEvent>() else {
         return;
     };
-    let in_field = event
+    let is_in_input = event
         .target()
-        .is_some_and(|target| target.has_type::<web_sys::HtmlInputElement>());
-    let text = browser::selected_text();
-    if let (false, Some(data), Some(text)) = (in_field, event.clipboard_data(), text)
+        .is_some_and(|target| target.has_type::<HtmlInputElement>());
+    if !is_in_input
+        && let Some(text) = browser::selected_text()
+        && let Some(data) = event.clipboard_data()
         && data.set_data("text/plain", &text).is_ok()
     {
         event.prevent_default();
     }
 }
 
-/// Returns what is shown in place of output that was dropped.
-fn dropped_sentence() -> String {
+fn truncation_notice() -> String {
     format!(
-        "Older output was discarded. The terminal keeps the last {SCREEN_LINES} lines of output. If you reload the \
-         page, up to {SAVED_LINES} of the most recent lines are restored."
+        "Older output was discarded. The terminal keeps the last {SCREEN_LINES} lines of output. \
+         If you reload the page, up to {SAVED_LINES} of the most recent lines are restored."
     )
 }
 
-/// Returns one sentence that is announced in place of output that is too long. It has the number of the command,
-/// because only a changed text is announced.
-fn length_sentence(handle: &LabHandle) -> String {
+/// Returns what screen readers announce instead of output that's too long to read aloud.
+///
+/// The message includes the command's number, because a live region is announced only when its text
+/// changes.
+fn long_output_announcement(handle: &LabHandle) -> String {
     match handle.terminal().screen.last() {
-        Some(last) if last.shown().len() > LINES_PLAIN => {
+        Some(last) if last.shown().len() > MAX_STYLED_LINES => {
             format!(
                 "Command {} printed {} lines.",
                 last.id + 1,

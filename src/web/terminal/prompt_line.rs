@@ -1,4 +1,4 @@
-//! The line at the prompt: what the program printed last, its prompt, and a native input.
+//! The prompt line: any unfinished line of output, the program's prompt, and a native `<input>`.
 
 use std::borrow::Cow;
 
@@ -9,9 +9,9 @@ use yew::prelude::*;
 
 use super::{
     editing,
-    history_search::{Search, search_words},
-    line_keys::{on_key, submit_character},
-    names::name,
+    history_search::{HistorySearch, search_status},
+    line_keys::{on_key_down, submit_if_single_key},
+    names::accessible_name,
 };
 use crate::{
     lab::PromptKind,
@@ -22,137 +22,182 @@ use crate::{
     },
 };
 
-/// The properties of a prompt line.
 #[derive(Clone, PartialEq, Properties)]
 pub struct PromptLineProps {
-    /// The lab, at this terminal.
+    /// A handle that refers to this terminal, which isn't necessarily the visible one.
     pub handle: LabHandle,
-    /// Another terminal is shown.
     pub hidden: bool,
 }
 
-/// The prompt and the input.
+/// The prompt and its input, followed by status lines for completions, history search, and queued
+/// lines.
 #[function_component]
 pub fn PromptLine(PromptLineProps { handle, hidden }: &PromptLineProps) -> Html {
-    let (screen, terminal) = (&handle.terminal().screen, handle.terminal_id());
+    let screen = &handle.terminal().screen;
+    let terminal = handle.terminal_id();
     let input = use_node_ref();
-    let choices = use_state_eq(Vec::<String>::new);
-    let search = use_state_eq(|| None::<Search>);
+    let completions = use_state_eq(Vec::<String>::new);
+    let search = use_state_eq(|| None::<HistorySearch>);
     let prompt = screen.prompt();
-    let masked = prompt.is_some_and(|prompt| prompt.kind == PromptKind::Hidden);
-    use_input(handle, &input, masked, !hidden);
-    let text = screen.open_line().plain() + prompt.map_or("", |prompt| &prompt.text);
+    let kind = prompt.map(|prompt| prompt.kind);
+    let is_masked = kind == Some(PromptKind::Hidden);
+    use_input_effects(handle, &input, is_masked, !hidden);
+
+    let prompt_text = screen.open_line().plain() + prompt.map_or("", |prompt| &prompt.text);
     let prompt_id = format!("terminal-{terminal}-prompt");
-    let placeholder = match prompt.map(|prompt| prompt.kind) {
-        Some(PromptKind::Key) => Some("Space: next page, q: quit"),
-        // On an empty screen, nothing else says where to type.
-        kind => (screen.is_empty() && kind != Some(PromptKind::Hidden))
-            .then_some("Type a command and press Enter"),
+    let placeholder = if kind == Some(PromptKind::Key) {
+        Some("Space: next page, q: quit")
+    } else if screen.is_empty() && !is_masked {
+        // On an empty screen, nothing else shows the learner where to type.
+        Some("Type a command and press Enter")
+    } else {
+        None
     };
-    let onkeydown = on_key(handle, choices.setter(), &search);
+
+    let onkeydown = on_key_down(handle, completions.setter(), &search);
     let onpaste = on_paste(handle);
-    let oninput = Callback::from({
-        let (handle, choices, search) = (handle.clone(), choices.setter(), search.clone());
-        move |event: InputEvent| {
-            choices.set(Vec::new());
-            show_whole(&event);
-            let Some(input) = event.target_dyn_into::<HtmlInputElement>() else {
-                return;
-            };
-            match &*search {
-                Some(now) => search.set(Some(Search {
-                    text: input.value(),
-                    skip: 0,
-                    ..now.clone()
-                })),
-                None => submit_character(&handle, &input),
-            }
-        }
-    });
-    let onselectionchange = Callback::from(|event: Event| show_whole(&event));
+    let oninput = on_input(handle, completions.setter(), &search);
+    let onselectionchange = Callback::from(|event: Event| update_wrapped_line(&event));
     html! {
         <>
             <div class={classes!("prompt-line", prompt.is_none().then_some("busy"))}>
-                <span class="prompt" id={prompt_id.clone()}>{ text_node(&text) }</span>
-                <input ref={input} id={browser::terminal_input(terminal)} type={if masked { "password" } else { "text" }}
-                    aria-label={name(terminal, " input")} {placeholder} aria-describedby={prompt_id} enterkeyhint="send"
-                    autocapitalize="off" autocorrect="off" autocomplete="off" spellcheck="false"
-                    {onkeydown} {onpaste} {oninput} {onselectionchange} />
+                <span class="prompt" id={prompt_id.clone()}>{ text_node(&prompt_text) }</span>
+                <input
+                    ref={input}
+                    id={browser::terminal_input(terminal)}
+                    type={if is_masked { "password" } else { "text" }}
+                    aria-label={accessible_name(terminal, " input")}
+                    {placeholder}
+                    aria-describedby={prompt_id}
+                    enterkeyhint="send"
+                    autocapitalize="off"
+                    autocorrect="off"
+                    autocomplete="off"
+                    spellcheck="false"
+                    {onkeydown}
+                    {onpaste}
+                    {oninput}
+                    {onselectionchange}
+                />
                 <span class="whole" aria-hidden="true" hidden=true><span /><span /><span /></span>
             </div>
-            <p class="choices" role="status" aria-label="Completions">{ text_node(&choices.join("   ")) }</p>
+            <p class="choices" role="status" aria-label="Completions">
+                { text_node(&completions.join("   ")) }
+            </p>
             <p class="choices" role="status" aria-label="History search">
-                { text_node(&search_words(handle, &search)) }
+                { text_node(&search_status(handle, search.as_ref())) }
             </p>
             <p class="choices" role="status" aria-label="Queued lines">
-                { waiting_words(handle.model().waiting_lines(terminal)) }
+                { queue_status(handle.model().waiting_lines(terminal)) }
             </p>
         </>
     }
 }
 
-/// Fills the input on request, and moves the focus there on wide screens. A hidden entry is removed with its prompt,
-/// also by an undo: otherwise it would become readable.
+/// Keeps the input's text and focus in sync with the model.
 #[hook]
-fn use_input(handle: &LabHandle, input: &NodeRef, masked: bool, shown: bool) {
-    use_effect_with((masked, input.clone()), |(masked, input)| {
-        let input = input.cast::<HtmlInputElement>().filter(|_| *masked);
+fn use_input_effects(handle: &LabHandle, input: &NodeRef, is_masked: bool, is_visible: bool) {
+    // Clear the input when a password prompt ends for any reason, including undo. Otherwise, a
+    // partially typed password would become readable.
+    use_effect_with((is_masked, input.clone()), |(is_masked, input)| {
+        let password_input = if *is_masked {
+            input.cast::<HtmlInputElement>()
+        } else {
+            None
+        };
         move || {
-            if let Some(input) = input {
+            if let Some(input) = password_input {
                 browser::write(&input, "");
             }
         }
     });
-    use_effect_with((handle.terminal_id(), shown), |(terminal, shown)| {
-        if *shown && browser::is_wide() {
-            browser::focus_terminal(*terminal);
-        }
-    });
+
+    // On a wide screen, focus the terminal when it becomes visible.
     use_effect_with(
-        (handle.terminal().fill().clone(), input.clone()),
-        |(fill, input)| {
-            if let Some(input) = input.cast::<HtmlInputElement>().filter(|_| fill.number > 0) {
-                editing::fill(&input, &fill.text);
-                if fill.select {
-                    editing::select_placeholder(&input);
-                }
+        (handle.terminal_id(), is_visible),
+        |&(terminal, is_visible)| {
+            if is_visible && browser::is_wide() {
+                browser::focus_terminal(terminal);
             }
         },
     );
+
+    // Apply each new request to fill the input, such as a command recalled from the history.
+    let request = handle.terminal().fill().clone();
+    use_effect_with((request, input.clone()), |(request, input)| {
+        if request.number > 0
+            && let Some(input) = input.cast::<HtmlInputElement>()
+        {
+            editing::set_line(&input, &request.text);
+            if request.select {
+                editing::select_placeholder(&input);
+            }
+        }
+    });
 }
 
-/// Shows a line that is wider than its input as text that breaks, with its caret or selection, in place of the input. A
-/// line with characters that change its direction is shown in the same way. A hidden entry is never shown.
-fn show_whole(event: &Event) {
+fn on_input(
+    handle: &LabHandle,
+    completions: UseStateSetter<Vec<String>>,
+    search: &UseStateHandle<Option<HistorySearch>>,
+) -> Callback<InputEvent> {
+    let handle = handle.clone();
+    let search = search.clone();
+    Callback::from(move |event: InputEvent| {
+        completions.set(Vec::new());
+        update_wrapped_line(&event);
+
+        let Some(input) = event.target_dyn_into::<HtmlInputElement>() else {
+            return;
+        };
+        match &*search {
+            Some(current) => search.set(Some(HistorySearch {
+                query: input.value(),
+                skip: 0,
+                ..current.clone()
+            })),
+            None => submit_if_single_key(&handle, &input),
+        }
+    })
+}
+
+/// Shows a wrapping copy of the line, with its caret or selection, if the line overflows the input.
+///
+/// The copy is also used to expose bidirectional formatting characters. It's never used for a
+/// password.
+fn update_wrapped_line(event: &Event) {
     let Some(input) = event.target_dyn_into::<HtmlInputElement>() else {
         return;
     };
-    let Some(whole) = input.next_element_sibling() else {
+    let Some(wrapped) = input.next_element_sibling() else {
         return;
     };
-    // The names are valid. Without the text, the input has its own width.
-    _ = whole.set_attribute("hidden", "");
-    let is_directed = matches!(undirected(&input.value()), Cow::Owned(_));
-    let is_cut =
-        (is_directed || input.scroll_width() > input.client_width()) && input.type_() != "password";
-    let parts = if is_cut {
-        editing::parts(&input)
+
+    // Hide the copy first so that the input is measured at its normal width. Setting an attribute
+    // fails only if its name is invalid.
+    _ = wrapped.set_attribute("hidden", "");
+    let has_bidi_controls = matches!(undirected(&input.value()), Cow::Owned(_));
+    let needs_copy = (has_bidi_controls || input.scroll_width() > input.client_width())
+        && input.type_() != "password";
+
+    let segments = if needs_copy {
+        editing::split_at_selection(&input)
     } else {
         Default::default()
     };
-    for (index, part) in (0..).zip(&parts) {
-        if let Some(element) = whole.children().item(index) {
-            element.set_text_content(Some(&undirected(part)));
+    for (index, segment) in (0..).zip(&segments) {
+        if let Some(span) = wrapped.children().item(index) {
+            span.set_text_content(Some(&undirected(segment)));
         }
     }
-    if is_cut {
-        _ = whole.remove_attribute("hidden");
-        whole.scroll_into_view_with_bool(false);
+    if needs_copy {
+        _ = wrapped.remove_attribute("hidden");
+        wrapped.scroll_into_view_with_bool(false);
     }
 }
 
-/// Returns what is shown below the line while lines wait.
-fn waiting_words(count: usize) -> String {
+/// Returns the message to show below the prompt while `count` lines are queued.
+fn queue_status(count: usize) -> String {
     match count {
         0 => String::new(),
         1 => "1 line queued. Press Ctrl-C to discard it.".to_owned(),
@@ -160,7 +205,7 @@ fn waiting_words(count: usize) -> String {
     }
 }
 
-/// Submits each complete line of a pasted text. The rest stays in the input.
+/// Returns a paste handler that submits each complete line and leaves the remainder in the input.
 fn on_paste(handle: &LabHandle) -> Callback<Event> {
     let handle = handle.clone();
     Callback::from(move |event: Event| {
@@ -169,19 +214,19 @@ fn on_paste(handle: &LabHandle) -> Callback<Event> {
         };
         let pasted = event
             .dyn_ref::<ClipboardEvent>()
-            .and_then(ClipboardEvent::clipboard_data);
-        let text = pasted
+            .and_then(ClipboardEvent::clipboard_data)
             .and_then(|data| data.get_data("text").ok())
             .unwrap_or_default();
-        let text = text.replace("\r\n", "\n").replace('\r', "\n");
+        let text = pasted.replace("\r\n", "\n").replace('\r', "\n");
         if !text.contains('\n') {
             return;
         }
+
         event.prevent_default();
-        let whole = editing::insert(&input, &text);
-        let mut lines: Vec<String> = whole.split('\n').map(str::to_owned).collect();
-        let rest = lines.pop().unwrap_or_default();
-        editing::fill(&input, &rest);
+        let combined = editing::line_with_insertion(&input, &text);
+        let mut lines: Vec<String> = combined.split('\n').map(str::to_owned).collect();
+        let remainder = lines.pop().unwrap_or_default();
+        editing::set_line(&input, &remainder);
         handle.act(Action::Submit(lines));
     })
 }

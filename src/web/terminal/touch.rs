@@ -1,4 +1,4 @@
-//! A row of the keys that on-screen keyboards lack. A press does what the key does, and the keyboard stays open.
+//! A row of buttons for the terminal keys that on-screen keyboards lack.
 
 use web_sys::{HtmlInputElement, KeyboardEvent, KeyboardEventInit};
 use yew::prelude::*;
@@ -10,77 +10,85 @@ use crate::{
     web::{browser, state::LabHandle},
 };
 
-/// What a button of the row does.
-enum Touch {
+/// The keystroke that a button simulates.
+enum Stroke {
+    /// A special key, identified by its `KeyboardEvent.key` value.
     Key(&'static str),
-    Control(&'static str),
-    Sign(&'static str),
+    /// A letter that's pressed together with Ctrl.
+    Ctrl(&'static str),
+    /// A character to insert at the caret.
+    Char(&'static str),
 }
 
-const ROW: [(&str, &str, Touch); 12] = [
-    ("Tab", "Tab: autocomplete", Touch::Key("Tab")),
-    ("↑", "Up: previous command", Touch::Key("ArrowUp")),
-    ("↓", "Down: next command", Touch::Key("ArrowDown")),
-    ("^C", "Control C: interrupt", Touch::Control("c")),
-    ("^D", "Control D: end of input", Touch::Control("d")),
-    (
-        "^R",
-        "Control R: search command history",
-        Touch::Control("r"),
-    ),
-    ("\\", "Backslash", Touch::Sign("\\")),
-    (":", "Colon", Touch::Sign(":")),
-    ("-", "Hyphen", Touch::Sign("-")),
-    ("/", "Slash", Touch::Sign("/")),
-    ("_", "Underscore", Touch::Sign("_")),
-    ("|", "Vertical bar", Touch::Sign("|")),
+/// The label, accessible name, and keystroke of each button.
+const BUTTONS: [(&str, &str, Stroke); 12] = [
+    ("Tab", "Tab: autocomplete", Stroke::Key("Tab")),
+    ("↑", "Up: previous command", Stroke::Key("ArrowUp")),
+    ("↓", "Down: next command", Stroke::Key("ArrowDown")),
+    ("^C", "Control C: interrupt", Stroke::Ctrl("c")),
+    ("^D", "Control D: end of input", Stroke::Ctrl("d")),
+    ("^R", "Control R: search command history", Stroke::Ctrl("r")),
+    ("\\", "Backslash", Stroke::Char("\\")),
+    (":", "Colon", Stroke::Char(":")),
+    ("-", "Hyphen", Stroke::Char("-")),
+    ("/", "Slash", Stroke::Char("/")),
+    ("_", "Underscore", Stroke::Char("_")),
+    ("|", "Vertical bar", Stroke::Char("|")),
 ];
 
-/// Returns the row, for touch screens.
+/// Renders the row of buttons. The style sheet shows it only on touch screens.
 pub fn touch_row(handle: &LabHandle) -> Html {
     let terminal = handle.terminal_id();
     let lab = handle.model().lab();
     let is_connected = lab
         .session(terminal)
         .is_some_and(|session| session.is_connected());
-    let machine = lab.world().machine(if is_connected {
+    let machine_id = if is_connected {
         MachineId::Instance
     } else {
         MachineId::Laptop
-    });
-    // Only paths of Windows have the first two signs.
-    let is_of_machine = |(text, ..): &&(&str, &str, Touch)| {
-        machine.flavour == Flavour::Windows || !matches!(*text, "\\" | ":")
     };
-    let button = |(text, name, touch): &'static (&'static str, &'static str, Touch)| {
-        let onclick = Callback::from(move |_| press(terminal, touch));
-        html! { <button type="button" aria-label={*name} {onclick}>{ *text }</button> }
-    };
-    // If a press took the focus, the keyboard would close.
+    let is_windows = lab.world().machine(machine_id).flavour == Flavour::Windows;
+
+    let buttons = BUTTONS
+        .iter()
+        // Only Windows paths need a backslash or a colon.
+        .filter(|(label, ..)| is_windows || !matches!(*label, "\\" | ":"))
+        .map(|(label, name, stroke)| {
+            let onclick = Callback::from(move |_| press(terminal, stroke));
+            html! { <button type="button" aria-label={*name} {onclick}>{ *label }</button> }
+        });
+
+    // Keep the buttons from taking focus, which would close the on-screen keyboard.
     let onpointerdown = Callback::from(|event: PointerEvent| event.prevent_default());
     html! {
         <div class="touch-row" role="group" aria-label="Terminal keys" {onpointerdown}>
-            { for ROW.iter().filter(is_of_machine).map(button) }
+            { for buttons }
         </div>
     }
 }
 
-fn press(terminal: TerminalId, touch: &Touch) {
+/// Simulates a keystroke in the terminal's input.
+fn press(terminal: TerminalId, stroke: &Stroke) {
     let Some(input) = browser::typed::<HtmlInputElement>(&browser::terminal_input(terminal)) else {
         return;
     };
-    let (key, control) = match touch {
-        Touch::Key(key) => (key, false),
-        Touch::Control(key) => (key, true),
-        Touch::Sign(sign) => return editing::write(&input, sign),
+    let (key, is_ctrl) = match stroke {
+        Stroke::Key(key) => (key, false),
+        Stroke::Ctrl(key) => (key, true),
+        Stroke::Char(character) => {
+            editing::type_character(&input, character);
+            return;
+        }
     };
+
+    // Dispatch a synthetic event so that the prompt line's usual key bindings apply.
     let init = KeyboardEventInit::new();
     init.set_key(key);
-    init.set_ctrl_key(control);
+    init.set_ctrl_key(is_ctrl);
     init.set_bubbles(true);
     init.set_cancelable(true);
     if let Ok(event) = KeyboardEvent::new_with_keyboard_event_init_dict("keydown", &init) {
-        // The line handles the key itself.
         _ = input.dispatch_event(&event);
     }
 }

@@ -1,0 +1,134 @@
+//! Keeps a terminal scrolled to its latest line.
+//!
+//! Auto-scrolling pauses when the learner scrolls up, and resumes when they enter another line. A
+//! reversed flex column would do this without code, but its layout takes most of a frame once the
+//! terminal has 10,000 lines.
+
+use std::{cell::Cell, rc::Rc};
+
+use gloo::events::EventListener;
+use web_sys::Element;
+use yew::prelude::*;
+
+/// How far from the bottom, in CSS pixels, the learner can scroll before auto-scrolling pauses.
+const PAUSE_DISTANCE: i32 = 120;
+
+/// The values that a terminal needs to wire up auto-scrolling.
+pub struct AutoScroll {
+    /// The reference to attach to the scrolling element.
+    pub scroller: NodeRef,
+    /// Whether the learner has scrolled away from the latest line.
+    pub is_scrolled_up: bool,
+    /// The handler to attach to the scrolling element's `scroll` event.
+    pub on_scroll: Callback<Event>,
+    /// Scrolls to the latest line and resumes auto-scrolling.
+    pub jump_to_latest: Callback<()>,
+}
+
+struct ScrollState {
+    is_following: Cell<bool>,
+    /// The scroller's heights at the last sync. Browsers also fire `scroll` when these change, and
+    /// that mustn't be mistaken for the learner scrolling up.
+    heights: Cell<Heights>,
+}
+
+impl ScrollState {
+    fn new() -> Self {
+        Self {
+            is_following: Cell::new(true),
+            heights: Cell::default(),
+        }
+    }
+
+    /// Records the scroller's heights, and scrolls to the bottom unless auto-scrolling is paused.
+    fn sync(&self, scroller: &Element) {
+        self.heights.set(Heights::of(scroller));
+        if self.is_following.get() {
+            // The browser clamps this to the maximum scroll position.
+            scroller.set_scroll_top(i32::MAX);
+        }
+    }
+
+    fn sync_if_mounted(&self, scroller: &NodeRef) {
+        if let Some(scroller) = scroller.cast::<Element>() {
+            self.sync(&scroller);
+        }
+    }
+}
+
+#[derive(Clone, Copy, Default, PartialEq, Eq)]
+struct Heights {
+    content: i32,
+    viewport: i32,
+}
+
+impl Heights {
+    fn of(scroller: &Element) -> Self {
+        Self {
+            content: scroller.scroll_height(),
+            viewport: scroller.client_height(),
+        }
+    }
+}
+
+/// Scrolls to the latest line after each render and window resize, unless the learner scrolled up.
+///
+/// Auto-scrolling resumes whenever `lines_entered` changes.
+#[hook]
+pub fn use_auto_scroll(lines_entered: u64) -> AutoScroll {
+    let scroller = use_node_ref();
+    let is_scrolled_up = use_state_eq(|| false);
+    let state = use_mut_ref(|| Rc::new(ScrollState::new())).borrow().clone();
+    let previous_lines_entered = use_mut_ref(|| lines_entered);
+    if previous_lines_entered.replace(lines_entered) != lines_entered {
+        state.is_following.set(true);
+    }
+
+    // Any render can add lines or resize the elements around the terminal.
+    use_effect({
+        let scroller = scroller.clone();
+        let state = state.clone();
+        move || state.sync_if_mounted(&scroller)
+    });
+    use_effect_with((), {
+        let scroller = scroller.clone();
+        let state = state.clone();
+        move |()| {
+            let listener = web_sys::window().map(|window| {
+                EventListener::new(&window, "resize", move |_| state.sync_if_mounted(&scroller))
+            });
+            move || drop(listener)
+        }
+    });
+
+    let on_scroll = {
+        let is_scrolled_up = is_scrolled_up.setter();
+        let state = state.clone();
+        Callback::from(move |event: Event| {
+            let Some(scroller) = event.target_dyn_into::<Element>() else {
+                return;
+            };
+            if state.heights.get() != Heights::of(&scroller) {
+                state.sync(&scroller);
+            }
+
+            let distance_to_bottom =
+                scroller.scroll_height() - scroller.client_height() - scroller.scroll_top();
+            state.is_following.set(distance_to_bottom <= PAUSE_DISTANCE);
+            is_scrolled_up.set(distance_to_bottom > PAUSE_DISTANCE);
+        })
+    };
+    let jump_to_latest = {
+        let scroller = scroller.clone();
+        Callback::from(move |()| {
+            state.is_following.set(true);
+            state.sync_if_mounted(&scroller);
+        })
+    };
+    AutoScroll {
+        scroller,
+        is_scrolled_up: *is_scrolled_up,
+        on_scroll,
+        jump_to_latest,
+    }
+}

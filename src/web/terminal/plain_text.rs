@@ -1,0 +1,51 @@
+//! A dialog that shows terminal output in a text area, where the learner can read, search, and copy
+//! it with the browser's own tools.
+
+use web_sys::HtmlTextAreaElement;
+use yew::prelude::*;
+
+use crate::web::{browser, elements::primary_button, state::LabHandle};
+
+const DIALOG_ID: &str = "plain-text";
+const TEXT_AREA_ID: &str = "plain-text-field";
+const TITLE_ID: &str = "plain-text-title";
+
+/// Renders the dialog, which stays closed and empty until [`open`] is called.
+pub fn dialog() -> Html {
+    let on_close = Callback::from(|_| {
+        browser::close_dialog(DIALOG_ID);
+        with_text_area(|text_area| text_area.set_value(""));
+    });
+    html! {
+        <dialog id={DIALOG_ID} class="plain-text" aria-labelledby={TITLE_ID}>
+            <h2 id={TITLE_ID}>{ "Output as plain text" }</h2>
+            <textarea
+                id={TEXT_AREA_ID}
+                aria-labelledby={TITLE_ID}
+                readonly=true
+                spellcheck="false"
+                wrap="off"
+            />
+            <p class="row">{ primary_button("Close", on_close) }</p>
+        </dialog>
+    }
+}
+
+/// Opens the dialog with one block's text, or with the whole scrollback if `block_id` is `None`.
+pub fn open(handle: &LabHandle, block_id: Option<u64>) {
+    let blocks = handle.terminal().screen.blocks();
+    let text: String = blocks
+        .filter(|block| block_id.is_none_or(|id| block.id == id))
+        .flat_map(|block| block.shown().iter().map(|line| line.plain() + "\n"))
+        .collect();
+
+    with_text_area(|text_area| text_area.set_value(&text));
+    browser::open_dialog(DIALOG_ID);
+    with_text_area(|text_area| text_area.set_scroll_top(0));
+}
+
+fn with_text_area(action: impl FnOnce(&HtmlTextAreaElement)) {
+    if let Some(text_area) = browser::typed(TEXT_AREA_ID) {
+        action(&text_area);
+    }
+}

@@ -1,0 +1,218 @@
+//! The toolbar above a terminal, which switches terminals, toggles the side panes, and has tools
+//! for reading output.
+
+use yew::prelude::*;
+
+use super::plain_text;
+use crate::{
+    lab::{FIRST_TERMINAL, TerminalId},
+    view::Settings,
+    web::{
+        browser,
+        effects::when_drawn,
+        elements::{bool_attribute, group, keyed, quiet_button, toggle},
+        state::{Action, LabHandle},
+    },
+};
+
+/// The values of the terminal text size setting, in ascending order.
+const TEXT_SIZES: [&str; 5] = ["85", "100", "115", "135", "160"];
+
+/// Renders the toolbar.
+///
+/// `previous_view` remembers the `view` setting to restore when projector view is turned off. It's
+/// updated on every render outside projector view.
+pub fn toolbar(
+    handle: &LabHandle,
+    on_search: &Callback<()>,
+    previous_view: &mut &'static str,
+) -> Html {
+    // Yew uses keys only if every sibling has one, so the tabs get their own list.
+    let tabs: Html = handle
+        .model()
+        .terminals()
+        .iter()
+        .map(|terminal| terminal_tab(handle, terminal.id))
+        .collect();
+    let open_button = html! {
+        <button
+            type="button"
+            class="quiet"
+            title="Open another terminal on the same machine"
+            aria-label="Open another terminal"
+            onclick={act_and_focus(handle, handle.terminal_id(), Action::OpenTerminal)}
+        >
+            { "+" }
+        </button>
+    };
+    let switcher = [tabs, open_button];
+
+    let on_plain_text = {
+        let handle = handle.clone();
+        Callback::from(move |_| plain_text::open(&handle, None))
+    };
+    let tools = vec![
+        text_size_button(handle, "Smaller text", "A−", -1),
+        text_size_button(handle, "Larger text", "A+", 1),
+        quiet_button("Search", None, on_search.reform(|_| ())),
+        quiet_button("Plain text", None, on_plain_text),
+    ];
+
+    html! {
+        <div class="terminal-bar">
+            <div class="terminal-choices" role="group" aria-label="Terminals">
+                { for switcher }
+            </div>
+            <div class="terminal-views" role="group" aria-label="View">
+                { for view_toggles(handle, previous_view) }
+            </div>
+            <div class="terminal-tools" role="group" aria-label="Terminal tools">
+                { for tools }
+            </div>
+        </div>
+    }
+}
+
+/// Renders the button that switches to a terminal. Every terminal but the first also gets a close
+/// button.
+fn terminal_tab(handle: &LabHandle, terminal: TerminalId) -> Html {
+    let is_selected = terminal == handle.model().shown();
+    let machine = if handle.model().is_connected() {
+        "Client instance"
+    } else {
+        "Local computer"
+    };
+    let label = match terminal {
+        FIRST_TERMINAL => machine.to_owned(),
+        _ => format!("Terminal {terminal}"),
+    };
+
+    let on_select = act_and_focus(handle, terminal, Action::ShowTerminal);
+    let mut buttons = vec![toggle(&label, is_selected, on_select)];
+    if terminal != FIRST_TERMINAL {
+        let accessible_name = format!("Close terminal {terminal}");
+        let on_close = act_and_focus(handle, terminal, Action::CloseTerminal);
+        buttons.push(quiet_button("×", Some(accessible_name), on_close));
+    }
+    keyed(
+        &terminal.to_string(),
+        group("span", "terminal-choice", buttons),
+    )
+}
+
+/// Returns a click handler that dispatches `action` for `terminal`, then focuses whichever terminal
+/// is visible, because the clicked button might be gone.
+fn act_and_focus(handle: &LabHandle, terminal: TerminalId, action: Action) -> Callback<MouseEvent> {
+    let handle = handle.at(terminal);
+    Callback::from(move |_| {
+        handle.act(action.clone());
+        let handle = handle.clone();
+        when_drawn(move || browser::focus_terminal(handle.model().shown()));
+    })
+}
+
+/// Renders the buttons that toggle the lesson pane, the cluster panel, and projector view.
+fn view_toggles(handle: &LabHandle, previous_view: &mut &'static str) -> [Html; 3] {
+    let view = handle.settings().word("view");
+    let shows_lesson = matches!(view, "all" | "lesson");
+    let shows_cluster = matches!(view, "all" | "cluster");
+    let is_projector = view == "projector";
+    if !is_projector {
+        *previous_view = view;
+    }
+
+    let lesson_toggled = view_with_panes(!shows_lesson, shows_cluster);
+    let cluster_toggled = view_with_panes(shows_lesson, !shows_cluster);
+    let projector_toggled = if is_projector {
+        *previous_view
+    } else {
+        "projector"
+    };
+    [
+        view_toggle(handle, "left", "Left panel", shows_lesson, lesson_toggled),
+        view_toggle(
+            handle,
+            "right",
+            "Cluster panel",
+            shows_cluster,
+            cluster_toggled,
+        ),
+        view_toggle(
+            handle,
+            "top",
+            "Projector view",
+            is_projector,
+            projector_toggled,
+        ),
+    ]
+}
+
+/// Returns the value of the `view` setting that shows the given panes next to the terminal.
+const fn view_with_panes(lesson: bool, cluster: bool) -> &'static str {
+    match (lesson, cluster) {
+        (true, true) => "all",
+        (true, false) => "lesson",
+        (false, true) => "cluster",
+        (false, false) => "none",
+    }
+}
+
+/// Renders a button that changes the `view` setting to `next_view`. The style sheet draws its icon.
+fn view_toggle(
+    handle: &LabHandle,
+    icon_class: &'static str,
+    label: &'static str,
+    is_pressed: bool,
+    next_view: &'static str,
+) -> Html {
+    let handle = handle.clone();
+    let onclick = Callback::from(move |_| handle.choose("view", next_view));
+    html! {
+        <button
+            type="button"
+            class={classes!("view", icon_class)}
+            aria-pressed={bool_attribute(is_pressed)}
+            aria-label={label}
+            title={label}
+            {onclick}
+        />
+    }
+}
+
+/// Renders a button that changes the text size in every terminal by `step` sizes.
+fn text_size_button(
+    handle: &LabHandle,
+    label: &'static str,
+    icon: &'static str,
+    step: isize,
+) -> Html {
+    let next_size = next_text_size(handle.settings(), step);
+    let handle = handle.clone();
+    let onclick = Callback::from(move |_| {
+        if let Some(size) = next_size {
+            handle.choose("terminal", size);
+        }
+    });
+
+    // Start the accessible name with the visible text so that voice control can find the button.
+    html! {
+        <button
+            type="button"
+            class="quiet"
+            aria-label={format!("{icon} {label}")}
+            title={label}
+            disabled={next_size.is_none()}
+            {onclick}
+        >
+            { icon }
+        </button>
+    }
+}
+
+/// Returns the size that's `step` places from the current one, or `None` if that's out of range.
+fn next_text_size(settings: Settings, step: isize) -> Option<&'static str> {
+    let current = TEXT_SIZES
+        .iter()
+        .position(|size| settings.is("terminal", size))?;
+    TEXT_SIZES.get(current.checked_add_signed(step)?).copied()
+}
