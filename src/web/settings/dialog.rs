@@ -1,8 +1,8 @@
-//! The settings dialog. Its form is made from the table of settings.
+//! The Settings dialog, whose form is generated from the [`SETTINGS`] table.
 
 use yew::prelude::*;
 
-use super::saved_work::{redraw, saving_controls};
+use super::saved_work::{rerender, saved_work_section};
 use crate::{
     view::{SETTINGS, Setting, Settings},
     web::{
@@ -12,144 +12,151 @@ use crate::{
     },
 };
 
-const DIALOG: &str = "settings";
+const DIALOG_ID: &str = "settings";
 
-/// What the dialog shows and changes.
+/// The keys and description of each entry in the keyboard shortcut reference.
+const SHORTCUTS: [(&str, &str); 10] = [
+    ("↑ ↓", "Browse command history"),
+    ("Ctrl-R", "Search command history"),
+    (
+        "Tab",
+        "Complete a command or path. To move keyboard focus out of the terminal input, press \
+         Shift-Tab, or press Tab on an empty line.",
+    ),
+    ("Ctrl-C", "Interrupt the command, or copy the selected text"),
+    ("Ctrl-D", "Send end of input (EOF)"),
+    ("Ctrl-L", "Clear the screen"),
+    ("Ctrl-A, Ctrl-E", "Move to the start or end of the line"),
+    (
+        "Ctrl-U, Ctrl-K, Ctrl-W",
+        "Delete to the start of the line, delete to the end of the line, or delete the previous \
+         word",
+    ),
+    (
+        "F6, Shift-F6",
+        "Move to the next or previous panel (unless app keyboard shortcuts are off)",
+    ),
+    (
+        "Any letter",
+        "Jump to the terminal when you aren't in a text field (unless app keyboard shortcuts are \
+         off)",
+    ),
+];
+
+const ERASE_WARNING: &str = "This permanently erases your progress, labs, settings, and recovery \
+    copies from this browser. You can restore them only from a file that you exported earlier.";
+
+/// The app state and callbacks that the Settings dialog needs.
 pub struct SettingsDialog<'a> {
-    /// The settings of the page.
+    /// The learner's current settings.
     pub settings: Settings,
-    /// Called when the learner changes them.
+    /// Receives the new settings when the learner changes one.
     pub choose: &'a Callback<Settings>,
-    /// What became of a file.
+    /// The status message that reports the result of an import.
     pub said: &'a UseStateHandle<String>,
-    /// A lab is open.
+    /// Whether a lab is open, in which case the dialog offers to export it.
     pub in_lab: bool,
-    /// Draws the page again from its records.
+    /// Reloads the current page's data from storage after an import.
     pub reopen: &'a Callback<()>,
 }
 
-/// Returns the button that opens the dialog, and the dialog, with `instead` in place of what has not come. A native
-/// dialog keeps the focus inside and gives it back.
-pub fn settings_dialog(dialog: &SettingsDialog<'_>, instead: &Html) -> Html {
-    let said = dialog.said.clone();
-    let open = Callback::from(move |_| {
-        redraw(&said);
-        browser::open_dialog(DIALOG);
+/// Renders the Settings button and its dialog, which shows `placeholder` until its contents load.
+///
+/// This uses a native `<dialog>` so that the browser traps focus and restores it afterward.
+pub fn settings_dialog(dialog: &SettingsDialog<'_>, placeholder: &Html) -> Html {
+    let status = dialog.said.clone();
+    let onclick = Callback::from(move |_| {
+        rerender(&status);
+        browser::open_dialog(DIALOG_ID);
     });
-    let mut parts = vec![html! { <h2 id="settings-title">{ "Settings" }</h2> }];
-    parts.push(group(
-        "div",
-        "dialog-body",
-        deferred::learner_pages()
-            .map_or_else(|| vec![instead.clone()], |pages| (pages.settings)(dialog)),
-    ));
-    let done = primary_button("Done", Callback::from(|_| close()));
-    parts.push(group("p", "row", vec![done]));
-    let button = html! { <button type="button" class="quiet" aria-haspopup="dialog" onclick={open}>{ "Settings" }</button> };
-    let dialog =
-        html! { <dialog id={DIALOG} aria-labelledby="settings-title">{ for parts }</dialog> };
-    [button, dialog].into_iter().collect()
+    let open_button = html! {
+        <button type="button" class="quiet" aria-haspopup="dialog" {onclick}>{ "Settings" }</button>
+    };
+
+    let body = match deferred::learner_pages() {
+        Some(pages) => (pages.settings)(dialog),
+        None => vec![placeholder.clone()],
+    };
+    let done_button = primary_button("Done", Callback::from(|_| close()));
+    let children = vec![
+        html! { <h2 id="settings-title">{ "Settings" }</h2> },
+        group("div", "dialog-body", body),
+        group("p", "row", vec![done_button]),
+    ];
+    let modal = html! {
+        <dialog id={DIALOG_ID} aria-labelledby="settings-title">{ for children }</dialog>
+    };
+    Html::from_iter([open_button, modal])
 }
 
+/// Closes the Settings dialog if it's open.
+pub fn close() {
+    browser::close_dialog(DIALOG_ID);
+}
+
+/// Renders the body of the Settings dialog.
+///
+/// Call this only through [`deferred`], or it becomes part of the first download.
 pub fn contents(dialog: &SettingsDialog<'_>) -> Vec<Html> {
     let fields = SETTINGS
         .iter()
-        .map(|setting| field(setting, dialog.settings, dialog.choose));
-    let more = [
-        keyboard(),
-        saving_controls(dialog.said, dialog.in_lab, dialog.reopen),
-        erase(),
+        .map(|setting| radio_group(setting, dialog.settings, dialog.choose));
+    let sections = [
+        shortcut_reference(),
+        saved_work_section(dialog.said, dialog.in_lab, dialog.reopen),
+        erase_section(),
     ];
-    fields.chain(more).collect()
+    fields.chain(sections).collect()
 }
 
-/// Returns the list of the keys of the terminal and of the page.
-fn keyboard() -> Html {
-    const KEYS: [(&str, &str); 10] = [
-        ("↑ ↓", "Browse command history"),
-        ("Ctrl-R", "Search command history"),
-        (
-            "Tab",
-            "Complete a command or path. To move keyboard focus out of the terminal input, press Shift-Tab, or press \
-             Tab on an empty line.",
-        ),
-        ("Ctrl-C", "Interrupt the command, or copy the selected text"),
-        ("Ctrl-D", "Send end of input (EOF)"),
-        ("Ctrl-L", "Clear the screen"),
-        ("Ctrl-A, Ctrl-E", "Move to the start or end of the line"),
-        (
-            "Ctrl-U, Ctrl-K, Ctrl-W",
-            "Delete to the start of the line, delete to the end of the line, or delete the previous word",
-        ),
-        (
-            "F6, Shift-F6",
-            "Move to the next or previous panel (unless app keyboard shortcuts are off)",
-        ),
-        (
-            "Any letter",
-            "Jump to the terminal when you aren't in a text field (unless app keyboard shortcuts are off)",
-        ),
-    ];
-    let row = |(keys, what): &(&str, &str)| {
+fn radio_group(
+    setting: &'static Setting,
+    settings: Settings,
+    on_change: &Callback<Settings>,
+) -> Html {
+    let options = setting.options.iter().map(|&(value, label)| {
+        let checked = settings.is(setting.id, value);
+        let onchange = on_change.reform(move |_| settings.with(setting.id, value));
+        html! {
+            <label key={value} class="choice">
+                <input type="radio" name={setting.id} {value} {checked} {onchange} />
+                { label }
+            </label>
+        }
+    });
+
+    let mut children = vec![text_element("legend", "", setting.title)];
+    if !setting.help.is_empty() {
+        children.push(text_element("p", "help", setting.help));
+    }
+    children.push(group("div", "row", options.collect()));
+    group("fieldset", "", children)
+}
+
+fn shortcut_reference() -> Html {
+    let entries = SHORTCUTS.iter().flat_map(|(keys, description)| {
         [
             group("dt", "", vec![text_element("kbd", "", keys)]),
-            text_element("dd", "", what),
+            text_element("dd", "", description),
         ]
-    };
-    let rows = group("dl", "keys", KEYS.iter().flat_map(row).collect());
-    group(
-        "details",
-        "",
-        vec![
-            text_element("summary", "", "Keyboard shortcut reference"),
-            rows,
-        ],
-    )
+    });
+    let children = vec![
+        text_element("summary", "", "Keyboard shortcut reference"),
+        group("dl", "keys", entries.collect()),
+    ];
+    group("details", "", children)
 }
 
-/// Returns the button that erases everything that this app has stored, inside a closed section.
-fn erase() -> Html {
+/// Renders the button that erases all saved data. It's in a collapsed section to prevent accidents.
+fn erase_section() -> Html {
     let onclick = Callback::from(|_| {
         storage::erase();
         browser::restart_at_home();
     });
-    let words = "This permanently erases your progress, labs, settings, and recovery copies from this browser. You \
-        can restore them only from a file that you exported earlier.";
-    let button = group("p", "row", vec![button("Erase everything now", onclick)]);
-    group(
-        "details",
-        "",
-        vec![
-            text_element("summary", "", "Erase everything"),
-            text_element("p", "", words),
-            button,
-        ],
-    )
-}
-
-/// Closes the dialog.
-pub fn close() {
-    browser::close_dialog(DIALOG);
-}
-
-fn field(setting: &'static Setting, settings: Settings, choose: &Callback<Settings>) -> Html {
-    let option = |&(word, title): &(&'static str, &'static str)| {
-        let onchange = choose.reform(move |_| settings.with(setting.id, word));
-        html! {
-            <label key={word} class="choice">
-                <input type="radio" name={setting.id} value={word} checked={settings.is(setting.id, word)} {onchange} />
-                { title }
-            </label>
-        }
-    };
-    let mut parts = vec![text_element("legend", "", setting.title)];
-    if !setting.help.is_empty() {
-        parts.push(text_element("p", "help", setting.help));
-    }
-    parts.push(group(
-        "div",
-        "row",
-        setting.options.iter().map(option).collect(),
-    ));
-    group("fieldset", "", parts)
+    let children = vec![
+        text_element("summary", "", "Erase everything"),
+        text_element("p", "", ERASE_WARNING),
+        group("p", "row", vec![button("Erase everything now", onclick)]),
+    ];
+    group("details", "", children)
 }

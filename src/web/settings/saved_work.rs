@@ -1,175 +1,207 @@
-//! Export and import of saved work, and the list of the texts in quarantine.
+//! The "Your work" section of the Settings dialog, which handles export, import, and recovery
+//! copies.
 
 use yew::prelude::*;
 
 use crate::web::{
-    browser, elements,
-    elements::{group, text_element, text_node},
+    browser,
+    elements::{button, group, text_element, text_node},
     state::LabHandle,
-    storage,
-    storage::{BrowserStorage, Quarantined},
+    storage::{self, BrowserStorage, Quarantined},
 };
 
-/// Size in MB of the largest file that is opened: more than a browser stores for a page.
-const MEGABYTES_MAX: u64 = 12;
+/// The size limit for an imported file. It's more than a browser will store for one site.
+const MAX_IMPORT_MEGABYTES: u64 = 12;
 
-/// Returns the buttons to save and to open files, and the list of the texts in quarantine. `in_lab` is true where a lab
-/// is open; `reopen` draws the page again from its records. What became of a file is `said`.
-pub fn saving_controls(said: &UseStateHandle<String>, in_lab: bool, reopen: &Callback<()>) -> Html {
-    let mut parts = vec![
+const STORAGE_HELP: &str = "Your work is saved in this browser and isn't sent anywhere unless you \
+    opened HSM Dojo from a learning platform. Browsers can delete a site's saved data. For \
+    example, Safari deletes it if you don't visit the site for seven days. Before you take a long \
+    break, choose \"Export everything.\"";
+
+/// Renders the export and import buttons, followed by any recovery copies.
+///
+/// An import reports its result in `status`, and emits `on_import` if it succeeds.
+pub fn saved_work_section(
+    status: &UseStateHandle<String>,
+    in_lab: bool,
+    on_import: &Callback<()>,
+) -> Html {
+    let mut children = vec![
         text_element("h3", "", "Your work"),
-        text_element(
-            "p",
-            "help",
-            "Your work is saved in this browser and isn't sent anywhere unless you opened HSM Dojo from a learning \
-             platform. Browsers can delete a site's saved data. For example, Safari deletes it if you don't visit the \
-             site for seven days. Before you take a long break, choose \"Export everything.\"",
-        ),
+        text_element("p", "help", STORAGE_HELP),
         text_element("p", "help", storage::READABLE),
-        group("div", "row", buttons(said, in_lab, reopen)),
-        html! { <p role="status">{ text_node(said) }</p> },
+        group("div", "row", file_buttons(status, in_lab, on_import)),
+        html! { <p role="status">{ text_node(status) }</p> },
     ];
-    let quarantined = BrowserStorage::open()
+
+    let copies = BrowserStorage::open()
         .map(|storage| storage.quarantined())
         .unwrap_or_default();
-    if !quarantined.is_empty() {
-        let rows = quarantined.iter().map(|text| row(text, said));
-        parts.push(text_element("h3", "", "Recovery copies"));
-        parts.push(html! { <ul role="list" aria-label="Recovery copies">{ for rows }</ul> });
+    if !copies.is_empty() {
+        let items = copies.iter().map(|copy| recovery_copy_item(copy, status));
+        children.push(text_element("h3", "", "Recovery copies"));
+        children.push(html! { <ul role="list" aria-label="Recovery copies">{ for items }</ul> });
     }
-    group("section", "saving", parts)
+    group("section", "saving", children)
 }
 
-fn buttons(said: &UseStateHandle<String>, in_lab: bool, reopen: &Callback<()>) -> Vec<Html> {
-    let (say, reopen) = (said.setter(), reopen.clone());
-    let open = move |event: Event| open_file(&event, &say, &reopen);
-    let mut buttons = vec![
-        html! {
-            <label class="button">
-                <input type="file" class="visually-hidden" accept=".json" onchange={open} />
-                { "Import file" }
-            </label>
-        },
-        elements::button("Export everything", Callback::from(|_| save_everything())),
-    ];
+fn file_buttons(
+    status: &UseStateHandle<String>,
+    in_lab: bool,
+    on_import: &Callback<()>,
+) -> Vec<Html> {
+    let status = status.setter();
+    let on_import = on_import.clone();
+    let onchange = move |event: Event| import_file(&event, &status, &on_import);
+
+    let mut buttons = Vec::new();
     if in_lab {
-        buttons.insert(
-            0,
-            elements::button("Export this lab", Callback::from(|_| save_lab())),
-        );
+        buttons.push(button("Export this lab", Callback::from(|_| export_lab())));
     }
+    buttons.push(html! {
+        <label class="button">
+            <input type="file" class="visually-hidden" accept=".json" {onchange} />
+            { "Import file" }
+        </label>
+    });
+    buttons.push(button(
+        "Export everything",
+        Callback::from(|_| export_everything()),
+    ));
     buttons
 }
 
-fn row(quarantined: &Quarantined, said: &UseStateHandle<String>) -> Html {
-    let (title, kilobytes) = (quarantined.title(), quarantined.length.div_ceil(1000));
-    let words = format!("{title}: {}, {kilobytes} KB", quarantined.reason.words());
-    let name = quarantined.name.clone();
-    let download = Callback::from(move |_| {
-        if let Ok(Some(text)) = BrowserStorage::open().and_then(|storage| storage.read(&name)) {
-            browser::download(&format!("{name}.json"), &text);
-        }
-    });
-    let (name, said, question) = (
-        quarantined.name.clone(),
-        said.clone(),
-        format!("Permanently delete this recovery copy? {words}"),
-    );
-    let delete = Callback::from(move |_| {
-        if gloo::dialogs::confirm(&question) {
-            _ = BrowserStorage::open().and_then(|storage| storage.remove(&name));
-            redraw(&said);
-        }
-    });
-    let button = |(label, onclick)| {
-        let title = AttrValue::from(title.to_owned());
-        html! { <button type="button" {onclick}>{ label }<span class="visually-hidden">{ title }</span></button> }
+fn recovery_copy_item(copy: &Quarantined, status: &UseStateHandle<String>) -> Html {
+    let title = copy.title();
+    let kilobytes = copy.length.div_ceil(1000);
+    let description = format!("{title}: {}, {kilobytes} KB", copy.reason.words());
+
+    let on_download = {
+        let name = copy.name.clone();
+        Callback::from(move |_| {
+            if let Ok(Some(text)) = BrowserStorage::open().and_then(|storage| storage.read(&name)) {
+                browser::download(&format!("{name}.json"), &text);
+            }
+        })
     };
-    let buttons = [("Download ", download), ("Delete ", delete)].map(button);
-    group(
-        "li",
-        "",
-        vec![
-            text_element("p", "", &words),
-            group("div", "row", buttons.into()),
-        ],
-    )
+    let on_delete = {
+        let name = copy.name.clone();
+        let status = status.clone();
+        let question = format!("Permanently delete this recovery copy? {description}");
+        Callback::from(move |_| {
+            if gloo::dialogs::confirm(&question) {
+                _ = BrowserStorage::open().and_then(|storage| storage.remove(&name));
+                rerender(&status);
+            }
+        })
+    };
+
+    let buttons = vec![
+        recovery_copy_button("Download ", title, on_download),
+        recovery_copy_button("Delete ", title, on_delete),
+    ];
+    let children = vec![
+        text_element("p", "", &description),
+        group("div", "row", buttons),
+    ];
+    group("li", "", children)
 }
 
-/// Draws the list again.
-pub fn redraw(said: &UseStateHandle<String>) {
-    said.set((**said).clone());
-}
-
-fn save_lab() {
-    if let Some(handle) = storage::save_now() {
-        let text = storage::lab_file(&handle.model().lab().save(), Some(&screens(&handle)));
-        let text = storage::with_attempts(text, handle.model().lab());
-        browser::download(&format!("hsm-dojo-{}.json", handle.address().name()), &text);
+/// Renders a button whose accessible name includes the title of the recovery copy that it acts on.
+fn recovery_copy_button(label: &'static str, title: &str, onclick: Callback<MouseEvent>) -> Html {
+    let title = AttrValue::from(title.to_owned());
+    html! {
+        <button type="button" {onclick}>
+            { label }<span class="visually-hidden">{ title }</span>
+        </button>
     }
 }
 
-/// Saves the stored records, and the open lab even where the browser does not store it.
-fn save_everything() {
-    let (handle, mut open) = (storage::save_now(), storage::in_memory());
-    if let Some(handle) = handle {
-        open.push((
-            storage::lab_key(handle.address()),
-            handle.model().lab().save(),
-        ));
-        open.push((storage::screens_key(handle.address()), screens(&handle)));
-    }
-    browser::download("hsm-dojo-everything.json", &storage::everything_file(open));
+/// Forces a render by setting `status` to its current value, which refreshes the recovery copies.
+pub fn rerender(status: &UseStateHandle<String>) {
+    status.set((**status).clone());
 }
 
-fn screens(handle: &LabHandle) -> String {
+fn export_lab() {
+    let Some(handle) = storage::save_now() else {
+        return;
+    };
+    let lab = handle.model().lab();
+    let lab_file = storage::lab_file(&lab.save(), Some(&serialize_screens(&handle)));
+    let contents = storage::with_attempts(lab_file, lab);
+    let name = format!("hsm-dojo-{}.json", handle.address().name());
+    browser::download(&name, &contents);
+}
+
+/// Downloads every record, including the open lab and anything else that the browser didn't store.
+fn export_everything() {
+    let open_lab = storage::save_now();
+    let mut records = storage::in_memory();
+    if let Some(handle) = open_lab {
+        let address = handle.address();
+        records.push((storage::lab_key(address), handle.model().lab().save()));
+        records.push((storage::screens_key(address), serialize_screens(&handle)));
+    }
+    let contents = storage::everything_file(records);
+    browser::download("hsm-dojo-everything.json", &contents);
+}
+
+fn serialize_screens(handle: &LabHandle) -> String {
     storage::screens_text(&handle.model().screens(), handle.model().left())
 }
 
-fn open_file(event: &Event, say: &UseStateSetter<String>, reopen: &Callback<()>) {
+fn import_file(event: &Event, status: &UseStateSetter<String>, on_import: &Callback<()>) {
     let Some(file) = browser::chosen_file(event) else {
         return;
     };
-    let (say, reopen, name) = (say.clone(), reopen.clone(), file.name());
-    let finish = move |outcome: Result<String, String>| {
-        if outcome.is_ok() {
-            reopen.emit(());
+
+    let status = status.clone();
+    let on_import = on_import.clone();
+    let name = file.name();
+    let report = move |result: Result<String, String>| match result {
+        Ok(message) => {
+            on_import.emit(());
+            status.set(message);
         }
-        say.set(outcome.unwrap_or_else(|why| format!("Couldn't import {name}: {why}.")));
+        Err(error) => status.set(format!("Couldn't import {name}: {error}.")),
     };
-    // A file that is too large is not read at all.
-    if file.size() > MEGABYTES_MAX * 1_000_000 {
-        return finish(Err(format!(
-            "the file is larger than the {MEGABYTES_MAX} MB limit"
-        )));
+
+    if file.size() > MAX_IMPORT_MEGABYTES * 1_000_000 {
+        let error = format!("the file is larger than the {MAX_IMPORT_MEGABYTES} MB limit");
+        report(Err(error));
+        return;
     }
-    browser::read_text(&file, move |text| {
-        finish(
-            text.ok_or_else(|| "your browser couldn't read the file".to_owned())
-                .and_then(|text| import_text(&text)),
-        );
+    browser::read_text(&file, move |text| match text {
+        Some(text) => report(import_text(&text)),
+        None => report(Err("your browser couldn't read the file".to_owned())),
     });
 }
 
-/// Imports the text of a file. Returns what to tell the learner.
+/// Imports the contents of an exported file and returns a status message for the learner.
+///
+/// If the file contains a single lab or a task, this also navigates to it.
 ///
 /// # Errors
-/// Why nothing has changed.
+///
+/// Fails if the file is invalid or its records can't be stored. No saved work is lost in that case.
 pub fn import_text(text: &str) -> Result<String, String> {
     let contents = storage::read_file(text)?;
-    // A late write would overwrite what is imported, and an unsaved lab would hide it.
+
+    // Flush the open lab first. Otherwise, a delayed save could overwrite the imported lab, or an
+    // unsaved copy in memory could take precedence over it.
     storage::hand_over();
-    match storage::import(&contents) {
+
+    let message = match storage::import(&contents) {
         Ok(Some(address)) => {
             browser::go(&address.hash());
-            Ok("File imported. If the import replaced one of your labs, you can find the previous version in Settings, \
-                under \"Recovery copies.\"".to_owned())
+            "File imported. If the import replaced one of your labs, you can find the previous \
+             version in Settings, under \"Recovery copies.\""
         }
         Ok(None) => {
-            Ok("Import complete. Any labs that were replaced or couldn't be opened are saved as recovery copies in \
-                Settings."
-                .to_owned())
+            "Import complete. Any labs that were replaced or couldn't be opened are saved as \
+             recovery copies in Settings."
         }
-        Err(error) => Err(format!("{}. Nothing was lost", error.advice())),
-    }
+        Err(error) => return Err(format!("{}. Nothing was lost", error.advice())),
+    };
+    Ok(message.to_owned())
 }
