@@ -1,4 +1,7 @@
-//! The account around the cluster: frames in frames, as the real things are in each other, and the wait for a change.
+//! The AWS account diagram: nested frames for the account, its VPC, and the Availability Zones.
+//!
+//! It also shows any pending change, such as an HSM being created, and lets the learner skip the
+//! wait.
 
 use gloo::timers::callback::Timeout;
 use yew::prelude::*;
@@ -13,112 +16,121 @@ use crate::{
     },
 };
 
-/// Milliseconds for which a change is shown as under way at least, also where the learner does not want to wait.
-const SHOWN_MILLIS: u64 = 3_000;
+/// The minimum time that a pending change stays on screen, even if the learner turned waiting off.
+const MIN_WAIT_MILLIS: u64 = 3_000;
 
-#[derive(PartialEq, Properties)]
-struct Props {
-    view: AccountView,
-    /// Milliseconds of real time until the change that is under way is done.
-    millis: Option<u64>,
-    skip: Callback<()>,
-}
-
-/// Returns the account of a lab; nothing where it has none.
-pub fn account(handle: &LabHandle) -> Html {
+/// Renders the account diagram, or nothing if the lab hasn't used an AWS account yet.
+pub fn account_diagram(handle: &LabHandle) -> Html {
     let world = handle.model().lab().world();
     let Some(view) = view::account(world) else {
         return Html::default();
     };
-    // A lab about keys begins after the road, and needs the room for its HSMs.
+    // Labs about keys start after cluster setup, and they need the space for their HSMs.
     if handle.model().lab().start().preset.is_furnished() && view.pending.is_none() {
         return Html::default();
     }
+
     let due = view.pending.as_ref().map(|(_, due)| *due);
-    let millis = due.map(|due| {
-        due.micros().saturating_sub(world.clock.micros()) / waiting_speed(handle) / 1_000
+    let wait_millis = due.map(|due| {
+        let simulated_micros = due.micros().saturating_sub(world.clock.micros());
+        simulated_micros / waiting_speed(handle) / 1_000
     });
     let handle = handle.clone();
-    let skip = Callback::from(move |()| {
-        due.into_iter()
-            .for_each(|due| handle.act(Action::Input(Input::WaitUntil(due))))
+    let finish_wait = Callback::from(move |()| {
+        if let Some(due) = due {
+            handle.act(Action::Input(Input::WaitUntil(due)));
+        }
     });
-    html! { <Account {view} {millis} {skip} /> }
+    html! { <Account {view} {wait_millis} {finish_wait} /> }
+}
+
+#[derive(PartialEq, Properties)]
+struct AccountProps {
+    view: AccountView,
+    /// The real time until the pending change completes, or `None` if nothing is pending.
+    wait_millis: Option<u64>,
+    /// Advances the lab's clock to when the pending change completes.
+    finish_wait: Callback<()>,
 }
 
 #[function_component]
-fn Account(Props { view, millis, skip }: &Props) -> Html {
-    let by_itself = skip.clone();
-    use_effect_with((*millis, view.pending.clone()), move |(millis, _)| {
-        let delay =
-            millis.map(|millis| u32::try_from(millis.max(SHOWN_MILLIS)).unwrap_or(u32::MAX));
-        let timer = delay.map(|delay| Timeout::new(delay, move || by_itself.emit(())));
-        move || drop(timer)
-    });
-    let mut network = vec![
-        text_element("p", "frame-title", &view.network),
-        text_element(
-            "p",
-            "cluster-id",
-            view.cluster.as_deref().unwrap_or("No cluster yet"),
-        ),
-        group("ul", "zones", view.zones.iter().map(zone).collect()),
-    ];
-    network.extend(view.ports_are_open.map(|are_open| {
-        let word = if are_open { "open" } else { "closed" };
-        text_element(
-            "p",
-            &format!("ports {word}"),
-            &format!("Security group: {word} to client traffic"),
-        )
-    }));
-    let trust = view.trust.iter().map(|(name, is_done)| {
-        let state = text_element(
-            "span",
-            "visually-hidden",
-            if *is_done { ": done" } else { ": not yet" },
-        );
-        group(
-            "li",
-            if *is_done { "done" } else { "" },
-            vec![text_node(name), state],
-        )
-    });
-    let mut parts = vec![
-        text_element("p", "frame-title", &view.title),
-        group("div", "network", network),
-    ];
-    parts.push(group("ol", "trust", trust.collect()));
-    parts.extend(
-        view.others
-            .iter()
-            .map(|other| text_element("p", "cluster-id", other)),
+fn Account(props: &AccountProps) -> Html {
+    let view = &props.view;
+    let on_timeout = props.finish_wait.clone();
+    use_effect_with(
+        (props.wait_millis, view.pending.clone()),
+        move |(wait_millis, _)| {
+            let timer = wait_millis.map(|millis| {
+                let delay = u32::try_from(millis.max(MIN_WAIT_MILLIS)).unwrap_or(u32::MAX);
+                Timeout::new(delay, move || on_timeout.emit(()))
+            });
+            move || drop(timer)
+        },
     );
-    let words = view.pending.as_ref().map_or("", |(words, _)| words);
-    let onclick = then_focus(skip.reform(|_| ()), ["account", "pane-cluster"]);
+
+    let mut children = vec![
+        text_element("p", "frame-title", &view.title),
+        network_frame(view),
+        activation_checklist(view),
+    ];
+    for cluster in &view.others {
+        children.push(text_element("p", "cluster-id", cluster));
+    }
+
+    let pending_message = view.pending.as_ref().map_or("", |(message, _)| message);
+    let onclick = then_focus(
+        props.finish_wait.reform(|_| ()),
+        ["account", "pane-cluster"],
+    );
     html! {
         <section id="account" tabindex="0" class="account" aria-label="Account">
-            { for parts }
+            { for children }
             <p class="pending">
-                <span role="status">{ text_node(words) }</span>
-                if view.pending.is_some() { <button type="button" {onclick}>{ "Skip the wait" }</button> }
+                <span role="status">{ text_node(pending_message) }</span>
+                if view.pending.is_some() {
+                    <button type="button" {onclick}>{ "Skip the wait" }</button>
+                }
             </p>
         </section>
     }
 }
 
-fn zone(zone: &Zone) -> Html {
-    let letter = zone.name.rsplit('-').next().unwrap_or_default();
-    let hsms = zone
-        .hsms
-        .iter()
-        .map(|state| text_element("span", &format!("hsm {state}"), &format!("HSM: {state}")));
-    let parts = [text_element("span", "frame-title", &format!("AZ {letter}"))]
-        .into_iter()
-        .chain(hsms);
-    group(
-        "li",
-        if zone.is_used { "used" } else { "" },
-        parts.collect(),
-    )
+fn network_frame(view: &AccountView) -> Html {
+    let cluster_id = view.cluster.as_deref().unwrap_or("No cluster yet");
+    let mut children = vec![
+        text_element("p", "frame-title", &view.network),
+        text_element("p", "cluster-id", cluster_id),
+        group("ul", "zones", view.zones.iter().map(zone_frame).collect()),
+    ];
+    if let Some(are_open) = view.ports_are_open {
+        let state = if are_open { "open" } else { "closed" };
+        let label = format!("Security group: {state} to client traffic");
+        children.push(text_element("p", &format!("ports {state}"), &label));
+    }
+    group("div", "network", children)
+}
+
+fn zone_frame(zone: &Zone) -> Html {
+    let suffix = zone.name.rsplit('-').next().unwrap_or_default();
+    let mut children = vec![text_element("span", "frame-title", &format!("AZ {suffix}"))];
+    for state in &zone.hsms {
+        children.push(text_element(
+            "span",
+            &format!("hsm {state}"),
+            &format!("HSM: {state}"),
+        ));
+    }
+    let class = if zone.is_used { "used" } else { "" };
+    group("li", class, children)
+}
+
+/// Renders the milestones from the cluster's CSR to its activation, marking the completed ones.
+fn activation_checklist(view: &AccountView) -> Html {
+    let items = view.trust.iter().map(|&(name, is_done)| {
+        let class = if is_done { "done" } else { "" };
+        let state = if is_done { ": done" } else { ": not yet" };
+        let state_label = text_element("span", "visually-hidden", state);
+        group("li", class, vec![text_node(name), state_label])
+    });
+    group("ol", "trust", items.collect())
 }

@@ -1,12 +1,11 @@
-//! The tab of the audit logs: to search, follow, copy and download them.
+//! The Audit log tab, where the learner can search, copy, and download the HSMs' audit records.
 
 use dojo_cluster::hsm_text::RawRecord;
 use yew::prelude::*;
 
-use super::controls::{copy, more, on_click, search};
+use super::controls::{change_on_click, copy_to_clipboard, row_count, search_field};
 use crate::{
-    view,
-    view::{AuditFilter, AuditRow},
+    view::{self, AuditFilter, AuditRow},
     web::{
         browser,
         elements::{button, group, keyed, select, text_element, toggle},
@@ -17,156 +16,148 @@ use crate::{
     },
 };
 
-/// Records that are drawn at once.
-const RECORDS: usize = 200;
+/// How many records are shown at first, and how many each click on "Show earlier" adds.
+const PAGE_SIZE: usize = 200;
 
-/// Id of the element after the last record.
-const END: &str = "audit-end";
+/// The ID of the empty element after the last record, which auto-scroll keeps in view.
+const END_ID: &str = "audit-end";
 
-/// Returns what is in the tab.
-pub fn panel(handle: &LabHandle) -> Vec<Html> {
+/// Renders the contents of the Audit log tab.
+pub fn render(handle: &LabHandle) -> Vec<Html> {
     let state = handle.model().dock();
-    let (rows, total) = records(handle);
-    let several = handle.model().lab().world().cluster.nodes().len() > 1;
-    let mut controls = vec![search(handle, "Search the audit log")];
-    if several {
-        controls.push(hsm_choice(handle));
+    let (rows, total) = visible_records(handle);
+    let has_multiple_hsms = handle.model().lab().world().cluster.nodes().len() > 1;
+
+    let mut controls = vec![search_field(handle, "Search the audit log")];
+    if has_multiple_hsms {
+        controls.push(hsm_select(handle));
     }
-    controls.push(toggle(
-        "Failures only",
-        state.audit_failed_only,
-        on_click(handle, DockChange::ToggleAuditFailedOnly),
-    ));
-    controls.push(toggle(
-        "Auto-scroll",
-        !state.audit_follow_off,
-        on_click(handle, DockChange::ToggleAuditFollow),
-    ));
-    controls.push(button("Copy", copy_or_download(handle, true)));
-    controls.push(button("Download", copy_or_download(handle, false)));
-    let list = rows.iter().map(|row| record(handle, row, several));
+    controls.extend([
+        toggle(
+            "Failures only",
+            state.audit_failed_only,
+            change_on_click(handle, DockChange::ToggleAuditFailedOnly),
+        ),
+        toggle(
+            "Auto-scroll",
+            !state.audit_follow_off,
+            change_on_click(handle, DockChange::ToggleAuditFollow),
+        ),
+        button("Copy", on_export(handle, Export::Copy)),
+        button("Download", on_export(handle, Export::Download)),
+    ]);
+
+    let items = rows
+        .iter()
+        .map(|row| record_item(handle, row, has_multiple_hsms));
     vec![
         group("div", "row", controls),
-        more(handle, rows.len(), total, "record", "Show earlier"),
-        html! { <ol role="list" class="audit" aria-label="Audit records">{ for list }</ol> },
-        html! { <div id={END} /> },
+        row_count(handle, rows.len(), total, "record", "Show earlier"),
+        html! { <ol role="list" class="audit" aria-label="Audit records">{ for items }</ol> },
+        html! { <div id={END_ID} /> },
     ]
 }
 
-/// Returns the records that are shown, and how many match the filter.
-fn records(handle: &LabHandle) -> (Vec<AuditRow<'_>>, usize) {
-    let state = handle.model().dock();
-    let filter = AuditFilter {
-        hsm: chosen_hsm(handle),
-        find: state.search(DockTab::Audit),
-        failed_only: state.audit_failed_only,
-    };
-    view::audit(
-        handle.model().lab().world(),
-        &filter,
-        RECORDS.saturating_mul(state.more + 1),
-    )
-}
-
-/// Scrolls to the end of the log when it grows, unless that is switched off.
+/// Keeps the newest audit record in view while the Audit log tab is open and auto-scroll is on.
 #[hook]
-pub fn use_follow(handle: &LabHandle) {
-    let follows =
-        handle.model().dock().tab == DockTab::Audit && !handle.model().dock().audit_follow_off;
-    use_effect_with((follows, handle.model().inputs()), move |(follows, _)| {
-        if let Some(end) = browser::element(END).filter(|_| *follows) {
+pub fn use_audit_auto_scroll(handle: &LabHandle) {
+    let state = handle.model().dock();
+    let is_enabled = state.tab == DockTab::Audit && !state.audit_follow_off;
+    use_effect_with((is_enabled, handle.model().inputs()), |&(is_enabled, _)| {
+        if is_enabled && let Some(end) = browser::element(END_ID) {
             end.scroll_into_view_with_bool(false);
         }
     });
 }
 
-/// Returns the index of the HSM whose records are shown; `None` for all, also if that HSM was removed.
-fn chosen_hsm(handle: &LabHandle) -> Option<usize> {
-    let count = handle.model().lab().world().cluster.nodes().len();
-    handle
-        .model()
-        .dock()
-        .audit_hsm
-        .filter(|index| *index < count)
+/// Returns the records to display, along with the total number that match the filters.
+fn visible_records(handle: &LabHandle) -> (Vec<AuditRow<'_>>, usize) {
+    let state = handle.model().dock();
+    let filter = AuditFilter {
+        hsm: selected_hsm(handle),
+        find: state.search(DockTab::Audit),
+        failed_only: state.audit_failed_only,
+    };
+    let limit = PAGE_SIZE.saturating_mul(state.more + 1);
+    view::audit(handle.model().lab().world(), &filter, limit)
 }
 
-/// Returns the choice of an HSM.
-fn hsm_choice(handle: &LabHandle) -> Html {
-    let chosen = chosen_hsm(handle);
-    let mut options = vec![(String::new(), "All HSMs".to_owned(), chosen.is_none())];
-    for (index, node) in handle
-        .model()
-        .lab()
-        .world()
-        .cluster
-        .nodes()
-        .iter()
-        .enumerate()
-    {
-        options.push((
-            index.to_string(),
-            node.eni_ip.clone(),
-            Some(index) == chosen,
-        ));
+/// Returns the index of the HSM to filter by, or `None` to show every HSM's records.
+///
+/// An index that's out of range because an HSM was removed is ignored.
+fn selected_hsm(handle: &LabHandle) -> Option<usize> {
+    let model = handle.model();
+    let hsm_count = model.lab().world().cluster.nodes().len();
+    model.dock().audit_hsm.filter(|index| *index < hsm_count)
+}
+
+fn hsm_select(handle: &LabHandle) -> Html {
+    let selected = selected_hsm(handle);
+    let nodes = handle.model().lab().world().cluster.nodes();
+    let mut options = vec![(String::new(), "All HSMs".to_owned(), selected.is_none())];
+    for (index, node) in nodes.iter().enumerate() {
+        let is_selected = selected == Some(index);
+        options.push((index.to_string(), node.eni_ip.clone(), is_selected));
     }
+
     let handle = handle.clone();
     let onchange = Callback::from(move |event: Event| {
-        handle.act(Action::Dock(DockChange::AuditHsm(
-            browser::event_value(&event).parse().ok(),
-        )))
+        let index = browser::event_value(&event).parse().ok();
+        handle.act(Action::Dock(DockChange::AuditHsm(index)));
     });
     select("HSM", options, onchange)
 }
 
-/// Copies or downloads the records that are shown, in the raw form of the log service.
-fn copy_or_download(handle: &LabHandle, by_copy: bool) -> Callback<MouseEvent> {
+#[derive(Clone, Copy)]
+enum Export {
+    Copy,
+    Download,
+}
+
+/// Returns a click handler that exports the visible records in the log service's raw format.
+fn on_export(handle: &LabHandle, export: Export) -> Callback<MouseEvent> {
     let handle = handle.clone();
     Callback::from(move |_| {
-        let (rows, _) = records(&handle);
+        let (rows, _) = visible_records(&handle);
         let raw = view::raw(handle.model().lab().world(), &rows);
-        match by_copy {
-            true => copy(
-                &handle,
-                &raw,
-                format!("Copied {}.", view::counted(rows.len(), "record")),
-            ),
-            false => browser::download("audit-log.txt", &raw),
+        match export {
+            Export::Copy => {
+                let message = format!("Copied {}.", view::counted(rows.len(), "record"));
+                copy_to_clipboard(&handle, &raw, message);
+            }
+            Export::Download => browser::download("audit-log.txt", &raw),
         }
     })
 }
 
-/// Returns one record: a line that opens to its raw form.
-fn record(handle: &LabHandle, row: &AuditRow, several: bool) -> Html {
-    let (event, columns) = (row.event, row.columns());
-    let address = if several {
-        handle.model().lab().world().cluster.nodes()[row.hsm]
-            .eni_ip
-            .as_str()
+/// Renders a record as a one-line summary that expands to show the raw record.
+fn record_item(handle: &LabHandle, row: &AuditRow, show_address: bool) -> Html {
+    let event = row.event;
+    let columns = row.columns();
+    let address = if show_address {
+        let nodes = handle.model().lab().world().cluster.nodes();
+        nodes[row.hsm].eni_ip.as_str()
     } else {
         ""
     };
-    let summary = [
-        ("soft", &*columns.time),
-        ("soft", &columns.sequence),
-        ("soft", address),
-        ("opcode", event.opcode.name()),
-        ("about", &columns.about),
-        ("response", &columns.response),
+    let summary = vec![
+        text_element("span", "soft", &columns.time),
+        text_element("span", "soft", &columns.sequence),
+        text_element("span", "soft", address),
+        text_element("span", "opcode", event.opcode.name()),
+        text_element("span", "about", &columns.about),
+        text_element("span", "response", &columns.response),
     ];
-    let summary = summary
-        .iter()
-        .map(|(class, words)| text_element("span", class, words));
+    let details = vec![
+        group("summary", "", summary),
+        text_element("pre", "", &RawRecord(event).to_string()),
+    ];
+
     let class = if event.response.code == 0 {
         "record"
     } else {
         "record failed"
     };
-    let raw = vec![
-        group("summary", "", summary.collect()),
-        text_element("pre", "", &RawRecord(event).to_string()),
-    ];
-    keyed(
-        &format!("{}.{}", row.hsm, event.sequence),
-        group("li", class, vec![group("details", "", raw)]),
-    )
+    let item = group("li", class, vec![group("details", "", details)]);
+    keyed(&format!("{}.{}", row.hsm, event.sequence), item)
 }

@@ -1,20 +1,19 @@
-//! The tab of the commands of the tools for HSMs, from their own tables.
+//! The Commands tab, a searchable reference that's built from the HSM tools' command tables.
 
 use dojo_cluster::kmu;
 use yew::prelude::*;
 
-use super::controls::{copy, on_click, search, search_text};
+use super::controls::{change_on_click, copy_to_clipboard, search_field, search_text};
 use crate::{
-    view,
-    view::CommandRow,
+    view::{self, CommandRow},
     web::{
         elements::{button, group, text_element, toggle},
         state::{Action, LabHandle, dock::DockChange},
     },
 };
 
-/// Returns what is in the tab.
-pub fn panel(handle: &LabHandle) -> Vec<Html> {
+/// Renders the contents of the Commands tab.
+pub fn render(handle: &LabHandle) -> Vec<Html> {
     let lab = handle.model().lab();
     let mut tools = view::installed_tools(lab.world());
     let running = lab
@@ -23,70 +22,71 @@ pub fn panel(handle: &LabHandle) -> Vec<Html> {
     if running == kmu::PROGRAM && !tools.contains(&running) {
         tools.push(running);
     }
-    let shown = shown(handle, &tools, running);
-    let mut parts = Vec::new();
+    let selected = selected_tool(handle, &tools, running);
+
+    let mut children = Vec::new();
     if tools.len() > 1 {
-        let choice = |tool: &&'static str| {
-            toggle(
-                view::tool_name(tool),
-                *tool == shown,
-                on_click(handle, DockChange::CommandsTool(tool, running)),
-            )
-        };
-        parts.push(group("div", "row", tools.iter().map(choice).collect()));
+        let toggles = tools.iter().map(|&tool| {
+            let onclick = change_on_click(handle, DockChange::CommandsTool(tool, running));
+            toggle(view::tool_name(tool), tool == selected, onclick)
+        });
+        children.push(group("div", "row", toggles.collect()));
     }
-    parts.push(search(handle, "Search commands"));
-    parts.extend(
-        view::commands(shown, search_text(handle))
-            .into_iter()
-            .map(|command| entry(handle, command)),
-    );
-    parts
+    children.push(search_field(handle, "Search commands"));
+    for command in view::commands(selected, search_text(handle)) {
+        children.push(command_section(handle, command));
+    }
+    children
 }
 
-/// Returns the tool whose commands are shown: the chosen one, the one that runs in the terminal, or the first.
-fn shown(handle: &LabHandle, tools: &[&'static str], running: &'static str) -> &'static str {
-    let chosen = handle
-        .model()
-        .dock()
-        .commands_tool
-        .filter(|(_, program)| *program == running);
-    let chosen = chosen.map_or(running, |(tool, _)| tool);
-    tools
-        .iter()
-        .find(|tool| **tool == chosen)
-        .or(tools.first())
-        .copied()
-        .unwrap_or_default()
+/// Returns the tool whose commands to list.
+///
+/// The learner's selection applies as long as the same program is running in the terminal.
+/// Otherwise, this picks the running tool, or the first tool if none is running.
+fn selected_tool(
+    handle: &LabHandle,
+    tools: &[&'static str],
+    running: &'static str,
+) -> &'static str {
+    let preferred = match handle.model().dock().commands_tool {
+        Some((tool, program)) if program == running => tool,
+        _ => running,
+    };
+    if tools.contains(&preferred) {
+        preferred
+    } else {
+        tools.first().copied().unwrap_or_default()
+    }
 }
 
-fn entry(handle: &LabHandle, command: CommandRow) -> Html {
+fn command_section(handle: &LabHandle, command: CommandRow) -> Html {
     let CommandRow {
         name,
         syntax,
         about,
         params,
     } = command;
-    let terms = |(param, help): &(String, String)| {
-        [text_element("dt", "", param), text_element("dd", "", help)]
-    };
-    let params = params.iter().flat_map(terms).collect();
-    let insert = handle.on_click(Action::Fill(format!("{name} ")));
-    // Without these elements, a line could break behind the hyphens of an option.
+
+    // Wrap each word in an element so that the line can't break after an option's hyphens.
     let words = syntax
         .split_inclusive(' ')
         .map(|word| text_element("span", "word", word));
     let title = group("h3", "", words.collect());
+
+    let on_insert = handle.on_click(Action::Fill(format!("{name} ")));
     let handle = handle.clone();
-    let take = Callback::from(move |_| copy(&handle, &syntax, format!("Copied {name}.")));
-    let head = group(
-        "div",
-        "row",
-        vec![title, button("Insert", insert), button("Copy", take)],
-    );
-    group(
-        "section",
-        "command",
-        vec![head, text_element("p", "", about), group("dl", "", params)],
-    )
+    let on_copy = Callback::from(move |_| {
+        copy_to_clipboard(&handle, &syntax, format!("Copied {name}."));
+    });
+    let header = vec![title, button("Insert", on_insert), button("Copy", on_copy)];
+
+    let definitions = params
+        .iter()
+        .flat_map(|(param, help)| [text_element("dt", "", param), text_element("dd", "", help)]);
+    let children = vec![
+        group("div", "row", header),
+        text_element("p", "", about),
+        group("dl", "", definitions.collect()),
+    ];
+    group("section", "command", children)
 }

@@ -1,4 +1,4 @@
-//! Controls that the tabs of the cluster pane share.
+//! Controls and helpers that the cluster panel's tabs share.
 
 use yew::prelude::*;
 
@@ -12,71 +12,81 @@ use crate::{
     },
 };
 
-/// Returns a click handler that changes the state of the pane.
-pub fn on_click(handle: &LabHandle, change: DockChange) -> Callback<MouseEvent> {
+/// Returns a click handler that applies `change` to the cluster panel's state.
+pub fn change_on_click(handle: &LabHandle, change: DockChange) -> Callback<MouseEvent> {
     handle.on_click(Action::Dock(change))
 }
 
-/// Returns the search text of the tab that is shown.
+/// Returns the search text for the selected tab.
 pub fn search_text(handle: &LabHandle) -> &str {
-    let dock = handle.model().dock();
-    dock.search(dock.tab)
+    let state = handle.model().dock();
+    state.search(state.tab)
 }
 
-/// Returns the field that filters the tab that is shown.
-pub fn search(handle: &LabHandle, label: &'static str) -> Html {
+/// Renders a search field that filters the selected tab.
+pub fn search_field(handle: &LabHandle, label: &'static str) -> Html {
     let value = search_text(handle).to_owned();
     let handle = handle.clone();
     let oninput = Callback::from(move |event: InputEvent| {
-        handle.act(Action::Dock(DockChange::Search(browser::event_value(
-            &event,
-        ))));
+        let text = browser::event_value(&event);
+        handle.act(Action::Dock(DockChange::Search(text)));
     });
     html! {
-        <input type="search" aria-label={label} placeholder={label} {value}
-            autocapitalize="off" autocomplete="off" spellcheck="false" {oninput} />
+        <input
+            type="search"
+            aria-label={label}
+            placeholder={label}
+            {value}
+            autocapitalize="off"
+            autocomplete="off"
+            spellcheck="false"
+            {oninput}
+        />
     }
 }
 
-/// Returns how many rows are shown of all, and the button for more.
-pub fn more(
+/// Renders a row count, such as "50 of 120 keys", and a button to show more if any rows are hidden.
+///
+/// `noun` is singular, such as "key".
+pub fn row_count(
     handle: &LabHandle,
-    shown: usize,
+    visible: usize,
     total: usize,
-    what: &str,
-    label: &'static str,
+    noun: &str,
+    button_label: &'static str,
 ) -> Html {
-    let mut children = Vec::new();
-    if shown < total {
-        children.push(text_element(
-            "span",
-            "",
-            &format!("{shown} of {total} {what}s"),
-        ));
-        // The button is removed with the last rows.
-        let onclick = then_focus(on_click(handle, DockChange::More), ["more", "count"]);
-        children.push(
-            html! { <button type="button" id="more" {onclick}>{ text_node(label) }</button> },
-        );
+    let children = if visible < total {
+        // The button disappears once every row is visible, so focus falls back to the count.
+        let onclick = then_focus(change_on_click(handle, DockChange::More), ["more", "count"]);
+        vec![
+            text_element("span", "", &format!("{visible} of {total} {noun}s")),
+            html! {
+                <button type="button" id="more" {onclick}>{ text_node(button_label) }</button>
+            },
+        ]
     } else {
-        let ending = if total == 1 { "" } else { "s" };
-        children.push(text_element("span", "", &format!("{total} {what}{ending}")));
-    }
+        let suffix = if total == 1 { "" } else { "s" };
+        vec![text_element("span", "", &format!("{total} {noun}{suffix}"))]
+    };
     html! { <p class="row count" id="count" tabindex="-1">{ for children }</p> }
 }
 
-/// Copies a text, and shows a message in the pane.
-pub fn copy(handle: &LabHandle, text: &str, done: String) {
-    let say = |message: String| Action::Dock(DockChange::Say(message));
-    copy_then(handle, text, say(done), say(NOT_COPIED.to_owned()));
+/// Copies `text`, then shows either `success_message` or an error in the cluster panel.
+pub fn copy_to_clipboard(handle: &LabHandle, text: &str, success_message: String) {
+    let on_success = Action::Dock(DockChange::Say(success_message));
+    let on_failure = Action::Dock(DockChange::Say(NOT_COPIED.to_owned()));
+    copy_then(handle, text, on_success, on_failure);
 }
 
-/// Returns what is said in place of a part that the current step asks the learner to find out: `users`, `audit` or
-/// `picture`. `None` where the part is shown.
-pub fn concealed(handle: &LabHandle, part: &str) -> Option<Html> {
-    handle
-        .model()
-        .lab()
-        .conceals(part)
-        .then(|| text_element("p", "concealed", view::CONCEALED))
+/// Shows `message` in the cluster panel's status line.
+pub fn show_message(handle: &LabHandle, message: String) {
+    handle.act(Action::Dock(DockChange::Say(message)));
+}
+
+/// Renders a placeholder for a section of the panel that would give away the current step's answer.
+///
+/// A step can conceal `users`, `audit`, or `picture`. Returns `None` if `section` isn't concealed.
+pub fn concealed_placeholder(handle: &LabHandle, section: &str) -> Option<Html> {
+    let is_concealed = handle.model().lab().conceals(section);
+    is_concealed.then(|| text_element("p", "concealed", view::CONCEALED))
 }

@@ -1,4 +1,5 @@
-//! The tab of the faults, only in the sandbox: faults of HSMs, logins elsewhere, and adding and removing HSMs.
+//! The Faults tab, which injects HSM faults, simulates other clients' logins, and adds or removes
+//! HSMs.
 
 use dojo_cluster::{
     cloud::{Fault, Faults, Node},
@@ -18,141 +19,145 @@ use crate::{
     },
 };
 
-/// Id of the button that adds an HSM. It is always there.
-const ADD: &str = "add-hsm";
+/// The ID of the button that adds an HSM. It's always rendered, so it's a safe focus target.
+const ADD_HSM_ID: &str = "add-hsm";
 
-/// Maximum number of users that are offered to be logged in elsewhere: the most important ones.
-const USERS: usize = 12;
+/// The maximum number of users in the "Logged in elsewhere" list.
+const MAX_USERS: usize = 12;
 
-/// How many operations in a row an HSM can be made to refuse.
-const TIMES: [u8; 2] = [1, 3];
+/// The choices for how many consecutive operations an HSM rejects.
+const FAILURE_COUNTS: [u8; 2] = [1, 3];
 
-/// Returns what is in the tab.
-pub fn panel(handle: &LabHandle) -> Vec<Html> {
-    let about = "Inject a fault to see how the CloudHSM tools respond. A tool doesn't notice a fault until the fault \
-        affects one of its operations. You can undo any change you make here.";
-    let mut parts = vec![text_element("p", "", about)];
-    // A list of its own, in which all elements have keys, so that the choices of an HSM are removed with it.
-    parts.push(
-        handle
-            .model()
-            .lab()
-            .world()
-            .cluster
-            .nodes()
-            .iter()
-            .map(|node| one(handle, node))
-            .collect(),
-    );
+const INTRO: &str = "Inject a fault to see how the CloudHSM tools respond. A tool doesn't notice a \
+    fault until the fault affects one of its operations. You can undo any change you make here.";
+
+/// An option's value, its label, and whether it's selected.
+type SelectOption = (String, String, bool);
+
+/// Renders the contents of the Faults tab.
+pub fn render(handle: &LabHandle) -> Vec<Html> {
+    // Yew uses keys only if every sibling has one, so the HSMs get their own list. That way, a
+    // removed HSM's `select` elements aren't reused for another HSM.
+    let nodes = handle.model().lab().world().cluster.nodes();
+    let hsms: Html = nodes.iter().map(|node| hsm_section(handle, node)).collect();
+
     let onclick = handle.on_click_input(Input::AddHsm);
-    parts.push(
-        html! { <button type="button" id={ADD} {onclick}>{ "Add an HSM from a backup" }</button> },
-    );
-    parts
+    let add_button = html! {
+        <button type="button" id={ADD_HSM_ID} {onclick}>{ "Add an HSM from a backup" }</button>
+    };
+    vec![text_element("p", "", INTRO), hsms, add_button]
 }
 
-/// Returns one HSM with its two choices.
-fn one(handle: &LabHandle, node: &Node) -> Html {
+fn hsm_section(handle: &LabHandle, node: &Node) -> Html {
     let address = &node.eni_ip;
-    let remove = handle.on_click_input(Input::Fault {
+    let on_remove = handle.on_click_input(Input::Fault {
         address: address.clone(),
         change: NodeChange::Remove,
     });
-    // The button is removed with the HSM.
-    let onclick = then_focus(remove, [ADD, ADD]);
-    let name = safe_text(&format!("Remove {address}"));
-    let head = vec![
+    // The button disappears along with the HSM, so move focus elsewhere.
+    let onclick = then_focus(on_remove, [ADD_HSM_ID, ADD_HSM_ID]);
+    let remove_label = safe_text(&format!("Remove {address}"));
+    let header = vec![
         text_element("h3", "", address),
-        html! { <button type="button" aria-label={name} {onclick}>{ "Remove" }</button> },
+        html! { <button type="button" aria-label={remove_label} {onclick}>{ "Remove" }</button> },
     ];
-    let choices = [
-        choice(
-            handle,
-            address,
-            "Condition",
-            conditions(node.faults()),
-            |words| NodeChange::Faults(Fault::find_all(words).unwrap_or_default()),
-        ),
-        choice(
-            handle,
-            address,
-            "Logged in elsewhere",
-            users(node),
-            |words| {
-                let user = words
-                    .split_once(' ')
-                    .and_then(|(word, name)| Some((parse_user_type(word)?, name.to_owned())));
-                user.map_or(NodeChange::LogOut, |(user_type, name)| NodeChange::LogIn {
-                    user_type,
-                    name,
-                })
-            },
-        ),
+
+    let faults = fault_options(node.faults());
+    let logins = login_options(node);
+    let children = vec![
+        group("div", "row", header),
+        change_select(handle, address, "Condition", faults, parse_faults),
+        change_select(handle, address, "Logged in elsewhere", logins, parse_login),
     ];
-    let parts = [group("div", "row", head)].into_iter().chain(choices);
-    keyed(address, group("section", "command", parts.collect()))
+    keyed(address, group("section", "command", children))
 }
 
-/// Returns the faults that can be chosen: their saved forms, their labels, and which one is present. The present ones
-/// are one choice. Choosing a planned fault adds it to them, and choosing `healthy` ends all.
-fn conditions(now: &Faults) -> Vec<(String, String, bool)> {
-    let mut faults = Vec::new();
-    for words in ["healthy", "slow", "unreachable", "drops", "drops done"] {
-        faults.push(words.to_owned());
+/// Lists the faults that the learner can inject. Each option's value is the fault's saved form.
+///
+/// The HSM's current faults appear together as the selected option. Selecting a scheduled fault
+/// adds it to them, and selecting `healthy` clears them all.
+fn fault_options(current: &Faults) -> Vec<SelectOption> {
+    let mut values = Vec::new();
+    for value in ["healthy", "slow", "unreachable", "drops", "drops done"] {
+        values.push(value.to_owned());
     }
     for error in HsmError::OWN.iter().filter(|error| error.code().is_some()) {
-        for times in TIMES {
-            faults.push(format!("fails {times} {}", error.id()));
+        for count in FAILURE_COUNTS {
+            values.push(format!("fails {count} {}", error.id()));
         }
     }
-    let present = String::from(now.clone());
-    if !faults.contains(&present) {
-        faults.push(present.clone());
+
+    let current_value = String::from(current.clone());
+    if !values.contains(&current_value) {
+        values.push(current_value.clone());
     }
-    let option = |words: String| {
-        let called = Faults::from(Fault::find_all(&words).unwrap_or_default()).to_string();
-        let holds = words == present;
-        (words, called, holds)
-    };
-    faults.into_iter().map(option).collect()
+
+    values
+        .into_iter()
+        .map(|value| {
+            let label = Faults::from(Fault::find_all(&value).unwrap_or_default()).to_string();
+            let is_selected = value == current_value;
+            (value, label, is_selected)
+        })
+        .collect()
 }
 
-/// Returns the users who can be logged in elsewhere. The appliance user and locked users cannot log in.
-fn users(node: &Node) -> Vec<(String, String, bool)> {
-    let (hsm, inside) = (node.hsm(), node.hsm().logged_in_elsewhere());
-    let mut options = vec![(String::new(), "no one".to_owned(), inside.is_none())];
-    for user in view::important_users(hsm, USERS) {
-        let holds = inside == Some(user);
-        if holds || user.user_type() != UserType::Au && !hsm.is_locked(user) {
-            let words = format!("{} {}", user_type_word(user.user_type()), user.name());
-            options.push((words.clone(), words, holds));
+fn parse_faults(value: &str) -> NodeChange {
+    NodeChange::Faults(Fault::find_all(value).unwrap_or_default())
+}
+
+/// Lists the users that another client can log in as, which excludes the appliance user and anyone
+/// who's locked out.
+fn login_options(node: &Node) -> Vec<SelectOption> {
+    let hsm = node.hsm();
+    let logged_in = hsm.logged_in_elsewhere();
+    let mut options = vec![(String::new(), "no one".to_owned(), logged_in.is_none())];
+    for user in view::important_users(hsm, MAX_USERS) {
+        let is_selected = logged_in == Some(user);
+        let can_log_in = user.user_type() != UserType::Au && !hsm.is_locked(user);
+        if is_selected || can_log_in {
+            let value = format!("{} {}", user_type_word(user.user_type()), user.name());
+            options.push((value.clone(), value, is_selected));
         }
     }
     options
 }
 
-/// Returns a choice that changes the HSM at an address.
-fn choice(
+/// Parses a value such as `CO admin` as a login. Anything else is a logout.
+fn parse_login(value: &str) -> NodeChange {
+    if let Some((type_name, name)) = value.split_once(' ')
+        && let Some(user_type) = parse_user_type(type_name)
+    {
+        NodeChange::LogIn {
+            user_type,
+            name: name.to_owned(),
+        }
+    } else {
+        NodeChange::LogOut
+    }
+}
+
+/// Renders a drop-down list that applies the selected change to the HSM at `address`.
+fn change_select(
     handle: &LabHandle,
     address: &str,
     label: &'static str,
-    options: Vec<(String, String, bool)>,
-    change: fn(&str) -> NodeChange,
+    options: Vec<SelectOption>,
+    parse: fn(&str) -> NodeChange,
 ) -> Html {
-    let name = format!("{label}, {address}");
-    let (handle, address) = (handle.clone(), address.to_owned());
+    let accessible_name = format!("{label}, {address}");
+    let handle = handle.clone();
+    let address = address.to_owned();
     let onchange = Callback::from(move |event: Event| {
         handle.input(Input::Fault {
             address: address.clone(),
-            change: change(&browser::event_value(&event)),
+            change: parse(&browser::event_value(&event)),
         });
     });
-    group(
-        "label",
-        "fault",
-        vec![
-            text_element("span", "soft", label),
-            select(&name, options, onchange),
-        ],
-    )
+
+    let children = vec![
+        text_element("span", "soft", label),
+        select(&accessible_name, options, onchange),
+    ];
+    group("label", "fault", children)
 }

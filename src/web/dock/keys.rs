@@ -1,9 +1,9 @@
-//! The tab of the keys: who has each, what it may do, and where it is.
+//! The Keys tab, which lists each key's users, what it can be used for, and which HSMs have it.
 
 use dojo_cluster::hsm::{Class, Flag};
 use yew::prelude::*;
 
-use super::controls::{more, search, search_text};
+use super::controls::{row_count, search_field, search_text};
 use crate::{
     view::{self, KeyRow},
     web::{
@@ -12,78 +12,81 @@ use crate::{
     },
 };
 
-/// Rows that are drawn at once.
-const ROWS: usize = 50;
+/// How many keys are shown at first, and how many each click on "Show more" adds.
+const PAGE_SIZE: usize = 50;
 
-/// Number of keys above which there is a search field.
-const FIND_FROM: usize = 8;
+/// The search field appears when there are more keys than this.
+const SEARCH_THRESHOLD: usize = 8;
 
-/// Returns what is in the tab.
-pub fn panel(handle: &LabHandle) -> Vec<Html> {
-    let (find, most) = (
-        search_text(handle),
-        ROWS.saturating_mul(handle.model().dock().more + 1),
-    );
-    let (rows, total) = view::keys(handle.model().lab().world(), find, most);
-    if total == 0 && find.is_empty() {
-        return vec![text_element(
-            "p",
-            "",
-            "There are no keys on the HSMs yet. Log in as a crypto user to generate one.",
-        )];
+/// Renders the contents of the Keys tab.
+pub fn render(handle: &LabHandle) -> Vec<Html> {
+    let query = search_text(handle);
+    let limit = PAGE_SIZE.saturating_mul(handle.model().dock().more + 1);
+    let (rows, total) = view::keys(handle.model().lab().world(), query, limit);
+    if total == 0 && query.is_empty() {
+        let message = "There are no keys on the HSMs yet. Log in as a crypto user to generate one.";
+        return vec![text_element("p", "", message)];
     }
-    let many = !find.is_empty() || total > FIND_FROM;
-    let mut parts: Vec<_> = many
-        .then(|| search(handle, "Search keys"))
-        .into_iter()
-        .collect();
-    parts.push(group(
-        "div",
-        "key-table",
-        vec![table(
-            &["Key", "Users", "Usage"],
-            rows.iter().map(cells).collect(),
-        )],
-    ));
-    parts.extend(many.then(|| more(handle, rows.len(), total, "key", "Show more")));
-    parts
+
+    let cells = rows
+        .iter()
+        .map(|row| vec![key_cell(row), users_cell(row), usage_cell(row)]);
+    let key_table = table(&["Key", "Users", "Usage"], cells.collect());
+    let container = group("div", "key-table", vec![key_table]);
+    if query.is_empty() && total <= SEARCH_THRESHOLD {
+        return vec![container];
+    }
+    vec![
+        search_field(handle, "Search keys"),
+        container,
+        row_count(handle, rows.len(), total, "key", "Show more"),
+    ]
 }
 
-fn cells(row: &KeyRow) -> Vec<Html> {
-    let (key, below) = (row.key, |text: &str| text_element("span", "role", text));
-    let place = text_element(
-        "span",
-        if row.is_odd { "differs" } else { "role" },
-        &row.place,
-    );
-    let mut users = vec![text_node(&key.owner)];
-    users.extend((key.class == Class::Public).then(|| below("all crypto users")));
-    users.extend(
-        (!key.shared.is_empty()).then(|| below(&format!("shared with {}", key.shared.join(", ")))),
-    );
-    users.extend(
-        (key.quorum.usage > 1)
-            .then(|| below(&format!("signing requires {} approvals", key.quorum.usage))),
-    );
-    let mut uses = vec![text_node(&if row.uses.is_empty() {
+fn key_cell(row: &KeyRow) -> Html {
+    let location_class = if row.is_odd { "differs" } else { "role" };
+    let children = vec![
+        text_node(&row.key.label),
+        caption(&row.kind),
+        caption(&row.handle),
+        text_element("span", location_class, &row.place),
+    ];
+    group("td", "", children)
+}
+
+fn users_cell(row: &KeyRow) -> Html {
+    let key = row.key;
+    let mut children = vec![text_node(&key.owner)];
+    if key.class == Class::Public {
+        children.push(caption("all crypto users"));
+    }
+    if !key.shared.is_empty() {
+        children.push(caption(&format!("shared with {}", key.shared.join(", "))));
+    }
+    if key.quorum.usage > 1 {
+        let quorum = format!("signing requires {} approvals", key.quorum.usage);
+        children.push(caption(&quorum));
+    }
+    group("td", "", children)
+}
+
+fn usage_cell(row: &KeyRow) -> Html {
+    let uses = if row.uses.is_empty() {
         "none".to_owned()
     } else {
         row.uses.join(", ")
-    })];
-    uses.extend(key.has(Flag::Trusted).then(|| below("trusted")));
-    uses.extend((!row.leaves.is_empty()).then(|| below(row.leaves)));
-    vec![
-        group(
-            "td",
-            "",
-            vec![
-                text_node(&key.label),
-                below(&row.kind),
-                below(&row.handle),
-                place,
-            ],
-        ),
-        group("td", "", users),
-        group("td", "", uses),
-    ]
+    };
+    let mut children = vec![text_node(&uses)];
+    if row.key.has(Flag::Trusted) {
+        children.push(caption("trusted"));
+    }
+    if !row.leaves.is_empty() {
+        children.push(caption(row.leaves));
+    }
+    group("td", "", children)
+}
+
+/// Renders a line of secondary text below a cell's main text.
+fn caption(text: &str) -> Html {
+    text_element("span", "role", text)
 }

@@ -1,19 +1,26 @@
-//! The cluster pane: the cluster diagram, and the tabs for users, keys, audit log, files, commands and faults.
+//! The cluster panel, which shows what's happening inside the simulated cluster.
 //!
-//! A tab is a plain function that draws its panel. What the pane remembers is part of the page's state.
+//! [`cluster_panel`] renders the cluster's state, its diagram, the AWS account around it, and the
+//! Users, Keys, Audit log, Files, Commands, and Faults tabs.
+//!
+//! Each tab is a plain function rather than a component. Its UI state, such as the search text,
+//! lives in [`DockState`](super::state::dock::DockState), so it survives switching tabs. A tab gets
+//! its data from [`crate::view`] and changes the lab only by sending an
+//! [`Input`](crate::lab::Input).
 
 mod account;
 mod audit;
 mod commands;
 mod controls;
+mod diagram;
+mod editor;
 mod faults;
 mod files;
 mod keys;
 mod pane;
-mod picture;
 mod tabs;
 mod users;
 
-pub use audit::use_follow;
-pub use files::EDITOR;
-pub use pane::dock;
+pub use audit::use_audit_auto_scroll;
+pub use editor::EDITOR_ID;
+pub use pane::cluster_panel;

@@ -1,12 +1,12 @@
-//! The cluster pane as a whole.
+//! The cluster panel's layout and header.
 
 use yew::prelude::*;
 
 use super::{
-    account::account,
-    controls::{concealed, on_click},
-    picture::picture,
-    tabs::{panels, tab_list},
+    account::account_diagram,
+    controls::{change_on_click, concealed_placeholder},
+    diagram::cluster_diagram,
+    tabs::{tab_list, tab_panels},
 };
 use crate::web::{
     elements::{bool_attribute, text_node},
@@ -16,46 +16,62 @@ use crate::web::{
     },
 };
 
-/// Renders the cluster panel.
-pub fn dock(handle: &LabHandle) -> Html {
-    let dock = handle.model().dock();
-    // Only the tab of the users fits into a narrow pane.
-    let wide = dock.wide.unwrap_or(dock.tab != DockTab::Users);
-    let mut parts = vec![
-        head(handle, wide),
-        // The style sheet knows the width of the pane, and shows one of the two.
-        concealed(handle, "picture").unwrap_or_else(|| {
-            [picture(handle, false), picture(handle, true)]
-                .into_iter()
-                .collect()
-        }),
-        account(handle),
-        tab_list(handle),
-        html! { <p class="said" role="status" aria-label="Cluster panel messages">{ text_node(&dock.said) }</p> },
-    ];
-    parts.extend(panels(handle));
-    let class = match wide {
-        true => "pane pane-cluster wide",
-        false if dock.tab == DockTab::Users && handle.model().lab().conceals("users") => {
-            "pane pane-cluster is-concealed"
-        }
-        false => "pane pane-cluster",
+/// Renders the cluster panel, including its diagrams and tabs.
+pub fn cluster_panel(handle: &LabHandle) -> Html {
+    let state = handle.model().dock();
+    // Only the Users tab fits in a narrow panel.
+    let is_wide = state.wide.unwrap_or(state.tab != DockTab::Users);
+
+    // Render both the narrow and the wide diagram. The style sheet shows the one that fits.
+    let diagrams = concealed_placeholder(handle, "picture").unwrap_or_else(|| {
+        Html::from_iter([
+            cluster_diagram(handle, false),
+            cluster_diagram(handle, true),
+        ])
+    });
+    let status = html! {
+        <p class="said" role="status" aria-label="Cluster panel messages">
+            { text_node(&state.said) }
+        </p>
     };
-    html! { <aside id="pane-cluster" tabindex="-1" {class} aria-label="Cluster">{ for parts }</aside> }
+    let mut children = vec![
+        header(handle, is_wide),
+        diagrams,
+        account_diagram(handle),
+        tab_list(handle),
+        status,
+    ];
+    children.extend(tab_panels(handle));
+
+    let class = if is_wide {
+        "pane pane-cluster wide"
+    } else if state.tab == DockTab::Users && handle.model().lab().conceals("users") {
+        "pane pane-cluster is-concealed"
+    } else {
+        "pane pane-cluster"
+    };
+    html! {
+        <aside id="pane-cluster" tabindex="-1" {class} aria-label="Cluster">{ for children }</aside>
+    }
 }
 
-/// Returns the state of the cluster, and the button that makes the pane wide.
-fn head(handle: &LabHandle, wide: bool) -> Html {
-    let word = handle.model().lab().world().cluster.state().word();
-    let class = format!("cluster-state {}", word.to_ascii_lowercase());
+/// Renders the cluster's state and the button that expands or shrinks the panel.
+fn header(handle: &LabHandle, is_wide: bool) -> Html {
+    let state = handle.model().lab().world().cluster.state().word();
+    let class = format!("cluster-state {}", state.to_ascii_lowercase());
     html! {
         <div class="cluster-head">
             <h2>{ "Cluster" }</h2>
-            <span {class} role="status" aria-label="Cluster state">{ word }</span>
-            <button type="button" class="quiet widen" aria-pressed={bool_attribute(wide)}
-                title="Expand or shrink this panel" aria-label="Expand cluster panel"
-                onclick={on_click(handle, DockChange::Wide(!wide))}>
-                { if wide { "›‹" } else { "‹›" } }
+            <span {class} role="status" aria-label="Cluster state">{ state }</span>
+            <button
+                type="button"
+                class="quiet widen"
+                aria-pressed={bool_attribute(is_wide)}
+                title="Expand or shrink this panel"
+                aria-label="Expand cluster panel"
+                onclick={change_on_click(handle, DockChange::Wide(!is_wide))}
+            >
+                { if is_wide { "›‹" } else { "‹›" } }
             </button>
         </div>
     }

@@ -1,217 +1,245 @@
-//! The tab of the users: a table of one HSM, or of all HSMs with what differs between them.
+//! The Users tab. If the cluster has several HSMs, the tab highlights how their users differ.
 
 use dojo_cluster::{
-    cloudhsm_cli, cloudhsm_cli::role_word, hsm::UserType, hsm_text::user_type_word,
+    cloudhsm_cli::{self, role_word},
+    hsm::UserType,
+    hsm_text::user_type_word,
 };
 use yew::prelude::*;
 
-use super::controls::{more, search, search_text};
+use super::controls::{row_count, search_field, search_text};
 use crate::{
-    view,
-    view::{UserCell, UserRow},
+    view::{self, UserCell, UserRow},
     web::{
         elements::{group, table, text_element, text_node, toggle},
         state::LabHandle,
     },
 };
 
-/// Cells that are drawn at once. The number of rows follows from it, within bounds.
-const CELLS: usize = 1_000;
-const ROWS_MIN: usize = 25;
-const ROWS_MAX: usize = 200;
+/// The target number of table cells per page. The more HSMs there are, the fewer users a page has.
+const CELLS_PER_PAGE: usize = 1_000;
+const MIN_PAGE_SIZE: usize = 25;
+const MAX_PAGE_SIZE: usize = 200;
 
-/// Number of users above which there is a search field.
-const FIND_FROM: usize = 8;
+/// The search field appears when an HSM has more users than this.
+const SEARCH_THRESHOLD: usize = 8;
 
-/// Number of HSMs above which their columns are narrow.
-const DENSE_FROM: usize = 4;
+/// The table uses narrow columns when there are more HSMs than this.
+const DENSE_THRESHOLD: usize = 4;
 
-/// Returns what is in the tab.
-pub fn panel(handle: &LabHandle) -> Vec<Html> {
-    let world = handle.model().lab().world();
-    let nodes = world.cluster.nodes();
-    let rows = view::users(world, search_text(handle));
-    let step = (CELLS / nodes.len().max(1)).clamp(ROWS_MIN, ROWS_MAX);
-    let shown = rows
-        .len()
-        .min(step.saturating_mul(handle.model().dock().more + 1));
-    let many = !search_text(handle).is_empty()
+/// The number of columns before the first HSM's column: the name and the type.
+const LEADING_COLUMNS: usize = 2;
+
+/// Renders the contents of the Users tab.
+pub fn render(handle: &LabHandle) -> Vec<Html> {
+    let lab = handle.model().lab();
+    let nodes = lab.world().cluster.nodes();
+    let query = search_text(handle);
+    let users = view::users(lab.world(), query);
+
+    let page_size = (CELLS_PER_PAGE / nodes.len().max(1)).clamp(MIN_PAGE_SIZE, MAX_PAGE_SIZE);
+    let limit = page_size.saturating_mul(handle.model().dock().more + 1);
+    let visible = &users[..users.len().min(limit)];
+    let is_searchable = !query.is_empty()
         || nodes
             .iter()
-            .any(|node| node.hsm().users().len() > FIND_FROM);
-    let addresses: Vec<_> = nodes.iter().map(|node| node.eni_ip.as_str()).collect();
-    let by_hsm = handle.settings().is("table", "hsms");
-    let has_roles = view::installed_tools(world).contains(&cloudhsm_cli::PROGRAM);
-    let mut parts = Vec::new();
-    if many {
-        parts.push(search(handle, "Search users"));
+            .any(|node| node.hsm().users().len() > SEARCH_THRESHOLD);
+    let show_roles = view::installed_tools(lab.world()).contains(&cloudhsm_cli::PROGRAM);
+
+    let mut children = Vec::new();
+    if is_searchable {
+        children.push(search_field(handle, "Search users"));
     }
-    parts.push(match nodes {
-        [] => text_element("p", "", "Users appear here once the cluster is initialized and has an HSM."),
-        [_] => group("div", "hsm", vec![one(&rows[..shown], has_roles)]),
-        // The table may be wider than the pane. With the focus on it, keys scroll it.
-        _ => html! {
-            <div class={classes!("hsm", "over", (nodes.len() > DENSE_FROM).then_some("dense"))} tabindex="0" role="region"
-                aria-label="Users on each HSM">
-                { all(&rows[..shown], &addresses, by_hsm, has_roles) }
-            </div>
-        },
-    });
-    if nodes.len() > 1 {
-        let turn = handle.clone();
-        let onclick =
-            Callback::from(move |_| turn.choose("table", if by_hsm { "users" } else { "hsms" }));
-        parts.push(group(
-            "p",
-            "row",
-            vec![toggle("One row per HSM", by_hsm, onclick)],
+    match nodes {
+        [] => {
+            let message = "Users appear here once the cluster is initialized and has an HSM.";
+            children.push(text_element("p", "", message));
+        }
+        [_] => {
+            let table = single_hsm_table(visible, show_roles);
+            children.push(group("div", "hsm", vec![table]));
+        }
+        _ => {
+            let addresses: Vec<_> = nodes.iter().map(|node| node.eni_ip.as_str()).collect();
+            children.extend(comparison(handle, visible, &addresses, show_roles));
+        }
+    }
+    if is_searchable {
+        children.push(row_count(
+            handle,
+            visible.len(),
+            users.len(),
+            "user",
+            "Show more",
         ));
     }
-    if many {
-        parts.push(more(handle, shown, rows.len(), "user", "Show more"));
+    for node in nodes {
+        let description = view::hsm_description(lab, node);
+        children.push(text_element("p", "facts", &description));
     }
-    parts.extend(nodes.iter().map(|node| {
-        text_element(
-            "p",
-            "facts",
-            &view::hsm_description(handle.model().lab(), node),
-        )
-    }));
-    parts
+    children
 }
 
-/// Returns the users of the only HSM.
-fn one(rows: &[UserRow], has_roles: bool) -> Html {
-    let row = |row: &UserRow| {
-        let Some(cell) = row.cells.iter().flatten().next() else {
+fn single_hsm_table(users: &[UserRow], show_roles: bool) -> Html {
+    let rows = users.iter().map(|user| {
+        let Some(cell) = user.cells.iter().flatten().next() else {
             return Vec::new();
         };
+        let mut name = vec![text_node(user.name)];
+        name.extend(badges(cell));
         vec![
             text_element("td", "", &cell.id.to_string()),
-            types(row, has_roles),
-            marked("user-name", row.name, Some(cell)),
-            text_element("td", "user-failures", &failures(cell)),
+            type_cell(user, show_roles),
+            group("td", "user-name", name),
+            text_element("td", "user-failures", &failed_logins(cell)),
         ]
-    };
-    table(
-        &["ID", "Type", "Name", "Failed logins"],
-        rows.iter().map(row).collect(),
-    )
+    });
+    table(&["ID", "Type", "Name", "Failed logins"], rows.collect())
 }
 
-/// Returns the users of all HSMs, with a row for each user or a row for each HSM.
-fn all(rows: &[UserRow], addresses: &[&str], by_hsm: bool, has_roles: bool) -> Html {
-    let (lines, columns) = (rows.len() + 1, addresses.len() + 2);
-    let (height, width) = if by_hsm {
-        (columns, lines)
-    } else {
-        (lines, columns)
+/// Renders the table that compares users across HSMs, followed by the button that transposes it.
+fn comparison(
+    handle: &LabHandle,
+    users: &[UserRow],
+    addresses: &[&str],
+    show_roles: bool,
+) -> [Html; 2] {
+    let row_per_hsm = handle.settings().is("table", "hsms");
+    let is_dense = addresses.len() > DENSE_THRESHOLD;
+    // The table can be wider than the panel, so make it focusable to allow keyboard scrolling.
+    let table = html! {
+        <div
+            class={classes!("hsm", "over", is_dense.then_some("dense"))}
+            tabindex="0"
+            role="region"
+            aria-label="Users on each HSM"
+        >
+            { comparison_table(users, addresses, row_per_hsm, show_roles) }
+        </div>
     };
-    let mut parts = Vec::with_capacity(height);
+
+    let other_layout = if row_per_hsm { "users" } else { "hsms" };
+    let handle = handle.clone();
+    let onclick = Callback::from(move |_| handle.choose("table", other_layout));
+    let transpose_button = toggle("One row per HSM", row_per_hsm, onclick);
+    [table, group("p", "row", vec![transpose_button])]
+}
+
+/// Renders a row for each user and a column for each HSM, or the reverse if `row_per_hsm` is set.
+fn comparison_table(
+    users: &[UserRow],
+    addresses: &[&str],
+    row_per_hsm: bool,
+    show_roles: bool,
+) -> Html {
+    let total_rows = users.len() + 1;
+    let total_columns = addresses.len() + LEADING_COLUMNS;
+    let (height, width) = if row_per_hsm {
+        (total_columns, total_rows)
+    } else {
+        (total_rows, total_columns)
+    };
+
+    let mut rows = Vec::with_capacity(height);
     for y in 0..height {
         let mut cells = Vec::with_capacity(width);
         for x in 0..width {
-            let (row, column) = if by_hsm { (x, y) } else { (y, x) };
-            cells.push(cell(
-                row.checked_sub(1).map(|row| &rows[row]),
-                column,
-                addresses,
-                has_roles,
-            ));
+            let (row, column) = if row_per_hsm { (x, y) } else { (y, x) };
+            cells.push(match row {
+                0 => header_cell(column, addresses),
+                _ => user_cell(&users[row - 1], column, addresses, show_roles),
+            });
         }
-        parts.push(group("tr", "", cells));
+        rows.push(group("tr", "", cells));
     }
-    let body = parts.split_off(1);
-    group(
-        "table",
-        "",
-        vec![group("thead", "", parts), group("tbody", "", body)],
-    )
+
+    let body = group("tbody", "", rows.split_off(1));
+    group("table", "", vec![group("thead", "", rows), body])
 }
 
-/// Returns a cell of the table: of the heads without a user, else of a user.
-fn cell(row: Option<&UserRow>, column: usize, addresses: &[&str], has_roles: bool) -> Html {
-    match (row, column) {
-        (None, 0) => text_element("th", "", "Name"),
-        (None, 1) => text_element("th", "", "Type"),
-        (None, column) => group(
-            "th",
-            "address",
-            vec![text_element("span", "", addresses[column - 2])],
-        ),
-        (Some(row), 0) => {
-            let differs = text_element("span", "differs", &row.differences(addresses));
-            group("th", "user-name", vec![text_node(row.name), differs])
+fn header_cell(column: usize, addresses: &[&str]) -> Html {
+    match column {
+        0 => text_element("th", "", "Name"),
+        1 => text_element("th", "", "Type"),
+        _ => {
+            let address = addresses[column - LEADING_COLUMNS];
+            group("th", "address", vec![text_element("span", "", address)])
         }
-        (Some(row), 1) => types(row, has_roles),
-        (Some(row), column) => on_one(row, &row.cells[column - 2]),
     }
 }
 
-fn on_one(row: &UserRow, cell: &Option<UserCell>) -> Html {
-    let class = if row.is_odd(cell) { "odd" } else { "" };
-    match cell {
-        Some(found) => marked(class, &found.id.to_string(), Some(found)),
-        None => marked(class, "–", None),
-    }
-}
-
-/// Returns a cell with the marks of a user. Beside a name, the failures have a column of their own.
-fn marked(class: &str, begin: &str, cell: Option<&UserCell>) -> Html {
-    let mut parts = vec![text_node(begin)];
-    match cell {
-        Some(cell) => {
-            if cell.logged_in {
-                parts.push(text_element("span", "mark logged-in", "logged in"));
-            }
-            if cell.two_factor {
-                parts.push(text_element("span", "mark key", "2FA"));
-            } else if cell.quorum_key {
-                parts.push(text_element("span", "mark key", "quorum key"));
-            }
-            if cell.locked {
-                parts.push(text_element("span", "mark locked", "locked"));
-            }
-            if cell.failures > 0 && class != "user-name" {
-                parts.push(text_element(
-                    "span",
-                    "mark failures",
-                    &(failures(cell) + " failed"),
-                ));
-            }
+fn user_cell(user: &UserRow, column: usize, addresses: &[&str], show_roles: bool) -> Html {
+    match column {
+        0 => {
+            let differences = text_element("span", "differs", &user.differences(addresses));
+            group("th", "user-name", vec![text_node(user.name), differences])
         }
-        None => parts.push(text_element("span", "visually-hidden", "missing")),
+        1 => type_cell(user, show_roles),
+        _ => hsm_cell(user, &user.cells[column - LEADING_COLUMNS]),
     }
-    group("td", class, parts)
 }
 
-fn failures(cell: &UserCell) -> String {
+/// Renders a user's ID and status on one HSM. `cell` is `None` if that HSM doesn't have the user.
+fn hsm_cell(user: &UserRow, cell: &Option<UserCell>) -> Html {
+    let class = if user.is_odd(cell) { "odd" } else { "" };
+    let Some(cell) = cell else {
+        let label = text_element("span", "visually-hidden", "missing");
+        return group("td", class, vec![text_node("–"), label]);
+    };
+
+    let mut children = vec![text_node(&cell.id.to_string())];
+    children.extend(badges(cell));
+    if cell.failures > 0 {
+        let label = failed_logins(cell) + " failed";
+        children.push(text_element("span", "mark failures", &label));
+    }
+    group("td", class, children)
+}
+
+/// Renders status badges for a user, such as "logged in" and "locked".
+fn badges(cell: &UserCell) -> Vec<Html> {
+    let mut badges = Vec::new();
+    if cell.logged_in {
+        badges.push(text_element("span", "mark logged-in", "logged in"));
+    }
+    if cell.two_factor {
+        badges.push(text_element("span", "mark key", "2FA"));
+    } else if cell.quorum_key {
+        badges.push(text_element("span", "mark key", "quorum key"));
+    }
+    if cell.locked {
+        badges.push(text_element("span", "mark locked", "locked"));
+    }
+    badges
+}
+
+/// Formats a user's failed logins against the lockout limit, such as "2 of 6".
+fn failed_logins(cell: &UserCell) -> String {
     format!("{} of {}", cell.failures, cell.failures_lock)
 }
 
-/// Returns the word of CloudHSM CLI for a type, without the long one in brackets that the appliance user has.
-fn role(user_type: UserType) -> &'static str {
+/// Returns the CloudHSM CLI role for a user type, without the appliance user's parenthesized
+/// suffix.
+fn short_role(user_type: UserType) -> &'static str {
     role_word(user_type).split('(').next().unwrap_or_default()
 }
 
-/// Returns the cell with the type of a user. Where CloudHSM CLI is installed, its word for the same type is below.
-fn types(row: &UserRow, has_roles: bool) -> Html {
-    let is_preco = row
+/// Renders a user's type, with the equivalent CloudHSM CLI role below it if `show_roles` is set.
+fn type_cell(user: &UserRow, show_roles: bool) -> Html {
+    let mut children = vec![text_node(&user.types(user_type_word))];
+    if show_roles {
+        children.push(text_element("span", "role", &user.types(short_role)));
+    }
+
+    let is_preco = user
         .cells
         .iter()
         .flatten()
         .any(|cell| cell.user_type == UserType::Preco);
-    let mut parts = vec![text_node(&row.types(user_type_word))];
-    if has_roles {
-        parts.push(text_element("span", "role", &row.types(role)));
-    }
-    group(
-        "td",
-        if is_preco {
-            "user-type preco"
-        } else {
-            "user-type"
-        },
-        parts,
-    )
+    let class = if is_preco {
+        "user-type preco"
+    } else {
+        "user-type"
+    };
+    group("td", class, children)
 }

@@ -1,10 +1,11 @@
-//! The current step: in full beside the terminal, and in one line above it where there is room for one pane only.
+//! The current step, rendered in full for the lesson pane, as a one-line banner above the terminal,
+//! and as an announcement for screen readers.
 
 use yew::prelude::*;
 
 use super::{
     hints::hints,
-    prose::{item, prose},
+    prose::{list_item, prose},
 };
 use crate::{
     view,
@@ -15,112 +16,130 @@ use crate::{
     },
 };
 
-/// Returns the text of the current step with its hints. `connect` is a button that is shown even when no step is left.
-pub fn current_step(handle: &LabHandle, connect: Html) -> Html {
+/// Renders the current step's instructions and hints, followed by `connect_shortcut`.
+///
+/// If no steps are left, this renders only `connect_shortcut`.
+pub fn current_step(handle: &LabHandle, connect_shortcut: Html) -> Html {
     let Some(step) = handle.model().current_step() else {
-        return connect;
+        return connect_shortcut;
     };
-    let place = match step.optional {
-        true if handle.model().lab().is_complete() => "Optional extra step".to_owned(),
-        true => position(handle) + " (optional)",
-        false => position(handle),
+    let lab = handle.model().lab();
+
+    let position = if !step.optional {
+        step_position(handle)
+    } else if lab.is_complete() {
+        "Optional extra step".to_owned()
+    } else {
+        step_position(handle) + " (optional)"
     };
-    let head = vec![
-        text_element("p", "eyebrow", &place),
+    let header = vec![
+        text_element("p", "eyebrow", &position),
         html! { <h2 id="current-step-title" tabindex="-1">{ text_node(&step.title) }</h2> },
     ];
-    let mut parts = Vec::new();
-    if let Some(why) = &step.irreversible {
-        parts.push(irreversible(why));
+
+    let mut children = Vec::new();
+    if let Some(reason) = &step.irreversible {
+        children.push(irreversible_warning(reason));
     }
-    let text = handle.model().lab().step_text(step, handle.terminal_id());
-    parts.extend([
+    let text = lab.step_text(step, handle.terminal_id());
+    children.extend([
         prose(handle, &text),
-        missing(handle),
+        unmet_conditions(handle),
         hints(handle, step),
-        connect,
+        connect_shortcut,
     ]);
-    // The head stays in view when the pane is scrolled, so an element of its own marks where it belongs.
-    let place = html! { <span id="current-step" /> };
-    let section = html! { <section class="current-step" aria-labelledby="current-step-title">{ for parts }</section> };
-    [place, group("div", "step-head", head), section]
-        .into_iter()
-        .collect()
+    let section = html! {
+        <section class="current-step" aria-labelledby="current-step-title">
+            { for children }
+        </section>
+    };
+
+    // The header is sticky, so scrolling to the step needs a separate anchor.
+    let anchor = html! { <span id="current-step" /> };
+    Html::from_iter([anchor, group("div", "step-head", header), section])
 }
 
-/// Returns what is missing of the current step, once the learner has tried it; for a step that ends by the learner's
-/// word, once the learner has given it.
-fn missing(handle: &LabHandle) -> Html {
+/// Lists the parts of the current step's goal that haven't been met.
+///
+/// The list appears once the learner has attempted the step or chosen "I'm done."
+fn unmet_conditions(handle: &LabHandle) -> Html {
     let model = handle.model();
     let sentences = model.lab().missing(handle.terminal_id(), model.asks());
     if sentences.is_empty() {
         return Html::default();
     }
-    let items = sentences.iter().map(|said| item(said)).collect();
-    group(
-        "div",
-        "missing",
-        vec![
-            text_element("p", "eyebrow", view::MISSING),
-            group("ul", "", items),
-        ],
-    )
+
+    let items = sentences.iter().map(|sentence| list_item(sentence));
+    let children = vec![
+        text_element("p", "eyebrow", view::MISSING),
+        group("ul", "", items.collect()),
+    ];
+    group("div", "missing", children)
 }
 
-/// Returns the warning before something that cannot be undone, with what to do first.
-fn irreversible(why: &str) -> Html {
-    // A new tab leaves the terminal as it is.
-    let sheet = html! { <a href={addresses::WORKSHEET} target="_blank">{ "Password worksheet (opens in a new tab)" }</a> };
+/// Renders the warning for a step that can't be undone on a real cluster.
+fn irreversible_warning(reason: &str) -> Html {
+    // Open a new tab so that the learner doesn't leave the terminal.
+    let worksheet_link = html! {
+        <a href={addresses::WORKSHEET} target="_blank">
+            { "Password worksheet (opens in a new tab)" }
+        </a>
+    };
     let warning = text_element("strong", "", "You can't undo this on a real cluster.");
-    group(
-        "p",
-        "irreversible",
-        vec![warning, text_node(&format!(" {why} ")), sheet],
-    )
+    let children = vec![warning, text_node(&format!(" {reason} ")), worksheet_link];
+    group("p", "irreversible", children)
 }
 
-/// Returns the current step in one line, or that the lesson is complete. A press opens the lesson pane.
-pub fn step_now(handle: &LabHandle, on_open: &Callback<()>) -> Html {
+/// Renders a one-line summary of the current step, for layouts that hide the lesson pane.
+///
+/// Clicking the banner emits `on_open`. Nothing is rendered in the sandbox.
+pub fn step_banner(handle: &LabHandle, on_open: &Callback<()>) -> Html {
     if handle.model().lab().lesson().is_none() {
         return Html::default();
     }
-    let (head, title) = match handle.model().current_step() {
-        Some(step) => (complete(handle) + &position(handle), step.title.as_str()),
+
+    let (position, title) = match handle.model().current_step() {
+        Some(step) => (progress_label(handle), step.title.as_str()),
         None => (String::from("Lesson complete"), "View your result"),
     };
     html! {
         <button type="button" class="step-now" onclick={on_open.reform(|_| ())}>
-            <span class="eyebrow">{ head }</span>
+            <span class="eyebrow">{ position }</span>
             { title }
         </button>
     }
 }
 
-/// Returns the status for screen readers: it announces the current step, and the end of the lesson, once when they
-/// change, whichever pane is shown.
+/// Renders a hidden live region that announces each new step, and the end of the lesson, to screen
+/// readers, no matter which pane is visible.
 pub fn step_status(handle: &LabHandle) -> Html {
-    let last = handle.model().lab().steps().pop();
-    let words = match (handle.model().current_step(), last) {
-        (Some(step), _) => format!("{}{}: {}", complete(handle), position(handle), step.title),
-        // The lesson was complete before its optional last step, and that is announced once.
+    let last_step = handle.model().lab().steps().pop();
+    let message = match (handle.model().current_step(), last_step) {
+        (Some(step), _) => format!("{}: {}", progress_label(handle), step.title),
+        // Completion was already announced before the optional last step.
         (None, Some((last, _))) if last.optional => "No steps remaining.".to_owned(),
         (None, Some(_)) => "Lesson complete.".to_owned(),
         (None, None) => String::new(),
     };
-    html! { <p class="visually-hidden" role="status" aria-label="Lesson progress">{ text_node(&words) }</p> }
-}
-
-/// Returns what precedes an optional step once the lesson is complete.
-fn complete(handle: &LabHandle) -> String {
-    let lab = handle.model().lab();
-    if lab.is_complete() {
-        "Lesson complete. ".to_owned()
-    } else {
-        String::new()
+    html! {
+        <p class="visually-hidden" role="status" aria-label="Lesson progress">
+            { text_node(&message) }
+        </p>
     }
 }
 
-/// Returns the position of the current step, such as "Step 2 of 6".
-fn position(handle: &LabHandle) -> String {
+/// Returns the current step's position, prefixed with "Lesson complete." if only optional steps are
+/// left.
+fn progress_label(handle: &LabHandle) -> String {
+    let prefix = if handle.model().lab().is_complete() {
+        "Lesson complete. "
+    } else {
+        ""
+    };
+    prefix.to_owned() + &step_position(handle)
+}
+
+/// Returns the current step's position, such as "Step 2 of 6".
+fn step_position(handle: &LabHandle) -> String {
     view::step_position(handle.model().lab()).unwrap_or_default()
 }

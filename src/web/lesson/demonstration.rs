@@ -1,5 +1,4 @@
-//! What is shown below the terminal about `Show me`: that it types, how to stop it, and the password that it has
-//! chosen.
+//! The "Show me" status messages below the terminal.
 
 use yew::prelude::*;
 
@@ -8,24 +7,23 @@ use crate::web::{
     state::{Action, LabHandle},
 };
 
-/// Returns what is shown about `Show me`; nothing where it was not used.
-pub fn demonstration(handle: &LabHandle) -> Html {
+/// Renders a Stop button while "Show me" is typing, and reveals any password that it has set.
+pub fn demonstration_status(handle: &LabHandle) -> Html {
     let model = handle.model();
-    let typing = model.demonstration().map(|_| {
-        group(
-            "p",
-            "shown row",
-            vec![
-                text_node("\"Show me\" is typing the commands."),
-                button("Stop", handle.on_click(Action::StopDemonstration)),
-            ],
-        )
-    });
-    let chosen = model.lab().shown_password().map(|(user, password)| {
-        let chosen = format!(
-            "\"Show me\" set the password for {user} to {password}. In production, record passwords only on paper."
+    let mut messages = Vec::new();
+    if model.demonstration().is_some() {
+        let children = vec![
+            text_node("\"Show me\" is typing the commands."),
+            button("Stop", handle.on_click(Action::StopDemonstration)),
+        ];
+        messages.push(group("p", "shown row", children));
+    }
+    if let Some((user, password)) = model.lab().shown_password() {
+        let message = format!(
+            "\"Show me\" set the password for {user} to {password}. In production, record \
+             passwords only on paper."
         );
-        text_element("p", "shown", &chosen)
-    });
-    typing.into_iter().chain(chosen).collect()
+        messages.push(text_element("p", "shown", &message));
+    }
+    messages.into_iter().collect()
 }

@@ -1,8 +1,8 @@
-//! The hints of the current step, with the button for the next one. "Show me" types the solution for the learner.
+//! The current step's hints, along with the "Hint," "I'm done," and "Show me" buttons.
 
 use yew::prelude::*;
 
-use super::{prose::lesson_prose, steps::CURRENT_STEP};
+use super::{prose::lesson_prose, steps::STEP_FOCUS_TARGETS};
 use crate::{
     course::{Hint, Hints, Step},
     view,
@@ -13,75 +13,73 @@ use crate::{
     },
 };
 
-/// Element id of the list of hints.
-const LIST: &str = "hints";
+const LIST_ID: &str = "hints";
 
-/// Returns the shown hints of a step, the button for the next hint, and the button that shows or stops the solution.
+/// Renders the hints that the learner has revealed so far, followed by the step's buttons.
 pub fn hints(handle: &LabHandle, step: &Step) -> Html {
     let model = handle.model();
-    let (ladder, holding) = (model.hints(), model.holding_hints());
-    let explained = ladder.explained(&holding).map(|here| {
-        group(
-            "li",
-            "",
-            vec![
-                text_element("p", "eyebrow", view::SITUATION),
-                lesson_prose(handle, &here.text),
-            ],
-        )
-    });
-    let shown = ladder
-        .shown(&holding)
-        .into_iter()
-        .map(|hint| group("li", "", vec![lesson_prose(handle, hint)]));
+    let ladder = model.hints();
+    let available = model.holding_hints();
+
+    let mut items = Vec::new();
+    if let Some(situation) = ladder.explained(&available) {
+        let children = vec![
+            text_element("p", "eyebrow", view::SITUATION),
+            lesson_prose(handle, &situation.text),
+        ];
+        items.push(group("li", "", children));
+    }
+    for hint in ladder.shown(&available) {
+        items.push(group("li", "", vec![lesson_prose(handle, hint)]));
+    }
     let list = html! {
-        <ol role="list" aria-label="Hints" aria-live="polite" id={LIST} tabindex="-1">
-            { for explained.into_iter().chain(shown) }
+        <ol role="list" aria-label="Hints" aria-live="polite" id={LIST_ID} tabindex="-1">
+            { for items }
         </ol>
     };
-    let (action, words) = match model.demonstration() {
-        None => (Action::StartDemonstration, "Show me"),
-        Some(_) => (Action::StopDemonstration, "Stop demo"),
-    };
-    let mut buttons: Vec<_> = next_hint(handle, &holding).into_iter().collect();
+
+    let mut buttons = Vec::new();
+    buttons.extend(next_hint_button(handle, &available));
     if step.by_word {
-        buttons.push(primary_button("I'm done", check(handle)));
+        buttons.push(primary_button("I'm done", on_done(handle)));
     }
     if !model.lab().is_exam() && !step.solution.is_empty() {
-        buttons.push(button(words, handle.on_click(action)));
+        buttons.push(match model.demonstration() {
+            None => button("Show me", handle.on_click(Action::StartDemonstration)),
+            Some(_) => button("Stop demo", handle.on_click(Action::StopDemonstration)),
+        });
     }
     group("div", "hints", vec![list, group("p", "row", buttons)])
 }
 
-/// Returns what says that a step is done. Where that ends the step, its button goes, and the focus moves on.
-fn check(handle: &LabHandle) -> Callback<MouseEvent> {
-    let say = handle.on_click(Action::Check);
+/// Returns the click handler for "I'm done."
+///
+/// If the click completes the step, the button disappears, so focus moves to the next step.
+fn on_done(handle: &LabHandle) -> Callback<MouseEvent> {
+    let onclick = handle.on_click(Action::Check);
     if handle.model().lab().waits_for_word(handle.terminal_id()) {
-        then_focus(say, CURRENT_STEP)
+        then_focus(onclick, STEP_FOCUS_TARGETS)
     } else {
-        say
+        onclick
     }
 }
 
-/// Returns the button for the next hint, or `None` if all hints are shown.
-fn next_hint(handle: &LabHandle, holding: &Hints) -> Option<Html> {
+/// Renders the button that reveals the next hint, or returns `None` if there are no more.
+fn next_hint_button(handle: &LabHandle, available: &Hints) -> Option<Html> {
     let ladder = handle.model().hints();
-    let (total, shown) = (holding.total(), ladder.shown(holding).len());
-    let next = ladder.next(holding)?;
-    let (label, shown_then) = match next {
-        Hint::Situation(_) => ("Where am I?".to_owned(), shown),
-        Hint::Step { .. } => (format!("Hint {} of {total}", shown + 1), shown + 1),
+    let total = available.total();
+    let revealed = ladder.shown(available).len();
+    let (label, revealed_after_click) = match ladder.next(available)? {
+        Hint::Situation(_) => ("Where am I?".to_owned(), revealed),
+        Hint::Step { .. } => (format!("Hint {} of {total}", revealed + 1), revealed + 1),
     };
-    let label = if shown == 0 { "Hint" } else { &label };
-    let give = handle.on_click(Action::Hint);
-    // After the last hint this button disappears and "Show me" takes its position, so the focus moves to the list of
-    // hints.
-    Some(button(
-        label,
-        if shown_then == total {
-            then_focus(give, [LIST, LIST])
-        } else {
-            give
-        },
-    ))
+    let label = if revealed == 0 { "Hint" } else { &label };
+
+    let mut onclick = handle.on_click(Action::Hint);
+    if revealed_after_click == total {
+        // "Show me" takes this button's place after the last hint. Move focus to the list so that
+        // the learner doesn't start a demonstration by accident.
+        onclick = then_focus(onclick, [LIST_ID, LIST_ID]);
+    }
+    Some(button(label, onclick))
 }

@@ -1,13 +1,13 @@
-//! The lesson beside the terminal: what it is about, its steps, and what to do now.
+//! The lesson pane's overall layout.
 
 use yew::prelude::*;
 
 use super::{
     current_step::current_step,
-    finish::finish,
     prose::lesson_prose,
-    steps::{done_ahead, steps},
-    time_controls::time_controls,
+    steps::{step_list, steps_completed_early},
+    summary::lesson_summary,
+    undo_controls::undo_controls,
 };
 use crate::{
     course::{Lesson, SHELL_BASICS},
@@ -18,53 +18,52 @@ use crate::{
     },
 };
 
-/// Returns the lesson pane. `on_connect` brings the learner to the client instance.
+/// Renders the lesson pane. `on_connect` handles the shortcut that connects to the client instance.
 pub fn lesson_pane(handle: &LabHandle, lesson: &Lesson, on_connect: &Callback<()>) -> Html {
-    let model = handle.model();
-    let begun = model
-        .lab()
+    let lab = handle.model().lab();
+    let has_progress = lab
         .progress()
         .is_some_and(|progress| !progress.done().is_empty());
-    // To connect is a part of what the lesson on the shell teaches.
-    let connect = (!model.is_connected() && lesson.id != SHELL_BASICS).then(|| {
-        let button = quiet_button(
-            "Connect to the client instance",
-            None,
-            on_connect.reform(|_| ()),
-        );
-        group(
-            "p",
-            "shortcut",
-            vec![text_node("Simulator shortcut: "), button],
-        )
-    });
-    // A complete lesson has this link in its result, and an examination is handed in first.
-    let is_exam = model.lab().is_exam();
-    let result =
-        (!is_exam && !model.lab().is_complete() && (begun || !model.lab().tally().is_blank()))
-            .then(|| {
-                group(
-                    "p",
-                    "help",
-                    vec![link("", &addresses::result_hash(&lesson.id), "Save result")],
-                )
-            });
+
+    // The shell basics lesson teaches how to connect, so it doesn't offer the shortcut.
+    let connect = if handle.model().is_connected() || lesson.id == SHELL_BASICS {
+        Html::default()
+    } else {
+        connect_shortcut(on_connect)
+    };
+
+    // A completed lesson has this link in its summary, and an exam has to be submitted first.
+    let has_started = has_progress || !lab.tally().is_blank();
+    let result_link = if has_started && !lab.is_exam() && !lab.is_complete() {
+        let href = addresses::result_hash(&lesson.id);
+        group("p", "help", vec![link("", &href, "Save result")])
+    } else {
+        Html::default()
+    };
+
     html! {
         <section id="pane-lesson" tabindex="-1" class="pane pane-lesson" aria-label="Lesson">
             <h1>{ text_node(&lesson.title) }</h1>
-            { finish(handle) }
-            { current_step(handle, connect.unwrap_or_default()) }
-            { done_ahead(handle) }
-            <details class="intro" open={!begun}>
+            { lesson_summary(handle) }
+            { current_step(handle, connect) }
+            { steps_completed_early(handle) }
+            <details class="intro" open={!has_progress}>
                 <summary>{ "About this lesson" }</summary>
                 { lesson_prose(handle, &lesson.text) }
                 if !lesson.audience.is_empty() {
                     { text_element("p", "audience", &format!("Audience: {}", lesson.audience)) }
                 }
             </details>
-            { steps(handle) }
-            { result.unwrap_or_default() }
-            { if is_exam { Html::default() } else { time_controls(handle) } }
+            { step_list(handle) }
+            { result_link }
+            { if lab.is_exam() { Html::default() } else { undo_controls(handle) } }
         </section>
     }
+}
+
+fn connect_shortcut(on_connect: &Callback<()>) -> Html {
+    let onclick = on_connect.reform(|_| ());
+    let button = quiet_button("Connect to the client instance", None, onclick);
+    let children = vec![text_node("Simulator shortcut: "), button];
+    group("p", "shortcut", children)
 }

@@ -1,23 +1,30 @@
-//! The pane beside the terminal: the lesson or the sandbox, hints, undo and reset. Also the notes below the terminal.
+//! The pane next to the terminal, which shows either a lesson or the sandbox.
+//!
+//! [`lesson_pane()`] shows the current step with its hints, the list of steps, and a summary once
+//! the lesson is complete. [`sandbox_pane()`] lists the scenarios and lets an instructor turn the
+//! lab into a task. Both end with the undo controls, except during an exam.
+//!
+//! This module also renders lesson content that appears elsewhere on the page, such as the coach
+//! notes below the terminal ([`notes()`]), and the form for sharing a task ([`HandOut`]).
 
 mod current_step;
 mod demonstration;
-mod finish;
-mod hand_out;
 mod hints;
 mod lesson_pane;
 mod notes;
 mod prose;
 mod sandbox_pane;
+mod share;
 mod steps;
+mod summary;
 mod task_form;
 mod task_goal;
-mod time_controls;
+mod undo_controls;
 
-pub use current_step::{step_now, step_status};
-pub use demonstration::demonstration;
-pub use hand_out::{HandOut, exam, link_field};
+pub use current_step::{step_banner, step_status};
+pub use demonstration::demonstration_status;
 pub use lesson_pane::lesson_pane;
 pub use notes::notes;
 pub use sandbox_pane::sandbox_pane;
+pub use share::{HandOut, exam, link_field};
 pub(super) use task_form::task_form;

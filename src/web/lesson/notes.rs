@@ -1,4 +1,5 @@
-//! The notes of the coach and of the simulator, apart from the output of the tools.
+//! Coach notes and simulator notices, which appear below the terminal so that they can't be
+//! mistaken for a tool's output.
 
 use yew::prelude::*;
 
@@ -13,120 +14,117 @@ use crate::{
     },
 };
 
-/// Shown while a command waits for the worker, and the worker is missing.
-const STUCK: &str = "This command needs HSM Dojo's cryptography module, which hasn't loaded or isn't working. Your \
-    work is safe. HSM Dojo will keep trying to load the module, and the command will continue once it's ready. To \
-    cancel the command, press Ctrl-C in the terminal. If this message doesn't go away, reload the page.";
+/// Shown while a command is waiting for a cryptography worker that isn't responding.
+const WORKER_UNAVAILABLE: &str = "This command needs HSM Dojo's cryptography module, which hasn't \
+    loaded or isn't working. Your work is safe. HSM Dojo will keep trying to load the module, and \
+    the command will continue once it's ready. To cancel the command, press Ctrl-C in the \
+    terminal. If this message doesn't go away, reload the page.";
 
-/// Returns the notes, with `instead` where something waits for what has not come. The region is always there, and not
-/// read as a whole, so that each note is announced once when it comes.
-pub fn notes(handle: &LabHandle, instead: &Html) -> Html {
-    // Without assistance, the result of the lesson has what the coach would have said.
-    let unassisted = handle.settings().is("assist", "off");
-    let is_shown = |note: &&Note| !(unassisted && matches!(note.kind, NoteKind::Coach { .. }));
-    let mut notes: Vec<_> = handle
-        .model()
+const OTHER_TAB_WARNING: &str = "This lab was changed in another tab or window. To avoid \
+    overwriting those changes, this tab has stopped saving. Choose \"Load other version\" to \
+    switch to the work from the other tab. Choose \"Keep this version\" to continue here and save \
+    the other tab's work as a recovery copy, which you can find in Settings.";
+
+/// Renders the notes, plus `placeholder` if input is waiting for a chunk to load.
+///
+/// The live region is always present and isn't atomic, so screen readers announce each note once.
+pub fn notes(handle: &LabHandle, placeholder: &Html) -> Html {
+    let model = handle.model();
+    // When assistance is off, the coach's advice appears in the lesson summary instead.
+    let hide_coach = handle.settings().is("assist", "off");
+    let mut notes: Vec<_> = model
         .notes()
         .iter()
-        .filter(is_shown)
-        .map(|note| view(handle, note))
+        .filter(|note| !(hide_coach && matches!(note.kind, NoteKind::Coach { .. })))
+        .map(|note| dismissible_note(handle, note))
         .collect();
-    if handle.model().is_waiting_for_chunk() {
-        let body = group("div", "note-body", vec![instead.clone()]);
+
+    if model.is_waiting_for_chunk() {
+        let body = group("div", "note-body", vec![placeholder.clone()]);
         notes.push(keyed("waits", group("div", "note notice late", vec![body])));
     }
-    if handle.model().is_stuck() {
-        let body = group("div", "note-body", vec![text_element("p", "", STUCK)]);
+    if model.is_stuck() {
+        let message = text_element("p", "", WORKER_UNAVAILABLE);
+        let body = group("div", "note-body", vec![message]);
         notes.push(keyed("stuck", group("div", "note warning", vec![body])));
     }
     html! {
-        <div class="notes" role="status" aria-atomic="false" aria-label="Coach tips and notifications">
+        <div
+            class="notes"
+            role="status"
+            aria-atomic="false"
+            aria-label="Coach tips and notifications"
+        >
             { for notes }
         </div>
     }
 }
 
-fn view(handle: &LabHandle, note: &Note) -> Html {
+fn dismissible_note(handle: &LabHandle, note: &Note) -> Html {
     let (class, body) = match &note.kind {
-        NoteKind::Notice(said) => ("note notice", vec![text_element("p", "", said)]),
-        NoteKind::Warning(said) => ("note warning", vec![text_element("p", "", said)]),
-        NoteKind::Demonstrating(title) => (
-            "note notice",
-            vec![text_element("p", "", &demonstrating(title))],
-        ),
-        NoteKind::OtherTab => ("note warning", other_tab(handle)),
-        NoteKind::NoWay(why) => ("note notice", vec![prose(handle, why)]),
+        NoteKind::Notice(message) => ("note notice", vec![text_element("p", "", message)]),
+        NoteKind::Warning(message) => ("note warning", vec![text_element("p", "", message)]),
+        NoteKind::Demonstrating(title) => {
+            let message = format!("Demonstrating \"{title}\". Press any key to stop.");
+            ("note notice", vec![text_element("p", "", &message)])
+        }
+        NoteKind::OtherTab => ("note warning", other_tab_warning(handle)),
+        NoteKind::NoWay(reason) => ("note notice", vec![prose(handle, reason)]),
         NoteKind::Coach {
             text,
             mistake,
             dead_end,
-        } => (
-            if *mistake {
+        } => {
+            let class = if *mistake {
                 "note coach mistake"
             } else {
                 "note coach"
-            },
-            coach(handle, text, *dead_end),
-        ),
-    };
-    let dismiss = Callback::from({
-        let (handle, id) = (handle.clone(), note.id);
-        move |_| {
-            handle.act(Action::Dismiss(id));
-            browser::focus_terminal(handle.terminal_id());
+            };
+            (class, coach_note(handle, text, *dead_end))
         }
-    });
-    let dismiss = quiet_button("×", Some("Dismiss message".to_owned()), dismiss);
-    keyed(
-        &note.id.to_string(),
-        group("div", class, vec![group("div", "note-body", body), dismiss]),
-    )
-}
-
-fn demonstrating(title: &str) -> String {
-    format!("Demonstrating \"{title}\". Press any key to stop.")
-}
-
-fn other_tab(handle: &LabHandle) -> Vec<Html> {
-    let go_on = {
-        let handle = handle.clone();
-        Callback::from(move |_| {
-            handle.act(Action::TakeOver);
-            browser::focus_terminal(handle.terminal_id());
-        })
     };
-    let words = "This lab was changed in another tab or window. To avoid overwriting those changes, this tab has \
-        stopped saving. Choose \"Load other version\" to switch to the work from the other tab. Choose \"Keep this \
-        version\" to continue here and save the other tab's work as a recovery copy, which you can find in Settings.";
-    let reload = button("Load other version", Callback::from(|_| browser::reload()));
+
+    let on_dismiss = act_and_focus_terminal(handle, Action::Dismiss(note.id));
+    let children = vec![
+        group("div", "note-body", body),
+        quiet_button("×", Some("Dismiss message".to_owned()), on_dismiss),
+    ];
+    keyed(&note.id.to_string(), group("div", class, children))
+}
+
+fn other_tab_warning(handle: &LabHandle) -> Vec<Html> {
+    let on_keep = act_and_focus_terminal(handle, Action::TakeOver);
+    let buttons = vec![
+        button("Load other version", Callback::from(|_| browser::reload())),
+        button("Keep this version", on_keep),
+    ];
     vec![
-        text_element("p", "", words),
-        group(
-            "div",
-            "row",
-            vec![reload, button("Keep this version", go_on)],
-        ),
+        text_element("p", "", OTHER_TAB_WARNING),
+        group("div", "row", buttons),
     ]
 }
 
-fn coach(handle: &LabHandle, text: &Document, dead_end: bool) -> Vec<Html> {
-    let mut parts = vec![text_element("p", "eyebrow", "Coach"), prose(handle, text)];
-    if dead_end {
-        let mut ways = Vec::new();
+/// Renders the body of a coach note. At a dead end, the note also offers to undo or start over.
+fn coach_note(handle: &LabHandle, text: &Document, is_dead_end: bool) -> Vec<Html> {
+    let mut children = vec![text_element("p", "eyebrow", "Coach"), prose(handle, text)];
+    if is_dead_end {
+        let mut buttons = Vec::new();
         if handle.model().lab().undo_labels().next().is_some() {
-            ways.push(way_out(handle, "Undo last command", Input::Undo));
+            let on_undo = act_and_focus_terminal(handle, Action::Input(Input::Undo));
+            buttons.push(button("Undo last command", on_undo));
         }
-        ways.push(way_out(handle, "Start over", Input::Reset));
-        parts.push(group("div", "row", ways));
+        let on_reset = act_and_focus_terminal(handle, Action::Input(Input::Reset));
+        buttons.push(button("Start over", on_reset));
+        children.push(group("div", "row", buttons));
     }
-    parts
+    children
 }
 
-fn way_out(handle: &LabHandle, label: &'static str, input: Input) -> Html {
+/// Returns a click handler that dispatches `action` and then returns focus to the terminal.
+fn act_and_focus_terminal(handle: &LabHandle, action: Action) -> Callback<MouseEvent> {
     let handle = handle.clone();
-    let onclick = Callback::from(move |_| {
-        handle.input(input.clone());
+    Callback::from(move |_| {
+        handle.act(action.clone());
         browser::focus_terminal(handle.terminal_id());
-    });
-    button(label, onclick)
+    })
 }

@@ -1,4 +1,4 @@
-//! The text of a lesson as elements. It becomes text nodes only, never markup.
+//! Renders lesson text. The text always goes into text nodes, so it can't inject markup.
 
 use yew::prelude::*;
 
@@ -12,111 +12,101 @@ use crate::{
     },
 };
 
-/// Returns a text of the lesson, with what it leaves open filled in.
+/// Renders `document` after filling in its placeholders with values from the lab.
 pub fn lesson_prose(handle: &LabHandle, document: &Document) -> Html {
-    prose(
-        handle,
-        &handle.model().lab().filled(document, handle.terminal_id()),
-    )
+    let filled = handle.model().lab().filled(document, handle.terminal_id());
+    prose(handle, &filled)
 }
 
-/// Returns a text with its paragraphs, lists and code. Lines of code can be put into the terminal.
+/// Renders a document's paragraphs, lists, and code blocks without filling in placeholders.
 pub fn prose(handle: &LabHandle, document: &Document) -> Html {
-    group(
-        "div",
-        "prose",
-        document.0.iter().map(|one| block(handle, one)).collect(),
-    )
+    let blocks = document.0.iter().map(|block| render_block(handle, block));
+    group("div", "prose", blocks.collect())
 }
 
-fn block(handle: &LabHandle, block: &Block) -> Html {
+fn render_block(handle: &LabHandle, block: &Block) -> Html {
     match block {
-        Block::Paragraph(said) => paragraph(said),
-        Block::Points(items) => group("ul", "", items.iter().map(|said| item(said)).collect()),
-        Block::Listing(code) => listing(handle, code),
+        Block::Paragraph(inlines) => paragraph(inlines),
+        Block::Points(items) => group("ul", "", items.iter().map(|item| list_item(item)).collect()),
+        Block::Listing(code) => code_block(handle, code),
     }
 }
 
-/// Returns code with buttons that type or copy it. The learner still presses Enter. Several lines are meant for a shell
-/// or a file outside of the lab, so they can only be copied.
-fn listing(handle: &LabHandle, code: &str) -> Html {
-    let put = {
-        let (handle, code) = (handle.clone(), code.to_owned());
-        Callback::from(move |_| {
-            handle.act(Action::Fill(code.clone()));
-            browser::focus_terminal(handle.terminal_id());
-        })
-    };
-    let copy = {
-        let (handle, code) = (handle.clone(), code.to_owned());
-        Callback::from(move |_| {
-            copy_then(
-                &handle,
-                &code,
-                Action::Notify("Copied."),
-                Action::Notify(NOT_COPIED),
-            )
-        })
-    };
-    let mut buttons = vec![quiet_button("Copy", Some(format!("Copy: {code}")), copy)];
-    if !code.contains('\n') {
-        buttons.insert(
-            0,
-            quiet_button("Insert", Some(format!("Insert in terminal: {code}")), put),
-        );
-    }
-    // A narrow pane breaks a long line, and people would press Enter at each break.
-    let count = match code.lines().count() {
+/// Renders code with buttons to copy it or insert it at the prompt.
+///
+/// Inserting doesn't run the command. Multiline code is meant for a shell or file outside the lab,
+/// so it can only be copied.
+fn code_block(handle: &LabHandle, code: &str) -> Html {
+    // Long lines wrap in a narrow pane. The count keeps learners from pressing Enter at each wrap.
+    let line_count = match code.lines().count() {
         1 => "1 line".to_owned(),
         count => format!("{count} lines"),
     };
-    buttons.insert(0, text_element("span", "line-count", &count));
-    let lines = group("pre", "", vec![group("code", "", breakable(code))]);
-    group("div", "listing", vec![lines, group("p", "row", buttons)])
-}
-
-/// Returns code line by line. A line breaks between words if it can, otherwise after the separators of a path, and
-/// inside a name only as a last resort.
-fn breakable(code: &str) -> Vec<Html> {
-    code.split_inclusive('\n')
-        .map(|line| group("span", "code-line", broken(line)))
-        .collect()
-}
-
-fn broken(line: &str) -> Vec<Html> {
-    let mut parts = Vec::new();
-    for word in line.split_inclusive([' ', '\n']) {
-        let text = word.trim_end_matches([' ', '\n']);
-        let mut pieces = Vec::new();
-        for piece in text.split_inclusive(['/', '\\']) {
-            pieces.extend([
-                text_element("span", "piece", piece),
-                group("wbr", "", Vec::new()),
-            ]);
-        }
-        parts.extend([
-            group("span", "word", pieces),
-            text_node(&word[text.len()..]),
-        ]);
+    let mut controls = vec![text_element("span", "line-count", &line_count)];
+    if !code.contains('\n') {
+        controls.push(insert_button(handle, code));
     }
-    parts
+    controls.push(copy_button(handle, code));
+
+    let lines = code.split_inclusive('\n').map(code_line).collect();
+    let pre = group("pre", "", vec![group("code", "", lines)]);
+    group("div", "listing", vec![pre, group("p", "row", controls)])
 }
 
-/// Returns a paragraph.
-pub fn paragraph(said: &[Inline]) -> Html {
-    group("p", "", said.iter().map(inline).collect())
+fn insert_button(handle: &LabHandle, code: &str) -> Html {
+    let accessible_name = format!("Insert in terminal: {code}");
+    let handle = handle.clone();
+    let code = code.to_owned();
+    let onclick = Callback::from(move |_| {
+        handle.act(Action::Fill(code.clone()));
+        browser::focus_terminal(handle.terminal_id());
+    });
+    quiet_button("Insert", Some(accessible_name), onclick)
 }
 
-/// Returns a point of a list.
-pub fn item(said: &[Inline]) -> Html {
-    group("li", "", said.iter().map(inline).collect())
+fn copy_button(handle: &LabHandle, code: &str) -> Html {
+    let accessible_name = format!("Copy: {code}");
+    let handle = handle.clone();
+    let code = code.to_owned();
+    let onclick = Callback::from(move |_| {
+        let on_success = Action::Notify("Copied.");
+        copy_then(&handle, &code, on_success, Action::Notify(NOT_COPIED));
+    });
+    quiet_button("Copy", Some(accessible_name), onclick)
 }
 
-fn inline(inline: &Inline) -> Html {
+/// Renders a line of code so that it wraps between words if possible, then after a path separator,
+/// and inside a name only as a last resort.
+fn code_line(line: &str) -> Html {
+    let mut children = Vec::new();
+    for token in line.split_inclusive([' ', '\n']) {
+        let word = token.trim_end_matches([' ', '\n']);
+        let whitespace = &token[word.len()..];
+
+        let mut segments = Vec::new();
+        for segment in word.split_inclusive(['/', '\\']) {
+            segments.push(text_element("span", "piece", segment));
+            segments.push(group("wbr", "", Vec::new()));
+        }
+        children.push(group("span", "word", segments));
+        children.push(text_node(whitespace));
+    }
+    group("span", "code-line", children)
+}
+
+pub fn paragraph(inlines: &[Inline]) -> Html {
+    group("p", "", inlines.iter().map(render_inline).collect())
+}
+
+pub fn list_item(inlines: &[Inline]) -> Html {
+    group("li", "", inlines.iter().map(render_inline).collect())
+}
+
+fn render_inline(inline: &Inline) -> Html {
     match inline {
-        Inline::Words(said) => text_node(said),
+        Inline::Words(text) => text_node(text),
         Inline::Code(code) => text_element("code", "", code),
-        Inline::Strong(said) => text_element("strong", "", said),
-        Inline::Emphasis(said) => text_element("em", "", said),
+        Inline::Strong(text) => text_element("strong", "", text),
+        Inline::Emphasis(text) => text_element("em", "", text),
     }
 }

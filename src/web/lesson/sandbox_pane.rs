@@ -1,9 +1,9 @@
-//! The sandbox beside its terminal: no goal, and a choice of worlds.
+//! The sandbox pane, which shows how to start each tool and lets the learner pick a scenario.
 
 use dojo_cluster::{cmu, kmu};
 use yew::prelude::*;
 
-use super::{prose::prose, time_controls::time_controls};
+use super::{prose::prose, undo_controls::undo_controls};
 use crate::{
     course::{Block, Document},
     host::{Flavour, Preset},
@@ -16,57 +16,56 @@ use crate::{
     },
 };
 
-/// Returns the sandbox pane.
+const INTRO: &str = "Experiment freely on the client instance, with no steps to follow. Your work \
+    is saved separately for each scenario, but work in the \"big\" scenario isn't saved. To reset \
+    a scenario, choose \"Start over.\"";
+
+/// Renders the pane that replaces the lesson pane in a lab with no lesson.
 pub fn sandbox_pane(handle: &LabHandle) -> Html {
-    let here = handle.address();
-    let first = "Experiment freely on the client instance, with no steps to follow. Your work is saved separately for \
-        each scenario, but work in the \"big\" scenario isn't saved. To reset a scenario, choose \"Start over.\"";
+    let current = handle.address();
     let tools = view::installed_tools(handle.model().lab().world());
     let names: Vec<_> = tools.iter().map(|tool| view::tool_name(tool)).collect();
-    let second = vec![
+    let tools_help = vec![
         text_node(&format!(
-            "Installed tools: {}. A real client instance would have the tools from only one Client SDK version. Start \
-             a tool as shown below, then run ",
+            "Installed tools: {}. A real client instance would have the tools from only one Client \
+             SDK version. Start a tool as shown below, then run ",
             names.join(", ")
         )),
         text_element("code", "", "help"),
         text_node(" to list its commands."),
     ];
-    let worlds = Preset::ALL
-        .into_iter()
-        .map(|preset| world(preset, here))
+    let start_commands = tools
+        .iter()
+        .map(|tool| Block::Listing(start_command(tool, current).to_owned()))
         .collect();
-    let starts = Document(
-        tools
-            .iter()
-            .map(|tool| Block::Listing(start(tool, here).to_owned()))
-            .collect(),
-    );
+    let scenarios = Preset::ALL
+        .into_iter()
+        .map(|preset| scenario_card(preset, current))
+        .collect();
+
     html! {
         <section id="pane-lesson" tabindex="-1" class="pane pane-lesson" aria-label="Sandbox">
             <h1>{ "Sandbox" }</h1>
-            <p>{ first }</p>
-            <p>{ for second }</p>
-            { prose(handle, &starts) }
+            <p>{ INTRO }</p>
+            <p>{ for tools_help }</p>
+            { prose(handle, &Document(start_commands)) }
             { deferred::saved_labs().map(|saved_labs| (saved_labs.task_form)(handle)) }
-            { list("ul", "worlds", "Scenarios", worlds) }
-            { time_controls(handle) }
+            { list("ul", "worlds", "Scenarios", scenarios) }
+            { undo_controls(handle) }
         </section>
     }
 }
 
-/// Returns the line that starts a tool on the machine of this sandbox.
-fn start(tool: &str, here: LabAddress) -> &'static str {
-    match (
-        tool,
-        matches!(
-            here,
-            LabAddress::Sandbox {
-                flavour: Flavour::Windows,
-                ..
-            }
-        ),
-    ) {
+/// Returns the command that starts `tool` on the sandbox's operating system.
+fn start_command(tool: &str, sandbox: LabAddress) -> &'static str {
+    let is_windows = matches!(
+        sandbox,
+        LabAddress::Sandbox {
+            flavour: Flavour::Windows,
+            ..
+        }
+    );
+    match (tool, is_windows) {
         (cmu::PROGRAM, true) => {
             r"cloudhsm_mgmt_util.exe C:\ProgramData\Amazon\CloudHSM\data\cloudhsm_mgmt_util.cfg"
         }
@@ -82,30 +81,36 @@ fn start(tool: &str, here: LabAddress) -> &'static str {
     }
 }
 
-fn world(preset: Preset, here: LabAddress) -> Html {
+fn scenario_card(preset: Preset, current: LabAddress) -> Html {
     let flavours = [Flavour::Linux, Flavour::Windows];
-    let links = flavours.map(|flavour| link(preset, flavour, here)).into();
-    let is_here = flavours.iter().any(|flavour| {
-        here == LabAddress::Sandbox {
-            preset,
-            flavour: *flavour,
-        }
-    });
-    let class = if is_here { "world here" } else { "world" };
-    let parts = vec![
+    let links = flavours.map(|flavour| scenario_link(preset, flavour, current));
+    let is_current = flavours
+        .into_iter()
+        .any(|flavour| current == LabAddress::Sandbox { preset, flavour });
+
+    let class = if is_current { "world here" } else { "world" };
+    let children = vec![
         text_element("h2", "", preset.id()),
         text_element("p", "", preset.summary()),
-        group("p", "row", links),
+        group("p", "row", links.into()),
     ];
-    group("li", class, parts)
+    group("li", class, children)
 }
 
-fn link(preset: Preset, flavour: Flavour, here: LabAddress) -> Html {
+fn scenario_link(preset: Preset, flavour: Flavour, current: LabAddress) -> Html {
     let address = LabAddress::Sandbox { preset, flavour };
     let label = format!("{} on {}", preset.id(), flavour.id());
     let name = match flavour {
         Flavour::Linux => "Linux",
         Flavour::Windows => "Windows",
     };
-    html! { <a href={address.hash()} aria-label={label} aria-current={(address == here).then_some("page")}>{ name }</a> }
+    html! {
+        <a
+            href={address.hash()}
+            aria-label={label}
+            aria-current={(address == current).then_some("page")}
+        >
+            { name }
+        </a>
+    }
 }

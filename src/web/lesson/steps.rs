@@ -1,4 +1,4 @@
-//! The list of steps with the state of each. What is done can be read again.
+//! The list of a lesson's steps. The learner can expand a completed step to read it again.
 
 use web_sys::Element;
 use yew::prelude::*;
@@ -15,122 +15,120 @@ use crate::{
     },
 };
 
-/// Ids of what gets the focus when the current step changes: the step, or without one the lesson with its result.
-pub const CURRENT_STEP: [&str; 2] = ["current-step-title", "pane-lesson"];
+/// The IDs of the elements to focus after the current step changes: the new step's title, or the
+/// lesson pane if no steps are left.
+pub const STEP_FOCUS_TARGETS: [&str; 2] = ["current-step-title", "pane-lesson"];
 
-/// Returns the steps of a lesson.
-pub fn steps(handle: &LabHandle) -> Html {
+pub fn step_list(handle: &LabHandle) -> Html {
     let steps = handle.model().lab().steps();
-    list(
-        "ol",
-        "steps",
-        "Steps",
-        steps
-            .into_iter()
-            .map(|(step, state)| item(handle, step, state))
-            .collect(),
-    )
+    let items = steps
+        .into_iter()
+        .map(|(step, state)| step_item(handle, step, state));
+    list("ol", "steps", "Steps", items.collect())
 }
 
-/// Returns the texts of the steps that have ticked without having been the current one.
-pub fn done_ahead(handle: &LabHandle) -> Html {
-    let one = |step: &Step| {
-        let head = [
-            text_element("h2", "", &step.title),
-            text_element("p", "help", view::AHEAD),
-        ];
-        group(
-            "section",
-            "ahead",
-            head.into_iter().chain([step_prose(handle, step)]).collect(),
-        )
-    };
-    handle
-        .model()
-        .lab()
-        .steps_done_ahead()
+/// Renders the instructions for steps that were completed before they became the current step, so
+/// that the learner doesn't miss them.
+pub fn steps_completed_early(handle: &LabHandle) -> Html {
+    let steps = handle.model().lab().steps_done_ahead();
+    steps
         .into_iter()
-        .map(one)
+        .map(|step| {
+            let children = vec![
+                text_element("h2", "", &step.title),
+                text_element("p", "help", view::AHEAD),
+                step_instructions(handle, step),
+            ];
+            group("section", "ahead", children)
+        })
         .collect()
 }
 
-/// Returns the text of a step that is done, with its warning.
-fn step_prose(handle: &LabHandle, step: &Step) -> Html {
+/// Renders a completed step's instructions, preceded by a warning if the step is irreversible.
+fn step_instructions(handle: &LabHandle, step: &Step) -> Html {
     let warning = step
         .irreversible
         .iter()
-        .map(|why| text_element("p", "irreversible", why));
+        .map(|reason| text_element("p", "irreversible", reason));
     warning.chain([lesson_prose(handle, &step.text)]).collect()
 }
 
-fn item(handle: &LabHandle, step: &Step, state: StepState) -> Html {
-    let current = state == StepState::Current;
-    let said = match state {
+fn step_item(handle: &LabHandle, step: &Step, state: StepState) -> Html {
+    let is_current = state == StepState::Current;
+    let state_suffix = match state {
         StepState::Done => ", completed",
         StepState::Skipped => ", skipped",
         StepState::Todo | StepState::Current => "",
     };
+    let state_label = text_element("span", "visually-hidden", state_suffix);
     let title = group(
         "span",
         "step-title",
-        vec![
-            text_node(&step.title),
-            text_element("span", "visually-hidden", said),
-        ],
+        vec![text_node(&step.title), state_label],
     );
-    let mut parts = vec![match state {
-        StepState::Done => html! { <Again handle={handle.clone()} id={step.id.clone()} {title} /> },
-        _ => title,
-    }];
+
+    let mut children = Vec::new();
+    if state == StepState::Done {
+        children.push(html! {
+            <CompletedStep handle={handle.clone()} id={step.id.clone()} {title} />
+        });
+    } else {
+        children.push(title);
+    }
     if step.optional {
-        parts.push(text_element("span", "tag", "optional"));
+        children.push(text_element("span", "tag", "optional"));
     }
     if step.irreversible.is_some() && state != StepState::Done {
-        parts.push(text_element("span", "tag irreversible", "can't be undone"));
+        children.push(text_element("span", "tag irreversible", "can't be undone"));
     }
-    if step.optional && current {
-        let skip = then_focus(
-            handle.on_click_input(Input::Skip(step.id.clone())),
-            CURRENT_STEP,
-        );
-        parts.push(quiet_button("Skip", None, skip));
+    if step.optional && is_current {
+        let on_skip = handle.on_click_input(Input::Skip(step.id.clone()));
+        let onclick = then_focus(on_skip, STEP_FOCUS_TARGETS);
+        children.push(quiet_button("Skip", None, onclick));
     }
+
     html! {
-        <li key={&*step.id} data-step={step.id.clone()} data-state={state.word()} aria-current={current.then_some("step")}>
-            { for parts }
+        <li
+            key={&*step.id}
+            data-step={step.id.clone()}
+            data-state={state.word()}
+            aria-current={is_current.then_some("step")}
+        >
+            { for children }
         </li>
     }
 }
 
 #[derive(Clone, PartialEq, Properties)]
-struct AgainProps {
+struct CompletedStepProps {
     handle: LabHandle,
     id: String,
     title: Html,
 }
 
-/// A step that is done. Its text is drawn only while it is open, because a lesson has many.
+/// An expandable completed step. Lessons can be long, so its instructions are rendered only while
+/// it's expanded.
 #[function_component]
-fn Again(AgainProps { handle, id, title }: &AgainProps) -> Html {
+fn CompletedStep(CompletedStepProps { handle, id, title }: &CompletedStepProps) -> Html {
     let is_open = use_state_eq(|| false);
-    let setter = is_open.setter();
+    let set_open = is_open.setter();
     let ontoggle = move |event: Event| {
-        setter.set(
-            event
-                .target_unchecked_into::<Element>()
-                .has_attribute("open"),
-        )
+        let details: Element = event.target_unchecked_into();
+        set_open.set(details.has_attribute("open"));
     };
-    let lab = handle.model().lab();
-    let step = lab
-        .steps()
+
+    let steps = handle.model().lab().steps();
+    let open_step = steps
         .into_iter()
-        .find(|(step, _)| is_open.then_some(id) == Some(&step.id));
-    let text = step.map(|(step, _)| {
+        .find(|(step, _)| *is_open && step.id == *id);
+    let instructions = open_step.map(|(step, _)| {
         let label = text_element("p", "eyebrow", "Step instructions");
-        [label, step_prose(handle, step)]
-            .into_iter()
-            .collect::<Html>()
+        Html::from_iter([label, step_instructions(handle, step)])
     });
-    html! { <details {ontoggle}><summary>{ title.clone() }</summary>{ text }</details> }
+    html! {
+        <details {ontoggle}>
+            <summary>{ title.clone() }</summary>
+            { instructions }
+        </details>
+    }
 }

@@ -1,12 +1,14 @@
-//! `Make a task`, beside the terminal of a sandbox. The task begins as the lab was then, and the instructor goes on in
-//! the lab to solve it.
+//! The "Create task" form in the sandbox pane.
+//!
+//! Opening the form captures the lab's state as the task's starting point. The instructor then
+//! solves the task in the same lab to define its goal.
 
 use std::rc::Rc;
 
 use dojo_base::saved;
 use yew::prelude::*;
 
-use super::{HandOut, task_goal::Goal};
+use super::{HandOut, task_goal::GoalEditor};
 use crate::{
     authoring::{Draft, HIDDEN},
     web::{
@@ -18,31 +20,38 @@ use crate::{
     },
 };
 
-/// Element ids of the heading of the form, and of what has the button that opens it.
-const TITLE: &str = "task-title";
-const CLOSED: &str = "task-closed";
+const TITLE_ID: &str = "task-title";
 
-/// Returns the button, or the form once it was pressed. A lab that is not stored is too large for a task.
+/// The ID of the row that has the "Create task" button while the form is closed.
+const CLOSED_FORM_ID: &str = "task-closed";
+
+const VISIBILITY_WARNING: &str = "Anyone with the task file or link can inspect it to see the \
+    goal, the faults, and the files in the lab.";
+
+/// Renders the form, or the button that opens it. Renders nothing if the lab is too large to save.
 pub fn task_form(handle: &LabHandle) -> Html {
-    html! { if handle.address().is_stored() { <TaskForm handle={handle.clone()} /> } }
+    html! {
+        if handle.address().is_stored() {
+            <TaskForm handle={handle.clone()} />
+        }
+    }
 }
 
 #[derive(Clone, PartialEq, Properties)]
-struct FormProps {
+struct TaskFormProps {
     handle: LabHandle,
 }
 
-/// A task that is being made.
 #[derive(Clone)]
-struct Making {
+struct FormState {
     draft: Draft,
     start: Rc<TaskStart>,
-    /// Rises with each change.
+    /// Increases with every edit, so that the share form can tell when its link is outdated.
     revision: u64,
 }
 
-/// Returns the present state of a lab as the start of a task, and stores it.
-fn take_start(handle: &LabHandle) -> Rc<TaskStart> {
+/// Captures the lab's current state as the task's starting point, and saves it to storage.
+fn capture_start(handle: &LabHandle) -> Rc<TaskStart> {
     let screens = storage::screens_text(&handle.model().screens(), ScreenHistory::default());
     let start = TaskStart {
         lab: handle.model().lab().clone(),
@@ -53,91 +62,123 @@ fn take_start(handle: &LabHandle) -> Rc<TaskStart> {
 }
 
 #[function_component]
-fn TaskForm(FormProps { handle }: &FormProps) -> Html {
+fn TaskForm(TaskFormProps { handle }: &TaskFormProps) -> Html {
     let address = handle.address();
     let state = use_state(|| {
-        storage::read_draft(address).map(|(draft, start)| Making {
+        storage::read_draft(address).map(|(draft, start)| FormState {
             draft,
             start: Rc::new(start),
             revision: 0,
         })
     });
-    let setter = state.setter();
-    let keep = Callback::from(move |making: Making| {
-        storage::save_draft(address, &making.draft);
-        setter.set(Some(Making {
-            revision: making.revision + 1,
-            ..making
+    let set_state = state.setter();
+    let save = Callback::from(move |form: FormState| {
+        storage::save_draft(address, &form.draft);
+        set_state.set(Some(FormState {
+            revision: form.revision + 1,
+            ..form
         }));
     });
-    let Some(making) = &*state else {
-        let handle = handle.clone();
-        let open = keep.reform(move |_| {
-            when_drawn(|| browser::focus(TITLE));
-            Making {
-                draft: Draft::default(),
-                start: take_start(&handle),
-                revision: 0,
-            }
-        });
-        let what = text_element(
-            "span",
-            "help",
-            "Turn this lab into an exercise for learners.",
-        );
-        return html! { <p id={CLOSED} tabindex="-1" class="row">{ button("Create task", open) }{ what }</p> };
+    let Some(form) = &*state else {
+        return closed_form(handle, &save);
     };
-    let (before, start) = (making.clone(), Rc::clone(&making.start));
-    let change = keep.reform(move |draft| Making {
-        draft,
-        ..before.clone()
-    });
-    let draft = making.draft.clone();
-    let on_minutes = change.reform(move |minutes| Draft {
-        minutes,
-        ..draft.clone()
-    });
-    let draft = making.draft.clone();
-    let make = Callback::from(move |()| {
-        draft
-            .task(&start.lab, Some(start.screens.clone()))
-            .map(Rc::new)
-    });
-    let setter = state.setter();
-    let discard = Callback::from(move |_| {
-        if gloo::dialogs::confirm(
-            "Discard this draft? Your lab and any tasks you've already shared won't be affected.",
-        ) {
+
+    let on_change = {
+        let form = form.clone();
+        save.reform(move |draft| FormState {
+            draft,
+            ..form.clone()
+        })
+    };
+    let on_minutes_change = {
+        let draft = form.draft.clone();
+        on_change.reform(move |minutes| Draft {
+            minutes,
+            ..draft.clone()
+        })
+    };
+    let build_task = {
+        let draft = form.draft.clone();
+        let start = Rc::clone(&form.start);
+        Callback::from(move |()| {
+            draft
+                .task(&start.lab, Some(start.screens.clone()))
+                .map(Rc::new)
+        })
+    };
+    let set_state = state.setter();
+    let on_discard = Callback::from(move |_| {
+        let question =
+            "Discard this draft? Your lab and any tasks you've already shared won't be affected.";
+        if gloo::dialogs::confirm(question) {
             storage::remove_draft(address);
-            setter.set(None);
-            when_drawn(|| browser::focus(CLOSED));
+            set_state.set(None);
+            when_drawn(|| browser::focus(CLOSED_FORM_ID));
         }
     });
+
     html! {
-        <section class="form task" aria-labelledby={TITLE}>
-            <h2 id={TITLE} tabindex="-1">{ "Your task" }</h2>
-            { texts(&making.draft, &change) }
-            { beginning(handle, making, &keep) }
-            { hidden(&making.draft, &change) }
-            <Goal handle={handle.clone()} start={making.start.lab.world().clone()} draft={making.draft.clone()} {change} />
+        <section class="form task" aria-labelledby={TITLE_ID}>
+            <h2 id={TITLE_ID} tabindex="-1">{ "Your task" }</h2>
+            { text_fields(&form.draft, &on_change) }
+            { starting_point(handle, form, &save) }
+            { hide_checkboxes(&form.draft, &on_change) }
+            <GoalEditor
+                handle={handle.clone()}
+                start={form.start.lab.world().clone()}
+                draft={form.draft.clone()}
+                {on_change}
+            />
             <h3>{ "Share the task" }</h3>
-            <HandOut {make} revision={making.revision} first={making.draft.minutes.clone()} {on_minutes} />
-            { text_element("p", "help", "Anyone with the task file or link can inspect it to see the goal, the \
-                faults, and the files in the lab.") }
-            { group("p", "row", vec![quiet_button("Discard draft", None, discard)]) }
+            <HandOut
+                make={build_task}
+                revision={form.revision}
+                initial_minutes={form.draft.minutes.clone()}
+                {on_minutes_change}
+            />
+            { text_element("p", "help", VISIBILITY_WARNING) }
+            { group("p", "row", vec![quiet_button("Discard draft", None, on_discard)]) }
         </section>
     }
 }
 
-fn texts(draft: &Draft, change: &Callback<Draft>) -> Html {
-    let (for_title, for_text) = (draft.clone(), draft.clone());
-    let oninput = change.reform(move |event: InputEvent| Draft {
-        text: browser::event_value(&event),
-        ..for_text.clone()
+/// Renders the "Create task" button, which starts a new draft.
+fn closed_form(handle: &LabHandle, save: &Callback<FormState>) -> Html {
+    let handle = handle.clone();
+    let onclick = save.reform(move |_| {
+        when_drawn(|| browser::focus(TITLE_ID));
+        FormState {
+            draft: Draft::default(),
+            start: capture_start(&handle),
+            revision: 0,
+        }
     });
     html! {
+        <p id={CLOSED_FORM_ID} tabindex="-1" class="row">
+            { button("Create task", onclick) }
+            { text_element("span", "help", "Turn this lab into an exercise for learners.") }
+        </p>
+    }
+}
+
+fn text_fields(draft: &Draft, on_change: &Callback<Draft>) -> Html {
+    let on_title_change = {
+        let draft = draft.clone();
+        on_change.reform(move |title| Draft {
+            title,
+            ..draft.clone()
+        })
+    };
+    let oninput = {
+        let draft = draft.clone();
+        on_change.reform(move |event: InputEvent| Draft {
+            text: browser::event_value(&event),
+            ..draft.clone()
+        })
+    };
+    html! {
         <>
-            { field("Title", &draft.title, change.reform(move |title| Draft { title, ..for_title.clone() })) }
+            { field("Title", &draft.title, on_title_change) }
             <label class="field">
                 <span>{ "Instructions (include any passwords the learner needs)" }</span>
                 <textarea rows="5" ~defaultValue={&*draft.text} {oninput} />
@@ -146,44 +187,52 @@ fn texts(draft: &Draft, change: &Callback<Draft>) -> Html {
     }
 }
 
-/// Returns where the task begins, with the button that moves that.
-fn beginning(handle: &LabHandle, making: &Making, keep: &Callback<Making>) -> Html {
-    let [then, now] = [making.start.lab.world(), handle.model().lab().world()];
-    let said = match (&then.cluster, &then.instance) == (&now.cluster, &now.instance) {
-        true => "Learners will start the task with the lab as it is now.",
-        false => {
-            "Learners will start the task with the lab as it was earlier, without your latest changes."
-        }
+/// Shows whether the task's starting point matches the lab, with a button to capture it again.
+fn starting_point(handle: &LabHandle, form: &FormState, save: &Callback<FormState>) -> Html {
+    let start = form.start.lab.world();
+    let current = handle.model().lab().world();
+    let message = if start.cluster == current.cluster && start.instance == current.instance {
+        "Learners will start the task with the lab as it is now."
+    } else {
+        "Learners will start the task with the lab as it was earlier, without your latest changes."
     };
-    let (handle, making) = (handle.clone(), making.clone());
-    let again = keep.reform(move |_| Making {
-        start: take_start(&handle),
-        ..making.clone()
+
+    let handle = handle.clone();
+    let form = form.clone();
+    let onclick = save.reform(move |_| FormState {
+        start: capture_start(&handle),
+        ..form.clone()
     });
-    let again = group("p", "row", vec![button("Start from current state", again)]);
-    group(
-        "fieldset",
-        "",
-        vec![
-            text_element("legend", "", "Starting point"),
-            status(said),
-            again,
-        ],
-    )
+    let children = vec![
+        text_element("legend", "", "Starting point"),
+        status(message),
+        group(
+            "p",
+            "row",
+            vec![button("Start from current state", onclick)],
+        ),
+    ];
+    group("fieldset", "", children)
 }
 
-fn hidden(draft: &Draft, change: &Callback<Draft>) -> Html {
-    let choice = |(id, title): (&'static str, &'static str)| {
-        let (checked, mut toggled) = (draft.hides(id), draft.clone());
-        toggled.hidden.retain(|other| other != id);
-        toggled.hidden.extend((!checked).then(|| id.to_owned()));
-        let onchange = change.reform(move |_| toggled.clone());
-        html! { <label class="choice"><input type="checkbox" {checked} {onchange} />{ title }</label> }
-    };
-    let choices = group("div", "row", HIDDEN.map(choice).into());
-    group(
-        "fieldset",
-        "",
-        vec![text_element("legend", "", "Hide from learners"), choices],
-    )
+/// Renders a checkbox for each part of the interface that a task can hide from learners.
+fn hide_checkboxes(draft: &Draft, on_change: &Callback<Draft>) -> Html {
+    let checkboxes = HIDDEN.map(|(id, label)| {
+        let checked = draft.hides(id);
+        let mut toggled = draft.clone();
+        toggled.hidden.retain(|hidden_id| hidden_id != id);
+        if !checked {
+            toggled.hidden.push(id.to_owned());
+        }
+
+        let onchange = on_change.reform(move |_| toggled.clone());
+        html! {
+            <label class="choice"><input type="checkbox" {checked} {onchange} />{ label }</label>
+        }
+    });
+    let children = vec![
+        text_element("legend", "", "Hide from learners"),
+        group("div", "row", checkboxes.into()),
+    ];
+    group("fieldset", "", children)
 }

@@ -1,4 +1,5 @@
-//! The goal of a task that is being made: facts from a solved copy, or from a list.
+//! The goal section of the task form. An instructor can capture conditions from the solved lab or
+//! pick them from a list.
 
 use yew::prelude::*;
 
@@ -15,192 +16,190 @@ use crate::{
     },
 };
 
-const HOW: &str = "The goal is the set of conditions that learners must meet. To define it, solve the task in the \
-    terminal and choose \"Capture goal from lab,\" or add conditions from the list. Passwords aren't captured, so to \
-    require a specific password, add a password condition from the list.";
+const GOAL_HELP: &str = "The goal is the set of conditions that learners must meet. To define it, \
+    solve the task in the terminal and choose \"Capture goal from lab,\" or add conditions from \
+    the list. Passwords aren't captured, so to require a specific password, add a password \
+    condition from the list.";
 
-/// The properties of this part of the form.
+const NOTHING_TO_CAPTURE: &str = "There's no goal to capture yet. The lab still matches the task's \
+    starting point, or your changes aren't ones that a goal condition can check. Solve the task in \
+    the terminal first.";
+
 #[derive(Clone, PartialEq, Properties)]
-pub struct GoalProps {
-    /// The sandbox.
+pub struct GoalEditorProps {
+    /// The sandbox in which the instructor is solving the task.
     pub handle: LabHandle,
-    /// The world in which the task begins.
+    /// The world at the task's starting point.
     pub start: World,
-    /// The task.
     pub draft: Draft,
-    /// Is given the task after a change.
-    pub change: Callback<Draft>,
+    /// Receives the updated draft when a condition is added or removed.
+    pub on_change: Callback<Draft>,
 }
 
-/// The facts of the goal, and the ways to add some.
+/// The goal's conditions, with controls for adding and removing them.
 #[function_component]
-pub fn Goal(
-    props @ GoalProps {
-        handle,
-        start,
-        draft,
-        change,
-    }: &GoalProps,
-) -> Html {
-    let said = use_state_eq(String::new);
-    let (before, keep, setter) = (draft.clone(), change.clone(), said.setter());
-    let add = Callback::from(move |aims: Result<Vec<Aim>, String>| {
-        let mut draft = before.clone();
-        setter.set(aims.map_or_else(
-            |why| why,
-            |mut aims| {
-                aims.retain(|aim| !draft.aims.contains(aim));
-                let words = format!("Added {}.", view::counted(aims.len(), "condition"));
-                draft.aims.extend(aims);
-                keep.emit(draft);
-                words
-            },
-        ));
-    });
-    let (solved, start) = (handle.clone(), start.clone());
-    let take = add.reform(move |_| match aims_between(&start, solved.model().lab().world()) {
-        aims if aims.is_empty() => {
-            Err("There's no goal to capture yet. The lab still matches the task's starting point, or your changes \
-                aren't ones that a goal condition can check. Solve the task in the terminal first."
-                .to_owned())
-        }
-        aims => Ok(aims),
-    });
-    let aims = (!draft.aims.is_empty()).then(|| {
-        list(
-            "ul",
-            "cards",
-            "Goal conditions",
-            draft.aims.iter().map(|aim| row(props, aim)).collect(),
-        )
+pub fn GoalEditor(props: &GoalEditorProps) -> Html {
+    let message = use_state_eq(String::new);
+    let on_add = {
+        let draft = props.draft.clone();
+        let on_change = props.on_change.clone();
+        let message = message.setter();
+        Callback::from(move |result: Result<Vec<Aim>, String>| match result {
+            Ok(mut criteria) => {
+                let mut draft = draft.clone();
+                criteria.retain(|criterion| !draft.aims.contains(criterion));
+                let count = view::counted(criteria.len(), "condition");
+                draft.aims.extend(criteria);
+                on_change.emit(draft);
+                message.set(format!("Added {count}."));
+            }
+            Err(error) => message.set(error),
+        })
+    };
+    let on_capture = {
+        let handle = props.handle.clone();
+        let start = props.start.clone();
+        on_add.reform(move |_| {
+            let criteria = aims_between(&start, handle.model().lab().world());
+            if criteria.is_empty() {
+                Err(NOTHING_TO_CAPTURE.to_owned())
+            } else {
+                Ok(criteria)
+            }
+        })
+    };
+
+    let criteria = &props.draft.aims;
+    let criteria_list = (!criteria.is_empty()).then(|| {
+        let items = criteria
+            .iter()
+            .map(|criterion| criterion_item(props, criterion));
+        list("ul", "cards", "Goal conditions", items.collect())
     });
     html! {
         <fieldset>
             <legend>{ "Goal" }</legend>
-            { text_element("p", "help", HOW) }
-            { aims }
-            { group("p", "row", vec![button("Capture goal from lab", take)]) }
-            <Chooser {add} />
-            { status(&said) }
+            { text_element("p", "help", GOAL_HELP) }
+            { criteria_list }
+            { group("p", "row", vec![button("Capture goal from lab", on_capture)]) }
+            <CriterionPicker {on_add} />
+            { status(&message) }
         </fieldset>
     }
 }
 
-fn row(
-    GoalProps {
-        handle,
-        start,
-        draft,
-        change,
-    }: &GoalProps,
-    aim: &Aim,
-) -> Html {
-    let (sentence, mut without) = (words(&aim.sentence()), draft.clone());
-    without.aims.retain(|other| other != aim);
-    let remove = quiet_button(
+/// Renders one condition, noting whether it was met at the starting point and whether it's met now.
+fn criterion_item(props: &GoalEditorProps, criterion: &Aim) -> Html {
+    let sentence = words(&criterion.sentence());
+
+    let mut draft_without = props.draft.clone();
+    draft_without.aims.retain(|existing| existing != criterion);
+    let remove_button = quiet_button(
         "Remove",
         Some(format!("Remove: {}", view::plain_sentence(&sentence))),
-        change.reform(move |_| without.clone()),
+        props.on_change.reform(move |_| draft_without.clone()),
     );
-    let holds = |world| if aim.holds(world) { "met" } else { "not met" };
-    let when = format!(
+
+    let state_in = |world| {
+        if criterion.holds(world) {
+            "met"
+        } else {
+            "not met"
+        }
+    };
+    let progress = format!(
         "This condition was {} at the start and is {} now.",
-        holds(start),
-        holds(handle.model().lab().world())
+        state_in(&props.start),
+        state_in(props.handle.model().lab().world())
     );
+    let footer = vec![text_element("span", "help", &progress), remove_button];
     group(
         "li",
         "",
-        vec![
-            paragraph(&sentence),
-            group(
-                "p",
-                "row",
-                vec![text_element("span", "help", &when), remove],
-            ),
-        ],
+        vec![paragraph(&sentence), group("p", "row", footer)],
     )
 }
 
 #[derive(Clone, PartialEq, Properties)]
-struct ChooserProps {
-    add: Callback<Result<Vec<Aim>, String>>,
+struct CriterionPickerProps {
+    /// Receives the new condition, or an error message if its values are invalid.
+    on_add: Callback<Result<Vec<Aim>, String>>,
 }
 
-/// Returns the first value of each field of a kind.
-fn first_values(kind: &AimKind) -> Vec<String> {
+/// A drop-down list of condition types, followed by the fields for the selected type.
+#[function_component]
+fn CriterionPicker(CriterionPickerProps { on_add }: &CriterionPickerProps) -> Html {
+    let selected = use_state(|| &AIMS[0]);
+    let values = use_mut_ref(|| default_values(&AIMS[0]));
+
+    let on_select = {
+        let selected = selected.setter();
+        let values = values.clone();
+        Callback::from(move |event: Event| {
+            let id = browser::event_value(&event);
+            let kind = AIMS.iter().find(|kind| kind.id == id).unwrap_or(&AIMS[0]);
+            values.replace(default_values(kind));
+            selected.set(kind);
+        })
+    };
+    let selected_id = selected.id;
+    let options = AIMS
+        .iter()
+        .map(|kind| (kind.id.to_owned(), kind.label(), kind.id == selected_id))
+        .collect();
+    let kind_select = select("Condition", options, on_select);
+
+    let fields: Html = selected
+        .fields
+        .iter()
+        .enumerate()
+        .map(|(index, (label, choices))| {
+            let value = values.borrow()[index].clone();
+            let values = values.clone();
+            let on_change = Callback::from(move |text| values.borrow_mut()[index] = text);
+            let element = value_field(label, choices, &value, on_change);
+            keyed(&format!("{selected_id} {index}"), element)
+        })
+        .collect();
+
+    let onclick = on_add.reform(move |_| new_criterion(selected_id, &values.borrow()));
+    let add_button = group("p", "row", vec![button("Add condition", onclick)]);
+    group("div", "form", vec![kind_select, fields, add_button])
+}
+
+/// Returns the initial value of each field: its first choice, or an empty string for a text field.
+fn default_values(kind: &AimKind) -> Vec<String> {
     kind.fields
         .iter()
-        .map(|(_, words)| words.first().copied().unwrap_or_default().to_owned())
+        .map(|(_, choices)| choices.first().copied().unwrap_or_default().to_owned())
         .collect()
 }
 
-/// The list of facts, with the fields of the one that is chosen.
-#[function_component]
-fn Chooser(ChooserProps { add }: &ChooserProps) -> Html {
-    let kind = use_state(|| &AIMS[0]);
-    let values = use_mut_ref(|| first_values(&AIMS[0]));
-    let (setter, emptied) = (kind.setter(), values.clone());
-    let choose = Callback::from(move |event: Event| {
-        let chosen = AIMS
-            .iter()
-            .find(|kind| kind.id == browser::event_value(&event))
-            .unwrap_or(&AIMS[0]);
-        emptied.replace(first_values(chosen));
-        setter.set(chosen);
-    });
-    let kinds = select(
-        "Condition",
-        AIMS.iter()
-            .map(|other| (other.id.to_owned(), other.label(), other.id == kind.id))
-            .collect(),
-        choose,
-    );
-    let one = |(index, (label, words)): (usize, &(&str, &[&str]))| {
-        let (now, values) = (values.borrow()[index].clone(), values.clone());
-        let set = Callback::from(move |text| values.borrow_mut()[index] = text);
-        let options = words
-            .iter()
-            .map(|word| ((*word).to_owned(), (*word).to_owned(), *word == now))
-            .collect();
-        let choice = select(
-            label,
-            options,
-            set.reform(|event| browser::event_value(&event)),
-        );
-        let element = if words.is_empty() {
-            field(label, "", set)
-        } else {
-            group(
-                "div",
-                "field",
-                vec![text_element("span", "", label), choice],
-            )
-        };
-        keyed(&format!("{} {index}", kind.id), element)
-    };
-    let fields: Html = kind.fields.iter().enumerate().map(one).collect();
-    let id = kind.id;
-    let press = add.reform(move |_| {
-        let aim = Aim::new(
-            id,
-            &values
-                .borrow()
-                .iter()
-                .map(String::as_str)
-                .collect::<Vec<_>>(),
-        );
-        aim.goal()
-            .map(|_| vec![aim.clone()])
-            .map_err(|why| format!("Couldn't add the condition: {why}."))
-    });
-    group(
-        "div",
-        "form",
-        vec![
-            kinds,
-            fields,
-            group("p", "row", vec![button("Add condition", press)]),
-        ],
-    )
+/// Renders a drop-down list of `choices`, or an empty text field if there aren't any.
+fn value_field(label: &str, choices: &[&str], selected: &str, on_change: Callback<String>) -> Html {
+    if choices.is_empty() {
+        return field(label, "", on_change);
+    }
+
+    let options = choices
+        .iter()
+        .map(|&choice| (choice.to_owned(), choice.to_owned(), choice == selected))
+        .collect();
+    let onchange = on_change.reform(|event| browser::event_value(&event));
+    let children = vec![
+        text_element("span", "", label),
+        select(label, options, onchange),
+    ];
+    group("div", "field", children)
+}
+
+/// Builds a one-item list with the condition that the picker describes, or returns an error message
+/// if the values don't form a valid goal.
+fn new_criterion(kind_id: &str, values: &[String]) -> Result<Vec<Aim>, String> {
+    let values: Vec<_> = values.iter().map(String::as_str).collect();
+    let criterion = Aim::new(kind_id, &values);
+    match criterion.goal() {
+        Ok(_) => Ok(vec![criterion]),
+        Err(error) => Err(format!("Couldn't add the condition: {error}.")),
+    }
 }

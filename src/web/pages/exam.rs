@@ -1,4 +1,5 @@
-//! An examination: its introduction, its clock above the lab, and its end.
+//! The exam page, which shows the rules, then the lab with a countdown, and finally redirects to
+//! the result.
 
 use std::rc::Rc;
 
@@ -17,158 +18,172 @@ use crate::{
     },
 };
 
-/// Milliseconds between two looks at the time. With a whole second the clock would now and then skip one.
-const TICK: u32 = 250;
+/// How often the countdown checks the time. A full second would occasionally skip a number.
+const TICK_MILLIS: u32 = 250;
 
-/// The minutes that are left when a screen reader is told.
-const ANNOUNCED: [u64; 2] = [1, 5];
+/// The minutes remaining at which the countdown warns the learner, in ascending order.
+const WARNING_MINUTES: [u64; 2] = [1, 5];
 
-/// The properties of an examination.
+/// The rules that follow the time limit on the introduction page.
+const RULES: [&str; 4] = [
+    "Hints, coaching tips, \"Show me,\" and \"Undo\" are turned off. As on a real HSM, you can't \
+     take back a command.",
+    "Only your first attempt counts. Choose \"Submit\" when you're finished. If time runs out, the \
+     exam is submitted automatically.",
+    "After the exam, enter your name and download a result file to send to your instructor.",
+    "The result file includes everything you type, along with your earlier attempts at this \
+     exercise, so use only made-up passwords.",
+];
+
+const RETAKE_WARNING: &str = "This exercise has already been taken as an exam in this browser. \
+    Only the first exam attempt counts. If you take the exam again, your new attempt is listed in \
+    the result but doesn't replace the first one.";
+
 #[derive(Clone, PartialEq, Properties)]
-pub struct ExamProps {
-    /// The address of its lab.
+pub struct ExamPageProps {
     pub address: LabAddress,
-    /// How long it takes.
+    /// The time limit.
     pub minutes: u32,
-    /// What is examined.
     pub lesson: Rc<Lesson>,
-    /// The page of its lab.
+    /// The lab page to show while the exam is in progress.
     pub workspace: Html,
 }
 
-/// The introduction, then the lab with a clock, and then the result.
 #[function_component]
-pub fn Exam(
-    ExamProps {
-        address,
-        minutes,
-        lesson,
-        workspace,
-    }: &ExamProps,
-) -> Html {
-    let (address, minutes, redraw) = (*address, *minutes, use_force_update());
-    let left = Sitting::seconds_left(address);
-    let result = addresses::result_hash(&lesson.id);
-    use_effect_with(left == Some(0), move |is_over| {
+pub fn ExamPage(props: &ExamPageProps) -> Html {
+    let address = props.address;
+    let minutes = props.minutes;
+    let rerender = use_force_update();
+    let seconds_left = Sitting::seconds_left(address);
+
+    let result_url = addresses::result_hash(&props.lesson.id);
+    use_effect_with(seconds_left == Some(0), move |is_over| {
         if *is_over {
-            // A clock that is set back does not open it again.
+            // Record the end so that setting the system clock back can't reopen the exam.
             Sitting::end(address);
-            browser::replace(&result);
+            browser::replace(&result_url);
         }
     });
-    let on_change = Callback::from(move |()| redraw.force_update());
-    match left {
-        None => introduction(
-            address,
-            lesson,
-            minutes,
-            &on_change.reform(move |()| Sitting::begin(address)),
-        ),
-        Some(0) => page("", Vec::new()),
-        Some(_) => {
-            html! { <><Clock {address} {minutes} on_end={on_change} />{ workspace.clone() }</> }
+
+    let on_change = Callback::from(move |()| rerender.force_update());
+    match seconds_left {
+        None => {
+            let on_start = on_change.reform(move |()| Sitting::begin(address));
+            introduction(address, &props.lesson, minutes, &on_start)
         }
+        Some(0) => page("", Vec::new()),
+        Some(_) => html! {
+            <>
+                <Countdown {address} {minutes} on_end={on_change} />
+                { props.workspace.clone() }
+            </>
+        },
     }
 }
 
-/// Returns a page, unless an examination of its lesson is under way. Practice and results would help with that, so they
-/// lead back to it.
-pub fn unless_examined(address: LabAddress, page: Html) -> Html {
-    let is_running = |exam: &LabAddress| {
-        *exam != address && Sitting::seconds_left(*exam).is_some_and(|left| left > 0)
-    };
-    match Sitting::all(address).into_iter().find(is_running) {
-        Some(exam) if Sitting::seconds_left(address).unwrap_or(0) == 0 => html! { <Back {exam} /> },
+/// Returns `page`, or a redirect if the same lesson has an exam in progress at another address.
+///
+/// Practicing the lesson or reading an earlier result would give the learner an unfair advantage.
+pub fn redirect_during_exam(address: LabAddress, page: Html) -> Html {
+    let other_exam = Sitting::all(address)
+        .into_iter()
+        .find(|&exam| exam != address && is_in_progress(exam));
+    match other_exam {
+        Some(exam) if !is_in_progress(address) => html! { <RedirectToExam {exam} /> },
         _ => page,
     }
 }
 
+fn is_in_progress(exam: LabAddress) -> bool {
+    Sitting::seconds_left(exam).is_some_and(|seconds| seconds > 0)
+}
+
 #[derive(Clone, PartialEq, Properties)]
-struct BackProps {
+struct RedirectToExamProps {
     exam: LabAddress,
 }
 
 #[function_component]
-fn Back(BackProps { exam }: &BackProps) -> Html {
+fn RedirectToExam(RedirectToExamProps { exam }: &RedirectToExamProps) -> Html {
     use_effect_with(*exam, |exam| browser::replace(&exam.hash()));
     page("", Vec::new())
 }
 
-fn introduction(address: LabAddress, lesson: &Lesson, minutes: u32, begin: &Callback<()>) -> Html {
-    let rules = [
-        &format!(
-            "You have {} to complete this exam. The timer starts when you choose \"Start exam,\" and it keeps running \
-             if you leave or reload the page.",
-            view::counted(minutes as usize, "minute")
-        ),
-        "Hints, coaching tips, \"Show me,\" and \"Undo\" are turned off. As on a real HSM, you can't take back a \
-         command.",
-        "Only your first attempt counts. Choose \"Submit\" when you're finished. If time runs out, the exam is \
-         submitted automatically.",
-        "After the exam, enter your name and download a result file to send to your instructor.",
-        "The result file includes everything you type, along with your earlier attempts at this exercise, so use only \
-         made-up passwords.",
+fn introduction(
+    address: LabAddress,
+    lesson: &Lesson,
+    minutes: u32,
+    on_start: &Callback<()>,
+) -> Html {
+    let time_limit = format!(
+        "You have {} to complete this exam. The timer starts when you choose \"Start exam,\" and \
+         it keeps running if you leave or reload the page.",
+        view::counted(minutes as usize, "minute")
+    );
+    let mut rules = vec![time_limit];
+    rules.extend(RULES.map(str::to_owned));
+    if !Sitting::all(address).is_empty() {
+        rules.push(RETAKE_WARNING.to_owned());
+    }
+
+    let onclick = on_start.reform(|_| when_drawn(|| browser::focus("main")));
+    let children = vec![
+        text_element("p", "eyebrow", "Exam"),
+        text_element("h1", "", &lesson.title),
+        points(rules),
+        group("p", "row", vec![primary_button("Start exam", onclick)]),
     ];
-    let earlier = "This exercise has already been taken as an exam in this browser. Only the first exam attempt \
-        counts. If you take the exam again, your new attempt is listed in the result but doesn't replace the first \
-        one.";
-    let earlier = (!Sitting::all(address).is_empty()).then_some(earlier);
-    let begin = begin.reform(|_| when_drawn(|| browser::focus("main")));
-    page(
-        "exam",
-        vec![
-            text_element("p", "eyebrow", "Exam"),
-            text_element("h1", "", &lesson.title),
-            points(rules.into_iter().chain(earlier).map(str::to_owned)),
-            group("p", "row", vec![primary_button("Start exam", begin)]),
-        ],
-    )
+    page("exam", children)
 }
 
 #[derive(Clone, PartialEq, Properties)]
-struct ClockProps {
+struct CountdownProps {
     address: LabAddress,
     minutes: u32,
     on_end: Callback<()>,
 }
 
-/// The time that is left, and the button that ends it. It asks the record, which another tab may have ended.
+/// The bar with the remaining time and the Submit button.
+///
+/// Each tick reads the exam's record from storage, because another tab might have ended the exam.
 #[function_component]
-fn Clock(
-    ClockProps {
-        address,
-        minutes,
-        on_end,
-    }: &ClockProps,
-) -> Html {
-    let (address, minutes) = (*address, *minutes);
-    let left = use_state_eq(|| Sitting::seconds_left(address).unwrap_or(0));
-    let (setter, at_end) = (left.setter(), on_end.clone());
+fn Countdown(props: &CountdownProps) -> Html {
+    let address = props.address;
+    let seconds_left = use_state_eq(|| Sitting::seconds_left(address).unwrap_or(0));
+
+    let set_seconds_left = seconds_left.setter();
+    let on_end = props.on_end.clone();
     use_effect_with((), move |()| {
-        let timer = Interval::new(TICK, move || match Sitting::seconds_left(address) {
-            Some(left @ 1..) => setter.set(left),
-            _ => at_end.emit(()),
+        let timer = Interval::new(TICK_MILLIS, move || match Sitting::seconds_left(address) {
+            Some(seconds @ 1..) => set_seconds_left.set(seconds),
+            _ => on_end.emit(()),
         });
         move || drop(timer)
     });
-    let on_end = on_end.clone();
-    let hand_in = Callback::from(move |_| {
+
+    let on_end = props.on_end.clone();
+    let on_submit = Callback::from(move |_| {
         if gloo::dialogs::confirm("Submit the exam now? You won't be able to keep working on it.") {
             Sitting::end(address);
             on_end.emit(());
         }
     });
-    let soon = ANNOUNCED
+
+    let threshold = WARNING_MINUTES
         .into_iter()
-        .find(|mark| *left <= mark * 60 && *mark < u64::from(minutes));
-    let warning =
-        soon.map(|mark| format!("Less than {} left.", view::counted(mark as usize, "minute")));
+        .find(|&minutes| *seconds_left <= minutes * 60 && minutes < u64::from(props.minutes));
+    let warning = threshold.map(|minutes| {
+        let remaining = view::counted(minutes as usize, "minute");
+        format!("Less than {remaining} left.")
+    });
     html! {
-        <section class={classes!("exam-bar", soon.map(|_| "soon"))} aria-label="Exam">
+        <section class={classes!("exam-bar", threshold.map(|_| "soon"))} aria-label="Exam">
             <span class="eyebrow">{ "Exam" }</span>
-            <span role="timer" aria-label="Time remaining">{ view::clock_words(*left as usize) }{ " left" }</span>
+            <span role="timer" aria-label="Time remaining">
+                { view::clock_words(*seconds_left as usize) }{ " left" }
+            </span>
             <span role="status" class="visually-hidden">{ warning }</span>
-            { button("Submit", hand_in) }
+            { button("Submit", on_submit) }
         </section>
     }
 }

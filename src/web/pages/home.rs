@@ -1,217 +1,65 @@
-//! The first page: what HSM Dojo is, where to begin, drills, and the sandbox.
+//! The home page, which introduces HSM Dojo and links to the lessons, drills, and sandbox.
 
 use yew::prelude::*;
 
 use super::paths;
 use crate::{
     course::{
-        Exercise, SHELL_BASICS, drill,
-        drill::{DrillId, Level},
+        Exercise, SHELL_BASICS,
+        drill::{self, DrillId, Level},
     },
     view,
     web::{
         addresses, browser,
         elements::{group, link, page, quiet_button, text_element, text_node},
-        storage,
-        storage::{Attempt, ProgressBook},
+        storage::{self, Attempt, ProgressBook},
     },
 };
 
-/// The list of lessons.
+const DRILLS_ID: &str = "drills";
+
+const MAX_RECENT_RESULTS: usize = 5;
+
+/// The home page. It reads the learner's progress once, when it's first rendered.
 #[function_component]
 pub fn Home() -> Html {
-    // Drills by chance have short numbers, so that they are easy to share.
-    let kept = use_memo((), |()| (storage::read_progress(), browser::seed()));
-    let ((book, warning), seed) = &*kept;
-    let number = use_state_eq(String::new);
-    let mut parts = vec![
+    // Memoize the seed so that the links to random drills don't change between renders.
+    let loaded = use_memo((), |()| (storage::read_progress(), browser::seed()));
+    let ((progress, warning), seed) = &*loaded;
+    let drill_number = use_state_eq(String::new);
+
+    let mut children = vec![
         hero(),
-        paths::next_steps(book),
-        paths::beginnings(),
-        other_beginnings(),
+        paths::next_lessons(progress),
+        paths::start_buttons(),
+        other_starting_points(),
     ];
     if let Some(warning) = warning {
-        parts.push(html! { <p class="note warning" role="status">{ text_node(warning) }</p> });
+        children.push(html! { <p class="note warning" role="status">{ text_node(warning) }</p> });
     }
-    let besides = vec![
-        side_section(
-            "New to the command line?",
-            "Learn to find, view, and copy files.",
-            &addresses::lesson_hash(SHELL_BASICS),
-            "Learn the shell basics",
-        ),
-        side_section(
-            "Sandbox",
-            "Experiment freely with a practice cluster.",
-            addresses::SANDBOX,
-            "Open the sandbox",
-        ),
-        side_section(
-            "Record a password",
-            "Write a password down before you set it.",
-            addresses::WORKSHEET,
-            "Password worksheet",
-        ),
-    ];
-    let others = vec![
-        link("", addresses::TASKS, "Open a task"),
-        link("", addresses::INSTRUCTORS, "For instructors"),
-    ];
-    let small_print = vec![
-        group("p", "row others", others),
-        text_element(
-            "p",
-            "",
-            "Everything runs in your browser. Use made-up passwords here, never real ones.",
-        ),
-        text_element("p", "", "HSM Dojo isn't affiliated with any vendor."),
-    ];
-    parts.extend([
-        paths::lists(book),
-        paths::repairs(book),
-        drills(book, *seed, &number),
-        group("div", "besides", besides),
-        group("footer", "small-print", small_print),
+    children.extend([
+        paths::lesson_lists(progress),
+        paths::troubleshooting_list(progress),
+        drills_section(progress, *seed, &drill_number),
+        extras(),
+        footer(),
     ]);
-    page("home", parts)
+    page("home", children)
 }
 
-/// Returns what HSM Dojo is.
 fn hero() -> Html {
-    let what = "Practice activating and managing AWS CloudHSM clusters";
-    let lead = "You activate a real cluster only once, and no one can recover the password. Here you can \
-        practice the same commands safely.";
-    let words = vec![
-        text_element("h1", "", what),
+    let title = "Practice activating and managing AWS CloudHSM clusters";
+    let lead = "You activate a real cluster only once, and no one can recover the password. Here \
+        you can practice the same commands safely.";
+    let text = vec![
+        text_element("h1", "", title),
         text_element("p", "lead", lead),
     ];
-    group(
-        "div",
-        "hero",
-        vec![group("div", "hero-words", words), example_terminal()],
-    )
+    let children = vec![group("div", "hero-words", text), example_terminal()];
+    group("div", "hero", children)
 }
 
-/// Element id of the section of the drills.
-const DRILLS: &str = "drills";
-
-/// Returns the ways for those who do not begin with an activation.
-fn other_beginnings() -> Html {
-    let shell = link(
-        "button quiet",
-        &addresses::lesson_hash(SHELL_BASICS),
-        "Never used a shell?",
-    );
-    // A link to the section would be an address of its own here.
-    let go = Callback::from(|_| {
-        browser::show(DRILLS);
-        browser::focus(DRILLS);
-    });
-    group(
-        "p",
-        "row other-beginnings",
-        vec![shell, quiet_button("Go to drills", None, go)],
-    )
-}
-
-/// Number of results of drills that are listed.
-const RESULTS: usize = 5;
-
-/// Returns the section of the drills: one of each level to begin, and the last results. Who enters the same number gets
-/// the same drills.
-fn drills(book: &ProgressBook, seed: u64, number: &UseStateHandle<String>) -> Html {
-    let entered = number.parse().ok();
-    let begin = Level::ALL.map(|level| {
-        let id = entered.map_or(DrillId::random(level, seed), |number| DrillId {
-            level: Some(level),
-            number,
-        });
-        link(
-            "button",
-            &addresses::lesson_hash(&id.to_string()),
-            level.word(),
-        )
-    });
-    let setter = number.setter();
-    let oninput =
-        move |event: InputEvent| setter.set(browser::event_value(&event).trim().to_owned());
-    let said = match entered {
-        Some(_) => {
-            "Choose the level you were assigned. The same number gives a different drill at each level."
-        }
-        None if number.is_empty() => {
-            "Choose a level or topic. To repeat a drill, enter its number first."
-        }
-        None => "That isn't a valid drill number, so you'll get a random drill.",
-    };
-    let without_level = entered.map(|number| {
-        link(
-            "button",
-            &addresses::lesson_hash(
-                &DrillId {
-                    level: None,
-                    number,
-                }
-                .to_string(),
-            ),
-            &format!("Drill {number} (no level)"),
-        )
-    });
-    let results = book.results().filter_map(|(id, attempt)| {
-        let title = Exercise::find(id)
-            .filter(|exercise| drill::is_template(exercise.entry.id))?
-            .title();
-        let said = format!(": {}", attempt_words(attempt));
-        Some(group(
-            "li",
-            "",
-            vec![
-                link("", &addresses::lesson_hash(id), &title),
-                text_node(&said),
-            ],
-        ))
-    });
-    let results: Vec<_> = results.take(RESULTS).collect();
-    let mut parts = vec![
-        text_element("h2", "", "Drills"),
-        text_element(
-            "p",
-            "",
-            "Diagnose and fix a different broken cluster each time. Coverage drills use CloudHSM CLI, and the others \
-            use CMU.",
-        ),
-        html! {
-            <label class="row drill-number">
-                { "Drill number (optional)" }
-                <input type="text" inputmode="numeric" autocomplete="off" size="10" {oninput} />
-            </label>
-        },
-        html! { <p role="status">{ text_node(said) }</p> },
-        group("p", "row", without_level.into_iter().chain(begin).collect()),
-    ];
-    if !results.is_empty() {
-        parts.push(html! { <ul aria-label="Recent results">{ for results }</ul> });
-    }
-    html! { <section id={DRILLS} tabindex="-1" class="beside drills">{ for parts }</section> }
-}
-
-fn attempt_words(attempt: &Attempt) -> String {
-    let shown = if attempt.shown {
-        ", used \"Show me\""
-    } else {
-        ""
-    };
-    let (commands, hints) = (
-        view::counted(attempt.commands, "command"),
-        view::counted(attempt.hints, "hint"),
-    );
-    format!(
-        "{}, {commands}, {hints}{shown}",
-        view::time_words(attempt.millis)
-    )
-}
-
-/// Returns an example of a terminal. It is decoration and hidden from screen readers.
+/// Renders a decorative terminal session that's hidden from screen readers.
 fn example_terminal() -> Html {
     const LINES: [(&str, &str); 8] = [
         ("aws-cloudhsm > ", "cluster activate"),
@@ -223,35 +71,183 @@ fn example_terminal() -> Html {
         ("", "}"),
         ("aws-cloudhsm > ", ""),
     ];
-    let line = |(prompt, text): &(&str, &str)| {
-        let typed = if prompt.is_empty() { "" } else { "typed" };
-        group(
-            "span",
-            "line",
-            vec![
-                part_of("prompt", prompt),
-                part_of(typed, text),
-                text_node("\n"),
-            ],
-        )
+
+    let lines = LINES.iter().map(|(prompt, text)| {
+        let text_class = if prompt.is_empty() { "" } else { "typed" };
+        let children = vec![
+            text_element("span", "prompt", prompt),
+            text_element("span", text_class, text),
+            text_node("\n"),
+        ];
+        group("span", "line", children)
+    });
+    html! { <div class="slice" aria-hidden="true"><pre>{ for lines }</pre></div> }
+}
+
+/// Renders shortcuts to the shell basics lesson and the drills.
+fn other_starting_points() -> Html {
+    let shell_link = link(
+        "button quiet",
+        &addresses::lesson_hash(SHELL_BASICS),
+        "Never used a shell?",
+    );
+    // This can't be an anchor link, because the app uses the URL fragment for routing.
+    let onclick = Callback::from(|_| {
+        browser::show(DRILLS_ID);
+        browser::focus(DRILLS_ID);
+    });
+    let children = vec![shell_link, quiet_button("Go to drills", None, onclick)];
+    group("p", "row other-beginnings", children)
+}
+
+/// Renders a link to a drill at each level, followed by the learner's recent results.
+///
+/// The drills are random unless the learner enters a number. Random drills get short numbers, so
+/// they're easy to share with others who want the same drill.
+fn drills_section(
+    progress: &ProgressBook,
+    seed: u64,
+    number_text: &UseStateHandle<String>,
+) -> Html {
+    let number = number_text.parse().ok();
+    let help = match number {
+        Some(_) => {
+            "Choose the level you were assigned. The same number gives a different drill at each \
+             level."
+        }
+        None if number_text.is_empty() => {
+            "Choose a level or topic. To repeat a drill, enter its number first."
+        }
+        None => "That isn't a valid drill number, so you'll get a random drill.",
     };
-    html! { <div class="slice" aria-hidden="true"><pre>{ for LINES.iter().map(line) }</pre></div> }
+
+    let mut links = Vec::new();
+    if let Some(number) = number {
+        let id = DrillId {
+            level: None,
+            number,
+        };
+        links.push(drill_link(id, &format!("Drill {number} (no level)")));
+    }
+    for level in Level::ALL {
+        let id = match number {
+            Some(number) => DrillId {
+                level: Some(level),
+                number,
+            },
+            None => DrillId::random(level, seed),
+        };
+        links.push(drill_link(id, level.word()));
+    }
+
+    let set_number_text = number_text.setter();
+    let oninput = move |event: InputEvent| {
+        set_number_text.set(browser::event_value(&event).trim().to_owned());
+    };
+    let mut children = vec![
+        text_element("h2", "", "Drills"),
+        text_element(
+            "p",
+            "",
+            "Diagnose and fix a different broken cluster each time. Coverage drills use CloudHSM \
+             CLI, and the others use CMU.",
+        ),
+        html! {
+            <label class="row drill-number">
+                { "Drill number (optional)" }
+                <input type="text" inputmode="numeric" autocomplete="off" size="10" {oninput} />
+            </label>
+        },
+        html! { <p role="status">{ text_node(help) }</p> },
+        group("p", "row", links),
+    ];
+
+    let results: Vec<_> = progress
+        .results()
+        .filter_map(|(id, attempt)| drill_result(id, attempt))
+        .take(MAX_RECENT_RESULTS)
+        .collect();
+    if !results.is_empty() {
+        children.push(html! { <ul aria-label="Recent results">{ for results }</ul> });
+    }
+    html! {
+        <section id={DRILLS_ID} tabindex="-1" class="beside drills">{ for children }</section>
+    }
 }
 
-fn part_of(class: &str, text: &str) -> Html {
-    group("span", class, vec![text_node(text)])
+fn drill_link(id: DrillId, label: &str) -> Html {
+    link("button", &addresses::lesson_hash(&id.to_string()), label)
 }
 
-/// Returns a section about something besides the lessons.
-fn side_section(title: &str, what: &str, address: &str, label: &str) -> Html {
-    let row = group("p", "row", vec![link("button", address, label)]);
-    group(
-        "section",
-        "beside",
-        vec![
-            text_element("h2", "", title),
-            text_element("p", "", what),
-            row,
-        ],
-    )
+/// Renders an item for the list of recent results, or returns `None` if `id` isn't a drill.
+fn drill_result(id: &str, attempt: &Attempt) -> Option<Html> {
+    let exercise = Exercise::find(id).filter(|exercise| drill::is_template(exercise.entry.id))?;
+    let children = vec![
+        link("", &addresses::lesson_hash(id), &exercise.title()),
+        text_node(&format!(": {}", describe_attempt(attempt))),
+    ];
+    Some(group("li", "", children))
+}
+
+fn describe_attempt(attempt: &Attempt) -> String {
+    let time = view::time_words(attempt.millis);
+    let commands = view::counted(attempt.commands, "command");
+    let hints = view::counted(attempt.hints, "hint");
+    let show_me = if attempt.shown {
+        ", used \"Show me\""
+    } else {
+        ""
+    };
+    format!("{time}, {commands}, {hints}{show_me}")
+}
+
+/// Renders the cards for the shell basics lesson, the sandbox, and the password worksheet.
+fn extras() -> Html {
+    let cards = vec![
+        extra_card(
+            "New to the command line?",
+            "Learn to find, view, and copy files.",
+            &addresses::lesson_hash(SHELL_BASICS),
+            "Learn the shell basics",
+        ),
+        extra_card(
+            "Sandbox",
+            "Experiment freely with a practice cluster.",
+            addresses::SANDBOX,
+            "Open the sandbox",
+        ),
+        extra_card(
+            "Record a password",
+            "Write a password down before you set it.",
+            addresses::WORKSHEET,
+            "Password worksheet",
+        ),
+    ];
+    group("div", "besides", cards)
+}
+
+fn extra_card(title: &str, description: &str, href: &str, link_label: &str) -> Html {
+    let children = vec![
+        text_element("h2", "", title),
+        text_element("p", "", description),
+        group("p", "row", vec![link("button", href, link_label)]),
+    ];
+    group("section", "beside", children)
+}
+
+fn footer() -> Html {
+    let links = vec![
+        link("", addresses::TASKS, "Open a task"),
+        link("", addresses::INSTRUCTORS, "For instructors"),
+    ];
+    let children = vec![
+        group("p", "row others", links),
+        text_element(
+            "p",
+            "",
+            "Everything runs in your browser. Use made-up passwords here, never real ones.",
+        ),
+        text_element("p", "", "HSM Dojo isn't affiliated with any vendor."),
+    ];
+    group("footer", "small-print", children)
 }

@@ -1,13 +1,18 @@
-//! The pages: one for each kind of address.
+//! The pages that learners see, one for each kind of [`Route`].
+//!
+//! [`Home`], [`Workspace`] (the lab page), and [`not_found()`] are part of the first download. The
+//! task, exam, result, and worksheet pages load later, and [`later`] and [`around_lab`] are their
+//! entry points. The app calls those two functions only through [`deferred`](super::deferred),
+//! because a direct call would pull their pages into the first download.
 
 mod exam;
 mod home;
-mod keys;
 mod not_found;
 mod panes;
 mod paths;
 mod result;
-mod sheet;
+mod result_details;
+mod shortcuts;
 mod splitters;
 mod tasks;
 mod worksheet;
@@ -17,7 +22,7 @@ use std::rc::Rc;
 
 pub use home::Home;
 pub use not_found::not_found;
-pub use sheet::sheet;
+pub use result_details::sheet;
 pub use workspace::Workspace;
 use yew::prelude::*;
 
@@ -27,41 +32,49 @@ use super::{
 };
 use crate::course::Lesson;
 
-/// Returns a page that is no lab, and comes after the first screen. `lesson` is the one that its address names.
+/// Renders the worksheet, result, or tasks page for `route`. Other routes render nothing.
+///
+/// `lesson` is the built-in lesson that the route refers to, if any.
 pub fn later(route: &Route, lesson: Option<Rc<Lesson>>) -> Html {
     match route {
         Route::Worksheet(cluster) => worksheet::worksheet(cluster),
-        Route::Result(address) => with_lesson(
-            *address,
-            lesson,
-            |lesson| html! { <result::YourResult key={&*lesson.id} lesson={Rc::clone(&lesson)} /> },
-        ),
-        Route::Tasks(None) => html! { <tasks::Tasks /> },
-        Route::Tasks(Some(link)) => html! { <tasks::Link key={&**link} link={link.clone()} /> },
+        Route::Result(address) => page_with_lesson(*address, lesson, |lesson| {
+            html! { <result::ResultPage key={&*lesson.id} lesson={Rc::clone(&lesson)} /> }
+        }),
+        Route::Tasks(None) => html! { <tasks::TasksPage /> },
+        Route::Tasks(Some(link)) => {
+            html! { <tasks::TaskLinkPage key={&**link} link={link.clone()} /> }
+        }
         _ => Html::default(),
     }
 }
 
-/// Returns the page of a lab with what an examination has around it, or what is shown in place of a missing task.
+/// Wraps a lab's `workspace` in the exam page if `address` has a time limit.
+///
+/// If the address refers to a task that this browser doesn't have, an error page is shown instead.
 pub fn around_lab(address: LabAddress, lesson: Option<Rc<Lesson>>, workspace: Html) -> Html {
-    match (address, address.exam()) {
-        (LabAddress::Sandbox { .. }, _) => workspace,
-        (_, None) => with_lesson(address, lesson, |_| workspace),
-        (_, Some(minutes)) => with_lesson(
-            address,
-            lesson,
-            |lesson| html! { <exam::Exam key={address.name()} {address} {minutes} {lesson} {workspace} /> },
-        ),
+    if matches!(address, LabAddress::Sandbox { .. }) {
+        return workspace;
     }
+    page_with_lesson(address, lesson, |lesson| match address.exam() {
+        Some(minutes) => html! {
+            <exam::ExamPage key={address.name()} {address} {minutes} {lesson} {workspace} />
+        },
+        None => workspace,
+    })
 }
 
-fn with_lesson(
+/// Renders a page that needs a lesson, falling back to the custom lesson saved for `address`.
+///
+/// The page is replaced if there's no such lesson, or if the lesson has an exam in progress.
+fn page_with_lesson(
     address: LabAddress,
     lesson: Option<Rc<Lesson>>,
-    page: impl FnOnce(Rc<Lesson>) -> Html,
+    render: impl FnOnce(Rc<Lesson>) -> Html,
 ) -> Html {
     let lesson = lesson.or_else(|| Some(Rc::clone(storage::own(address)?.lesson())));
-    lesson.map_or_else(tasks::missing, |lesson| {
-        exam::unless_examined(address, page(lesson))
-    })
+    match lesson {
+        Some(lesson) => exam::redirect_during_exam(address, render(lesson)),
+        None => tasks::task_not_found(),
+    }
 }

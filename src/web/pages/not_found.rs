@@ -1,4 +1,4 @@
-//! The page for an unknown address.
+//! The page for an unrecognized URL.
 
 use yew::prelude::*;
 
@@ -7,21 +7,21 @@ use crate::web::{
     elements::{group, link, page, text_element, text_node},
 };
 
-/// Returns the page, with the unknown address and a link to the first page.
+/// Renders a "Page not found" message that quotes `address` and links to the home page.
 pub fn not_found(address: &str) -> Html {
-    let why = vec![
+    let explanation = vec![
         text_node("HSM Dojo doesn't have a page at "),
         text_element("code", "", address),
         text_node(
-            ". The link may have a typo, or it may be for a different version of HSM Dojo. Your saved work isn't \
-             affected.",
+            ". The link may have a typo, or it may be for a different version of HSM Dojo. Your \
+             saved work isn't affected.",
         ),
     ];
-    let ways = vec![link("button primary", addresses::HOME, "All lessons")];
-    let parts = vec![
+    let home_link = link("button primary", addresses::HOME, "All lessons");
+    let children = vec![
         text_element("h1", "", "Page not found"),
-        group("p", "", why),
-        group("p", "row", ways),
+        group("p", "", explanation),
+        group("p", "row", vec![home_link]),
     ];
-    page("", parts)
+    page("", children)
 }

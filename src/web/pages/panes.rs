@@ -1,28 +1,25 @@
-//! The panes of a lab. Where there is room for one only, buttons choose which is shown.
+//! Tracks which of the lab page's three panes is selected. A narrow layout shows only that pane.
 
 use yew::prelude::*;
 
 use crate::web::{
-    addresses::LabAddress, browser, dock::EDITOR, effects::when_drawn, elements::toggle,
+    addresses::LabAddress, browser, dock::EDITOR_ID, effects::when_drawn, elements::toggle,
     state::LabHandle,
 };
 
-/// A pane.
 #[derive(Clone, Copy, PartialEq, Eq)]
 pub enum Pane {
-    /// The lesson, or the worlds of the sandbox.
+    /// The lesson pane, or the sandbox pane if the lab has no lesson.
     Lesson,
-    /// The terminals.
     Terminal,
-    /// The cluster.
     Cluster,
 }
 
 impl Pane {
-    /// The panes in their order.
+    /// Every pane, from left to right.
     pub const ALL: [Self; 3] = [Self::Lesson, Self::Terminal, Self::Cluster];
 
-    /// Returns the class of the page that shows this pane.
+    /// Returns the CSS class that the lab page has while this pane is selected.
     pub const fn class(self) -> &'static str {
         match self {
             Self::Lesson => "show-lesson",
@@ -31,7 +28,7 @@ impl Pane {
         }
     }
 
-    /// Returns the id of its element.
+    /// Returns the ID of the pane's element.
     pub const fn id(self) -> &'static str {
         match self {
             Self::Lesson => "pane-lesson",
@@ -50,11 +47,13 @@ impl Pane {
     }
 }
 
-/// Returns the pane that is shown. Choosing the terminal moves the focus there. What the page itself puts into the
-/// terminal shows the terminal, too; a demonstration leaves the focus where it is, because on a touch screen the focus
-/// would open a keyboard.
+/// Returns the selected pane, and keeps keyboard focus in step with it.
+///
+/// Selecting the terminal focuses its input. The terminal is also selected automatically when the
+/// app inserts a command. A demonstration doesn't move focus, because that would open the keyboard
+/// on a touch screen.
 #[hook]
-pub fn use_pane(address: LabAddress, handle: &LabHandle) -> UseStateHandle<Pane> {
+pub fn use_selected_pane(address: LabAddress, handle: &LabHandle) -> UseStateHandle<Pane> {
     let pane = use_state_eq(|| {
         if matches!(address, LabAddress::Sandbox { .. }) {
             Pane::Terminal
@@ -62,62 +61,62 @@ pub fn use_pane(address: LabAddress, handle: &LabHandle) -> UseStateHandle<Pane>
             Pane::Lesson
         }
     });
-    let first = use_mut_ref(|| true);
-    let (terminal, demonstrates) = (
-        handle.terminal_id(),
-        handle.model().demonstration().is_some(),
-    );
+    let is_first_render = use_mut_ref(|| true);
+    let terminal = handle.terminal_id();
+    let is_demonstrating = handle.model().demonstration().is_some();
     use_effect_with(*pane, move |pane| {
-        if !first.replace(false) && *pane == Pane::Terminal && !demonstrates {
+        let was_first_render = is_first_render.replace(false);
+        if !was_first_render && *pane == Pane::Terminal && !is_demonstrating {
             browser::focus_terminal(terminal);
         }
     });
-    let setter = pane.setter();
+
+    let set_pane = pane.setter();
     use_effect_with(handle.model().terminal_requests(), move |requests| {
         if *requests > 0 {
-            setter.set(Pane::Terminal);
+            set_pane.set(Pane::Terminal);
         }
     });
+
+    // A paused demonstration is waiting for the learner to type something.
     use_effect_with(handle.model().is_paused(), move |is_paused| {
         if *is_paused {
             when_drawn(move || browser::focus_terminal(terminal));
         }
     });
-    use_editor(handle, pane.setter());
+
+    use_editor_focus(handle, pane.setter());
     pane
 }
 
-/// Moves the focus into the field in which a program such as `vi` edits a file, and back into the terminal when the
-/// program has ended.
+/// Focuses the editor when a program such as `vi` opens a file, and focuses the terminal again when
+/// the program exits.
 #[hook]
-fn use_editor(handle: &LabHandle, pane: UseStateSetter<Pane>) {
+fn use_editor_focus(handle: &LabHandle, pane: UseStateSetter<Pane>) {
     let terminal = handle.terminal_id();
     let path = handle
         .model()
         .lab()
         .editing(terminal)
         .map(|editing| editing.path);
-    let edits = use_mut_ref(|| false);
+    let was_editing = use_mut_ref(|| false);
     use_effect_with(path, move |path| {
         if path.is_some() {
             pane.set(Pane::Cluster);
-            when_drawn(|| browser::focus(EDITOR));
-        } else if *edits.borrow() {
+            when_drawn(|| browser::focus(EDITOR_ID));
+        } else if *was_editing.borrow() {
             pane.set(Pane::Terminal);
             when_drawn(move || browser::focus_terminal(terminal));
         }
-        edits.replace(path.is_some());
+        was_editing.replace(path.is_some());
     });
 }
 
-/// Returns the buttons that choose a pane.
-pub fn pane_buttons(address: LabAddress, current: Pane, show: &Callback<Pane>) -> Html {
-    let button = |pane: Pane| {
-        toggle(
-            pane.label(address),
-            pane == current,
-            show.reform(move |_| pane),
-        )
-    };
-    html! { <nav class="tabs" aria-label="Panels">{ for Pane::ALL.map(button) }</nav> }
+/// Renders the buttons that switch between panes in a narrow layout.
+pub fn pane_buttons(address: LabAddress, selected: Pane, show_pane: &Callback<Pane>) -> Html {
+    let buttons = Pane::ALL.map(|pane| {
+        let onclick = show_pane.reform(move |_| pane);
+        toggle(pane.label(address), pane == selected, onclick)
+    });
+    html! { <nav class="tabs" aria-label="Panels">{ for buttons }</nav> }
 }

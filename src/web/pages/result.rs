@@ -1,4 +1,4 @@
-//! The learner's result in one exercise: to read, to print, and to save as a file.
+//! The result page, where a learner can review, print, or download their result for an exercise.
 
 use std::rc::Rc;
 
@@ -17,104 +17,123 @@ use crate::{
     },
 };
 
-const READABLE: &str = "The result file includes all your attempts at this exercise in this browser, and everything \
-    you typed. Passwords that you entered in a CloudHSM tool are stored as hashes, but anyone with the file can read \
-    everything else.";
+const PRIVACY_NOTICE: &str = "The result file includes all your attempts at this exercise in this \
+    browser, and everything you typed. Passwords that you entered in a CloudHSM tool are stored as \
+    hashes, but anyone with the file can read everything else.";
 
-/// The properties of the page.
 #[derive(Clone, PartialEq, Properties)]
-pub struct ResultProps {
-    /// The lesson, the drill or the task.
+pub struct ResultPageProps {
+    /// The lesson, drill, or task to show the result for.
     pub lesson: Rc<Lesson>,
 }
 
-/// The page.
 #[function_component]
-pub fn YourResult(ResultProps { lesson }: &ResultProps) -> Html {
-    let (name, said) = (use_state_eq(String::new), use_state_eq(String::new));
-    let (result, unread) = current(lesson, &name);
-    let back = link(
-        "button quiet",
-        &addresses::lesson_hash(&lesson.id),
-        "Practice this exercise",
-    );
-    let Some(counting) = result.counting().map(|index| &result.attempts[index]) else {
-        let why = format!(
-            "You haven't attempted \"{}\" in this browser yet.",
-            lesson.title
-        );
-        return page(
-            "",
-            vec![
-                text_element("h1", "", "No result yet"),
-                text_element("p", "", &why),
-                group("p", "row", vec![back]),
-            ],
-        );
+pub fn ResultPage(ResultPageProps { lesson }: &ResultPageProps) -> Html {
+    let name = use_state_eq(String::new);
+    let message = use_state_eq(String::new);
+    let (result, unreadable_count) = load_result(lesson, &name);
+    let Some(index) = result.counting() else {
+        return no_result_page(lesson);
     };
-    let with_name = |act: fn(&ResultFile) -> String| {
-        let (lesson, name, said) = (Rc::clone(lesson), name.clone(), said.setter());
-        Callback::from(move |_| match name.trim().chars().count() {
-            1..=NAME_MAX => said.set(act(&current(&lesson, &name).0)),
-            0 => said.set("Enter your name first.".to_owned()),
-            _ => said.set(format!(
-                "Your name can't be longer than {NAME_MAX} characters."
-            )),
+
+    let graded = &result.attempts[index];
+    let is_exam = graded.start.exam.is_some();
+    let eyebrow = if is_exam {
+        "Exam result"
+    } else {
+        "Your result"
+    };
+    let mut children = vec![
+        text_element("p", "eyebrow", eyebrow),
+        text_element("h1", "", &lesson.title),
+        text_element("p", "verdict", &graded.claim.words()),
+        text_element("p", "lead", &graded.claim.counts()),
+        export_form(lesson, &name, &message),
+    ];
+    if unreadable_count > 0 {
+        let warning = format!(
+            "Couldn't read {}. The data may have been saved by a newer version of HSM Dojo. \
+             Nothing was deleted from this browser.",
+            view::counted(unreadable_count, "attempt")
+        );
+        children.push(text_element("p", "note warning", &warning));
+    }
+    children.push(sheet(&result));
+    children.push(text_element("p", "small-print", LIMITS));
+    page("exam", children)
+}
+
+fn no_result_page(lesson: &Lesson) -> Html {
+    let explanation = format!(
+        "You haven't attempted \"{}\" in this browser yet.",
+        lesson.title
+    );
+    let children = vec![
+        text_element("h1", "", "No result yet"),
+        text_element("p", "", &explanation),
+        group("p", "row", vec![practice_link(lesson)]),
+    ];
+    page("", children)
+}
+
+fn practice_link(lesson: &Lesson) -> Html {
+    let href = addresses::lesson_hash(&lesson.id);
+    link("button quiet", &href, "Practice this exercise")
+}
+
+/// Renders the name field and the Download and Print buttons, both of which require a valid name.
+fn export_form(
+    lesson: &Rc<Lesson>,
+    name: &UseStateHandle<String>,
+    message: &UseStateHandle<String>,
+) -> Html {
+    let on_export = |export: fn(&ResultFile) -> String| {
+        let lesson = Rc::clone(lesson);
+        let name = name.clone();
+        let message = message.setter();
+        Callback::from(move |_| {
+            let outcome = match name.trim().chars().count() {
+                0 => "Enter your name first.".to_owned(),
+                1..=NAME_MAX => {
+                    let (result, _) = load_result(&lesson, &name);
+                    export(&result)
+                }
+                _ => format!("Your name can't be longer than {NAME_MAX} characters."),
+            };
+            message.set(outcome);
         })
     };
-    let setter = name.setter();
     let buttons = vec![
-        primary_button("Download result", with_name(save)),
-        button("Print", with_name(print)),
-        back,
+        primary_button("Download result", on_export(download)),
+        button("Print", on_export(print)),
+        practice_link(lesson),
     ];
-    let form = [
-        field(
-            "Your name",
-            "",
-            Callback::from(move |text| setter.set(text)),
-        ),
+
+    let set_name = name.setter();
+    let on_name_change = Callback::from(move |text| set_name.set(text));
+    let controls = [
+        field("Your name", "", on_name_change),
         group("p", "row", buttons),
-        status(&said),
+        status(message),
     ];
-    let mut parts = vec![
-        text_element(
-            "p",
-            "eyebrow",
-            if counting.start.exam.is_some() {
-                "Exam result"
-            } else {
-                "Your result"
-            },
-        ),
-        text_element("h1", "", &lesson.title),
-        text_element("p", "verdict", &counting.claim.words()),
-        text_element("p", "lead", &counting.claim.counts()),
-        html! { <div class="form unprinted">{ for form }{ text_element("p", "help", READABLE) }</div> },
-    ];
-    if unread > 0 {
-        let words = format!(
-            "Couldn't read {}. The data may have been saved by a newer version of HSM Dojo. Nothing was deleted from \
-             this browser.",
-            view::counted(unread, "attempt")
-        );
-        parts.push(text_element("p", "note warning", &words));
+    html! {
+        <div class="form unprinted">
+            { for controls }
+            { text_element("p", "help", PRIVACY_NOTICE) }
+        </div>
     }
-    parts.extend([sheet(&result), text_element("p", "small-print", LIMITS)]);
-    page("exam", parts)
 }
 
-/// Returns the result as it is now, and the number of attempts that cannot be read.
-fn current(lesson: &Lesson, name: &str) -> (ResultFile, usize) {
-    let own = LabAddress::lesson(&lesson.id).and_then(storage::own);
-    let (attempts, unread) = storage::attempts(&lesson.id);
-    (
-        ResultFile::new(name, &browser::now(), lesson, own, attempts),
-        unread,
-    )
+/// Builds the result from the saved attempts. Also returns how many attempts couldn't be read.
+fn load_result(lesson: &Lesson, name: &str) -> (ResultFile, usize) {
+    let custom_lesson = LabAddress::lesson(&lesson.id).and_then(storage::own);
+    let (attempts, unreadable_count) = storage::attempts(&lesson.id);
+    let result = ResultFile::new(name, &browser::now(), lesson, custom_lesson, attempts);
+    (result, unreadable_count)
 }
 
-fn save(result: &ResultFile) -> String {
+/// Downloads the result file and returns a status message.
+fn download(result: &ResultFile) -> String {
     browser::download(&result.file_name(), &result.write());
     format!(
         "Downloaded {}. Send this file to your instructor without editing it.",
@@ -122,6 +141,7 @@ fn save(result: &ResultFile) -> String {
     )
 }
 
+/// Opens the browser's print dialog and returns an empty status message.
 fn print(_: &ResultFile) -> String {
     browser::print();
     String::new()

@@ -1,9 +1,11 @@
-//! The bars between the panes: dragging one, or the arrow keys on it, changes the width of the pane beside it. Enter
-//! restores the width of the layout.
+//! The splitters that resize the panes on either side of the terminal.
+//!
+//! The learner can drag a splitter, move it with the arrow keys, or press Enter to restore the
+//! default width. Widths are percentages of the page's width.
 
 use wasm_bindgen::JsCast;
 use web_sys::{Element, KeyboardEvent, PointerEvent};
-use yew::{html, prelude::*};
+use yew::prelude::*;
 
 use super::panes::Pane;
 use crate::{
@@ -11,103 +13,131 @@ use crate::{
     web::{browser, state::LabHandle},
 };
 
-/// The panes that have a width, in the order of [`WIDTHS`].
-const PANES: [Pane; WIDTHS.len()] = [Pane::Lesson, Pane::Cluster];
+const MIN_PERCENT: u8 = 10;
+const MAX_PERCENT: u8 = 60;
 
-/// Narrowest and widest pane, in percent of the page.
-const RANGE: (u8, u8) = (10, 60);
+/// The setting value that lets the style sheet choose a pane's width.
+const DEFAULT_WIDTH: u8 = 0;
 
-/// Width of a bar in CSS pixels. Its middle is on the edge of the pane.
-const BAR: f64 = 9.0;
+/// How far one press of an arrow key moves a splitter.
+const STEP_PERCENT: u8 = 2;
 
-/// Percent by which an arrow key moves a bar.
-const STEP: u8 = 2;
+/// A splitter's width in CSS pixels. The splitter is centered on the edge of its pane.
+const SPLITTER_WIDTH: f64 = 9.0;
 
-/// Returns the bar of the lesson pane (0) or of the cluster pane (1).
-pub fn splitter(handle: &LabHandle, index: usize) -> Html {
-    // Where the cluster pane is the only one beside the terminal, it may be at the left.
-    let pane = if handle.settings().is("view", "cluster") {
-        1
-    } else {
-        index
-    };
-    let name = ["Lesson panel width", "Cluster panel width"][pane];
-    let now = width(index).unwrap_or(handle.settings().widths()[index]);
-    let choose = {
-        let handle = handle.clone();
-        move |percent: u8| handle.choose(WIDTHS[index], &percent.to_string())
-    };
-    let drop = choose.clone();
-    let pointer = Callback::from(move |event: PointerEvent| {
-        if let Some(percent) = dragged_to(&event, index) {
-            browser::set_root_style(WIDTHS[index], &percentage(percent));
-            if event.type_() == "pointerup" {
-                drop(percent);
-            }
-        }
-    });
-    let key = Callback::from(move |event: KeyboardEvent| {
-        if let Some(percent) = after_key(&event.key(), index) {
-            event.prevent_default();
-            choose(percent);
-        }
-    });
-    html! {
-        <div class="splitter" role="separator" tabindex="0" id={WIDTHS[index]} aria-label={name}
-            aria-orientation="vertical" aria-controls={PANES[pane].id()} aria-valuemin="10" aria-valuemax="60"
-            aria-valuenow={now.to_string()} onpointerdown={&pointer} onpointermove={&pointer} onpointerup={&pointer}
-            onkeydown={key} />
+/// The side of the terminal that a splitter is on. The variants are in the order of [`WIDTHS`].
+#[derive(Clone, Copy, PartialEq, Eq)]
+pub enum Side {
+    Left,
+    Right,
+}
+
+impl Side {
+    /// Returns the name that serves as the splitter's element ID, its setting, and its CSS custom
+    /// property.
+    fn id(self) -> &'static str {
+        WIDTHS[self as usize]
     }
 }
 
-/// Returns how wide the pane beside a bar is drawn, in percent of the page; `None` before the first drawing. The layout
-/// may give it less than was chosen, or more.
-fn width(index: usize) -> Option<u8> {
-    let bar = browser::element(WIDTHS[index])?;
-    share(
-        &bar,
-        bar.get_bounding_client_rect().left() + BAR / 2.0,
-        index,
-    )
-}
-
-/// Returns the width that a pane has with its bar at this position, in percent of the page.
-fn share(bar: &Element, x: f64, index: usize) -> Option<u8> {
-    let whole = bar.parent_element()?.get_bounding_client_rect();
-    let from_left = (x - whole.left()) / whole.width();
-    let share = if index == 0 {
-        from_left
+pub fn splitter(handle: &LabHandle, side: Side) -> Html {
+    // If the cluster panel is the only side pane, it can be on the left.
+    let (pane, label) = if side == Side::Right || handle.settings().is("view", "cluster") {
+        (Pane::Cluster, "Cluster panel width")
     } else {
-        1.0 - from_left
+        (Pane::Lesson, "Lesson panel width")
     };
-    // The cast saturates: NaN becomes 0.
-    Some(((share * 100.0 + 0.5) as u8).clamp(RANGE.0, RANGE.1))
+    let width = rendered_width(side).unwrap_or(handle.settings().widths()[side as usize]);
+
+    let on_pointer = {
+        let handle = handle.clone();
+        Callback::from(move |event: PointerEvent| {
+            if let Some(percent) = track_drag(&event, side) {
+                browser::set_root_style(side.id(), &percentage(percent));
+                if event.type_() == "pointerup" {
+                    handle.choose(side.id(), &percent.to_string());
+                }
+            }
+        })
+    };
+    let onkeydown = {
+        let handle = handle.clone();
+        Callback::from(move |event: KeyboardEvent| {
+            if let Some(percent) = width_after_key(&event.key(), side) {
+                event.prevent_default();
+                handle.choose(side.id(), &percent.to_string());
+            }
+        })
+    };
+    html! {
+        <div
+            class="splitter"
+            role="separator"
+            tabindex="0"
+            id={side.id()}
+            aria-label={label}
+            aria-orientation="vertical"
+            aria-controls={pane.id()}
+            aria-valuemin="10"
+            aria-valuemax="60"
+            aria-valuenow={width.to_string()}
+            onpointerdown={&on_pointer}
+            onpointermove={&on_pointer}
+            onpointerup={&on_pointer}
+            {onkeydown}
+        />
+    }
 }
 
-/// Returns the width that a key leads to.
-fn after_key(key: &str, index: usize) -> Option<u8> {
-    let grows = ["ArrowRight", "ArrowLeft"][index];
-    let percent = match key {
-        "Enter" => return Some(0),
-        "Home" => RANGE.0,
-        "End" => RANGE.1,
-        key if key == grows => width(index)? + STEP,
-        "ArrowLeft" | "ArrowRight" => width(index)? - STEP,
+/// Measures a pane's actual width, which the layout can make larger or smaller than the setting.
+///
+/// Returns `None` before the first render.
+fn rendered_width(side: Side) -> Option<u8> {
+    let splitter = browser::element(side.id())?;
+    let center = splitter.get_bounding_client_rect().left() + SPLITTER_WIDTH / 2.0;
+    width_at(&splitter, center, side)
+}
+
+/// Returns the width that a pane would have with its splitter at the viewport coordinate `x`.
+fn width_at(splitter: &Element, x: f64, side: Side) -> Option<u8> {
+    let page = splitter.parent_element()?.get_bounding_client_rect();
+    let from_left = (x - page.left()) / page.width();
+    let fraction = match side {
+        Side::Left => from_left,
+        Side::Right => 1.0 - from_left,
+    };
+    // The cast saturates, and it converts NaN to 0.
+    let percent = (fraction * 100.0 + 0.5) as u8;
+    Some(percent.clamp(MIN_PERCENT, MAX_PERCENT))
+}
+
+/// Returns a pane's new width after `key` is pressed, or `None` if the splitter ignores that key.
+fn width_after_key(key: &str, side: Side) -> Option<u8> {
+    let percent = match (key, side) {
+        ("Enter", _) => return Some(DEFAULT_WIDTH),
+        ("Home", _) => MIN_PERCENT,
+        ("End", _) => MAX_PERCENT,
+        ("ArrowRight", Side::Left) | ("ArrowLeft", Side::Right) => {
+            rendered_width(side)? + STEP_PERCENT
+        }
+        ("ArrowLeft", Side::Left) | ("ArrowRight", Side::Right) => {
+            rendered_width(side)? - STEP_PERCENT
+        }
         _ => return None,
     };
-    Some(percent.clamp(RANGE.0, RANGE.1))
+    Some(percent.clamp(MIN_PERCENT, MAX_PERCENT))
 }
 
-/// Returns the width that a pane has with its bar at the pointer; `None` where the bar is not being dragged.
-fn dragged_to(event: &PointerEvent, index: usize) -> Option<u8> {
-    let bar = event.target()?.dyn_into::<Element>().ok()?;
+/// Starts a drag on `pointerdown`. For later events in the drag, returns the pane's new width.
+fn track_drag(event: &PointerEvent, side: Side) -> Option<u8> {
+    let splitter = event.target()?.dyn_into::<Element>().ok()?;
     if event.type_() == "pointerdown" {
-        // A pointer that is gone already drags nothing.
-        _ = bar.set_pointer_capture(event.pointer_id());
+        // This fails if the pointer is no longer active, in which case there's nothing to drag.
+        _ = splitter.set_pointer_capture(event.pointer_id());
         return None;
     }
-    if !bar.has_pointer_capture(event.pointer_id()) {
+    if !splitter.has_pointer_capture(event.pointer_id()) {
         return None;
     }
-    share(&bar, event.client_x().into(), index)
+    width_at(&splitter, event.client_x().into(), side)
 }

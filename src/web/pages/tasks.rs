@@ -1,4 +1,4 @@
-//! The tasks and lessons that a learner was given: their list, and opening one from a file or a link.
+//! The pages for listing tasks and custom lessons, and for opening one from a file or a link.
 
 use std::rc::Rc;
 
@@ -9,60 +9,66 @@ use crate::{
     authoring::Handout,
     lab::Own,
     web::{
-        addresses::{self, LabAddress},
-        browser,
+        addresses, browser,
         deferred::{self, Part},
         elements::{file_button, group, link, list, page, quiet_button, status, text_element},
         loading, storage,
     },
 };
 
-/// The list, with the button that opens a file.
+/// The list of tasks that are saved in this browser, with a button that opens one from a file.
 #[function_component]
-pub fn Tasks() -> Html {
-    let said = use_state(String::new);
-    let setter = said.setter();
-    let open = Callback::from(move |files: Vec<web_sys::File>| {
-        let (Some(file), said) = (files.into_iter().next(), setter.clone()) else {
+pub fn TasksPage() -> Html {
+    let message = use_state(String::new);
+    let set_message = message.setter();
+    let on_open = Callback::from(move |files: Vec<web_sys::File>| {
+        let Some(file) = files.into_iter().next() else {
             return;
         };
+        let set_message = set_message.clone();
         spawn_local(async move {
-            match read(&file).await {
+            match read_task_file(&file).await {
                 Ok(handout) => browser::go(&storage::keep_handout(&handout).hash()),
-                Err(why) => said
-                    .set(visible(&format!("Couldn't open {}: {why}.", file.name())).into_owned()),
+                Err(error) => {
+                    let text = format!("Couldn't open {}: {error}.", file.name());
+                    set_message.set(visible(&text).into_owned());
+                }
             }
         });
     });
-    let mut parts = vec![
+
+    let open_button = file_button("Open a task", ".json,.toml", false, on_open);
+    let mut children = vec![
         text_element("h1", "", "Your tasks"),
         text_element(
             "p",
             "lead",
-            "Open a task or custom lesson from your instructor. Each task or lesson runs in a separate lab \
-             environment, so it doesn't affect your other work.",
+            "Open a task or custom lesson from your instructor. Each task or lesson runs in a \
+             separate lab environment, so it doesn't affect your other work.",
         ),
-        group(
-            "p",
-            "row",
-            vec![file_button("Open a task", ".json,.toml", false, open)],
-        ),
-        status(&said),
+        group("p", "row", vec![open_button]),
+        status(&message),
     ];
-    let rows: Vec<_> = storage::all_own()
+    let items: Vec<_> = storage::all_own()
         .iter()
-        .map(|own| row(own, &said.setter()))
+        .map(|task| task_item(task, message.setter()))
         .collect();
-    parts.extend((!rows.is_empty()).then(|| list("ul", "cards", "Tasks in this browser", rows)));
-    page("", parts)
+    if !items.is_empty() {
+        children.push(list("ul", "cards", "Tasks in this browser", items));
+    }
+    page("", children)
 }
 
-async fn read(file: &web_sys::File) -> Result<Handout, String> {
-    let (name, text) = (file.name(), browser::read_handed(file).await?);
+/// Reads a shared JSON file or a lesson's TOML source.
+async fn read_task_file(file: &web_sys::File) -> Result<Handout, String> {
+    let name = file.name();
+    let text = browser::read_handed(file).await?;
     if !name.to_ascii_lowercase().ends_with(".toml") {
         return Handout::read(&text);
     }
-    browser::called_back(|then| loading::fetch(Part::Teaching, Box::new(|| then(None)))).await;
+
+    // The TOML loader is in the Teaching chunk, which loads only on demand.
+    browser::called_back(|done| loading::fetch(Part::Teaching, Box::new(|| done(None)))).await;
     let pages = deferred::instructor_pages()
         .ok_or("HSM Dojo couldn't download the code it needs to open lessons. Try again")?;
     Ok(Handout {
@@ -71,96 +77,92 @@ async fn read(file: &web_sys::File) -> Result<Handout, String> {
     })
 }
 
-fn row(own: &Rc<Own>, said: &UseStateSetter<String>) -> Html {
-    let (address, title, said) = (
-        storage::address_of(own),
-        visible(&own.lesson().title).into_owned(),
-        said.clone(),
-    );
-    let name = format!("Remove {title}");
-    let open = link(
-        "",
-        &address.with_exam(storage::exam_of(address)).hash(),
-        &title,
-    );
-    let remove = Callback::from(move |_| {
-        if gloo::dialogs::confirm(&format!(
-            "Remove \"{title}\" and its lab? The results of your attempts will be kept, and you can reopen the task \
-             from its file or link."
-        )) {
+fn task_item(task: &Rc<Own>, set_message: UseStateSetter<String>) -> Html {
+    let address = storage::address_of(task);
+    let title = visible(&task.lesson().title).into_owned();
+    let href = address.with_exam(storage::exam_of(address)).hash();
+    let task_link = link("", &href, &title);
+
+    let remove_label = format!("Remove {title}");
+    let on_remove = Callback::from(move |_| {
+        let question = format!(
+            "Remove \"{title}\" and its lab? The results of your attempts will be kept, and you \
+             can reopen the task from its file or link."
+        );
+        if gloo::dialogs::confirm(&question) {
             storage::remove_own(address);
-            said.set(format!("Removed \"{title}\"."));
+            set_message.set(format!("Removed \"{title}\"."));
         }
     });
-    let ways = vec![
-        text_element("span", "help", own.id()),
-        link(
-            "button quiet",
-            &addresses::result_hash(own.id()),
-            "View result",
-        ),
-        quiet_button("Remove", Some(name), remove),
+    let result_href = addresses::result_hash(task.id());
+    let footer = vec![
+        text_element("span", "help", task.id()),
+        link("button quiet", &result_href, "View result"),
+        quiet_button("Remove", Some(remove_label), on_remove),
     ];
-    group("li", "", vec![open, group("p", "row", ways)])
+    group("li", "", vec![task_link, group("p", "row", footer)])
 }
 
-/// The properties of the page of a link.
 #[derive(Clone, PartialEq, Properties)]
-pub struct LinkProps {
-    /// The end of the link, with its query.
+pub struct TaskLinkPageProps {
+    /// The part of the URL after `#/task/`: the encoded task and an optional query string.
     pub link: String,
 }
 
-/// Opens the task in a link, or says why it cannot.
+/// Saves the task that's encoded in a link and redirects to its lab, or shows why the link is
+/// invalid.
 #[function_component]
-pub fn Link(LinkProps { link }: &LinkProps) -> Html {
-    let read = use_memo(link.clone(), |link| {
-        let (packed, query) = link.split_once('?').unwrap_or((link, ""));
-        let handout = Handout::read_link(packed)?;
-        let address = storage::address_of(&handout.own)
-            .with_exam(handout.exam)
-            .with_query(query);
-        let exam = address
-            .map(LabAddress::exam)
-            .ok_or("the exam time limit must be from 1 to 600 minutes")?;
-        Ok::<_, String>(Handout {
-            exam: handout.exam.or(exam),
-            ..handout
-        })
+pub fn TaskLinkPage(TaskLinkPageProps { link }: &TaskLinkPageProps) -> Html {
+    let parsed = use_memo(link.clone(), |link| parse_link(link));
+    use_effect_with(Rc::clone(&parsed), |parsed| {
+        if let Ok(handout) = &**parsed {
+            browser::replace(&storage::keep_handout(handout).hash());
+        }
     });
-    use_effect_with(Rc::clone(&read), |read| {
-        read.iter()
-            .for_each(|handout| browser::replace(&storage::keep_handout(handout).hash()))
-    });
-    let Err(why) = &*read else {
+
+    let Err(error) = &*parsed else {
         return page("", Vec::new());
     };
-    refusal(
-        "This link doesn't work",
-        &format!(
-            "Couldn't open the task in this link: {why}. Ask your instructor to resend the link or share the task as \
-             a file."
-        ),
-    )
+    let explanation = format!(
+        "Couldn't open the task in this link: {error}. Ask your instructor to resend the link or \
+         share the task as a file."
+    );
+    error_page("This link doesn't work", &explanation)
 }
 
-/// Returns the page for the address of a task that this browser does not have.
-pub fn missing() -> Html {
-    refusal(
+/// Decodes the task in a link. The query string can add a time limit if the task doesn't have one.
+fn parse_link(link: &str) -> Result<Handout, String> {
+    let (encoded, query) = link.split_once('?').unwrap_or((link, ""));
+    let handout = Handout::read_link(encoded)?;
+    let address = storage::address_of(&handout.own)
+        .with_exam(handout.exam)
+        .with_query(query)
+        .ok_or("the exam time limit must be from 1 to 600 minutes")?;
+    Ok(Handout {
+        exam: handout.exam.or(address.exam()),
+        ..handout
+    })
+}
+
+/// Renders the error page for a URL that refers to a task that isn't saved in this browser.
+pub fn task_not_found() -> Html {
+    error_page(
         "Task not found in this browser",
-        "This URL works only in a browser where the task has already been opened. Open the task file or the full link \
-         that you were given.",
+        "This URL works only in a browser where the task has already been opened. Open the task \
+         file or the full link that you were given.",
     )
 }
 
-fn refusal(title: &str, why: &str) -> Html {
-    let ways = vec![
+fn error_page(title: &str, explanation: &str) -> Html {
+    let links = vec![
         link("button primary", addresses::TASKS, "Open a task"),
         link("button", addresses::HOME, "All lessons"),
     ];
-    let why = text_element("p", "", &format!("{why} Your saved work isn't affected."));
-    page(
-        "",
-        vec![text_element("h1", "", title), why, group("p", "row", ways)],
-    )
+    let message = format!("{explanation} Your saved work isn't affected.");
+    let children = vec![
+        text_element("h1", "", title),
+        text_element("p", "", &message),
+        group("p", "row", links),
+    ];
+    page("", children)
 }

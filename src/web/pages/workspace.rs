@@ -1,4 +1,4 @@
-//! The page of a lab: lesson or sandbox, terminal, and cluster.
+//! The lab page, which owns the lab's state and lays out the lesson, terminal, and cluster panes.
 
 use std::rc::Rc;
 
@@ -6,9 +6,9 @@ use dojo_cluster::assets::Certificates;
 use yew::prelude::*;
 
 use super::{
-    keys::use_keys,
-    panes::{Pane, pane_buttons, use_pane},
-    splitters::splitter,
+    panes::{Pane, pane_buttons, use_selected_pane},
+    shortcuts::use_shortcuts,
+    splitters::{Side, splitter},
 };
 use crate::{
     course::Lesson,
@@ -18,154 +18,162 @@ use crate::{
         addresses::LabAddress,
         browser,
         deferred::Part,
-        dock::{dock, use_follow},
+        dock::{cluster_panel, use_audit_auto_scroll},
         effects::{jobs, use_demonstration, use_reveal, use_waking},
         elements::text_element,
-        lesson::{demonstration, lesson_pane, notes, sandbox_pane, step_now, step_status},
+        lesson::{
+            demonstration_status, lesson_pane, notes, sandbox_pane, step_banner, step_status,
+        },
         state::{Action, LabHandle, Model},
-        storage,
-        storage::OpenedRecord,
+        storage::{self, OpenedRecord},
         terminal::terminals,
     },
 };
 
-/// The properties of the page.
+/// Properties for [`Workspace`].
 #[derive(Clone, PartialEq, Properties)]
 pub struct WorkspaceProps {
-    /// The address of the lab.
+    /// The lab to open. It's loaded only on the first render, so a different lab needs a new key.
     pub address: LabAddress,
-    /// Its lesson, if the catalogue has that.
+    /// The lab's built-in lesson, or `None` for a sandbox, task, or custom lesson.
     pub lesson: Option<Rc<Lesson>>,
-    /// The texts of the devices' certificates; `None` until they have been fetched.
+    /// The HSMs' certificates, or `None` until they've been fetched.
     pub certificates: Option<Rc<Certificates>>,
-    /// The part of the program that comes next. The page is drawn again with each.
+    /// The next chunk to load. It's a property only so that the page renders again as chunks load.
     pub missing: Option<Part>,
-    /// What is shown in place of a part that has not come.
+    /// The loading or error message to show while input is waiting for a chunk.
     pub instead: Html,
-    /// The settings of the page.
+    /// The learner's current settings.
     pub settings: Settings,
-    /// Called when the learner changes them.
+    /// Receives the new settings when a control on this page changes one.
     pub choose: Callback<Settings>,
-    /// Is told whether the learner is in a lesson that is not complete.
+    /// Set to `true` while the learner is in an unfinished lesson.
     pub in_lesson: UseStateSetter<bool>,
 }
 
-/// The panes of a lab.
+/// The page for a lesson, task, or sandbox. It opens the lab and keeps it running and saved.
 #[function_component]
-pub fn Workspace(
-    WorkspaceProps {
-        address,
-        lesson,
-        certificates,
-        instead,
-        settings,
-        choose,
-        in_lesson,
-        ..
-    }: &WorkspaceProps,
-) -> Html {
-    let address = *address;
-    let (handle, record) = use_lab(address, lesson, *settings, choose);
-    use_certificates(&handle, certificates);
-    use_in_lesson(&handle, in_lesson.clone());
+pub fn Workspace(props: &WorkspaceProps) -> Html {
+    let address = props.address;
+    let (handle, record) = use_lab(address, &props.lesson, props.settings, &props.choose);
+    use_certificates(&handle, &props.certificates);
+    use_in_lesson(&handle, props.in_lesson.clone());
     use_waking(&handle);
     use_demonstration(&handle);
-    use_follow(&handle);
-    let pane = use_pane(address, &handle);
+    use_audit_auto_scroll(&handle);
+
+    let pane = use_selected_pane(address, &handle);
     use_reveal(&handle, *pane == Pane::Lesson);
-    let show = {
-        let setter = pane.setter();
-        Callback::from(move |pane: Pane| setter.set(pane))
+    let show_pane = {
+        let pane = pane.setter();
+        Callback::from(move |selected: Pane| pane.set(selected))
     };
-    use_keys(&handle, *pane, &show);
-    let lesson = handle.model().lab().lesson();
-    let kind = if lesson.is_some() {
+    use_shortcuts(&handle, *pane, &show_pane);
+
+    let lab = handle.model().lab();
+    let lesson = lab.lesson();
+    let title = lesson.map_or("Sandbox", |lesson| &lesson.title);
+    let mode_class = if lesson.is_some() {
         "in-lesson"
     } else {
         "in-sandbox"
     };
-    let shows = lesson.and_then(|lesson| lesson.shows.as_deref());
-    let shows = shows.filter(|part| !handle.model().lab().conceals(part));
+    // The part of the cluster panel that the lesson is about, which projector view keeps on screen.
+    let featured_section = lesson
+        .and_then(|lesson| lesson.shows.as_deref())
+        .filter(|section| !lab.conceals(section));
     html! {
-        <main id="main" tabindex="-1" class={classes!("workspace", kind, pane.class())}
-            data-shows={shows.unwrap_or_default().to_owned()}>
-            { text_element("h1", "visually-hidden heading-elsewhere", lesson.map_or("Sandbox", |lesson| &lesson.title)) }
+        <main
+            id="main"
+            tabindex="-1"
+            class={classes!("workspace", mode_class, pane.class())}
+            data-shows={featured_section.unwrap_or_default().to_owned()}
+        >
+            { text_element("h1", "visually-hidden heading-elsewhere", title) }
             { step_status(&handle) }
-            { pane_buttons(address, *pane, &show) }
-            { lesson_or_sandbox(&handle, &show) }
-            { splitter(&handle, 0) }
-            <div id="pane-terminal" class="pane pane-terminal">{ for terminal(&handle, &show, instead) }</div>
-            { splitter(&handle, 1) }
-            { dock(&handle) }
+            { pane_buttons(address, *pane, &show_pane) }
+            { lesson_or_sandbox(&handle, &show_pane) }
+            { splitter(&handle, Side::Left) }
+            <div id="pane-terminal" class="pane pane-terminal">
+                { for terminal_pane_contents(&handle, &show_pane, &props.instead) }
+            </div>
+            { splitter(&handle, Side::Right) }
+            { cluster_panel(&handle) }
             { storage::saving(&handle, &record) }
             { jobs(&handle) }
         </main>
     }
 }
 
-fn lesson_or_sandbox(handle: &LabHandle, show: &Callback<Pane>) -> Html {
+fn lesson_or_sandbox(handle: &LabHandle, show_pane: &Callback<Pane>) -> Html {
     let Some(lesson) = handle.model().lab().lesson() else {
         return sandbox_pane(handle);
     };
-    let connect = {
-        let (handle, show) = (handle.clone(), show.clone());
+    let on_connect = {
+        let handle = handle.clone();
+        let show_pane = show_pane.clone();
         Callback::from(move |()| {
             handle.input(Input::Connect);
-            show.emit(Pane::Terminal);
+            show_pane.emit(Pane::Terminal);
             browser::focus_terminal(handle.terminal_id());
         })
     };
-    lesson_pane(handle, lesson, &connect)
+    lesson_pane(handle, lesson, &on_connect)
 }
 
-fn terminal(handle: &LabHandle, show: &Callback<Pane>, instead: &Html) -> Vec<Html> {
+fn terminal_pane_contents(
+    handle: &LabHandle,
+    show_pane: &Callback<Pane>,
+    placeholder: &Html,
+) -> Vec<Html> {
     let show_lesson = {
-        let (handle, show) = (handle.clone(), show.clone());
+        let handle = handle.clone();
+        let show_pane = show_pane.clone();
         Callback::from(move |()| {
             handle.choose("view", "all");
-            show.emit(Pane::Lesson);
+            show_pane.emit(Pane::Lesson);
         })
     };
     vec![
-        step_now(handle, &show_lesson),
+        step_banner(handle, &show_lesson),
         terminals(handle),
-        notes(handle, instead),
-        demonstration(handle),
+        notes(handle, placeholder),
+        demonstration_status(handle),
         text_element("p", "foot", "Use made-up passwords here, never real ones."),
     ]
 }
 
-/// Hands the lab the texts of the devices' certificates once they are there.
+/// Passes the HSMs' certificates to the lab once they've been fetched.
 #[hook]
 fn use_certificates(handle: &LabHandle, certificates: &Option<Rc<Certificates>>) {
     let handle = handle.clone();
     use_effect_with(certificates.clone(), move |certificates| {
-        certificates
-            .iter()
-            .for_each(|certificates| handle.act(Action::SetCertificates(Rc::clone(certificates))));
+        if let Some(certificates) = certificates {
+            handle.act(Action::SetCertificates(Rc::clone(certificates)));
+        }
     });
 }
 
-/// Tells the app whether a lesson is under way.
+/// Reports whether a lesson is in progress, so that the app doesn't offer an update in the middle
+/// of it.
 #[hook]
 fn use_in_lesson(handle: &LabHandle, in_lesson: UseStateSetter<bool>) {
     let lab = handle.model().lab();
-    use_effect_with(
-        lab.lesson().is_some() && !lab.is_complete(),
-        move |is_under_way| {
-            in_lesson.set(*is_under_way);
-            move || in_lesson.set(false)
-        },
-    );
+    let is_in_progress = lab.lesson().is_some() && !lab.is_complete();
+    use_effect_with(is_in_progress, move |&is_in_progress| {
+        in_lesson.set(is_in_progress);
+        move || in_lesson.set(false)
+    });
 }
 
-/// Opens the lab when the page is first drawn. Also returns what is known of its record.
+/// Opens the lab on the first render. Returns a handle to it, along with the state of its storage
+/// record when it was opened.
 #[hook]
 fn use_lab(
     address: LabAddress,
     lesson: &Option<Rc<Lesson>>,
     settings: Settings,
-    choose: &Callback<Settings>,
+    on_settings_change: &Callback<Settings>,
 ) -> (LabHandle, OpenedRecord) {
     let record = use_mut_ref(OpenedRecord::default);
     let model = use_reducer(|| {
@@ -179,9 +187,8 @@ fn use_lab(
             browser::micros(),
         )
     });
+
     let record = record.borrow().clone();
-    (
-        LabHandle::new(address, model, settings, choose.clone()),
-        record,
-    )
+    let handle = LabHandle::new(address, model, settings, on_settings_change.clone());
+    (handle, record)
 }

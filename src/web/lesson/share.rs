@@ -1,0 +1,216 @@
+//! The form for sharing a task or custom lesson with learners, as a file or a link.
+
+use std::rc::Rc;
+
+use yew::prelude::*;
+
+use crate::{
+    authoring::{EXAM_MINUTES, Handout},
+    lab::Own,
+    view,
+    web::{
+        browser,
+        elements::{button, field, group, primary_button, status},
+        storage,
+    },
+};
+
+/// Properties for [`HandOut`].
+#[derive(Clone, PartialEq, Properties)]
+pub struct ShareFormProps {
+    /// Builds the task or lesson to share, or returns an error message for the instructor.
+    pub make: Callback<(), Result<Rc<Own>, String>>,
+    /// A number that changes whenever the task or lesson does, which clears any outdated link.
+    pub revision: u64,
+    /// The initial text of the exam time limit field.
+    #[prop_or_default]
+    pub initial_minutes: String,
+    /// Receives the text of the exam time limit field each time it's edited.
+    #[prop_or_default]
+    pub on_minutes_change: Callback<String>,
+}
+
+/// What to display after one of the form's buttons is clicked.
+#[derive(Clone, Default, PartialEq)]
+struct Outcome {
+    message: String,
+    link: Option<String>,
+}
+
+impl From<String> for Outcome {
+    fn from(message: String) -> Self {
+        Self {
+            message,
+            link: None,
+        }
+    }
+}
+
+/// A form with an optional exam time limit, and buttons to download, link to, or preview a task.
+#[function_component]
+pub fn HandOut(props: &ShareFormProps) -> Html {
+    let minutes = use_state_eq(|| props.initial_minutes.clone());
+    let outcome = use_state_eq(Outcome::default);
+    let set_outcome = outcome.setter();
+    use_effect_with((props.revision, (*minutes).clone()), move |_| {
+        set_outcome.set(Outcome::default());
+    });
+
+    let on_click = |action: fn(&Handout) -> Outcome| {
+        let build = props.make.clone();
+        let minutes = minutes.clone();
+        let outcome = outcome.setter();
+        Callback::from(move |_| match build_handout(&build, &minutes) {
+            Ok(handout) => outcome.set(action(&handout)),
+            Err(message) => outcome.set(message.into()),
+        })
+    };
+    let buttons = vec![
+        primary_button("Download file", on_click(download)),
+        button("Create link", on_click(create_link)),
+        button("Preview", on_click(preview)),
+    ];
+
+    let set_minutes = minutes.setter();
+    let on_minutes_input = props.on_minutes_change.reform(move |text: String| {
+        set_minutes.set(text.clone());
+        text
+    });
+    let minutes_field = field(
+        "Exam time limit in minutes (optional)",
+        &props.initial_minutes,
+        on_minutes_input,
+    );
+    html! {
+        <div class="form">
+            { minutes_field }
+            { group("p", "row", buttons) }
+            { status(&outcome.message) }
+            { outcome.link.as_deref().map(link_field) }
+        </div>
+    }
+}
+
+fn build_handout(
+    build: &Callback<(), Result<Rc<Own>, String>>,
+    minutes: &str,
+) -> Result<Handout, String> {
+    let time_limit = exam(minutes)?;
+    Ok(Handout {
+        own: build.emit(())?,
+        exam: time_limit,
+    })
+}
+
+/// Renders `link` in a read-only field with a button that copies it.
+pub fn link_field(link: &str) -> Html {
+    html! { <LinkField key={link} link={link.to_owned()} /> }
+}
+
+#[derive(Clone, PartialEq, Properties)]
+struct LinkFieldProps {
+    link: String,
+}
+
+#[function_component]
+fn LinkField(LinkFieldProps { link }: &LinkFieldProps) -> Html {
+    let message = use_state_eq(|| "");
+    let on_copy = {
+        let link = link.clone();
+        let message = message.setter();
+        Callback::from(move |_| {
+            let message = message.clone();
+            browser::copy(&link, move |is_copied| {
+                message.set(if is_copied {
+                    "Copied."
+                } else {
+                    "Select the link and copy it manually."
+                });
+            });
+        })
+    };
+    html! {
+        <div class="form">
+            <textarea aria-label="Link" readonly=true rows="3" value={link.clone()} />
+            <div class="row">{ button("Copy link", on_copy) }{ status(&message) }</div>
+        </div>
+    }
+}
+
+/// Parses an exam time limit in minutes. Blank text means that the task isn't an exam.
+///
+/// # Errors
+///
+/// Returns a message for the instructor if `text` isn't a number within [`EXAM_MINUTES`].
+pub fn exam(text: &str) -> Result<Option<u32>, String> {
+    let text = text.trim();
+    if text.is_empty() {
+        return Ok(None);
+    }
+    match text.parse() {
+        Ok(minutes) if EXAM_MINUTES.contains(&minutes) => Ok(Some(minutes)),
+        _ => Err(format!(
+            "Enter a time limit from {} to {} minutes, or leave the field blank if this isn't an \
+             exam.",
+            EXAM_MINUTES.start(),
+            EXAM_MINUTES.end()
+        )),
+    }
+}
+
+fn download(handout: &Handout) -> Outcome {
+    let name = handout.file_name();
+    browser::download(&name, &handout.write());
+
+    let purpose = describe_purpose(handout);
+    format!(
+        "Downloaded {name}. The task is set up {purpose}. To open the file, learners choose \"Open \
+         a task\" at the bottom of the home page."
+    )
+    .into()
+}
+
+/// Completes the sentence "The task is set up ...".
+fn describe_purpose(handout: &Handout) -> String {
+    match handout.exam {
+        Some(minutes) => {
+            let time_limit = view::counted(minutes as usize, "minute");
+            format!("as an exam with a time limit of {time_limit}")
+        }
+        None => "for practice".to_owned(),
+    }
+}
+
+fn create_link(handout: &Handout) -> Outcome {
+    let Some(encoded) = handout.link() else {
+        let message =
+            "There's too much content to fit in a link. Download the file and share that instead.";
+        return message.to_owned().into();
+    };
+
+    let link = format!("{}#/task/{encoded}", browser::page_address());
+    let mut message = format!(
+        "This link contains the entire task, so be sure to copy the whole link. The task is set up \
+         {}.",
+        describe_purpose(handout)
+    );
+    if !link.starts_with("http") {
+        message += " The link points to a file on your computer, so learners have to replace \
+            everything before the # with the path to their own copy of HSM Dojo. It's easier to \
+            share the task as a file.";
+    }
+    Outcome {
+        message,
+        link: Some(link),
+    }
+}
+
+/// Opens the task in practice mode, because only the first attempt at an exam counts.
+fn preview(handout: &Handout) -> Outcome {
+    let practice = Handout {
+        exam: None,
+        ..handout.clone()
+    };
+    browser::go(&storage::keep_handout(&practice).hash());
+    Outcome::default()
+}

@@ -1,0 +1,125 @@
+//! The printable details of a result file, which both learners and instructors see.
+
+use dojo_base::text::visible;
+use yew::prelude::*;
+
+use crate::{
+    results::{self, Entry, ResultFile},
+    view,
+    web::{
+        browser,
+        elements::{facts, group, points, text_element},
+    },
+};
+
+/// The maximum number of items to render in each list, because a file can contain any number.
+const MAX_ITEMS: usize = 500;
+
+/// Renders the learner's name, the exercise, and the details of each attempt.
+pub fn sheet(result: &ResultFile) -> Html {
+    let exercise = format!("{} ({})", result.title, result.exercise);
+    let header = facts(&[
+        ("Name", escape(&result.name)),
+        ("Date", escape(&browser::local_time(&result.date))),
+        ("Exercise", escape(&exercise)),
+        ("HSM Dojo version", escape(&result.version)),
+    ]);
+
+    let mut children = vec![header];
+    for (index, attempt) in result.attempts.iter().enumerate().take(MAX_ITEMS) {
+        let mark_as_graded = result.counting() == Some(index) && result.attempts.len() > 1;
+        children.push(attempt_section(index + 1, attempt, mark_as_graded));
+    }
+    group("div", "handed", children)
+}
+
+fn attempt_section(number: usize, attempt: &Entry, mark_as_graded: bool) -> Html {
+    let claim = &attempt.claim;
+    let exam_suffix = match attempt.start.exam {
+        Some(minutes) => format!(" ({minutes}-minute exam)"),
+        None => String::new(),
+    };
+    let graded_suffix = if mark_as_graded {
+        " (this attempt counts)"
+    } else {
+        ""
+    };
+    let title = format!(
+        "Attempt {number}{exam_suffix}: {}{graded_suffix}",
+        claim.words()
+    );
+
+    let mut children = vec![text_element("h2", "", &title), statistics(attempt)];
+    if !claim.mistakes.is_empty() {
+        let mistakes = claim.mistakes.iter().take(MAX_ITEMS).map(|mistake| {
+            let count = view::counted(mistake.times, "time");
+            format!("{} ({count})", escape(&mistake.teaches))
+        });
+        children.push(points(mistakes));
+    }
+    children.extend(command_history(attempt));
+    group("section", "attempt", children)
+}
+
+fn statistics(attempt: &Entry) -> Html {
+    let claim = &attempt.claim;
+    let failed_checks = if claim.checked_early > 0 {
+        claim.checked_early.to_string()
+    } else {
+        String::new()
+    };
+    let demonstrated_steps = if claim.shown.is_empty() {
+        "none".to_owned()
+    } else {
+        escape(&claim.shown.join("; "))
+    };
+    let stopped_at = match &claim.stopped_at {
+        Some(step) if claim.steps > 1 => escape(step),
+        _ => String::new(),
+    };
+
+    // Rows with an empty value are omitted.
+    facts(&[
+        ("Started", escape(&browser::local_time(&attempt.began))),
+        (
+            "Last activity",
+            escape(&browser::local_time(&attempt.ended)),
+        ),
+        ("Time", format!("{} min", view::clock_words(claim.seconds))),
+        ("Commands", claim.commands.to_string()),
+        ("Hints", claim.hints.to_string()),
+        ("Undos", claim.undone.to_string()),
+        ("Mistakes", claim.mistake_count().to_string()),
+        ("Failed \"I'm done\" checks", failed_checks),
+        ("Used \"Show me\" on", demonstrated_steps),
+        ("Stopped at", stopped_at),
+    ])
+}
+
+/// Renders a collapsible log of what the learner typed, or returns `None` if they typed nothing.
+fn command_history(attempt: &Entry) -> Option<Html> {
+    let lines = results::typed_lines(attempt);
+    if lines.is_empty() {
+        return None;
+    }
+
+    let mut log: String = lines
+        .iter()
+        .take(MAX_ITEMS)
+        .map(|(time, line)| format!("{time:>6}  {line}\n"))
+        .collect();
+    if lines.len() > MAX_ITEMS {
+        let remaining = view::counted(lines.len() - MAX_ITEMS, "more line");
+        log += &format!("See the result file for {remaining}.");
+    }
+    let children = vec![
+        text_element("summary", "", "Command history"),
+        text_element("pre", "", &log),
+    ];
+    Some(group("details", "", children))
+}
+
+/// Makes control characters visible, because a result file's contents are untrusted.
+fn escape(text: &str) -> String {
+    visible(text).into_owned()
+}
