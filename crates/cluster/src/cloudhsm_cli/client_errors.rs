@@ -1,20 +1,21 @@
-//! How CloudHSM CLI words the client's errors (`docs/reference/cloudhsm-cli.md` 10,
+//! CloudHSM CLI's messages for each [`ClientError`] (`docs/reference/cloudhsm-cli.md` 10,
 //! `docs/reference/cloudhsm-cli-keys.md` 3).
 
 use dojo_base::replay;
 
-use super::{given::Stop, reply::Refusal};
+use super::{replay::Stop, reply::CommandError};
 use crate::{client::ClientError, hsm::HsmError, inferred};
 
-const BAD_PAIR: &str = "Invalid username-signature pair for quorum authorization";
+const INVALID_APPROVAL: &str = "Invalid username-signature pair for quorum authorization";
 
-const UNAVAILABLE: &str = "Cannot perform the requested key operation as the key must be available on at least 2 HSMs. \
-                           Either increase the number of HSMs in the cluster, or disable the key availability check.";
+const KEY_UNAVAILABLE: &str = "Cannot perform the requested key operation as the key must be \
+    available on at least 2 HSMs. Either increase the number of HSMs in the cluster, or disable \
+    the key availability check.";
 
-const RSA_PKCS_DEPRECATED: &str = "As of January 1, 2024, clusters in FIPS mode don't allow key wrapping with PKCS #1 \
-                                   v1.5 padding (rsa-pkcs). Use rsa-oaep or rsa-aes instead.";
+const RSA_PKCS_DEPRECATED: &str = "As of January 1, 2024, clusters in FIPS mode don't allow key \
+    wrapping with PKCS #1 v1.5 padding (rsa-pkcs). Use rsa-oaep or rsa-aes instead.";
 
-impl From<ClientError> for Refusal {
+impl From<ClientError> for CommandError {
     fn from(error: ClientError) -> Self {
         match error {
             ClientError::KeyOperation(error @ HsmError::QuorumMissing) => {
@@ -24,23 +25,25 @@ impl From<ClientError> for Refusal {
                 Self::new(error.id(), inferred::CLI_NOT_PERMITTED)
             }
             ClientError::Hsm(error) | ClientError::KeyOperation(error) => error.into(),
-            ClientError::KeyUnavailable => Self::new("key-unavailable", UNAVAILABLE),
+            ClientError::KeyUnavailable => Self::new("key-unavailable", KEY_UNAVAILABLE),
             ClientError::WeakHash => Self::new("weak-hash", inferred::CLI_INVALID_MECHANISM),
             ClientError::MechanismNotAllowed(error) => {
-                Self::from(error).explained(RSA_PKCS_DEPRECATED.to_owned())
+                Self::from(error).with_notice(RSA_PKCS_DEPRECATED.to_owned())
             }
             ClientError::TooFewApprovals {
                 given: approvals,
                 needed,
-            } => Self::new(
-                "approval-too-few",
-                format!(
-                    "Too few quorum approvals: currently {approvals} approvals, but {needed} approvals required"
-                ),
-            ),
-            ClientError::InvalidApproval(error) => Self::new(error.id(), BAD_PAIR),
+            } => Self::new("approval-too-few", too_few_approvals(approvals, needed)),
+            ClientError::InvalidApproval(error) => Self::new(error.id(), INVALID_APPROVAL),
         }
     }
+}
+
+fn too_few_approvals(approvals: usize, needed: u32) -> String {
+    // A test matches this literal against the reference, so it has to stay on one line.
+    format!(
+        "Too few quorum approvals: currently {approvals} approvals, but {needed} approvals required"
+    )
 }
 
 impl From<ClientError> for Stop {
@@ -49,8 +52,9 @@ impl From<ClientError> for Stop {
     }
 }
 
-/// Converts the outcome of a client call that may wait for a job.
-pub(super) fn stopped(stop: replay::Stop<ClientError>) -> Stop {
+/// Converts the reason that a client call stopped (an error or a pending job) to the tool's own
+/// [`Stop`].
+pub(super) fn convert_stop(stop: replay::Stop<ClientError>) -> Stop {
     match stop {
         replay::Stop::Waits(need) => need.into(),
         replay::Stop::Ended(error) => error.into(),

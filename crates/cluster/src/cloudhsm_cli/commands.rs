@@ -1,20 +1,21 @@
-//! What the commands do. Each goes to all connected HSMs at once.
+//! Command dispatch, along with the commands for activation, login, and user management.
 //!
-//! There is no transaction. A command that has reached only some of the HSMs leaves a user who is not the same on all
-//! of them, and the same command finishes the work when it is given again (`docs/reference/cloudhsm-cli.md` 6.6 and
-//! 14).
+//! A command goes to all connected HSMs at once, without a transaction. If it succeeds on only some
+//! of them, the user is left inconsistent across the cluster, and running the same command again
+//! finishes the change (`docs/reference/cloudhsm-cli.md` 6.6 and 14).
 
 use dojo_base::event::{HsmChange, ToolEvent};
 
 use super::{
     CloudhsmCli, Context, PROGRAM,
-    given::{Replay, Stop},
+    environment::Credentials,
+    replay::{Replay, Stop},
     reply::{
-        HsmRow, Hsms, INCONSISTENT, NamedUser, Refusal, Replicated, Strategy, UserRow, Users,
-        role_word, success,
+        CommandError, HsmRow, Hsms, INCONSISTENT, NamedUser, Replicated, Strategy, UserRow, Users,
+        coverage, role_word, success,
     },
     request::{Action, PASSWORD_LENGTH, Request, Role},
-    table::CLUSTER_IDS,
+    table::{DESTINATION_CLUSTER_ID, SOURCE_CLUSTER_ID},
 };
 use crate::{
     client::{Answers, Factors, Login, LoginError, finished, succeeded},
@@ -23,32 +24,30 @@ use crate::{
     secret::Secret,
 };
 
-/// Name and password of the only user who can log in before the activation. The tool knows them by itself
+/// The only user who can log in before activation. The tool has this user's credentials built in
 /// (`docs/reference/cloudhsm-cli.md` 5).
-const UNACTIVATED: (&str, &str) = ("admin", "password");
+const PRECO_USERNAME: &str = "admin";
+const PRECO_PASSWORD: &str = "password";
 
 impl CloudhsmCli {
-    /// Carries a command out, and returns what is printed.
+    /// Runs a command and returns the JSON to print.
     pub(super) fn run(
         &mut self,
         request: &Request,
         replay: &mut Replay,
         context: &mut Context,
     ) -> Result<String, Stop> {
-        if self.single && request.action.needs_login() && replay.is_caught_up() {
+        // A replay that still has recorded inputs has already logged in on its first run.
+        if self.single_command && request.action.needs_login() && replay.is_caught_up() {
             let environment = context.environment;
-            if let Some(login) = environment.credentials()? {
-                self.log_in(
-                    login.role,
-                    login.username,
-                    login.password,
-                    &Factors::new(),
-                    context,
-                )?;
+            if let Some(credentials) = environment.credentials()? {
+                self.log_in_with(&credentials, context)?;
             }
         }
+
         let role = request.role.unwrap_or(Role::Admin);
-        let (user_type, name) = (role.user_type(), &*request.username);
+        let user_type = role.user_type();
+        let name = request.username.as_str();
         let password = || request.password.as_ref().ok_or(HsmError::InvalidInput);
         match request.action {
             Action::Activate => return Ok(self.activate(password()?, context)?),
@@ -86,7 +85,7 @@ impl CloudhsmCli {
                 return self.set_quorum_value(request, context);
             }
             Action::RegisterKey => {
-                let (username, user_type) = self.register_key(request, replay, context)?;
+                let (username, user_type) = self.register_quorum_key(request, replay, context)?;
                 return Ok(success(&NamedUser {
                     username,
                     role: role_word(user_type),
@@ -96,210 +95,208 @@ impl CloudhsmCli {
                 self.client(context).log_out()?;
                 return Ok(success("Logout successful"));
             }
-            Action::Login | Action::LoginWithFactor => {
-                let factors = self.exchange_factors(request, false, replay, context)?;
+            Action::Login | Action::LoginWithMfa => {
+                let factors = self.run_mfa_exchange(request, false, replay, context)?;
                 self.log_in(role, name, password()?, &factors, context)?;
             }
             Action::CreateUser => {
-                let password = checked(password()?)?;
+                let password = check_length(password()?)?;
                 self.approve(request, replay, context)?;
-                let answers = self.perform(
-                    &Operation::CreateUser {
-                        user_type,
-                        name,
-                        password,
-                        second_factor: None,
-                    },
-                    context,
-                );
-                finished(&answers, HsmError::UserExists)?;
+                let operation = Operation::CreateUser {
+                    user_type,
+                    name,
+                    password,
+                    second_factor: None,
+                };
+                let results = self.perform(&operation, context);
+                finished(&results, HsmError::UserExists)?;
             }
-            Action::ChangePassword | Action::ChangeFactor => {
-                let password = checked(password()?)?;
-                let factors = self.exchange_factors(request, true, replay, context)?;
+            Action::ChangePassword | Action::ChangeMfa => {
+                let password = check_length(password()?)?;
+                let factors = self.run_mfa_exchange(request, true, replay, context)?;
                 self.approve(request, replay, context)?;
                 self.change_password(request, password, &factors, context)?;
             }
             Action::DeleteUser => {
                 self.approve(request, replay, context)?;
-                let answers = self.perform(&Operation::DeleteUser { user_type, name }, context);
-                finished(&answers, HsmError::NoSuchUser)?;
+                let results = self.perform(&Operation::DeleteUser { user_type, name }, context);
+                finished(&results, HsmError::NoSuchUser)?;
             }
             Action::Quit => {}
         }
+
         Ok(success(&NamedUser {
             username: name.to_ascii_lowercase(),
-            role: role.word(),
+            role: role.name(),
         }))
     }
 
-    /// Performs an operation on all connected HSMs, and reports where it has succeeded.
+    /// Performs an operation on every connected HSM. See [`Self::perform_on`].
     pub(super) fn perform(&mut self, operation: &Operation, context: &mut Context) -> Answers {
         let servers = self.connections.connected();
         self.perform_on(&servers, operation, context)
     }
 
+    /// Performs an operation on `servers`, and reports an event for each one where it succeeds.
     pub(super) fn perform_on(
         &mut self,
         servers: &[usize],
         operation: &Operation,
         context: &mut Context,
     ) -> Answers {
-        // Before anything changes: the event tells who did it, and whether the password is a new one.
+        // Build the events first, because they describe the state before the change: who was logged
+        // in, and whether the password is different.
         let events: Vec<_> = servers
             .iter()
-            .map(|index| self.event(*index, operation, context))
+            .map(|index| self.change_event(*index, operation, context))
             .collect();
-        let answers = self.client(context).perform_on(servers, operation);
-        let done = events
-            .into_iter()
-            .zip(&answers)
-            .filter(|(_, answer)| answer.is_ok());
-        done.filter_map(|(event, _)| event)
-            .for_each(|event| context.console.report(event));
-        answers
+
+        let results = self.client(context).perform_on(servers, operation);
+        for (event, result) in events.into_iter().zip(&results) {
+            if result.is_ok()
+                && let Some(event) = event
+            {
+                context.console.report(event);
+            }
+        }
+        results
     }
 
-    /// Returns the event for an operation on users or quorum settings, whose fields use this tool's role names.
-    fn event(
+    /// Returns the event to report if a user or quorum operation succeeds, or `None` for any other
+    /// operation. The event uses this tool's role names.
+    fn change_event(
         &mut self,
         index: usize,
         operation: &Operation,
         context: &mut Context,
     ) -> Option<ToolEvent> {
         let origin = self.client(context).origin(index);
-        let word = |user_type: UserType| role_word(user_type).to_owned();
-        Some(match *operation {
+        let change = match *operation {
             Operation::CreateUser {
                 user_type,
                 name,
                 password,
                 ..
-            } => ToolEvent::Changed(
-                HsmChange::UserCreated {
-                    user_type: word(user_type),
-                    user: name.to_owned(),
-                    placeholder: password.is_placeholder(),
-                },
-                origin,
-            ),
-            Operation::DeleteUser { user_type, name } => ToolEvent::Changed(
-                HsmChange::UserDeleted {
-                    user_type: word(user_type),
-                    user: name.to_owned(),
-                },
-                origin,
-            ),
+            } => HsmChange::UserCreated {
+                user_type: role_word(user_type).to_owned(),
+                user: name.to_owned(),
+                placeholder: password.is_placeholder(),
+            },
+            Operation::DeleteUser { user_type, name } => HsmChange::UserDeleted {
+                user_type: role_word(user_type).to_owned(),
+                user: name.to_owned(),
+            },
             Operation::ChangePassword {
                 user_type,
                 name,
                 password,
                 ..
             } => {
-                let user = context
-                    .network
-                    .cluster
-                    .at(&origin.address)
-                    .and_then(|hsm| hsm.user(user_type, name));
-                ToolEvent::Changed(
-                    HsmChange::PasswordSet {
-                        user_type: word(user_type),
-                        user: name.to_owned(),
-                        unchanged: user.is_some_and(|user| user.has_password(password)),
-                        placeholder: password.is_placeholder(),
-                    },
-                    origin,
-                )
-            }
-            Operation::RegisterQuorumKey { name, .. } => ToolEvent::Changed(
-                HsmChange::QuorumKeyRegistered {
+                let hsm = context.network.cluster.at(&origin.address);
+                let user = hsm.and_then(|hsm| hsm.user(user_type, name));
+                HsmChange::PasswordSet {
+                    user_type: role_word(user_type).to_owned(),
                     user: name.to_owned(),
-                },
-                origin,
-            ),
-            Operation::SetMValue { service, value } => ToolEvent::Changed(
-                HsmChange::MValueSet {
-                    service: service.number(),
-                    value,
-                },
-                origin,
-            ),
-            Operation::GetToken { service } => ToolEvent::Changed(
-                HsmChange::TokenIssued {
-                    service: service.number(),
-                },
-                origin,
-            ),
-            Operation::DeleteTokens(_) => ToolEvent::Changed(HsmChange::TokenDeleted, origin),
+                    unchanged: user.is_some_and(|user| user.has_password(password)),
+                    placeholder: password.is_placeholder(),
+                }
+            }
+            Operation::RegisterQuorumKey { name, .. } => HsmChange::QuorumKeyRegistered {
+                user: name.to_owned(),
+            },
+            Operation::SetMValue { service, value } => HsmChange::MValueSet {
+                service: service.number(),
+                value,
+            },
+            Operation::GetToken { service } => HsmChange::TokenIssued {
+                service: service.number(),
+            },
+            Operation::DeleteTokens(_) => HsmChange::TokenDeleted,
             _ => return None,
-        })
+        };
+        Some(ToolEvent::Changed(change, origin))
     }
 
-    /// Gives the cluster its first admin (`docs/reference/cloudhsm-cli.md` 5).
-    fn activate(&mut self, password: &Secret, context: &mut Context) -> Result<String, Refusal> {
-        let (user_type, (name, initial)) = (UserType::Preco, UNACTIVATED);
+    /// Runs `cluster activate`, which creates the first admin by changing the PRECO's password
+    /// (`docs/reference/cloudhsm-cli.md` 5).
+    fn activate(
+        &mut self,
+        password: &Secret,
+        context: &mut Context,
+    ) -> Result<String, CommandError> {
+        let user_type = UserType::Preco;
         let servers = self.client(context).read("")?;
-        let is_new = |hsm: &Hsm| hsm.users().iter().any(|user| user.user_type() == user_type);
-        let new: Vec<_> = servers
+        let has_preco = |hsm: &Hsm| hsm.users().iter().any(|user| user.user_type() == user_type);
+        let unactivated: Vec<_> = servers
             .into_iter()
-            .filter(|index| self.hsm(*index, context).is_some_and(is_new))
+            .filter(|index| self.hsm(*index, context).is_some_and(has_preco))
             .collect();
-        if new.is_empty() {
-            return Err(Refusal::new(
+        if unactivated.is_empty() {
+            return Err(CommandError::new(
                 "already-activated",
                 "Cluster has already been activated",
             ));
         }
-        let password = checked(password)?;
-        let initial = &Secret::new(context.salt, initial);
-        succeeded(&self.perform_on(
-            &new,
-            &Operation::Login {
-                user_type,
-                name,
-                password: initial,
-                second_factor: None,
-            },
-            context,
-        ))?;
-        let changed = self.perform_on(
-            &new,
-            &Operation::ChangePassword {
-                user_type,
-                name,
-                password,
-                keys: KeyChange::Keep,
-            },
-            context,
-        );
-        self.perform_on(&new, &Operation::Logout, context);
-        succeeded(&changed)?;
+        let password = check_length(password)?;
+
+        let login = Operation::Login {
+            user_type,
+            name: PRECO_USERNAME,
+            password: &Secret::new(context.salt, PRECO_PASSWORD),
+            second_factor: None,
+        };
+        succeeded(&self.perform_on(&unactivated, &login, context))?;
+
+        let change_password = Operation::ChangePassword {
+            user_type,
+            name: PRECO_USERNAME,
+            password,
+            keys: KeyChange::Keep,
+        };
+        let results = self.perform_on(&unactivated, &change_password, context);
+        self.perform_on(&unactivated, &Operation::Logout, context);
+        succeeded(&results)?;
         Ok(success("Cluster activation successful"))
     }
 
-    pub(super) fn log_in(
+    /// Logs in with credentials from the environment, which never include a second factor.
+    pub(super) fn log_in_with(
+        &mut self,
+        credentials: &Credentials,
+        context: &mut Context,
+    ) -> Result<(), CommandError> {
+        let Credentials {
+            role,
+            username,
+            password,
+        } = *credentials;
+        self.log_in(role, username, password, &Factors::new(), context)
+    }
+
+    fn log_in(
         &mut self,
         role: Role,
         name: &str,
         password: &Secret,
         factors: &Factors,
         context: &mut Context,
-    ) -> Result<(), Refusal> {
+    ) -> Result<(), CommandError> {
         let login = Login {
             user_type: role.user_type(),
             name,
             password,
             factors,
         };
-        let mut attempts = self.logins;
-        let outcome = self.client(context).log_in(&login, &mut attempts);
-        self.logins = attempts;
-        let factor_missing = || Refusal {
+        let mut attempts = self.login_attempts;
+        let result = self.client(context).log_in(&login, &mut attempts);
+        self.login_attempts = attempts;
+
+        let factor_missing = || CommandError {
             id: "2fa-required",
             ..HsmError::LoginFailure.into()
         };
-        outcome.map_err(|error| match error {
-            LoginError::AlreadyLoggedIn => Refusal::new("logged-in", inferred::CLI_LOGGED_IN),
+        result.map_err(|error| match error {
+            LoginError::AlreadyLoggedIn => CommandError::new("logged-in", inferred::CLI_LOGGED_IN),
             LoginError::Inconsistent => inconsistent_user(),
             LoginError::Rejected(error) => error.into(),
             LoginError::FactorMissing => factor_missing(),
@@ -308,10 +305,9 @@ impl CloudhsmCli {
                 is_new,
                 lacks_factor,
             } => {
-                let (user_type, user) = (role.word().to_owned(), name.to_owned());
                 context.console.report(ToolEvent::LockedOut {
-                    user_type,
-                    user,
+                    user_type: role.name().to_owned(),
+                    user: name.to_owned(),
                     new: is_new,
                 });
                 if lacks_factor {
@@ -323,30 +319,30 @@ impl CloudhsmCli {
         })
     }
 
-    /// Sets a password, and changes the keys of the user as the options say.
+    /// Sets a user's password, and registers or removes their MFA and quorum keys as the options
+    /// specify.
     fn change_password(
         &mut self,
         request: &Request,
         password: &Secret,
         factors: &Factors,
         context: &mut Context,
-    ) -> Result<(), Refusal> {
-        let (user_type, name) = (
-            request.role.unwrap_or(Role::Admin).user_type(),
-            &*request.username,
-        );
+    ) -> Result<(), CommandError> {
+        let user_type = request.role.unwrap_or(Role::Admin).user_type();
+        let name = request.username.as_str();
         self.check_coverage(user_type, name, context)?;
-        let gives = |option| request.option(option).is_some_and(|value| value != "false");
-        let removed = KeyChange::Remove {
-            two_factor: gives("deregister-mfa") || gives("deregister"),
-            quorum: gives("deregister-quorum"),
+
+        let is_enabled = |option| request.option(option).is_some_and(|value| value != "false");
+        let removal = KeyChange::Remove {
+            two_factor: is_enabled("deregister-mfa") || is_enabled("deregister"),
+            quorum: is_enabled("deregister-quorum"),
         };
         let keys = |index| match factors.get(&index) {
             Some(proof) => KeyChange::Register {
                 proof,
-                rotates_quorum: gives("change-quorum"),
+                rotates_quorum: is_enabled("change-quorum"),
             },
-            None => removed,
+            None => removal,
         };
         let operation = |index| Operation::ChangePassword {
             user_type,
@@ -354,22 +350,24 @@ impl CloudhsmCli {
             password,
             keys: keys(index),
         };
+
         if factors.is_empty() {
             return Ok(succeeded(&self.perform(&operation(0), context))?);
         }
+        // Each HSM issued its own challenge, so each one gets a different proof.
         for index in self.connections.connected() {
             succeeded(&self.perform_on(&[index], &operation(index), context))?;
         }
         Ok(())
     }
 
-    /// Refuses a user who exists on some of the HSMs only.
+    /// Fails if the user exists on some of the connected HSMs but not on others.
     fn check_coverage(
         &self,
         user_type: UserType,
         name: &str,
         context: &Context,
-    ) -> Result<(), Refusal> {
+    ) -> Result<(), CommandError> {
         let is_consistent =
             self.connections
                 .is_user_consistent(user_type, name, context.network.cluster);
@@ -380,28 +378,31 @@ impl CloudhsmCli {
         }
     }
 
-    /// Copies a user from the first HSM of the source that has it to the HSMs of the destination that lack it
-    /// (`docs/reference/cloudhsm-cli-keys.md` 7.1).
+    /// Runs `user replicate`, which copies a user from the first source HSM that has it to every
+    /// destination HSM that doesn't (`docs/reference/cloudhsm-cli-keys.md` 7.1).
     fn replicate_user(
         &mut self,
         request: &Request,
         user_type: UserType,
         context: &mut Context,
-    ) -> Result<String, Refusal> {
-        let (name, servers) = (&*request.username, self.connections.connected());
+    ) -> Result<String, CommandError> {
+        let name = request.username.as_str();
+        let servers = self.connections.connected();
         for index in &servers {
             self.connections
                 .require_login(*index, true, &mut context.network)?;
         }
-        // Within one cluster it repairs just that.
-        if request.option(CLUSTER_IDS[0]) != request.option(CLUSTER_IDS[1]) {
+        // Replicating within one cluster is how an inconsistent user gets repaired, so allow that.
+        if request.option(SOURCE_CLUSTER_ID) != request.option(DESTINATION_CLUSTER_ID) {
             self.check_coverage(user_type, name, context)?;
         }
-        let id_on =
-            |index: usize| Some((index, self.hsm(index, context)?.user(user_type, name)?.id()));
+
         let (source, id) = servers
             .into_iter()
-            .find_map(id_on)
+            .find_map(|index| {
+                let user = self.hsm(index, context)?.user(user_type, name)?;
+                Some((index, user.id()))
+            })
             .ok_or(HsmError::NoSuchUser)?;
         let extracted = self
             .perform_on(&[source], &Operation::ExtractUser { id }, context)
@@ -409,37 +410,35 @@ impl CloudhsmCli {
         let Reply::MaskedUser(user) = extracted else {
             return Err(HsmError::NoSuchUser.into());
         };
-        let is_clone = self.turn_to_destination(request, context)?;
-        self.require_officer(context)?;
+
+        let is_clone = self.select_destination(request, context)?;
+        self.require_admin(context)?;
         let servers = self.connections.connected();
-        let lacks = |index: &usize| {
+        let needs_copy = |index: &usize| {
             !is_clone
                 || self
                     .hsm(*index, context)
                     .is_none_or(|hsm| hsm.user(user_type, name).is_none())
         };
-        let lacking: Vec<_> = servers.iter().copied().filter(lacks).collect();
-        let answers = match is_clone {
-            true => self.perform_on(&lacking, &Operation::InsertUser(&user), context),
-            false => vec![Err(HsmError::ForeignMaskedObject); lacking.len()],
+        let targets: Vec<_> = servers.iter().copied().filter(needs_copy).collect();
+        let results = if is_clone {
+            self.perform_on(&targets, &Operation::InsertUser(&user), context)
+        } else {
+            vec![Err(HsmError::ForeignMaskedObject); targets.len()]
         };
-        let (failed, all) = (
-            answers.iter().filter(|answer| answer.is_err()).count(),
-            servers.len(),
-        );
+        let failed = results.iter().filter(|result| result.is_err()).count();
         if failed > 0 {
-            return Err(Refusal::new(
+            let all = servers.len();
+            return Err(CommandError::new(
                 "not-replicated",
                 format!("User replicate failed on {failed} of {all} connections"),
             ));
         }
-        let is_meant = |row: &UserRow| {
-            row.username.eq_ignore_ascii_case(name) && row.role == role_word(user_type)
-        };
+
         let mut user = self
             .user_rows(&servers, context)
             .into_iter()
-            .find(is_meant)
+            .find(|row| row.username.eq_ignore_ascii_case(name) && row.role == role_word(user_type))
             .ok_or(HsmError::NoSuchUser)?;
         user.quorum.get_or_insert_default();
         Ok(success(&Replicated {
@@ -448,73 +447,46 @@ impl CloudhsmCli {
         }))
     }
 
-    fn list_users(&mut self, context: &mut Context) -> Result<String, Refusal> {
+    fn list_users(&mut self, context: &mut Context) -> Result<String, CommandError> {
         let servers = self.client(context).read("listUsers")?;
         let users = self.user_rows(&servers, context);
         for index in servers {
             let address = self.connections.servers()[index].hostname.clone();
             context.console.report(ToolEvent::UsersListed {
                 program: PROGRAM,
-                address: address.to_owned(),
+                address,
             });
         }
         Ok(success(&Users { users }))
     }
 
-    /// Returns the users of some HSMs, sorted by role and name, with what differs between them.
+    /// Merges the users on `servers` into one row each, sorted by role and then by name.
     fn user_rows(&self, servers: &[usize], context: &Context) -> Vec<UserRow> {
-        let mut found = Vec::new();
-        let mut has_quorum = false;
+        let mut copies = Vec::new();
+        let mut uses_quorum = false;
         for hsm in servers.iter().filter_map(|index| self.hsm(*index, context)) {
-            let key = |user: &User| (rank(user.user_type()), user.name().to_ascii_lowercase());
-            let keys = |user: &User| (user.has_two_factor(), user.has_quorum_key());
-            let users = hsm.users().iter();
-            found.extend(users.map(|user| {
-                (
-                    key(user),
-                    role_word(user.user_type()),
-                    hsm.is_locked(user),
-                    keys(user),
-                )
-            }));
-            has_quorum |= hsm.users().iter().any(|user| user.has_quorum_key());
-            has_quorum |= hsm
+            copies.extend(hsm.users().iter().map(|user| UserCopy::new(user, hsm)));
+            uses_quorum |= hsm.users().iter().any(|user| user.has_quorum_key());
+            uses_quorum |= hsm
                 .services()
                 .iter()
                 .any(|service| hsm.m_value(*service) > 1);
         }
-        found.sort_by(|(one, ..), (other, ..)| one.cmp(other));
-        let users = found
-            .chunk_by(|(one, ..), (other, ..)| one == other)
-            .map(|same| {
-                let ((_, name), role, locked, _) = &same[0];
-                let count = |has: fn(&(bool, bool)) -> bool| {
-                    same.iter().filter(|(.., keys)| has(keys)).count()
-                };
-                let agree = |agrees: bool, word| if agrees { word } else { INCONSISTENT };
-                UserRow {
-                    username: name.clone(),
-                    role: agree(same.iter().all(|(_, other, ..)| other == role), *role),
-                    locked: agree(
-                        same.iter().all(|(_, _, other, _)| other == locked),
-                        if *locked { "true" } else { "false" },
-                    ),
-                    mfa: Strategy::list(count(|(factor, _)| *factor), same.len()),
-                    quorum: has_quorum
-                        .then(|| Strategy::list(count(|(_, quorum)| *quorum), same.len())),
-                    cluster_coverage: agree(same.len() == servers.len(), "full"),
-                }
-            });
-        users.collect()
+
+        copies.sort_by(|a, b| a.identity().cmp(&b.identity()));
+        copies
+            .chunk_by(|a, b| a.identity() == b.identity())
+            .map(|copies| merge_copies(copies, servers.len(), uses_quorum))
+            .collect()
     }
 
-    fn hsm_info(&mut self, context: &mut Context) -> Result<String, Refusal> {
+    fn hsm_info(&mut self, context: &mut Context) -> Result<String, CommandError> {
         let servers = self.client(context).read("getHSMInfo")?;
-        let row = |index: &usize| {
-            self.hsm(*index, context)
-                .map(|hsm| HsmRow::new(hsm.serial_number()))
-        };
-        let hsms = servers.iter().filter_map(row).collect();
+        let hsms = servers
+            .iter()
+            .filter_map(|index| self.hsm(*index, context))
+            .map(|hsm| HsmRow::new(hsm.serial_number()))
+            .collect();
         context.console.report(ToolEvent::HsmInfoShown);
         Ok(success(&Hsms { hsms }))
     }
@@ -524,14 +496,72 @@ impl CloudhsmCli {
     }
 }
 
-fn inconsistent_user() -> Refusal {
-    Refusal::new(
+/// A user as one HSM reports it.
+struct UserCopy {
+    rank: u8,
+    /// In lowercase.
+    username: String,
+    role: &'static str,
+    is_locked: bool,
+    has_mfa_key: bool,
+    has_quorum_key: bool,
+}
+
+impl UserCopy {
+    fn new(user: &User, hsm: &Hsm) -> Self {
+        Self {
+            rank: rank(user.user_type()),
+            username: user.name().to_ascii_lowercase(),
+            role: role_word(user.user_type()),
+            is_locked: hsm.is_locked(user),
+            has_mfa_key: user.has_two_factor(),
+            has_quorum_key: user.has_quorum_key(),
+        }
+    }
+
+    /// Returns the key that matches up copies of the same user and orders the list.
+    fn identity(&self) -> (u8, &str) {
+        (self.rank, &self.username)
+    }
+}
+
+/// Combines the copies of one user into a row, marking the values that differ as inconsistent.
+/// `copies` must not be empty.
+fn merge_copies(copies: &[UserCopy], hsm_count: usize, uses_quorum: bool) -> UserRow {
+    let first = &copies[0];
+    let role = if copies.iter().all(|copy| copy.role == first.role) {
+        first.role
+    } else {
+        INCONSISTENT
+    };
+    let locked = if copies.iter().any(|copy| copy.is_locked != first.is_locked) {
+        INCONSISTENT
+    } else if first.is_locked {
+        "true"
+    } else {
+        "false"
+    };
+    let mfa_keys = copies.iter().filter(|copy| copy.has_mfa_key).count();
+    let quorum_keys = copies.iter().filter(|copy| copy.has_quorum_key).count();
+
+    UserRow {
+        username: first.username.clone(),
+        role,
+        locked,
+        mfa: Strategy::list(mfa_keys, copies.len()),
+        quorum: uses_quorum.then(|| Strategy::list(quorum_keys, copies.len())),
+        cluster_coverage: coverage(copies.len() == hsm_count),
+    }
+}
+
+fn inconsistent_user() -> CommandError {
+    CommandError::new(
         "user-inconsistent",
         "Specified user is inconsistent across the cluster",
     )
 }
 
-/// Returns the place of a user in the list: officers first.
+/// Returns a user type's sort position in `user list`, where admins come first.
 fn rank(user_type: UserType) -> u8 {
     match user_type {
         UserType::Preco | UserType::Co | UserType::Pco => 0,
@@ -540,8 +570,8 @@ fn rank(user_type: UserType) -> u8 {
     }
 }
 
-/// Refuses a new password of another length.
-fn checked(password: &Secret) -> Result<&Secret, HsmError> {
+/// Returns `password` unchanged if its length is valid for a new password.
+fn check_length(password: &Secret) -> Result<&Secret, HsmError> {
     if PASSWORD_LENGTH.contains(&password.length()) {
         Ok(password)
     } else {

@@ -1,4 +1,4 @@
-//! The configuration file of the tool: the HSMs that it asks for the cluster, and the trust anchor
+//! The `cloudhsm-cli.cfg` file, which lists each cluster's HSM addresses and trust anchor
 //! (`docs/reference/cloudhsm-cli.md` 2.4).
 
 use dojo_base::saved;
@@ -10,22 +10,22 @@ use crate::{
     inferred::fill,
 };
 
-/// The kinds of HSMs that an emulated cluster stands for, that of a new file first. A tool that is configured for
-/// another kind reaches none.
+/// The HSM types that can reach a simulated cluster. New files use the first one. With any other
+/// type, the tool finds no HSMs.
 const HSM_TYPES: [&str; 2] = ["hsm1", "hsm2m"];
 
-/// What stands for an address in a file that nobody has configured yet.
+/// The placeholder that a newly installed configuration file has instead of an HSM's IP address.
 pub const NO_ADDRESS: &str = "%%HSM_IP_ADDRESS%%";
 
-/// What the file says.
+/// The contents of CloudHSM CLI's JSON configuration file.
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
 pub struct Config {
-    clusters: Vec<Entry>,
+    clusters: Vec<ClusterEntry>,
     logging: Logging,
 }
 
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
-struct Entry {
+struct ClusterEntry {
     r#type: String,
     cluster: Cluster,
 }
@@ -43,7 +43,7 @@ struct Host {
     enable: bool,
 }
 
-/// How the tool writes its log. The lab has none.
+/// The real tool's log settings. The simulator doesn't write a log.
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
 struct Logging {
     log_type: String,
@@ -53,14 +53,15 @@ struct Logging {
 }
 
 impl Config {
-    /// Returns the file as `configure-cli` writes it for HSMs at these addresses.
+    /// Creates the configuration that `configure-cli` would write for one cluster with HSMs at
+    /// `addresses`.
     pub fn new(trust_anchor: &str, log_file: &str, addresses: &[&str]) -> Self {
         let cluster = Cluster {
             hsm_ca_file: trust_anchor.to_owned(),
             servers: hosts(addresses),
         };
         Self {
-            clusters: vec![Entry {
+            clusters: vec![ClusterEntry {
                 r#type: HSM_TYPES[0].to_owned(),
                 cluster,
             }],
@@ -73,40 +74,42 @@ impl Config {
         }
     }
 
-    /// Reads the file.
+    /// Parses the text of a configuration file.
     ///
     /// # Errors
-    /// What is wrong where the text is not a configuration.
+    ///
+    /// Returns an error if `text` isn't valid JSON or doesn't have the expected fields.
     pub fn read(text: &str) -> Result<Self, saved::Error> {
         saved::read(text)
     }
 
-    /// Returns the text of the file.
+    /// Formats the configuration as indented JSON, ready to write to the file.
     pub fn text(&self) -> String {
         saved::write_indented(self)
     }
 
-    /// Returns the member `servers` for HSMs at these addresses.
+    /// Returns the JSON value of a cluster's `servers` field for HSMs at `addresses`.
     pub fn servers_member(addresses: &[&str]) -> saved::Value {
         saved::write_tree(&hosts(addresses))
     }
 
-    /// Returns the HSMs that the tool asks for the first cluster, and the path of its trust anchor.
+    /// Returns the first cluster's enabled servers and the path of its trust anchor.
     ///
     /// # Errors
-    /// What the tool says of a file that it cannot use.
+    ///
+    /// Returns the tool's error message if there are no clusters or a hostname is invalid.
     pub fn servers(self) -> Result<(Vec<Server>, String), String> {
         self.clusters
             .into_iter()
             .next()
-            .ok_or_else(|| invalid("clusters", "[]"))?
+            .ok_or_else(|| invalid_value("clusters", "[]"))?
             .servers()
     }
 
-    /// Returns the HSMs for each cluster.
+    /// Returns each cluster's enabled servers, or the tool's error message if the file is unusable.
     pub(super) fn all_servers(self) -> Result<Vec<Vec<Server>>, String> {
         if self.clusters.is_empty() {
-            return Err(invalid("clusters", "[]"));
+            return Err(invalid_value("clusters", "[]"));
         }
         self.clusters
             .into_iter()
@@ -115,15 +118,16 @@ impl Config {
     }
 }
 
-impl Entry {
+impl ClusterEntry {
     fn servers(self) -> Result<(Vec<Server>, String), String> {
         let Cluster {
             hsm_ca_file: trust_anchor,
             mut servers,
         } = self.cluster;
-        if let Some(wrong) = servers.iter().find(|host| !is_host(&host.hostname)) {
-            return Err(invalid("hostname", &wrong.hostname));
+        if let Some(host) = servers.iter().find(|host| !is_host(&host.hostname)) {
+            return Err(invalid_value("hostname", &host.hostname));
         }
+
         servers.retain(|host| host.enable && HSM_TYPES.contains(&self.r#type.as_str()));
         let server = |host: Host| {
             Server::new(
@@ -137,8 +141,8 @@ impl Entry {
     }
 }
 
-/// Returns what the tool says of a value that it cannot use (`docs/reference/cloudhsm-cli.md` 9).
-fn invalid(key: &str, value: &str) -> String {
+/// Formats the error for a bad configuration value (`docs/reference/cloudhsm-cli.md` 9).
+fn invalid_value(key: &str, value: &str) -> String {
     fill(
         "Config key {key} has invalid value {value}",
         &[("key", key), ("value", value)],
@@ -154,17 +158,17 @@ fn hosts(addresses: &[&str]) -> Vec<Host> {
     addresses.iter().map(host).collect()
 }
 
-/// Returns the addresses that a configuration file lists; empty where the tool cannot use it.
+/// Returns the addresses of the first cluster's enabled servers in a configuration file. The list
+/// is empty if the file is invalid.
 pub fn configured_hosts(text: &str) -> Vec<String> {
-    let servers = Config::read(text)
-        .ok()
-        .and_then(|config| config.servers().ok());
-    servers.map_or_else(Vec::new, |(servers, _)| {
-        servers.into_iter().map(|server| server.hostname).collect()
-    })
+    let Ok(config) = Config::read(text) else {
+        return Vec::new();
+    };
+    let (servers, _) = config.servers().unwrap_or_default();
+    servers.into_iter().map(|server| server.hostname).collect()
 }
 
-/// Returns what the tool says of a file that it cannot read.
-pub(super) fn unreadable(path: &str) -> String {
+/// Formats the error for a configuration file that's missing or can't be parsed.
+pub(super) fn unreadable_message(path: &str) -> String {
     fill(inferred::CLI_CONFIG_UNREADABLE, &[("path", path)])
 }

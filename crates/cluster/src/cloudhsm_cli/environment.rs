@@ -1,16 +1,17 @@
-//! The environment variables of a single command: who logs in, and with which password
+//! The environment variables that supply login credentials in single command mode
 //! (`docs/reference/cloudhsm-cli.md` 3.2).
 
 use serde::{Deserialize, Serialize};
 
-use super::{Role, reply::Refusal};
+use super::{Role, reply::CommandError};
 use crate::{
     inferred,
     inferred::fill,
     secret::{Salt, Secret},
 };
 
-/// The variables that the tool reads. A password exists only as a [`Secret`].
+/// The values of `CLOUDHSM_ROLE`, `CLOUDHSM_PIN`, and their `DESTINATION_` counterparts. Passwords
+/// are stored only as [`Secret`]s.
 #[derive(Clone, Debug, Default, PartialEq, Eq, Serialize, Deserialize)]
 pub struct Environment {
     #[serde(default, skip_serializing_if = "Option::is_none")]
@@ -23,23 +24,24 @@ pub struct Environment {
     destination_pin: Option<Pin>,
 }
 
-/// `<name>:<password>`.
+/// A parsed `<username>:<password>` value.
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
 struct Pin {
-    /// Empty where there is no colon.
+    /// Empty if the value has no colon.
     name: String,
     password: Secret,
 }
 
-/// The variable with the role.
+/// The variable that holds the role to log in with: `admin` or `crypto-user`.
 pub const ROLE: &str = "CLOUDHSM_ROLE";
-/// The variable with name and password.
+/// The variable that holds the credentials to log in with, as `<username>:<password>`.
 pub const PIN: &str = "CLOUDHSM_PIN";
 
-/// What is in front of both names for the destination of a replication (`docs/reference/cloudhsm-cli-keys.md` 4.14).
+/// The prefix that makes [`ROLE`] or [`PIN`] apply to the destination cluster of a replication
+/// (`docs/reference/cloudhsm-cli-keys.md` 4.14).
 const DESTINATION: &str = "DESTINATION_";
 
-/// Who logs in before a single command.
+/// A validated login from the environment.
 pub(super) struct Credentials<'a> {
     pub role: Role,
     pub username: &'a str,
@@ -47,53 +49,57 @@ pub(super) struct Credentials<'a> {
 }
 
 impl Environment {
-    /// Sets a variable, or removes it with an empty value. Returns false for a variable that the tool does not read.
+    /// Sets a variable, or unsets it if `value` is empty. Returns `false` if the tool doesn't use
+    /// the variable.
     pub fn set(&mut self, name: &str, value: &str, salt: &Salt) -> bool {
-        let (name, role, kept) = match name.strip_prefix(DESTINATION) {
+        let (name, role, pin) = match name.strip_prefix(DESTINATION) {
             Some(name) => (name, &mut self.destination_role, &mut self.destination_pin),
             None => (name, &mut self.role, &mut self.pin),
         };
         match name {
-            ROLE => *role = Some(value.to_owned()).filter(|_| !value.is_empty()),
+            ROLE if value.is_empty() => *role = None,
+            ROLE => *role = Some(value.to_owned()),
+            PIN if value.is_empty() => *pin = None,
             PIN => {
-                let (name, password) = value.split_once(':').unwrap_or(("", value));
-                let pin = Pin {
-                    name: name.to_owned(),
+                let (username, password) = value.split_once(':').unwrap_or(("", value));
+                *pin = Some(Pin {
+                    name: username.to_owned(),
                     password: Secret::new(salt, password),
-                };
-                *kept = Some(pin).filter(|_| !value.is_empty());
+                });
             }
             _ => return false,
         }
         true
     }
 
-    /// Returns true for a variable that the tool reads.
+    /// Returns `true` if `name` is one of the variables that the tool uses.
     pub fn reads(name: &str) -> bool {
         [ROLE, PIN].contains(&name.strip_prefix(DESTINATION).unwrap_or(name))
     }
 
-    /// Returns true if no variable is set.
+    /// Returns `true` if none of the variables are set.
     pub fn is_empty(&self) -> bool {
         *self == Self::default()
     }
 
-    /// Returns who logs in; `None` where neither variable is set.
+    /// Returns the credentials to log in with, or `None` if neither variable is set.
     ///
     /// # Errors
-    /// The first variable that is missing or has another form.
-    pub(super) fn credentials(&self) -> Result<Option<Credentials<'_>>, Refusal> {
-        let is_set = self.role.is_some() || self.pin.is_some();
-        is_set
-            .then(|| credentials("", self.role.as_deref(), self.pin.as_ref()))
-            .transpose()
+    ///
+    /// Returns an error that names the first missing or malformed variable.
+    pub(super) fn credentials(&self) -> Result<Option<Credentials<'_>>, CommandError> {
+        if self.role.is_none() && self.pin.is_none() {
+            return Ok(None);
+        }
+        credentials("", self.role.as_deref(), self.pin.as_ref()).map(Some)
     }
 
-    /// Returns who logs in on the destination of a replication.
+    /// Returns the credentials for the destination cluster of a replication.
     ///
     /// # Errors
-    /// As [`Environment::credentials`], also where neither variable is set.
-    pub(super) fn destination(&self) -> Result<Credentials<'_>, Refusal> {
+    ///
+    /// Fails if either `DESTINATION_` variable is missing or malformed.
+    pub(super) fn destination_credentials(&self) -> Result<Credentials<'_>, CommandError> {
         credentials(
             DESTINATION,
             self.destination_role.as_deref(),
@@ -106,17 +112,17 @@ fn credentials<'a>(
     prefix: &str,
     role: Option<&str>,
     pin: Option<&'a Pin>,
-) -> Result<Credentials<'a>, Refusal> {
+) -> Result<Credentials<'a>, CommandError> {
     let invalid = |name| {
-        Refusal::new(
+        let variable = format!("{prefix}{name}");
+        CommandError::new(
             "environment",
-            fill(
-                inferred::CLI_ENVIRONMENT,
-                &[("name", &format!("{prefix}{name}"))],
-            ),
+            fill(inferred::CLI_ENVIRONMENT, &[("name", &variable)]),
         )
     };
-    let role = role.and_then(Role::find).ok_or_else(|| invalid(ROLE))?;
+    let role = role
+        .and_then(Role::from_name)
+        .ok_or_else(|| invalid(ROLE))?;
     let pin = pin
         .filter(|pin| !pin.name.is_empty())
         .ok_or_else(|| invalid(PIN))?;

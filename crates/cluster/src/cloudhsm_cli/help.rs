@@ -1,5 +1,5 @@
-//! The help texts that are published, to the character (`docs/reference/cloudhsm-cli.md` 6). Only blanks at the ends of
-//! lines are left out.
+//! Help text that AWS has published, copied exactly except for trailing spaces
+//! (`docs/reference/cloudhsm-cli.md` 6).
 
 pub(super) const CLUSTER_ACTIVATE: &str = "\
 Activate a cluster
@@ -282,7 +282,8 @@ Options:
           - user: Deletes all token(s) of currently logged in user
           - all:  Deletes all token(s) on the HSM";
 
-/// `docs/reference/cloudhsm-cli-keys.md` 5.1. It follows no rule of the others.
+/// Stored verbatim because its layout differs from the generated help of the other `crypto`
+/// commands (`docs/reference/cloudhsm-cli-keys.md` 5.1).
 pub(super) const CRYPTO_SIGN_ML_DSA: &str = "\
 Signs data with a ML-DSA private key
 
@@ -310,7 +311,7 @@ Options:
   -h, --help
           Print help";
 
-/// `docs/reference/cloudhsm-cli-keys.md` 6.2.
+/// Copied from `docs/reference/cloudhsm-cli-keys.md` 6.2.
 pub(super) const MTLS_DEREGISTER: &str = "\
 Deregister a trust anchor for mtls
 
@@ -322,17 +323,20 @@ Options:
       --approval <APPROVAL>                            Filepath of signed quorum token file to approve operation
   -h, --help                                           Print help";
 
-/// The last service in [`QUORUM_GENERATE`], and what the tool of 2026 has in its place
+/// The last service listed in [`QUORUM_GENERATE`], which newer releases replace with
+/// [`NEWER_SERVICES`].
+pub(super) const REGISTRATION_SERVICE: &str = "\
+- registration:
+            Registration service is used for registering a public key for quorum authentication";
+
+/// The end of the service list in [`QUORUM_GENERATE`], as the 2026 tool prints it
 /// (`docs/reference/cloudhsm-cli-keys.md` 7.2).
-pub(super) const LATER_SERVICES: (&str, &str) = (
-    "- registration:
-            Registration service is used for registering a public key for quorum authentication",
-    "- cluster:
+pub(super) const NEWER_SERVICES: &str = "\
+- cluster:
             Cluster management service is used for executing quorum for cluster wide configuration managements like mtls enforcement, mtls registration and mtls deregistration
           - registration:
             Registration service is used for registering a public key for quorum authentication
           - key-usage:
             Key usage service is used for executing quorum authenticated key usage operations
           - key-management:
-            Key management service is used for executing quorum authenticated key management operations",
-);
+            Key management service is used for executing quorum authenticated key management operations";

@@ -1,4 +1,4 @@
-//! The lines of interactive mode: their words, their completion, and where their passwords are.
+//! Word splitting, tab completion, and password detection for lines typed in interactive mode.
 
 use std::{iter::Peekable, ops::Range, str::CharIndices};
 
@@ -8,7 +8,7 @@ use dojo_base::{
 };
 
 use super::{
-    later::GLOBAL,
+    global_options::GLOBAL,
     table::{self, ROOT},
 };
 use crate::{
@@ -19,21 +19,22 @@ use crate::{
 /// The options whose values are passwords.
 const PASSWORD_OPTIONS: [&str; 2] = ["password", "change-password"];
 
-/// Bytes of a command in several lines at most.
-const CONTINUED_MAX: usize = 1 << 16;
+/// The size limit, in bytes, for a command that spans multiple lines.
+const MAX_CONTINUED_BYTES: usize = 1 << 16;
 
-/// A word of a line, without its quotes, and where it is.
+/// A word with its quotes removed, along with its byte range in the original line.
 struct Word {
     text: String,
     range: Range<usize>,
 }
 
-/// Splits a line into words as a POSIX shell does, and as the crate `shlex`, which tools with such a prompt use. `#`
-/// begins a comment.
+/// Splits a line into words using POSIX shell quoting, where `#` starts a comment.
+///
+/// This matches the `shlex` crate, which interactive tools like this one use.
 ///
 /// # Errors
 ///
-/// Returns what is printed for a quote that is not closed.
+/// Returns the tool's error message if a quote is unterminated or the line ends with a backslash.
 pub fn words(line: &str) -> Result<Vec<String>, String> {
     match split(line) {
         (_, Some(rest)) if !rest.text.starts_with('#') => Err(inferred::INVALID_QUOTING.to_owned()),
@@ -41,37 +42,51 @@ pub fn words(line: &str) -> Result<Vec<String>, String> {
     }
 }
 
-/// Returns a line without the backslash at its end, where the command goes on in the next one
-/// (`docs/reference/cloudhsm-cli-keys.md` 2). What is saved in between has no password, so only commands for keys do.
-pub(super) fn continued(line: &str) -> Option<&str> {
-    let start = line
-        .trim_end_matches('\r')
-        .strip_suffix('\\')
-        .filter(|_| words(line).is_err())?;
-    let is_about_keys = ["key", "crypto"].contains(&start.split_whitespace().next()?);
-    (is_about_keys && start.len() < CONTINUED_MAX && passwords(start).is_empty()).then_some(start)
+/// Returns `line` without its trailing backslash if the command continues on the next line
+/// (`docs/reference/cloudhsm-cli-keys.md` 2).
+///
+/// The partial command is saved as plain text and must not contain a password, so only `key` and
+/// `crypto` commands can be continued.
+pub(super) fn strip_continuation(line: &str) -> Option<&str> {
+    let start = line.trim_end_matches('\r').strip_suffix('\\')?;
+    if words(line).is_ok() {
+        // The backslash is escaped or is part of a comment.
+        return None;
+    }
+
+    let is_key_command = ["key", "crypto"].contains(&start.split_whitespace().next()?);
+    let can_continue =
+        is_key_command && start.len() < MAX_CONTINUED_BYTES && passwords(start).is_empty();
+    can_continue.then_some(start)
 }
 
-/// Returns the words of a line, and the rest of it as it was typed: a comment, or a word whose quote is not closed.
+/// Splits a line into its complete words and an unparsed remainder, which is either a comment or an
+/// unterminated word.
 fn split(line: &str) -> (Vec<Word>, Option<Word>) {
-    // A line of a Windows file may come with its carriage return.
+    // A line from a Windows file may still have its carriage return.
     let line = line.strip_suffix('\r').unwrap_or(line);
-    let (mut words, mut rest) = (Vec::new(), line.char_indices().peekable());
+    let mut words = Vec::new();
+    let mut chars = line.char_indices().peekable();
     loop {
-        while rest.next_if(|(_, letter)| is_blank(*letter)).is_some() {}
-        let Some(&(start, first)) = rest.peek() else {
+        while chars.next_if(|(_, c)| is_separator(*c)).is_some() {}
+        let Some(&(start, first)) = chars.peek() else {
             return (words, None);
         };
-        let Some(text) = word(&mut rest).filter(|_| first != '#') else {
-            return (
-                words,
-                Some(Word {
-                    text: line[start..].to_owned(),
-                    range: start..line.len(),
-                }),
-            );
+
+        let text = if first == '#' {
+            None
+        } else {
+            read_word(&mut chars)
         };
-        let end = rest.peek().map_or(line.len(), |(end, _)| *end);
+        let Some(text) = text else {
+            let remainder = Word {
+                text: line[start..].to_owned(),
+                range: start..line.len(),
+            };
+            return (words, Some(remainder));
+        };
+
+        let end = chars.peek().map_or(line.len(), |(end, _)| *end);
         words.push(Word {
             text,
             range: start..end,
@@ -79,35 +94,38 @@ fn split(line: &str) -> (Vec<Word>, Option<Word>) {
     }
 }
 
-/// Reads one word; `None` if a quote is not closed or nothing follows a backslash.
-fn word(rest: &mut Peekable<CharIndices>) -> Option<String> {
-    let (mut text, mut quote) = (String::new(), None);
-    while let Some((_, letter)) = rest.next_if(|(_, letter)| quote.is_some() || !is_blank(*letter))
-    {
-        match (quote, letter) {
-            (Some(open), _) if open == letter => quote = None,
-            (None, '"' | '\'') => quote = Some(letter),
+/// Consumes one word and removes its quotes. Returns `None` if a quote is unterminated or nothing
+/// follows a backslash.
+fn read_word(chars: &mut Peekable<CharIndices>) -> Option<String> {
+    let mut text = String::new();
+    let mut quote = None;
+    while let Some((_, c)) = chars.next_if(|(_, c)| quote.is_some() || !is_separator(*c)) {
+        match (quote, c) {
+            (Some(open), _) if open == c => quote = None,
+            (None, '"' | '\'') => quote = Some(c),
             (None | Some('"'), '\\') => {
-                let (_, escaped) = rest.next()?;
+                let (_, escaped) = chars.next()?;
                 if quote.is_some() && !['$', '`', '"', '\\'].contains(&escaped) {
                     text.push('\\');
                 }
                 text.push(escaped);
             }
-            _ => text.push(letter),
+            _ => text.push(c),
         }
     }
     quote.is_none().then_some(text)
 }
 
-fn is_blank(letter: char) -> bool {
-    [' ', '\t', '\n'].contains(&letter)
+fn is_separator(c: char) -> bool {
+    [' ', '\t', '\n'].contains(&c)
 }
 
-/// A position in a line: the command so far, and the option whose value is next.
+/// Tracks where the words read so far lead in the command table.
 #[derive(Default)]
 struct Position {
+    /// The command and subcommands named so far.
     path: Vec<&'static CommandSpec>,
+    /// The option whose value is the next word, if any.
     option: Option<&'static Opt>,
 }
 
@@ -116,16 +134,20 @@ impl Position {
         self.path.last().copied().unwrap_or(&ROOT)
     }
 
-    /// Passes the next word. Returns false if the table has nothing of its kind there.
-    fn pass(&mut self, word: &str) -> bool {
+    /// Moves past one word. Returns `false` if it isn't a subcommand, option, or option value
+    /// that's expected here.
+    fn advance(&mut self, word: &str) -> bool {
         if self.option.take().is_some() {
             return true;
         }
         if let Some(command) = self.command().find(word) {
-            // The words behind `help` are those of a command.
-            self.path.extend((!command.is_help()).then_some(command));
+            // `help` is followed by a command name, so it doesn't change the position.
+            if !command.is_help() {
+                self.path.push(command);
+            }
             return true;
         }
+
         let name = word.split_once('=').map_or(word, |(name, _)| name);
         let option = self
             .command()
@@ -143,44 +165,50 @@ impl Position {
             .iter()
             .any(|option| PASSWORD_OPTIONS.contains(&option.name))
     }
+
+    /// Returns the simulated subcommands and unused options that could follow `words`, the words
+    /// that led here.
+    fn next_words(&self, words: &[String]) -> Vec<String> {
+        let command = self.command();
+        let mut candidates = Vec::new();
+        for subcommand in command.all_commands() {
+            if table::leads_to_simulated(&[&self.path[..], &[subcommand]].concat()) {
+                candidates.push(subcommand.name.to_owned());
+            }
+        }
+
+        if table::is_simulated(&self.path) && words[0] != "help" {
+            let unused_options = command
+                .options
+                .iter()
+                .map(|option| format!("--{}", option.name))
+                .filter(|option| !words.contains(option));
+            candidates.extend(unused_options);
+        }
+        candidates
+    }
 }
 
-/// Returns the completions of the last word of a line, for the commands that HSM Dojo has.
+/// Returns the possible completions for the last word of a line. Commands that aren't simulated are
+/// left out.
 pub fn complete(line: &str) -> Vec<String> {
-    let (before, last) = line.split_at(line.rfind(' ').map_or(0, |blank| blank + 1));
+    let (before, last) = line.split_at(line.rfind(' ').map_or(0, |space| space + 1));
     let Ok(words) = words(before) else {
         return Vec::new();
     };
     let mut position = Position::default();
-    if !words.iter().all(|word| position.pass(word)) {
+    if !words.iter().all(|word| position.advance(word)) {
         return Vec::new();
     }
-    let candidates: Vec<String> = match position.option {
-        Some(option) => option
+
+    let candidates = if let Some(option) = position.option {
+        option
             .possible
             .iter()
             .map(|value| (*value).to_owned())
-            .collect(),
-        None => {
-            let command = position.command();
-            let leads_to_simulated = |sub: &&'static CommandSpec| {
-                table::leads_to_simulated(&[&position.path[..], &[*sub]].concat())
-            };
-            let commands = command
-                .all_commands()
-                .into_iter()
-                .filter(leads_to_simulated)
-                .map(|sub| sub.name.to_owned());
-            let has_options = table::is_simulated(&position.path) && words[0] != "help";
-            let options = command
-                .options
-                .iter()
-                .filter(|_| has_options)
-                .map(|option| format!("--{}", option.name));
-            commands
-                .chain(options.filter(|option| !words.contains(option)))
-                .collect()
-        }
+            .collect()
+    } else {
+        position.next_words(&words)
     };
     candidates
         .into_iter()
@@ -188,15 +216,16 @@ pub fn complete(line: &str) -> Vec<String> {
         .collect()
 }
 
-/// Returns true if a line begins with a command of the tool.
+/// Returns `true` if the first word of `line` is a CloudHSM CLI command.
 pub fn is_command(line: &str) -> bool {
-    split(line)
-        .0
+    let (words, _) = split(line);
+    words
         .first()
         .is_some_and(|first| ROOT.find(&first.text).is_some())
 }
 
-/// Returns the places of the passwords in a line.
+/// Returns the byte ranges of everything in `line` that may be a password, so that it can be
+/// masked.
 pub fn passwords(line: &str) -> Vec<Range<usize>> {
     password_words(line)
         .into_iter()
@@ -204,34 +233,44 @@ pub fn passwords(line: &str) -> Vec<Range<usize>> {
         .collect()
 }
 
-/// Returns a line with a stand-in for each password. The tool divides it into the same words, or refuses it in the same
+/// Replaces each password in `line` with a stand-in that contains its digest.
+///
+/// The tool splits the result into the same words as the original line, or rejects it in the same
 /// way.
 pub fn with_stand_ins(salt: &Salt, line: &str) -> String {
-    let mut kept = line.to_owned();
-    for Word { text, range } in password_words(line)
-        .into_iter()
-        .rev()
-        .filter(|word| word.text != "-h")
-    {
-        let (before, after) = (&kept[..range.start], &kept[range.end..]);
-        let is_no_comment = text.starts_with('#') && line[range].starts_with(['"', '\'', '\\']);
-        let start = format!(
-            "{before}{}{}",
-            if is_no_comment { "\\" } else { "" },
-            secret::stand_in(salt, &text)
-        );
-        // A quote that began before the password may end with it, and one within it may be open.
-        let [plain, others @ ..] = ["", "\"", "'"].map(|quote| format!("{start}{quote}{after}"));
-        let is_alike = |other: &String| words(other).is_ok() == words(line).is_ok();
-        kept = others
-            .into_iter()
-            .find(|other| !is_alike(&plain) && is_alike(other))
-            .unwrap_or(plain);
+    let parses_like_original = |candidate: &String| words(candidate).is_ok() == words(line).is_ok();
+
+    let mut masked = line.to_owned();
+    // Work backward so that each replacement leaves the remaining ranges valid.
+    for Word { text, range } in password_words(line).into_iter().rev() {
+        if text == "-h" {
+            continue;
+        }
+
+        let before = &masked[..range.start];
+        let after = &masked[range.end..];
+        // The stand-in keeps a leading `#`. If that was quoted, it must not start a comment now.
+        let has_quoted_hash = text.starts_with('#') && line[range].starts_with(['"', '\'', '\\']);
+        let escape = if has_quoted_hash { "\\" } else { "" };
+        let prefix = format!("{before}{escape}{}", secret::stand_in(salt, &text));
+
+        let unquoted = format!("{prefix}{after}");
+        masked = if parses_like_original(&unquoted) {
+            unquoted
+        } else {
+            // The password closed an earlier quote or left one open, so put that quote back.
+            ["\"", "'"]
+                .into_iter()
+                .map(|quote| format!("{prefix}{quote}{after}"))
+                .find(parses_like_original)
+                .unwrap_or(unquoted)
+        };
     }
-    kept
+    masked
 }
 
-/// Returns the passwords of a line without their quotes, as errors repeat them.
+/// Returns the passwords in `line` without their quotes, which is how they'd appear in an error
+/// message.
 pub(super) fn password_texts(line: &str) -> Vec<String> {
     password_words(line)
         .into_iter()
@@ -239,41 +278,54 @@ pub(super) fn password_texts(line: &str) -> Vec<String> {
         .collect()
 }
 
-/// Returns the value of `--password`, whatever the command. In a command that has this option, a value that belongs to
-/// no option counts too: the option was forgotten or misspelt, or the password has a blank.
+/// Finds the words in `line` that may be passwords.
+///
+/// The value of a password option counts in any command. In a command that takes a password, so
+/// does any stray value, because the option may have been omitted or misspelled, or the password
+/// may contain a space.
 fn password_words(line: &str) -> Vec<Word> {
-    let (mut words, rest) = split(line);
-    // A quote that is not closed has no meaning, and a comment may have a password too.
-    if let Some(Word { text, range }) = rest {
-        let word = |(start, text): (usize, &str)| Word {
-            text: text.to_owned(),
-            range: range.start + start..range.start + start + text.len(),
-        };
-        words.extend(text::words(&text).map(word));
+    let (mut words, remainder) = split(line);
+    // A comment or an unterminated word can contain a password too, so split it without regard to
+    // quotes.
+    if let Some(remainder) = remainder {
+        for (offset, text) in text::words(&remainder.text) {
+            let start = remainder.range.start + offset;
+            words.push(Word {
+                text: text.to_owned(),
+                range: start..start + text.len(),
+            });
+        }
     }
-    let (mut passwords, mut position, mut follows) = (Vec::new(), Position::default(), false);
+
+    let mut passwords = Vec::new();
+    let mut position = Position::default();
+    let mut next_is_password = false;
     for word in words {
-        let is_stray = !position.pass(&word.text) && position.takes_password();
-        let is_value = std::mem::take(&mut follows);
-        let Some(option) = word.text.strip_prefix("--").filter(|_| !is_value) else {
-            passwords.extend((is_value || is_stray).then_some(word));
+        let is_stray = !position.advance(&word.text) && position.takes_password();
+        if std::mem::take(&mut next_is_password) {
+            passwords.push(word);
+            continue;
+        }
+        let Some(option) = word.text.strip_prefix("--") else {
+            if is_stray {
+                passwords.push(word);
+            }
             continue;
         };
-        let behind = PASSWORD_OPTIONS
+
+        let suffix = PASSWORD_OPTIONS
             .iter()
             .find_map(|name| option.strip_prefix(name));
-        match (behind, option.split_once('=')) {
-            (Some(""), _) => follows = true,
-            // The blank is missing.
-            (Some(behind), _) if !behind.starts_with('=') => passwords.push(word),
-            (_, Some((_, value))) if is_stray || behind.is_some() => {
-                let start = word.range.start
-                    + line[word.range.clone()]
-                        .find('=')
-                        .map_or(0, |sign| sign + 1);
+        match (suffix, option.split_once('=')) {
+            (Some(""), _) => next_is_password = true,
+            // The space is missing, as in `--passwordhunter2`.
+            (Some(suffix), _) if !suffix.starts_with('=') => passwords.push(word),
+            (_, Some((_, value))) if is_stray || suffix.is_some() => {
+                let raw = &line[word.range.clone()];
+                let value_offset = raw.find('=').map_or(0, |equals| equals + 1);
                 passwords.push(Word {
                     text: value.to_owned(),
-                    range: start..word.range.end,
+                    range: word.range.start + value_offset..word.range.end,
                 });
             }
             _ => {}

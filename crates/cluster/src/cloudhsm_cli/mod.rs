@@ -1,34 +1,44 @@
-//! CloudHSM CLI, the command line tool of Client SDK 5: a state machine between a terminal and the HSMs of a cluster.
+//! CloudHSM CLI, the command line tool in Client SDK 5.
 //!
-//! `table` has all commands, and `arguments` parses their lines. `start` finds the cluster, `commands` carries a
-//! command out on all HSMs at once, and `reply` words the answer as JSON. Every prompt, file and wait is a position
-//! that can be saved. The tool knows no lesson and no colour. Sources: `docs/reference/cloudhsm-cli.md`, and
-//! `docs/reference/cloudhsm-cli-keys.md` for `keys`, `mtls` and `links`.
+//! [`CloudhsmCli`] is a state machine that sits between a terminal and the cluster. The caller
+//! passes each event to [`CloudhsmCli::handle`] along with a [`Context`], then calls
+//! [`CloudhsmCli::waiting`] to find out which line, file, job, or timer the tool needs next. The
+//! tool never blocks, so it can be saved in any state. It knows nothing about lessons or colors.
+//!
+//! At startup, the tool reads its [`Config`] and connects to every HSM. It then runs the command in
+//! its arguments (single command mode) or shows a prompt (interactive mode). Each command is parsed
+//! according to the definitions in [`table`], identified as an [`Action`], and sent to all
+//! connected HSMs at once. The result is printed as JSON.
+//!
+//! The real tool is described in `docs/reference/cloudhsm-cli.md`. For keys, mutual TLS, and
+//! multiple clusters, see `docs/reference/cloudhsm-cli-keys.md`.
 
 mod client_errors;
+mod clusters;
 mod commands;
 mod config;
 mod environment;
-mod given;
+mod global_options;
 mod help;
 mod keys;
-mod later;
 pub mod line;
-mod links;
 mod mtls;
+mod parser;
+mod replay;
 mod reply;
 mod request;
 mod start;
 pub mod table;
 mod token_sign;
 
+use clusters::ClusterConfig;
+pub use clusters::{CLIENT_FILES, SEVERAL_CLUSTERS};
 pub use config::{Config, NO_ADDRESS, configured_hosts};
 use dojo_base::{
-    arguments,
-    arguments::{CommandSpec, EarlyExit, Name},
+    arguments::Name,
     bytes::Bytes,
     clock::LabTime,
-    console::{Console, Effect, Prompt, output_hiding},
+    console::{Console, Prompt},
     crypto,
     event::ToolEvent,
     program::{Event, FileRequest, InputKind, Outcome, Waiting},
@@ -37,12 +47,10 @@ use dojo_base::{
     versions::ClientSdk,
 };
 pub use environment::{Environment, PIN, ROLE};
-use given::{Given, Replay, Stop};
+pub use global_options::{named_config, other_cluster};
 pub use keys::attributes;
-pub use later::{named_config, other_cluster};
-pub use links::{CLIENT_FILES, SEVERAL_CLUSTERS};
-use links::{Link, Others};
-use reply::Refusal;
+use replay::{Recorded, Replay, Stop};
+use reply::CommandError;
 pub use reply::role_word;
 use request::Request;
 pub use request::{Action, OPTIONS_LATER, Role};
@@ -56,131 +64,162 @@ use crate::{
     secret::{Salt, Secret},
 };
 
-/// The name under which events speak of this program.
+/// The program's name, which identifies it in events.
 pub const PROGRAM: &str = "cloudhsm-cli";
 
-/// The prompt of interactive mode (`docs/reference/cloudhsm-cli.md` 3.1).
+/// The prompt in interactive mode (`docs/reference/cloudhsm-cli.md` 3.1).
 const PROMPT: &str = "aws-cloudhsm > ";
 
-/// Exit status after an interrupt (`docs/reference/README.md`, "Words and checks").
+/// The exit status after Ctrl-C (`docs/reference/README.md`, "Words and checks").
 const INTERRUPTED: i32 = 130;
 
-/// What the tool reaches while it handles one event.
+/// Everything outside the tool that it can access while handling an event.
 pub struct Context<'a> {
-    /// The cluster, the time, and the process that runs the tool.
+    /// Access to the clusters and the clock, on behalf of the tool's process.
     pub network: Network<'a>,
-    /// The release of the tool.
+    /// The installed Client SDK release, which affects the help text.
     pub version: ClientSdk,
-    /// Salt of the lab, for secrets.
+    /// The lab's salt, used to hash passwords as soon as they're entered.
     pub salt: &'a Salt,
-    /// Path of the configuration that is read if the arguments name none.
+    /// The path of the configuration file to use when there's no `--config` option.
     pub config: &'a str,
-    /// The environment variables of the tool.
+    /// The variables that supply credentials in single command mode.
     pub environment: &'a Environment,
-    /// Where output and events go.
+    /// Receives the tool's output and events.
     pub console: &'a mut Console,
 }
 
-/// A running tool.
+/// A running CloudHSM CLI process.
+///
+/// Create one with [`Default`], then start it by passing [`Event::Started`] to [`Self::handle`].
 #[derive(Clone, Debug, Default, PartialEq, Serialize, Deserialize)]
 pub struct CloudhsmCli {
+    /// The connections to the current cluster's HSMs.
     #[serde(rename = "servers")]
     connections: Connections,
     state: State,
-    /// It was started for one command, and ends after it.
-    single: bool,
-    /// The number of logins that were tried. It decides which HSM checks the next password first.
-    logins: usize,
-    /// The cluster of `connections`.
-    #[serde(default, skip_serializing_if = "Link::is_default")]
-    link: Link,
-    #[serde(default, skip_serializing_if = "Vec::is_empty")]
-    others: Others,
-    /// The id of the cluster that was named at the start.
-    #[serde(default, skip_serializing_if = "Option::is_none")]
-    named: Option<String>,
-    /// With several clusters, the prompt names the user and the cluster after a login.
+    /// Whether the tool exits after running the command in its arguments.
+    #[serde(rename = "single")]
+    single_command: bool,
+    /// The number of logins tried so far, which determines the HSM that checks the next password
+    /// first.
+    #[serde(rename = "logins")]
+    login_attempts: usize,
+    /// The settings for the current cluster.
+    #[serde(
+        rename = "link",
+        default,
+        skip_serializing_if = "ClusterConfig::is_default"
+    )]
+    cluster_config: ClusterConfig,
+    /// The remaining clusters in the configuration file. Their sessions stay open.
+    #[serde(rename = "others", default, skip_serializing_if = "Vec::is_empty")]
+    other_clusters: Vec<(ClusterConfig, Connections)>,
+    /// The `--cluster-id` that the tool was started with, for commands that don't specify one.
+    #[serde(rename = "named", default, skip_serializing_if = "Option::is_none")]
+    default_cluster_id: Option<String>,
+    /// A `user@cluster` prompt that replaces [`PROMPT`] after a login if multiple clusters are
+    /// configured.
     #[serde(default, skip_serializing_if = "saved::is_default")]
     prompt: Option<String>,
 }
 
-/// What the tool is doing.
+/// What the tool is waiting for.
+///
+/// During startup, `pending` holds the command to run once the tool is connected. It's `None` in
+/// interactive mode.
 #[derive(Clone, Debug, Default, PartialEq, Serialize, Deserialize)]
 #[serde(rename_all = "lowercase")]
 enum State {
-    /// It has not been started.
+    /// Waiting for [`Event::Started`].
     #[default]
     New,
-    /// Wants its configuration file. A single command is carried out after the start.
-    Configuring { path: String, then: Option<Request> },
-    /// Connecting to the cluster; the outcome is known at `due`.
+    #[serde(rename = "configuring")]
+    ReadingConfig {
+        path: String,
+        #[serde(rename = "then")]
+        pending: Option<Request>,
+    },
+    /// Waiting until `due`, when every connection attempt will have succeeded or failed.
     Connecting {
         trust_anchor: String,
         due: LabTime,
-        then: Option<Request>,
+        #[serde(rename = "then")]
+        pending: Option<Request>,
     },
-    /// Wants the trust anchor, to encrypt its sessions.
-    Encrypting {
+    /// Waiting for the certificate that's needed to encrypt the sessions.
+    #[serde(rename = "encrypting")]
+    ReadingTrustAnchor {
         trust_anchor: String,
-        then: Option<Request>,
+        #[serde(rename = "then")]
+        pending: Option<Request>,
     },
-    /// Wants the other files of its configuration, or a job about them.
+    /// Waiting for another file that the configuration refers to, or for a job that checks one.
     Starting {
-        then: Option<Request>,
-        given: Vec<Given>,
-        wants: Need,
+        #[serde(rename = "then")]
+        pending: Option<Request>,
+        #[serde(rename = "given")]
+        recorded: Vec<Recorded>,
+        #[serde(rename = "wants")]
+        need: Need,
     },
-    /// At the prompt of interactive mode.
+    /// Waiting for a command at the interactive prompt.
     Ready,
-    /// Wants the rest of a command whose last line has ended with a backslash.
+    /// Waiting for the rest of a command after a trailing backslash. Holds the text so far.
     Continuing(String),
-    /// Asks for the password of a command.
-    Asking {
+    /// Waiting for a password or its confirmation. `entries` holds what's been entered so far.
+    #[serde(rename = "asking")]
+    ReadingPassword {
         request: Request,
         entries: Vec<Secret>,
     },
-    /// Waits for the slowest HSM.
+    /// Waiting until `due`, when the slowest HSM responds.
     Working { request: Request, due: LabTime },
-    /// In the middle of a command that needs more: with what it was given so far.
+    /// Waiting for a line, file, or job in the middle of a command, which then reruns with
+    /// everything in `recorded`.
     Replaying {
         request: Request,
-        given: Vec<Given>,
-        wants: Need,
+        #[serde(rename = "given")]
+        recorded: Vec<Recorded>,
+        #[serde(rename = "wants")]
+        need: Need,
     },
 }
 
 impl CloudhsmCli {
-    /// Handles one event. An event that the tool does not wait for changes nothing. Time comes only when it is due.
+    /// Advances the tool by one event, and ignores events that it isn't waiting for.
+    ///
+    /// The caller must not send [`Event::Time`] before the time that [`Self::waiting`] returned.
     pub fn handle(&mut self, event: Event, context: &mut Context) -> Outcome {
         context.network.select(&self.connections);
         match event {
             Event::Started(arguments) => self.start(&arguments, context),
-            Event::Line(line) => self.line(&line, context),
-            Event::EndOfInput => self.end_of_input(context),
-            Event::Time => self.time(context),
-            Event::File(file) => self.file(file.ok(), context),
-            Event::Interrupt => self.end(INTERRUPTED, Closing::Lost, context),
-            Event::Job(answer) => self.job(answer, context),
+            Event::Line(line) => self.handle_line(&line, context),
+            Event::EndOfInput => self.handle_end_of_input(context),
+            Event::Time => self.handle_timer(context),
+            Event::File(file) => self.handle_file(file.ok(), context),
+            Event::Interrupt => self.exit(INTERRUPTED, Closing::Lost, context),
+            Event::Job(output) => self.handle_job(output, context),
             Event::Bytes(_) | Event::ProgramsEnded(_) => Outcome::Running,
         }
     }
 
-    /// Returns what the tool waits for.
+    /// Returns what the tool needs before it can continue.
     pub fn waiting(&self) -> Waiting {
         let read = |path: &String| Waiting::File(FileRequest::Read { path: path.clone() });
         match &self.state {
             State::New => Waiting::Input,
-            State::Configuring { path, .. } => read(path),
-            State::Encrypting { trust_anchor, .. } => read(trust_anchor),
+            State::ReadingConfig { path, .. } => read(path),
+            State::ReadingTrustAnchor { trust_anchor, .. } => read(trust_anchor),
             State::Connecting { due, .. } | State::Working { due, .. } => Waiting::Time(*due),
             State::Ready => {
                 Waiting::Line(Prompt::command(self.prompt.as_deref().unwrap_or(PROMPT)))
             }
             State::Continuing(_) => Waiting::Line(Prompt::answer("")),
-            State::Asking { request, entries } => {
-                Waiting::Line(Prompt::hidden(request.prompt(entries.len())))
+            State::ReadingPassword { entries, .. } => {
+                Waiting::Line(Prompt::hidden(password_prompt(entries.len())))
             }
-            State::Starting { wants, .. } | State::Replaying { wants, .. } => wants.clone().into(),
+            State::Starting { need, .. } | State::Replaying { need, .. } => need.clone().into(),
         }
     }
 
@@ -189,58 +228,58 @@ impl CloudhsmCli {
         match self.state {
             State::Ready => Some(InputKind::Command),
             State::Continuing(_) => Some(InputKind::Rest),
-            State::Asking { .. } => Some(InputKind::Hidden),
+            State::ReadingPassword { .. } => Some(InputKind::Hidden),
             State::Replaying {
-                wants: Need::Line(_),
+                need: Need::Line(_),
                 ..
             } => Some(InputKind::Answer),
             _ => None,
         }
     }
 
-    /// Returns the servers that it connects to.
+    /// Returns the current cluster's servers, including any that aren't connected.
     pub fn servers(&self) -> &[Server] {
         self.connections.servers()
     }
 
-    /// Returns who is logged in on each HSM that it is connected to, by address.
+    /// Returns the IP address of each connected HSM, along with the user who's logged in there.
     pub fn logins<'a>(&'a self, cluster: &'a Cluster) -> Vec<(&'a str, Option<&'a User>)> {
-        let login = |server: &'a Server| (server.hostname.as_str(), server.logged_in(cluster));
         self.connections
             .servers()
             .iter()
             .filter(|server| server.is_connected(cluster))
-            .map(login)
+            .map(|server| (server.hostname.as_str(), server.logged_in(cluster)))
             .collect()
     }
 
-    fn line(&mut self, line: &str, context: &mut Context) -> Outcome {
+    fn handle_line(&mut self, line: &str, context: &mut Context) -> Outcome {
         match std::mem::replace(&mut self.state, State::Ready) {
-            State::Ready => self.command(line, context),
-            State::Continuing(start) => self.command(&(start + line), context),
-            State::Asking {
+            State::Ready => self.handle_command(line, context),
+            State::Continuing(start) => self.handle_command(&(start + line), context),
+            State::ReadingPassword {
                 request,
                 mut entries,
             } => {
-                // The terminal does not echo the Enter of a hidden entry, so the tool moves to the next line itself.
+                // The terminal doesn't echo Enter at a hidden prompt, so print the newline here.
                 context.console.print("\n");
                 entries.push(Secret::new(context.salt, line));
-                self.ask(request, entries, context)
+                self.read_password(request, entries, context)
             }
             State::Replaying {
                 request,
-                given,
-                wants: Need::Line(_),
-            } => self.carry_on(request, given, Given::Line(line.to_owned()), context),
-            other => self.stay(other),
+                recorded,
+                need: Need::Line(_),
+            } => self.resume(request, recorded, Recorded::Line(line.to_owned()), context),
+            other => self.wait_in(other),
         }
     }
 
-    /// Takes a line of interactive mode.
-    fn command(&mut self, line: &str, context: &mut Context) -> Outcome {
-        if let Some(start) = line::continued(line) {
-            return self.stay(State::Continuing(start.to_owned()));
+    /// Parses and starts a command that was typed at the interactive prompt.
+    fn handle_command(&mut self, line: &str, context: &mut Context) -> Outcome {
+        if let Some(start) = line::strip_continuation(line) {
+            return self.wait_in(State::Continuing(start.to_owned()));
         }
+
         let words = match line::words(line) {
             Ok(words) if words.is_empty() => return Outcome::Running,
             Ok(words) => words,
@@ -252,215 +291,235 @@ impl CloudhsmCli {
                 return Outcome::Running;
             }
         };
-        match parse(
-            &ROOT,
-            &words,
-            Name::Hidden,
-            &line::password_texts(line),
-            context,
-        ) {
+
+        let passwords = line::password_texts(line);
+        match parser::parse(&ROOT, &words, Name::Hidden, &passwords, context) {
             Ok(Some(request)) if request.action == Action::Quit => self.quit(0, context),
             Ok(Some(request)) => self.begin(request, context),
             Ok(None) | Err(_) => Outcome::Running,
         }
     }
 
-    /// Turns to the cluster of a command, and goes on with it.
+    /// Selects the cluster that `request` is for, then starts the command.
     fn begin(&mut self, request: Request, context: &mut Context) -> Outcome {
-        match self.choose(request.cluster_id(), context) {
-            Ok(()) => self.ask(request, Vec::new(), context),
-            Err(refusal) => self.finish(&request, Err(refusal), context),
+        match self.select_cluster(request.cluster_id(), context) {
+            Ok(()) => self.read_password(request, Vec::new(), context),
+            Err(error) => self.finish(&request, Err(error), context),
         }
     }
 
-    /// Asks for the password of a command as often as it wants it, and then carries the command out.
-    fn ask(
+    /// Prompts for the password and its confirmation if they're needed, then runs the command after
+    /// the HSMs' simulated latency.
+    fn read_password(
         &mut self,
         mut request: Request,
         entries: Vec<Secret>,
         context: &mut Context,
     ) -> Outcome {
-        if request.password.is_none() && entries.len() < request.action.entries() {
-            return self.stay(State::Asking { request, entries });
+        if request.password.is_none() && entries.len() < request.action.password_prompts() {
+            return self.wait_in(State::ReadingPassword { request, entries });
         }
         if entries.windows(2).any(|pair| pair[0] != pair[1]) {
-            return self.finish(&request, Err(Refusal::mismatch()), context);
+            return self.finish(&request, Err(CommandError::password_mismatch()), context);
         }
         request.password = request.password.or(entries.into_iter().next());
+
         match self.connections.longest_latency(&context.network) {
-            0 => self.carry_out(request, Vec::new(), context),
-            latency => self.stay(State::Working {
+            0 => self.execute(request, Vec::new(), context),
+            latency => self.wait_in(State::Working {
                 request,
                 due: context.network.clock.plus_micros(latency),
             }),
         }
     }
 
-    /// Carries a command out, up to what it needs next.
-    fn carry_out(
+    /// Runs a command from the beginning until it finishes or needs something that isn't in
+    /// `recorded` yet.
+    fn execute(
         &mut self,
         request: Request,
-        mut given: Vec<Given>,
+        mut recorded: Vec<Recorded>,
         context: &mut Context,
     ) -> Outcome {
-        let mut replay = Replay::new(&given);
-        let outcome = self.run(&request, &mut replay, context);
-        let kept = replay.into_kept();
-        given.extend(kept);
-        match outcome {
-            Ok(answer) => self.finish(&request, Ok(answer), context),
-            Err(Stop::Ended(refusal)) => self.finish(&request, Err(refusal), context),
-            Err(Stop::Waits(wants)) => self.stay(State::Replaying {
+        let mut replay = Replay::new(&recorded);
+        let result = self.run(&request, &mut replay, context);
+        let newly_recorded = replay.into_kept();
+        recorded.extend(newly_recorded);
+
+        match result {
+            Ok(output) => self.finish(&request, Ok(output), context),
+            Err(Stop::Ended(error)) => self.finish(&request, Err(error), context),
+            Err(Stop::Waits(need)) => self.wait_in(State::Replaying {
                 request,
-                given,
-                wants,
+                recorded,
+                need,
             }),
         }
     }
 
-    fn carry_on(
+    /// Records the input that a command was waiting for, and reruns the command.
+    fn resume(
         &mut self,
         request: Request,
-        mut given: Vec<Given>,
-        next: Given,
+        mut recorded: Vec<Recorded>,
+        next: Recorded,
         context: &mut Context,
     ) -> Outcome {
-        given.push(next);
-        self.carry_out(request, given, context)
+        recorded.push(next);
+        self.execute(request, recorded, context)
     }
 
-    /// Prints the answer to a command. A tool for one command ends.
+    /// Prints a command's result, then exits if the tool is in single command mode.
     fn finish(
         &mut self,
         request: &Request,
-        outcome: Result<String, Refusal>,
+        result: Result<String, CommandError>,
         context: &mut Context,
     ) -> Outcome {
-        let status = i32::from(outcome.is_err());
-        match outcome {
-            Ok(answer) => context.console.line(&answer),
-            Err(refusal) => {
-                context
-                    .console
-                    .report(request.refused(PROGRAM, &refusal, context.network.cluster));
-                context.console.line(&reply::failure(&refusal));
-                context.console.explain(refusal.notice);
+        let status = i32::from(result.is_err());
+        match result {
+            Ok(output) => context.console.line(&output),
+            Err(error) => {
+                let event = request.rejection_event(PROGRAM, &error, context.network.cluster);
+                context.console.report(event);
+                context.console.line(&reply::failure(&error));
+                context.console.explain(error.notice);
             }
         }
-        if !self.others.is_empty() {
-            // It stays with the cluster of this command where none was named at the start.
-            _ = self.choose(None, context);
-            self.prompt = self
-                .connections
-                .user(context.network.cluster)
-                .map(|user| format!("{}@{} > ", user.name().to_ascii_lowercase(), self.link.id));
+
+        if !self.other_clusters.is_empty() {
+            // Return to the default cluster. If there isn't one, this command's cluster stays
+            // selected.
+            _ = self.select_cluster(None, context);
+            self.prompt = self.connections.user(context.network.cluster).map(|user| {
+                let username = user.name().to_ascii_lowercase();
+                format!("{username}@{} > ", self.cluster_config.id)
+            });
         }
-        if self.single {
+
+        if self.single_command {
             self.quit(status, context)
         } else {
             Outcome::Running
         }
     }
 
-    /// The end of a pipe, or Ctrl-D. At a password it gives the command up.
-    fn end_of_input(&mut self, context: &mut Context) -> Outcome {
+    /// Handles Ctrl-D or the end of piped input, which exits at the main prompt and cancels the
+    /// command at any other prompt.
+    fn handle_end_of_input(&mut self, context: &mut Context) -> Outcome {
         match std::mem::replace(&mut self.state, State::Ready) {
             State::Ready => self.quit(0, context),
             State::Continuing(_)
-            | State::Asking { .. }
+            | State::ReadingPassword { .. }
             | State::Replaying {
-                wants: Need::Line(_),
+                need: Need::Line(_),
                 ..
             } => {
                 context.console.print("\n");
-                if self.single {
+                if self.single_command {
                     self.quit(1, context)
                 } else {
                     Outcome::Running
                 }
             }
-            other => self.stay(other),
+            other => self.wait_in(other),
         }
     }
 
-    /// Continues when the time has come for which it waits.
-    fn time(&mut self, context: &mut Context) -> Outcome {
+    fn handle_timer(&mut self, context: &mut Context) -> Outcome {
         match std::mem::replace(&mut self.state, State::Ready) {
             State::Connecting {
-                trust_anchor, then, ..
-            } => self.stay(State::Encrypting { trust_anchor, then }),
-            State::Working { request, .. } => self.carry_out(request, Vec::new(), context),
-            other => self.stay(other),
+                trust_anchor,
+                pending,
+                ..
+            } => self.wait_in(State::ReadingTrustAnchor {
+                trust_anchor,
+                pending,
+            }),
+            State::Working { request, .. } => self.execute(request, Vec::new(), context),
+            other => self.wait_in(other),
         }
     }
 
-    fn file(&mut self, file: Option<Vec<u8>>, context: &mut Context) -> Outcome {
+    /// Handles the result of a file request. `file` is `None` if the request failed.
+    fn handle_file(&mut self, file: Option<Vec<u8>>, context: &mut Context) -> Outcome {
         match std::mem::replace(&mut self.state, State::Ready) {
-            State::Configuring { path, then } => self.configured(&path, file, then, context),
-            State::Encrypting { trust_anchor, then } => {
-                self.link.trust_anchor = trust_anchor;
-                self.go_on_starting(then, vec![Given::File(file.map(Bytes))], context)
+            State::ReadingConfig { path, pending } => {
+                self.load_config(&path, file, pending, context)
+            }
+            State::ReadingTrustAnchor {
+                trust_anchor,
+                pending,
+            } => {
+                self.cluster_config.trust_anchor = trust_anchor;
+                self.resume_startup(pending, vec![Recorded::File(file.map(Bytes))], context)
             }
             State::Starting {
-                then,
-                mut given,
-                wants: Need::Read(_),
+                pending,
+                mut recorded,
+                need: Need::Read(_),
             } => {
-                given.push(Given::File(file.map(Bytes)));
-                self.go_on_starting(then, given, context)
+                recorded.push(Recorded::File(file.map(Bytes)));
+                self.resume_startup(pending, recorded, context)
             }
             State::Replaying {
                 request,
-                given,
-                wants: Need::Read(_) | Need::Write { .. },
-            } => self.carry_on(request, given, Given::File(file.map(Bytes)), context),
+                recorded,
+                need: Need::Read(_) | Need::Write { .. },
+            } => self.resume(request, recorded, Recorded::File(file.map(Bytes)), context),
             State::Replaying {
                 request,
-                given,
-                wants: Need::Digest { .. },
-            } => self.carry_on(request, given, Given::Digest(file.map(Bytes)), context),
-            other => self.stay(other),
+                recorded,
+                need: Need::Digest { .. },
+            } => self.resume(
+                request,
+                recorded,
+                Recorded::Digest(file.map(Bytes)),
+                context,
+            ),
+            other => self.wait_in(other),
         }
     }
 
-    fn job(&mut self, answer: crypto::JobOutput, context: &mut Context) -> Outcome {
+    fn handle_job(&mut self, output: crypto::JobOutput, context: &mut Context) -> Outcome {
         match std::mem::replace(&mut self.state, State::Ready) {
             State::Replaying {
                 request,
-                given,
-                wants: Need::Job(_),
-            } => match answer.next_job() {
-                Some(job) => self.stay(State::Replaying {
+                recorded,
+                need: Need::Job(_),
+            } => match output.next_job() {
+                Some(job) => self.wait_in(State::Replaying {
                     request,
-                    given,
-                    wants: Need::Job(job),
+                    recorded,
+                    need: Need::Job(job),
                 }),
-                None => self.carry_on(request, given, Given::Job(answer), context),
+                None => self.resume(request, recorded, Recorded::Job(output), context),
             },
             State::Starting {
-                then,
-                mut given,
-                wants: Need::Job(_),
+                pending,
+                mut recorded,
+                need: Need::Job(_),
             } => {
-                given.push(Given::Job(answer));
-                self.go_on_starting(then, given, context)
+                recorded.push(Recorded::Job(output));
+                self.resume_startup(pending, recorded, context)
             }
-            other => self.stay(other),
+            other => self.wait_in(other),
         }
     }
 
-    /// Closes all sessions and ends the tool. It prints nothing (`docs/reference/cloudhsm-cli.md` 3.3).
+    /// Closes all sessions and exits without printing anything
+    /// (`docs/reference/cloudhsm-cli.md` 3.3).
     fn quit(&mut self, status: i32, context: &mut Context) -> Outcome {
-        self.end(status, Closing::Quit, context)
+        self.exit(status, Closing::Quit, context)
     }
 
-    fn end(&mut self, status: i32, closing: Closing, context: &mut Context) -> Outcome {
-        // What has not started has not ended.
+    fn exit(&mut self, status: i32, closing: Closing, context: &mut Context) -> Outcome {
+        // Report the exit only if startup got far enough to report `ProgramStarted`.
         if matches!(
             self.state,
             State::Ready
                 | State::Continuing(_)
-                | State::Asking { .. }
+                | State::ReadingPassword { .. }
                 | State::Working { .. }
                 | State::Replaying { .. }
         ) {
@@ -474,100 +533,23 @@ impl CloudhsmCli {
     }
 
     fn close(&mut self, closing: Closing, context: &mut Context) {
-        self.with_each(context, |cli, context| {
-            cli.connections.close(closing, &mut context.network)
+        self.map_clusters(context, |cli, context| {
+            cli.connections.close(closing, &mut context.network);
         });
     }
 
-    fn stay(&mut self, state: State) -> Outcome {
+    fn wait_in(&mut self, state: State) -> Outcome {
         self.state = state;
         Outcome::Running
     }
 }
 
-/// Parses the words of a command, and prints what the parser answers by itself. Returns no request for interactive
-/// mode, and the exit status where there is nothing to do. An error may repeat one of the `passwords`.
-fn parse(
-    root: &'static CommandSpec,
-    words: &[String],
-    name: Name,
-    passwords: &[String],
-    context: &mut Context,
-) -> Result<Option<Request>, i32> {
-    let early_exit = |EarlyExit { text, status }, context: &mut Context| {
-        if status == 0 {
-            let (older, newer) = help::LATER_SERVICES;
-            context
-                .console
-                .print(&if context.version >= ClientSdk::V5_17 {
-                    text.replace(older, newer)
-                } else {
-                    text
-                });
-        } else {
-            context.console.ask(Effect::PrintError(output_hiding(
-                &text,
-                passwords.iter().map(String::as_str),
-            )));
-            // No command of this tool has capitals. Most commands of CMU have.
-            let has_capitals = words
-                .first()
-                .is_some_and(|word| word.contains(char::is_uppercase));
-            let reason = if has_capitals {
-                "wrong-capitals"
-            } else {
-                "usage"
-            };
-            context.console.report(ToolEvent::refused(
-                PROGRAM,
-                &command_of(root, words),
-                reason,
-            ));
-        }
-        status
-    };
-    let (global, words) = later::take_global(words).map_err(|exit| early_exit(exit, context))?;
-    let at_prompt = matches!(name, Name::Hidden);
-    if at_prompt && global.has("config") {
-        return Err(not_yet(
-            &format!("{} --config", command_of(root, &words)),
-            context,
-        ));
+/// Returns the prompt to show after the password has been entered `entries` times
+/// (`docs/reference/cloudhsm-cli.md` 5).
+fn password_prompt(entries: usize) -> &'static str {
+    if entries == 0 {
+        "Enter password:"
+    } else {
+        "Confirm password:"
     }
-    let matches = arguments::parse(root, &words, name).map_err(|exit| early_exit(exit, context))?;
-    if matches.command() == "interactive" {
-        return Ok(None);
-    }
-    let mut request =
-        Request::new(&matches, context.salt).map_err(|name| not_yet(&name, context))?;
-    request.options.extend(
-        global
-            .get("cluster-id")
-            .map(|id| ("cluster-id".to_owned(), id.to_owned())),
-    );
-    Ok(Some(request))
-}
-
-/// Says that a command or an option is not simulated, and returns the exit status.
-fn not_yet(name: &str, context: &mut Context) -> i32 {
-    context.console.not_simulated(format!(
-        "HSM Dojo doesn't simulate {name} in CloudHSM CLI. Nothing was sent to the cluster."
-    ));
-    context
-        .console
-        .report(ToolEvent::refused(PROGRAM, name, "not-yet"));
-    1
-}
-
-/// Returns the words at the beginning of a line that name a command.
-fn command_of(root: &CommandSpec, words: &[String]) -> String {
-    let (mut command, mut known) = (root, Vec::new());
-    for word in words {
-        let Some(next) = command.find(word) else {
-            break;
-        };
-        command = next;
-        known.push(next.name);
-    }
-    known.join(" ")
 }

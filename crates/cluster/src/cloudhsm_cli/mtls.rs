@@ -1,4 +1,5 @@
-//! Mutual TLS: `cluster mtls`, and the certificate of the client (`docs/reference/cloudhsm-cli-keys.md` 6).
+//! Mutual TLS: the `cluster mtls` commands and client certificate validation
+//! (`docs/reference/cloudhsm-cli-keys.md` 6).
 
 use base64::{Engine, prelude::BASE64_STANDARD};
 use dojo_base::{
@@ -15,9 +16,9 @@ use serde_json::json;
 
 use super::{
     Action, CloudhsmCli, Context,
-    given::{self, Replay, Stop},
-    keys::attributes::number,
-    reply::{INCONSISTENT, Refusal, coverage, message, success},
+    keys::attributes::parse_reference,
+    replay::{self, Replay, Stop},
+    reply::{CommandError, INCONSISTENT, coverage, message, success},
     request::Request,
 };
 use crate::{
@@ -26,62 +27,34 @@ use crate::{
     inferred,
 };
 
-/// Bytes of the file of a trust anchor at most.
-const ANCHOR_MAX: usize = 6_980;
+/// The size limit for a trust anchor file.
+const MAX_ANCHOR_BYTES: usize = 6_980;
+
+/// The number of bytes that fill a 64-character line of Base64.
+const PEM_LINE_BYTES: usize = 48;
 
 impl CloudhsmCli {
-    /// Carries out a command of `cluster mtls`.
+    /// Runs one of the `cluster mtls` commands.
     pub(super) fn mtls(
         &mut self,
         request: &Request,
         replay: &mut Replay,
         context: &mut Context,
     ) -> Result<String, Stop> {
-        given::once(replay, || {
-            Ok(self.client(context).read("").map(|_| String::new())?)
+        replay::once(replay, || {
+            self.client(context).read("")?;
+            Ok(String::new())
         })?;
         if self.connections.device_kind(context.network.cluster) == DeviceKind::Hsm1 {
-            return Err(Refusal::new("older-hsm", inferred::CLI_OLDER_HSM).into());
+            return Err(CommandError::new("older-hsm", inferred::CLI_OLDER_HSM).into());
         }
+
         match request.action {
             Action::RegisterAnchor => self.register_anchor(request, replay, context),
-            Action::DeregisterAnchor => {
-                let reference = request
-                    .option("certificate-reference")
-                    .and_then(|text| number(text).ok());
-                let reference = reference
-                    .and_then(|number| number.try_into().ok())
-                    .unwrap_or(0);
-                self.approve(request, replay, context)?;
-                let answers = self.perform(
-                    &Operation::Mtls(MtlsOperation::Deregister(reference)),
-                    context,
-                );
-                finished(&answers, HsmError::NoCertificate)?;
-                Ok(message(&format!(
-                    "Trust anchor with reference {reference:#04x} deregistered successfully"
-                )))
-            }
+            Action::DeregisterAnchor => self.deregister_anchor(request, replay, context),
             Action::SetEnforcement => self.set_enforcement(request, replay, context),
-            Action::GetEnforcement => {
-                self.connections
-                    .require_user(true, context.network.cluster)?;
-                let all = self.known(context);
-                let level = match all.iter().filter(|known| known.is_enforced).count() {
-                    0 => "none",
-                    count if count == all.len() => "cluster",
-                    _ => INCONSISTENT,
-                };
-                Ok(success(&json!({ "mtls-enforcement-level": level })))
-            }
-            _ => {
-                let anchors: Value = self
-                    .anchors(context)
-                    .iter()
-                    .map(|anchor| self.anchor_object(anchor, context))
-                    .collect();
-                Ok(success(&json!({ "trust_anchors": anchors })))
-            }
+            Action::GetEnforcement => self.get_enforcement(context),
+            _ => Ok(self.list_anchors(context)),
         }
     }
 
@@ -91,73 +64,78 @@ impl CloudhsmCli {
         replay: &mut Replay,
         context: &mut Context,
     ) -> Result<String, Stop> {
-        self.require_officer(context)?;
+        self.require_admin(context)?;
         let path = request.option("path").unwrap_or_default();
-        let file = given::read(replay, path)?;
-        let explain = || diagnosis::explain(path, file, Expected::Certificate);
-        if file.len() > ANCHOR_MAX {
-            let too_long = || {
-                format!(
-                    "{path} is {} bytes, but a trust anchor can't be larger than {ANCHOR_MAX} bytes.",
-                    file.len()
-                )
-            };
-            let refusal = Refusal::new(
-                "long-anchor",
-                "Oversized Certificate: Certificate is too long",
-            );
-            return Err(refusal.explained(explain().unwrap_or_else(too_long)).into());
-        }
-        let chain = certificates(file, replay)?;
-        let is_taken = |one: &Certificate| {
-            matches!(
-                one.kind,
-                Some(KeyKind::Rsa(2_048 | 3_072 | 4_096) | KeyKind::P256 | KeyKind::P384)
-            )
-        };
-        if chain.iter().any(|one| one.kind.is_none()) {
-            context
-                .console
-                .not_simulated("HSM Dojo supports only RSA, P-256 and P-384 certificates.");
-        }
-        if chain.is_empty() || !chain.iter().all(is_taken) {
-            return Err(Refusal::new("bad-anchor", inferred::CLI_BAD_ANCHOR)
-                .explained(explain())
-                .into());
-        }
+        let chain = read_anchor_file(path, replay, context)?;
         self.approve(request, replay, context)?;
-        let (pem, all) = (
-            chain.iter().map(in_pem).collect::<String>(),
-            self.known(context),
-        );
-        let there = all
+
+        // If some HSMs already have this anchor, reuse its reference on the others.
+        let pem: String = chain.iter().map(to_pem).collect();
+        let states = self.mtls_states(context);
+        let existing_reference = states
             .iter()
-            .find_map(|known| known.anchor(&pem))
+            .find_map(|state| state.anchor(&pem))
             .map(|anchor| anchor.reference);
-        let reference = there
-            .or_else(|| all.first()?.free().next())
+        let reference = existing_reference
+            .or_else(|| states.first()?.free().next())
             .unwrap_or_default();
         let anchor = TrustAnchor { reference, pem };
-        let answers = self.perform(&Operation::Mtls(MtlsOperation::Register(&anchor)), context);
-        let exists = |words| Err(Refusal::new("anchor-exists", words).into());
-        match finished(&answers, HsmError::ObjectExists) {
-            Err(HsmError::ObjectExists) => {
-                exists("Invalid Certificate: Trust anchor already exists.")
-            }
-            Err(HsmError::InvalidInput) => Err(Refusal::new(
-                "max-anchors",
-                "Maximum number of certificates registered.",
-            )
-            .into()),
-            Err(error) => Err(error.into()),
-            // It is repaired, and the answer is an error all the same.
-            Ok(()) if there.is_some() => exists(
-                "Certificate error received from Hsm. Trust anchor is already installed in Hsm.",
+
+        let results = self.perform(&Operation::Mtls(MtlsOperation::Register(&anchor)), context);
+        finished(&results, HsmError::ObjectExists).map_err(|error| match error {
+            HsmError::ObjectExists => CommandError::new(
+                "anchor-exists",
+                "Invalid Certificate: Trust anchor already exists.",
             ),
-            Ok(()) => Ok(success(
-                &json!({ "trust_anchor": self.anchor_object(&anchor, context) }),
-            )),
+            HsmError::InvalidInput => {
+                CommandError::new("max-anchors", "Maximum number of certificates registered.")
+            }
+            other => other.into(),
+        })?;
+        if existing_reference.is_some() {
+            // The HSMs that were missing the anchor now have it, but the tool still reports an
+            // error.
+            return Err(CommandError::new(
+                "anchor-exists",
+                "Certificate error received from Hsm. Trust anchor is already installed in Hsm.",
+            )
+            .into());
         }
+
+        let anchor = self.anchor_json(&anchor, context);
+        Ok(success(&json!({ "trust_anchor": anchor })))
+    }
+
+    fn deregister_anchor(
+        &mut self,
+        request: &Request,
+        replay: &mut Replay,
+        context: &mut Context,
+    ) -> Result<String, Stop> {
+        let reference = request
+            .option("certificate-reference")
+            .and_then(|text| parse_reference(text).ok())
+            .and_then(|number| number.try_into().ok())
+            .unwrap_or(0);
+        self.approve(request, replay, context)?;
+
+        let operation = Operation::Mtls(MtlsOperation::Deregister(reference));
+        finished(&self.perform(&operation, context), HsmError::NoCertificate)?;
+        Ok(message(&format!(
+            "Trust anchor with reference {reference:#04x} deregistered successfully"
+        )))
+    }
+
+    fn get_enforcement(&self, context: &Context) -> Result<String, Stop> {
+        self.connections
+            .require_user(true, context.network.cluster)?;
+        let states = self.mtls_states(context);
+        let level = match states.iter().filter(|state| state.is_enforced).count() {
+            0 => "none",
+            count if count == states.len() => "cluster",
+            _ => INCONSISTENT,
+        };
+        Ok(success(&json!({ "mtls-enforcement-level": level })))
     }
 
     fn set_enforcement(
@@ -167,26 +145,47 @@ impl CloudhsmCli {
         context: &mut Context,
     ) -> Result<String, Stop> {
         self.approve(request, replay, context)?;
-        let is_on = request.option("level") == Some("cluster");
-        let answers = self.perform(&Operation::Mtls(MtlsOperation::Enforce(is_on)), context);
-        succeeded(&answers).map_err(|error| match error {
-            HsmError::NotLoggedIn | HsmError::NotPermitted => {
-                Refusal::new(error.id(), "An Admin must be logged in to set policy on an HSM")
-            }
-            HsmError::NoCertificate => Refusal::new(
+
+        let enforce = request.option("level") == Some("cluster");
+        let results = self.perform(&Operation::Mtls(MtlsOperation::Enforce(enforce)), context);
+        succeeded(&results).map_err(|error| match error {
+            HsmError::NotLoggedIn | HsmError::NotPermitted => CommandError::new(
+                error.id(),
+                "An Admin must be logged in to set policy on an HSM",
+            ),
+            HsmError::NoCertificate => CommandError::new(
                 "not-mutual",
-                "Failed to set the mtls enforcement. Current connection must be mtls to set this enforcement.",
+                "Failed to set the mtls enforcement. Current connection must be mtls to set this \
+                 enforcement.",
             ),
             other => other.into(),
         })?;
+
+        let level = if enforce { "Cluster" } else { "None" };
         Ok(message(&format!(
-            "Mtls enforcement level set to {} successfully",
-            if is_on { "Cluster" } else { "None" }
+            "Mtls enforcement level set to {level} successfully"
         )))
     }
 
-    /// Returns what each connected HSM knows.
-    fn known<'c>(&self, context: &'c Context) -> Vec<&'c MutualTls> {
+    /// Lists every trust anchor that's on at least one connected HSM.
+    fn list_anchors(&self, context: &Context) -> String {
+        let mut anchors: Vec<_> = self
+            .mtls_states(context)
+            .into_iter()
+            .flat_map(|state| &state.anchors)
+            .collect();
+        anchors.sort();
+        anchors.dedup();
+
+        let rows: Value = anchors
+            .into_iter()
+            .map(|anchor| self.anchor_json(anchor, context))
+            .collect();
+        success(&json!({ "trust_anchors": rows }))
+    }
+
+    /// Returns the mutual TLS settings of each connected HSM.
+    fn mtls_states<'c>(&self, context: &'c Context) -> Vec<&'c MutualTls> {
         self.connections
             .connected()
             .into_iter()
@@ -194,28 +193,69 @@ impl CloudhsmCli {
             .collect()
     }
 
-    /// Returns the trust anchors of all connected HSMs, each once.
-    fn anchors(&self, context: &Context) -> Vec<TrustAnchor> {
-        let mut anchors: Vec<_> = self
-            .known(context)
-            .into_iter()
-            .flat_map(|known| known.anchors.clone())
-            .collect();
-        anchors.sort();
-        anchors.dedup();
-        anchors
-    }
-
-    fn anchor_object(&self, anchor: &TrustAnchor, context: &Context) -> Value {
+    fn anchor_json(&self, anchor: &TrustAnchor, context: &Context) -> Value {
+        let is_everywhere = self
+            .mtls_states(context)
+            .iter()
+            .all(|state| state.anchors.contains(anchor));
         json!({
             "certificate-reference": format!("{:#04x}", anchor.reference),
             "certificate": anchor.pem,
-            "cluster-coverage": coverage(self.known(context).iter().all(|known| known.anchors.contains(anchor))),
+            "cluster-coverage": coverage(is_everywhere),
         })
     }
 }
 
-fn certificates(file: &[u8], replay: &mut Replay) -> Result<Vec<Certificate>, Need> {
+/// Reads the certificate chain to register as a trust anchor.
+///
+/// # Errors
+///
+/// Fails if the file is unreadable or too large, has no certificates, or has one with an
+/// unsupported key.
+fn read_anchor_file(
+    path: &str,
+    replay: &mut Replay,
+    context: &mut Context,
+) -> Result<Vec<Certificate>, Stop> {
+    let file = replay::read_file(replay, path)?;
+    let diagnose = || diagnosis::explain(path, file, Expected::Certificate);
+    if file.len() > MAX_ANCHOR_BYTES {
+        let notice = diagnose().unwrap_or_else(|| {
+            format!(
+                "{path} is {} bytes, but a trust anchor can't be larger than {MAX_ANCHOR_BYTES} \
+                 bytes.",
+                file.len()
+            )
+        });
+        let error = CommandError::new(
+            "long-anchor",
+            "Oversized Certificate: Certificate is too long",
+        );
+        return Err(error.with_notice(notice).into());
+    }
+
+    let chain = parse_certificates(file, replay)?;
+    if chain.iter().any(|certificate| certificate.kind.is_none()) {
+        context
+            .console
+            .not_simulated("HSM Dojo supports only RSA, P-256 and P-384 certificates.");
+    }
+    if chain.is_empty() || !chain.iter().all(has_supported_key) {
+        let error = CommandError::new("bad-anchor", inferred::CLI_BAD_ANCHOR);
+        return Err(error.with_notice(diagnose()).into());
+    }
+    Ok(chain)
+}
+
+fn has_supported_key(certificate: &Certificate) -> bool {
+    matches!(
+        certificate.kind,
+        Some(KeyKind::Rsa(2_048 | 3_072 | 4_096) | KeyKind::P256 | KeyKind::P384)
+    )
+}
+
+/// Runs a job that parses a PEM file. The list is empty if any certificate is malformed.
+fn parse_certificates(file: &[u8], replay: &mut Replay) -> Result<Vec<Certificate>, Need> {
     let task = Task::Read {
         file: Bytes(file.to_vec()),
         kind: Kind::Certificate,
@@ -224,74 +264,70 @@ fn certificates(file: &[u8], replay: &mut Replay) -> Result<Vec<Certificate>, Ne
     Ok(Answer::certificates(replay.job(task.job())?))
 }
 
-/// Returns a certificate in one form, so that equal ones have equal texts.
-fn in_pem(certificate: &Certificate) -> String {
+/// Encodes a certificate as canonical PEM, so that certificates can be compared as strings.
+fn to_pem(certificate: &Certificate) -> String {
     let lines: String = certificate
         .der
         .0
-        .chunks(48)
+        .chunks(PEM_LINE_BYTES)
         .map(|line| BASE64_STANDARD.encode(line) + "\n")
         .collect();
     format!("-----BEGIN CERTIFICATE-----\n{lines}-----END CERTIFICATE-----\n")
 }
 
-/// Returns the trust anchors of the cluster that have issued the certificate of a client, if it has its key.
+/// Returns the cluster's trust anchors that a client certificate chains to, in PEM format. The list
+/// is empty unless `key` is the certificate's private key.
 pub(super) fn issuers(
     certificate: &[u8],
     key: &[u8],
     replay: &mut Replay,
     context: &Context,
 ) -> Result<Vec<String>, Stop> {
-    let anchors = given::once(replay, || {
+    let anchors_json = replay::once(replay, || {
         let nodes = context.network.cluster.nodes().iter();
-        let mut all: Vec<_> = nodes
+        let mut anchors: Vec<_> = nodes
             .flat_map(|node| &node.hsm().mutual_tls().anchors)
             .map(|anchor| &anchor.pem)
             .collect();
-        all.sort();
-        all.dedup();
-        Ok(saved::write(&all))
+        anchors.sort();
+        anchors.dedup();
+        Ok(saved::write(&anchors))
     })?;
-    let mut untrusted = certificates(certificate, replay)?;
-    let public = replay.job(Job::Write {
+
+    let mut chain = parse_certificates(certificate, replay)?;
+    let public_key = replay.job(Job::Write {
         key: Bytes(key.to_vec()),
         form: Form::Public { pem: false },
     })?;
-    // That job also takes a public key, which anybody may have.
-    let is_private = matches!(
-        replay.job(Job::Read {
-            key: Bytes(key.to_vec()),
-            passphrase: None,
-            is_public: false
-        })?,
-        JobOutput::Read { .. }
-    );
-    if !is_private
-        || untrusted
-            .first()
-            .is_none_or(|own| *public != JobOutput::Made(own.public_key.clone()))
-    {
+    // `Job::Write` also accepts a public key, which proves nothing, so check for a private one.
+    let private_key = replay.job(Job::Read {
+        key: Bytes(key.to_vec()),
+        passphrase: None,
+        is_public: false,
+    })?;
+    let is_private = matches!(private_key, JobOutput::Read { .. });
+    let matches_certificate = chain
+        .first()
+        .is_some_and(|leaf| *public_key == JobOutput::Made(leaf.public_key.clone()));
+    if !is_private || !matches_certificate {
         return Ok(Vec::new());
     }
-    let (own, now, mut issuers) = (
-        untrusted.remove(0),
-        context.network.clock.unix_micros() / 1_000_000,
-        Vec::new(),
-    );
-    for anchor in saved::read::<Vec<String>>(&anchors).unwrap_or_default() {
-        let trusted = certificates(anchor.as_bytes(), replay)?;
+
+    let leaf = chain.remove(0);
+    let now = context.network.clock.unix_micros() / 1_000_000;
+    let mut issuers = Vec::new();
+    for anchor in saved::read::<Vec<String>>(&anchors_json).unwrap_or_default() {
+        let trusted = parse_certificates(anchor.as_bytes(), replay)?;
         let task = Task::Check {
-            certificate: Box::new(own.clone()),
+            certificate: Box::new(leaf.clone()),
             trusted,
-            untrusted: untrusted.clone(),
+            untrusted: chain.clone(),
             now,
         };
-        // The certificates of a script have the time of a real machine, which may be ahead of the lab.
-        if Answer::chain(replay.job(task.job())?)
-            .flaws
-            .iter()
-            .all(|(_, flaw)| *flaw == Flaw::NotYetValid)
-        {
+        let flaws = Answer::chain(replay.job(task.job())?).flaws;
+        // A script may create certificates on a real machine whose clock is ahead of the lab's, so
+        // accept ones that aren't valid yet.
+        if flaws.iter().all(|(_, flaw)| *flaw == Flaw::NotYetValid) {
             issuers.push(anchor);
         }
     }

@@ -1,4 +1,5 @@
-//! The answer to a command: one JSON object (`docs/reference/cloudhsm-cli.md` 4 and 10).
+//! The JSON object that the tool prints after each command
+//! (`docs/reference/cloudhsm-cli.md` 4 and 10).
 
 use dojo_base::{clock::LabTime, saved};
 use serde::Serialize;
@@ -8,46 +9,48 @@ use crate::{
     hsm_text, inferred,
 };
 
-/// Why a command was refused.
+/// The reason that a command failed.
 #[derive(Debug)]
-pub(super) struct Refusal {
-    /// The stable id of the situation, for events.
+pub(super) struct CommandError {
+    /// A stable identifier, such as `no-key`, that events report as the reason.
     pub id: &'static str,
-    pub text: String,
+    /// The message that the tool prints.
+    pub message: String,
     /// The simulator's explanation, for errors whose real wording doesn't name the cause.
     pub notice: Option<String>,
 }
 
-impl Refusal {
-    pub fn new(id: &'static str, text: impl Into<String>) -> Self {
+impl CommandError {
+    pub fn new(id: &'static str, message: impl Into<String>) -> Self {
         Self {
             id,
-            text: text.into(),
+            message: message.into(),
             notice: None,
         }
     }
 
     /// Attaches a notice, which is shown after the tool's own error.
-    pub fn explained(self, notice: impl Into<Option<String>>) -> Self {
+    pub fn with_notice(self, notice: impl Into<Option<String>>) -> Self {
         Self {
             notice: notice.into(),
             ..self
         }
     }
 
-    /// Returns the refusal of two entries that differ.
-    pub fn mismatch() -> Self {
+    /// Returns the error for a password that doesn't match its confirmation.
+    pub fn password_mismatch() -> Self {
         Self::new("password-mismatch", inferred::HPSWD_MISMATCH)
     }
 }
 
-impl From<HsmError> for Refusal {
+impl From<HsmError> for CommandError {
     fn from(error: HsmError) -> Self {
         Self::new(error.id(), error_text(error))
     }
 }
 
-/// Returns the text of a refusal. One that has no text of this tool has that of the device, without its beginning.
+/// Returns the tool's message for an HSM error, falling back to the HSM's own message without its
+/// prefix.
 fn error_text(error: HsmError) -> &'static str {
     match error {
         HsmError::NoSuchUser => "Specified user does not exist",
@@ -67,7 +70,7 @@ fn error_text(error: HsmError) -> &'static str {
     }
 }
 
-/// The user that a command was about.
+/// The response to a command that logs in or changes a user.
 #[derive(Serialize)]
 pub(super) struct NamedUser {
     pub username: String,
@@ -79,7 +82,7 @@ pub(super) struct Users {
     pub users: Vec<UserRow>,
 }
 
-/// The answer to `user replicate`.
+/// The response to `user replicate`.
 #[derive(Serialize)]
 pub(super) struct Replicated {
     pub user: UserRow,
@@ -99,13 +102,14 @@ pub(super) struct UserRow {
     pub role: &'static str,
     pub locked: &'static str,
     pub mfa: Vec<Strategy>,
-    /// Left out of the answer while nobody has anything to do with a quorum (`docs/reference/cloudhsm-cli.md` 12).
+    /// Omitted until some user has a quorum key or a quorum value is above 1
+    /// (`docs/reference/cloudhsm-cli.md` 12).
     #[serde(skip_serializing_if = "Option::is_none")]
     pub quorum: Option<Vec<Strategy>>,
     pub cluster_coverage: &'static str,
 }
 
-/// A key that a user has registered.
+/// An entry in a user's `mfa` or `quorum` list, which shows that they've registered a key.
 #[derive(Serialize)]
 pub(super) struct Strategy {
     strategy: &'static str,
@@ -113,17 +117,21 @@ pub(super) struct Strategy {
 }
 
 impl Strategy {
-    /// Returns what `user list` shows of a key that is on so many of the HSMs that have the user.
-    pub fn list(count: usize, of: usize) -> Vec<Self> {
-        let status = if count == of { "enabled" } else { INCONSISTENT };
-        if count == 0 {
-            Vec::new()
-        } else {
-            vec![Self {
-                strategy: "token-sign",
-                status,
-            }]
+    /// Returns the list to show when `with_key` of a user's `total` copies have the key. It's empty
+    /// if none do.
+    pub fn list(with_key: usize, total: usize) -> Vec<Self> {
+        if with_key == 0 {
+            return Vec::new();
         }
+        let status = if with_key == total {
+            "enabled"
+        } else {
+            INCONSISTENT
+        };
+        vec![Self {
+            strategy: "token-sign",
+            status,
+        }]
     }
 }
 
@@ -162,13 +170,13 @@ impl TokenRow {
         }
     }
 
-    /// Returns true if both are tokens of one user for one service.
-    pub fn is_for(&self, other: &Self) -> bool {
-        (&self.username, self.service) == (&other.username, other.service)
+    /// Returns `true` if both tokens are for the same user and service.
+    pub fn has_same_user_and_service(&self, other: &Self) -> bool {
+        self.username == other.username && self.service == other.service
     }
 
-    /// Returns the same token, where not every HSM has it.
-    pub fn on_some(self) -> Self {
+    /// Marks the token as missing from some of the HSMs.
+    pub fn into_inconsistent(self) -> Self {
         Self {
             cluster_coverage: INCONSISTENT,
             ..self
@@ -176,7 +184,8 @@ impl TokenRow {
     }
 }
 
-/// Seconds for which a token is valid before its approval and after it (`docs/reference/cloudhsm-cli.md` 6.12).
+/// How many seconds a token stays valid, before and after it's approved
+/// (`docs/reference/cloudhsm-cli.md` 6.12).
 #[derive(Serialize)]
 pub(super) struct Timeouts {
     generated: u64,
@@ -231,7 +240,7 @@ struct Reply<'a, T: ?Sized> {
     data: &'a T,
 }
 
-/// Returns what the tool prints after a success, without the line break at its end.
+/// Formats a successful response, without a trailing newline.
 pub(super) fn success<T: Serialize + ?Sized>(data: &T) -> String {
     saved::write_indented(&Reply {
         error_code: 0,
@@ -239,28 +248,29 @@ pub(super) fn success<T: Serialize + ?Sized>(data: &T) -> String {
     })
 }
 
-/// Returns the same for an answer that is one sentence.
-pub(super) fn message(words: &str) -> String {
-    success(&serde_json::json!({ "message": words }))
+/// Formats a successful response whose data is just a `message` field.
+pub(super) fn message(text: &str) -> String {
+    success(&serde_json::json!({ "message": text }))
 }
 
-/// Returns the word for something that is on all HSMs, or not.
+/// Returns the value of a coverage field, given whether every HSM has the item.
 pub(super) const fn coverage(is_full: bool) -> &'static str {
     if is_full { "full" } else { INCONSISTENT }
 }
 
-/// Returns what the tool prints after a refusal, without the line break at its end.
-pub(super) fn failure(refusal: &Refusal) -> String {
+/// Formats an error response, without a trailing newline.
+pub(super) fn failure(error: &CommandError) -> String {
     saved::write_indented(&Reply {
         error_code: 1,
-        data: refusal.text.as_str(),
+        data: error.message.as_str(),
     })
 }
 
-/// The word of a value that is not the same on all HSMs.
+/// What the tool prints instead of a value that differs between HSMs.
 pub(super) const INCONSISTENT: &str = "inconsistent";
 
-/// Returns the word for a type of users (`docs/reference/cloudhsm-cli.md` 11).
+/// Returns the role that CloudHSM CLI displays for a user type, such as `admin` for a CO
+/// (`docs/reference/cloudhsm-cli.md` 11).
 pub const fn role_word(user_type: UserType) -> &'static str {
     match user_type {
         UserType::Preco => "unactivated-admin",

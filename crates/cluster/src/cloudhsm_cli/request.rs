@@ -1,4 +1,4 @@
-//! A command that is ready to run: what it does, to whom, and with which password.
+//! Parsed commands, in a form that can be saved without exposing a password.
 
 use std::{collections::BTreeMap, ops::RangeInclusive};
 
@@ -8,23 +8,23 @@ use dojo_base::{
 };
 use serde::{Deserialize, Serialize};
 
-use super::{keys::attributes::TEMPLATES, reply::Refusal, table::CLUSTER_IDS};
+use super::{keys::attributes::TEMPLATES, reply::CommandError, table::SOURCE_CLUSTER_ID};
 use crate::{
-    cloud::{Cluster, Node},
+    cloud::Cluster,
     hsm::UserType,
     secret::{Salt, Secret},
 };
 
-/// The options that work only in the arguments of the tool, and not at its prompt.
+/// The options that work on the tool's command line but not at the interactive prompt.
 pub const OPTIONS_LATER: [&str; 1] = ["config"];
 
-/// The options that have fields of their own in a request.
-const FIELDS: [&str; 4] = ["username", "role", "password", "change-password"];
+/// The options that are stored in their own [`Request`] fields instead of in `options`.
+const FIELD_OPTIONS: [&str; 4] = ["username", "role", "password", "change-password"];
 
-/// Characters of a new password (`docs/reference/cloudhsm-cli.md` 14).
+/// The allowed length of a new password, in characters (`docs/reference/cloudhsm-cli.md` 14).
 pub(super) const PASSWORD_LENGTH: RangeInclusive<usize> = 8..=32;
 
-/// What a command does.
+/// A CloudHSM CLI command that HSM Dojo simulates.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, Serialize, Deserialize)]
 #[serde(rename_all = "kebab-case")]
 pub enum Action {
@@ -47,9 +47,11 @@ pub enum Action {
     /// `user replicate`.
     ReplicateUser,
     /// `login ... mfa-token-sign`.
-    LoginWithFactor,
+    #[serde(rename = "login-with-factor")]
+    LoginWithMfa,
     /// `user change-mfa token-sign`.
-    ChangeFactor,
+    #[serde(rename = "change-factor")]
+    ChangeMfa,
     /// `user change-quorum token-sign register`.
     RegisterKey,
     /// `quorum token-sign generate`.
@@ -107,8 +109,9 @@ pub enum Action {
 }
 
 impl Action {
-    /// Every action with its command. The other commands of the table are not simulated. An algorithm or a mechanism
-    /// may follow a command as one more word.
+    /// Every action, paired with its command. Any other command in the tables isn't simulated.
+    ///
+    /// Some commands take an algorithm or mechanism as a final word, which isn't included here.
     pub const ALL: [(Self, &'static str); 38] = [
         (Self::Activate, "cluster activate"),
         (Self::HsmInfo, "cluster hsm-info"),
@@ -119,8 +122,8 @@ impl Action {
         (Self::ChangePassword, "user change-password"),
         (Self::DeleteUser, "user delete"),
         (Self::ReplicateUser, "user replicate"),
-        (Self::LoginWithFactor, "login mfa-token-sign"),
-        (Self::ChangeFactor, "user change-mfa token-sign"),
+        (Self::LoginWithMfa, "login mfa-token-sign"),
+        (Self::ChangeMfa, "user change-mfa token-sign"),
         (Self::RegisterKey, "user change-quorum token-sign register"),
         (Self::GenerateToken, "quorum token-sign generate"),
         (Self::ListTokens, "quorum token-sign list"),
@@ -156,28 +159,29 @@ impl Action {
         (Self::Quit, "quit"),
     ];
 
-    /// Returns the action of a command, and the word that follows it.
+    /// Looks up a command such as `key wrap aes-gcm`, and returns its action and its final
+    /// algorithm or mechanism word. That word is empty if the command has none.
     pub fn find(command: &str) -> Option<(Self, &str)> {
-        let named = |words| {
-            Self::ALL
-                .iter()
-                .find(|(_, name)| *name == words)
-                .map(|(action, _)| *action)
-        };
-        let with_kind = || {
-            command
-                .rsplit_once(' ')
-                .and_then(|(words, kind)| Some((named(words)?, kind)))
-        };
-        named(command).map(|action| (action, "")).or_else(with_kind)
+        if let Some(action) = Self::find_exact(command) {
+            return Some((action, ""));
+        }
+        let (parent, mechanism) = command.rsplit_once(' ')?;
+        Some((Self::find_exact(parent)?, mechanism))
     }
 
-    /// Returns true for a command on a key that admins have, too.
-    pub(super) fn is_for_admins_too(self) -> bool {
+    fn find_exact(command: &str) -> Option<Self> {
+        Self::ALL
+            .iter()
+            .find(|(_, name)| *name == command)
+            .map(|(action, _)| *action)
+    }
+
+    /// Returns `true` if admins, and not just crypto users, can select a key for this command.
+    pub(super) fn allows_admins(self) -> bool {
         matches!(self, Self::SetAttribute | Self::ReplicateKey)
     }
 
-    /// Returns the words of the command.
+    /// Returns the command as it's typed, such as `user create`.
     pub fn command(self) -> &'static str {
         Self::ALL
             .iter()
@@ -185,23 +189,24 @@ impl Action {
             .map_or("", |(_, name)| name)
     }
 
-    /// Returns how often the password is asked for.
-    pub(super) fn entries(self) -> usize {
+    /// Returns how many times the command prompts for a password, counting the confirmation.
+    pub(super) fn password_prompts(self) -> usize {
         match self {
-            Self::Login | Self::LoginWithFactor => 1,
-            Self::Activate | Self::CreateUser | Self::ChangePassword | Self::ChangeFactor => 2,
+            Self::Login | Self::LoginWithMfa => 1,
+            Self::Activate | Self::CreateUser | Self::ChangePassword | Self::ChangeMfa => 2,
             _ => 0,
         }
     }
 
-    /// Returns true where a single command logs in first (`docs/reference/cloudhsm-cli.md` 3.2).
+    /// Returns `true` if the tool logs in before running this action in single command mode
+    /// (`docs/reference/cloudhsm-cli.md` 3.2).
     pub(super) fn needs_login(self) -> bool {
         !matches!(
             self,
             Self::Activate
                 | Self::HsmInfo
                 | Self::Login
-                | Self::LoginWithFactor
+                | Self::LoginWithMfa
                 | Self::Logout
                 | Self::ListUsers
                 | Self::ListQuorumValues
@@ -212,33 +217,33 @@ impl Action {
     }
 }
 
-/// The role of a user, as it is typed.
+/// A value of the `--role` option.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, Serialize, Deserialize)]
 #[serde(rename_all = "kebab-case")]
 pub enum Role {
-    /// A crypto officer.
+    /// Manages users. CMU calls this role a crypto officer (CO).
     Admin,
-    /// A crypto user.
+    /// Owns and uses keys. CMU abbreviates this role as CU.
     CryptoUser,
 }
 
 impl Role {
-    /// Finds a role by its word.
-    pub fn find(word: &str) -> Option<Self> {
+    /// Parses `admin` or `crypto-user`.
+    pub fn from_name(name: &str) -> Option<Self> {
         [Self::Admin, Self::CryptoUser]
             .into_iter()
-            .find(|role| role.word() == word)
+            .find(|role| role.name() == name)
     }
 
-    /// Returns its word.
-    pub const fn word(self) -> &'static str {
+    /// Returns the role as it's typed after `--role`.
+    pub const fn name(self) -> &'static str {
         match self {
             Self::Admin => "admin",
             Self::CryptoUser => "crypto-user",
         }
     }
 
-    /// Returns the type of these users on a device.
+    /// Returns the user type that the HSM stores for this role.
     pub const fn user_type(self) -> UserType {
         match self {
             Self::Admin => UserType::Co,
@@ -247,125 +252,124 @@ impl Role {
     }
 }
 
-/// A command with its arguments. Its password exists only as a [`Secret`].
+/// A command and its arguments. The password is stored only as a [`Secret`].
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
 pub(super) struct Request {
     pub action: Action,
-    /// The name as typed; empty where the command has none.
+    /// The `--username` value as typed, or empty if there isn't one.
     pub username: String,
     pub role: Option<Role>,
     pub password: Option<Secret>,
-    /// The other options with their values, which are empty for a flag.
+    /// The remaining options that take at most one value, by name. A flag has an empty value.
     #[serde(default, skip_serializing_if = "BTreeMap::is_empty")]
     pub options: BTreeMap<String, String>,
-    /// The options that may have several values.
+    /// The options that can take multiple values, by name.
     #[serde(default, skip_serializing_if = "BTreeMap::is_empty")]
     pub lists: BTreeMap<String, Vec<String>>,
-    /// The algorithm or the mechanism: the last word of a command that has one.
-    #[serde(default, skip_serializing_if = "String::is_empty")]
-    pub kind: String,
+    /// The algorithm or mechanism that ends a command such as `key wrap aes-gcm`, or empty if there
+    /// isn't one.
+    #[serde(rename = "kind", default, skip_serializing_if = "String::is_empty")]
+    pub mechanism: String,
 }
 
 impl Request {
-    /// Returns the request of a parsed command.
+    /// Builds a request from the parser's matches.
     ///
     /// # Errors
-    /// The words of a command that is not simulated.
+    ///
+    /// If the command or attribute isn't simulated, returns its name for use in a notice.
     pub fn new(matches: &Matches, salt: &Salt) -> Result<Self, String> {
         let command = matches.command();
-        let Some((action, kind)) = Action::find(&command) else {
+        let Some((action, mechanism)) = Action::find(&command) else {
             return Err(command);
         };
         if let Some(template) = matches.get("name").filter(|name| TEMPLATES.contains(name)) {
             return Err(format!("the {template} attribute"));
         }
-        let username = matches.get("username").unwrap_or_default();
+
+        let mut options = BTreeMap::new();
+        let mut lists = BTreeMap::new();
+        for name in matches.given().filter(|name| !FIELD_OPTIONS.contains(name)) {
+            if takes_multiple_values(matches, name) {
+                lists.insert(name.to_owned(), matches.all(name).to_vec());
+            } else {
+                let value = matches.get(name).unwrap_or_default();
+                options.insert(name.to_owned(), value.to_owned());
+            }
+        }
+
         let password = matches
             .get("password")
             .or_else(|| matches.get("change-password"));
-        let is_list = |name: &&str| {
-            let mut options = matches.path.iter().flat_map(|command| command.options);
-            options.any(|option| {
-                option.name == *name && matches!(option.value, Value::Several(_) | Value::Any(_))
-            })
-        };
-        let (lists, others): (Vec<_>, Vec<_>) = matches
-            .given()
-            .filter(|name| !FIELDS.contains(name))
-            .partition(is_list);
-        let option = |name: &str| {
-            (
-                name.to_owned(),
-                matches.get(name).unwrap_or_default().to_owned(),
-            )
-        };
         Ok(Self {
             action,
-            username: username.to_owned(),
-            role: matches.get("role").and_then(Role::find),
+            username: matches.get("username").unwrap_or_default().to_owned(),
+            role: matches.get("role").and_then(Role::from_name),
             password: password.map(|text| Secret::new(salt, text)),
-            options: others.into_iter().map(option).collect(),
-            lists: lists
-                .into_iter()
-                .map(|name| (name.to_owned(), matches.all(name).to_vec()))
-                .collect(),
-            kind: kind.to_owned(),
+            options,
+            lists,
+            mechanism: mechanism.to_owned(),
         })
     }
 
-    /// Returns the value of an option; empty for a flag, and `None` where it was not given.
+    /// Returns an option's value, or `None` if the option is absent. A flag has an empty value.
     pub fn option(&self, name: &str) -> Option<&str> {
         self.options.get(name).map(String::as_str)
     }
 
-    /// Returns the values of an option that may have several.
+    /// Returns the values of a multi-valued option. The slice is empty if the option is absent.
     pub fn list(&self, name: &str) -> &[String] {
         self.lists.get(name).map_or(&[], Vec::as_slice)
     }
 
-    /// Returns the value of an option that is a number.
+    /// Parses an option's value as a number. Returns `None` if it's absent or isn't a number.
     pub fn number(&self, name: &str) -> Option<usize> {
         self.option(name)?.parse().ok()
     }
 
-    /// Returns the id of the cluster that it is for, if it names one.
+    /// Returns the ID of the cluster to run the command on, if it names one. For a replication,
+    /// that's the source.
     pub fn cluster_id(&self) -> Option<&str> {
-        self.option(CLUSTER_IDS[0]).or(self.option("cluster-id"))
+        self.option(SOURCE_CLUSTER_ID).or(self.option("cluster-id"))
     }
 
-    /// Returns the prompt of an entry of the password (`docs/reference/cloudhsm-cli.md` 5).
-    pub fn prompt(&self, entry: usize) -> &'static str {
-        if entry == 0 {
-            "Enter password:"
-        } else {
-            "Confirm password:"
-        }
-    }
-
-    /// Returns the event of a refusal.
-    pub fn refused(
+    /// Returns the event that reports this command's failure.
+    pub fn rejection_event(
         &self,
         program: &'static str,
-        refusal: &Refusal,
+        error: &CommandError,
         cluster: &Cluster,
     ) -> ToolEvent {
-        let user = self.role.map(|role| {
-            let on = |node: &Node| node.hsm().user(role.user_type(), &self.username).cloned();
-            cluster.nodes().iter().filter_map(on).collect::<Vec<_>>()
-        });
-        let right = |password: &Secret| {
-            user.iter()
-                .flatten()
-                .any(|user| user.has_password(password))
-        };
         ToolEvent::CommandRefused(Rejection {
             program,
             command: self.action.command().to_owned(),
-            reason: refusal.id,
-            user_type: self.role.map(|role| role.word().to_owned()),
-            user: self.role.map(|_| self.username.to_string()),
+            reason: error.id,
+            user_type: self.role.map(|role| role.name().to_owned()),
+            user: self.role.map(|_| self.username.clone()),
             placeholder: self.password.as_ref().is_some_and(Secret::is_placeholder),
-            right_password: self.password.as_ref().is_some_and(right),
+            right_password: self.has_correct_password(cluster),
         })
     }
+
+    /// Returns `true` if the password matches the named user's password on at least one HSM.
+    fn has_correct_password(&self, cluster: &Cluster) -> bool {
+        let (Some(role), Some(password)) = (self.role, &self.password) else {
+            return false;
+        };
+        cluster
+            .nodes()
+            .iter()
+            .filter_map(|node| node.hsm().user(role.user_type(), &self.username))
+            .any(|user| user.has_password(password))
+    }
+}
+
+fn takes_multiple_values(matches: &Matches, name: &str) -> bool {
+    matches
+        .path
+        .iter()
+        .flat_map(|command| command.options)
+        .any(|option| {
+            option.name == name && matches!(option.value, Value::Several(_) | Value::Any(_))
+        })
 }

@@ -1,11 +1,12 @@
-//! The start of the tool: its arguments, its configuration, and encrypted sessions on all HSMs of the cluster
-//! (`docs/reference/cloudhsm-cli.md` 2.4 and 9).
+//! Startup: parsing the arguments, loading the configuration, and opening an encrypted session on
+//! each HSM (`docs/reference/cloudhsm-cli.md` 2.4 and 9).
 //!
-//! The configuration may list one HSM: the tool finds the others through it. An HSM that does not answer is left out,
-//! as long as another one does.
+//! The configuration needs to list only one HSM, because the tool discovers the others through it.
+//! HSMs that don't respond are skipped, as long as at least one does.
 
 use dojo_base::{
     arguments::Name,
+    clock::LabTime,
     diagnosis::{self, Expected},
     event::ToolEvent,
     program::Outcome,
@@ -13,12 +14,11 @@ use dojo_base::{
 };
 
 use super::{
-    CloudhsmCli, Config, Context, PROGRAM, State, config,
-    given::{Given, Replay, Stop},
-    later,
-    links::{CLIENT_FILES, Link},
-    mtls,
-    reply::Refusal,
+    CloudhsmCli, Config, Context, PROGRAM, State,
+    clusters::{CLIENT_FILES, ClusterConfig},
+    config, global_options, mtls, parser,
+    replay::{Recorded, Replay, Stop},
+    reply::CommandError,
     request::Request,
     table,
 };
@@ -28,188 +28,231 @@ use crate::{
     inferred::fill,
 };
 
-/// No HSM of the configuration answers, or none is what the configuration says (`docs/reference/cloudhsm-cli.md` 9).
+/// The error when no configured HSM responds, or none matches the configuration
+/// (`docs/reference/cloudhsm-cli.md` 9).
 const UNREACHABLE: &str = "Failed to initialize hsm1 context";
 
-/// A file that the configuration names is missing (`docs/reference/cloudhsm-cli.md` 10).
-const NO_FILE: &str = "Could not read configuration-referenced file {key} at location {path}: No such file or directory";
+/// The error when the configuration refers to a missing file (`docs/reference/cloudhsm-cli.md` 10).
+// A test matches this literal against the reference, so it has to stay on one line.
+const MISSING_FILE: &str = "Could not read configuration-referenced file {key} at location {path}: No such file or directory";
 
-/// An HSM admits only clients with a certificate (`docs/reference/cloudhsm-cli-keys.md` 6.6).
+/// The error when an HSM enforces mutual TLS and doesn't accept the client
+/// (`docs/reference/cloudhsm-cli-keys.md` 6.6).
 const NOT_ADMITTED: &str = "Error: \"HSM is disconnected\"";
 
-/// What the tool has for a cluster before it connects.
-struct Credentials<'a> {
+/// The certificates that the tool needs to connect to one cluster.
+struct TlsCredentials<'a> {
     trust_anchor: &'a [u8],
-    /// The trust anchors of the HSMs that have issued the certificate of the client.
+    /// The HSMs' mutual TLS trust anchors that the client certificate chains to, in PEM format.
     issuers: Vec<String>,
-    /// What's wrong with the format of the client's certificate or key, if no trust anchor accepts them.
+    /// What's wrong with the format of the client's certificate or key, if no trust anchor accepts
+    /// them.
     client_notice: Option<String>,
 }
 
 impl CloudhsmCli {
-    /// Reads the arguments, and asks for the configuration file.
+    /// Parses the arguments and requests the configuration file.
     pub(super) fn start(&mut self, arguments: &[String], context: &mut Context) -> Outcome {
-        match super::parse(&table::PROGRAM, arguments, Name::Shown, &[], context) {
-            Err(status) => Outcome::Ended(status),
-            Ok(then) => {
-                self.single = then.is_some();
-                self.named = later::named(arguments, "cluster-id");
-                let path =
-                    later::named(arguments, "config").unwrap_or_else(|| context.config.to_owned());
-                self.stay(State::Configuring { path, then })
-            }
-        }
+        let pending = match parser::parse(&table::PROGRAM, arguments, Name::Shown, &[], context) {
+            Ok(request) => request,
+            Err(status) => return Outcome::Ended(status),
+        };
+
+        self.single_command = pending.is_some();
+        self.default_cluster_id = global_options::value(arguments, "cluster-id");
+        let path =
+            global_options::value(arguments, "config").unwrap_or_else(|| context.config.to_owned());
+        self.wait_in(State::ReadingConfig { path, pending })
     }
 
-    /// Reads the configuration, and connects.
-    pub(super) fn configured(
+    /// Parses the configuration file and starts connecting. `file` is `None` if it couldn't be
+    /// read.
+    pub(super) fn load_config(
         &mut self,
         path: &str,
         file: Option<Vec<u8>>,
-        then: Option<Request>,
+        pending: Option<Request>,
         context: &mut Context,
     ) -> Outcome {
-        let tree = file
+        let json = file
             .as_ref()
             .and_then(|file| saved::parse(&String::from_utf8_lossy(file)).ok())
             .unwrap_or_default();
-        context
-            .console
-            .explain(file.and_then(|file| diagnosis::explain(path, &file, Expected::Text)));
-        let servers = saved::read_tree(&tree)
-            .map_err(|_| config::unreadable(path))
+        let notice = file.and_then(|file| diagnosis::explain(path, &file, Expected::Text));
+        context.console.explain(notice);
+        let parsed = saved::read_tree(&json)
+            .map_err(|_| config::unreadable_message(path))
             .and_then(Config::all_servers);
-        let link = |(index, servers)| {
-            (
-                Link::new(&tree["clusters"][index]["cluster"]),
-                Connections::new(servers),
-            )
+        let servers_by_cluster = match parsed {
+            Ok(servers) => servers,
+            Err(message) => return fail("config-file", &message, context),
         };
-        self.others = match servers {
-            Ok(servers) => servers.into_iter().enumerate().map(link).collect(),
-            Err(text) => return fail("config-file", &text, context),
-        };
-        (self.link, self.connections) = self.others.remove(0);
+
+        self.other_clusters = servers_by_cluster
+            .into_iter()
+            .enumerate()
+            .map(|(index, servers)| {
+                let config = ClusterConfig::new(&json["clusters"][index]["cluster"]);
+                (config, Connections::new(servers))
+            })
+            .collect();
+        let (config, connections) = self.other_clusters.remove(0);
+        self.cluster_config = config;
+        self.connections = connections;
         context.network.select(&self.connections);
-        let due = self.with_each(context, |cli, context| {
-            let (cluster, network) = (
-                Connections::to_every_hsm(context.network.cluster),
-                &context.network,
-            );
-            let is_there = cli
-                .servers()
-                .iter()
-                .any(|server| network.cluster.at(&server.hostname).is_some());
-            if cli.link.id.is_empty() && is_there {
-                network.cluster.id().clone_into(&mut cli.link.id);
-            }
-            let asked = (0..cli.connections.len())
-                .map(|index| cli.connections.opening_ends_at(index, network));
-            asked
-                .chain((0..cluster.len()).map(|index| cluster.opening_ends_at(index, network)))
-                .max()
+
+        let deadlines = self.map_clusters(context, |cli, context| {
+            cli.discover_cluster_id(context);
+            cli.connection_deadline(context)
         });
-        let due = due
+        let due = deadlines
             .into_iter()
             .flatten()
             .max()
             .unwrap_or(*context.network.clock);
-        self.stay(State::Connecting {
-            trust_anchor: self.link.trust_anchor.clone(),
+        self.wait_in(State::Connecting {
+            trust_anchor: self.cluster_config.trust_anchor.clone(),
             due,
-            then,
+            pending,
         })
     }
 
-    /// Reads what it needs for each cluster, connects, and goes to the prompt, or to its single command.
-    pub(super) fn go_on_starting(
+    /// Fills in the current cluster's ID if the configuration omits it but lists one of its HSMs.
+    fn discover_cluster_id(&mut self, context: &Context) {
+        let cluster = &context.network.cluster;
+        let lists_an_hsm = self
+            .servers()
+            .iter()
+            .any(|server| cluster.at(&server.hostname).is_some());
+        if self.cluster_config.id.is_empty() && lists_an_hsm {
+            cluster.id().clone_into(&mut self.cluster_config.id);
+        }
+    }
+
+    /// Returns when the last attempt to connect to a configured or discovered HSM in the current
+    /// cluster will end, or `None` if there are no HSMs to try.
+    fn connection_deadline(&self, context: &Context) -> Option<LabTime> {
+        let network = &context.network;
+        let discovered = Connections::to_every_hsm(network.cluster);
+        [&self.connections, &discovered]
+            .into_iter()
+            .flat_map(|connections| {
+                (0..connections.len()).map(|index| connections.opening_ends_at(index, network))
+            })
+            .max()
+    }
+
+    /// Reruns the rest of startup with the inputs recorded so far. Once it's connected, the tool
+    /// runs the pending command or shows the prompt.
+    pub(super) fn resume_startup(
         &mut self,
-        then: Option<Request>,
-        mut given: Vec<Given>,
+        pending: Option<Request>,
+        mut recorded: Vec<Recorded>,
         context: &mut Context,
     ) -> Outcome {
-        let mut replay = Replay::new(&given);
-        let outcome = self.connect(then.as_ref(), &mut replay, context);
-        let kept = replay.into_kept();
-        given.extend(kept);
-        match outcome {
-            Err(Stop::Waits(wants)) => self.stay(State::Starting { then, given, wants }),
-            Err(Stop::Ended(refusal)) => {
+        let mut replay = Replay::new(&recorded);
+        let result = self.connect(pending.as_ref(), &mut replay, context);
+        let newly_recorded = replay.into_kept();
+        recorded.extend(newly_recorded);
+
+        match result {
+            Err(Stop::Waits(need)) => self.wait_in(State::Starting {
+                pending,
+                recorded,
+                need,
+            }),
+            Err(Stop::Ended(error)) => {
                 self.close(Closing::Quit, context);
-                let outcome = fail(refusal.id, &refusal.text, context);
-                context.console.explain(refusal.notice);
+                let outcome = fail(error.id, &error.message, context);
+                context.console.explain(error.notice);
                 outcome
             }
             Ok(()) => {
                 context
                     .console
                     .report(ToolEvent::ProgramStarted { program: PROGRAM });
-                then.map_or(Outcome::Running, |request| self.begin(request, context))
+                match pending {
+                    Some(request) => self.begin(request, context),
+                    None => Outcome::Running,
+                }
             }
         }
     }
 
-    /// Connects to all clusters. Only a failure of the one that is meant ends the tool.
+    /// Connects to every configured cluster. A failure is fatal only for the selected cluster.
     fn connect(
         &mut self,
-        then: Option<&Request>,
+        pending: Option<&Request>,
         replay: &mut Replay,
         context: &mut Context,
     ) -> Result<(), Stop> {
-        let mut waits = None;
-        let read = self.with_each(context, |cli, context| {
-            match waits.is_none().then(|| cli.credentials(replay, context))? {
+        // Load every cluster's files first, so that a rerun never opens the sessions twice.
+        let mut first_need = None;
+        let loaded = self.map_clusters(context, |cli, context| {
+            if first_need.is_some() {
+                return None;
+            }
+            match cli.load_tls_credentials(replay, context) {
                 Ok(credentials) => Some(Ok(credentials)),
-                Err(Stop::Ended(refusal)) => Some(Err(refusal)),
+                Err(Stop::Ended(error)) => Some(Err(error)),
                 Err(Stop::Waits(need)) => {
-                    waits = Some(need);
+                    first_need = Some(need);
                     None
                 }
             }
         });
-        waits.map_or(Ok(()), Err)?;
-        let mut read = read.into_iter().flatten();
-        let opened = self.with_each(context, |cli, context| {
-            let outcome = read
-                .next()
-                .map(|credentials| cli.open(&credentials?, context));
-            outcome
-                .and_then(Result::err)
-                .map(|refusal| (cli.link.id.clone(), refusal))
+        if let Some(need) = first_need {
+            return Err(need.into());
+        }
+
+        let mut loaded = loaded.into_iter().flatten();
+        let failures = self.map_clusters(context, |cli, context| {
+            let result = loaded
+                .next()?
+                .and_then(|credentials| cli.open_sessions(&credentials, context));
+            result
+                .err()
+                .map(|error| (cli.cluster_config.id.clone(), error))
         });
-        let is_chosen = match self.choose(then.and_then(Request::cluster_id), context) {
-            Err(refusal) if then.is_none() && self.named.is_some() => return Err(refusal.into()),
-            chosen => chosen.is_ok() || self.others.is_empty(),
+
+        let is_selected = match self.select_cluster(pending.and_then(Request::cluster_id), context)
+        {
+            Ok(()) => true,
+            // Interactive mode can't start with an unknown `--cluster-id`.
+            Err(error) if pending.is_none() && self.default_cluster_id.is_some() => {
+                return Err(error.into());
+            }
+            Err(_) => self.other_clusters.is_empty(),
         };
-        let failed = opened
-            .into_iter()
-            .flatten()
-            .find(|(id, _)| is_chosen && *id == self.link.id);
-        failed.map_or(Ok(()), |(_, refusal)| Err(refusal.into()))
+        for (id, error) in failures.into_iter().flatten() {
+            if is_selected && id == self.cluster_config.id {
+                return Err(error.into());
+            }
+        }
+        Ok(())
     }
 
-    fn credentials<'a>(
+    /// Reads the current cluster's trust anchor, and checks its client certificate if it has one.
+    fn load_tls_credentials<'a>(
         &self,
         replay: &mut Replay<'a>,
         context: &Context,
-    ) -> Result<Credentials<'a>, Stop> {
+    ) -> Result<TlsCredentials<'a>, Stop> {
         let mut read = |key: &str, path: &str| {
-            let missing = || {
-                Refusal::new(
-                    "no-certificate-file",
-                    fill(NO_FILE, &[("key", key), ("path", path)]),
-                )
-            };
-            replay.read(path)?.ok_or_else(|| Stop::from(missing()))
+            replay.read(path)?.ok_or_else(|| {
+                let message = fill(MISSING_FILE, &[("key", key), ("path", path)]);
+                Stop::from(CommandError::new("no-certificate-file", message))
+            })
         };
-        let trust_anchor = read("hsm_ca_file", &self.link.trust_anchor)?;
-        let Some([certificate_path, key_path]) = &self.link.client else {
-            return Ok(Credentials {
+        let trust_anchor = read("hsm_ca_file", &self.cluster_config.trust_anchor)?;
+        let Some([certificate_path, key_path]) = &self.cluster_config.client_files else {
+            return Ok(TlsCredentials {
                 trust_anchor,
                 issuers: Vec::new(),
                 client_notice: None,
             });
         };
+
         let certificate = read(CLIENT_FILES[0], certificate_path)?;
         let key = read(CLIENT_FILES[1], key_path)?;
         let issuers = mtls::issuers(certificate, key, replay, context)?;
@@ -219,16 +262,20 @@ impl CloudhsmCli {
         } else {
             None
         };
-        Ok(Credentials {
+        Ok(TlsCredentials {
             trust_anchor,
             issuers,
             client_notice,
         })
     }
 
-    /// Opens and encrypts a session on each HSM of the present cluster.
-    fn open(&mut self, credentials: &Credentials, context: &mut Context) -> Result<(), Refusal> {
-        let Credentials {
+    /// Opens an encrypted session on each HSM in the current cluster.
+    fn open_sessions(
+        &mut self,
+        credentials: &TlsCredentials,
+        context: &mut Context,
+    ) -> Result<(), CommandError> {
+        let TlsCredentials {
             trust_anchor,
             issuers,
             client_notice,
@@ -236,25 +283,26 @@ impl CloudhsmCli {
         self.client(context)
             .connect(trust_anchor, issuers)
             .map_err(|error| match error {
-                ConnectError::Unreachable => Refusal::new("no-hsm", UNREACHABLE),
+                ConnectError::Unreachable => CommandError::new("no-hsm", UNREACHABLE),
                 ConnectError::WrongTrustAnchor => {
                     let notice = diagnosis::explain(
-                        &self.link.trust_anchor,
+                        &self.cluster_config.trust_anchor,
                         trust_anchor,
                         Expected::Certificate,
                     );
-                    Refusal::new("wrong-certificate", UNREACHABLE).explained(notice)
+                    CommandError::new("wrong-certificate", UNREACHABLE).with_notice(notice)
                 }
                 ConnectError::NotAdmitted => {
-                    Refusal::new("not-mutual", NOT_ADMITTED).explained(client_notice.clone())
+                    CommandError::new("not-mutual", NOT_ADMITTED).with_notice(client_notice.clone())
                 }
             })
     }
 }
 
-/// Ends a tool that cannot start. Standard output is for JSON.
-fn fail(reason: &'static str, text: &str, context: &mut Context) -> Outcome {
-    context.console.error(&format!("{text}\n"));
+/// Exits after a startup failure. The message goes to standard error, because standard output is
+/// reserved for JSON.
+fn fail(reason: &'static str, message: &str, context: &mut Context) -> Outcome {
+    context.console.error(&format!("{message}\n"));
     context
         .console
         .report(ToolEvent::refused(PROGRAM, "", reason));

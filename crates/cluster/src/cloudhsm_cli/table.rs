@@ -1,4 +1,5 @@
-//! The commands of the tool and their options (`docs/reference/cloudhsm-cli.md` 6).
+//! The definitions of CloudHSM CLI's commands and options, which drive parsing, help, and
+//! completion (`docs/reference/cloudhsm-cli.md` 6).
 
 use dojo_base::arguments::{CommandSpec, Opt, Page, Value};
 
@@ -12,13 +13,13 @@ use super::{
 };
 use crate::inferred;
 
-/// The commands at the prompt of interactive mode.
+/// The commands available at the interactive prompt.
 pub static ROOT: CommandSpec = CommandSpec {
     commands: &[CLUSTER, LOGIN, LOGOUT, QUORUM, USER, KEY, CRYPTO, QUIT],
     ..TOOL
 };
 
-/// The commands in a shell.
+/// The commands available as arguments to `cloudhsm-cli` in a shell.
 pub static PROGRAM: CommandSpec = CommandSpec {
     commands: &[
         INTERACTIVE,
@@ -33,22 +34,26 @@ pub static PROGRAM: CommandSpec = CommandSpec {
     ..TOOL
 };
 
-/// Returns true if HSM Dojo has the command that these words lead to.
+/// Returns `true` if `path`, a command followed by its subcommands, names a complete command that
+/// HSM Dojo simulates.
 pub fn is_simulated(path: &[&CommandSpec]) -> bool {
-    let words = words(path);
     let Some(last) = path.last().filter(|last| !last.is_group()) else {
         return false;
     };
-    ["help", "interactive"].contains(&&*words) || !last.is_help() && Action::find(&words).is_some()
+    let name = full_name(path);
+    if ["help", "interactive"].contains(&name.as_str()) {
+        return true;
+    }
+    !last.is_help() && Action::find(&name).is_some()
 }
 
-/// Returns true if these words lead to a command that HSM Dojo has, or on the way to one.
+/// Returns `true` if the command at `path`, or any command nested under it, is simulated.
 pub(super) fn leads_to_simulated(path: &[&CommandSpec]) -> bool {
-    let mut below = path.last().into_iter().flat_map(|last| last.commands);
-    is_simulated(path) || below.any(|sub| leads_to_simulated(&[path, &[sub]].concat()))
+    let mut subcommands = path.last().into_iter().flat_map(|last| last.commands);
+    is_simulated(path) || subcommands.any(|sub| leads_to_simulated(&[path, &[sub]].concat()))
 }
 
-fn words(path: &[&CommandSpec]) -> String {
+fn full_name(path: &[&CommandSpec]) -> String {
     path.iter()
         .map(|command| command.name)
         .collect::<Vec<_>>()
@@ -75,17 +80,17 @@ const CLUSTER: CommandSpec = CommandSpec {
     ..plain("cluster", inferred::ABOUT_CLUSTER)
 };
 
-/// `docs/reference/cloudhsm-cli-keys.md` 6.
+/// The `cluster mtls` commands (`docs/reference/cloudhsm-cli-keys.md` 6).
 const MTLS: CommandSpec = CommandSpec {
     commands: &[
         with_usage(
             "cluster mtls register-trust-anchor [OPTIONS] --path [<PATH>...]",
-            paged(
+            subcommand(
                 "register-trust-anchor",
                 "Register a trust anchor for mtls",
                 &[
                     CLUSTER_ID,
-                    told(
+                    with_help(
                         required("path", "PATH"),
                         "Filepath of the trust anchor to register",
                     ),
@@ -96,7 +101,7 @@ const MTLS: CommandSpec = CommandSpec {
         CommandSpec {
             options: &[
                 Opt {
-                    check: Some(|text| attributes::number(text).map(drop)),
+                    check: Some(|text| attributes::parse_reference(text).map(drop)),
                     ..required("certificate-reference", "CERTIFICATE_REFERENCE")
                 },
                 CLUSTER_ID,
@@ -104,26 +109,26 @@ const MTLS: CommandSpec = CommandSpec {
             ],
             ..published("deregister-trust-anchor", help::MTLS_DEREGISTER)
         },
-        paged(
+        subcommand(
             "list-trust-anchors",
             "List all trust anchors for mtls",
             &[CLUSTER_ID],
         ),
-        paged(
+        subcommand(
             "get-enforcement",
             "Get the status of mtls enforcement in the cluster",
             &[CLUSTER_ID],
         ),
         with_usage(
             "cluster mtls set-enforcement [OPTIONS] --level [<LEVEL>...]",
-            paged(
+            subcommand(
                 "set-enforcement",
                 "Set mtls enforcement policy in the cluster",
                 &[
                     CLUSTER_ID,
                     Opt {
                         possible: &["none", "cluster"],
-                        ..told(
+                        ..with_help(
                             required("level", "LEVEL"),
                             "Level to be set for mtls in the cluster",
                         )
@@ -175,8 +180,8 @@ const USER: CommandSpec = CommandSpec {
             options: &[
                 USERNAME,
                 ROLE,
-                required(CLUSTER_IDS[0], "SOURCE_CLUSTER_ID"),
-                required(CLUSTER_IDS[1], "DESTINATION_CLUSTER_ID"),
+                required(SOURCE_CLUSTER_ID, "SOURCE_CLUSTER_ID"),
+                required(DESTINATION_CLUSTER_ID, "DESTINATION_CLUSTER_ID"),
             ],
             ..published("replicate", help::USER_REPLICATE)
         },
@@ -283,13 +288,14 @@ const QUORUM: CommandSpec = CommandSpec {
 
 const QUIT: CommandSpec = plain("quit", inferred::ABOUT_QUIT);
 
-/// The options that name the clusters of a replication.
-pub(super) const CLUSTER_IDS: [&str; 2] = ["source-cluster-id", "destination-cluster-id"];
+// The names of the options that choose the clusters for `user replicate` and `key replicate`.
+pub(super) const SOURCE_CLUSTER_ID: &str = "source-cluster-id";
+pub(super) const DESTINATION_CLUSTER_ID: &str = "destination-cluster-id";
 
 const USERNAME: Opt = required("username", "USERNAME");
 pub(super) const ROLE: Opt = Opt {
     possible: &["crypto-user", "admin"],
-    ..told(
+    ..with_help(
         required("role", "ROLE"),
         "Role the user has in the cluster\n\nPossible values:\n\
          - crypto-user: A CryptoUser has the ability to manage and use keys\n\
@@ -297,56 +303,63 @@ pub(super) const ROLE: Opt = Opt {
     )
 };
 const PASSWORD: Opt = option("password", "PASSWORD");
-pub(super) const APPROVAL: Opt = told(
+pub(super) const APPROVAL: Opt = with_help(
     option("approval", "APPROVAL"),
     "Filepath of signed quorum token file to approve operation",
 );
 
-/// The global option, as a help lists it.
-pub(super) const CLUSTER_ID: Opt = told(
+/// The global `--cluster-id` option, for commands whose help lists it.
+pub(super) const CLUSTER_ID: Opt = with_help(
     option("cluster-id", "CLUSTER_ID"),
-    "Unique Id to choose which of the clusters in the config file to run the operation against. If not provided, will \
-     fall back to the value provided when interactive mode was started, or error",
+    "Unique Id to choose which of the clusters in the config file to run the operation against. \
+     If not provided, will fall back to the value provided when interactive mode was started, or \
+     error",
 );
 
-pub(super) const PAGE: Page = Page {
+/// The default layout for generated help.
+pub(super) const HELP_PAGE: Page = Page {
     usage: None,
     in_lines: false,
     is_bare: false,
     is_tight: false,
 };
 
-/// Returns a command whose published help follows from its options.
-pub(super) const fn paged(
+/// Defines a command whose help is generated from its options, in the layout that AWS publishes.
+pub(super) const fn subcommand(
     name: &'static str,
     about: &'static str,
     options: &'static [Opt],
 ) -> CommandSpec {
     CommandSpec {
         options,
-        page: Some(PAGE),
+        page: Some(HELP_PAGE),
         ..plain(name, about)
     }
 }
 
-/// Returns such a command with another usage line in its help.
+/// Overrides the usage line in a command's generated help.
 pub(super) const fn with_usage(usage: &'static str, command: CommandSpec) -> CommandSpec {
     CommandSpec {
         page: Some(Page {
             usage: Some(usage),
-            ..PAGE
+            ..HELP_PAGE
         }),
         ..command
     }
 }
 
-pub(super) const fn told(option: Opt, help: &'static str) -> Opt {
+pub(super) const fn with_help(option: Opt, help: &'static str) -> Opt {
     Opt { help, ..option }
 }
 
+/// Restricts an option's value to unsigned 32-bit integers.
 pub(super) const fn number(option: Opt) -> Opt {
     Opt {
-        check: Some(|text| text.parse::<u32>().map(drop).map_err(|why| why.to_string())),
+        check: Some(|text| {
+            text.parse::<u32>()
+                .map(drop)
+                .map_err(|error| error.to_string())
+        }),
         ..option
     }
 }
@@ -359,7 +372,7 @@ pub(super) const fn plain(name: &'static str, about: &'static str) -> CommandSpe
     }
 }
 
-/// Returns a command whose help is published. Its first line says what the command does.
+/// Defines a command that prints `help` verbatim. The first line of `help` is also its summary.
 pub(super) const fn published(name: &'static str, help: &'static str) -> CommandSpec {
     let mut end = 0;
     while help.as_bytes()[end] != b'\n' {
@@ -393,10 +406,11 @@ pub(super) const fn required(name: &'static str, value: &'static str) -> Opt {
 mod tests {
     use super::*;
 
-    /// Checks each command below one, and counts those that HSM Dojo has.
-    fn check(path: &[&'static CommandSpec], options: &[&str]) -> usize {
+    /// Checks the options of the command at `path` and of its subcommands, and returns how many of
+    /// those commands are simulated.
+    fn check_and_count(path: &[&'static CommandSpec], inherited_options: &[&str]) -> usize {
         let command = path[path.len() - 1];
-        let names: Vec<&str> = options
+        let names: Vec<&str> = inherited_options
             .iter()
             .copied()
             .chain(command.options.iter().map(|option| option.name))
@@ -404,32 +418,37 @@ mod tests {
         for (index, name) in names.iter().enumerate() {
             assert!(
                 !names[..index].contains(name),
-                "--{name} has two meanings in one line"
+                "--{name} is defined twice for one command"
             );
         }
-        for either in command
-            .options
-            .iter()
-            .filter(|option| option.either.is_some())
-        {
-            let both = command
+
+        for group in command.options.iter().filter_map(|option| option.either) {
+            let size = command
                 .options
                 .iter()
-                .filter(|option| option.either == either.either)
+                .filter(|option| option.either == Some(group))
                 .count();
-            assert_eq!(both, 2, "{}: errors name two options", command.name);
+            assert_eq!(
+                size, 2,
+                "{}: error messages assume two alternatives",
+                command.name
+            );
         }
-        let below = command
+
+        let simulated_subcommands: usize = command
             .commands
             .iter()
-            .map(|sub| check(&[path, &[sub]].concat(), &names));
-        usize::from(is_simulated(&path[1..])) + below.sum::<usize>()
+            .map(|sub| check_and_count(&[path, &[sub]].concat(), &names))
+            .sum();
+        usize::from(is_simulated(&path[1..])) + simulated_subcommands
     }
 
     #[test]
-    fn the_commands_that_hsm_dojo_has_are_in_the_tables() {
-        // Seven actions have 34 algorithms and mechanisms. A shell has `interactive` in the place of `quit`.
-        assert_eq!(check(&[&ROOT], &[]), Action::ALL.len() - 7 + 34);
-        assert_eq!(check(&[&PROGRAM], &[]), Action::ALL.len() - 7 + 34);
+    fn tables_define_every_simulated_command() {
+        // Seven actions expand to 34 commands, one per algorithm or mechanism. The totals match
+        // because a shell has `interactive` instead of `quit`.
+        let expected = Action::ALL.len() - 7 + 34;
+        assert_eq!(check_and_count(&[&ROOT], &[]), expected);
+        assert_eq!(check_and_count(&[&PROGRAM], &[]), expected);
     }
 }

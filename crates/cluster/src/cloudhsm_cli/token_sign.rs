@@ -1,4 +1,5 @@
-//! Signed tokens: the second factor, and quorum authentication (`docs/reference/cloudhsm-cli.md` 6.10 to 8).
+//! The `token-sign` strategy, in which users sign token files for multi-factor authentication (MFA)
+//! or quorum approval (`docs/reference/cloudhsm-cli.md` 6.10 to 8).
 
 use std::collections::BTreeMap;
 
@@ -14,29 +15,26 @@ use sha2::{Digest, Sha256};
 
 use super::{
     CloudhsmCli, Context, PROGRAM,
-    given::{self, Replay, Stop},
     keys::attributes::reference,
-    reply::{INCONSISTENT, Refusal, Timeouts, TokenRow, TokenRows, success},
+    replay::{self, Replay, ServerRecords, Stop},
+    reply::{CommandError, INCONSISTENT, Timeouts, TokenRow, TokenRows, success},
     request::Request,
 };
 use crate::{
     client::{Approvals, Factors, succeeded},
-    hsm::{
-        Hsm, HsmError, KeyOperation, Operation, Proof, Reply, Service, Token, TokenScope, UserType,
-    },
+    hsm::{Hsm, HsmError, KeyOperation, Operation, Proof, Reply, Service, TokenScope, UserType},
     inferred,
 };
 
-/// Question for the file with the signatures (`docs/reference/cloudhsm-cli.md` 6.10).
-const SIGNED_PATH: &str =
+/// The prompt for the signed MFA token file (`docs/reference/cloudhsm-cli.md` 6.10).
+const SIGNED_TOKEN_PROMPT: &str =
     "Enter signed token file path (press enter if same as the unsigned token file):";
-/// Question for the new key.
-const KEY_PATH: &str = "Enter public key PEM file path:";
+const PUBLIC_KEY_PROMPT: &str = "Enter public key PEM file path:";
 
-/// Version of the token files.
-const VERSION: &str = "2.0";
+const TOKEN_FILE_VERSION: &str = "2.0";
 
-/// The file of a second factor, and that of a registration (`docs/reference/cloudhsm-cli.md` 7 and 8.1).
+/// The token file used for MFA and for registering a quorum key
+/// (`docs/reference/cloudhsm-cli.md` 7 and 8.1).
 #[derive(Serialize, Deserialize)]
 struct TokenFile {
     version: String,
@@ -45,19 +43,21 @@ struct TokenFile {
 
 #[derive(Serialize, Deserialize)]
 struct UnsignedToken {
-    /// The records that were digested; a second factor has none.
+    /// The Base64-encoded challenge records that `unsigned` is the digest of. Empty for MFA.
     #[serde(default, skip_serializing_if = "String::is_empty")]
     approval_data: String,
-    /// The digest that is signed.
+    /// The Base64-encoded digest for the user to sign.
     unsigned: String,
+    /// The Base64-encoded signature, which the user fills in.
     signed: String,
 }
 
-/// The file of a quorum token (`docs/reference/cloudhsm-cli.md` 8.2).
+/// The token file that approvers add their signatures to (`docs/reference/cloudhsm-cli.md` 8.2).
 #[derive(Serialize, Deserialize)]
 struct QuorumFile {
     version: String,
-    /// Only a token for a key has this and the next (`docs/reference/cloudhsm-cli-keys.md` 7.3).
+    /// Only a token for a key has `service` and `key_reference`
+    /// (`docs/reference/cloudhsm-cli-keys.md` 7.3).
     #[serde(default, skip_serializing_if = "Option::is_none")]
     service: Option<String>,
     #[serde(default, skip_serializing_if = "Option::is_none")]
@@ -73,17 +73,26 @@ struct Signature {
     signature: String,
 }
 
-fn digest(bytes: &[u8]) -> Vec<u8> {
+/// Identifies the key quorum tokens that share a row in `quorum token-sign list`. Rows are sorted
+/// in field order.
+#[derive(Clone, PartialEq, Eq, PartialOrd, Ord)]
+struct KeyTokenGroup {
+    username: String,
+    service: &'static str,
+    handle: u32,
+}
+
+fn sha256(bytes: &[u8]) -> Vec<u8> {
     Sha256::digest(bytes).to_vec()
 }
 
-fn text_of(file: &impl Serialize) -> String {
+fn file_contents(file: &impl Serialize) -> String {
     saved::write_indented(file) + "\n"
 }
 
 fn bad_token_file(notice: String) -> Stop {
-    Refusal::new("token-file", inferred::CLI_BAD_TOKEN_FILE)
-        .explained(notice)
+    CommandError::new("token-file", inferred::CLI_BAD_TOKEN_FILE)
+        .with_notice(notice)
         .into()
 }
 
@@ -91,29 +100,34 @@ fn read_token_file<T: serde::de::DeserializeOwned>(
     replay: &mut Replay,
     path: &str,
 ) -> Result<T, Stop> {
-    let bytes = given::read(replay, path)?;
+    let bytes = replay::read_file(replay, path)?;
     saved::read(&String::from_utf8_lossy(bytes)).map_err(|error| {
-        let wrong_shape =
-            || format!("{path} is valid JSON, but it isn't the kind of token file this command expects: {error}.");
-        bad_token_file(diagnosis::explain(path, bytes, Expected::Json).unwrap_or_else(wrong_shape))
+        let notice = diagnosis::explain(path, bytes, Expected::Json).unwrap_or_else(|| {
+            format!(
+                "{path} is valid JSON, but it isn't the kind of token file this command expects: \
+                 {error}."
+            )
+        });
+        bad_token_file(notice)
     })
 }
 
-/// Returns the service that an option names.
-fn service(request: &Request) -> Service {
-    let others = [
+/// Returns the service named by `--service`. Both `user` and `registration` map to
+/// [`Service::Users`].
+fn requested_service(request: &Request) -> Service {
+    let services = [
         Service::Quorum,
         Service::Cluster,
         Service::KeyUsage,
         Service::KeyManagement,
     ];
-    others
+    services
         .into_iter()
-        .find(|service| request.option("service") == Some(service_word(*service)))
+        .find(|service| request.option("service") == Some(service_name(*service)))
         .unwrap_or(Service::Users)
 }
 
-const fn service_word(service: Service) -> &'static str {
+const fn service_name(service: Service) -> &'static str {
     match service {
         Service::Users => "user",
         Service::Quorum => "quorum",
@@ -124,17 +138,17 @@ const fn service_word(service: Service) -> &'static str {
 }
 
 impl CloudhsmCli {
-    /// Performs an operation on these servers, and returns the records that they reply.
-    fn records(
+    /// Performs an operation on `servers`, and returns the token or challenge record from each one.
+    fn fetch_records(
         &mut self,
         servers: Vec<usize>,
         operation: &Operation,
         context: &mut Context,
-    ) -> Result<Vec<(usize, Vec<u8>)>, HsmError> {
-        let answers = self.perform_on(&servers, operation, context);
+    ) -> Result<ServerRecords, HsmError> {
+        let results = self.perform_on(&servers, operation, context);
         let mut records = Vec::new();
-        for (server, answer) in servers.into_iter().zip(answers) {
-            match answer? {
+        for (server, result) in servers.into_iter().zip(results) {
+            match result? {
                 Reply::Token(token) => records.push((server, token.record().to_vec())),
                 Reply::Challenge(record) => records.push((server, record)),
                 Reply::Done | Reply::MaskedUser(_) | Reply::MaskedKey(_) => {}
@@ -143,87 +157,91 @@ impl CloudhsmCli {
         Ok(records)
     }
 
-    /// Writes a file with a digest of each HSM, and has the signatures in it compared: with a new key, where the
-    /// command registers one, or else with that of the user on each HSM.
-    pub(super) fn exchange_factors(
+    /// Runs the MFA exchange and returns a proof for each HSM. Without `--token`, returns no
+    /// proofs.
+    ///
+    /// This writes a challenge from each HSM to the token file, prompts for the signed file, and
+    /// checks the signatures. If `is_registration` is set, they're checked against a new public key
+    /// that it also prompts for. Otherwise, they're checked against the user's key on each HSM.
+    pub(super) fn run_mfa_exchange(
         &mut self,
         request: &Request,
-        registers: bool,
+        is_registration: bool,
         replay: &mut Replay,
         context: &mut Context,
     ) -> Result<Factors, Stop> {
         let Some(path) = request.option("token") else {
             return Ok(Factors::new());
         };
-        let records = given::keep(replay, || {
-            self.records(self.connections.connected(), &Operation::Challenge, context)
+
+        let records = replay::once_records(replay, || {
+            self.fetch_records(self.connections.connected(), &Operation::Challenge, context)
         })?;
-        let unsigned = |(_, record): &(usize, Vec<u8>)| UnsignedToken {
-            approval_data: String::new(),
-            unsigned: BASE64_STANDARD.encode(digest(record)),
-            signed: String::new(),
+        let tokens = records
+            .iter()
+            .map(|(_, record)| UnsignedToken {
+                approval_data: String::new(),
+                unsigned: BASE64_STANDARD.encode(sha256(record)),
+                signed: String::new(),
+            })
+            .collect();
+        let unsigned_file = TokenFile {
+            version: TOKEN_FILE_VERSION.to_owned(),
+            tokens,
         };
-        let file = TokenFile {
-            version: VERSION.to_owned(),
-            tokens: records.iter().map(unsigned).collect(),
-        };
-        given::write(replay, path, text_of(&file))?;
-        let answer = replay.line(SIGNED_PATH)?;
-        let signed: TokenFile = read_token_file(
-            replay,
-            if answer.trim().is_empty() {
-                path
-            } else {
-                answer.trim()
-            },
-        )?;
-        let key_file = if registers {
-            let path = replay.line(KEY_PATH)?.trim();
-            Some((path, given::read(replay, path)?))
+        replay::write_file(replay, path, file_contents(&unsigned_file))?;
+
+        let answer = replay.line(SIGNED_TOKEN_PROMPT)?.trim();
+        let signed_path = if answer.is_empty() { path } else { answer };
+        let signed_file: TokenFile = read_token_file(replay, signed_path)?;
+        let key_file = if is_registration {
+            let key_path = replay.line(PUBLIC_KEY_PROMPT)?.trim();
+            Some((key_path, replay::read_file(replay, key_path)?))
         } else {
             None
         };
         let new_key = key_file.map(|(_, bytes)| String::from_utf8_lossy(bytes).into_owned());
+
         let mut notice = None;
         let mut factors = Factors::new();
         for (server, record) in records {
             let Some(key) = new_key
                 .clone()
-                .or_else(|| self.factor_key(server, request, context))
+                .or_else(|| self.mfa_key(server, request, context))
             else {
                 continue;
             };
-            let digest = digest(&record);
-            let own = BASE64_STANDARD.encode(&digest);
-            let signature = signed
+            let digest = sha256(&record);
+            let unsigned = BASE64_STANDARD.encode(&digest);
+            let signature = signed_file
                 .tokens
                 .iter()
-                .find(|token| token.unsigned == own)
-                .map(|token| Proof::decoded(&token.signed));
-            let answer = replay.job(Proof::job(
-                &key,
-                digest.clone(),
-                signature.unwrap_or_default(),
-            ))?;
-            notice = key_file.and_then(|(path, bytes)| Proof::explain_key(path, bytes, answer));
-            factors.insert(server, Proof::new(&key, digest, answer));
+                .find(|token| token.unsigned == unsigned)
+                .map(|token| Proof::decoded(&token.signed))
+                .unwrap_or_default();
+            let output = replay.job(Proof::job(&key, digest.clone(), signature))?;
+            notice = key_file.and_then(|(path, bytes)| Proof::explain_key(path, bytes, output));
+            factors.insert(server, Proof::new(&key, digest, output));
         }
-        // The command may be replayed again for its approvals, and the notice should appear only once.
+
+        // The command may be replayed again for its approvals, and the notice should appear only
+        // once.
         if replay.is_caught_up() {
             context.console.explain(notice);
         }
         Ok(factors)
     }
 
-    /// Returns the key of the second factor that the user of a request has on a server.
-    fn factor_key(&self, server: usize, request: &Request, context: &Context) -> Option<String> {
+    /// Returns the PEM-encoded MFA public key that the request's user has on one server, if any.
+    fn mfa_key(&self, server: usize, request: &Request, context: &Context) -> Option<String> {
         let user = self
             .hsm(server, context)?
             .user(request.role?.user_type(), &request.username)?;
         user.two_factor()?.pem().map(str::to_owned)
     }
 
-    /// Hands in the approvals of the file that `--approval` names, if the request has one.
+    /// Submits the admins' approvals in the `--approval` file to the HSMs. Does nothing without
+    /// that option.
     pub(super) fn approve(
         &mut self,
         request: &Request,
@@ -237,7 +255,8 @@ impl CloudhsmCli {
         Ok(self.client(context).approve(&approvals)?)
     }
 
-    /// Reads a file of approvals by users of this type, and has their signatures compared.
+    /// Reads a signed quorum token file, and checks its signatures against the keys of users of
+    /// type `approvers`.
     pub(super) fn read_approvals(
         &self,
         path: &str,
@@ -247,13 +266,16 @@ impl CloudhsmCli {
     ) -> Result<Approvals, Stop> {
         let file: QuorumFile = read_token_file(replay, path)?;
         if file.signatures.is_empty() {
-            return Err(Refusal::new("approval-too-few", "No token signatures provided").into());
+            return Err(
+                CommandError::new("approval-too-few", "No token signatures provided").into(),
+            );
         }
+
         let records = Proof::decoded(&file.approval_data);
         let signatures: Vec<_> = file
             .signatures
             .iter()
-            .map(|one| (&*one.username, Proof::decoded(&one.signature)))
+            .map(|entry| (entry.username.as_str(), Proof::decoded(&entry.signature)))
             .collect();
         Ok(Approvals::check(
             records,
@@ -265,7 +287,7 @@ impl CloudhsmCli {
         )?)
     }
 
-    /// `quorum token-sign generate`.
+    /// Runs `quorum token-sign generate`, which writes an unsigned token file.
     pub(super) fn generate_token(
         &mut self,
         request: &Request,
@@ -273,107 +295,103 @@ impl CloudhsmCli {
         context: &mut Context,
     ) -> Result<String, Stop> {
         let path = request.option("token").unwrap_or_default();
-        let registers = request.option("service") == Some("registration");
-        let (service, mut servers, mut key) =
-            (service(request), self.connections.connected(), None);
-        let operation = match service {
-            _ if registers => self
-                .connections
-                .require_user(true, context.network.cluster)
-                .map(|()| Operation::Challenge)?,
-            Service::KeyUsage | Service::KeyManagement => {
-                if request.list("filter").is_empty() {
-                    return Err(Refusal::new("no-filter", inferred::CLI_TOKEN_WITHOUT_KEY).into());
-                }
-                let found = self.select(request, "filter", replay, context)?;
-                (servers, key) = (found.servers(), Some(reference(found.key().handle)));
-                Operation::Key(KeyOperation::GetToken(found.key().handle, service))
+        let is_registration = request.option("service") == Some("registration");
+        let service = requested_service(request);
+
+        let mut servers = self.connections.connected();
+        let mut key_reference = None;
+        let operation = if is_registration {
+            self.connections
+                .require_user(true, context.network.cluster)?;
+            Operation::Challenge
+        } else if matches!(service, Service::KeyUsage | Service::KeyManagement) {
+            if request.list("filter").is_empty() {
+                return Err(CommandError::new("no-filter", inferred::CLI_TOKEN_WITHOUT_KEY).into());
             }
-            _ => self
-                .require_officer(context)
-                .map(|()| Operation::GetToken { service })?,
+            let found = self.select_key(request, "filter", replay, context)?;
+            let handle = found.key().handle;
+            servers = found.servers();
+            key_reference = Some(reference(handle));
+            Operation::Key(KeyOperation::GetToken(handle, service))
+        } else {
+            self.require_admin(context)?;
+            Operation::GetToken { service }
         };
-        let records = given::keep(replay, || self.records(servers, &operation, context))?;
-        let records: Vec<u8> = records.into_iter().flat_map(|(_, record)| record).collect();
-        let (approval_data, token) = (
-            BASE64_STANDARD.encode(&records),
-            BASE64_STANDARD.encode(digest(&records)),
-        );
-        let version = VERSION.to_owned();
-        let text = match registers {
-            true => {
-                let tokens = vec![UnsignedToken {
-                    approval_data,
-                    unsigned: token,
-                    signed: String::new(),
-                }];
-                text_of(&TokenFile { version, tokens })
-            }
-            false => {
-                let (service, key_reference) = (
-                    key.as_ref().map(|_| service_word(service).to_owned()),
-                    key.clone(),
-                );
-                text_of(&QuorumFile {
-                    version,
-                    service,
-                    key_reference,
-                    approval_data,
-                    token,
-                    signatures: Vec::new(),
-                })
-            }
+
+        let records =
+            replay::once_records(replay, || self.fetch_records(servers, &operation, context))?;
+        let data: Vec<u8> = records.into_iter().flat_map(|(_, record)| record).collect();
+        let approval_data = BASE64_STANDARD.encode(&data);
+        let token = BASE64_STANDARD.encode(sha256(&data));
+
+        let is_for_key = key_reference.is_some();
+        let version = TOKEN_FILE_VERSION.to_owned();
+        let contents = if is_registration {
+            let tokens = vec![UnsignedToken {
+                approval_data,
+                unsigned: token,
+                signed: String::new(),
+            }];
+            file_contents(&TokenFile { version, tokens })
+        } else {
+            file_contents(&QuorumFile {
+                version,
+                service: is_for_key.then(|| service_name(service).to_owned()),
+                key_reference,
+                approval_data,
+                token,
+                signatures: Vec::new(),
+            })
         };
-        given::write(replay, path, text)?;
-        Ok(success(&BTreeMap::from([(
-            if key.is_some() { "path" } else { "filepath" },
-            path,
-        )])))
+        replay::write_file(replay, path, contents)?;
+
+        let field = if is_for_key { "path" } else { "filepath" };
+        Ok(success(&BTreeMap::from([(field, path)])))
     }
 
-    /// `user change-quorum token-sign register`.
-    pub(super) fn register_key(
+    /// Runs `user change-quorum token-sign register` for the logged-in user, and returns that
+    /// user's name and type.
+    pub(super) fn register_quorum_key(
         &mut self,
         request: &Request,
         replay: &mut Replay,
         context: &mut Context,
     ) -> Result<(String, UserType), Stop> {
-        let path = |name| request.option(name).unwrap_or_default();
-        let key_file = given::read(replay, path("public-key"))?;
+        let key_path = request.option("public-key").unwrap_or_default();
+        let token_path = request.option("signed-token").unwrap_or_default();
+        let key_file = replay::read_file(replay, key_path)?;
         let key = String::from_utf8_lossy(key_file);
-        let file: TokenFile = read_token_file(replay, path("signed-token"))?;
-        let no_tokens = || {
-            bad_token_file(format!(
-                "The list of tokens in {} is empty.",
-                path("signed-token")
-            ))
+        let token_file: TokenFile = read_token_file(replay, token_path)?;
+        let Some(token) = token_file.tokens.first() else {
+            return Err(bad_token_file(format!(
+                "The list of tokens in {token_path} is empty."
+            )));
         };
-        let token = file.tokens.first().ok_or_else(no_tokens)?;
+
         let digest = Proof::decoded(&token.unsigned);
-        let answer = replay.job(Proof::job(
-            &key,
-            digest.clone(),
-            Proof::decoded(&token.signed),
-        ))?;
-        let proof = &Proof::new(&key, digest, answer);
+        let signature = Proof::decoded(&token.signed);
+        let output = replay.job(Proof::job(&key, digest.clone(), signature))?;
+        let proof = &Proof::new(&key, digest, output);
+
         let user = self
             .connections
             .user(context.network.cluster)
             .ok_or(HsmError::NotLoggedIn)?;
-        let (name, user_type) = (user.name().to_owned(), user.user_type());
+        let name = user.name().to_owned();
+        let user_type = user.user_type();
         let operation = Operation::RegisterQuorumKey {
             user_type,
             name: &name,
             proof,
         };
         succeeded(&self.perform(&operation, context)).map_err(|error| {
-            Refusal::from(error).explained(Proof::explain_key(path("public-key"), key_file, answer))
+            CommandError::from(error).with_notice(Proof::explain_key(key_path, key_file, output))
         })?;
         Ok((name, user_type))
     }
 
-    /// Refuses if no admin is logged in. The tool knows that by itself.
-    pub(super) fn require_officer(&self, context: &Context) -> Result<(), HsmError> {
+    /// Checks, without contacting an HSM, that an admin is logged in.
+    pub(super) fn require_admin(&self, context: &Context) -> Result<(), HsmError> {
         match self.connections.user(context.network.cluster) {
             None => Err(HsmError::NotLoggedIn),
             Some(user) if !user.user_type().is_officer() => Err(HsmError::NotPermitted),
@@ -381,7 +399,7 @@ impl CloudhsmCli {
         }
     }
 
-    /// `quorum token-sign set-quorum-value`.
+    /// Runs `quorum token-sign set-quorum-value`. The caller submits any approvals first.
     pub(super) fn set_quorum_value(
         &mut self,
         request: &Request,
@@ -391,17 +409,15 @@ impl CloudhsmCli {
             .option("value")
             .and_then(|value| value.parse().ok())
             .ok_or(HsmError::InvalidInput)?;
-        succeeded(&self.perform(
-            &Operation::SetMValue {
-                service: service(request),
-                value,
-            },
-            context,
-        ))?;
+        let operation = Operation::SetMValue {
+            service: requested_service(request),
+            value,
+        };
+        succeeded(&self.perform(&operation, context))?;
         Ok(success("Set Quorum Value successful"))
     }
 
-    /// `quorum token-sign delete`.
+    /// Runs `quorum token-sign delete`.
     pub(super) fn delete_tokens(
         &mut self,
         request: &Request,
@@ -416,115 +432,146 @@ impl CloudhsmCli {
         Ok(success("Deletion of quorum token(s) successful"))
     }
 
-    /// `quorum token-sign list-quorum-values`. It needs no login.
+    /// Runs `quorum token-sign list-quorum-values`, which doesn't require a login.
     pub(super) fn list_quorum_values(&mut self, context: &mut Context) -> Result<String, Stop> {
         let servers = self.client(context).read("getMValue")?;
-        let mut values = Vec::new();
         let services = servers
             .first()
             .and_then(|index| self.hsm(*index, context))
             .map_or(&[][..], Hsm::services);
+
+        let mut values = Vec::new();
         for service in services.iter().copied() {
-            let of = |index: &usize| self.hsm(*index, context).map(|hsm| hsm.m_value(service));
-            let found: Vec<u32> = servers.iter().filter_map(of).collect();
-            let agree = found.windows(2).all(|pair| pair[0] == pair[1]);
-            let value = if agree {
-                found.first().copied().into()
+            let m_values: Vec<u32> = servers
+                .iter()
+                .filter_map(|index| self.hsm(*index, context))
+                .map(|hsm| hsm.m_value(service))
+                .collect();
+            let is_consistent = m_values.windows(2).all(|pair| pair[0] == pair[1]);
+            let value = if is_consistent {
+                m_values.first().copied().into()
             } else {
                 saved::Value::from(INCONSISTENT)
             };
-            values.push((service_word(service).to_owned(), value));
+            values.push((service_name(service).to_owned(), value));
+
             for index in &servers {
                 let address = self.connections.servers()[*index].hostname.clone();
                 context.console.report(ToolEvent::MValueShown {
                     service: service.number(),
-                    address: address.to_owned(),
+                    address,
                 });
             }
         }
         Ok(success(&saved::Value::Object(values.into_iter().collect())))
     }
 
-    /// `quorum token-sign list-timeouts`. It needs no login.
+    /// Runs `quorum token-sign list-timeouts`, which doesn't require a login.
     pub(super) fn list_timeouts(&mut self, context: &mut Context) -> Result<String, Stop> {
         self.client(context).read("")?;
         Ok(success(&Timeouts::default()))
     }
 
-    /// `quorum token-sign list`. A token is on every HSM that has one for the same user and service at the same place.
+    /// Runs `quorum token-sign list`.
     pub(super) fn list_tokens(&mut self, context: &mut Context) -> Result<String, Stop> {
         self.connections
             .user(context.network.cluster)
             .ok_or(HsmError::NotLoggedIn)?;
-        let (servers, now) = (
-            self.client(context).read("listTokens")?,
-            *context.network.clock,
-        );
-        let mut rows: Vec<(usize, TokenRow)> = Vec::new();
-        for hsm in servers.iter().filter_map(|index| self.hsm(*index, context)) {
-            let mut passed: Vec<(u32, Service)> = Vec::new();
-            for token in hsm.tokens().iter().filter(|token| token.key().is_none()) {
-                let same = |(user, service): &&(u32, Service)| {
-                    (*user, *service) == (token.user(), token.service())
-                };
-                let place = passed.iter().filter(same).count();
-                passed.push((token.user(), token.service()));
-                let username = hsm
-                    .user_by_id(token.user())
-                    .map_or_else(String::new, |user| user.name().to_owned());
-                let row = TokenRow::new(username, service_word(token.service()), hsm, token, now);
-                let is_it = |(_, other): &&mut (usize, TokenRow)| other.is_for(&row);
-                match rows.iter_mut().filter(is_it).nth(place) {
-                    Some((count, _)) => *count += 1,
-                    None => rows.push((1, row)),
-                }
-            }
-        }
+        let servers = self.client(context).read("listTokens")?;
+
+        let mut tokens = self.admin_token_rows(&servers, context);
+        tokens.extend(self.key_token_rows(&servers, context));
         for index in &servers {
             let address = self.connections.servers()[*index].hostname.clone();
             context.console.report(ToolEvent::TokensListed {
                 program: PROGRAM,
-                address: address.to_owned(),
+                address,
             });
         }
-        let covered = |(count, row): (usize, TokenRow)| {
-            if count == servers.len() {
-                row
-            } else {
-                row.on_some()
-            }
-        };
-        let rows = rows.into_iter().map(|row| saved::write_tree(&covered(row)));
-        Ok(success(&TokenRows {
-            tokens: rows.chain(self.key_tokens(&servers, context)).collect(),
-        }))
+        Ok(success(&TokenRows { tokens }))
     }
 
-    /// Returns a row for the tokens that a user has for one key and service. It counts those that every HSM has
-    /// (`docs/reference/cloudhsm-cli-keys.md` 7.3).
-    fn key_tokens(&self, servers: &[usize], context: &Context) -> Vec<saved::Value> {
-        let of = |hsm: &Hsm| {
-            let about = |token: &Token| {
-                let name = hsm.user_by_id(token.user())?.name().to_ascii_lowercase();
-                Some((name, service_word(token.service()), token.key()?))
-            };
-            hsm.tokens().iter().filter_map(about).collect::<Vec<_>>()
-        };
-        let each: Vec<_> = servers
+    /// Returns a row for each token that isn't tied to a key.
+    ///
+    /// Tokens are matched up by position: a user's nth token for a service counts as the same token
+    /// on every HSM.
+    fn admin_token_rows(&self, servers: &[usize], context: &Context) -> Vec<saved::Value> {
+        let now = *context.network.clock;
+        // Each row is paired with the number of HSMs that have the token.
+        let mut rows: Vec<(usize, TokenRow)> = Vec::new();
+        for hsm in servers.iter().filter_map(|index| self.hsm(*index, context)) {
+            let mut seen = Vec::new();
+            for token in hsm.tokens().iter().filter(|token| token.key().is_none()) {
+                let group = (token.user(), token.service());
+                let position = seen.iter().filter(|other| **other == group).count();
+                seen.push(group);
+
+                let username = hsm
+                    .user_by_id(token.user())
+                    .map_or_else(String::new, |user| user.name().to_owned());
+                let row = TokenRow::new(username, service_name(token.service()), hsm, token, now);
+                let existing = rows
+                    .iter_mut()
+                    .filter(|(_, other)| other.has_same_user_and_service(&row))
+                    .nth(position);
+                match existing {
+                    Some((hsm_count, _)) => *hsm_count += 1,
+                    None => rows.push((1, row)),
+                }
+            }
+        }
+
+        rows.into_iter()
+            .map(|(hsm_count, row)| {
+                if hsm_count == servers.len() {
+                    saved::write_tree(&row)
+                } else {
+                    saved::write_tree(&row.into_inconsistent())
+                }
+            })
+            .collect()
+    }
+
+    /// Returns a row for each user, service, and key that has tokens, with the lowest token count
+    /// on any HSM (`docs/reference/cloudhsm-cli-keys.md` 7.3).
+    fn key_token_rows(&self, servers: &[usize], context: &Context) -> Vec<saved::Value> {
+        let tokens_by_hsm: Vec<_> = servers
             .iter()
             .filter_map(|index| self.hsm(*index, context))
-            .map(of)
+            .map(key_token_groups)
             .collect();
-        let mut all = each.concat();
-        all.sort();
-        all.dedup();
-        let row = |about: &(String, &str, u32)| {
-            let count = each
-                .iter()
-                .map(|tokens| tokens.iter().filter(|other| *other == about).count())
-                .min();
-            json!({ "username": about.0, "service": about.1, "key-reference": reference(about.2), "minimum-token-count": count })
-        };
-        all.iter().map(row).collect()
+        let mut groups = tokens_by_hsm.concat();
+        groups.sort();
+        groups.dedup();
+
+        groups
+            .iter()
+            .map(|group| {
+                let minimum_count = tokens_by_hsm
+                    .iter()
+                    .map(|tokens| tokens.iter().filter(|token| *token == group).count())
+                    .min();
+                json!({
+                    "username": group.username,
+                    "service": group.service,
+                    "key-reference": reference(group.handle),
+                    "minimum-token-count": minimum_count,
+                })
+            })
+            .collect()
     }
+}
+
+/// Returns the group of each key quorum token on an HSM, with one entry per token.
+fn key_token_groups(hsm: &Hsm) -> Vec<KeyTokenGroup> {
+    hsm.tokens()
+        .iter()
+        .filter_map(|token| {
+            Some(KeyTokenGroup {
+                username: hsm.user_by_id(token.user())?.name().to_ascii_lowercase(),
+                service: service_name(token.service()),
+                handle: token.key()?,
+            })
+        })
+        .collect()
 }

@@ -1,4 +1,5 @@
-//! Attributes and filters in the words of this tool (`docs/reference/cloudhsm-cli-keys.md` 3.1, 3.2 and 9).
+//! Parsing and formatting of key attributes and filters, as CloudHSM CLI spells them
+//! (`docs/reference/cloudhsm-cli-keys.md` 3.1, 3.2 and 9).
 
 use dojo_base::{
     bytes::{Bytes, from_hex, to_hex},
@@ -11,7 +12,7 @@ use crate::{
     inferred::{self, fill},
 };
 
-/// The attributes in the order of a key object.
+/// Each attribute's name in CloudHSM CLI, in the order that the tool prints them.
 pub const ATTRIBUTES: [(&str, Attribute); 30] = [
     ("key-type", Attribute::KeyType),
     ("label", Attribute::Label),
@@ -45,10 +46,11 @@ pub const ATTRIBUTES: [(&str, Attribute); 30] = [
     ("curve", Attribute::Curve),
 ];
 
-/// The attributes that are not simulated.
+/// The template attributes, which the real tool accepts but HSM Dojo doesn't simulate.
 pub(in crate::cloudhsm_cli) const TEMPLATES: [&str; 2] = ["wrap-template", "unwrap-template"];
 
-/// The curves in the order of the help. Of two names the later one is printed.
+/// The curve names, in the order that the help lists them. If a curve has two names, the tool
+/// prints the later one.
 pub(super) const CURVES: [(&str, Curve); 7] = [
     ("prime256v1", Curve::P256),
     ("secp256r1", Curve::P256),
@@ -67,36 +69,38 @@ const CLASSES: [(&str, Class); 3] = [
     ("private-key", Class::Private),
 ];
 
-/// Returns what a table has for a word.
-pub(super) fn named<T: Copy>(table: &[(&str, T)], word: &str) -> Option<T> {
+/// Returns the value for `name` in a table of names and values.
+pub(super) fn lookup<T: Copy>(table: &[(&str, T)], name: &str) -> Option<T> {
     table
         .iter()
-        .find(|(name, _)| *name == word)
+        .find(|(candidate, _)| *candidate == name)
         .map(|(_, value)| *value)
 }
 
+/// Returns the last name that `table` has for `value`, or an empty string if it has none.
 fn name_of<T: PartialEq>(table: &[(&'static str, T)], value: &T) -> &'static str {
     table
         .iter()
-        .rfind(|(_, other)| other == value)
+        .rfind(|(_, candidate)| candidate == value)
         .map_or("", |(name, _)| name)
 }
 
-/// Returns the `key-reference` of a handle.
+/// Formats a key handle as a `key-reference`: `0x` followed by 16 hex digits.
 pub fn reference(handle: u32) -> String {
     format!("{handle:#018x}")
 }
 
-/// Returns an attribute as the tool prints it for a key on this kind of device.
-pub fn shown(key: &Key, attribute: Attribute, kind: DeviceKind) -> Option<Value> {
+/// Returns the JSON value that the tool prints for an attribute, or `None` if the key doesn't have
+/// that attribute. The HSM type affects only `ec-point`.
+pub fn shown(key: &Key, attribute: Attribute, hsm_type: DeviceKind) -> Option<Value> {
     Some(match (key.attribute(attribute)?, attribute) {
-        (AttributeValue::Truth(truth), _) => truth.into(),
+        (AttributeValue::Truth(value), _) => value.into(),
         (AttributeValue::Number(number), _) => number.into(),
         (AttributeValue::Text(text), _) => text.into(),
-        // The newer device gives the point as an octet string of DER.
-        (AttributeValue::Bytes(point), Attribute::Point) if kind != DeviceKind::Hsm1 => {
-            let long = if point.len() > 127 { "81" } else { "" };
-            format!("0x04{long}{:02x}{}", point.len(), to_hex(point)).into()
+        // The newer HSM type wraps the point in a DER octet string.
+        (AttributeValue::Bytes(point), Attribute::Point) if hsm_type != DeviceKind::Hsm1 => {
+            let long_form = if point.len() > 127 { "81" } else { "" };
+            format!("0x04{long_form}{:02x}{}", point.len(), to_hex(point)).into()
         }
         (AttributeValue::Bytes(bytes), _) => format!("0x{}", to_hex(bytes)).into(),
         (AttributeValue::Class(class), _) => name_of(&CLASSES, &class).into(),
@@ -118,46 +122,49 @@ pub fn shown(key: &Key, attribute: Attribute, kind: DeviceKind) -> Option<Value>
     })
 }
 
-/// Reads bytes in hexadecimal digits, with `0x` or without.
-pub(super) fn hexadecimal(text: &str) -> Result<Vec<u8>, String> {
-    from_hex(without_0x(text).unwrap_or(text))
+/// Decodes hex digits, with or without a `0x` prefix.
+pub(super) fn parse_hex(text: &str) -> Result<Vec<u8>, String> {
+    from_hex(strip_hex_prefix(text).unwrap_or(text))
         .ok_or_else(|| inferred::CLI_NOT_HEXADECIMAL.to_owned())
 }
 
-fn without_0x(text: &str) -> Option<&str> {
+fn strip_hex_prefix(text: &str) -> Option<&str> {
     text.strip_prefix("0x").or_else(|| text.strip_prefix("0X"))
 }
 
-/// Reads a reference: hexadecimal after `0x`, or else decimal.
-pub(in crate::cloudhsm_cli) fn number(text: &str) -> Result<u64, String> {
-    without_0x(text)
-        .map_or_else(|| text.parse(), |digits| u64::from_str_radix(digits, 16))
-        .map_err(|why| why.to_string())
+/// Parses a key or certificate reference, which is hexadecimal if it starts with `0x` and decimal
+/// otherwise.
+pub(in crate::cloudhsm_cli) fn parse_reference(text: &str) -> Result<u64, String> {
+    let parsed = match strip_hex_prefix(text) {
+        Some(digits) => u64::from_str_radix(digits, 16),
+        None => text.parse(),
+    };
+    parsed.map_err(|error| error.to_string())
 }
 
-/// Finds an attribute by its name.
-pub(super) fn attribute(name: &str) -> Result<Attribute, String> {
-    named(&ATTRIBUTES, name).ok_or_else(|| fill(inferred::CLI_NO_ATTRIBUTE, &[("name", name)]))
+pub(super) fn parse_attribute(name: &str) -> Result<Attribute, String> {
+    lookup(&ATTRIBUTES, name).ok_or_else(|| fill(inferred::CLI_NO_ATTRIBUTE, &[("name", name)]))
 }
 
-/// An attribute with a value, in the form in which the tool prints that.
+/// An attribute and a value for it, such as `extractable=false`. The value is normalized to the
+/// JSON that the tool would print.
 #[derive(Clone, Debug, PartialEq)]
 pub struct Setting(pub Attribute, pub Value);
 
 impl Setting {
-    /// Reads `NAME=VALUE`.
+    /// Parses `NAME=VALUE`.
     ///
     /// # Errors
-    /// What the parser says of it.
+    ///
+    /// Returns the tool's error message if there's no `=`, the attribute is unknown, or the value
+    /// isn't valid for it.
     pub fn read(text: &str) -> Result<Self, String> {
         let (name, value) = text.split_once('=').ok_or(inferred::CLI_NO_SETTING)?;
         Self::new(name, value)
     }
 
     pub(super) fn new(name: &str, text: &str) -> Result<Self, String> {
-        let attribute = attribute(name)?;
-        let wrong = || fill(inferred::CLI_ATTRIBUTE_VALUE, &[("name", name)]);
-        let word = |is_known: bool| is_known.then(|| text.into());
+        let attribute = parse_attribute(name)?;
         let value: Option<Value> = match attribute {
             Attribute::Flag(_) | Attribute::Token => text.parse::<bool>().ok().map(Value::from),
             Attribute::Length | Attribute::ModulusBits => {
@@ -167,67 +174,70 @@ impl Setting {
             | Attribute::CheckValue
             | Attribute::Modulus
             | Attribute::Exponent
-            | Attribute::Point => Some(format!("0x{}", to_hex(&hexadecimal(text)?)).into()),
-            Attribute::Curve => named(&CURVES, text).map(|curve| name_of(&CURVES, &curve).into()),
-            Attribute::Class => word(named(&CLASSES, text).is_some()),
-            Attribute::KeyType => word(KEY_TYPES.contains(&text)),
-            Attribute::Label | Attribute::Parameters => word(true),
+            | Attribute::Point => Some(format!("0x{}", to_hex(&parse_hex(text)?)).into()),
+            Attribute::Curve => lookup(&CURVES, text).map(|curve| name_of(&CURVES, &curve).into()),
+            Attribute::Class => lookup(&CLASSES, text).map(|_| text.into()),
+            Attribute::KeyType => KEY_TYPES.contains(&text).then(|| text.into()),
+            Attribute::Label | Attribute::Parameters => Some(text.into()),
         };
-        value.map(|value| Self(attribute, value)).ok_or_else(wrong)
+        value
+            .map(|value| Self(attribute, value))
+            .ok_or_else(|| fill(inferred::CLI_ATTRIBUTE_VALUE, &[("name", name)]))
     }
 
-    /// Returns true if a key has this value.
-    pub fn holds(&self, key: &Key, kind: DeviceKind) -> bool {
-        shown(key, self.0, kind).as_ref() == Some(&self.1)
+    /// Returns `true` if `key` has this value for the attribute.
+    pub fn holds(&self, key: &Key, hsm_type: DeviceKind) -> bool {
+        let Self(attribute, value) = self;
+        shown(key, *attribute, hsm_type).as_ref() == Some(value)
     }
 
-    /// Returns the change that gives a key this value.
+    /// Returns the change that applies this setting to a key, or [`Change::Impossible`] if no key
+    /// can be changed that way.
     pub fn change(&self) -> Change {
         match self {
-            Self(Attribute::Flag(flag), Value::Bool(is_on)) => Change::Flag(*flag, *is_on),
+            Self(Attribute::Flag(flag), Value::Bool(enabled)) => Change::Flag(*flag, *enabled),
             Self(Attribute::Token, Value::Bool(true)) => Change::Persist,
             Self(Attribute::Label, Value::String(label)) => Change::Label(label.clone()),
             Self(Attribute::Id, Value::String(id)) => {
-                Change::Id(Bytes(hexadecimal(id).unwrap_or_default()))
+                Change::Id(Bytes(parse_hex(id).unwrap_or_default()))
             }
             _ => Change::Impossible,
         }
     }
 
-    /// Returns the refusal of this value (`docs/reference/cloudhsm-cli-keys.md` 11).
-    pub(super) fn refusal(&self) -> String {
-        let (name, value) = (
-            name_of(&ATTRIBUTES, &self.0),
-            self.1.as_str().map_or(self.1.to_string(), str::to_owned),
-        );
+    /// Returns the error message for a setting that isn't allowed
+    /// (`docs/reference/cloudhsm-cli-keys.md` 11).
+    pub(super) fn not_allowed_message(&self) -> String {
+        let Self(attribute, json) = self;
+        let name = name_of(&ATTRIBUTES, attribute);
+        let value = json.as_str().map_or(json.to_string(), str::to_owned);
         format!(
             "Attribute {name} cannot be set to the value {value} by the user for this operation"
         )
     }
 }
 
-/// One part of a filter.
+/// One condition in a key filter: either `key-reference=0xabc` or `attr.NAME=VALUE`.
 pub(super) enum Criterion {
     Reference(u64),
     Attribute(Setting),
 }
 
 impl Criterion {
-    pub fn read(text: &str) -> Result<Self, String> {
-        match (
-            text.strip_prefix("key-reference="),
-            text.strip_prefix("attr."),
-        ) {
-            (Some(reference), _) => number(reference).map(Self::Reference),
-            (_, Some(setting)) => Setting::read(setting).map(Self::Attribute),
-            _ => Err(inferred::CLI_NO_FILTER.to_owned()),
+    pub fn parse(text: &str) -> Result<Self, String> {
+        if let Some(reference) = text.strip_prefix("key-reference=") {
+            parse_reference(reference).map(Self::Reference)
+        } else if let Some(setting) = text.strip_prefix("attr.") {
+            Setting::read(setting).map(Self::Attribute)
+        } else {
+            Err(inferred::CLI_NO_FILTER.to_owned())
         }
     }
 
-    pub fn fits(&self, key: &Key, kind: DeviceKind) -> bool {
+    pub fn matches(&self, key: &Key, hsm_type: DeviceKind) -> bool {
         match self {
             Self::Reference(reference) => u64::from(key.handle) == *reference,
-            Self::Attribute(setting) => setting.holds(key, kind),
+            Self::Attribute(setting) => setting.holds(key, hsm_type),
         }
     }
 }

@@ -1,5 +1,5 @@
-//! New keys: `key generate-symmetric`, `key generate-asymmetric-pair` and `key import pem`
-//! (`docs/reference/cloudhsm-cli-keys.md` 4.2 to 4.6 and 4.11).
+//! The commands that create keys: `key generate-symmetric`, `key generate-asymmetric-pair`, and
+//! `key import pem` (`docs/reference/cloudhsm-cli-keys.md` 4.2 to 4.6 and 4.11).
 
 use dojo_base::{
     bytes::Bytes,
@@ -10,16 +10,16 @@ use dojo_base::{
 use serde_json::json;
 
 use super::{
-    attributes::{CURVES, Setting, named},
-    compute, seed,
+    attributes::{CURVES, Setting, lookup},
+    random_seed, run_task,
 };
 use crate::{
     client::KeyOrder,
     cloudhsm_cli::{
         CloudhsmCli, Context,
-        client_errors::stopped,
-        given::{self, Replay, Stop},
-        reply::{Refusal, success},
+        client_errors::convert_stop,
+        replay::{self, Replay, Stop},
+        reply::{CommandError, success},
         request::Request,
     },
     hsm::{
@@ -29,10 +29,38 @@ use crate::{
     inferred,
 };
 
-/// Bytes of a generic secret at most (`docs/reference/cloudhsm-cli-keys.md` 4.3).
-const SECRET_MAX: usize = 800;
+/// The size limit for a generic secret key (`docs/reference/cloudhsm-cli-keys.md` 4.3).
+const MAX_GENERIC_SECRET_BYTES: usize = 800;
 
-/// What the options say of a new key, before it has its numbers.
+/// One of the keys that a generate command creates.
+struct GeneratedKey {
+    class: Class,
+    /// The prefix of the options that apply to this key, such as `public-` in `--public-label`.
+    option_prefix: &'static str,
+    /// The field that holds this key in the response.
+    field: &'static str,
+}
+
+const SYMMETRIC_KEY: &[GeneratedKey] = &[GeneratedKey {
+    class: Class::Secret,
+    option_prefix: "",
+    field: "key",
+}];
+
+const KEY_PAIR: &[GeneratedKey] = &[
+    GeneratedKey {
+        class: Class::Public,
+        option_prefix: "public-",
+        field: "public_key",
+    },
+    GeneratedKey {
+        class: Class::Private,
+        option_prefix: "private-",
+        field: "private_key",
+    },
+];
+
+/// Everything that the options specify about a new key, apart from its key material.
 pub(super) struct Template {
     class: Class,
     label: String,
@@ -43,43 +71,34 @@ pub(super) struct Template {
 }
 
 impl Template {
-    /// Reads the options for one key. Those for the half of a pair begin with `half`, such as `public-`.
-    pub fn new(request: &Request, class: Class, half: &str) -> Result<Self, Refusal> {
-        let label = request.option(&format!("{half}label")).unwrap_or_default();
+    /// Reads and validates the options for one key. `prefix` is `public-` or `private-` for half of
+    /// a key pair, and empty otherwise.
+    pub fn new(request: &Request, class: Class, prefix: &str) -> Result<Self, CommandError> {
+        let label = request
+            .option(&format!("{prefix}label"))
+            .unwrap_or_default();
         if label.len() > LABEL_MAX {
-            return Err(Refusal::new("long-label", inferred::CLI_LONG_LABEL));
+            return Err(CommandError::new("long-label", inferred::CLI_LONG_LABEL));
         }
-        let settings = request
-            .list(&format!("{half}attributes"))
+
+        let changes = request
+            .list(&format!("{prefix}attributes"))
             .iter()
-            .filter_map(|text| Setting::read(text).ok());
-        let changes = settings
-            .map(|setting| at_creation(&setting, class))
+            .filter_map(|text| Setting::read(text).ok())
+            .map(|setting| initial_change(&setting, class))
             .collect::<Result<_, _>>()?;
         let shared = if class == Class::Public {
             Vec::new()
         } else {
             request.list("share-crypto-users").to_vec()
         };
-        let values =
-            ["manage", "use"].map(|what| request.number(&format!("{what}-{half}key-quorum-value")));
-        let quorum = match values {
-            [Some(management), Some(usage)] if management < 2 || usage < 2 => {
-                let words = "The manage key and use key quorum values must be set to a value greater than 1";
-                return Err(Refusal::new("key-quorum", words));
-            }
-            [Some(management), Some(usage)] if management.max(usage) > shared.len() + 1 => {
-                return Err(Refusal::new("key-quorum", "Invalid quorum value provided."));
-            }
-            [Some(management), Some(usage)] => KeyQuorum {
-                management: management as u32,
-                usage: usage as u32,
-            },
-            _ => KeyQuorum::default(),
+        let quorum = key_quorum(request, prefix, shared.len() + 1)?;
+        let lifetime = if request.option("session").is_some() {
+            Lifetime::Session(SessionHandle::THIS)
+        } else {
+            Lifetime::Token
         };
-        let lifetime = request
-            .option("session")
-            .map_or(Lifetime::Token, |_| Lifetime::Session(SessionHandle::THIS));
+
         Ok(Self {
             class,
             label: label.to_owned(),
@@ -90,7 +109,7 @@ impl Template {
         })
     }
 
-    pub fn key(self, material: Material) -> Key {
+    pub fn into_key(self, material: Material) -> Key {
         let Self {
             class,
             label,
@@ -105,57 +124,94 @@ impl Template {
             lifetime,
             ..Key::new(class, material, &label)
         };
-        changes.iter().for_each(|change| key.apply(change));
+        for change in &changes {
+            key.apply(change);
+        }
         key
     }
 }
 
-/// Returns the change for an attribute that a new key of this class can be given.
-fn at_creation(setting: &Setting, class: Class) -> Result<Change, Refusal> {
-    let is_on = setting.1 == true;
-    let is_possible = match setting.0 {
+/// Reads a new key's quorum values. Each must be between 2 and `user_count`, which counts the owner
+/// and the users that the key is shared with.
+fn key_quorum(
+    request: &Request,
+    prefix: &str,
+    user_count: usize,
+) -> Result<KeyQuorum, CommandError> {
+    let value = |operation| request.number(&format!("{operation}-{prefix}key-quorum-value"));
+    let (Some(management), Some(usage)) = (value("manage"), value("use")) else {
+        return Ok(KeyQuorum::default());
+    };
+
+    if management < 2 || usage < 2 {
+        return Err(CommandError::new(
+            "key-quorum",
+            "The manage key and use key quorum values must be set to a value greater than 1",
+        ));
+    }
+    if management.max(usage) > user_count {
+        return Err(CommandError::new(
+            "key-quorum",
+            "Invalid quorum value provided.",
+        ));
+    }
+    Ok(KeyQuorum {
+        management: management as u32,
+        usage: usage as u32,
+    })
+}
+
+/// Returns the change that applies `setting` to a new key, or an error if a key of this class can't
+/// be created with it.
+fn initial_change(setting: &Setting, class: Class) -> Result<Change, CommandError> {
+    let Setting(attribute, value) = setting;
+    let enabled = *value == true;
+    let is_allowed = match *attribute {
         Attribute::Token => {
-            let words = "Token key attribute cannot be supplied via optional attributes";
-            return Err(Refusal::new(HsmError::BadAttribute.id(), words));
+            let message = "Token key attribute cannot be supplied via optional attributes";
+            return Err(CommandError::new(HsmError::BadAttribute.id(), message));
         }
         Attribute::Flag(
             Flag::AlwaysSensitive | Flag::NeverExtractable | Flag::Local | Flag::Trusted,
         ) => false,
+        // Secret keys must be sensitive, public keys can't be, and private keys can be either.
         Attribute::Flag(Flag::Sensitive) => {
-            class == Class::Private || is_on == (class == Class::Secret)
+            class == Class::Private || enabled == (class == Class::Secret)
         }
-        Attribute::Flag(flag) => !is_on || flag.applies_to(class),
+        Attribute::Flag(flag) => !enabled || flag.applies_to(class),
         other => other == Attribute::Id,
     };
-    if is_possible {
+
+    if is_allowed {
         Ok(setting.change())
     } else {
-        Err(Refusal::new(
+        Err(CommandError::new(
             HsmError::AttributeReadOnly.id(),
-            setting.refusal(),
+            setting.not_allowed_message(),
         ))
     }
 }
 
-/// Returns what a request orders.
-fn order(request: &Request) -> Result<KeyOrder, HsmError> {
-    let word = |option| request.option(option).unwrap_or_default();
+/// Reads the algorithm, size, and public exponent of the key to generate.
+fn key_parameters(request: &Request) -> Result<KeyOrder, HsmError> {
+    let value = |option| request.option(option).unwrap_or_default();
     let size = request
         .number("key-length-bytes")
         .or(request.number("modulus-size-bits"))
         .unwrap_or_default();
-    let algorithm = match &*request.kind {
+    let algorithm = match request.mechanism.as_str() {
         "aes" => Some(Algorithm::Aes),
-        "generic-secret" => Some(Algorithm::GenericSecret).filter(|_| size <= SECRET_MAX),
+        "generic-secret" => (size <= MAX_GENERIC_SECRET_BYTES).then_some(Algorithm::GenericSecret),
         "rsa" => Some(Algorithm::Rsa),
-        "ec" => named(&CURVES, word("curve")).map(Algorithm::Ec),
-        _ => word("mldsa-algorithm")
+        "ec" => lookup(&CURVES, value("curve")).map(Algorithm::Ec),
+        _ => value("mldsa-algorithm")
             .rsplit('-')
             .next()
             .and_then(|set| set.parse().ok())
             .map(Algorithm::MlDsa),
     };
-    let exponent = word("public-exponent").parse().unwrap_or_default();
+    let exponent = value("public-exponent").parse().unwrap_or_default();
+
     Ok(KeyOrder {
         algorithm: algorithm.ok_or(HsmError::InvalidInput)?,
         size,
@@ -172,35 +228,34 @@ impl CloudhsmCli {
     ) -> Result<String, Stop> {
         self.client(context)
             .check_new_key(request.option("session").is_none())?;
-        let halves: &[_] = match request.option("label") {
-            Some(_) => &[(Class::Secret, "", "key")],
-            None => &[
-                (Class::Public, "public-", "public_key"),
-                (Class::Private, "private-", "private_key"),
-            ],
+        let outputs = if request.option("label").is_some() {
+            SYMMETRIC_KEY
+        } else {
+            KEY_PAIR
         };
-        let templates = halves
+        let templates = outputs
             .iter()
-            .map(|(class, half, _)| Template::new(request, *class, half));
-        let (templates, order) = (templates.collect::<Result<Vec<_>, _>>()?, order(request)?);
-        let seed = seed(replay, context)?;
+            .map(|output| Template::new(request, output.class, output.option_prefix))
+            .collect::<Result<Vec<_>, _>>()?;
+        let parameters = key_parameters(request)?;
+
+        let seed = random_seed(replay, context)?;
         let material = self
             .client(context)
-            .generate(order, seed, replay)
-            .map_err(stopped)?;
+            .generate(parameters, seed, replay)
+            .map_err(convert_stop)?;
         let keys = templates
             .into_iter()
-            .map(|template| template.key(material.clone()))
+            .map(|template| template.into_key(material.clone()))
             .collect();
         let stored = self.client(context).store(keys, Source::Generated)?;
-        let objects = stored.iter().map(|found| self.key_object(found, context));
-        Ok(success(
-            &halves
-                .iter()
-                .map(|(.., member)| *member)
-                .zip(objects)
-                .collect::<Value>(),
-        ))
+
+        let data: Value = outputs
+            .iter()
+            .zip(&stored)
+            .map(|(output, found)| (output.field, self.key_json(found, context)))
+            .collect();
+        Ok(success(&data))
     }
 
     pub(in crate::cloudhsm_cli) fn import(
@@ -212,28 +267,38 @@ impl CloudhsmCli {
         self.client(context)
             .check_new_key(request.option("session").is_none())?;
         let template = Template::new(request, Class::Public, "")?;
+
         let path = request.option("path").unwrap_or_default();
-        let file = given::read(replay, path)?;
+        let file = replay::read_file(replay, path)?;
         let reading = if request.option("key-type-class") == Some("ec-public") {
             Reading::EcPublic
         } else {
             Reading::RsaPublic
         };
-        let Answer::Key(material) = compute(&Task::Read(reading, Bytes(file.to_vec())), replay)?
-        else {
+        let task = Task::Read(reading, Bytes(file.to_vec()));
+        let Answer::Key(material) = run_task(&task, replay)? else {
             let notice = diagnosis::explain(path, file, Expected::PublicKey).unwrap_or_else(|| {
-                let algorithm = if reading == Reading::EcPublic { "EC" } else { "RSA" };
-                format!("{path} doesn't contain a supported {algorithm} public key. Check --key-type-class.")
+                let algorithm = if reading == Reading::EcPublic {
+                    "EC"
+                } else {
+                    "RSA"
+                };
+                format!(
+                    "{path} doesn't contain a supported {algorithm} public key. Check \
+                     --key-type-class."
+                )
             });
-            return Err(Refusal::from(HsmError::BadPublicKey)
-                .explained(notice)
+            return Err(CommandError::from(HsmError::BadPublicKey)
+                .with_notice(notice)
                 .into());
         };
+
         let stored = self
             .client(context)
-            .store(vec![template.key(material)], Source::Imported)?;
-        Ok(success(
-            &json!({ "key": self.key_object(&stored[0], context), "message": "Successfully imported key" }),
-        ))
+            .store(vec![template.into_key(material)], Source::Imported)?;
+        Ok(success(&json!({
+            "key": self.key_json(&stored[0], context),
+            "message": "Successfully imported key",
+        })))
     }
 }

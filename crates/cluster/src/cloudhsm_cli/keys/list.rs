@@ -1,4 +1,5 @@
-//! `key list`, and the object in which every command shows a key (`docs/reference/cloudhsm-cli-keys.md` 3.1 and 4.1).
+//! The `key list` command, and the JSON object that all key commands use to describe a key
+//! (`docs/reference/cloudhsm-cli-keys.md` 3.1 and 4.1).
 
 use dojo_base::{event::ToolEvent, saved::Value};
 use serde_json::{Map, json};
@@ -8,15 +9,15 @@ use crate::{
     client::FoundKey,
     cloudhsm_cli::{
         CloudhsmCli, Context, PROGRAM,
-        given::Stop,
+        replay::Stop,
         reply::{INCONSISTENT, coverage, success},
         request::Request,
     },
     hsm::{Attribute, DeviceKind, Key},
 };
 
-/// The keys of one answer, unless `--max-items` says otherwise.
-const PAGE: usize = 10;
+/// The page size for `key list` when there's no `--max-items` option.
+const DEFAULT_MAX_ITEMS: usize = 10;
 
 impl CloudhsmCli {
     pub(in crate::cloudhsm_cli) fn list_keys(
@@ -30,26 +31,34 @@ impl CloudhsmCli {
                 .connections
                 .require_user(false, context.network.cluster)
                 .is_ok();
-        let first = request
+
+        let start = request
             .number("starting-token")
             .unwrap_or(0)
             .min(keys.len());
-        let end = first
-            .saturating_add(request.number("max-items").unwrap_or(PAGE))
-            .min(keys.len());
-        let kind = self.connections.device_kind(context.network.cluster);
-        let object = |found: &FoundKey| match is_verbose {
-            true => self.key_object(found, context),
-            false => json!({
-                "key-reference": reference(found.key().handle),
-                "attributes": { "label": agreed(found, Attribute::Label, kind) },
-            }),
-        };
-        let matched: Vec<_> = keys[first..end].iter().map(object).collect();
-        let mut data = json!({ "matched_keys": matched, "total_key_count": keys.len(), "returned_key_count": end - first });
-        if first < end && end < keys.len() {
+        let max_items = request.number("max-items").unwrap_or(DEFAULT_MAX_ITEMS);
+        let end = start.saturating_add(max_items).min(keys.len());
+
+        let hsm_type = self.connections.device_kind(context.network.cluster);
+        let page: Vec<_> = keys[start..end]
+            .iter()
+            .map(|found| {
+                if is_verbose {
+                    self.key_json(found, context)
+                } else {
+                    key_summary_json(found, hsm_type)
+                }
+            })
+            .collect();
+        let mut data = json!({
+            "matched_keys": page,
+            "total_key_count": keys.len(),
+            "returned_key_count": end - start,
+        });
+        if start < end && end < keys.len() {
             data["next_token"] = end.to_string().into();
         }
+
         context.console.report(ToolEvent::KeysListed {
             program: PROGRAM,
             verbose: is_verbose,
@@ -57,55 +66,79 @@ impl CloudhsmCli {
         Ok(success(&data))
     }
 
-    /// Returns the whole object of a key.
-    pub(super) fn key_object(&self, found: &FoundKey, context: &Context) -> Value {
-        let (key, kind) = (
-            found.key(),
-            self.connections.device_kind(context.network.cluster),
-        );
-        // A session key is meant for one HSM.
-        let hsms = if key.is_token() {
+    /// Describes a key in full, including its users, quorum values, coverage, and attributes.
+    pub(super) fn key_json(&self, found: &FoundKey, context: &Context) -> Value {
+        let key = found.key();
+        let hsm_type = self.connections.device_kind(context.network.cluster);
+        // A session key lives on only one HSM, so one copy is full coverage.
+        let expected_copies = if key.is_token() {
             self.connections.connected().len()
         } else {
             1
         };
-        let user = |name: &String, has: fn(&Key, &str) -> bool| {
-            let count = found.copies().filter(|copy| has(copy, name)).count();
-            json!({ "username": name.to_ascii_lowercase(), "key-coverage": coverage(count == hsms) })
+
+        let user_json = |name: &String, has_access: fn(&Key, &str) -> bool| {
+            let count = found.copies().filter(|copy| has_access(copy, name)).count();
+            json!({
+                "username": name.to_ascii_lowercase(),
+                "key-coverage": coverage(count == expected_copies),
+            })
         };
-        let mut shared: Vec<&String> = Vec::new();
+        let mut shared_with: Vec<&String> = Vec::new();
         for name in found.copies().flat_map(|copy| &copy.shared) {
-            if !shared.iter().any(|other| other.eq_ignore_ascii_case(name)) {
-                shared.push(name);
+            if !shared_with
+                .iter()
+                .any(|seen| seen.eq_ignore_ascii_case(name))
+            {
+                shared_with.push(name);
             }
         }
-        let attributes = ATTRIBUTES.iter().filter_map(|(name, attribute)| {
-            Some(((*name).to_owned(), agreed(found, *attribute, kind)?))
-        });
+        let shared_users: Value = shared_with
+            .into_iter()
+            .map(|name| user_json(name, Key::is_shared_with))
+            .collect();
+
+        let mut attributes = Map::new();
+        for (name, attribute) in ATTRIBUTES {
+            if let Some(value) = merged_attribute(found, attribute, hsm_type) {
+                attributes.insert(name.to_owned(), value);
+            }
+        }
+
         json!({
             "key-reference": reference(key.handle),
             "key-info": {
-                "key-owners": [user(&key.owner, Key::is_owned_by)],
-                "shared-users": shared.into_iter().map(|name| user(name, Key::is_shared_with)).collect::<Value>(),
+                "key-owners": [user_json(&key.owner, Key::is_owned_by)],
+                "shared-users": shared_users,
                 "key-quorum-values": {
                     "manage-key-quorum-value": key.quorum.management,
                     "use-key-quorum-value": key.quorum.usage,
                 },
-                "cluster-coverage": coverage(found.servers().len() == hsms),
+                "cluster-coverage": coverage(found.servers().len() == expected_copies),
             },
-            "attributes": attributes.collect::<Map<_, _>>(),
+            "attributes": attributes,
         })
     }
 }
 
-/// Returns an attribute, or the word for one in which the copies differ.
-fn agreed(found: &FoundKey, attribute: Attribute, kind: DeviceKind) -> Option<Value> {
+/// Describes a key the way `key list` does without `--verbose`.
+fn key_summary_json(found: &FoundKey, hsm_type: DeviceKind) -> Value {
+    json!({
+        "key-reference": reference(found.key().handle),
+        "attributes": { "label": merged_attribute(found, Attribute::Label, hsm_type) },
+    })
+}
+
+/// Returns an attribute's value, or [`INCONSISTENT`] if the key's copies disagree. Returns `None`
+/// if the key doesn't have the attribute.
+fn merged_attribute(found: &FoundKey, attribute: Attribute, hsm_type: DeviceKind) -> Option<Value> {
     let first = found.key().attribute(attribute)?;
-    match found
+    if found
         .copies()
         .all(|copy| copy.attribute(attribute) == Some(first))
     {
-        true => shown(found.key(), attribute, kind),
-        false => Some(INCONSISTENT.into()),
+        shown(found.key(), attribute, hsm_type)
+    } else {
+        Some(INCONSISTENT.into())
     }
 }

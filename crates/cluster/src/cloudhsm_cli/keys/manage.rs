@@ -1,18 +1,18 @@
-//! `key delete`, `share`, `unshare`, `set-attribute` and `generate-file` (`docs/reference/cloudhsm-cli-keys.md` 4.7 to
-//! 4.10).
+//! The commands that manage an existing key: `key delete`, `share`, `unshare`, `set-attribute`, and
+//! `generate-file` (`docs/reference/cloudhsm-cli-keys.md` 4.7 to 4.10).
 
 use dojo_base::{
     crypto::keys::{Algorithm, Answer, KeyFile, Task},
     event::HsmChange,
 };
 
-use super::{attributes::Setting, compute};
+use super::{attributes::Setting, run_task};
 use crate::{
     client::{ClientError, event_about},
     cloudhsm_cli::{
         Action, CloudhsmCli, Context, Role,
-        given::{self, Replay, Stop},
-        reply::{Refusal, message},
+        replay::{self, Replay, Stop},
+        reply::{CommandError, message},
         request::Request,
     },
     hsm::{Change, Class, DeviceKind, Flag, HsmError},
@@ -26,27 +26,31 @@ impl CloudhsmCli {
         replay: &mut Replay,
         context: &mut Context,
     ) -> Result<String, Stop> {
-        let found = self.select(request, "filter", replay, context)?;
+        let found = self.select_key(request, "filter", replay, context)?;
         self.client(context).delete_key(&found)?;
         Ok(message("Key deleted successfully"))
     }
 
-    /// Shares a key, or ends a share. Given again, it finishes what has reached only some HSMs.
+    /// Runs `key share` or `key unshare`. If an earlier attempt reached only some HSMs, running it
+    /// again updates the rest.
     pub(in crate::cloudhsm_cli) fn share_key(
         &mut self,
         request: &Request,
         replay: &mut Replay,
         context: &mut Context,
     ) -> Result<String, Stop> {
-        let found = self.select(request, "filter", replay, context)?;
+        let found = self.select_key(request, "filter", replay, context)?;
         if request.role != Some(Role::CryptoUser) {
-            return Err(Refusal::new("share-with-admin", inferred::CLI_SHARE_WITH_ADMIN).into());
+            return Err(
+                CommandError::new("share-with-admin", inferred::CLI_SHARE_WITH_ADMIN).into(),
+            );
         }
+
         let approvals = self.key_approvals(request, "approval", replay, context)?;
-        let begins = request.action == Action::ShareKey;
+        let share = request.action == Action::ShareKey;
         self.client(context)
-            .set_shared(&found, &request.username, begins, approvals.as_ref())?;
-        Ok(message(if begins {
+            .set_shared(&found, &request.username, share, approvals.as_ref())?;
+        Ok(message(if share {
             "Key shared successfully"
         } else {
             "Key unshared successfully"
@@ -59,26 +63,29 @@ impl CloudhsmCli {
         replay: &mut Replay,
         context: &mut Context,
     ) -> Result<String, Stop> {
-        let setting = Setting::new(
-            request.option("name").unwrap_or_default(),
-            &request.list("value").join(" "),
-        );
-        let setting = setting.map_err(|why| Refusal::new(HsmError::BadAttribute.id(), why))?;
-        let found = self.select(request, "filter", replay, context)?;
-        let (key, mut change) = (found.key(), setting.change());
-        // This restriction is documented only for CloudHSM CLI (`docs/reference/cloudhsm-cli-keys.md` 9).
+        let name = request.option("name").unwrap_or_default();
+        let value = request.list("value").join(" ");
+        let setting = Setting::new(name, &value)
+            .map_err(|message| CommandError::new(HsmError::BadAttribute.id(), message))?;
+        let found = self.select_key(request, "filter", replay, context)?;
+
+        let key = found.key();
+        let mut change = setting.change();
+        // This restriction is documented only for CloudHSM CLI
+        // (`docs/reference/cloudhsm-cli-keys.md` 9).
         let is_hsm1_rsa = self.connections.device_kind(context.network.cluster) == DeviceKind::Hsm1
             && key.material.algorithm == Algorithm::Rsa;
         if matches!(change, Change::Flag(Flag::Derive, _)) && is_hsm1_rsa {
             change = Change::Impossible;
         }
         self.client(context).check_change(&found, &change)?;
+
         let approvals = self.key_approvals(request, "approval", replay, context)?;
         self.client(context)
             .change_key(&found, &change, approvals.as_ref())
             .map_err(|error| match error {
                 ClientError::KeyOperation(error @ HsmError::AttributeReadOnly) => {
-                    Refusal::new(error.id(), setting.refusal())
+                    CommandError::new(error.id(), setting.not_allowed_message())
                 }
                 other => other.into(),
             })?;
@@ -91,30 +98,34 @@ impl CloudhsmCli {
         replay: &mut Replay,
         context: &mut Context,
     ) -> Result<String, Stop> {
-        let found = self.select(request, "filter", replay, context)?;
-        let (key, unfit) = (found.key(), || {
-            Refusal::new("other-encoding", inferred::CLI_OTHER_ENCODING).into()
-        });
+        let found = self.select_key(request, "filter", replay, context)?;
+        let key = found.key();
+
+        let wrong_encoding =
+            || CommandError::new("other-encoding", inferred::CLI_OTHER_ENCODING).into();
         let form = match (request.option("encoding"), key.class) {
             (Some("pem"), Class::Public) => KeyFile::Public,
             (Some("reference-pem"), Class::Private) => KeyFile::Reference(key.handle),
             (Some("cloudhsm-reference-pem"), Class::Private) => KeyFile::OwnReference(key.handle),
-            _ => return Err(unfit()),
+            _ => return Err(wrong_encoding()),
         };
-        let Answer::Made(file) = compute(&Task::Write(key.material.public_half(), form), replay)?
-        else {
-            return Err(unfit());
+        let task = Task::Write(key.material.public_half(), form);
+        let Answer::Made(file) = run_task(&task, replay)? else {
+            return Err(wrong_encoding());
         };
+
         let path = request.option("path").unwrap_or_default();
-        given::write(replay, path, file.0)?;
+        replay::write_file(replay, path, file.0)?;
         if form != KeyFile::Public {
             context.console.not_simulated(format!(
-                "{path} contains a reference to the key in the HSM, not the private key itself. To use this file, you \
-                 need AWS CloudHSM's OpenSSL engine or provider, which HSM Dojo doesn't simulate. On its own, OpenSSL \
-                 either rejects the file or signs with the file's placeholder values, which produces invalid \
-                 signatures and certificates. To sign with this key, run 'crypto sign' instead."
+                "{path} contains a reference to the key in the HSM, not the private key itself. \
+                 To use this file, you need AWS CloudHSM's OpenSSL engine or provider, which HSM \
+                 Dojo doesn't simulate. On its own, OpenSSL either rejects the file or signs with \
+                 the file's placeholder values, which produces invalid signatures and \
+                 certificates. To sign with this key, run 'crypto sign' instead."
             ));
         }
+
         let origin = self.client(context).origin(found.servers()[0]);
         context
             .console

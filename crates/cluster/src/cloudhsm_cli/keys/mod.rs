@@ -1,7 +1,9 @@
-//! The commands `key` and `crypto` (`docs/reference/cloudhsm-cli-keys.md` 3 to 5). They parse options and files,
-//! call the [`ClusterClient`](crate::client::ClusterClient), and format its results.
+//! The `key` and `crypto` commands (`docs/reference/cloudhsm-cli-keys.md` 3 to 5). They parse
+//! options and files, call the [`ClusterClient`](crate::client::ClusterClient), and format its
+//! results.
 //!
-//! A command is replayed. So it keeps the key that it has chosen, waits for its files and jobs, and asks the HSMs last.
+//! A command reruns from the beginning after each file or job that it waits for. To make that safe,
+//! it records which key it selected and changes the HSMs last.
 
 pub mod attributes;
 mod create;
@@ -21,8 +23,8 @@ use dojo_base::{
 
 use super::{
     CloudhsmCli, Context,
-    given::{self, Replay, Stop},
-    reply::Refusal,
+    replay::{self, Replay, Stop},
+    reply::CommandError,
     request::Request,
 };
 use crate::{
@@ -32,65 +34,76 @@ use crate::{
 };
 
 impl CloudhsmCli {
-    /// Asks the HSMs for the keys that fit a filter. `admins` says whether an admin may do that.
+    /// Returns the keys that match every criterion in `filter`. Admins can search only if
+    /// `allow_admins` is set.
     fn find_keys(
         &mut self,
         filter: &[String],
-        admins: bool,
+        allow_admins: bool,
         context: &mut Context,
-    ) -> Result<Vec<FoundKey>, Refusal> {
+    ) -> Result<Vec<FoundKey>, CommandError> {
         let criteria: Vec<_> = filter
             .iter()
-            .filter_map(|text| Criterion::read(text).ok())
+            .filter_map(|text| Criterion::parse(text).ok())
             .collect();
-        let kind = self.connections.device_kind(context.network.cluster);
-        let fits = |key: &Key| criteria.iter().all(|criterion| criterion.fits(key, kind));
-        Ok(self.client(context).find_keys(admins, fits)?)
+        let hsm_type = self.connections.device_kind(context.network.cluster);
+        let is_match = |key: &Key| {
+            criteria
+                .iter()
+                .all(|criterion| criterion.matches(key, hsm_type))
+        };
+        Ok(self.client(context).find_keys(allow_admins, is_match)?)
     }
 
-    /// Returns the one key that the filter of an option names.
-    pub(super) fn select(
+    /// Returns the key that matches the filter in `option`. Reruns of the command get the same key.
+    ///
+    /// # Errors
+    ///
+    /// Fails if the search is rejected or doesn't match exactly one key.
+    pub(super) fn select_key(
         &mut self,
         request: &Request,
         option: &str,
         replay: &mut Replay,
         context: &mut Context,
     ) -> Result<FoundKey, Stop> {
-        let handle = given::once(replay, || {
-            match &self.find_keys(
+        let handle = replay::once(replay, || {
+            let keys = self.find_keys(
                 request.list(option),
-                request.action.is_for_admins_too(),
+                request.action.allows_admins(),
                 context,
-            )?[..]
-            {
-                [found] => Ok(found.key().handle.to_string()),
-                keys => Err(Refusal::new(
-                    if keys.is_empty() {
-                        "no-key"
-                    } else {
-                        "several-keys"
-                    },
-                    format!(
-                        "Key selection criteria matched {} keys. Refine selection criteria to select a single key.",
-                        keys.len()
-                    ),
-                )),
+            )?;
+            if let [found] = keys.as_slice() {
+                return Ok(found.key().handle.to_string());
             }
+
+            let id = if keys.is_empty() {
+                "no-key"
+            } else {
+                "several-keys"
+            };
+            let message = format!(
+                "Key selection criteria matched {} keys. Refine selection criteria to select a \
+                 single key.",
+                keys.len()
+            );
+            Err(CommandError::new(id, message))
         })?;
-        Ok(self
-            .client(context)
-            .key(handle.parse().map_err(|_| HsmError::BadObjectHandle)?)?)
+
+        let handle = handle.parse().map_err(|_| HsmError::BadObjectHandle)?;
+        Ok(self.client(context).key(handle)?)
     }
 
-    /// Like [`Self::select`], but fails right away, before any file is read, if the key isn't available.
-    fn select_for_use(
+    /// Like [`Self::select_key`], but fails right away, before any file is read, if the key isn't
+    /// available.
+    fn select_available_key(
         &mut self,
         request: &Request,
         option: &str,
         replay: &mut Replay,
         context: &mut Context,
     ) -> Result<FoundKey, Stop> {
-        let found = self.select(request, option, replay, context)?;
+        let found = self.select_key(request, option, replay, context)?;
         self.client(context).require_available(&found)?;
         Ok(found)
     }
@@ -110,43 +123,44 @@ impl CloudhsmCli {
     }
 }
 
-/// Returns 32 bytes of chance that stay the same while a command is replayed.
-fn seed(replay: &mut Replay, context: &Context) -> Result<[u8; 32], Stop> {
-    let (cluster, now) = (&*context.network.cluster, context.network.clock.micros());
-    let words = format!("key {} {} {now}", cluster.id(), cluster.next_key());
-    let kept = given::once(replay, || Ok(to_hex(&context.salt.chance(&words))))?;
-    Ok(from_hex(&kept)
+/// Returns 32 random bytes that stay the same when the command reruns.
+fn random_seed(replay: &mut Replay, context: &Context) -> Result<[u8; 32], Stop> {
+    let cluster = &*context.network.cluster;
+    let now = context.network.clock.micros();
+    let label = format!("key {} {} {now}", cluster.id(), cluster.next_key());
+    let hex = replay::once(replay, || Ok(to_hex(&context.salt.chance(&label))))?;
+    Ok(from_hex(&hex)
         .and_then(|seed| seed.try_into().ok())
         .unwrap_or_default())
 }
 
-fn compute(task: &Task, replay: &mut Replay) -> Result<Answer, Stop> {
+fn run_task(task: &Task, replay: &mut Replay) -> Result<Answer, Stop> {
     Ok(replay.job(task.into())?.into())
 }
 
-/// Returns the bytes of `--NAME` in base64, or of the file of `--NAME-path`.
-fn bytes_of(request: &Request, name: &str, replay: &mut Replay) -> Result<Bytes, Stop> {
-    match request.option(&format!("{name}-path")) {
-        Some(path) => Ok(Bytes(given::read(replay, path)?.to_vec())),
-        None => {
-            let bytes = BASE64_STANDARD.decode(request.option(name).unwrap_or_default());
-            bytes
-                .map(Bytes)
-                .map_err(|_| Refusal::new("not-base64", inferred::CLI_NOT_BASE64).into())
-        }
+/// Returns the contents of the file in `--<name>-path`, or else the Base64-decoded value of
+/// `--<name>`.
+fn input_bytes(request: &Request, name: &str, replay: &mut Replay) -> Result<Bytes, Stop> {
+    if let Some(path) = request.option(&format!("{name}-path")) {
+        return Ok(Bytes(replay::read_file(replay, path)?.to_vec()));
     }
+    BASE64_STANDARD
+        .decode(request.option(name).unwrap_or_default())
+        .map(Bytes)
+        .map_err(|_| CommandError::new("not-base64", inferred::CLI_NOT_BASE64).into())
 }
 
-/// Returns the function of `--hash-function`. That of `--mgf` must be the same.
-fn hash(request: &Request) -> Result<Hash, Refusal> {
-    let word = request.option("hash-function").unwrap_or_default();
+/// Returns the hash named by `--hash-function`. Fails if `--mgf` names a different one.
+fn hash_function(request: &Request) -> Result<Hash, CommandError> {
+    let name = request.option("hash-function").unwrap_or_default();
     if request
         .option("mgf")
-        .is_some_and(|mgf| mgf.strip_prefix("mgf1-") != Some(word))
+        .is_some_and(|mgf| mgf.strip_prefix("mgf1-") != Some(name))
     {
-        return Err(Refusal::new("other-mgf", inferred::CLI_OTHER_MGF));
+        return Err(CommandError::new("other-mgf", inferred::CLI_OTHER_MGF));
     }
-    Ok(match word {
+
+    Ok(match name {
         "sha1" => Hash::Sha1,
         "sha224" => Hash::Sha224,
         "sha256" => Hash::Sha256,

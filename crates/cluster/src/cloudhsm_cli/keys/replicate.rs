@@ -1,5 +1,5 @@
-//! `key replicate`: copies a key to a cluster that goes back to the same one (`docs/reference/cloudhsm-cli-keys.md`
-//! 4.14).
+//! The `key replicate` command, which copies a key to a cloned cluster
+//! (`docs/reference/cloudhsm-cli-keys.md` 4.14).
 
 use serde_json::json;
 
@@ -7,11 +7,11 @@ use crate::{
     client::ClientError,
     cloudhsm_cli::{
         CloudhsmCli, Context,
-        given::{Replay, Stop},
-        reply::{Refusal, success},
+        replay::{Replay, Stop},
+        reply::{CommandError, success},
         request::Request,
     },
-    hsm::{HsmError, Key, KeyOperation, Operation, Reply, UserType},
+    hsm::{HsmError, KeyOperation, Operation, Reply, UserType},
 };
 
 impl CloudhsmCli {
@@ -21,16 +21,17 @@ impl CloudhsmCli {
         replay: &mut Replay,
         context: &mut Context,
     ) -> Result<String, Stop> {
-        let found = self.select(request, "filter", replay, context)?;
+        let found = self.select_key(request, "filter", replay, context)?;
         let key = found.key();
         if found.servers() != self.connections.connected() || found.copies().any(|copy| copy != key)
         {
-            return Err(Refusal::new(
+            return Err(CommandError::new(
                 "key-inconsistent",
                 "The selected key is not synchronized throughout the cluster",
             )
             .into());
         }
+
         let extract = Operation::Key(KeyOperation::Extract(key.handle));
         let extracted = self
             .perform_on(&found.servers()[..1], &extract, context)
@@ -39,17 +40,24 @@ impl CloudhsmCli {
         let Reply::MaskedKey(masked) = extracted else {
             return Err(HsmError::BadObjectHandle.into());
         };
-        let is_clone = self.turn_to_destination(request, context)?;
-        // A key that has arrived on some HSMs keeps its handle, so the same command finishes the work.
+
+        let is_clone = self.select_destination(request, context)?;
+        // If an earlier attempt reached some HSMs, reuse its handle so that this one finishes the
+        // job.
         let cluster = &*context.network.cluster;
-        let is_same = |other: &Key| {
-            (&other.material, other.class, other.created) == (&key.material, key.class, key.created)
-        };
-        let mut there = cluster.nodes().iter().flat_map(|node| node.hsm().keys());
-        let handle = there
-            .find(|other| is_same(other))
-            .map_or(cluster.next_key(), |other| other.handle);
-        let (masked, servers) = (masked.with_handle(handle), self.connections.connected());
+        let earlier_copy = cluster
+            .nodes()
+            .iter()
+            .flat_map(|node| node.hsm().keys())
+            .find(|other| {
+                other.material == key.material
+                    && other.class == key.class
+                    && other.created == key.created
+            });
+        let handle = earlier_copy.map_or(cluster.next_key(), |copy| copy.handle);
+        let masked = masked.with_handle(handle);
+
+        let servers = self.connections.connected();
         let mut failed = 0;
         for index in &servers {
             let Some(hsm) = self
@@ -58,30 +66,37 @@ impl CloudhsmCli {
             else {
                 continue;
             };
-            let has_users = key
+            let has_shared_users = key
                 .shared
                 .iter()
                 .all(|name| hsm.user(UserType::Cu, name).is_some());
+            if !is_clone || !has_shared_users {
+                failed += 1;
+                continue;
+            }
+
             let insert = Operation::Key(KeyOperation::Insert(&masked));
-            failed += usize::from(
-                !is_clone || !has_users || self.perform_on(&[*index], &insert, context)[0].is_err(),
-            );
-        }
-        match self.connections.key(handle, context.network.cluster) {
-            Some(found) if failed == 0 => Ok(success(
-                &json!({ "key": self.key_object(&found, context), "message": "Successfully replicated key" }),
-            )),
-            _ => {
-                let (failed, all) = (
-                    if failed == 0 { servers.len() } else { failed },
-                    servers.len(),
-                );
-                Err(Refusal::new(
-                    "not-replicated",
-                    format!("Key replicate failed on {failed} of {all} connections"),
-                )
-                .into())
+            if self.perform_on(&[*index], &insert, context)[0].is_err() {
+                failed += 1;
             }
         }
+
+        let replica = self.connections.key(handle, context.network.cluster);
+        if failed == 0
+            && let Some(replica) = replica
+        {
+            return Ok(success(&json!({
+                "key": self.key_json(&replica, context),
+                "message": "Successfully replicated key",
+            })));
+        }
+
+        let total = servers.len();
+        if failed == 0 {
+            // Nothing was rejected, but no HSM has the key either.
+            failed = total;
+        }
+        let message = format!("Key replicate failed on {failed} of {total} connections");
+        Err(CommandError::new("not-replicated", message).into())
     }
 }

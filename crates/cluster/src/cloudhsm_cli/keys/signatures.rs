@@ -1,31 +1,31 @@
-//! `crypto sign` and `crypto verify` (`docs/reference/cloudhsm-cli-keys.md` 5).
+//! The `crypto sign` and `crypto verify` commands (`docs/reference/cloudhsm-cli-keys.md` 5).
 
 use base64::{Engine, prelude::BASE64_STANDARD};
 use dojo_base::crypto::keys::{Message, Scheme};
 use serde_json::json;
 
-use super::{attributes::reference, bytes_of, hash, seed};
+use super::{attributes::reference, hash_function, input_bytes, random_seed};
 use crate::{
     cloudhsm_cli::{
         CloudhsmCli, Context,
-        client_errors::stopped,
-        given::{self, Replay, Stop},
-        reply::{Refusal, message, success},
+        client_errors::convert_stop,
+        replay::{self, Replay, Stop},
+        reply::{CommandError, message, success},
         request::Request,
     },
     hsm::HsmError,
 };
 
-/// Bytes of a message for Ed25519 at most.
-const ED25519_MAX: usize = 16_000;
+/// The longest message that the `ed25519` mechanism accepts.
+const MAX_ED25519_BYTES: usize = 16_000;
 
-/// Returns what a request signs or verifies.
-fn message_of(request: &Request, replay: &mut Replay) -> Result<Message, Stop> {
-    let scheme = match &*request.kind {
-        "ecdsa" => Scheme::Ecdsa(hash(request)?),
-        "rsa-pkcs" => Scheme::RsaPkcs(hash(request)?),
+/// Reads the data to sign or verify, along with its signature scheme.
+fn read_message(request: &Request, replay: &mut Replay) -> Result<Message, Stop> {
+    let scheme = match request.mechanism.as_str() {
+        "ecdsa" => Scheme::Ecdsa(hash_function(request)?),
+        "rsa-pkcs" => Scheme::RsaPkcs(hash_function(request)?),
         "rsa-pkcs-pss" => Scheme::RsaPss(
-            hash(request)?,
+            hash_function(request)?,
             request.number("salt-length").unwrap_or_default(),
         ),
         "ed25519" => Scheme::Ed25519,
@@ -34,24 +34,26 @@ fn message_of(request: &Request, replay: &mut Replay) -> Result<Message, Stop> {
     };
     let is_digest = request
         .option("data-type")
-        .is_some_and(|kind| kind != "raw");
+        .is_some_and(|data_type| data_type != "raw");
+
+    // If the scheme hashes its input anyway, request only the digest so that the file can be any
+    // size.
     let path = request.option("data-path");
     if !is_digest && let (Some(path), Some(hash)) = (path, scheme.prehash()) {
-        return Ok(Message::from_digest(
-            scheme,
-            given::digest(replay, path, hash)?,
-        ));
+        let digest = replay::digest_file(replay, path, hash)?;
+        return Ok(Message::from_digest(scheme, digest));
     }
-    let data = bytes_of(request, "data", replay)?;
-    if scheme == Scheme::Ed25519 && data.0.len() > ED25519_MAX {
+
+    let data = input_bytes(request, "data", replay)?;
+    if scheme == Scheme::Ed25519 && data.0.len() > MAX_ED25519_BYTES {
         let notice = format!(
-            "{} is {} bytes, but the ed25519 mechanism accepts at most {ED25519_MAX} bytes. For larger messages, use \
-             the ed25519ph mechanism.",
+            "{} is {} bytes, but the ed25519 mechanism accepts at most {MAX_ED25519_BYTES} bytes. \
+             For larger messages, use the ed25519ph mechanism.",
             path.unwrap_or("The data"),
             data.0.len()
         );
-        return Err(Refusal::from(HsmError::InvalidInput)
-            .explained(notice)
+        return Err(CommandError::from(HsmError::InvalidInput)
+            .with_notice(notice)
             .into());
     }
     Ok(Message {
@@ -68,18 +70,20 @@ impl CloudhsmCli {
         replay: &mut Replay,
         context: &mut Context,
     ) -> Result<String, Stop> {
-        let found = self.select_for_use(request, "key-filter", replay, context)?;
-        let (message, seed) = (message_of(request, replay)?, seed(replay, context)?);
-        let signature = self
+        let found = self.select_available_key(request, "key-filter", replay, context)?;
+        let message = read_message(request, replay)?;
+        let seed = random_seed(replay, context)?;
+        let prepared = self
             .client(context)
             .sign(&found, message, seed, replay)
-            .map_err(stopped)?;
+            .map_err(convert_stop)?;
+
         let approvals = self.key_approvals(request, "approval", replay, context)?;
-        self.client(context).authorize(&signature, &[approvals])?;
-        let signature = BASE64_STANDARD.encode(signature.output);
-        Ok(success(
-            &json!({ "key-reference": reference(found.key().handle), "signature": signature }),
-        ))
+        self.client(context).authorize(&prepared, &[approvals])?;
+        Ok(success(&json!({
+            "key-reference": reference(found.key().handle),
+            "signature": BASE64_STANDARD.encode(prepared.output),
+        })))
     }
 
     pub(in crate::cloudhsm_cli) fn verify(
@@ -88,14 +92,12 @@ impl CloudhsmCli {
         replay: &mut Replay,
         context: &mut Context,
     ) -> Result<String, Stop> {
-        let found = self.select_for_use(request, "key-filter", replay, context)?;
-        let (signed, signature) = (
-            message_of(request, replay)?,
-            bytes_of(request, "signature", replay)?,
-        );
+        let found = self.select_available_key(request, "key-filter", replay, context)?;
+        let data = read_message(request, replay)?;
+        let signature = input_bytes(request, "signature", replay)?;
         self.client(context)
-            .verify(&found, signed, signature, replay)
-            .map_err(stopped)?;
+            .verify(&found, data, signature, replay)
+            .map_err(convert_stop)?;
         Ok(message("Signature verified successfully"))
     }
 }

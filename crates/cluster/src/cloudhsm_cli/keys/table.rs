@@ -1,40 +1,43 @@
-//! The commands `key` and `crypto` with their options, in the words of their published help
-//! (`docs/reference/cloudhsm-cli-keys.md` 4 and 5).
+//! The definitions of the `key` and `crypto` commands, with descriptions copied from their
+//! published help (`docs/reference/cloudhsm-cli-keys.md` 4 and 5).
 
 use dojo_base::arguments::{CommandSpec, Opt, Page, Value};
 
-use super::attributes::{Criterion, Setting, TEMPLATES, attribute, hexadecimal};
+use super::attributes::{Criterion, Setting, TEMPLATES, parse_attribute, parse_hex};
 use crate::{
     cloudhsm_cli::{
         help,
         table::{
-            APPROVAL, CLUSTER_ID, CLUSTER_IDS, PAGE, ROLE, flag, number, option, paged, plain,
-            published, required, told, with_usage,
+            APPROVAL, CLUSTER_ID, DESTINATION_CLUSTER_ID, HELP_PAGE, ROLE, SOURCE_CLUSTER_ID, flag,
+            number, option, plain, published, required, subcommand, with_help, with_usage,
         },
     },
     inferred,
 };
 
-/// An option that chooses keys. Its help ends with these words.
+/// Defines a required key filter option. `$target` ends the help text by saying what the filter
+/// selects.
 macro_rules! filter {
-    ($name:literal, $value:literal, $end:literal) => {
+    ($name:literal, $value:literal, $target:literal) => {
         Opt {
             value: Value::Any($value),
             required: true,
-            check: Some(|text| Criterion::read(text).map(drop)),
-            ..told(
+            check: Some(|text| Criterion::parse(text).map(drop)),
+            ..with_help(
                 flag($name),
                 concat!(
-                    "Key reference (e.g. key-reference=0xabc) or space separated list of key attributes in the form \
-                     of attr.KEY_ATTRIBUTE_NAME=KEY_ATTRIBUTE_VALUE to select ",
-                    $end
+                    "Key reference (e.g. key-reference=0xabc) or space separated list of key \
+                     attributes in the form of attr.KEY_ATTRIBUTE_NAME=KEY_ATTRIBUTE_VALUE to \
+                     select ",
+                    $target
                 ),
             )
         }
     };
 }
 
-/// An option with the attributes of a key that is generated, or that comes from outside.
+/// Defines an option that sets a new key's attributes. The first form is for generated keys, and
+/// the second is for imported or unwrapped keys.
 macro_rules! attributes {
     ($name:literal, $value:literal, generated $($key:literal),*) => {
         attributes($name, $value, concat!(
@@ -44,18 +47,19 @@ macro_rules! attributes {
     };
     ($value:literal, $key:literal) => {
         attributes("attributes", $value, concat!(
-            "Space separated list of key attributes in the form of KEY_ATTRIBUTE_NAME=KEY_ATTRIBUTE_VALUE for the ",
+            "Space separated list of key attributes in the form of \
+             KEY_ATTRIBUTE_NAME=KEY_ATTRIBUTE_VALUE for the ",
             $key, " key"
         ))
     };
 }
 
-/// The option that shares a new key.
-macro_rules! shares {
+/// Defines `--share-crypto-users`. `$key` describes the new key in the help text.
+macro_rules! share_with {
     ($key:literal) => {
         Opt {
             value: Value::Any("SHARE_CRYPTO_USERS"),
-            ..told(
+            ..with_help(
                 flag("share-crypto-users"),
                 concat!(
                     "Space separated list of Crypto User usernames to share the ",
@@ -67,73 +71,106 @@ macro_rules! shares {
     };
 }
 
-/// A command that generates a secret key.
-macro_rules! secret {
+/// Defines a `key generate-symmetric` subcommand.
+macro_rules! generate_symmetric {
     ($name:literal, $about:literal, $key:literal) => {
-        paged($name, $about, const { &[
+        subcommand($name, $about, const { &[
             CLUSTER_ID,
-            told(required("label", "LABEL"), "Label for the key"),
+            with_help(required("label", "LABEL"), "Label for the key"),
             SESSION,
-            number(told(required("key-length-bytes", "KEY_LENGTH_BYTES"), "Key length in bytes")),
+            number(with_help(
+                required("key-length-bytes", "KEY_LENGTH_BYTES"),
+                "Key length in bytes",
+            )),
             attributes!("attributes", "KEY_ATTRIBUTES", generated $key),
-            shares!($key),
-            told(MANAGE, "The quorum value for key management operations"),
-            told(USE, "The quorum value for key usage operations"),
+            share_with!($key),
+            with_help(MANAGE_QUORUM, "The quorum value for key management operations"),
+            with_help(USE_QUORUM, "The quorum value for key usage operations"),
         ] })
     };
 }
 
-/// A command that generates a pair, with its own options.
-macro_rules! pair {
-    ($name:literal, $about:literal, $key:literal, $shared:literal, $($own:expr),*) => {
-        paged($name, $about, const { &[
+/// Defines a `key generate-asymmetric-pair` subcommand. `$extra` lists the options specific to its
+/// algorithm.
+macro_rules! generate_pair {
+    ($name:literal, $about:literal, $key:literal, $shared:literal, $($extra:expr),*) => {
+        subcommand($name, $about, const { &[
             CLUSTER_ID,
-            told(required("public-label", "PUBLIC_LABEL"), "Label for the public key"),
-            told(required("private-label", "PRIVATE_LABEL"), "Label for the private key"),
-            told(SESSION, "Creates a session key pair that exists only in the current session. The key cannot be recovered after the session ends"),
-            $($own,)*
+            with_help(required("public-label", "PUBLIC_LABEL"), "Label for the public key"),
+            with_help(required("private-label", "PRIVATE_LABEL"), "Label for the private key"),
+            with_help(
+                SESSION,
+                "Creates a session key pair that exists only in the current session. The key \
+                 cannot be recovered after the session ends",
+            ),
+            $($extra,)*
             attributes!("public-attributes", "PUBLIC_KEY_ATTRIBUTES", generated $key, " public"),
             attributes!("private-attributes", "PRIVATE_KEY_ATTRIBUTES", generated $key, " private"),
-            shares!($shared),
-            told(MANAGE_PRIVATE, "The quorum value for key management operations for the private key"),
-            told(USE_PRIVATE, "The quorum value for key usage operations for the private key"),
+            share_with!($shared),
+            with_help(
+                MANAGE_PRIVATE_QUORUM,
+                "The quorum value for key management operations for the private key",
+            ),
+            with_help(
+                USE_PRIVATE_QUORUM,
+                "The quorum value for key usage operations for the private key",
+            ),
         ] })
     };
 }
 
-/// A mechanism of `key wrap`, with its own options.
+/// Defines a `key wrap` subcommand. `$extra` lists the options specific to its mechanism.
 macro_rules! wrap {
-    ($name:literal $(, $own:expr)*) => {
+    ($name:literal $(, $extra:expr)*) => {
         mechanism($name, inferred::ABOUT_WRAP, const { &[
             CLUSTER_ID,
             filter!("payload-filter", "PAYLOAD_FILTER", "a payload key"),
             filter!("wrapping-filter", "WRAPPING_FILTER", "a wrapping key"),
-            told(option("path", "PATH"), "Path to the binary file where the wrapped key data will be saved"),
-            told(option("wrapping-approval", "WRAPPING_APPROVALR"), "File path of signed quorum token file to approve operation for wrapping key"),
-            told(option("payload-approval", "PAYLOAD_APPROVALR"), "File path of signed quorum token file to approve operation for payload key"),
-            $($own,)*
+            with_help(
+                option("path", "PATH"),
+                "Path to the binary file where the wrapped key data will be saved",
+            ),
+            with_help(
+                option("wrapping-approval", "WRAPPING_APPROVALR"),
+                "File path of signed quorum token file to approve operation for wrapping key",
+            ),
+            with_help(
+                option("payload-approval", "PAYLOAD_APPROVALR"),
+                "File path of signed quorum token file to approve operation for payload key",
+            ),
+            $($extra,)*
         ] })
     };
 }
 
-/// A mechanism of `key unwrap`, with its own options in the middle, and those before the last one.
+/// Defines a `key unwrap` subcommand. `$extra` lists the options specific to its mechanism, and
+/// `$late` is one that the help lists just before `--approval`.
 macro_rules! unwrap {
-    ($name:literal $(, $own:expr)* $(; $late:expr)?) => {
+    ($name:literal $(, $extra:expr)* $(; $late:expr)?) => {
         mechanism($name, inferred::ABOUT_UNWRAP, const { &[
             CLUSTER_ID,
             filter!("filter", "FILTER", "a key to unwrap with"),
-            told(DATA_PATH, "Path to the binary file containing the wrapped key data"),
-            told(DATA, "Base64 encoded wrapped key data"),
+            with_help(DATA_PATH, "Path to the binary file containing the wrapped key data"),
+            with_help(DATA, "Base64 encoded wrapped key data"),
             attributes!("UNWRAPPED_KEY_ATTRIBUTES", "unwrapped"),
-            shares!("unwrapped"),
-            told(MANAGE, "The quorum value for key management operations for the unwrapped key"),
-            told(USE, "The quorum value for key usage operations for the unwrapped key"),
-            $($own,)*
+            share_with!("unwrapped"),
+            with_help(
+                MANAGE_QUORUM,
+                "The quorum value for key management operations for the unwrapped key",
+            ),
+            with_help(
+                USE_QUORUM,
+                "The quorum value for key usage operations for the unwrapped key",
+            ),
+            $($extra,)*
             Opt {
                 possible: &["aes", "des3", "ec-private", "generic-secret", "rsa-private"],
-                ..told(required("key-type-class", "KEY_TYPE_CLASS"), "Key type and class of wrapped key")
+                ..with_help(
+                    required("key-type-class", "KEY_TYPE_CLASS"),
+                    "Key type and class of wrapped key",
+                )
             },
-            told(required("label", "LABEL"), "Label for the unwrapped key"),
+            with_help(required("label", "LABEL"), "Label for the unwrapped key"),
             SESSION,
             $($late,)?
             APPROVAL,
@@ -146,8 +183,8 @@ pub const KEY: CommandSpec = CommandSpec {
         LIST,
         CommandSpec {
             commands: &[
-                secret!("aes", "Generate an AES key", "AES"),
-                secret!(
+                generate_symmetric!("aes", "Generate an AES key", "AES"),
+                generate_symmetric!(
                     "generic-secret",
                     "Generate a generic secret key",
                     "generic secret"
@@ -156,10 +193,10 @@ pub const KEY: CommandSpec = CommandSpec {
             ..plain("generate-symmetric", inferred::ABOUT_GENERATE_SYMMETRIC)
         },
         CommandSpec {
-            commands: &PAIRS,
+            commands: &GENERATE_PAIR,
             ..plain("generate-asymmetric-pair", inferred::ABOUT_GENERATE_PAIR)
         },
-        paged(
+        subcommand(
             "delete",
             "Delete a key in the HSM cluster",
             const {
@@ -190,7 +227,7 @@ pub const KEY: CommandSpec = CommandSpec {
     ..plain("key", inferred::ABOUT_KEY)
 };
 
-const LIST: CommandSpec = paged(
+const LIST: CommandSpec = subcommand(
     "list",
     "List the keys the current user owns, shares, and all public keys in the HSM cluster",
     &[
@@ -199,43 +236,46 @@ const LIST: CommandSpec = paged(
             required: false,
             ..filter!("filter", "FILTER", "matching key(s) to list")
         },
-        number(told(
+        number(with_help(
             option("max-items", "MAX_ITEMS"),
-            "The total number of items to return in the command's output. If the total number of items available is \
-             more than the value specified, a next-token is provided in the command's output. To resume pagination, \
-             provide the next-token value in the starting-token argument of a subsequent command [default: 10]",
+            "The total number of items to return in the command's output. If the total number of \
+             items available is more than the value specified, a next-token is provided in the \
+             command's output. To resume pagination, provide the next-token value in the \
+             starting-token argument of a subsequent command [default: 10]",
         )),
-        number(told(
+        number(with_help(
             option("starting-token", "STARTING_TOKEN"),
-            "A token to specify where to start paginating. This is the next-token from a previously truncated response",
+            "A token to specify where to start paginating. This is the next-token from a \
+             previously truncated response",
         )),
         Opt {
             short: Some('v'),
-            ..told(
+            ..with_help(
                 flag("verbose"),
-                "If included, prints all attributes and key information for each matched key. By default each matched \
-                 key only displays its key-reference and label attribute. This flag when used by Admins has no effect",
+                "If included, prints all attributes and key information for each matched key. By \
+                 default each matched key only displays its key-reference and label attribute. \
+                 This flag when used by Admins has no effect",
             )
         },
     ],
 );
 
-const PAIRS: [CommandSpec; 3] = [
-    pair!(
+const GENERATE_PAIR: [CommandSpec; 3] = [
+    generate_pair!(
         "rsa",
         "Generate an RSA key pair",
         "RSA",
         "RSA",
-        number(told(
+        number(with_help(
             required("modulus-size-bits", "MODULUS_SIZE_BITS"),
             "Modulus size in bits used to generate the RSA key pair"
         )),
-        number(told(
+        number(with_help(
             required("public-exponent", "PUBLIC_EXPONENT"),
             "Public exponent used to generate the RSA key pair"
         ))
     ),
-    pair!(
+    generate_pair!(
         "ec",
         "Generate an Elliptic-Curve Cryptography (ECC) key pair",
         "EC",
@@ -250,20 +290,20 @@ const PAIRS: [CommandSpec; 3] = [
                 "secp521r1",
                 "ed25519"
             ],
-            ..told(
+            ..with_help(
                 required("curve", "CURVE"),
                 "Elliptic curve used to generate the key pair"
             )
         }
     ),
-    pair!(
+    generate_pair!(
         "ml-dsa",
         "Generate an ML-DSA key pair",
         "ML-DSA",
         "ML-DSA",
         Opt {
             possible: &["ML-DSA-44", "ML-DSA-65", "ML-DSA-87"],
-            ..told(
+            ..with_help(
                 required("mldsa-algorithm", "MLDSA_ALGORITHM"),
                 "ML-DSA algorithm"
             )
@@ -273,13 +313,13 @@ const PAIRS: [CommandSpec; 3] = [
 
 const SHARE: CommandSpec = with_usage(
     "key share --filter [<FILTER>...] --username <USERNAME> --role <ROLE>",
-    paged(
+    subcommand(
         "share",
         "Share a key in the HSM cluster with another user",
         &[
             CLUSTER_ID,
             filter!("filter", "FILTER", "a matching key for sharing"),
-            told(
+            with_help(
                 required("username", "USERNAME"),
                 "A username with which the key will be shared",
             ),
@@ -291,13 +331,13 @@ const SHARE: CommandSpec = with_usage(
 
 const UNSHARE: CommandSpec = with_usage(
     "key unshare --filter [<FILTER>...] --username <USERNAME> --role <ROLE>",
-    paged(
+    subcommand(
         "unshare",
         "Unshare a key in the HSM cluster with another user",
         &[
             CLUSTER_ID,
             filter!("filter", "FILTER", "a matching key for unsharing"),
-            told(
+            with_help(
                 required("username", "USERNAME"),
                 "A username with which the key will be unshared",
             ),
@@ -308,8 +348,9 @@ const UNSHARE: CommandSpec = with_usage(
 );
 
 const SET_ATTRIBUTE: CommandSpec = with_usage(
-    "cloudhsm-cli key set-attribute [OPTIONS] --filter [<FILTER>...] --name <KEY_ATTRIBUTE> --value <KEY_ATTRIBUTE_VALUE>",
-    paged(
+    "cloudhsm-cli key set-attribute [OPTIONS] --filter [<FILTER>...] --name <KEY_ATTRIBUTE> \
+     --value <KEY_ATTRIBUTE_VALUE>",
+    subcommand(
         "set-attribute",
         "Set an attribute for a key in the HSM cluster",
         &[
@@ -320,17 +361,17 @@ const SET_ATTRIBUTE: CommandSpec = with_usage(
                     if TEMPLATES.contains(&name) {
                         Ok(())
                     } else {
-                        attribute(name).map(drop)
+                        parse_attribute(name).map(drop)
                     }
                 }),
-                ..told(
+                ..with_help(
                     required("name", "KEY_ATTRIBUTE"),
                     "Name of attribute to be set",
                 )
             },
             Opt {
                 value: Value::Several("KEY_ATTRIBUTE_VALUE"),
-                ..told(required("value", ""), "Attribute value to be set")
+                ..with_help(required("value", ""), "Attribute value to be set")
             },
             APPROVAL,
         ],
@@ -339,22 +380,25 @@ const SET_ATTRIBUTE: CommandSpec = with_usage(
 
 const GENERATE_FILE: CommandSpec = with_usage(
     "key generate-file --encoding <ENCODING> --path <PATH> --filter [<FILTER>...]",
-    paged(
+    subcommand(
         "generate-file",
-        "Generate a key file from a key in the HSM cluster. This command does not export any private key data from the HSM",
+        "Generate a key file from a key in the HSM cluster. This command does not export any \
+         private key data from the HSM",
         &[
             CLUSTER_ID,
             Opt {
                 possible: &["reference-pem", "pem", "cloudhsm-reference-pem"],
-                ..told(
+                ..with_help(
                     required("encoding", "ENCODING"),
                     "Encoding format for the key file\n\nPossible values:\n\
-                     - reference-pem:          PEM formatted key reference (supports private keys)\n\
+                     - reference-pem:          PEM formatted key reference (supports private \
+                     keys)\n\
                      - pem:                    PEM format (supports public keys)\n\
-                     - cloudhsm-reference-pem: CloudHSM reference PEM format (supports private keys)",
+                     - cloudhsm-reference-pem: CloudHSM reference PEM format (supports private \
+                     keys)",
                 )
             },
-            told(
+            with_help(
                 required("path", "PATH"),
                 "Filepath where the key file will be written",
             ),
@@ -366,21 +410,21 @@ const GENERATE_FILE: CommandSpec = with_usage(
 const IMPORT_PEM: CommandSpec = CommandSpec {
     page: Some(Page {
         is_tight: true,
-        ..PAGE
+        ..HELP_PAGE
     }),
-    ..paged(
+    ..subcommand(
         "pem",
         "Import key from a PEM file",
         &[
             CLUSTER_ID,
-            told(
+            with_help(
                 required("path", "PATH"),
                 "Path where the key is located in PEM format",
             ),
-            told(required("label", "LABEL"), "Label for the imported key"),
+            with_help(required("label", "LABEL"), "Label for the imported key"),
             Opt {
                 possible: &["ec-public", "rsa-public"],
-                ..told(
+                ..with_help(
                     required("key-type-class", "KEY_TYPE_CLASS"),
                     "Key type and class of the imported key",
                 )
@@ -391,38 +435,38 @@ const IMPORT_PEM: CommandSpec = CommandSpec {
 };
 
 const WRAP: [CommandSpec; 8] = [
-    wrap!("aes-gcm", AAD, TAG),
+    wrap!("aes-gcm", AAD, TAG_LENGTH),
     wrap!("aes-no-pad"),
     wrap!("aes-pkcs5-pad"),
     wrap!("aes-zero-pad"),
-    wrap!("cloudhsm-aes-gcm", AAD, TAG),
+    wrap!("cloudhsm-aes-gcm", AAD, TAG_LENGTH),
     wrap!("rsa-aes", WRAPPING_HASH, WRAPPING_MGF),
     wrap!("rsa-oaep", WRAPPING_HASH, WRAPPING_MGF),
     wrap!("rsa-pkcs"),
 ];
 
 const UNWRAP: [CommandSpec; 8] = [
-    unwrap!("aes-gcm", AAD, TAG; in_hex(told(required("iv", "IV"), "Initial value used to wrap the key, in hex"))),
+    unwrap!("aes-gcm", AAD, TAG_LENGTH; IV),
     unwrap!("aes-no-pad"),
     unwrap!("aes-pkcs5-pad"),
     unwrap!("aes-zero-pad"),
-    unwrap!("cloudhsm-aes-gcm", AAD, TAG),
+    unwrap!("cloudhsm-aes-gcm", AAD, TAG_LENGTH),
     unwrap!("rsa-aes", WRAPPING_HASH, WRAPPING_MGF),
     unwrap!("rsa-oaep", WRAPPING_HASH, WRAPPING_MGF),
     unwrap!("rsa-pkcs"),
 ];
 
-const REPLICATE: CommandSpec = paged(
+const REPLICATE: CommandSpec = subcommand(
     "replicate",
     "Replicate a key from a source to a destination cluster",
     &[
         filter!("filter", "FILTER", "matching key on the source cluster"),
-        told(
-            required(CLUSTER_IDS[0], "SOURCE_CLUSTER_ID"),
+        with_help(
+            required(SOURCE_CLUSTER_ID, "SOURCE_CLUSTER_ID"),
             "Source cluster ID",
         ),
-        told(
-            required(CLUSTER_IDS[1], "DESTINATION_CLUSTER_ID"),
+        with_help(
+            required(DESTINATION_CLUSTER_ID, "DESTINATION_CLUSTER_ID"),
             "Destination cluster ID",
         ),
     ],
@@ -443,172 +487,193 @@ pub const CRYPTO: CommandSpec = CommandSpec {
 };
 
 const SIGN: [CommandSpec; 6] = [
-    in_lines(with_usage(
-        "crypto sign ecdsa --key-filter [<KEY_FILTER>...] --hash-function <HASH_FUNCTION> <--data-path <DATA_PATH>|--data <DATA>>",
-        paged("ecdsa", "Sign with the ECDSA mechanism", SIGNING),
+    next_line_help(with_usage(
+        "crypto sign ecdsa --key-filter [<KEY_FILTER>...] --hash-function <HASH_FUNCTION> \
+         <--data-path <DATA_PATH>|--data <DATA>>",
+        subcommand("ecdsa", "Sign with the ECDSA mechanism", SIGN_OPTIONS),
     )),
-    in_lines(with_usage(
-        "crypto sign rsa-pkcs --key-filter [<KEY_FILTER>...] --hash-function <HASH_FUNCTION> <--data-path <DATA_PATH>|--data <DATA>>",
-        paged("rsa-pkcs", "Sign with the RSA-PKCS mechanism", SIGNING),
+    next_line_help(with_usage(
+        "crypto sign rsa-pkcs --key-filter [<KEY_FILTER>...] --hash-function <HASH_FUNCTION> \
+         <--data-path <DATA_PATH>|--data <DATA>>",
+        subcommand("rsa-pkcs", "Sign with the RSA-PKCS mechanism", SIGN_OPTIONS),
     )),
-    paged(
+    subcommand(
         "rsa-pkcs-pss",
         "Sign with the RSA-PKCS-PSS mechanism",
         &[
             CLUSTER_ID,
             KEY_FILTER,
             HASH,
-            SIGNED_PATH,
-            SIGNED,
+            SIGN_DATA_PATH,
+            SIGN_DATA,
             PSS_MGF,
-            SALT,
+            SALT_LENGTH,
             APPROVAL,
             DATA_TYPE,
         ],
     ),
-    in_lines(paged(
+    next_line_help(subcommand(
         "ed25519",
         "Sign with the Ed25519 mechanism",
-        &[CLUSTER_ID, KEY_FILTER, SIGNED_PATH, SIGNED, APPROVAL],
+        &[CLUSTER_ID, KEY_FILTER, SIGN_DATA_PATH, SIGN_DATA, APPROVAL],
     )),
-    in_lines(paged(
+    next_line_help(subcommand(
         "ed25519ph",
         "Sign with the Ed25519ph mechanism",
         &[
             CLUSTER_ID,
             KEY_FILTER,
-            SIGNED_PATH,
-            SIGNED,
+            SIGN_DATA_PATH,
+            SIGN_DATA,
             APPROVAL,
-            NEEDED_DATA_TYPE,
-            SHA_512,
+            REQUIRED_DATA_TYPE,
+            ED25519PH_HASH,
         ],
     )),
     CommandSpec {
-        options: &[KEY_FILTER, MU, SHAKE, DATA, DATA_PATH, APPROVAL],
+        options: &[
+            KEY_FILTER,
+            ML_DSA_DATA_TYPE,
+            ML_DSA_HASH,
+            DATA,
+            DATA_PATH,
+            APPROVAL,
+        ],
         ..published("ml-dsa", help::CRYPTO_SIGN_ML_DSA)
     },
 ];
 
-const SIGNING: &[Opt] = &[
+const SIGN_OPTIONS: &[Opt] = &[
     CLUSTER_ID,
     KEY_FILTER,
     HASH,
-    SIGNED_PATH,
-    SIGNED,
+    SIGN_DATA_PATH,
+    SIGN_DATA,
     APPROVAL,
     DATA_TYPE,
 ];
 
 const VERIFY: [CommandSpec; 6] = [
     with_usage(
-        "crypto verify ecdsa --key-filter [<KEY_FILTER>...] --hash-function <HASH_FUNCTION> <--data-path <DATA_PATH>|--data <DATA>> <--signature-path <SIGNATURE_PATH>|--signature <SIGNATURE>>",
-        paged("ecdsa", "Verify with the ECDSA mechanism", VERIFYING),
+        "crypto verify ecdsa --key-filter [<KEY_FILTER>...] --hash-function <HASH_FUNCTION> \
+         <--data-path <DATA_PATH>|--data <DATA>> \
+         <--signature-path <SIGNATURE_PATH>|--signature <SIGNATURE>>",
+        subcommand("ecdsa", "Verify with the ECDSA mechanism", VERIFY_OPTIONS),
     ),
-    paged("rsa-pkcs", "Verify with the RSA-PKCS mechanism", VERIFYING),
-    paged(
+    subcommand(
+        "rsa-pkcs",
+        "Verify with the RSA-PKCS mechanism",
+        VERIFY_OPTIONS,
+    ),
+    subcommand(
         "rsa-pkcs-pss",
         "Verify with the RSA-PKCS-PSS mechanism",
         &[
             CLUSTER_ID,
             KEY_FILTER,
             HASH,
-            VERIFIED_PATH,
-            VERIFIED,
+            VERIFY_DATA_PATH,
+            VERIFY_DATA,
             SIGNATURE_PATH,
             SIGNATURE,
             PSS_MGF,
-            SALT,
+            SALT_LENGTH,
             DATA_TYPE,
         ],
     ),
-    paged(
+    subcommand(
         "ed25519",
         "Verify with the Ed25519 mechanism",
         &[
             CLUSTER_ID,
             KEY_FILTER,
-            VERIFIED_PATH,
-            VERIFIED,
+            VERIFY_DATA_PATH,
+            VERIFY_DATA,
             SIGNATURE_PATH,
             SIGNATURE,
         ],
     ),
-    paged(
+    subcommand(
         "ed25519ph",
         "Verify with the Ed25519ph mechanism",
         &[
             CLUSTER_ID,
             KEY_FILTER,
-            VERIFIED_PATH,
-            VERIFIED,
+            VERIFY_DATA_PATH,
+            VERIFY_DATA,
             SIGNATURE_PATH,
             SIGNATURE,
-            NEEDED_DATA_TYPE,
-            SHA_512,
+            REQUIRED_DATA_TYPE,
+            ED25519PH_HASH,
         ],
     ),
-    paged(
+    subcommand(
         "ml-dsa",
         inferred::ABOUT_VERIFY_ML_DSA,
         &[
             KEY_FILTER,
-            MU,
-            SHAKE,
-            VERIFIED_PATH,
-            VERIFIED,
+            ML_DSA_DATA_TYPE,
+            ML_DSA_HASH,
+            VERIFY_DATA_PATH,
+            VERIFY_DATA,
             SIGNATURE_PATH,
             SIGNATURE,
         ],
     ),
 ];
 
-const VERIFYING: &[Opt] = &[
+const VERIFY_OPTIONS: &[Opt] = &[
     CLUSTER_ID,
     KEY_FILTER,
     HASH,
-    VERIFIED_PATH,
-    VERIFIED,
+    VERIFY_DATA_PATH,
+    VERIFY_DATA,
     SIGNATURE_PATH,
     SIGNATURE,
     DATA_TYPE,
 ];
 
-/// The option that names the key of a quorum token.
+/// The `--filter` option of `quorum token-sign generate`, which selects the key that a token is
+/// for.
 pub const TOKEN_FILTER: Opt = Opt {
     required: false,
     ..filter!("filter", "FILTER", "a matching key")
 };
 
-const SESSION: Opt = told(
+const SESSION: Opt = with_help(
     flag("session"),
-    "Creates a session key that exists only in the current session. The key cannot be recovered after the session ends",
+    "Creates a session key that exists only in the current session. The key cannot be recovered \
+     after the session ends",
 );
-const MANAGE: Opt = quorum(
+const MANAGE_QUORUM: Opt = quorum(
     "manage-key-quorum-value",
     "MANAGE_KEY_QUORUM_VALUE",
     "use-key-quorum-value",
 );
-const USE: Opt = quorum(
+const USE_QUORUM: Opt = quorum(
     "use-key-quorum-value",
     "USE_KEY_QUORUM_VALUE",
     "manage-key-quorum-value",
 );
-const MANAGE_PRIVATE: Opt = quorum(
+const MANAGE_PRIVATE_QUORUM: Opt = quorum(
     "manage-private-key-quorum-value",
     "MANAGE_PRIVATE_KEY_QUORUM_VALUE",
     "use-private-key-quorum-value",
 );
-const USE_PRIVATE: Opt = quorum(
+const USE_PRIVATE_QUORUM: Opt = quorum(
     "use-private-key-quorum-value",
     "USE_PRIVATE_KEY_QUORUM_VALUE",
     "manage-private-key-quorum-value",
 );
-const AAD: Opt = in_hex(told(
+const AAD: Opt = hex(with_help(
     option("aad", "AAD"),
     "Aes GCM Additional Authenticated Data (AAD) value, in hex",
 ));
-const TAG: Opt = number(told(
+const IV: Opt = hex(with_help(
+    required("iv", "IV"),
+    "Initial value used to wrap the key, in hex",
+));
+const TAG_LENGTH: Opt = number(with_help(
     required("tag-length-bits", "TAG_LENGTH_BITS"),
     "Aes GCM tag length in bits",
 ));
@@ -626,18 +691,18 @@ const MGF: Opt = Opt {
     ],
     ..required("mgf", "MGF")
 };
-const WRAPPING_HASH: Opt = told(HASH, "Hash algorithm");
-const WRAPPING_MGF: Opt = told(MGF, "Mask Generation Function algorithm");
-const PSS_MGF: Opt = told(MGF, "The mask generation function");
-const SHA_512: Opt = Opt {
+const WRAPPING_HASH: Opt = with_help(HASH, "Hash algorithm");
+const WRAPPING_MGF: Opt = with_help(MGF, "Mask Generation Function algorithm");
+const PSS_MGF: Opt = with_help(MGF, "The mask generation function");
+const ED25519PH_HASH: Opt = Opt {
     possible: &["sha512"],
-    ..told(HASH, "Hash function")
+    ..with_help(HASH, "Hash function")
 };
-const SHAKE: Opt = Opt {
+const ML_DSA_HASH: Opt = Opt {
     possible: &["shake256"],
-    ..told(HASH, "The hash function to use with ML-DSA.")
+    ..with_help(HASH, "The hash function to use with ML-DSA.")
 };
-const SALT: Opt = number(told(
+const SALT_LENGTH: Opt = number(with_help(
     required("salt-length", "SALT_LENGTH"),
     "The salt length",
 ));
@@ -650,45 +715,45 @@ const DATA: Opt = Opt {
     either: Some("data"),
     ..option("data", "DATA")
 };
-const SIGNED_PATH: Opt = told(
+const SIGN_DATA_PATH: Opt = with_help(
     DATA_PATH,
     "The path to the file containing the data to be signed",
 );
-const SIGNED: Opt = told(DATA, "Base64 Encoded data to be signed");
-const VERIFIED_PATH: Opt = told(
+const SIGN_DATA: Opt = with_help(DATA, "Base64 Encoded data to be signed");
+const VERIFY_DATA_PATH: Opt = with_help(
     DATA_PATH,
     "The path to the file containing the data to be verified",
 );
-const VERIFIED: Opt = told(DATA, "Base64 encoded data to be verified");
+const VERIFY_DATA: Opt = with_help(DATA, "Base64 encoded data to be verified");
 const SIGNATURE_PATH: Opt = Opt {
     either: Some("signature"),
-    ..told(
+    ..with_help(
         option("signature-path", "SIGNATURE_PATH"),
         "The path to where the signature is located",
     )
 };
 const SIGNATURE: Opt = Opt {
     either: Some("signature"),
-    ..told(
+    ..with_help(
         option("signature", "SIGNATURE"),
         "Base64 encoded signature to be verified",
     )
 };
 const DATA_TYPE: Opt = Opt {
     possible: &["raw", "digest"],
-    ..told(
+    ..with_help(
         option("data-type", "DATA_TYPE"),
         "The type of data passed in, either raw or digest",
     )
 };
-const NEEDED_DATA_TYPE: Opt = Opt {
+const REQUIRED_DATA_TYPE: Opt = Opt {
     required: true,
     ..DATA_TYPE
 };
-const MU: Opt = Opt {
+const ML_DSA_DATA_TYPE: Opt = Opt {
     possible: &["raw", "external-mu"],
-    ..told(
-        NEEDED_DATA_TYPE,
+    ..with_help(
+        REQUIRED_DATA_TYPE,
         "Specifies if the data is raw or has been processed using external mu.",
     )
 };
@@ -697,25 +762,27 @@ const fn attributes(name: &'static str, value: &'static str, help: &'static str)
     Opt {
         value: Value::Any(value),
         check: Some(|text| Setting::read(text).map(drop)),
-        ..told(flag(name), help)
+        ..with_help(flag(name), help)
     }
 }
 
-/// Returns one of the two values of a quorum, which are given together.
-const fn quorum(name: &'static str, value: &'static str, other: &'static str) -> Opt {
+/// Defines a key quorum option, which can only be used together with its `counterpart`.
+const fn quorum(name: &'static str, value: &'static str, counterpart: &'static str) -> Opt {
     Opt {
-        needs: Some(other),
+        needs: Some(counterpart),
         ..number(option(name, value))
     }
 }
 
-const fn in_hex(option: Opt) -> Opt {
+/// Restricts an option's value to hex-encoded bytes.
+const fn hex(option: Opt) -> Opt {
     Opt {
-        check: Some(|text| hexadecimal(text).map(drop)),
+        check: Some(|text| parse_hex(text).map(drop)),
         ..option
     }
 }
 
+/// Defines a wrap or unwrap subcommand, whose published help omits the description.
 const fn mechanism(
     name: &'static str,
     about: &'static str,
@@ -724,13 +791,14 @@ const fn mechanism(
     CommandSpec {
         page: Some(Page {
             is_bare: true,
-            ..PAGE
+            ..HELP_PAGE
         }),
-        ..paged(name, about, options)
+        ..subcommand(name, about, options)
     }
 }
 
-const fn in_lines(command: CommandSpec) -> CommandSpec {
+/// Makes a command's help put each option's description below its name instead of beside it.
+const fn next_line_help(command: CommandSpec) -> CommandSpec {
     let Some(page) = command.page else {
         return command;
     };

@@ -1,4 +1,4 @@
-//! `key wrap` and `key unwrap` (`docs/reference/cloudhsm-cli-keys.md` 4.12 and 4.13).
+//! The `key wrap` and `key unwrap` commands (`docs/reference/cloudhsm-cli-keys.md` 4.12 and 4.13).
 
 use base64::{Engine, prelude::BASE64_STANDARD};
 use dojo_base::{
@@ -8,58 +8,57 @@ use dojo_base::{
 use serde_json::json;
 
 use super::{
-    attributes::{hexadecimal, reference},
-    bytes_of,
+    attributes::{parse_hex, reference},
     create::Template,
-    hash, seed,
+    hash_function, input_bytes, random_seed,
 };
 use crate::{
     cloudhsm_cli::{
         CloudhsmCli, Context,
-        client_errors::stopped,
-        given::{self, Replay, Stop},
-        reply::{Refusal, success},
+        client_errors::convert_stop,
+        replay::{self, Replay, Stop},
+        reply::{CommandError, success},
         request::Request,
     },
     hsm::{Class, HsmError},
 };
 
-/// The bytes of the initialization vector of GCM.
-const IV: usize = 12;
+const GCM_IV_BYTES: usize = 12;
 
-/// The bits that the tag of GCM may have (NIST SP 800-38D, 5.2.1.2).
-const TAG_BITS: [usize; 7] = [32, 64, 96, 104, 112, 120, 128];
+/// The valid GCM tag lengths (NIST SP 800-38D, 5.2.1.2).
+const GCM_TAG_BITS: [usize; 7] = [32, 64, 96, 104, 112, 120, 128];
 
-/// The mechanism that has its initialization vector in front of the wrapped key.
-const WITH_IV: &str = "cloudhsm-aes-gcm";
+/// The mechanism that prepends the IV to the wrapped key instead of passing it separately.
+const CLOUDHSM_AES_GCM: &str = "cloudhsm-aes-gcm";
 
-/// Returns the mechanism of a request. `iv` is for GCM.
-fn mechanism(request: &Request, iv: &[u8]) -> Result<Wrapping, Refusal> {
-    Ok(match &*request.kind {
+/// Reads the wrapping mechanism and its parameters. Only the GCM mechanisms use `iv`.
+fn wrapping_mechanism(request: &Request, iv: &[u8]) -> Result<Wrapping, CommandError> {
+    Ok(match request.mechanism.as_str() {
         "aes-no-pad" => Wrapping::NoPad,
         "aes-pkcs5-pad" => Wrapping::Pkcs5Pad,
         "aes-zero-pad" => Wrapping::ZeroPad,
         "rsa-pkcs" => Wrapping::RsaPkcs,
-        "rsa-oaep" => Wrapping::RsaOaep(hash(request)?),
-        "rsa-aes" => Wrapping::RsaAes(hash(request)?),
+        "rsa-oaep" => Wrapping::RsaOaep(hash_function(request)?),
+        "rsa-aes" => Wrapping::RsaAes(hash_function(request)?),
         _ => {
-            let bits = request
+            let tag_bits = request
                 .number("tag-length-bits")
-                .filter(|bits| TAG_BITS.contains(bits));
-            let (iv, aad) = (Bytes(iv.to_vec()), Bytes(in_hex(request, "aad")));
+                .filter(|bits| GCM_TAG_BITS.contains(bits))
+                .ok_or(HsmError::InvalidInput)?;
             Wrapping::Gcm {
-                iv,
-                aad,
-                tag: bits.ok_or(HsmError::InvalidInput)? / 8,
+                iv: Bytes(iv.to_vec()),
+                aad: Bytes(hex_option(request, "aad")),
+                tag: tag_bits / 8,
             }
         }
     })
 }
 
-fn in_hex(request: &Request, option: &str) -> Vec<u8> {
+/// Decodes an option's hex value. Returns no bytes if the option is absent.
+fn hex_option(request: &Request, option: &str) -> Vec<u8> {
     request
         .option(option)
-        .and_then(|text| hexadecimal(text).ok())
+        .and_then(|text| parse_hex(text).ok())
         .unwrap_or_default()
 }
 
@@ -70,32 +69,39 @@ impl CloudhsmCli {
         replay: &mut Replay,
         context: &mut Context,
     ) -> Result<String, Stop> {
-        let payload = self.select_for_use(request, "payload-filter", replay, context)?;
-        let wrapping = self.select_for_use(request, "wrapping-filter", replay, context)?;
-        let (key, with, seed) = (payload.key(), wrapping.key(), seed(replay, context)?);
-        let (iv, how) = (&seed[..IV], mechanism(request, &seed[..IV])?);
+        let payload = self.select_available_key(request, "payload-filter", replay, context)?;
+        let wrapping_key =
+            self.select_available_key(request, "wrapping-filter", replay, context)?;
+        let seed = random_seed(replay, context)?;
+        let iv = &seed[..GCM_IV_BYTES];
+        let mechanism = wrapping_mechanism(request, iv)?;
         let prepared = self
             .client(context)
-            .wrap(&payload, &wrapping, how, seed, replay)
-            .map_err(stopped)?;
+            .wrap(&payload, &wrapping_key, mechanism, seed, replay)
+            .map_err(convert_stop)?;
+
         let approvals = [
             self.key_approvals(request, "payload-approval", replay, context)?,
             self.key_approvals(request, "wrapping-approval", replay, context)?,
         ];
-        // The file is written after the HSM has agreed, and the command is replayed for that.
-        given::once(replay, || {
+        // Writing the file reruns the command, and the HSM must authorize the wrap only once.
+        replay::once(replay, || {
             self.client(context).authorize(&prepared, &approvals)?;
             Ok(String::new())
         })?;
+
         let mut wrapped = prepared.output;
-        let mut data = json!({ "payload_key_reference": reference(key.handle), "wrapping_key_reference": reference(with.handle) });
-        match &*request.kind {
+        let mut data = json!({
+            "payload_key_reference": reference(payload.key().handle),
+            "wrapping_key_reference": reference(wrapping_key.key().handle),
+        });
+        match request.mechanism.as_str() {
             "aes-gcm" => data["iv"] = format!("0x{}", to_hex(iv)).into(),
-            WITH_IV => wrapped = [iv, &wrapped].concat(),
+            CLOUDHSM_AES_GCM => wrapped = [iv, &wrapped].concat(),
             _ => {}
         }
         match request.option("path") {
-            Some(path) => given::write(replay, path, wrapped)?,
+            Some(path) => replay::write_file(replay, path, wrapped)?,
             None => data["wrapped_key_data"] = BASE64_STANDARD.encode(wrapped).into(),
         }
         Ok(success(&data))
@@ -117,26 +123,27 @@ impl CloudhsmCli {
             _ => (Reading::Secret(Algorithm::GenericSecret), Class::Secret),
         };
         let template = Template::new(request, class, "")?;
-        let found = self.select_for_use(request, "filter", replay, context)?;
-        let Bytes(mut wrapped) = bytes_of(request, "data", replay)?;
-        let iv = if request.kind == WITH_IV {
-            wrapped.drain(..IV.min(wrapped.len())).collect()
+        let found = self.select_available_key(request, "filter", replay, context)?;
+
+        let Bytes(mut wrapped) = input_bytes(request, "data", replay)?;
+        let iv = if request.mechanism == CLOUDHSM_AES_GCM {
+            wrapped.drain(..GCM_IV_BYTES.min(wrapped.len())).collect()
         } else {
-            in_hex(request, "iv")
+            hex_option(request, "iv")
         };
-        let how = mechanism(request, &iv)?;
+        let mechanism = wrapping_mechanism(request, &iv)?;
         let material = self
             .client(context)
-            .unwrap(&found, how, Bytes(wrapped), reading, replay)
-            .map_err(stopped)?;
+            .unwrap(&found, mechanism, Bytes(wrapped), reading, replay)
+            .map_err(convert_stop)?;
+
         let approvals = self.key_approvals(request, "approval", replay, context)?;
         let stored = self.client(context).store_unwrapped(
-            template.key(material),
+            template.into_key(material),
             &found,
             approvals.as_ref(),
         )?;
-        Ok(success(
-            &json!({ "key": self.key_object(&stored, context) }),
-        ))
+        let key = self.key_json(&stored, context);
+        Ok(success(&json!({ "key": key })))
     }
 }

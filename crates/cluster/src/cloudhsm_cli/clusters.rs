@@ -1,0 +1,172 @@
+//! Switching between the clusters in the configuration file
+//! (`docs/reference/cloudhsm-cli-keys.md` 8).
+//!
+//! The tool works with one cluster at a time, and keeps its sessions on the others open.
+
+use std::mem::swap;
+
+use dojo_base::saved::{self, Value};
+use serde::{Deserialize, Serialize};
+
+use super::{
+    CloudhsmCli, Context, PROGRAM, reply::CommandError, request::Request,
+    table::DESTINATION_CLUSTER_ID,
+};
+use crate::{
+    client::{ClientOptions, ClusterClient},
+    cloud::Cluster,
+    hsm::HsmError,
+    inferred::{self, fill},
+};
+
+/// The error for a command without `--cluster-id` when multiple clusters are configured
+/// (`docs/reference/cloudhsm-cli.md` 14).
+pub const SEVERAL_CLUSTERS: &str =
+    "multiple clusters provided in configuration file. Please specify `cluster-id`";
+
+/// The configuration keys for the paths of the mutual TLS client certificate and its private key,
+/// in that order.
+pub const CLIENT_FILES: [&str; 2] = ["client_cert_hsm_tls_path", "client_key_hsm_tls_path"];
+
+/// A cluster's settings from the configuration file, other than its list of servers.
+#[derive(Clone, Debug, Default, PartialEq, Serialize, Deserialize)]
+pub(super) struct ClusterConfig {
+    /// The `cluster_id` setting or, if there isn't one, the ID of the cluster found at the
+    /// configured addresses.
+    pub id: String,
+    /// The path in `hsm_ca_file`.
+    pub trust_anchor: String,
+    /// The values of [`CLIENT_FILES`], or `None` if neither is set.
+    #[serde(rename = "client")]
+    pub client_files: Option<[String; 2]>,
+    #[serde(rename = "skips_availability")]
+    pub skip_availability_check: bool,
+    #[serde(rename = "takes_weak_hashes")]
+    pub allow_weak_hashes: bool,
+}
+
+impl ClusterConfig {
+    /// Reads the settings from a `cluster` object in the configuration file.
+    pub fn new(cluster: &Value) -> Self {
+        let string = |key: &str| cluster[key].as_str().unwrap_or_default().to_owned();
+        let is_enabled = |option: &str| cluster["options"][option] == true;
+        let has_client_files = CLIENT_FILES.iter().any(|key| cluster[key].is_string());
+        Self {
+            id: string("cluster_id"),
+            trust_anchor: string("hsm_ca_file"),
+            client_files: has_client_files.then(|| CLIENT_FILES.map(string)),
+            skip_availability_check: is_enabled("disable_key_availability_check"),
+            allow_weak_hashes: is_enabled("enable_ecdsa_with_weak_hash_function"),
+        }
+    }
+
+    pub fn is_default(&self) -> bool {
+        saved::is_default(self)
+    }
+}
+
+impl CloudhsmCli {
+    /// Returns a client for the current cluster.
+    pub(super) fn client<'a>(&'a mut self, context: &'a mut Context) -> ClusterClient<'a> {
+        ClusterClient {
+            connections: &mut self.connections,
+            network: context.network.reborrow(),
+            options: ClientOptions {
+                skips_availability: self.cluster_config.skip_availability_check,
+                takes_weak_hashes: self.cluster_config.allow_weak_hashes,
+            },
+            program: PROGRAM,
+            single: self.single_command,
+            console: context.console,
+        }
+    }
+
+    /// Makes the next cluster current, wrapping around after the last one.
+    fn rotate_clusters(&mut self, context: &mut Context) {
+        if let Some((config, connections)) = self.other_clusters.first_mut() {
+            swap(&mut self.cluster_config, config);
+            swap(&mut self.connections, connections);
+            self.other_clusters.rotate_left(1);
+            // After a failed connection there are no servers left to identify the cluster by.
+            context.network.cluster.select_id(&self.cluster_config.id);
+            context.network.select(&self.connections);
+        }
+    }
+
+    /// Makes each cluster current in turn and collects the results of `f`. The original cluster is
+    /// visited first and is current again afterward.
+    pub(super) fn map_clusters<T>(
+        &mut self,
+        context: &mut Context,
+        mut f: impl FnMut(&mut Self, &mut Context) -> T,
+    ) -> Vec<T> {
+        let mut results = Vec::new();
+        for _ in 0..=self.other_clusters.len() {
+            results.push(f(self, context));
+            self.rotate_clusters(context);
+        }
+        results
+    }
+
+    /// Makes the cluster with `id` current. If `id` is `None`, uses the `--cluster-id` that the
+    /// tool was started with.
+    ///
+    /// # Errors
+    ///
+    /// Fails if the cluster isn't configured, or if there are multiple clusters and no ID to choose
+    /// by.
+    pub(super) fn select_cluster(
+        &mut self,
+        id: Option<&str>,
+        context: &mut Context,
+    ) -> Result<(), CommandError> {
+        let Some(id) = id.map(str::to_owned).or(self.default_cluster_id.clone()) else {
+            return if self.other_clusters.is_empty() {
+                Ok(())
+            } else {
+                Err(CommandError::new("several-clusters", SEVERAL_CLUSTERS))
+            };
+        };
+
+        for _ in 0..=self.other_clusters.len() {
+            let current_id = &self.cluster_config.id;
+            if *current_id == id || (current_id.is_empty() && context.network.cluster.id() == id) {
+                return Ok(());
+            }
+            self.rotate_clusters(context);
+        }
+        Err(CommandError::new(
+            "other-cluster",
+            fill(inferred::CLI_NO_CLUSTER, &[("id", &id)]),
+        ))
+    }
+
+    /// Switches from the source of a replication to its destination, logging in there if the tool
+    /// is in single command mode.
+    ///
+    /// Returns `true` if the destination is a clone of the source, and so can read its masked
+    /// objects.
+    ///
+    /// # Errors
+    ///
+    /// Fails if the destination is unknown or disconnected, or if no user is logged in there.
+    pub(super) fn select_destination(
+        &mut self,
+        request: &Request,
+        context: &mut Context,
+    ) -> Result<bool, CommandError> {
+        let source = Cluster::clone(context.network.cluster);
+        self.select_cluster(request.option(DESTINATION_CLUSTER_ID), context)?;
+        if self.connections.connected().is_empty() {
+            return Err(HsmError::SessionLost.into());
+        }
+
+        if self.single_command && self.connections.user(context.network.cluster).is_none() {
+            let environment = context.environment;
+            self.log_in_with(&environment.destination_credentials()?, context)?;
+        }
+        self.connections
+            .require_user(true, context.network.cluster)?;
+        Ok(context.network.cluster.is_clone_of(&source))
+    }
+}

@@ -1,0 +1,110 @@
+//! Turns the words of a command into a [`Request`], and prints help and usage errors.
+
+use dojo_base::{
+    arguments::{self, CommandSpec, EarlyExit, Name},
+    console::{Effect, output_hiding},
+    event::ToolEvent,
+    versions::ClientSdk,
+};
+
+use super::{Context, PROGRAM, global_options, help, request::Request};
+
+/// Parses a command. Returns `None` for `interactive`, which has nothing to run.
+///
+/// `passwords` lists the strings to mask if an error message repeats them.
+///
+/// # Errors
+///
+/// Returns an exit status after printing help, the version, a usage error, or a notice that the
+/// command isn't simulated.
+pub(super) fn parse(
+    root: &'static CommandSpec,
+    words: &[String],
+    name: Name,
+    passwords: &[String],
+    context: &mut Context,
+) -> Result<Option<Request>, i32> {
+    let (global, remaining) = global_options::extract(words)
+        .map_err(|exit| print_early_exit(exit, root, words, passwords, context))?;
+    let is_interactive = matches!(name, Name::Hidden);
+    if is_interactive && global.has("config") {
+        let feature = format!("{} --config", command_name(root, &remaining));
+        return Err(report_not_simulated(&feature, context));
+    }
+
+    let matches = arguments::parse(root, &remaining, name)
+        .map_err(|exit| print_early_exit(exit, root, words, passwords, context))?;
+    if matches.command() == "interactive" {
+        return Ok(None);
+    }
+
+    let mut request = Request::new(&matches, context.salt)
+        .map_err(|feature| report_not_simulated(&feature, context))?;
+    if let Some(id) = global.get("cluster-id") {
+        request
+            .options
+            .insert("cluster-id".to_owned(), id.to_owned());
+    }
+    Ok(Some(request))
+}
+
+/// Prints the help, version, or usage error that the parser produced, and returns the exit status.
+fn print_early_exit(
+    EarlyExit { mut text, status }: EarlyExit,
+    root: &CommandSpec,
+    words: &[String],
+    passwords: &[String],
+    context: &mut Context,
+) -> i32 {
+    if status == 0 {
+        if context.version >= ClientSdk::V5_17 {
+            text = text.replace(help::REGISTRATION_SERVICE, help::NEWER_SERVICES);
+        }
+        context.console.print(&text);
+        return status;
+    }
+
+    let output = output_hiding(&text, passwords.iter().map(String::as_str));
+    context.console.ask(Effect::PrintError(output));
+
+    // This tool's commands are all lowercase, whereas most CMU commands have capital letters.
+    let has_capitals = words
+        .first()
+        .is_some_and(|word| word.contains(char::is_uppercase));
+    let reason = if has_capitals {
+        "wrong-capitals"
+    } else {
+        "usage"
+    };
+    let command = command_name(root, words);
+    context
+        .console
+        .report(ToolEvent::refused(PROGRAM, &command, reason));
+    status
+}
+
+/// Shows a notice that a command, option, or attribute isn't simulated, and returns the exit
+/// status.
+fn report_not_simulated(feature: &str, context: &mut Context) -> i32 {
+    context.console.not_simulated(format!(
+        "HSM Dojo doesn't simulate {feature} in CloudHSM CLI. Nothing was sent to the cluster."
+    ));
+    context
+        .console
+        .report(ToolEvent::refused(PROGRAM, feature, "not-yet"));
+    1
+}
+
+/// Returns the leading words that name a command and its subcommands, such as `user create`.
+fn command_name(root: &CommandSpec, words: &[String]) -> String {
+    let mut command = root;
+    let mut names = Vec::new();
+    for word in words {
+        let Some(subcommand) = command.find(word) else {
+            break;
+        };
+        command = subcommand;
+        names.push(subcommand.name);
+    }
+    names.join(" ")
+}

@@ -1,0 +1,150 @@
+//! Helpers for commands that need a file or must avoid repeating a side effect.
+//!
+//! A command is rerun from the beginning each time it receives something that it was waiting for.
+//! See [`dojo_base::replay`] for how that works.
+
+use dojo_base::{
+    bytes::Bytes,
+    crypto::keys::Hash,
+    replay::{self, Need},
+};
+use serde::{Deserialize, Serialize};
+
+use super::reply::CommandError;
+use crate::{
+    hsm::HsmError,
+    inferred::{self, fill},
+};
+
+pub(super) type Replay<'a> = replay::Replay<'a, Recorded>;
+
+/// An input or result that's saved so that later runs of the same command can reuse it.
+pub(super) type Recorded = replay::Given<Memo>;
+
+/// Bytes that HSMs returned, each paired with the index of its server.
+pub(super) type ServerRecords = Vec<(usize, Vec<u8>)>;
+
+/// The saved result of a step that must run only once per command.
+#[derive(Clone, Debug, PartialEq, Serialize, Deserialize)]
+pub(super) enum Memo {
+    /// The result of [`once_records`].
+    #[serde(rename = "kept")]
+    Records(Vec<(usize, Bytes)>),
+    /// The result of [`once`].
+    #[serde(rename = "noted")]
+    Text(String),
+}
+
+/// The reason that a command returned early: it either failed or is waiting for something.
+pub(super) type Stop = replay::Stop<CommandError>;
+
+impl From<CommandError> for Stop {
+    fn from(error: CommandError) -> Self {
+        Self::Ended(error)
+    }
+}
+
+impl From<HsmError> for Stop {
+    fn from(error: HsmError) -> Self {
+        Self::Ended(error.into())
+    }
+}
+
+/// Returns the contents of a file, or fails the command if the file can't be read.
+pub(super) fn read_file<'a>(replay: &mut Replay<'a>, path: &str) -> Result<&'a [u8], Stop> {
+    replay
+        .read(path)?
+        .ok_or_else(|| file_error("file-read", inferred::CLI_FILE_NOT_READ, path))
+}
+
+/// Returns the digest of a file, or fails the command if the file can't be read.
+pub(super) fn digest_file(replay: &mut Replay, path: &str, hash: Hash) -> Result<Vec<u8>, Stop> {
+    let response = replay.take(|recorded| match recorded {
+        Recorded::Digest(digest) => Some(digest.clone().map(|digest| digest.0)),
+        // A lab that an older release saved in the middle of the command has the file itself.
+        Recorded::File(file) => Some(file.as_ref().map(|file| hash.digest(&file.0))),
+        _ => None,
+    });
+    let digest = response.ok_or_else(|| Need::Digest {
+        path: path.to_owned(),
+        hash,
+    })?;
+    digest.ok_or_else(|| file_error("file-read", inferred::CLI_FILE_NOT_READ, path))
+}
+
+/// Writes a file, or fails the command if the file can't be written.
+pub(super) fn write_file(
+    replay: &mut Replay,
+    path: &str,
+    bytes: impl Into<Vec<u8>>,
+) -> Result<(), Stop> {
+    if replay.write(path, bytes.into())? {
+        Ok(())
+    } else {
+        Err(file_error(
+            "file-write",
+            inferred::CLI_FILE_NOT_WRITTEN,
+            path,
+        ))
+    }
+}
+
+/// Calls `fetch` the first time the command gets here, and returns the same records on every rerun.
+pub(super) fn once_records(
+    replay: &mut Replay,
+    fetch: impl FnOnce() -> Result<ServerRecords, HsmError>,
+) -> Result<ServerRecords, Stop> {
+    let saved = replay.take(|recorded| match recorded {
+        Recorded::Other(Memo::Records(records)) => Some(records),
+        _ => None,
+    });
+    if let Some(records) = saved {
+        return Ok(records
+            .iter()
+            .map(|(server, bytes)| (*server, bytes.0.clone()))
+            .collect());
+    }
+
+    let records = fetch()?;
+    let copy = records
+        .iter()
+        .map(|(server, bytes)| (*server, Bytes(bytes.clone())))
+        .collect();
+    replay.keep(Recorded::Other(Memo::Records(copy)));
+    Ok(records)
+}
+
+/// Calls `step` the first time the command gets here, and returns the same string on every rerun.
+pub(super) fn once(
+    replay: &mut Replay,
+    step: impl FnOnce() -> Result<String, CommandError>,
+) -> Result<String, Stop> {
+    let saved = replay.take(|recorded| match recorded {
+        Recorded::Other(Memo::Text(text)) => Some(text),
+        _ => None,
+    });
+    if let Some(text) = saved {
+        return Ok(text.clone());
+    }
+
+    let text = step()?;
+    replay.keep(Recorded::Other(Memo::Text(text.clone())));
+    Ok(text)
+}
+
+fn file_error(id: &'static str, template: &str, path: &str) -> Stop {
+    CommandError::new(id, fill(template, &[("path", path)])).into()
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+
+    #[test]
+    fn digest_file_accepts_saved_file_contents() {
+        let recorded: Vec<Recorded> =
+            dojo_base::saved::read(r#"[{"file":{"text":"abc"}}]"#).unwrap();
+        let digest = digest_file(&mut Replay::new(&recorded), "data", Hash::Sha256).unwrap();
+        assert_eq!(digest, Hash::Sha256.digest(b"abc"));
+    }
+}
