@@ -1,4 +1,4 @@
-//! Reads and signs certificates and certificate requests.
+//! Parsing and signing of X.509 certificates and certificate signing requests (CSRs).
 
 use std::time::Duration;
 
@@ -36,7 +36,11 @@ use crate::{
     signature_algorithm::{self, Scheme, SignatureAlgorithm},
 };
 
-/// A certificate or a request. The body stays as it was encoded, because the signature is over these bytes.
+/// The value of a certificate's version field for X.509 version 3. The field counts from zero.
+const VERSION_3: u8 = 2;
+
+/// The outer structure of a certificate or CSR. The body stays encoded because the signature covers
+/// those exact bytes.
 #[derive(Sequence)]
 struct Signed {
     body: Any,
@@ -44,7 +48,8 @@ struct Signed {
     signature: BitString,
 }
 
-/// The body of a new certificate. The builder of `x509-cert` cannot write one of version 1.
+/// The `TBSCertificate` of a new certificate. It's defined here because the `x509-cert` builder
+/// can't write version 1 certificates.
 #[derive(Sequence)]
 struct Body {
     #[asn1(context_specific = "0", optional = "true")]
@@ -59,95 +64,111 @@ struct Body {
     extensions: Option<Vec<ext::Extension>>,
 }
 
-/// Reads all certificates or requests of a file; `None` if one is damaged or there are too many.
+/// The fields that are decoded differently for a certificate and a CSR.
+struct BodyFields {
+    version: u8,
+    subject: Name,
+    public_key: SubjectPublicKeyInfoOwned,
+    issuance: Option<Issuance>,
+    extensions: Vec<(bool, Extension)>,
+}
+
+impl BodyFields {
+    fn from_request(der: &[u8]) -> Option<Self> {
+        let request = CertReqInfo::from_der(der).ok()?;
+        Some(Self {
+            version: 1,
+            subject: decode_name(request.subject.as_ref())?,
+            public_key: request.public_key,
+            issuance: None,
+            extensions: Vec::new(),
+        })
+    }
+
+    fn from_certificate(der: &[u8]) -> Option<Self> {
+        let tbs = x509_cert::TbsCertificate::from_der(der).ok()?;
+        let issuance = Issuance {
+            issuer: decode_name(tbs.issuer().as_ref())?,
+            serial: Bytes(trim_leading_zeros(tbs.serial_number().as_bytes()).to_vec()),
+            not_before: tbs.validity().not_before.to_unix_duration().as_secs(),
+            not_after: tbs.validity().not_after.to_unix_duration().as_secs(),
+        };
+        let extensions = tbs
+            .extensions()
+            .into_iter()
+            .flatten()
+            .map(|extension| Some((extension.critical, decode_extension(extension)?)))
+            .collect::<Option<_>>()?;
+        Some(Self {
+            version: tbs.version() as u8 + 1,
+            subject: decode_name(tbs.subject().as_ref())?,
+            public_key: tbs.subject_public_key_info().clone(),
+            issuance: Some(issuance),
+            extensions,
+        })
+    }
+}
+
+/// Parses every certificate or CSR in a file. Returns `None` if any is malformed or there are more
+/// than [`CERTIFICATES_MAX`].
 pub(super) fn read(file: &[u8], kind: Kind, is_pem: bool) -> Option<Vec<Certificate>> {
     if !is_pem {
-        return Some(vec![describe(file, kind)?]);
+        return Some(vec![decode(file, kind)?]);
     }
-    let blocks = pem::parse_many(file).ok()?;
-    let blocks = blocks
-        .iter()
-        .filter(|block| block.tag().trim_start_matches("NEW ") == kind.label());
-    if blocks.clone().count() > CERTIFICATES_MAX {
+
+    let mut blocks = pem::parse_many(file).ok()?;
+    blocks.retain(|block| block.tag().trim_start_matches("NEW ") == kind.label());
+    if blocks.len() > CERTIFICATES_MAX {
         return None;
     }
     blocks
-        .map(|block| describe(block.contents(), kind))
+        .iter()
+        .map(|block| decode(block.contents(), kind))
         .collect()
 }
 
-fn describe(der: &[u8], kind: Kind) -> Option<Certificate> {
+fn decode(der: &[u8], kind: Kind) -> Option<Certificate> {
     let signed = Signed::from_der(der).ok()?;
     let body = signed.body.to_der().ok()?;
-    let (version, subject, key, issuance, extensions) = match kind {
-        Kind::Request => {
-            let request = CertReqInfo::from_der(&body).ok()?;
-            (
-                1,
-                name(request.subject.as_ref())?,
-                request.public_key,
-                None,
-                Vec::new(),
-            )
-        }
-        Kind::Certificate => {
-            let tbs = x509_cert::TbsCertificate::from_der(&body).ok()?;
-            let issuance = Issuance {
-                issuer: name(tbs.issuer().as_ref())?,
-                serial: Bytes(without_zeros(tbs.serial_number().as_bytes()).to_vec()),
-                not_before: tbs.validity().not_before.to_unix_duration().as_secs(),
-                not_after: tbs.validity().not_after.to_unix_duration().as_secs(),
-            };
-            let extensions = tbs
-                .extensions()
-                .into_iter()
-                .flatten()
-                .map(|one| Some((one.critical, extension(one)?)));
-            let (version, key) = (
-                tbs.version() as u8 + 1,
-                tbs.subject_public_key_info().clone(),
-            );
-            (
-                version,
-                name(tbs.subject().as_ref())?,
-                key,
-                Some(issuance),
-                extensions.collect::<Option<_>>()?,
-            )
-        }
+    let fields = match kind {
+        Kind::Request => BodyFields::from_request(&body)?,
+        Kind::Certificate => BodyFields::from_certificate(&body)?,
     };
-    let public_key = key.to_der().ok()?;
-    let known = PublicKey::read(&public_key).ok();
-    let rsa = known
+
+    let public_key_der = fields.public_key.to_der().ok()?;
+    let supported_key = PublicKey::read(&public_key_der).ok();
+    let rsa_key = supported_key
         .as_ref()
         .filter(|key| matches!(key.kind(), KeyKind::Rsa(_)));
+    let modulus_or_point = match rsa_key {
+        Some(key) => key.modulus(),
+        None => fields.public_key.subject_public_key.raw_bytes().to_vec(),
+    };
+    let digest = SignatureAlgorithm::read(&signed.algorithm)
+        .map_or_else(Vec::new, |algorithm| algorithm.digest(&body));
+
     let mut certificate = Certificate {
         der: Bytes(der.to_vec()),
         fingerprint: Bytes(Sha1::digest(der).to_vec()),
-        version,
-        subject,
-        issuance,
-        public_key: Bytes(public_key),
-        kind: known.as_ref().map(PublicKey::kind),
-        number: Bytes(rsa.map_or_else(
-            || key.subject_public_key.raw_bytes().to_vec(),
-            PublicKey::modulus,
-        )),
-        exponent: rsa.map_or(0, PublicKey::exponent),
-        extensions,
+        version: fields.version,
+        subject: fields.subject,
+        issuance: fields.issuance,
+        public_key: Bytes(public_key_der),
+        kind: supported_key.as_ref().map(PublicKey::kind),
+        number: Bytes(modulus_or_point),
+        exponent: rsa_key.map_or(0, PublicKey::exponent),
+        extensions: fields.extensions,
         algorithm: signature_algorithm::name(signed.algorithm.oid),
         signature: Bytes(signed.signature.raw_bytes().to_vec()),
-        digest: Bytes(
-            SignatureAlgorithm::read(&signed.algorithm)
-                .map_or_else(Vec::new, |known| known.digest(&body)),
-        ),
+        digest: Bytes(digest),
         is_self_signed: false,
     };
     certificate.is_self_signed = is_signed_by(&certificate, &certificate);
     Some(certificate)
 }
 
-/// Returns true if the key of the issuer has made the signature of a certificate.
+/// Returns `true` if `issuer`'s public key verifies the certificate's signature. An unsupported
+/// algorithm or key counts as a failure.
 pub(super) fn is_signed_by(certificate: &Certificate, issuer: &Certificate) -> bool {
     let signed = Signed::from_der(&certificate.der.0).ok();
     let Some(algorithm) = signed.and_then(|signed| SignatureAlgorithm::read(&signed.algorithm))
@@ -158,60 +179,68 @@ pub(super) fn is_signed_by(certificate: &Certificate, issuer: &Certificate) -> b
         .is_ok_and(|key| algorithm.verifies(&key, &certificate.digest.0, &certificate.signature.0))
 }
 
-fn without_zeros(number: &[u8]) -> &[u8] {
+fn trim_leading_zeros(number: &[u8]) -> &[u8] {
     &number[number.iter().take_while(|byte| **byte == 0).count()..]
 }
 
-fn name(sequence: &RdnSequence) -> Option<Name> {
-    let text = |attribute: &AttributeTypeAndValue| match attribute.value.tag() {
-        Tag::TeletexString => attribute
-            .value
-            .value()
-            .iter()
-            .copied()
-            .map(char::from)
-            .collect(),
-        _ => String::from_utf8_lossy(attribute.value.value()).into_owned(),
-    };
-    let short = |attribute: &AttributeTypeAndValue| {
-        let oid = attribute.oid.to_string();
-        ATTRIBUTES
-            .iter()
-            .find(|(_, known)| *known == oid)
-            .map_or(oid, |(short, _)| (*short).to_owned())
-    };
-    // The hash is over a form in which capitals, repeated blanks and the type of a text do not count.
-    let mut hash = Sha1::new();
-    for part in sequence.iter() {
-        let canonical = part.iter().map(|attribute| {
-            let words = text(attribute)
-                .to_ascii_lowercase()
-                .split_ascii_whitespace()
-                .collect::<Vec<_>>()
-                .join(" ");
-            Some(AttributeTypeAndValue {
-                oid: attribute.oid,
-                value: Any::new(Tag::Utf8String, words.as_bytes()).ok()?,
-            })
-        });
-        hash.update(
-            RelativeDistinguishedName::try_from(canonical.collect::<Option<Vec<_>>>()?)
-                .ok()?
-                .to_der()
-                .ok()?,
-        );
-    }
+fn decode_name(sequence: &RdnSequence) -> Option<Name> {
+    let rdns = sequence
+        .iter()
+        .map(|rdn| {
+            rdn.iter()
+                .map(|attribute| (short_name(attribute), attribute_text(attribute)))
+                .collect()
+        })
+        .collect();
     Some(Name {
-        parts: sequence
-            .iter()
-            .map(|part| part.iter().map(|one| (short(one), text(one))).collect())
-            .collect(),
+        parts: rdns,
         der: Bytes(sequence.to_der().ok()?),
-        hash: u32::from_le_bytes(*hash.finalize().first_chunk()?),
+        hash: name_hash(sequence)?,
     })
 }
 
-fn extension(extension: &ext::Extension) -> Option<Extension> {
+/// Returns an attribute's short name, such as `CN`, or its object identifier if it has none.
+fn short_name(attribute: &AttributeTypeAndValue) -> String {
+    let oid = attribute.oid.to_string();
+    ATTRIBUTES
+        .iter()
+        .find(|(_, candidate)| *candidate == oid)
+        .map_or(oid, |(name, _)| (*name).to_owned())
+}
+
+/// Decodes an attribute's value as Latin-1 if it's a `TeletexString`, and as UTF-8 otherwise.
+fn attribute_text(attribute: &AttributeTypeAndValue) -> String {
+    let bytes = attribute.value.value();
+    match attribute.value.tag() {
+        Tag::TeletexString => bytes.iter().copied().map(char::from).collect(),
+        _ => String::from_utf8_lossy(bytes).into_owned(),
+    }
+}
+
+/// Computes OpenSSL's hash of a name, which ignores case, extra whitespace, and string types.
+fn name_hash(sequence: &RdnSequence) -> Option<u32> {
+    let mut hasher = Sha1::new();
+    for rdn in sequence.iter() {
+        let attributes = rdn.iter().map(canonicalize).collect::<Option<Vec<_>>>()?;
+        let canonical = RelativeDistinguishedName::try_from(attributes).ok()?;
+        hasher.update(canonical.to_der().ok()?);
+    }
+    Some(u32::from_le_bytes(*hasher.finalize().first_chunk()?))
+}
+
+fn canonicalize(attribute: &AttributeTypeAndValue) -> Option<AttributeTypeAndValue> {
+    let text = attribute_text(attribute)
+        .to_ascii_lowercase()
+        .split_ascii_whitespace()
+        .collect::<Vec<_>>()
+        .join(" ");
+    Some(AttributeTypeAndValue {
+        oid: attribute.oid,
+        value: Any::new(Tag::Utf8String, text.as_bytes()).ok()?,
+    })
+}
+
+fn decode_extension(extension: &ext::Extension) -> Option<Extension> {
     let der = extension.extn_value.as_bytes();
     let bytes = |id: OctetString| Bytes(id.as_bytes().to_vec());
     Some(match extension.extn_id {
@@ -237,146 +266,143 @@ fn extension(extension: &ext::Extension) -> Option<Extension> {
     })
 }
 
-/// Signs a certificate or a request; `None` where something in it cannot be encoded.
+/// Creates and signs a certificate or CSR. Returns `None` if the key is invalid or a field can't be
+/// encoded.
 pub(super) fn sign(template: &Template) -> Option<Certificate> {
     let key = PrivateKey::read(&template.key.0, None).ok()?;
-    let own = SubjectPublicKeyInfoOwned::from_der(&key.public().write(false).ok()?).ok()?;
+    let signer_key = SubjectPublicKeyInfoOwned::from_der(&key.public().write(false).ok()?).ok()?;
     let public_key = match &template.public_key {
         Some(der) => SubjectPublicKeyInfoOwned::from_der(&der.0).ok()?,
-        None => own.clone(),
+        None => signer_key.clone(),
     };
+
     let scheme = if matches!(key, PrivateKey::Rsa(_)) {
         Scheme::RsaPkcs1
     } else {
         Scheme::Ecdsa
     };
-    let signing = SignatureAlgorithm {
+    let algorithm = SignatureAlgorithm {
         scheme,
         digest_bits: template.digest_bits,
     };
-    let algorithm = signing.identifier()?;
-    let subject = encoded_name(&template.subject)?;
+    let algorithm_id = algorithm.identifier()?;
+
+    let subject = encode_name(&template.subject)?;
     let (kind, body) = match &template.issuance {
         None => {
-            let (version, attributes, subject) = (
-                Default::default(),
-                Default::default(),
-                subject.decode_as().ok()?,
-            );
-            (
-                Kind::Request,
-                CertReqInfo {
-                    version,
-                    subject,
-                    public_key,
-                    attributes,
-                }
-                .to_der(),
-            )
+            let request = CertReqInfo {
+                version: Default::default(),
+                subject: subject.decode_as().ok()?,
+                public_key,
+                attributes: Default::default(),
+            };
+            (Kind::Request, request.to_der().ok()?)
         }
         Some(issuance) => {
             let extensions = template
                 .extensions
                 .iter()
-                .map(|one| encoded_extension(one, &public_key, &own));
-            let extensions =
-                Some(extensions.collect::<Option<Vec<_>>>()?).filter(|all| !all.is_empty());
-            let serial = without_zeros(&issuance.serial.0);
-            let sign: &[u8] = if serial.first().is_none_or(|first| *first >= 0x80) {
-                &[0]
-            } else {
-                &[]
-            };
+                .map(|extension| encode_extension(extension, &public_key, &signer_key))
+                .collect::<Option<Vec<_>>>()?;
+            let has_extensions = !extensions.is_empty();
             let body = Body {
-                version: extensions.is_some().then_some(2),
-                serial: Int::new(&[sign, serial].concat()).ok()?,
-                algorithm: algorithm.clone(),
-                issuer: encoded_name(&issuance.issuer)?,
-                validity: vec![time(issuance.not_before)?, time(issuance.not_after)?],
+                version: has_extensions.then_some(VERSION_3),
+                serial: encode_serial(&issuance.serial.0)?,
+                algorithm: algorithm_id.clone(),
+                issuer: encode_name(&issuance.issuer)?,
+                validity: vec![
+                    encode_time(issuance.not_before)?,
+                    encode_time(issuance.not_after)?,
+                ],
                 subject,
                 public_key,
-                extensions,
+                extensions: has_extensions.then_some(extensions),
             };
-            (Kind::Certificate, body.to_der())
+            (Kind::Certificate, body.to_der().ok()?)
         }
     };
-    let body = body.ok()?;
-    let digest = signing.digest(&body);
-    let signature =
-        BitString::from_bytes(&key.sign(crate::padding(&digest)?, &digest).ok()?).ok()?;
-    describe(
-        &Signed {
-            body: Any::from_der(&body).ok()?,
-            algorithm,
-            signature,
-        }
-        .to_der()
-        .ok()?,
-        kind,
-    )
+
+    let digest = algorithm.digest(&body);
+    let signature = key.sign(crate::padding_for(&digest)?, &digest).ok()?;
+    let signed = Signed {
+        body: Any::from_der(&body).ok()?,
+        algorithm: algorithm_id,
+        signature: BitString::from_bytes(&signature).ok()?,
+    };
+    decode(&signed.to_der().ok()?, kind)
 }
 
-/// Returns a time as RFC 5280 wants it: with two digits for a year before 2050.
-fn time(seconds: u64) -> Option<Time> {
+/// Encodes an unsigned, big-endian serial number as a DER integer.
+fn encode_serial(serial: &[u8]) -> Option<Int> {
+    let mut bytes = trim_leading_zeros(serial).to_vec();
+    // DER integers are signed and can't be empty.
+    if bytes.first().is_none_or(|first| *first >= 0x80) {
+        bytes.insert(0, 0);
+    }
+    Int::new(&bytes).ok()
+}
+
+/// Encodes a Unix time as RFC 5280 requires, with a two-digit year for dates before 2050.
+fn encode_time(seconds: u64) -> Option<Time> {
     let date = DateTime::from_unix_duration(Duration::from_secs(seconds)).ok()?;
-    Some(
-        UtcTime::from_date_time(date)
-            .map_or_else(|_| GeneralizedTime::from_date_time(date).into(), Time::from),
-    )
+    Some(match UtcTime::from_date_time(date) {
+        Ok(time) => time.into(),
+        Err(_) => GeneralizedTime::from_date_time(date).into(),
+    })
 }
 
-fn encoded_name(name: &Name) -> Option<Any> {
+/// Encodes a distinguished name, reusing the original DER if the name was parsed from a file.
+fn encode_name(name: &Name) -> Option<Any> {
     if !name.der.0.is_empty() {
         return Any::from_der(&name.der.0).ok();
     }
-    let attribute = |(short, value): &(String, String)| {
-        let (_, oid) = ATTRIBUTES.iter().find(|(known, _)| known == short)?;
-        let tag = match short.as_str() {
-            "C" | "serialNumber" => Tag::PrintableString,
-            "emailAddress" | "DC" => Tag::Ia5String,
-            _ => Tag::Utf8String,
-        };
-        Some(AttributeTypeAndValue {
-            oid: oid.parse().ok()?,
-            value: Any::new(tag, value.as_bytes()).ok()?,
-        })
-    };
+
     let mut sequence = RdnSequence::default();
-    for part in &name.parts {
-        sequence.push(
-            part.iter()
-                .map(attribute)
-                .collect::<Option<Vec<_>>>()?
-                .try_into()
-                .ok()?,
-        );
+    for rdn in &name.parts {
+        let attributes = rdn
+            .iter()
+            .map(|(short_name, value)| encode_attribute(short_name, value))
+            .collect::<Option<Vec<_>>>()?;
+        sequence.push(attributes.try_into().ok()?);
     }
     Any::encode_from(&sequence).ok()
 }
 
-fn encoded_extension(
+fn encode_attribute(short_name: &str, value: &str) -> Option<AttributeTypeAndValue> {
+    let (_, oid) = ATTRIBUTES.iter().find(|(name, _)| *name == short_name)?;
+    let tag = match short_name {
+        "C" | "serialNumber" => Tag::PrintableString,
+        "emailAddress" | "DC" => Tag::Ia5String,
+        _ => Tag::Utf8String,
+    };
+    Some(AttributeTypeAndValue {
+        oid: oid.parse().ok()?,
+        value: Any::new(tag, value.as_bytes()).ok()?,
+    })
+}
+
+fn encode_extension(
     (critical, extension): &(bool, Extension),
-    subject: &SubjectPublicKeyInfoOwned,
-    issuer: &SubjectPublicKeyInfoOwned,
+    subject_key: &SubjectPublicKeyInfoOwned,
+    issuer_key: &SubjectPublicKeyInfoOwned,
 ) -> Option<ext::Extension> {
-    fn pair<T: AssociatedOid + Encode>(value: &T) -> Option<(ObjectIdentifier, Vec<u8>)> {
+    fn oid_and_der<T: AssociatedOid + Encode>(value: &T) -> Option<(ObjectIdentifier, Vec<u8>)> {
         Some((T::OID, value.to_der().ok()?))
     }
-    let id = |given: &Bytes, key: &SubjectPublicKeyInfoOwned| match given.0.is_empty() {
-        true => OctetString::new(Sha1::digest(key.subject_public_key.raw_bytes()).to_vec()).ok(),
-        false => OctetString::new(given.0.clone()).ok(),
-    };
+
     let (extn_id, der) = match extension {
-        Extension::SubjectKey(given) => pair(&SubjectKeyIdentifier(id(given, subject)?)),
-        Extension::AuthorityKey(given) => pair(&AuthorityKeyIdentifier {
-            key_identifier: Some(id(given, issuer)?),
+        Extension::SubjectKey(id) => {
+            oid_and_der(&SubjectKeyIdentifier(key_identifier(id, subject_key)?))
+        }
+        Extension::AuthorityKey(id) => oid_and_der(&AuthorityKeyIdentifier {
+            key_identifier: Some(key_identifier(id, issuer_key)?),
             ..Default::default()
         }),
-        Extension::Constraints { is_ca, path_length } => pair(&BasicConstraints {
+        Extension::Constraints { is_ca, path_length } => oid_and_der(&BasicConstraints {
             ca: *is_ca,
             path_len_constraint: *path_length,
         }),
-        Extension::KeyUsage(bits) => pair(&KeyUsage(FlagSet::new_truncated(*bits))),
+        Extension::KeyUsage(bits) => oid_and_der(&KeyUsage(FlagSet::new_truncated(*bits))),
         Extension::Other(_) => None,
     }?;
     Some(ext::Extension {
@@ -384,4 +410,14 @@ fn encoded_extension(
         critical: *critical,
         extn_value: OctetString::new(der).ok()?,
     })
+}
+
+/// Returns `id` as a key identifier, or the SHA-1 hash of `key` if `id` is empty.
+fn key_identifier(id: &Bytes, key: &SubjectPublicKeyInfoOwned) -> Option<OctetString> {
+    let bytes = if id.0.is_empty() {
+        Sha1::digest(key.subject_public_key.raw_bytes()).to_vec()
+    } else {
+        id.0.clone()
+    };
+    OctetString::new(bytes).ok()
 }

@@ -1,10 +1,11 @@
-//! Finds the way from a certificate to a trusted root, and checks it in the order of `openssl verify`.
+//! Certificate chain building and validation, with checks in the same order as `openssl verify`.
 
 use dojo_base::crypto::x509::{Certificate, Chain, Extension, Flaw};
 
 use crate::{certificates::is_signed_by, signature_algorithm};
 
-/// Returns the chain of a certificate. `now` is Unix time in seconds.
+/// Builds the chain from `certificate` toward a trusted root, and reports any problems with it.
+/// `now` is a Unix time in seconds.
 pub(super) fn check(
     certificate: &Certificate,
     trusted: &[Certificate],
@@ -12,20 +13,27 @@ pub(super) fn check(
     now: u64,
 ) -> Chain {
     let chain = build(certificate, trusted, untrusted);
-    let (depth, top) = (chain.len() - 1, chain[chain.len() - 1]);
-    let broken = match (names_as_issuer(top, top), trusted.contains(top)) {
+    let depth = chain.len() - 1;
+    let top = chain[depth];
+
+    let is_root = names_as_issuer(top, top);
+    let trust_flaw = match (is_root, trusted.contains(top)) {
         (true, true) => None,
         (true, false) if depth == 0 => Some(Flaw::SelfSigned),
         (true, false) => Some(Flaw::UntrustedRoot),
         (false, true) if depth > 0 => Some(Flaw::NoIssuer),
         (false, _) => Some(Flaw::NoLocalIssuer),
     };
-    let flaws = broken.map_or_else(|| flaws(&chain, now), |flaw| vec![(depth, flaw)]);
-    let unsupported = flaws
+    let flaws = match trust_flaw {
+        Some(flaw) => vec![(depth, flaw)],
+        None => validate(&chain, now),
+    };
+
+    // An empty digest means that the signature failed only because its algorithm isn't simulated.
+    let unsupported_algorithm = flaws
         .iter()
-        .find(|(depth, flaw)| *flaw == Flaw::Signature && chain[*depth].digest.0.is_empty());
-    let unsupported_algorithm =
-        unsupported.map(|(depth, _)| signature_algorithm::unsupported(&chain[*depth].algorithm));
+        .find(|(depth, flaw)| *flaw == Flaw::Signature && chain[*depth].digest.0.is_empty())
+        .map(|(depth, _)| signature_algorithm::describe_unsupported(&chain[*depth].algorithm));
     Chain {
         subjects: chain.iter().map(|link| link.subject.clone()).collect(),
         flaws,
@@ -33,18 +41,20 @@ pub(super) fn check(
     }
 }
 
+/// Follows issuers up from `leaf` as far as possible, preferring trusted certificates.
 fn build<'a>(
-    first: &'a Certificate,
+    leaf: &'a Certificate,
     trusted: &'a [Certificate],
     untrusted: &'a [Certificate],
 ) -> Vec<&'a Certificate> {
-    let (mut chain, mut top) = (vec![first], first);
-    // No certificate is used twice, so a circle ends.
+    let mut chain = vec![leaf];
+    let mut top = leaf;
+    // Each certificate is used at most once, so a cycle can't loop forever.
     while !names_as_issuer(top, top)
         && let Some(next) = trusted
             .iter()
             .chain(untrusted)
-            .find(|it| names_as_issuer(top, it) && !chain.contains(it))
+            .find(|candidate| names_as_issuer(top, candidate) && !chain.contains(candidate))
     {
         chain.push(next);
         top = next;
@@ -52,25 +62,36 @@ fn build<'a>(
     chain
 }
 
-/// Returns true if a certificate says that this one has signed it: by name, and by key where both have an identifier.
+/// Returns `true` if `certificate` claims to be issued by `issuer`. The names must match, and so
+/// must the key identifiers if both have one. This doesn't check the signature.
 fn names_as_issuer(certificate: &Certificate, issuer: &Certificate) -> bool {
-    let is_other_key = |(_, extension): &(bool, Extension)| match (extension, issuer.subject_key())
-    {
-        (Extension::AuthorityKey(named), Some(own)) => !named.0.is_empty() && named != own,
-        _ => false,
-    };
-    certificate
+    let names_match = certificate
         .issuance
         .as_ref()
-        .is_some_and(|issuance| issuance.issuer.parts == issuer.subject.parts)
-        && !certificate.extensions.iter().any(is_other_key)
+        .is_some_and(|issuance| issuance.issuer.parts == issuer.subject.parts);
+    if !names_match {
+        return false;
+    }
+
+    let Some(issuer_id) = issuer.subject_key() else {
+        return true;
+    };
+    certificate
+        .extensions
+        .iter()
+        .all(|(_, extension)| match extension {
+            Extension::AuthorityKey(id) => id.0.is_empty() || id == issuer_id,
+            _ => true,
+        })
 }
 
-/// Returns what is wrong with a chain that ends in a trusted root.
-fn flaws(chain: &[&Certificate], now: u64) -> Vec<(usize, Flaw)> {
+/// Checks the CA constraints, signatures, and validity periods of a chain that ends in a trusted
+/// root. Returns each problem with its depth.
+fn validate(chain: &[&Certificate], now: u64) -> Vec<(usize, Flaw)> {
     if let Some(depth) = (1..chain.len()).find(|depth| !chain[*depth].is_ca()) {
         return vec![(depth, Flaw::NoCa)];
     }
+
     let mut flaws = Vec::new();
     for (depth, link) in chain.iter().enumerate().rev() {
         if chain

@@ -1,4 +1,5 @@
-//! Keys in files: PEM and DER, in the forms that OpenSSL 1.0.2 and 3 write and read (`docs/reference/host.md` 7).
+//! RSA and EC key files, in the PEM and DER formats that OpenSSL 1.0.2 and 3 use
+//! (`docs/reference/host.md` 7).
 
 use aes::{Aes128, Aes192, Aes256};
 use cbc::cipher::{
@@ -24,21 +25,25 @@ use rsa::{
     traits::PublicKeyParts,
 };
 
-/// Bytes that a private key may have. One of RSA with 8,192 bits has less, and a larger one could take minutes.
-pub(super) const KEY_MAX: usize = 5_000;
+/// The size limit for an encoded key. An 8,192-bit RSA key fits, and a larger one could take
+/// minutes to process.
+pub(super) const MAX_KEY_BYTES: usize = 5_000;
 
-/// Rounds in which the key of a cipher may be derived from a passphrase. OpenSSL writes 2,048.
-const ROUNDS_MAX: u32 = 100_000;
-const ROUNDS: u32 = 2_048;
+/// The highest PBKDF2 iteration count that's accepted in an encrypted key.
+const MAX_PBKDF2_ROUNDS: u32 = 100_000;
 
-/// A private key.
+/// The PBKDF2 iteration count that OpenSSL uses to encrypt a key.
+const PBKDF2_ROUNDS: u32 = 2_048;
+
+/// The number of bytes at the start of the IV that also serve as the key derivation salt.
+const SALT_BYTES: usize = 8;
+
 pub(super) enum PrivateKey {
     Rsa(Box<rsa::PrivateKey>),
     P256(p256::ecdsa::SigningKey),
     P384(p384::ecdsa::SigningKey),
 }
 
-/// A public key.
 pub(super) enum PublicKey {
     Rsa(rsa::PublicKey),
     P256(p256::ecdsa::VerifyingKey),
@@ -46,7 +51,8 @@ pub(super) enum PublicKey {
 }
 
 impl PrivateKey {
-    /// Makes a key on the curve whose numbers are as long as the seed.
+    /// Creates an EC key with `seed` as its private scalar. A 48-byte seed selects P-384, and any
+    /// other length selects P-256.
     pub fn new_ec(seed: &[u8]) -> Result<Self, Refusal> {
         let key = match seed.len() {
             48 => p384::ecdsa::SigningKey::from_slice(seed).map(Self::P384),
@@ -55,7 +61,7 @@ impl PrivateKey {
         key.map_err(|_| Refusal::NotAKey)
     }
 
-    /// Signs bytes. Only RSA pads them.
+    /// Signs `bytes` without hashing them. Only RSA keys use `padding`.
     pub fn sign(&self, padding: Pkcs1v15Sign, bytes: &[u8]) -> Result<Vec<u8>, Refusal> {
         let signature = match self {
             Self::Rsa(key) => return key.sign(padding, bytes).map_err(|_| Refusal::TooLong),
@@ -69,46 +75,38 @@ impl PrivateKey {
         signature.map_err(|_| Refusal::NotADigest)
     }
 
-    /// Reads the file of a key.
+    /// Parses a PEM or DER private key, decrypting it with `passphrase` if it's encrypted.
+    ///
+    /// # Errors
+    ///
+    /// Fails if the file isn't a supported key, or if the passphrase is needed but is missing or
+    /// wrong.
     pub fn read(file: &[u8], passphrase: Option<&str>) -> Result<Self, Refusal> {
-        let Some(found) = blocks(file)
+        let Some(block) = pem_blocks(file)
             .into_iter()
             .find(|block| block.tag().ends_with("PRIVATE KEY"))
         else {
             return Self::from_der(file).ok_or(Refusal::NotAKey);
         };
-        let passphrase = || {
-            passphrase
-                .map(str::as_bytes)
-                .ok_or(Refusal::WrongPassphrase)
+
+        let decrypted = if block.tag() == "ENCRYPTED PRIVATE KEY" {
+            decrypt_pkcs8(block.contents(), passphrase)?
+        } else if let Some(dek_info) = block.headers().get("DEK-Info") {
+            let passphrase = passphrase.ok_or(Refusal::WrongPassphrase)?;
+            decrypt_traditional(block.contents(), dek_info, passphrase.as_bytes())?
+        } else {
+            return Self::from_der(block.contents()).ok_or(Refusal::NotAKey);
         };
-        let decrypted = match found.headers().get("DEK-Info") {
-            _ if found.tag() == "ENCRYPTED PRIVATE KEY" => {
-                let info = EncryptedPrivateKeyInfoRef::try_from(found.contents())
-                    .map_err(|_| Refusal::NotAKey)?;
-                let kdf = info
-                    .encryption_algorithm
-                    .pbes2()
-                    .and_then(|scheme| scheme.kdf.pbkdf2());
-                if kdf.is_none_or(|kdf| kdf.iteration_count > ROUNDS_MAX) {
-                    return Err(Refusal::NotAKey);
-                }
-                let key = info
-                    .decrypt(passphrase()?)
-                    .map_err(|_| Refusal::WrongPassphrase)?;
-                return Self::from_der(key.as_bytes()).ok_or(Refusal::WrongPassphrase);
-            }
-            Some(info) => decrypt(found.contents(), info, passphrase()?)?,
-            None => return Self::from_der(found.contents()).ok_or(Refusal::NotAKey),
-        };
-        // A wrong passphrase sometimes gives a right padding.
+        // A wrong passphrase occasionally yields valid padding, and then only parsing catches it.
         Self::from_der(&decrypted).ok_or(Refusal::WrongPassphrase)
     }
 
+    /// Parses an unencrypted key in PKCS #8, PKCS #1, or SEC 1 format.
     fn from_der(der: &[u8]) -> Option<Self> {
-        if der.len() > KEY_MAX {
+        if der.len() > MAX_KEY_BYTES {
             return None;
         }
+
         let rsa =
             rsa::PrivateKey::from_pkcs8_der(der).or_else(|_| rsa::PrivateKey::from_pkcs1_der(der));
         if let Ok(key) = rsa {
@@ -125,28 +123,29 @@ impl PrivateKey {
         Some(Self::P256(key.into()))
     }
 
-    /// Returns the key in this form.
+    /// Encodes the key, or its public half, as a file in the given format.
     pub fn write(&self, form: &Form) -> Result<Vec<u8>, Refusal> {
         match form {
             Form::Traditional { pem, encryption } => {
-                let (tag, der) = self.traditional()?;
+                let (tag, der) = self.to_traditional()?;
                 Ok(match encryption {
-                    Some(encryption) => encrypt(tag, &der, encryption),
-                    None => in_pem(*pem, tag, der),
+                    Some(encryption) => encrypt_traditional(tag, &der, encryption),
+                    None => pem_or_der(*pem, tag, der),
                 })
             }
-            Form::Pkcs8 { pem } => Ok(in_pem(*pem, "PRIVATE KEY", self.pkcs8()?)),
-            Form::Protected(how) => {
-                protect(&self.pkcs8()?, how, Pbkdf2Prf::HmacWithSha256).ok_or(Refusal::NotAKey)
+            Form::Pkcs8 { pem } => Ok(pem_or_der(*pem, "PRIVATE KEY", self.to_pkcs8()?)),
+            Form::Protected(encryption) => {
+                encrypt_pkcs8(&self.to_pkcs8()?, encryption, Pbkdf2Prf::HmacWithSha256)
+                    .ok_or(Refusal::NotAKey)
             }
-            Form::ProtectedWithSha1(how) => {
-                protect(&self.pkcs8()?, how, Pbkdf2Prf::HmacWithSha1).ok_or(Refusal::NotAKey)
+            Form::ProtectedWithSha1(encryption) => {
+                encrypt_pkcs8(&self.to_pkcs8()?, encryption, Pbkdf2Prf::HmacWithSha1)
+                    .ok_or(Refusal::NotAKey)
             }
             Form::Public { pem } => self.public().write(*pem),
         }
     }
 
-    /// Returns the public key that belongs to it.
     pub fn public(&self) -> PublicKey {
         match self {
             Self::Rsa(key) => PublicKey::Rsa(key.to_public_key()),
@@ -155,7 +154,7 @@ impl PrivateKey {
         }
     }
 
-    fn pkcs8(&self) -> Result<Vec<u8>, Refusal> {
+    fn to_pkcs8(&self) -> Result<Vec<u8>, Refusal> {
         let der = match self {
             Self::Rsa(key) => key.to_pkcs8_der(),
             Self::P256(key) => key.to_pkcs8_der(),
@@ -165,8 +164,9 @@ impl PrivateKey {
             .map_err(|_| Refusal::NotAKey)
     }
 
-    /// Returns the key as PKCS#1 or SEC 1 has it, with the name of its PEM block.
-    fn traditional(&self) -> Result<(&'static str, Vec<u8>), Refusal> {
+    /// Returns the PEM label and DER for OpenSSL's traditional format: PKCS #1 for RSA, or SEC 1
+    /// for EC.
+    fn to_traditional(&self) -> Result<(&'static str, Vec<u8>), Refusal> {
         match self {
             Self::Rsa(key) => {
                 let der = key.to_pkcs1_der().map_err(|_| Refusal::NotAKey)?;
@@ -188,47 +188,51 @@ impl PrivateKey {
 }
 
 impl PublicKey {
-    /// Reads the file of a key.
+    /// Parses a PEM or DER public key, in `SubjectPublicKeyInfo` or PKCS #1 format.
     pub fn read(file: &[u8]) -> Result<Self, Refusal> {
-        let found = blocks(file)
+        let block = pem_blocks(file)
             .into_iter()
             .find(|block| block.tag().ends_with("PUBLIC KEY"));
-        let der = found.as_ref().map_or(file, Pem::contents);
+        let der = block.as_ref().map_or(file, Pem::contents);
+
         let rsa = rsa::PublicKey::from_public_key_der(der)
             .or_else(|_| rsa::PublicKey::from_pkcs1_der(der).map_err(drop));
         if let Ok(key) = rsa {
             return Ok(Self::Rsa(key));
         }
-        let p256 = p256::ecdsa::VerifyingKey::from_public_key_der(der).map(Self::P256);
-        p256.or_else(|_| p384::ecdsa::VerifyingKey::from_public_key_der(der).map(Self::P384))
+        if let Ok(key) = p256::ecdsa::VerifyingKey::from_public_key_der(der) {
+            return Ok(Self::P256(key));
+        }
+        p384::ecdsa::VerifyingKey::from_public_key_der(der)
+            .map(Self::P384)
             .map_err(|_| Refusal::NotAKey)
     }
 
-    /// Returns true if a signature is that of this key. Without a padding nothing is a signature of an RSA key.
+    /// Returns `true` if `signature` is valid for `bytes`, which aren't hashed. For an RSA key,
+    /// it's never valid without `padding`.
     pub fn verifies(&self, padding: Option<Pkcs1v15Sign>, bytes: &[u8], signature: &[u8]) -> bool {
         match self {
             Self::Rsa(key) => {
                 padding.is_some_and(|padding| key.verify(padding, bytes, signature).is_ok())
             }
             Self::P256(key) => p256::ecdsa::Signature::from_der(signature)
-                .is_ok_and(|it| key.verify_prehash(bytes, &it).is_ok()),
+                .is_ok_and(|signature| key.verify_prehash(bytes, &signature).is_ok()),
             Self::P384(key) => p384::ecdsa::Signature::from_der(signature)
-                .is_ok_and(|it| key.verify_prehash(bytes, &it).is_ok()),
+                .is_ok_and(|signature| key.verify_prehash(bytes, &signature).is_ok()),
         }
     }
 
-    /// Returns the key in PEM, or else in DER.
+    /// Encodes the key as a `SubjectPublicKeyInfo`, in PEM if `pem` is set and in DER otherwise.
     pub fn write(&self, pem: bool) -> Result<Vec<u8>, Refusal> {
         let der = match self {
             Self::Rsa(key) => key.to_public_key_der(),
             Self::P256(key) => key.to_public_key_der(),
             Self::P384(key) => key.to_public_key_der(),
         };
-        der.map(|der| in_pem(pem, "PUBLIC KEY", der.into_vec()))
+        der.map(|der| pem_or_der(pem, "PUBLIC KEY", der.into_vec()))
             .map_err(|_| Refusal::NotAKey)
     }
 
-    /// Returns what the key is for, and how large it is.
     pub fn kind(&self) -> KeyKind {
         match self {
             Self::Rsa(key) => KeyKind::Rsa(key.n().as_ref().bit_width_vartime()),
@@ -237,7 +241,7 @@ impl PublicKey {
         }
     }
 
-    /// Returns the modulus of an RSA key.
+    /// Returns the big-endian RSA modulus, or no bytes for an EC key.
     pub fn modulus(&self) -> Vec<u8> {
         match self {
             Self::Rsa(key) => key.n().as_ref().to_be_bytes_trimmed_vartime().into_vec(),
@@ -245,90 +249,115 @@ impl PublicKey {
         }
     }
 
-    /// Returns the exponent of an RSA key.
+    /// Returns the RSA public exponent, or 0 for an EC key.
     pub fn exponent(&self) -> u64 {
         let Self::Rsa(key) = self else { return 0 };
         key.e()
             .to_be_bytes_trimmed_vartime()
             .iter()
-            .fold(0, |sum, byte| sum << 8 | u64::from(*byte))
+            .fold(0, |value, byte| value << 8 | u64::from(*byte))
     }
 }
 
-/// Returns the PEM blocks of a file; none where one of them is damaged.
-fn blocks(file: &[u8]) -> Vec<Pem> {
+/// Returns the PEM blocks in a file, or none at all if any block is malformed.
+fn pem_blocks(file: &[u8]) -> Vec<Pem> {
     pem::parse_many(file).unwrap_or_default()
 }
 
-pub(super) fn in_pem(pem: bool, tag: &str, der: Vec<u8>) -> Vec<u8> {
-    if pem {
-        encoded(&Pem::new(tag, der))
-    } else {
-        der
-    }
+fn pem_or_der(pem: bool, tag: &str, der: Vec<u8>) -> Vec<u8> {
+    if pem { to_pem(tag, der) } else { der }
 }
 
-fn encoded(block: &Pem) -> Vec<u8> {
+pub(super) fn to_pem(tag: &str, der: Vec<u8>) -> Vec<u8> {
+    encode_block(&Pem::new(tag, der))
+}
+
+/// Encodes a PEM block with Unix line endings.
+fn encode_block(block: &Pem) -> Vec<u8> {
     pem::encode_config(block, EncodeConfig::new().set_line_ending(LineEnding::LF)).into_bytes()
 }
 
-/// Protects a key in the way of PKCS#8.
-fn protect(
-    der: &[u8],
-    Encryption { passphrase, vector }: &Encryption,
-    prf: Pbkdf2Prf,
-) -> Option<Vec<u8>> {
-    let vector = <[u8; 16]>::try_from(&*vector.0).ok()?;
+/// Encrypts a PKCS #8 key with PBKDF2 and AES-256-CBC, and returns it as PEM.
+fn encrypt_pkcs8(der: &[u8], encryption: &Encryption, prf: Pbkdf2Prf) -> Option<Vec<u8>> {
+    let iv = <[u8; 16]>::try_from(encryption.vector.0.as_slice()).ok()?;
     let mut parameters =
-        Parameters::generate_pbkdf2_sha256_aes256cbc(ROUNDS, &vector[..8], vector).ok()?;
+        Parameters::generate_pbkdf2_sha256_aes256cbc(PBKDF2_ROUNDS, &iv[..SALT_BYTES], iv).ok()?;
     if let Kdf::Pbkdf2(kdf) = &mut parameters.kdf {
         kdf.prf = prf;
     }
+
     let info = PrivateKeyInfoRef::try_from(der).ok()?;
-    let protected = info.encrypt_with_params(parameters, passphrase).ok()?;
-    Some(in_pem(
-        true,
+    let encrypted = info
+        .encrypt_with_params(parameters, &encryption.passphrase)
+        .ok()?;
+    Some(to_pem(
         "ENCRYPTED PRIVATE KEY",
-        protected.as_bytes().to_vec(),
+        encrypted.as_bytes().to_vec(),
     ))
 }
 
-/// Protects a key in the traditional way of OpenSSL, which derives the key of AES from the passphrase with MD5.
-fn encrypt(tag: &str, der: &[u8], Encryption { passphrase, vector }: &Encryption) -> Vec<u8> {
+/// Decrypts a PKCS #8 key. Only PBKDF2 with at most [`MAX_PBKDF2_ROUNDS`] iterations is supported.
+fn decrypt_pkcs8(der: &[u8], passphrase: Option<&str>) -> Result<Vec<u8>, Refusal> {
+    let info = EncryptedPrivateKeyInfoRef::try_from(der).map_err(|_| Refusal::NotAKey)?;
+    let kdf = info
+        .encryption_algorithm
+        .pbes2()
+        .and_then(|scheme| scheme.kdf.pbkdf2());
+    if kdf.is_none_or(|kdf| kdf.iteration_count > MAX_PBKDF2_ROUNDS) {
+        return Err(Refusal::NotAKey);
+    }
+
+    let passphrase = passphrase.ok_or(Refusal::WrongPassphrase)?;
+    let key = info
+        .decrypt(passphrase.as_bytes())
+        .map_err(|_| Refusal::WrongPassphrase)?;
+    Ok(key.as_bytes().to_vec())
+}
+
+/// Encrypts a key in OpenSSL's traditional PEM format, which names the cipher and IV in a
+/// `DEK-Info` header.
+fn encrypt_traditional(tag: &str, der: &[u8], encryption: &Encryption) -> Vec<u8> {
     let mut iv = [0; 16];
-    iv.iter_mut()
-        .zip(&vector.0)
-        .for_each(|(to, from)| *to = *from);
-    let key = derived(passphrase.as_bytes(), &iv);
+    for (target, byte) in iv.iter_mut().zip(&encryption.vector.0) {
+        *target = *byte;
+    }
+    let key = derive_key(encryption.passphrase.as_bytes(), &iv);
     let encrypted =
         cbc::Encryptor::<Aes256>::new(&key.into(), &iv.into()).encrypt_padded_vec::<Pkcs7>(der);
+
     let mut block = Pem::new(tag, encrypted);
     let headers: &mut HeaderMap = block.headers_mut();
-    // Neither has a colon in its name.
+    // These can't fail, because neither header name contains a colon.
     let _ = headers.add("Proc-Type", "4,ENCRYPTED");
     let _ = headers.add(
         "DEK-Info",
         &format!("AES-256-CBC,{}", to_hex(&iv).to_uppercase()),
     );
-    encoded(&block)
+    encode_block(&block)
 }
 
-fn decrypt(bytes: &[u8], info: &str, passphrase: &[u8]) -> Result<Vec<u8>, Refusal> {
-    let (cipher, vector) = info.trim().split_once(',').ok_or(Refusal::NotAKey)?;
-    let iv: [u8; 16] = from_hex(vector)
-        .and_then(|vector| vector.try_into().ok())
+/// Decrypts a key in OpenSSL's traditional PEM format, given the value of its `DEK-Info` header.
+fn decrypt_traditional(
+    bytes: &[u8],
+    dek_info: &str,
+    passphrase: &[u8],
+) -> Result<Vec<u8>, Refusal> {
+    let (cipher, iv_hex) = dek_info.trim().split_once(',').ok_or(Refusal::NotAKey)?;
+    let iv: [u8; 16] = from_hex(iv_hex)
+        .and_then(|iv| iv.try_into().ok())
         .ok_or(Refusal::NotAKey)?;
-    let key = derived(passphrase, &iv);
+
+    let key = derive_key(passphrase, &iv);
     let decrypted = match cipher {
-        "AES-128-CBC" => decrypt_with::<Aes128>(bytes, &key[..16], &iv),
-        "AES-192-CBC" => decrypt_with::<Aes192>(bytes, &key[..24], &iv),
-        "AES-256-CBC" => decrypt_with::<Aes256>(bytes, &key, &iv),
+        "AES-128-CBC" => decrypt_cbc::<Aes128>(bytes, &key[..16], &iv),
+        "AES-192-CBC" => decrypt_cbc::<Aes192>(bytes, &key[..24], &iv),
+        "AES-256-CBC" => decrypt_cbc::<Aes256>(bytes, &key, &iv),
         _ => return Err(Refusal::NotAKey),
     };
     decrypted.ok_or(Refusal::WrongPassphrase)
 }
 
-fn decrypt_with<C: BlockCipherDecrypt + KeyInit>(
+fn decrypt_cbc<C: BlockCipherDecrypt + KeyInit>(
     bytes: &[u8],
     key: &[u8],
     iv: &[u8],
@@ -339,14 +368,14 @@ fn decrypt_with<C: BlockCipherDecrypt + KeyInit>(
         .ok()
 }
 
-/// Derives the 32 bytes of a key from a passphrase; the first eight bytes of the initialization vector are the salt.
-fn derived(passphrase: &[u8], iv: &[u8; 16]) -> [u8; 32] {
-    let part = |before: &[u8]| Md5::digest([before, passphrase, &iv[..8]].concat());
-    let first = part(&[]);
-    let second = part(&first);
+/// Derives an AES key from a passphrase with MD5, as OpenSSL's `EVP_BytesToKey` does.
+fn derive_key(passphrase: &[u8], iv: &[u8; 16]) -> [u8; 32] {
+    let salt = &iv[..SALT_BYTES];
+    let first = Md5::digest([passphrase, salt].concat());
+    let second = Md5::digest([&first[..], passphrase, salt].concat());
+
     let mut key = [0; 32];
-    key.iter_mut()
-        .zip(first.iter().chain(&second))
-        .for_each(|(to, from)| *to = *from);
+    key[..16].copy_from_slice(&first);
+    key[16..].copy_from_slice(&second);
     key
 }

@@ -1,4 +1,12 @@
-//! Runs cryptographic jobs. The native program calls [`run`] in place. The page has a web worker for it (`main.rs`).
+//! The cryptography behind HSM Dojo's tools.
+//!
+//! The simulator never computes keys or signatures itself. Instead, a program describes the work as
+//! a [`Job`] and waits for its [`JobOutput`], which [`run`] produces. Jobs cover key files,
+//! signatures, X.509 certificates, and the operations that an HSM performs with its keys.
+//!
+//! Jobs are deterministic: any randomness comes from a seed in the job. The `hsm-dojo` command
+//! calls [`run`] directly. The web app calls it in a web worker (this crate's binary), which keeps
+//! the cryptographic code out of the main download.
 
 mod certificates;
 mod chain;
@@ -20,56 +28,53 @@ use rsa::{
     sha2::{Sha224, Sha256, Sha384, Sha512},
 };
 
-/// Runs a job.
+/// Runs a job to completion. Invalid input is reported in the output.
+///
+/// A [`Job::Search`] tests only a few candidate primes, so generating an RSA key takes a series of
+/// jobs.
 pub fn run(job: &Job) -> JobOutput {
-    let answer = match job {
-        Job::Search(search) => return search::run(search),
-        Job::X509(task) => return JobOutput::X509(x509(task)),
-        Job::Key(task) => return JobOutput::Key(hsm::run(task)),
-        Job::NewEcKey(seed) => {
-            PrivateKey::new_ec(&seed.0).and_then(|key| key.write(&Form::Pkcs8 { pem: false }))
-        }
+    match job {
+        Job::Search(search) => search::run(search),
+        Job::X509(task) => JobOutput::X509(run_x509(task)),
+        Job::Key(task) => JobOutput::Key(hsm::run(task)),
+        Job::NewEcKey(seed) => bytes_output(generate_ec_key(&seed.0)),
         Job::Read {
             key,
             passphrase,
             is_public,
-        } => {
-            return read(&key.0, passphrase.as_deref(), *is_public)
-                .unwrap_or_else(JobOutput::Refused);
-        }
-        Job::Write { key, form } => match (PrivateKey::read(&key.0, None), form) {
-            (Err(Refusal::NotAKey), Form::Public { pem }) => {
-                PublicKey::read(&key.0).and_then(|key| key.write(*pem))
-            }
-            (key, form) => key.and_then(|key| key.write(form)),
+        } => read_key(&key.0, passphrase.as_deref(), *is_public).unwrap_or_else(JobOutput::Refused),
+        Job::Write { key, form } => bytes_output(convert_key(&key.0, form)),
+        Job::Sign { key, digest } => match padding_for(&digest.0) {
+            Some(padding) => bytes_output(sign(&key.0, padding, &digest.0)),
+            None => JobOutput::Refused(Refusal::NotADigest),
         },
-        Job::Sign { key, digest } => {
-            let padding = padding(&digest.0).ok_or(Refusal::NotADigest);
-            padding.and_then(|padding| sign(&key.0, padding, &digest.0))
+        Job::SignBytes { key, bytes } => {
+            bytes_output(sign(&key.0, Pkcs1v15Sign::new_unprefixed(), &bytes.0))
         }
-        Job::SignBytes { key, bytes } => sign(&key.0, Pkcs1v15Sign::new_unprefixed(), &bytes.0),
         Job::Verify {
             key,
             digest,
             signature,
-        } => return verify(&key.0, padding(&digest.0), &digest.0, &signature.0),
+        } => verify(&key.0, padding_for(&digest.0), &digest.0, &signature.0),
         Job::VerifyBytes {
             key,
             bytes,
             signature,
         } => {
-            return verify(
-                &key.0,
-                Some(Pkcs1v15Sign::new_unprefixed()),
-                &bytes.0,
-                &signature.0,
-            );
+            let padding = Pkcs1v15Sign::new_unprefixed();
+            verify(&key.0, Some(padding), &bytes.0, &signature.0)
         }
-    };
-    answer.map_or_else(JobOutput::Refused, |bytes| JobOutput::Made(Bytes(bytes)))
+    }
 }
 
-fn x509(task: &Task) -> Answer {
+fn bytes_output(result: Result<Vec<u8>, Refusal>) -> JobOutput {
+    match result {
+        Ok(bytes) => JobOutput::Made(Bytes(bytes)),
+        Err(error) => JobOutput::Refused(error),
+    }
+}
+
+fn run_x509(task: &Task) -> Answer {
     match task {
         Task::Read { file, kind, is_pem } => {
             Answer::Read(certificates::read(&file.0, *kind, *is_pem).unwrap_or_default())
@@ -84,8 +89,9 @@ fn x509(task: &Task) -> Answer {
     }
 }
 
-/// Returns how a digest is padded: its length tells which one it is.
-fn padding(digest: &[u8]) -> Option<Pkcs1v15Sign> {
+/// Returns the PKCS #1 v1.5 padding for a SHA-2 digest, inferring the hash from its length. Returns
+/// `None` for any other length.
+fn padding_for(digest: &[u8]) -> Option<Pkcs1v15Sign> {
     match digest.len() {
         28 => Some(Pkcs1v15Sign::new::<Sha224>()),
         32 => Some(Pkcs1v15Sign::new::<Sha256>()),
@@ -95,35 +101,49 @@ fn padding(digest: &[u8]) -> Option<Pkcs1v15Sign> {
     }
 }
 
-fn read(file: &[u8], passphrase: Option<&str>, is_public: bool) -> Result<JobOutput, Refusal> {
-    let (public, key) = if is_public {
+fn generate_ec_key(seed: &[u8]) -> Result<Vec<u8>, Refusal> {
+    PrivateKey::new_ec(seed)?.write(&Form::Pkcs8 { pem: false })
+}
+
+/// Parses a key file, and returns the key as unencrypted DER along with its type and modulus.
+fn read_key(file: &[u8], passphrase: Option<&str>, is_public: bool) -> Result<JobOutput, Refusal> {
+    let (public, der) = if is_public {
         let public = PublicKey::read(file)?;
-        let key = public.write(false)?;
-        (public, key)
+        let der = public.write(false)?;
+        (public, der)
     } else {
         let private = PrivateKey::read(file, passphrase)?;
-        (
-            private.public(),
-            private.write(&Form::Pkcs8 { pem: false })?,
-        )
+        let der = private.write(&Form::Pkcs8 { pem: false })?;
+        (private.public(), der)
     };
     Ok(JobOutput::Read {
         kind: public.kind(),
-        key: Bytes(key),
+        key: Bytes(der),
         modulus: Bytes(public.modulus()),
     })
+}
+
+/// Re-encodes a private key in `form`. For [`Form::Public`], the input can also be a public key.
+fn convert_key(file: &[u8], form: &Form) -> Result<Vec<u8>, Refusal> {
+    match (PrivateKey::read(file, None), form) {
+        (Err(Refusal::NotAKey), Form::Public { pem }) => PublicKey::read(file)?.write(*pem),
+        (key, _) => key?.write(form),
+    }
 }
 
 fn sign(key: &[u8], padding: Pkcs1v15Sign, bytes: &[u8]) -> Result<Vec<u8>, Refusal> {
     PrivateKey::read(key, None)?.sign(padding, bytes)
 }
 
-/// Compares a signature. Without a padding the bytes are no digest, and nothing is a signature over them.
+/// Verifies a signature over `bytes`. If `padding` is `None`, an RSA signature is always invalid.
 fn verify(key: &[u8], padding: Option<Pkcs1v15Sign>, bytes: &[u8], signature: &[u8]) -> JobOutput {
-    PublicKey::read(key).map_or_else(JobOutput::Refused, |key| JobOutput::Verified {
-        kind: key.kind(),
-        is_valid: key.verifies(padding, bytes, signature),
-    })
+    match PublicKey::read(key) {
+        Ok(key) => JobOutput::Verified {
+            kind: key.kind(),
+            is_valid: key.verifies(padding, bytes, signature),
+        },
+        Err(error) => JobOutput::Refused(error),
+    }
 }
 
 #[cfg(test)]

@@ -1,8 +1,11 @@
-//! Runs cryptographic jobs for the page, in a web worker. Its wasm file is the only one with the code for that, and is
-//! fetched before the first job.
+//! The web worker that runs cryptographic jobs for the web app.
 //!
-//! Messages are JSON. The worker asks for a job by giving its answer to the last one: `null` before the first, and for
-//! what is no job.
+//! The worker's wasm file is the only one that contains the cryptographic code, and it's fetched
+//! before the first job runs.
+//!
+//! Messages are JSON, and each one from the worker also signals that it's ready for another job. It
+//! sends `null` at startup, then replies to each message with the job's output, or with `null` if
+//! the message isn't a valid job.
 
 #[cfg(target_arch = "wasm32")]
 fn main() {
@@ -14,23 +17,26 @@ fn main() {
     use web_sys::{DedicatedWorkerGlobalScope, MessageEvent};
 
     let scope: DedicatedWorkerGlobalScope = js_sys::global().unchecked_into();
-    let page = scope.clone();
-    let give = move |answer: Option<JobOutput>| {
-        // Only a page that is gone takes no text.
-        _ = page.post_message(&JsValue::from_str(&saved::write(&answer)));
+    let sender = scope.clone();
+    let send = move |output: Option<JobOutput>| {
+        // Posting a string can fail only if the web app is gone.
+        _ = sender.post_message(&JsValue::from_str(&saved::write(&output)));
     };
-    let ask = give.clone();
-    let run = Closure::<dyn Fn(MessageEvent)>::new(move |event: MessageEvent| {
+
+    let reply = send.clone();
+    let on_message = Closure::<dyn Fn(MessageEvent)>::new(move |event: MessageEvent| {
         let job = event
             .data()
             .as_string()
             .and_then(|text| saved::read::<Job>(&text).ok());
-        give(job.as_ref().map(dojo_jobs::run));
+        reply(job.as_ref().map(dojo_jobs::run));
     });
-    scope.set_onmessage(Some(run.into_js_value().unchecked_ref()));
-    ask(None);
+    scope.set_onmessage(Some(on_message.into_js_value().unchecked_ref()));
+
+    // Signal that the worker is ready for its first job.
+    send(None);
 }
 
-/// Natively the lab runs its jobs itself. Cargo builds this program for every target all the same.
+/// Native builds don't need a worker, but Cargo builds this binary for every target.
 #[cfg(not(target_arch = "wasm32"))]
 fn main() {}

@@ -1,4 +1,4 @@
-//! The search for the two primes of an RSA key, in parts of a few candidates.
+//! RSA key generation, split into short jobs that each test a few candidate primes.
 
 use std::num::NonZeroU32;
 
@@ -14,112 +14,111 @@ use dojo_base::{
 use rand_chacha::{ChaCha20Rng, rand_core::SeedableRng};
 use rsa::{BoxedUint, pkcs8::EncodePrivateKey};
 
-/// Candidates that one job tests. A test of 1,024 bits takes about a millisecond.
-const CANDIDATES: u32 = 8;
+/// The number of candidates that one job tests. Each 1,024-bit candidate takes about a millisecond.
+const CANDIDATES_PER_JOB: u32 = 8;
 
-/// The public exponent that OpenSSL uses.
-const EXPONENT: u32 = 65_537;
+/// OpenSSL's default public exponent.
+const DEFAULT_EXPONENT: u32 = 65_537;
 
-/// Tests the next candidates.
+/// Tests the next batch of candidates, and returns either the finished key or the state to continue
+/// from.
 pub(super) fn run(search: &Search) -> JobOutput {
-    let bits = NonZeroU32::new(search.bits.clamp(Search::BITS[0], Search::BITS[1]) / 2)
-        .unwrap_or(NonZeroU32::MIN);
+    let [min_bits, max_bits] = Search::BITS;
+    let modulus_bits = search.bits.clamp(min_bits, max_bits);
+    let prime_bits = NonZeroU32::new(modulus_bits / 2).unwrap_or(NonZeroU32::MIN);
     let start = match &search.next {
-        Some(next) => number(next, bits),
-        None => random(search, bits),
+        Some(next) => to_uint(next, prime_bits),
+        None => random_start(search, prime_bits),
     };
+
     let mut next = start.clone();
-    let Ok(sieve) = SmallFactorsSieve::new(start, bits, false) else {
-        return again(search, 0);
+    let Ok(sieve) = SmallFactorsSieve::new(start, prime_bits, false) else {
+        return reseed(search, 0);
     };
     let mut tested = 0;
-    for candidate in sieve.take(CANDIDATES as usize) {
+    for candidate in sieve.take(CANDIDATES_PER_JOB as usize) {
         tested += 1;
         if is_prime(Flavor::Any, &candidate) {
-            return found(search, candidate, bits, tested);
+            return accept_prime(search, candidate, prime_bits, tested);
         }
         next = candidate.wrapping_add(BoxedUint::from(2u8));
     }
-    // The numbers of this size have ended.
-    if tested < CANDIDATES {
-        return again(search, tested);
+    if tested < CANDIDATES_PER_JOB {
+        // The sieve ran out of numbers of this size.
+        return reseed(search, tested);
     }
-    let next = Some(Bytes(next.to_be_bytes().into_vec()));
+
     JobOutput::Searched {
         tested,
         next: Search {
-            next,
+            next: Some(Bytes(next.to_be_bytes().into_vec())),
             ..search.clone()
         },
     }
 }
 
-/// Returns where the search for the present prime begins.
-fn random(search: &Search, bits: NonZeroU32) -> BoxedUint {
+/// Derives the first candidate for the current prime from the search's seed.
+fn random_start(search: &Search, bits: NonZeroU32) -> BoxedUint {
     let mut seed = [0; 32];
-    seed.iter_mut()
-        .zip(&search.seed.0)
-        .for_each(|(to, from)| *to = *from);
-    let mut chance = ChaCha20Rng::from_seed(seed);
-    chance.set_stream(u64::from(search.first.is_some()));
-    // Both primes have their two highest bits, so the modulus has all of its bits.
-    random_odd_integer::<BoxedUint, _>(&mut chance, bits, SetBits::TwoMsb)
+    for (target, byte) in seed.iter_mut().zip(&search.seed.0) {
+        *target = *byte;
+    }
+    let mut rng = ChaCha20Rng::from_seed(seed);
+    // Both primes come from the same seed, so each one uses its own stream.
+    rng.set_stream(u64::from(search.first.is_some()));
+
+    // Setting the top two bits of each prime guarantees a full-length modulus.
+    random_odd_integer::<BoxedUint, _>(&mut rng, bits, SetBits::TwoMsb)
         .map_or_else(|_| BoxedUint::from(3u8), |odd| odd.get())
 }
 
-/// Begins the search for the present prime again, with other numbers.
-fn again(search: &Search, tested: u32) -> JobOutput {
-    let seed = Bytes(
-        search
-            .seed
-            .0
-            .iter()
-            .map(|byte| byte.wrapping_add(1))
-            .collect(),
-    );
+/// Restarts the search for the current prime with a different seed.
+fn reseed(search: &Search, tested: u32) -> JobOutput {
+    let seed = search.seed.0.iter().map(|byte| byte.wrapping_add(1));
     JobOutput::Searched {
         tested,
         next: Search {
-            seed,
+            seed: Bytes(seed.collect()),
             next: None,
             ..search.clone()
         },
     }
 }
 
-fn found(search: &Search, prime: BoxedUint, bits: NonZeroU32, tested: u32) -> JobOutput {
-    let bytes = Bytes(prime.to_be_bytes().into_vec());
+/// Records `prime` if it's the first one, or builds the key if it's the second.
+fn accept_prime(search: &Search, prime: BoxedUint, bits: NonZeroU32, tested: u32) -> JobOutput {
     let Some(first) = &search.first else {
         return JobOutput::Searched {
             tested,
             next: Search {
-                first: Some(bytes),
+                first: Some(Bytes(prime.to_be_bytes().into_vec())),
                 next: None,
                 ..search.clone()
             },
         };
     };
-    let mut primes = [number(first, bits), prime];
-    // OpenSSL writes the larger one first.
-    primes.sort_by(|one, other| other.cmp(one));
+
+    // OpenSSL writes the larger prime first.
+    let mut primes = [to_uint(first, bits), prime];
+    primes.sort_by(|a, b| b.cmp(a));
     let [p, q] = primes;
-    let key = rsa::PrivateKey::from_p_q(p, q, BoxedUint::from(search.exponent.unwrap_or(EXPONENT)));
-    match key.ok().and_then(|key| key.to_pkcs8_der().ok()) {
-        Some(key) => JobOutput::Found {
-            tested,
-            key: Bytes(key.as_bytes().to_vec()),
-        },
-        // The public exponent has no inverse for one of the primes, so the search begins with the first one.
-        None => again(
-            &Search {
-                first: None,
-                ..search.clone()
-            },
-            tested,
-        ),
+    let exponent = BoxedUint::from(search.exponent.unwrap_or(DEFAULT_EXPONENT));
+    let key = rsa::PrivateKey::from_p_q(p, q, exponent);
+    let Some(der) = key.ok().and_then(|key| key.to_pkcs8_der().ok()) else {
+        // The public exponent has no inverse for one of the primes, so discard both.
+        let restarted = Search {
+            first: None,
+            ..search.clone()
+        };
+        return reseed(&restarted, tested);
+    };
+
+    JobOutput::Found {
+        tested,
+        key: Bytes(der.as_bytes().to_vec()),
     }
 }
 
-fn number(bytes: &Bytes, bits: NonZeroU32) -> BoxedUint {
+fn to_uint(bytes: &Bytes, bits: NonZeroU32) -> BoxedUint {
     BoxedUint::from_be_slice_truncated(&bytes.0, bits.get())
 }

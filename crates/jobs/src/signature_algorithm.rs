@@ -1,4 +1,4 @@
-//! The algorithms that sign certificates and certificate requests.
+//! The signature algorithms used in certificates and certificate signing requests.
 
 use der::{Any, Sequence, asn1::ObjectIdentifier};
 use rsa::{
@@ -10,14 +10,14 @@ use x509_cert::spki::{AlgorithmIdentifier, AlgorithmIdentifierOwned};
 
 use crate::keys::PublicKey;
 
-const PSS: &str = "1.2.840.113549.1.1.10";
+const PSS_OID: &str = "1.2.840.113549.1.1.10";
 const PSS_NAME: &str = "rsassaPss";
-const MGF1: &str = "1.2.840.113549.1.1.8";
+const MGF1_OID: &str = "1.2.840.113549.1.1.8";
 /// The salt length of RSA-PSS parameters that don't give one (RFC 4055, section 3.1).
 const PSS_DEFAULT_SALT_BYTES: u16 = 20;
 
-/// Each algorithm's name in OpenSSL, its object identifier and, if it's simulated, how it signs. RSA-PSS has that in
-/// its parameters instead.
+/// Each algorithm's OpenSSL name, its object identifier, and its scheme and digest if it's
+/// simulated. RSA-PSS specifies its digest in its parameters instead.
 const ALGORITHMS: [(&str, &str, Option<SignatureAlgorithm>); 14] = [
     (
         "sha256WithRSAEncryption",
@@ -49,7 +49,7 @@ const ALGORITHMS: [(&str, &str, Option<SignatureAlgorithm>); 14] = [
         "1.2.840.10045.4.3.4",
         simulated(Scheme::Ecdsa, 512),
     ),
-    (PSS_NAME, PSS, None),
+    (PSS_NAME, PSS_OID, None),
     ("md5WithRSAEncryption", "1.2.840.113549.1.1.4", None),
     ("sha1WithRSAEncryption", "1.2.840.113549.1.1.5", None),
     ("sha224WithRSAEncryption", "1.2.840.113549.1.1.14", None),
@@ -59,6 +59,7 @@ const ALGORITHMS: [(&str, &str, Option<SignatureAlgorithm>); 14] = [
     ("ED448", "1.3.101.113", None),
 ];
 
+/// The object identifiers of the SHA-2 hashes supported with RSA-PSS, and their sizes in bits.
 const DIGESTS: [(&str, u16); 3] = [
     ("2.16.840.1.101.3.4.2.1", 256),
     ("2.16.840.1.101.3.4.2.2", 384),
@@ -83,12 +84,12 @@ pub(super) enum Scheme {
 #[derive(Clone, Copy, PartialEq, Eq)]
 pub(super) struct SignatureAlgorithm {
     pub scheme: Scheme,
-    /// The size of the SHA-2 digest.
+    /// The size of the SHA-2 digest: 256, 384, or 512.
     pub digest_bits: u16,
 }
 
-/// `RSASSA-PSS-params` of RFC 4055. The `pkcs1` crate's type can't hold the salts of over 255 bytes that OpenSSL uses
-/// by default with large keys.
+/// The `RSASSA-PSS-params` structure from RFC 4055. The `pkcs1` crate's version can't hold a salt
+/// length over 255 bytes, which OpenSSL uses by default with large keys.
 #[derive(Sequence)]
 struct PssParameters {
     #[asn1(context_specific = "0", optional = "true")]
@@ -99,17 +100,18 @@ struct PssParameters {
     salt_bytes: Option<u16>,
 }
 
-/// Returns the name that OpenSSL prints for an algorithm, or its object identifier if it has none here.
+/// Returns the name that OpenSSL prints for an algorithm, or its object identifier if it isn't in
+/// [`ALGORITHMS`].
 pub(super) fn name(oid: ObjectIdentifier) -> String {
     let oid = oid.to_string();
     ALGORITHMS
         .iter()
-        .find(|(_, known, _)| *known == oid)
+        .find(|(_, candidate, _)| *candidate == oid)
         .map_or(oid, |(name, ..)| (*name).to_owned())
 }
 
 /// Describes an algorithm that [`SignatureAlgorithm::read`] doesn't support, given its [`name`].
-pub(super) fn unsupported(name: &str) -> String {
+pub(super) fn describe_unsupported(name: &str) -> String {
     if name == PSS_NAME {
         format!("{name} with these hash functions")
     } else {
@@ -118,38 +120,36 @@ pub(super) fn unsupported(name: &str) -> String {
 }
 
 impl SignatureAlgorithm {
-    /// Returns `None` for an algorithm that isn't simulated.
+    /// Parses an algorithm identifier. Returns `None` if the algorithm isn't simulated.
     pub fn read(identifier: &AlgorithmIdentifierOwned) -> Option<Self> {
         let oid = identifier.oid.to_string();
-        if oid == PSS {
+        if oid == PSS_OID {
             return Self::read_pss(identifier.parameters.as_ref()?);
         }
         ALGORITHMS
             .iter()
-            .find(|(_, known, _)| *known == oid)
+            .find(|(_, candidate, _)| *candidate == oid)
             .and_then(|(.., algorithm)| *algorithm)
     }
 
-    /// Supports SHA-2 with the same digest for the message and for the mask, as RFC 4055 recommends.
+    /// Parses RSA-PSS parameters. The message and the mask must use the same SHA-2 hash, as RFC
+    /// 4055 recommends.
     fn read_pss(parameters: &Any) -> Option<Self> {
         let parameters: PssParameters = parameters.decode_as().ok()?;
         let digest = parameters.digest?.oid;
         let mask = parameters.mask?;
-        if mask.oid.to_string() != MGF1 || mask.parameters?.oid != digest {
+        if mask.oid.to_string() != MGF1_OID || mask.parameters?.oid != digest {
             return None;
         }
         let (_, digest_bits) = DIGESTS
             .into_iter()
-            .find(|(known, _)| *known == digest.to_string())?;
-        simulated(
-            Scheme::RsaPss {
-                salt_bytes: parameters.salt_bytes.unwrap_or(PSS_DEFAULT_SALT_BYTES),
-            },
-            digest_bits,
-        )
+            .find(|(candidate, _)| *candidate == digest.to_string())?;
+        let salt_bytes = parameters.salt_bytes.unwrap_or(PSS_DEFAULT_SALT_BYTES);
+        simulated(Scheme::RsaPss { salt_bytes }, digest_bits)
     }
 
-    /// Returns the identifier to sign with. There is none for RSA-PSS, which the simulator only verifies.
+    /// Returns the identifier to put in a new certificate, or `None` for RSA-PSS, which the
+    /// simulator can only verify.
     pub fn identifier(self) -> Option<AlgorithmIdentifierOwned> {
         let (_, oid, _) = ALGORITHMS
             .iter()
@@ -185,7 +185,7 @@ impl SignatureAlgorithm {
             }
             (Scheme::RsaPkcs1, PublicKey::Rsa(_))
             | (Scheme::Ecdsa, PublicKey::P256(_) | PublicKey::P384(_)) => {
-                key.verifies(crate::padding(digest), digest, signature)
+                key.verifies(crate::padding_for(digest), digest, signature)
             }
             _ => false,
         }

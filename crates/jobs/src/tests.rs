@@ -1,12 +1,14 @@
-//! Keys and signatures that the jobs make, and what they refuse.
+//! Tests for the jobs that generate, encrypt, and sign with keys.
 
 use dojo_base::crypto::{Encryption, KeyKind, Search};
 
 use super::*;
 
-/// Searches for a key, and returns it with the number of jobs and of candidates.
-fn key(bits: u32) -> (Bytes, u32, u32) {
-    let (mut search, mut jobs, mut candidates) = (Search::new(bits, [7; 32]), 0, 0);
+/// Generates an RSA key, and returns it with the number of jobs run and candidates tested.
+fn generate_rsa_key(bits: u32) -> (Bytes, u32, u32) {
+    let mut search = Search::new(bits, [7; 32]);
+    let mut jobs = 0;
+    let mut candidates = 0;
     loop {
         jobs += 1;
         match run(&Job::Search(search)) {
@@ -20,21 +22,21 @@ fn key(bits: u32) -> (Bytes, u32, u32) {
     }
 }
 
-fn made(job: &Job) -> Vec<u8> {
+fn run_for_bytes(job: &Job) -> Vec<u8> {
     match run(job) {
         JobOutput::Made(Bytes(bytes)) => bytes,
         other => panic!("{other:?}"),
     }
 }
 
-fn write(key: &[u8], form: Form) -> Job {
+fn write_job(key: &[u8], form: Form) -> Job {
     Job::Write {
         key: Bytes(key.to_vec()),
         form,
     }
 }
 
-fn is_signed(public: &[u8], digest: &[u8], signature: &[u8]) -> JobOutput {
+fn run_verify(public: &[u8], digest: &[u8], signature: &[u8]) -> JobOutput {
     run(&Job::Verify {
         key: Bytes(public.into()),
         digest: Bytes(digest.into()),
@@ -43,19 +45,17 @@ fn is_signed(public: &[u8], digest: &[u8], signature: &[u8]) -> JobOutput {
 }
 
 #[test]
-fn a_key_is_found_in_parts_and_signs() {
-    let (Bytes(key), jobs, candidates) = key(1_024);
-    assert!(
-        jobs > 1 && candidates >= jobs,
-        "{jobs} jobs, {candidates} candidates"
-    );
-    let public = made(&write(&key, Form::Public { pem: true }));
-    assert!(
-        public.starts_with(b"-----BEGIN PUBLIC KEY-----\n")
-            && public.ends_with(b"-----END PUBLIC KEY-----\n")
-    );
+fn rsa_key_is_generated_over_several_jobs_and_signs() {
+    let (Bytes(key), jobs, candidates) = generate_rsa_key(1_024);
+    assert!(jobs > 1, "{jobs} jobs");
+    assert!(candidates >= jobs, "{jobs} jobs, {candidates} candidates");
+
+    let public = run_for_bytes(&write_job(&key, Form::Public { pem: true }));
+    assert!(public.starts_with(b"-----BEGIN PUBLIC KEY-----\n"));
+    assert!(public.ends_with(b"-----END PUBLIC KEY-----\n"));
+
     let digest = [3; 32];
-    let signature = made(&Job::Sign {
+    let signature = run_for_bytes(&Job::Sign {
         key: Bytes(key),
         digest: Bytes(digest.into()),
     });
@@ -63,39 +63,40 @@ fn a_key_is_found_in_parts_and_signs() {
         kind: KeyKind::Rsa(1_024),
         is_valid,
     };
-    assert_eq!(is_signed(&public, &digest, &signature), verified(true));
-    assert_eq!(is_signed(&public, &[4; 32], &signature), verified(false));
+    assert_eq!(run_verify(&public, &digest, &signature), verified(true));
+    assert_eq!(run_verify(&public, &[4; 32], &signature), verified(false));
     assert_eq!(
-        is_signed(&public, &digest, &signature[1..]),
+        run_verify(&public, &digest, &signature[1..]),
         verified(false)
     );
     assert_eq!(
-        is_signed(b"no key", &digest, &signature),
+        run_verify(b"no key", &digest, &signature),
         JobOutput::Refused(Refusal::NotAKey)
     );
 }
 
 #[test]
-fn a_protected_key_needs_its_passphrase() {
-    let (Bytes(key), ..) = key(1_024);
+fn encrypted_key_requires_its_passphrase() {
+    let (Bytes(key), ..) = generate_rsa_key(1_024);
     let encryption = Encryption {
         passphrase: "kiyomizu".to_owned(),
         vector: Bytes(vec![9; 16]),
     };
-    let protected = made(&write(
+    let encrypted = run_for_bytes(&write_job(
         &key,
         Form::Traditional {
             pem: true,
             encryption: Some(encryption),
         },
     ));
-    let text = String::from_utf8(protected.clone()).unwrap();
+    let text = String::from_utf8(encrypted.clone()).unwrap();
     let start =
         "-----BEGIN RSA PRIVATE KEY-----\nProc-Type: 4,ENCRYPTED\nDEK-Info: AES-256-CBC,0909";
     assert!(text.starts_with(start), "{text}");
+
     let read = |passphrase: Option<&str>| {
         run(&Job::Read {
-            key: Bytes(protected.clone()),
+            key: Bytes(encrypted.clone()),
             passphrase: passphrase.map(str::to_owned),
             is_public: false,
         })
@@ -106,22 +107,23 @@ fn a_protected_key_needs_its_passphrase() {
             JobOutput::Refused(Refusal::WrongPassphrase)
         );
     }
-    assert!(
-        matches!(read(Some("kiyomizu")), JobOutput::Read { key: Bytes(found), .. } if found == key)
-    );
+    let JobOutput::Read { key: decrypted, .. } = read(Some("kiyomizu")) else {
+        panic!("the correct passphrase was rejected");
+    };
+    assert_eq!(decrypted.0, key);
 }
 
 #[test]
-fn an_ec_key_signs() {
-    let key = made(&Job::NewEcKey(Bytes(vec![5; 32])));
-    let public = made(&write(&key, Form::Public { pem: true }));
-    let signature = made(&Job::Sign {
+fn ec_signature_verifies() {
+    let key = run_for_bytes(&Job::NewEcKey(Bytes(vec![5; 32])));
+    let public = run_for_bytes(&write_job(&key, Form::Public { pem: true }));
+    let signature = run_for_bytes(&Job::Sign {
         key: Bytes(key),
         digest: Bytes(vec![3; 32]),
     });
-    let answer = is_signed(&public, &[3; 32], &signature);
+    let output = run_verify(&public, &[3; 32], &signature);
     assert_eq!(
-        answer,
+        output,
         JobOutput::Verified {
             kind: KeyKind::P256,
             is_valid: true
@@ -130,8 +132,8 @@ fn an_ec_key_signs() {
 }
 
 #[test]
-fn what_is_no_digest_is_not_signed() {
-    let key = made(&Job::NewEcKey(Bytes(vec![5; 32])));
+fn sign_rejects_invalid_digest_length() {
+    let key = run_for_bytes(&Job::NewEcKey(Bytes(vec![5; 32])));
     let job = Job::Sign {
         key: Bytes(key),
         digest: Bytes(vec![3; 33]),

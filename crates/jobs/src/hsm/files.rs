@@ -1,4 +1,5 @@
-//! Files that tell of a key without its secret (`docs/reference/cloudhsm-cli-keys.md` 4.10).
+//! The files that `key generate-file` writes, none of which contain secret key material
+//! (`docs/reference/cloudhsm-cli-keys.md` 4.10).
 
 use der::{
     Encode, Tag, TagNumber,
@@ -7,62 +8,64 @@ use der::{
 use dojo_base::crypto::keys::{Algorithm, Curve, KeyFile, Material};
 use rsa::pkcs8::SubjectPublicKeyInfoRef;
 
-use crate::keys::in_pem;
+use crate::keys::to_pem;
 
+/// The number of secret integers in a PKCS #1 private key: d, p, q, and the three CRT values.
+const RSA_SECRET_FIELDS: usize = 6;
+
+/// Encodes a public key or a private key reference as PEM. Returns `None` if the key doesn't
+/// support that format.
 pub(super) fn write(key: &Material, form: KeyFile) -> Option<Vec<u8>> {
     let public = &key.public.0;
-    let (tag, der) = match form {
-        KeyFile::Public => ("PUBLIC KEY", public.clone()),
+    match form {
+        KeyFile::Public => Some(to_pem("PUBLIC KEY", public.clone())),
         KeyFile::Reference(handle) => {
-            let algorithm = SubjectPublicKeyInfoRef::try_from(&**public)
-                .ok()?
-                .algorithm
-                .to_der()
-                .ok()?;
-            let secret = tagged(Tag::OctetString, &[without_secret(key, handle)?])?;
-            (
-                "PRIVATE KEY",
-                tagged(Tag::Sequence, &[0.to_der().ok()?, algorithm, secret])?,
-            )
+            let version = 0.to_der().ok()?;
+            let info = SubjectPublicKeyInfoRef::try_from(public.as_slice()).ok()?;
+            let algorithm = info.algorithm.to_der().ok()?;
+            let private_key = tagged(Tag::OctetString, &[placeholder_private_key(key, handle)?])?;
+            let der = tagged(Tag::Sequence, &[version, algorithm, private_key])?;
+            Some(to_pem("PRIVATE KEY", der))
         }
-        KeyFile::OwnReference(handle) => (
-            "CLOUDHSM KEY REFERENCE",
-            tagged(Tag::Sequence, &[handle.to_der().ok()?, public.clone()])?,
-        ),
-    };
-    Some(in_pem(true, tag, der))
+        KeyFile::OwnReference(handle) => {
+            let der = tagged(Tag::Sequence, &[handle.to_der().ok()?, public.clone()])?;
+            Some(to_pem("CLOUDHSM KEY REFERENCE", der))
+        }
+    }
 }
 
-/// Returns a private key as PKCS#1 or SEC 1 has it, with the handle in the place of every secret number.
-fn without_secret(key: &Material, handle: u32) -> Option<Vec<u8>> {
-    let (number, handle) = (&key.number.0, handle.to_be_bytes());
+/// Encodes a PKCS #1 or SEC 1 private key in which every secret value is replaced by `handle`.
+/// Returns `None` unless it's an RSA or ECDSA key.
+fn placeholder_private_key(key: &Material, handle: u32) -> Option<Vec<u8>> {
+    let handle = handle.to_be_bytes();
     let integer = |bytes: &[u8]| UintRef::new(bytes).ok()?.to_der().ok();
-    let parts = match key.algorithm {
+    let fields = match key.algorithm {
         Algorithm::Rsa => {
-            let public = [integer(&[0])?, integer(number)?, integer(&key.exponent.0)?];
-            [public.to_vec(), vec![integer(&handle)?; 6]].concat()
+            let version = integer(&[0])?;
+            let modulus = integer(&key.number.0)?;
+            let exponent = integer(&key.exponent.0)?;
+            let secrets = vec![integer(&handle)?; RSA_SECRET_FIELDS];
+            [vec![version, modulus, exponent], secrets].concat()
         }
         Algorithm::Ec(curve) if curve != Curve::Ed25519 => {
-            let scalar = [
-                vec![0; (number.len() / 2).checked_sub(handle.len())?],
-                handle.to_vec(),
-            ];
-            let point = BitStringRef::from_bytes(number).ok()?.to_der().ok()?;
-            let tag = Tag::ContextSpecific {
+            let version = integer(&[1])?;
+            let point = &key.number.0;
+            // The scalar is as long as one of the point's two coordinates.
+            let padding = vec![0; (point.len() / 2).checked_sub(handle.len())?];
+            let scalar = tagged(Tag::OctetString, &[padding, handle.to_vec()])?;
+            let public_key = BitStringRef::from_bytes(point).ok()?.to_der().ok()?;
+            let public_key_tag = Tag::ContextSpecific {
                 constructed: true,
                 number: TagNumber(1),
             };
-            vec![
-                integer(&[1])?,
-                tagged(Tag::OctetString, &scalar)?,
-                tagged(tag, &[point])?,
-            ]
+            vec![version, scalar, tagged(public_key_tag, &[public_key])?]
         }
         _ => return None,
     };
-    tagged(Tag::Sequence, &parts)
+    tagged(Tag::Sequence, &fields)
 }
 
-fn tagged(tag: Tag, parts: &[Vec<u8>]) -> Option<Vec<u8>> {
-    AnyRef::new(tag, &parts.concat()).ok()?.to_der().ok()
+/// Encodes the concatenation of `contents` as one DER value with the given tag.
+fn tagged(tag: Tag, contents: &[Vec<u8>]) -> Option<Vec<u8>> {
+    AnyRef::new(tag, &contents.concat()).ok()?.to_der().ok()
 }

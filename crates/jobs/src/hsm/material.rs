@@ -1,4 +1,4 @@
-//! New keys, and keys from their bytes.
+//! Generating key material, and parsing it from imported or unwrapped bytes.
 
 use aes::cipher::{BlockCipherEncrypt, KeyInit};
 use dojo_base::{
@@ -18,7 +18,9 @@ use rsa::{
 };
 use sha1::Sha1;
 
-use crate::keys::KEY_MAX;
+use crate::keys::MAX_KEY_BYTES;
+
+const CHECK_VALUE_BYTES: usize = 3;
 
 const CURVES: [Curve; 6] = [
     Curve::P224,
@@ -29,149 +31,182 @@ const CURVES: [Curve; 6] = [
     Curve::Ed25519,
 ];
 
-/// Makes a key. `length` is for secret keys.
+/// Generates a key. `length` is in bytes and applies only to symmetric keys.
+///
+/// Returns `None` if the parameters are invalid, or for RSA, whose keys come from
+/// [`crate::search`].
 pub(super) fn generate(
     algorithm: Algorithm,
     length: usize,
-    chance: &mut ChaCha20Rng,
+    rng: &mut ChaCha20Rng,
 ) -> Option<Material> {
     match algorithm {
         Algorithm::Aes | Algorithm::Des3 | Algorithm::GenericSecret => {
-            let mut bytes = vec![0; Some(length).filter(|length| *length <= KEY_MAX)?];
-            chance.fill_bytes(&mut bytes);
-            secret(algorithm, &bytes)
+            if length > MAX_KEY_BYTES {
+                return None;
+            }
+            let mut bytes = vec![0; length];
+            rng.fill_bytes(&mut bytes);
+            symmetric_key(algorithm, &bytes)
         }
         Algorithm::Rsa => None,
         Algorithm::Ec(Curve::Ed25519) => {
-            // Without the public key it has the form that every OpenSSL reads.
+            // Omitting the public key gives the format that every OpenSSL version can read.
             let key = ed25519_dalek::pkcs8::KeypairBytes {
-                secret_key: seed(chance),
+                secret_key: random_seed(rng),
                 public_key: None,
             };
-            private_on(Curve::Ed25519, key.to_pkcs8_der().ok()?.as_bytes())
+            ec_private_key(Curve::Ed25519, key.to_pkcs8_der().ok()?.as_bytes())
         }
-        Algorithm::Ec(curve) => with_curve!(curve, on => {
-            private_on(curve, on::SecretKey::generate_from_rng(chance).to_pkcs8_der().ok()?.as_bytes())
+        Algorithm::Ec(curve) => with_curve!(curve, ec => {
+            let der = ec::SecretKey::generate_from_rng(rng).to_pkcs8_der().ok()?;
+            ec_private_key(curve, der.as_bytes())
         }),
-        Algorithm::MlDsa(number) => with_parameters!(number, Set => {
-            let seed = seed(chance);
-            let public = ml_dsa::SigningKey::<Set>::from_seed(&seed.into()).verifying_key();
-            Some(Material { secret: Bytes(seed.to_vec()), ..half(algorithm, &public, Vec::new())? })
+        Algorithm::MlDsa(parameter_set) => with_ml_dsa!(parameter_set, Params => {
+            let seed = random_seed(rng);
+            let public = ml_dsa::SigningKey::<Params>::from_seed(&seed.into()).verifying_key();
+            Some(Material {
+                secret: Bytes(seed.to_vec()),
+                ..public_material(algorithm, &public, Vec::new())?
+            })
         }),
     }
 }
 
-fn seed(chance: &mut ChaCha20Rng) -> [u8; 32] {
+fn random_seed(rng: &mut ChaCha20Rng) -> [u8; 32] {
     let mut seed = [0; 32];
-    chance.fill_bytes(&mut seed);
+    rng.fill_bytes(&mut seed);
     seed
 }
 
-/// Reads a key.
+/// Parses a key of the expected type. Public keys are PEM, private keys are PKCS #8 DER, and
+/// symmetric keys are raw bytes.
 pub(super) fn read(reading: Reading, bytes: &[u8]) -> Option<Material> {
-    let in_pem = || {
-        let block = pem::parse_many(bytes)
-            .ok()?
-            .into_iter()
-            .find(|block| block.tag() == "PUBLIC KEY")?;
-        Some(block.into_contents()).filter(|der| der.len() <= KEY_MAX)
-    };
+    // For a PEM file, the limit applies to the decoded key instead.
+    let is_pem = matches!(reading, Reading::RsaPublic | Reading::EcPublic);
+    if !is_pem && bytes.len() > MAX_KEY_BYTES {
+        return None;
+    }
+
     match reading {
-        Reading::RsaPublic => rsa_half(&rsa::PublicKey::from_public_key_der(&in_pem()?).ok()?),
-        Reading::EcPublic => {
-            in_pem().and_then(|der| CURVES.into_iter().find_map(|curve| public_on(curve, &der)))
+        Reading::RsaPublic => {
+            let der = public_key_der(bytes)?;
+            rsa_public_key(&rsa::PublicKey::from_public_key_der(&der).ok()?)
         }
-        _ if bytes.len() > KEY_MAX => None,
-        Reading::Secret(algorithm) => secret(algorithm, bytes),
+        Reading::EcPublic => {
+            let der = public_key_der(bytes)?;
+            CURVES
+                .into_iter()
+                .find_map(|curve| ec_public_key(curve, &der))
+        }
+        Reading::Secret(algorithm) => symmetric_key(algorithm, bytes),
         Reading::RsaPrivate => {
             let public = rsa::PrivateKey::from_pkcs8_der(bytes).ok()?.to_public_key();
             Some(Material {
                 secret: Bytes(bytes.to_vec()),
-                ..rsa_half(&public)?
+                ..rsa_public_key(&public)?
             })
         }
         Reading::EcPrivate => CURVES
             .into_iter()
-            .find_map(|curve| private_on(curve, bytes)),
+            .find_map(|curve| ec_private_key(curve, bytes)),
     }
 }
 
-fn secret(algorithm: Algorithm, bytes: &[u8]) -> Option<Material> {
+/// Decodes the first public key in a PEM file. Returns `None` if there isn't one or it's too large.
+fn public_key_der(file: &[u8]) -> Option<Vec<u8>> {
+    let der = pem::parse_many(file)
+        .ok()?
+        .into_iter()
+        .find(|block| block.tag() == "PUBLIC KEY")?
+        .into_contents();
+    (der.len() <= MAX_KEY_BYTES).then_some(der)
+}
+
+/// Builds the material for a symmetric key. Returns `None` if `bytes` has the wrong length for the
+/// algorithm.
+fn symmetric_key(algorithm: Algorithm, bytes: &[u8]) -> Option<Material> {
     let check = match algorithm {
         Algorithm::Aes => with_aes!(bytes, Aes => check_value::<Aes>(bytes))?,
         Algorithm::Des3 => check_value::<des::TdesEde3>(bytes)?,
         Algorithm::GenericSecret if !bytes.is_empty() => Bytes::default(),
         _ => return None,
     };
-    let none = Bytes::default;
     Some(Material {
         algorithm,
         secret: Bytes(bytes.to_vec()),
-        public: none(),
-        number: none(),
-        exponent: none(),
+        public: Bytes::default(),
+        number: Bytes::default(),
+        exponent: Bytes::default(),
         check,
     })
 }
 
-/// Returns the first bytes of a block of zeros under a key.
+/// Computes a symmetric key's check value by encrypting a block of zeros and truncating the result.
 fn check_value<C: BlockCipherEncrypt + KeyInit>(key: &[u8]) -> Option<Bytes> {
     let mut block = aes::cipher::Block::<C>::default();
     C::new_from_slice(key).ok()?.encrypt_block(&mut block);
-    Some(Bytes(block[..3].to_vec()))
+    Some(Bytes(block[..CHECK_VALUE_BYTES].to_vec()))
 }
 
-fn private_on(curve: Curve, der: &[u8]) -> Option<Material> {
-    let public = match curve {
-        Curve::Ed25519 => ed25519_dalek::SigningKey::from_pkcs8_der(der)
-            .ok()?
-            .verifying_key()
-            .to_public_key_der()
-            .ok(),
-        _ => {
-            with_curve!(curve, on => on::SecretKey::from_pkcs8_der(der).ok()?.public_key().to_public_key_der().ok())
-        }
+/// Parses a PKCS #8 private key. Returns `None` if it isn't a key on `curve`.
+fn ec_private_key(curve: Curve, der: &[u8]) -> Option<Material> {
+    let public = if curve == Curve::Ed25519 {
+        let key = ed25519_dalek::SigningKey::from_pkcs8_der(der).ok()?;
+        key.verifying_key().to_public_key_der().ok()?
+    } else {
+        with_curve!(curve, ec => {
+            let key = ec::SecretKey::from_pkcs8_der(der).ok()?;
+            key.public_key().to_public_key_der().ok()
+        })?
     };
     Some(Material {
         secret: Bytes(der.to_vec()),
-        ..public_on(curve, public?.as_bytes())?
+        ..ec_public_key(curve, public.as_bytes())?
     })
 }
 
-fn public_on(curve: Curve, der: &[u8]) -> Option<Material> {
+/// Parses a DER public key. Returns `None` if it isn't a key on `curve`.
+fn ec_public_key(curve: Curve, der: &[u8]) -> Option<Material> {
     if curve == Curve::Ed25519 {
         let key = ed25519_dalek::VerifyingKey::from_public_key_der(der).ok()?;
-        return half(Algorithm::Ec(curve), &key, key.to_bytes().to_vec());
+        return public_material(Algorithm::Ec(curve), &key, key.to_bytes().to_vec());
     }
-    with_curve!(curve, on => {
-        let key = on::PublicKey::from_public_key_der(der).ok()?;
-        half(Algorithm::Ec(curve), &key, key.to_sec1_point(false).as_bytes().to_vec())
+    with_curve!(curve, ec => {
+        let key = ec::PublicKey::from_public_key_der(der).ok()?;
+        let point = key.to_sec1_point(false).as_bytes().to_vec();
+        public_material(Algorithm::Ec(curve), &key, point)
     })
 }
 
-fn rsa_half(key: &rsa::PublicKey) -> Option<Material> {
+fn rsa_public_key(key: &rsa::PublicKey) -> Option<Material> {
     let modulus = key.n().as_ref().to_be_bytes_trimmed_vartime().into_vec();
     let exponent = Bytes(key.e().to_be_bytes_trimmed_vartime().into_vec());
     Some(Material {
         exponent,
-        ..half(Algorithm::Rsa, key, modulus)?
+        ..public_material(Algorithm::Rsa, key, modulus)?
     })
 }
 
-/// Returns the public half of a pair. Its check value is that of the bits of the key, as in a key identifier.
-fn half(algorithm: Algorithm, key: &impl EncodePublicKey, number: Vec<u8>) -> Option<Material> {
+/// Builds the material for a public key. Its check value is a truncated SHA-1 hash of the same bits
+/// that an X.509 key identifier covers.
+fn public_material(
+    algorithm: Algorithm,
+    key: &impl EncodePublicKey,
+    modulus_or_point: Vec<u8>,
+) -> Option<Material> {
     let der = key.to_public_key_der().ok()?.into_vec();
     let bits = SubjectPublicKeyInfoRef::try_from(&*der)
         .ok()?
         .subject_public_key
         .raw_bytes();
-    let (check, none) = (Bytes(Sha1::digest(bits)[..3].to_vec()), Bytes::default);
+    let check = Bytes(Sha1::digest(bits)[..CHECK_VALUE_BYTES].to_vec());
     Some(Material {
         algorithm,
-        secret: none(),
+        secret: Bytes::default(),
         public: Bytes(der),
-        number: Bytes(number),
-        exponent: none(),
+        number: Bytes(modulus_or_point),
+        exponent: Bytes::default(),
         check,
     })
 }

@@ -1,10 +1,21 @@
-//! What an HSM computes with its keys. `None` means that a key or its data does not fit the task.
+//! The cryptographic operations that an HSM performs: generating, importing, exporting, and
+//! wrapping keys, and signing and verifying data.
+//!
+//! Functions in this module return `None` when a key or its input isn't valid for the operation.
+//! The cryptography crates select algorithms by type, so the `with_*` macros here turn a run-time
+//! value into a type.
 
-/// Evaluates an expression with a type name for a hash function.
+/// Evaluates `$body` with `$name` as an alias for the hash function that `$hash` selects.
 macro_rules! with_hash {
     ($hash:expr, $name:ident => $body:expr) => {
-        with_hash!($hash, $name => $body; Sha1 sha1::Sha1, Sha224 rsa::sha2::Sha224, Sha256 rsa::sha2::Sha256,
-            Sha384 rsa::sha2::Sha384, Sha512 rsa::sha2::Sha512)
+        with_hash!(
+            $hash, $name => $body;
+            Sha1 sha1::Sha1,
+            Sha224 rsa::sha2::Sha224,
+            Sha256 rsa::sha2::Sha256,
+            Sha384 rsa::sha2::Sha384,
+            Sha512 rsa::sha2::Sha512
+        )
     };
     ($hash:expr, $name:ident => $body:expr; $($variant:ident $function:ty),*) => {
         match $hash {
@@ -16,7 +27,8 @@ macro_rules! with_hash {
     };
 }
 
-/// Evaluates an expression with a name for the crate of a curve of ECDSA. Ed25519 gives `None`.
+/// Evaluates `$body` with `$name` as an alias for the crate that implements an ECDSA curve. The
+/// result is `None` for Ed25519.
 macro_rules! with_curve {
     ($curve:expr, $name:ident => $body:expr) => {
         with_curve!($curve, $name => $body; P224 p224, P256 p256, P384 p384, P521 p521, K256 k256)
@@ -32,10 +44,11 @@ macro_rules! with_curve {
     };
 }
 
-/// Evaluates an expression with a type name for a set of parameters of ML-DSA. Another number gives `None`.
-macro_rules! with_parameters {
+/// Evaluates `$body` with `$name` as an alias for ML-DSA parameter set 44, 65, or 87. The result is
+/// `None` for any other number.
+macro_rules! with_ml_dsa {
     ($number:expr, $name:ident => $body:expr) => {
-        with_parameters!($number, $name => $body; 44 MlDsa44, 65 MlDsa65, 87 MlDsa87)
+        with_ml_dsa!($number, $name => $body; 44 MlDsa44, 65 MlDsa65, 87 MlDsa87)
     };
     ($number:expr, $name:ident => $body:expr; $($value:literal $set:ident),*) => {
         match $number {
@@ -48,7 +61,8 @@ macro_rules! with_parameters {
     };
 }
 
-/// Evaluates an expression with a type name for the AES of a key. Another length gives `None`.
+/// Evaluates `$body` with `$name` as an alias for the AES cipher that matches the length of `$key`.
+/// The result is `None` if the length is invalid.
 macro_rules! with_aes {
     ($key:expr, $name:ident => $body:expr) => {
         with_aes!($key, $name => $body; 16 Aes128, 24 Aes192, 32 Aes256)
@@ -76,31 +90,32 @@ use dojo_base::{
 use rand_chacha::{ChaCha20Rng, rand_core::SeedableRng};
 use rsa::sha2::{Digest, Sha256};
 
-/// Runs a task.
 pub(super) fn run(task: &Task) -> Answer {
-    let made = |bytes| Answer::Made(Bytes(bytes));
-    let answer = match task {
+    let bytes_output = |bytes| Answer::Made(Bytes(bytes));
+    let output = match task {
         Task::Generate(algorithm, length, seed) => {
-            material::generate(*algorithm, *length, &mut chance(seed)).map(Answer::Key)
+            material::generate(*algorithm, *length, &mut seeded_rng(seed)).map(Answer::Key)
         }
         Task::Read(reading, bytes) => material::read(*reading, &bytes.0).map(Answer::Key),
-        Task::Write(key, form) => files::write(key, *form).map(made),
+        Task::Write(key, form) => files::write(key, *form).map(bytes_output),
         Task::Sign(key, message, seed) => {
-            signatures::sign(key, message, &mut chance(seed)).map(made)
+            signatures::sign(key, message, &mut seeded_rng(seed)).map(bytes_output)
         }
         Task::Verify(key, message, signature) => {
             signatures::verify(key, message, &signature.0).map(Answer::Verified)
         }
-        Task::Wrap(key, how, payload, seed) => {
-            wrapping::wrap(key, how, &payload.0, &mut chance(seed)).map(made)
+        Task::Wrap(key, mechanism, payload, seed) => {
+            wrapping::wrap(key, mechanism, &payload.0, &mut seeded_rng(seed)).map(bytes_output)
         }
-        Task::Unwrap(key, how, wrapped, reading) => wrapping::unwrap(key, how, &wrapped.0)
-            .and_then(|bytes| material::read(*reading, &bytes))
-            .map(Answer::Key),
+        Task::Unwrap(key, mechanism, wrapped, reading) => {
+            wrapping::unwrap(key, mechanism, &wrapped.0)
+                .and_then(|bytes| material::read(*reading, &bytes))
+                .map(Answer::Key)
+        }
     };
-    answer.unwrap_or(Answer::Refused)
+    output.unwrap_or(Answer::Refused)
 }
 
-fn chance(seed: &Bytes) -> ChaCha20Rng {
+fn seeded_rng(seed: &Bytes) -> ChaCha20Rng {
     ChaCha20Rng::from_seed(Sha256::digest(&seed.0).into())
 }

@@ -1,4 +1,4 @@
-//! Signatures of all schemes.
+//! Signing and verification with ECDSA, RSA, Ed25519, and ML-DSA keys.
 
 use dojo_base::crypto::keys::{Algorithm, Curve, Hash, Material, Message, Scheme};
 use ed25519_dalek::Signer;
@@ -13,36 +13,44 @@ use rsa::{
     },
 };
 
-pub(super) fn sign(key: &Material, message: &Message, chance: &mut ChaCha20Rng) -> Option<Vec<u8>> {
-    let (secret, data) = (&*key.secret.0, &*message.data.0);
-    let rsa = || rsa::PrivateKey::from_pkcs8_der(secret).ok();
-    let ed25519 = || ed25519_dalek::SigningKey::from_pkcs8_der(secret).ok();
+/// Signs a message. Returns `None` if the key, scheme, and data aren't compatible.
+pub(super) fn sign(key: &Material, message: &Message, rng: &mut ChaCha20Rng) -> Option<Vec<u8>> {
+    let secret = key.secret.0.as_slice();
+    let data = message.data.0.as_slice();
+    let rsa_key = || rsa::PrivateKey::from_pkcs8_der(secret).ok();
+    let ed25519_key = || ed25519_dalek::SigningKey::from_pkcs8_der(secret).ok();
+
     match (message.scheme, key.algorithm) {
-        (Scheme::Ecdsa(hash), Algorithm::Ec(curve)) => with_curve!(curve, on => {
-            let key = on::ecdsa::SigningKey::from_pkcs8_der(secret).ok()?;
-            let digest = widened(digest(hash, message)?, on::FieldBytes::default().len());
-            let signature: on::ecdsa::Signature = key.sign_prehash_with_rng(chance, &digest).ok()?;
+        (Scheme::Ecdsa(hash), Algorithm::Ec(curve)) => with_curve!(curve, ec => {
+            let key = ec::ecdsa::SigningKey::from_pkcs8_der(secret).ok()?;
+            let digest = pad_digest(digest(hash, message)?, ec::FieldBytes::default().len());
+            let signature: ec::ecdsa::Signature = key.sign_prehash_with_rng(rng, &digest).ok()?;
             Some(signature.to_vec())
         }),
-        (Scheme::RsaPkcs(hash), Algorithm::Rsa) => rsa()?
+        (Scheme::RsaPkcs(hash), Algorithm::Rsa) => rsa_key()?
             .sign(Pkcs1v15Sign::new_unprefixed(), &digest_info(hash, message)?)
             .ok(),
-        (Scheme::RsaPss(hash, salt), Algorithm::Rsa) if salt < key.number.0.len() => {
+        (Scheme::RsaPss(hash, salt_bytes), Algorithm::Rsa) if salt_bytes < key.number.0.len() => {
             let digest = digest(hash, message)?;
-            with_hash!(hash, Function => rsa()?.sign_with_rng(chance, Pss::<Function>::new_with_salt(salt), &digest).ok())
+            with_hash!(hash, H => {
+                let padding = Pss::<H>::new_with_salt(salt_bytes);
+                rsa_key()?.sign_with_rng(rng, padding, &digest).ok()
+            })
         }
-        (Scheme::Ed25519, Algorithm::Ec(Curve::Ed25519)) => Some(ed25519()?.sign(data).to_vec()),
-        (Scheme::Ed25519ph, Algorithm::Ec(Curve::Ed25519)) => Some(
-            ed25519()?
-                .sign_prehashed(Hashed::of(message)?, None)
-                .ok()?
-                .to_vec(),
-        ),
-        (Scheme::MlDsa, Algorithm::MlDsa(number)) => with_parameters!(number, Set => {
-            let key = ml_dsa::ExpandedSigningKey::<Set>::from_seed(secret.try_into().ok()?);
-            let signature = match message.is_digest {
-                true => key.sign_mu_randomized(data.try_into().ok()?, chance),
-                false => key.sign_randomized(data, &[], chance),
+        (Scheme::Ed25519, Algorithm::Ec(Curve::Ed25519)) => {
+            Some(ed25519_key()?.sign(data).to_vec())
+        }
+        (Scheme::Ed25519ph, Algorithm::Ec(Curve::Ed25519)) => {
+            let key = ed25519_key()?;
+            let signature = key.sign_prehashed(Prehashed::new(message)?, None).ok()?;
+            Some(signature.to_vec())
+        }
+        (Scheme::MlDsa, Algorithm::MlDsa(parameter_set)) => with_ml_dsa!(parameter_set, Params => {
+            let key = ml_dsa::ExpandedSigningKey::<Params>::from_seed(secret.try_into().ok()?);
+            let signature = if message.is_digest {
+                key.sign_mu_randomized(data.try_into().ok()?, rng)
+            } else {
+                key.sign_randomized(data, &[], rng)
             };
             Some(signature.ok()?.encode().to_vec())
         }),
@@ -50,109 +58,127 @@ pub(super) fn sign(key: &Material, message: &Message, chance: &mut ChaCha20Rng) 
     }
 }
 
-/// Returns whether a signature is right; `None` where key and scheme do not fit each other.
+/// Returns whether a signature is valid, or `None` if the key, scheme, and data aren't compatible.
 pub(super) fn verify(key: &Material, message: &Message, signature: &[u8]) -> Option<bool> {
-    let (public, data) = (&*key.public.0, &*message.data.0);
-    let rsa = || rsa::PublicKey::from_public_key_der(public).ok();
-    let ed25519 = || ed25519_dalek::VerifyingKey::from_public_key_der(public).ok();
-    let of_ed25519 = ed25519_dalek::Signature::from_slice(signature);
+    let public = key.public.0.as_slice();
+    let data = message.data.0.as_slice();
+    let rsa_key = || rsa::PublicKey::from_public_key_der(public).ok();
+    let ed25519_key = || ed25519_dalek::VerifyingKey::from_public_key_der(public).ok();
+
     match (message.scheme, key.algorithm) {
-        (Scheme::Ecdsa(hash), Algorithm::Ec(curve)) => with_curve!(curve, on => {
-            let key = on::ecdsa::VerifyingKey::from_public_key_der(public).ok()?;
-            let digest = widened(digest(hash, message)?, on::FieldBytes::default().len());
-            // The crate of secp256k1 takes only the lower of the two values of s. Both are right.
-            let signature = on::ecdsa::Signature::from_slice(signature);
-            Some(signature.is_ok_and(|signature| key.verify_prehash(&digest, &signature.normalize_s()).is_ok()))
+        (Scheme::Ecdsa(hash), Algorithm::Ec(curve)) => with_curve!(curve, ec => {
+            let key = ec::ecdsa::VerifyingKey::from_public_key_der(public).ok()?;
+            let digest = pad_digest(digest(hash, message)?, ec::FieldBytes::default().len());
+            let Ok(signature) = ec::ecdsa::Signature::from_slice(signature) else {
+                return Some(false);
+            };
+            // Both the high and low values of s are valid, but `k256` accepts only the low one.
+            Some(key.verify_prehash(&digest, &signature.normalize_s()).is_ok())
         }),
-        (Scheme::RsaPkcs(hash), Algorithm::Rsa) => Some(
-            rsa()?
-                .verify(
-                    Pkcs1v15Sign::new_unprefixed(),
-                    &digest_info(hash, message)?,
-                    signature,
-                )
-                .is_ok(),
-        ),
-        (Scheme::RsaPss(hash, salt), Algorithm::Rsa) if salt < key.number.0.len() => {
+        (Scheme::RsaPkcs(hash), Algorithm::Rsa) => {
+            let key = rsa_key()?;
+            let digest_info = digest_info(hash, message)?;
+            let padding = Pkcs1v15Sign::new_unprefixed();
+            Some(key.verify(padding, &digest_info, signature).is_ok())
+        }
+        (Scheme::RsaPss(hash, salt_bytes), Algorithm::Rsa) if salt_bytes < key.number.0.len() => {
             let digest = digest(hash, message)?;
-            Some(
-                with_hash!(hash, Function => rsa()?.verify(Pss::<Function>::new_with_salt(salt), &digest, signature).is_ok()),
-            )
+            with_hash!(hash, H => {
+                let padding = Pss::<H>::new_with_salt(salt_bytes);
+                Some(rsa_key()?.verify(padding, &digest, signature).is_ok())
+            })
         }
         (Scheme::Ed25519, Algorithm::Ec(Curve::Ed25519)) => {
-            let key = ed25519()?;
-            Some(of_ed25519.is_ok_and(|signature| key.verify_strict(data, &signature).is_ok()))
+            let key = ed25519_key()?;
+            let Ok(signature) = ed25519_dalek::Signature::from_slice(signature) else {
+                return Some(false);
+            };
+            Some(key.verify_strict(data, &signature).is_ok())
         }
         (Scheme::Ed25519ph, Algorithm::Ec(Curve::Ed25519)) => {
-            let (key, hashed) = (ed25519()?, Hashed::of(message)?);
-            Some(
-                of_ed25519
-                    .is_ok_and(|signature| key.verify_prehashed(hashed, None, &signature).is_ok()),
-            )
+            let key = ed25519_key()?;
+            let prehashed = Prehashed::new(message)?;
+            let Ok(signature) = ed25519_dalek::Signature::from_slice(signature) else {
+                return Some(false);
+            };
+            Some(key.verify_prehashed(prehashed, None, &signature).is_ok())
         }
-        (Scheme::MlDsa, Algorithm::MlDsa(number)) => with_parameters!(number, Set => {
-            let key = ml_dsa::VerifyingKey::<Set>::from_public_key_der(public).ok()?;
-            let Ok(signature) = ml_dsa::Signature::try_from(signature) else { return Some(false) };
-            Some(match message.is_digest {
-                true => key.verify_mu(data.try_into().ok()?, &signature),
-                false => key.verify_with_context(data, &[], &signature),
-            })
+        (Scheme::MlDsa, Algorithm::MlDsa(parameter_set)) => with_ml_dsa!(parameter_set, Params => {
+            let key = ml_dsa::VerifyingKey::<Params>::from_public_key_der(public).ok()?;
+            let Ok(signature) = ml_dsa::Signature::try_from(signature) else {
+                return Some(false);
+            };
+            if message.is_digest {
+                Some(key.verify_mu(data.try_into().ok()?, &signature))
+            } else {
+                Some(key.verify_with_context(data, &[], &signature))
+            }
         }),
         _ => None,
     }
 }
 
-/// Returns the digest of a message; `None` for data that is said to be one and has another length.
+/// Hashes a message, unless it's already a digest. Returns `None` if that digest has the wrong
+/// length.
 fn digest(hash: Hash, message: &Message) -> Option<Vec<u8>> {
     let data = &message.data.0;
-    with_hash!(hash, Function => match message.is_digest {
-        true => Some(data.clone()).filter(|data| data.len() == <Function as Digest>::output_size()),
-        false => Some(Function::digest(data).to_vec()),
+    with_hash!(hash, H => {
+        if message.is_digest {
+            (data.len() == <H as Digest>::output_size()).then(|| data.clone())
+        } else {
+            Some(H::digest(data).to_vec())
+        }
     })
 }
 
-/// Puts zeros in front of a digest that is far shorter than the numbers of a curve, which the crates would refuse. Its
-/// value stays. The first byte of P-521 has one bit only, so a digest of full length would be cut.
-fn widened(digest: Vec<u8>, field: usize) -> Vec<u8> {
-    [vec![0; (field - 1).saturating_sub(digest.len())], digest].concat()
+/// Adds leading zeros to a short digest, because the ECDSA crates reject one that's much shorter
+/// than the curve's field size.
+///
+/// The result is padded to one byte less than `field_bytes`. P-521 uses only one bit of its first
+/// byte, so a full-length digest would be truncated and change in value.
+fn pad_digest(digest: Vec<u8>, field_bytes: usize) -> Vec<u8> {
+    let padding = vec![0; (field_bytes - 1).saturating_sub(digest.len())];
+    [padding, digest].concat()
 }
 
-/// Returns what PKCS#1 v1.5 signs: the digest, behind the name of its function.
+/// Returns the `DigestInfo` that PKCS #1 v1.5 signs: the hash's identifier followed by the digest.
+///
+/// A message that's marked as a digest must already be a `DigestInfo` for `hash`, or the result is
+/// `None`.
 fn digest_info(hash: Hash, message: &Message) -> Option<Vec<u8>> {
-    let padding = with_hash!(hash, Function => Pkcs1v15Sign::new::<Function>());
+    let padding = with_hash!(hash, H => Pkcs1v15Sign::new::<H>());
+    if !message.is_digest {
+        return Some([&*padding.prefix, &digest(hash, message)?].concat());
+    }
+
     let data = &message.data.0;
-    match message.is_digest {
-        true => (Some(data.strip_prefix(&*padding.prefix)?.len()) == padding.hash_len)
-            .then(|| data.clone()),
-        false => Some([&*padding.prefix, &digest(hash, message)?].concat()),
-    }
+    let digest = data.strip_prefix(&*padding.prefix)?;
+    (Some(digest.len()) == padding.hash_len).then(|| data.clone())
 }
 
-/// A digest of SHA-512 in the place of its function: the crate of Ed25519 takes a function that has had the message.
+/// A finished SHA-512 digest that poses as a hasher, because `ed25519_dalek` takes a hasher instead
+/// of a digest for Ed25519ph.
 #[derive(Default)]
-struct Hashed(Output<Self>);
+struct Prehashed(Output<Self>);
 
-impl Hashed {
-    fn of(message: &Message) -> Option<Self> {
-        digest(Hash::Sha512, message)?
-            .as_slice()
-            .try_into()
-            .ok()
-            .map(Self)
+impl Prehashed {
+    fn new(message: &Message) -> Option<Self> {
+        let digest = digest(Hash::Sha512, message)?;
+        digest.as_slice().try_into().ok().map(Self)
     }
 }
 
-impl HashMarker for Hashed {}
+impl HashMarker for Prehashed {}
 
-impl OutputSizeUser for Hashed {
+impl OutputSizeUser for Prehashed {
     type OutputSize = U64;
 }
 
-impl Update for Hashed {
+impl Update for Prehashed {
     fn update(&mut self, _: &[u8]) {}
 }
 
-impl FixedOutput for Hashed {
+impl FixedOutput for Prehashed {
     fn finalize_into(self, out: &mut Output<Self>) {
         *out = self.0;
     }

@@ -1,4 +1,4 @@
-//! Keys under other keys.
+//! Key wrapping and unwrapping with the AES and RSA mechanisms.
 
 use aes_gcm::{AeadInOut, AesGcm, KeyInit, aead::consts::U12};
 use aes_kw::{AesKw, AesKwp};
@@ -11,121 +11,178 @@ use rsa::{
     traits::PublicKeyParts,
 };
 
-/// The bytes of a block of AES key wrap.
+/// The block size of AES key wrap, in bytes.
 const BLOCK: usize = 8;
 
+/// The fewest random padding bytes that PKCS #1 v1.5 encryption allows.
+const MIN_PKCS1_PADDING: usize = 8;
+
+/// Encrypts `payload` with `key`. Returns `None` if the mechanism doesn't suit the key or the
+/// payload's length.
 pub(super) fn wrap(
     key: &Material,
-    how: &Wrapping,
+    mechanism: &Wrapping,
     payload: &[u8],
-    chance: &mut ChaCha20Rng,
+    rng: &mut ChaCha20Rng,
 ) -> Option<Vec<u8>> {
-    let aes = || Some(&*key.secret.0).filter(|_| key.algorithm == Algorithm::Aes);
-    let rsa = || rsa::PublicKey::from_public_key_der(&key.public.0).ok();
-    let oaep = |hash: Hash, bytes: &[u8], chance: &mut ChaCha20Rng| with_hash!(hash, Function => rsa()?.encrypt(chance, Oaep::<Function>::new(), bytes).ok());
-    match how {
-        Wrapping::Gcm { iv, aad, tag } => {
-            let (encrypted, whole) = gcm(aes()?, &iv.0, &aad.0, payload)?;
-            Some([&encrypted, whole.get(..*tag)?].concat())
+    let rsa_key = || rsa::PublicKey::from_public_key_der(&key.public.0).ok();
+    match mechanism {
+        Wrapping::Gcm {
+            iv,
+            aad,
+            tag: tag_bytes,
+        } => {
+            let (ciphertext, full_tag) = gcm_encrypt(aes_key(key)?, &iv.0, &aad.0, payload)?;
+            Some([&ciphertext, full_tag.get(..*tag_bytes)?].concat())
         }
-        Wrapping::NoPad => wrap_blocks(aes()?, payload),
+        Wrapping::NoPad => aes_kw_wrap(aes_key(key)?, payload),
         Wrapping::Pkcs5Pad => {
-            let missing = BLOCK - payload.len() % BLOCK;
-            wrap_blocks(aes()?, &[payload, &vec![missing as u8; missing]].concat())
+            let pad_length = BLOCK - payload.len() % BLOCK;
+            let padded = [payload, &vec![pad_length as u8; pad_length]].concat();
+            aes_kw_wrap(aes_key(key)?, &padded)
         }
-        Wrapping::ZeroPad => wrap_padded(aes()?, payload),
-        Wrapping::RsaPkcs => rsa()?.encrypt(chance, Pkcs1v15Encrypt, payload).ok(),
-        Wrapping::RsaOaep(hash) => oaep(*hash, payload, chance),
+        Wrapping::ZeroPad => aes_kwp_wrap(aes_key(key)?, payload),
+        Wrapping::RsaPkcs => rsa_key()?.encrypt(rng, Pkcs1v15Encrypt, payload).ok(),
+        Wrapping::RsaOaep(hash) => oaep_encrypt(&rsa_key()?, *hash, payload, rng),
         Wrapping::RsaAes(hash) => {
-            let mut once = [0; 32];
-            chance.fill_bytes(&mut once);
-            Some([oaep(*hash, &once, chance)?, wrap_padded(&once, payload)?].concat())
+            let mut ephemeral_key = [0; 32];
+            rng.fill_bytes(&mut ephemeral_key);
+            let wrapped_key = oaep_encrypt(&rsa_key()?, *hash, &ephemeral_key, rng)?;
+            let wrapped_payload = aes_kwp_wrap(&ephemeral_key, payload)?;
+            Some([wrapped_key, wrapped_payload].concat())
         }
     }
 }
 
-pub(super) fn unwrap(key: &Material, how: &Wrapping, wrapped: &[u8]) -> Option<Vec<u8>> {
-    let aes = || Some(&*key.secret.0).filter(|_| key.algorithm == Algorithm::Aes);
-    let rsa = || rsa::PrivateKey::from_pkcs8_der(&key.secret.0).ok();
-    let oaep = |hash: Hash, bytes| with_hash!(hash, Function => rsa()?.decrypt(Oaep::<Function>::new(), bytes).ok());
-    match how {
-        // The crate has a type for each length of a tag. The stream of GCM is the same in both directions, so the
-        // whole tag can be computed anew.
-        Wrapping::Gcm { iv, aad, tag } => {
-            let (encrypted, tag) = wrapped.split_at_checked(wrapped.len().checked_sub(*tag)?)?;
-            let (payload, _) = gcm(aes()?, &iv.0, &aad.0, encrypted)?;
-            gcm(aes()?, &iv.0, &aad.0, &payload)?
-                .1
-                .starts_with(tag)
-                .then_some(payload)
+/// Decrypts `wrapped` with `key`. Returns `None` if the mechanism doesn't suit the key, or if an
+/// integrity or padding check fails.
+pub(super) fn unwrap(key: &Material, mechanism: &Wrapping, wrapped: &[u8]) -> Option<Vec<u8>> {
+    let rsa_key = || rsa::PrivateKey::from_pkcs8_der(&key.secret.0).ok();
+    match mechanism {
+        Wrapping::Gcm {
+            iv,
+            aad,
+            tag: tag_bytes,
+        } => {
+            // Decrypting with `aes_gcm` would take a separate type for each tag length. GCM uses
+            // the same keystream in both directions, so encrypt once to recover the payload and
+            // again to recompute the full tag.
+            let (ciphertext, tag) =
+                wrapped.split_at_checked(wrapped.len().checked_sub(*tag_bytes)?)?;
+            let (payload, _) = gcm_encrypt(aes_key(key)?, &iv.0, &aad.0, ciphertext)?;
+            let (_, full_tag) = gcm_encrypt(aes_key(key)?, &iv.0, &aad.0, &payload)?;
+            full_tag.starts_with(tag).then_some(payload)
         }
-        Wrapping::NoPad => unwrap_blocks(aes()?, wrapped),
+        Wrapping::NoPad => aes_kw_unwrap(aes_key(key)?, wrapped),
         Wrapping::Pkcs5Pad => {
-            let padded = unwrap_blocks(aes()?, wrapped)?;
-            let added = padded
-                .last()
-                .copied()
-                .filter(|added| (1..=BLOCK).contains(&usize::from(*added)))?;
-            padded
-                .strip_suffix(&*vec![added; added.into()])
-                .map(<[u8]>::to_vec)
+            let padded = aes_kw_unwrap(aes_key(key)?, wrapped)?;
+            let pad_byte = *padded.last()?;
+            let pad_length = usize::from(pad_byte);
+            if !(1..=BLOCK).contains(&pad_length) {
+                return None;
+            }
+            let padding = vec![pad_byte; pad_length];
+            padded.strip_suffix(padding.as_slice()).map(<[u8]>::to_vec)
         }
-        Wrapping::ZeroPad => unwrap_padded(aes()?, wrapped),
-        Wrapping::RsaPkcs => unpadded(&rsa()?, wrapped),
-        Wrapping::RsaOaep(hash) => oaep(*hash, wrapped),
+        Wrapping::ZeroPad => aes_kwp_unwrap(aes_key(key)?, wrapped),
+        Wrapping::RsaPkcs => pkcs1_decrypt(&rsa_key()?, wrapped),
+        Wrapping::RsaOaep(hash) => oaep_decrypt(&rsa_key()?, *hash, wrapped),
         Wrapping::RsaAes(hash) => {
-            let (once, payload) = wrapped.split_at_checked(key.number.0.len())?;
-            unwrap_padded(&oaep(*hash, once)?, payload)
+            let (wrapped_key, wrapped_payload) = wrapped.split_at_checked(key.number.0.len())?;
+            let ephemeral_key = oaep_decrypt(&rsa_key()?, *hash, wrapped_key)?;
+            aes_kwp_unwrap(&ephemeral_key, wrapped_payload)
         }
     }
 }
 
-/// Decrypts with the padding of PKCS #1 v1.5. The crate answers a wrong padding with made-up bytes, against attacks
-/// that do not matter here. A learner is to see that a blob is broken.
-fn unpadded(key: &rsa::PrivateKey, wrapped: &[u8]) -> Option<Vec<u8>> {
-    let number = BoxedUint::from_be_slice(wrapped, key.n_bits_precision())
-        .ok()
-        .filter(|_| wrapped.len() == key.size())?;
-    let bytes = rsa_decrypt_and_check(key, None::<&mut ChaCha20Rng>, &number)
+/// Returns the key's bytes if it's an AES key.
+fn aes_key(key: &Material) -> Option<&[u8]> {
+    (key.algorithm == Algorithm::Aes).then_some(key.secret.0.as_slice())
+}
+
+fn oaep_encrypt(
+    key: &rsa::PublicKey,
+    hash: Hash,
+    plaintext: &[u8],
+    rng: &mut ChaCha20Rng,
+) -> Option<Vec<u8>> {
+    with_hash!(hash, H => key.encrypt(rng, Oaep::<H>::new(), plaintext).ok())
+}
+
+fn oaep_decrypt(key: &rsa::PrivateKey, hash: Hash, ciphertext: &[u8]) -> Option<Vec<u8>> {
+    with_hash!(hash, H => key.decrypt(Oaep::<H>::new(), ciphertext).ok())
+}
+
+/// Decrypts with PKCS #1 v1.5 padding, and returns `None` if the padding is invalid.
+///
+/// The RSA crate returns made-up bytes for invalid padding, to prevent padding oracle attacks.
+/// Those don't matter in a simulator, and a learner should see that the data is corrupt.
+fn pkcs1_decrypt(key: &rsa::PrivateKey, wrapped: &[u8]) -> Option<Vec<u8>> {
+    if wrapped.len() != key.size() {
+        return None;
+    }
+    let ciphertext = BoxedUint::from_be_slice(wrapped, key.n_bits_precision()).ok()?;
+    let bytes = rsa_decrypt_and_check(key, None::<&mut ChaCha20Rng>, &ciphertext)
         .ok()?
         .to_be_bytes();
+
+    // The block is 0x00, 0x02, the nonzero padding bytes, 0x00, and then the payload.
     let padded = bytes
         .get(bytes.len().checked_sub(key.size())?..)?
         .strip_prefix(&[0, 2])?;
-    let end = padded
-        .iter()
-        .position(|byte| *byte == 0)
-        .filter(|end| *end >= 8)?;
-    Some(padded[end + 1..].to_vec())
+    let separator = padded.iter().position(|byte| *byte == 0)?;
+    (separator >= MIN_PKCS1_PADDING).then(|| padded[separator + 1..].to_vec())
 }
 
-/// Returns the ciphertext and the whole tag.
-fn gcm(key: &[u8], iv: &[u8], aad: &[u8], bytes: &[u8]) -> Option<(Vec<u8>, Vec<u8>)> {
-    let mut bytes = bytes.to_vec();
+/// Encrypts with AES-GCM, and returns the ciphertext and the full-length tag.
+fn gcm_encrypt(key: &[u8], iv: &[u8], aad: &[u8], plaintext: &[u8]) -> Option<(Vec<u8>, Vec<u8>)> {
+    let mut buffer = plaintext.to_vec();
     let tag = with_aes!(key, Aes => {
         let cipher = AesGcm::<Aes, U12>::new_from_slice(key).ok()?;
-        cipher.encrypt_inout_detached(iv.try_into().ok()?, aad, bytes.as_mut_slice().into()).ok()
+        cipher.encrypt_inout_detached(iv.try_into().ok()?, aad, buffer.as_mut_slice().into()).ok()
     })?;
-    Some((bytes, tag.to_vec()))
+    Some((buffer, tag.to_vec()))
 }
 
-/// RFC 3394 wants two blocks at least.
-fn wrap_blocks(key: &[u8], payload: &[u8]) -> Option<Vec<u8>> {
-    let mut room = vec![0; Some(payload.len()).filter(|length| *length >= 2 * BLOCK)? + BLOCK];
-    with_aes!(key, Aes => AesKw::<Aes>::new_from_slice(key).ok()?.wrap_key(payload, &mut room).ok().map(<[u8]>::to_vec))
+/// Applies AES key wrap (RFC 3394), which requires a payload of at least two blocks.
+fn aes_kw_wrap(key: &[u8], payload: &[u8]) -> Option<Vec<u8>> {
+    if payload.len() < 2 * BLOCK {
+        return None;
+    }
+    let mut buffer = vec![0; payload.len() + BLOCK];
+    with_aes!(key, Aes => {
+        let cipher = AesKw::<Aes>::new_from_slice(key).ok()?;
+        Some(cipher.wrap_key(payload, &mut buffer).ok()?.to_vec())
+    })
 }
 
-fn unwrap_blocks(key: &[u8], wrapped: &[u8]) -> Option<Vec<u8>> {
-    let mut room = vec![0; Some(wrapped.len()).filter(|length| *length >= 3 * BLOCK)?];
-    with_aes!(key, Aes => AesKw::<Aes>::new_from_slice(key).ok()?.unwrap_key(wrapped, &mut room).ok().map(<[u8]>::to_vec))
+fn aes_kw_unwrap(key: &[u8], wrapped: &[u8]) -> Option<Vec<u8>> {
+    if wrapped.len() < 3 * BLOCK {
+        return None;
+    }
+    let mut buffer = vec![0; wrapped.len()];
+    with_aes!(key, Aes => {
+        let cipher = AesKw::<Aes>::new_from_slice(key).ok()?;
+        Some(cipher.unwrap_key(wrapped, &mut buffer).ok()?.to_vec())
+    })
 }
 
-fn wrap_padded(key: &[u8], payload: &[u8]) -> Option<Vec<u8>> {
-    let mut room = vec![0; payload.len().next_multiple_of(BLOCK) + BLOCK];
-    with_aes!(key, Aes => AesKwp::<Aes>::new_from_slice(key).ok()?.wrap_key(payload, &mut room).ok().map(<[u8]>::to_vec))
+/// Applies AES key wrap with padding (RFC 5649).
+fn aes_kwp_wrap(key: &[u8], payload: &[u8]) -> Option<Vec<u8>> {
+    let mut buffer = vec![0; payload.len().next_multiple_of(BLOCK) + BLOCK];
+    with_aes!(key, Aes => {
+        let cipher = AesKwp::<Aes>::new_from_slice(key).ok()?;
+        Some(cipher.wrap_key(payload, &mut buffer).ok()?.to_vec())
+    })
 }
 
-fn unwrap_padded(key: &[u8], wrapped: &[u8]) -> Option<Vec<u8>> {
-    let mut room = vec![0; Some(wrapped.len()).filter(|length| *length >= 2 * BLOCK)?];
-    with_aes!(key, Aes => AesKwp::<Aes>::new_from_slice(key).ok()?.unwrap_key(wrapped, &mut room).ok().map(<[u8]>::to_vec))
+fn aes_kwp_unwrap(key: &[u8], wrapped: &[u8]) -> Option<Vec<u8>> {
+    if wrapped.len() < 2 * BLOCK {
+        return None;
+    }
+    let mut buffer = vec![0; wrapped.len()];
+    with_aes!(key, Aes => {
+        let cipher = AesKwp::<Aes>::new_from_slice(key).ok()?;
+        Some(cipher.unwrap_key(wrapped, &mut buffer).ok()?.to_vec())
+    })
 }
