@@ -1,9 +1,9 @@
-//! Command lines that clap parses from the tools' tables.
+//! Tests for the clap parsers that are built from command tables.
 
 use dojo_base::arguments::{CommandSpec, EarlyExit, Matches, Name, Opt, Value, parse};
 use dojo_cluster::cloudhsm_cli::{line, table};
 
-/// A tool with what the tables of the program do not have: options of its own, and one with several values.
+/// A sample tool with features that CloudHSM CLI's tables lack, such as top-level options.
 static SAMPLE: CommandSpec = CommandSpec {
     commands: &[CommandSpec {
         name: "add-cluster",
@@ -13,7 +13,7 @@ static SAMPLE: CommandSpec = CommandSpec {
     ..SIMPLE
 };
 
-/// The same without subcommands.
+/// A variant of [`SAMPLE`] without subcommands.
 const SIMPLE: CommandSpec = CommandSpec {
     name: "configure-sample",
     version: "1.2.3",
@@ -46,30 +46,34 @@ const SIMPLE: CommandSpec = CommandSpec {
     ..CommandSpec::PLAIN
 };
 
-fn read(root: &'static CommandSpec, text: &str) -> Result<Matches, EarlyExit> {
+fn parse_line(root: &'static CommandSpec, text: &str) -> Result<Matches, EarlyExit> {
     parse(root, &line::words(text).unwrap(), Name::Hidden)
 }
 
-fn error(root: &'static CommandSpec, text: &str) -> String {
-    let exit = read(root, text)
+/// Asserts that parsing `text` fails with a usage error, and returns the message.
+fn usage_error(root: &'static CommandSpec, text: &str) -> String {
+    let exit = parse_line(root, text)
         .err()
         .unwrap_or_else(|| panic!("{text:?} was accepted"));
     assert_eq!(exit.status, 2, "{text}");
     exit.text
 }
 
-/// Lists the path of a command and of every command below it.
-fn paths(command: &'static CommandSpec, path: &str) -> Vec<String> {
-    let below = |sub: &'static CommandSpec| paths(sub, &format!("{path} {}", sub.name));
-    [path.to_owned()]
-        .into_iter()
-        .chain(command.commands.iter().flat_map(below))
-        .collect()
+/// Returns `path`, followed by the path of every command nested under `command`.
+fn command_paths(command: &'static CommandSpec, path: &str) -> Vec<String> {
+    let mut paths = vec![path.to_owned()];
+    for subcommand in command.commands {
+        paths.extend(command_paths(
+            subcommand,
+            &format!("{path} {}", subcommand.name),
+        ));
+    }
+    paths
 }
 
 #[test]
 fn options_are_listed_in_the_order_typed_with_their_values() {
-    let matches = read(
+    let matches = parse_line(
         &SAMPLE,
         "--check -a 10.0.0.1 10.0.0.2 --log-level=warn add-cluster",
     )
@@ -80,28 +84,21 @@ fn options_are_listed_in_the_order_typed_with_their_values() {
         ["check", "a", "log-level"]
     );
     assert_eq!(matches.all("a"), ["10.0.0.1", "10.0.0.2"]);
-    assert_eq!(
-        (
-            matches.get("log-level"),
-            matches.get("check"),
-            matches.has("ca")
-        ),
-        (Some("warn"), None, false)
-    );
+    assert_eq!(matches.get("log-level"), Some("warn"));
+    assert_eq!(matches.get("check"), None);
+    assert!(!matches.has("ca"));
 }
 
 #[test]
-fn a_subcommand_keeps_the_options_of_its_parent() {
-    let matches = read(
+fn subcommand_keeps_parent_options() {
+    let matches = parse_line(
         &table::ROOT,
         "login --username alice --role admin mfa-token-sign --token /tmp/x",
     )
     .unwrap();
     assert_eq!(matches.command(), "login mfa-token-sign");
-    assert_eq!(
-        (matches.get("username"), matches.get("token")),
-        (Some("alice"), Some("/tmp/x"))
-    );
+    assert_eq!(matches.get("username"), Some("alice"));
+    assert_eq!(matches.get("token"), Some("/tmp/x"));
 }
 
 #[test]
@@ -137,7 +134,7 @@ fn every_constraint_in_a_table_is_enforced() {
             "invalid value 'many' for '--max-items",
         ),
     ] {
-        let error = error(&table::ROOT, &text);
+        let error = usage_error(&table::ROOT, &text);
         assert!(error.contains(message), "{text}: {error}");
         assert!(
             error.ends_with("\n\nFor more information, try '--help'.\n"),
@@ -166,9 +163,9 @@ fn usage_lines_name_the_tool_only_in_a_shell() {
 #[test]
 fn every_command_has_help_and_a_version() {
     for root in [&table::ROOT, &table::PROGRAM, &SAMPLE, &SIMPLE] {
-        for path in paths(root, "") {
+        for path in command_paths(root, "") {
             let [short, long, version] = ["-h", "--help", "-V"]
-                .map(|flag| read(root, &format!("{path} {flag}")).err().unwrap());
+                .map(|flag| parse_line(root, &format!("{path} {flag}")).err().unwrap());
             assert_eq!(short, long, "{path}");
             assert_eq!(long.status, 0, "{path}");
             assert!(

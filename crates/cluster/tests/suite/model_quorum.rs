@@ -1,5 +1,7 @@
-//! Property test of quorum and two-factor authentication on one device: three sessions, four officers, and random
-//! operations. A small model predicts each answer (`docs/reference/hsm-model.md` 7, 8 and 13).
+//! A property test of quorum and two-factor authentication on one HSM.
+//!
+//! Four officers run random operations in three sessions, and a simplified model predicts each
+//! result (`docs/reference/hsm-model.md` 7, 8 and 13).
 
 use dojo_base::{bytes::Bytes, clock::LabTime};
 use dojo_cluster::{
@@ -17,231 +19,314 @@ use crate::effort;
 const OFFICERS: [&str; 4] = ["ada", "ben", "cleo", "dan"];
 const SESSIONS: usize = 3;
 
-/// One step of a session.
+/// The simulated time that each operation takes.
+const MICROS_PER_OPERATION: u64 = 50_000;
+
+/// The indexes of the two services in [`Service::ALL`] and [`Model::m_values`].
+const USER_SERVICE: usize = 0;
+const QUORUM_SERVICE: usize = 1;
+
+/// An index into [`OFFICERS`].
+type Officer = usize;
+
+/// Identifies a fake key pair. See [`pem`].
+type KeyId = u8;
+
+/// An action to take in one session.
 #[derive(Clone, Debug)]
 enum Step {
-    /// An officer logs in, with a key as the second factor.
-    Login(usize, Option<u8>),
+    /// Logs in, optionally with a key as the second factor.
+    Login(Officer, Option<KeyId>),
     Logout,
-    /// The session ends, and another one begins.
+    /// Closes the session and opens a new one.
     Reopen,
-    /// An officer registers a key for quorum.
-    Register(usize, u8, SignatureVerdict),
-    SetValue(Service, u32),
+    RegisterQuorumKey(Officer, KeyId, SignatureVerdict),
+    SetMValue(Service, u32),
     GetToken(Service),
-    /// Officers approve the last token of a session, each with a key. The first of them may sign something else.
-    Approve(usize, Vec<(usize, u8)>, bool),
-    Delete(bool),
-    Create(u8),
+    /// Submits approvals for the most recent token in `token_session`.
+    Approve {
+        token_session: usize,
+        approvers: Vec<(Officer, KeyId)>,
+        /// Whether the first approver signs the wrong data.
+        forge_first: bool,
+    },
+    /// Deletes every token if `all` is set, and otherwise only the logged-in officer's tokens.
+    DeleteTokens {
+        all: bool,
+    },
+    CreateUser(u8),
     DeleteUser(u8),
-    /// An officer gets a new password. The key is the new second factor; without one the second factor ends.
-    Change(usize, Option<u8>),
+    /// Changes an officer's password. A key becomes their new second factor, and `None` turns
+    /// two-factor authentication off.
+    ChangePassword(Officer, Option<KeyId>),
 }
 
+/// Generates a step, along with the index of the session to run it in.
 fn step() -> impl Strategy<Value = (usize, Step)> {
-    let (officer, key) = (|| 0..OFFICERS.len(), || 1..4u8);
+    let officer = || 0..OFFICERS.len();
+    let key = || 1..4u8;
     let service = || select(Service::ALL.to_vec());
-    let verdict = prop_oneof![6 => Just(SignatureVerdict::Valid), 1 => Just(SignatureVerdict::Invalid), 1 => Just(SignatureVerdict::BadKey)];
+    let verdict = prop_oneof![
+        6 => Just(SignatureVerdict::Valid),
+        1 => Just(SignatureVerdict::Invalid),
+        1 => Just(SignatureVerdict::BadKey),
+    ];
+    let approvers = prop::collection::vec((officer(), key()), 0..4);
+
     let step = prop_oneof![
-        6 => (officer(), prop::option::of(key())).prop_map(|(officer, key)| Step::Login(officer, key)),
+        6 => (officer(), prop::option::of(key()))
+            .prop_map(|(officer, key)| Step::Login(officer, key)),
         1 => Just(Step::Logout),
         1 => Just(Step::Reopen),
-        6 => (officer(), key(), verdict).prop_map(|(officer, key, verdict)| Step::Register(officer, key, verdict)),
-        4 => (service(), 0..10u32).prop_map(|(service, value)| Step::SetValue(service, value)),
+        6 => (officer(), key(), verdict)
+            .prop_map(|(officer, key, verdict)| Step::RegisterQuorumKey(officer, key, verdict)),
+        4 => (service(), 0..10u32).prop_map(|(service, value)| Step::SetMValue(service, value)),
         6 => service().prop_map(Step::GetToken),
-        9 => (0..SESSIONS, prop::collection::vec((officer(), key()), 0..4), prop::bool::weighted(0.2))
-            .prop_map(|(session, approvers, wrong)| Step::Approve(session, approvers, wrong)),
-        1 => any::<bool>().prop_map(Step::Delete),
-        5 => (0..9u8).prop_map(Step::Create),
+        9 => (0..SESSIONS, approvers, prop::bool::weighted(0.2))
+            .prop_map(|(token_session, approvers, forge_first)| Step::Approve {
+                token_session,
+                approvers,
+                forge_first,
+            }),
+        1 => any::<bool>().prop_map(|all| Step::DeleteTokens { all }),
+        5 => (0..9u8).prop_map(Step::CreateUser),
         3 => (0..9u8).prop_map(Step::DeleteUser),
-        3 => (officer(), prop::option::of(key())).prop_map(|(officer, key)| Step::Change(officer, key)),
+        3 => (officer(), prop::option::of(key()))
+            .prop_map(|(officer, key)| Step::ChangePassword(officer, key)),
     ];
     (0..SESSIONS, step)
 }
 
-/// What the device should know.
+fn service_index(service: Service) -> usize {
+    if service == Service::Quorum {
+        QUORUM_SERVICE
+    } else {
+        USER_SERVICE
+    }
+}
+
+#[derive(Debug, PartialEq)]
+struct ModelToken {
+    session: usize,
+    service: usize,
+    approvals: usize,
+}
+
+/// The state that the HSM is expected to have.
 #[derive(Default)]
 struct Model {
-    /// The number of approvals for users and for quorum, where one is set.
-    values: [Option<u32>; 2],
-    /// Who is logged in on each session.
-    sessions: [Option<usize>; SESSIONS],
-    /// The keys of the officers for quorum, and those of their second factors.
-    keys: [Option<u8>; 4],
-    factors: [Option<u8>; 4],
-    users: Vec<u8>,
-    /// Session, service, and number of approvals.
-    tokens: Vec<(usize, usize, usize)>,
+    /// The number of approvals that each service requires, or `None` if its quorum isn't enabled.
+    m_values: [Option<u32>; 2],
+    /// The officer who's logged in to each session.
+    sessions: [Option<Officer>; SESSIONS],
+    quorum_keys: [Option<KeyId>; OFFICERS.len()],
+    two_factor_keys: [Option<KeyId>; OFFICERS.len()],
+    crypto_users: Vec<u8>,
+    tokens: Vec<ModelToken>,
 }
 
 type Outcome = Result<(), HsmError>;
 
 impl Model {
-    fn actor(&self, session: usize) -> Result<usize, HsmError> {
+    fn logged_in(&self, session: usize) -> Result<Officer, HsmError> {
         self.sessions[session].ok_or(HsmError::NotLoggedIn)
     }
 
-    /// Uses up a token of a session with enough approvals.
-    fn spend(&mut self, session: usize, service: usize, approvals: u32) -> Outcome {
-        let fits = |token: &(usize, usize, usize)| {
-            (token.0, token.1) == (session, service) && token.2 >= approvals as usize
-        };
+    /// Removes the session's oldest token for `service` that has at least `required` approvals.
+    fn spend_token(&mut self, session: usize, service: usize, required: u32) -> Outcome {
         let index = self
             .tokens
             .iter()
-            .position(fits)
+            .position(|token| {
+                token.session == session
+                    && token.service == service
+                    && token.approvals >= required as usize
+            })
             .ok_or(HsmError::QuorumMissing)?;
         self.tokens.remove(index);
         Ok(())
     }
 
-    fn approved(&mut self, session: usize) -> Outcome {
-        self.values[0].map_or(Ok(()), |value| self.spend(session, 0, value))
+    /// Spends a token for a user management operation, if those require a quorum.
+    fn authorize_user_change(&mut self, session: usize) -> Outcome {
+        match self.m_values[USER_SERVICE] {
+            Some(required) => self.spend_token(session, USER_SERVICE, required),
+            None => Ok(()),
+        }
     }
 
-    fn end_tokens(&mut self, session: usize) {
-        self.tokens.retain(|token| token.0 != session);
+    /// Changes who's logged in to a session, which discards the session's tokens.
+    fn set_login(&mut self, session: usize, officer: Option<Officer>) {
+        self.tokens.retain(|token| token.session != session);
+        self.sessions[session] = officer;
     }
 
-    fn act(&mut self, session: usize, step: &Step) -> Outcome {
+    /// Applies a step, and returns the result that the HSM should give.
+    fn apply(&mut self, session: usize, step: &Step) -> Outcome {
         match step {
             Step::Login(officer, key) => {
-                match (self.factors[*officer], key) {
+                match (self.two_factor_keys[*officer], key) {
                     (Some(_), None) => return Err(HsmError::LoginFailure),
-                    (Some(own), Some(key)) if own != *key => {
+                    (Some(registered), Some(key)) if registered != *key => {
                         return Err(HsmError::BadAuthenticationData);
                     }
                     _ => {}
                 }
-                self.end_tokens(session);
-                self.sessions[session] = Some(*officer);
+                self.set_login(session, Some(*officer));
             }
             Step::Logout => {
-                self.actor(session)?;
-                self.end_tokens(session);
-                self.sessions[session] = None;
+                self.logged_in(session)?;
+                self.set_login(session, None);
             }
-            Step::Reopen => {
-                self.end_tokens(session);
-                self.sessions[session] = None;
-            }
-            Step::Register(officer, key, verdict) => {
-                if self.actor(session)? != *officer {
+            Step::Reopen => self.set_login(session, None),
+            Step::RegisterQuorumKey(officer, key, verdict) => {
+                if self.logged_in(session)? != *officer {
                     return Err(HsmError::NotPermitted);
                 }
+                if self.two_factor_keys[*officer].is_some() {
+                    return Err(HsmError::TwoFactorEnabled);
+                }
                 match verdict {
-                    _ if self.factors[*officer].is_some() => {
-                        return Err(HsmError::TwoFactorEnabled);
-                    }
-                    SignatureVerdict::Valid => self.keys[*officer] = Some(*key),
+                    SignatureVerdict::Valid => self.quorum_keys[*officer] = Some(*key),
                     SignatureVerdict::Invalid => return Err(HsmError::BadSignature),
                     SignatureVerdict::BadKey => return Err(HsmError::BadPublicKey),
                 }
             }
-            Step::SetValue(service, value) => {
-                self.actor(session)?;
+            Step::SetMValue(service, value) => {
+                self.logged_in(session)?;
                 if !(2..=4).contains(value) {
                     return Err(HsmError::InvalidInput);
                 }
-                let service = usize::from(*service == Service::Quorum);
-                if let Some(needed) = self.values[service].max(self.values[1]) {
-                    self.spend(session, 1, needed)?;
+                let service = service_index(*service);
+                if let Some(required) = self.m_values[service].max(self.m_values[QUORUM_SERVICE]) {
+                    self.spend_token(session, QUORUM_SERVICE, required)?;
                 }
-                self.values[service] = Some(*value);
+                self.m_values[service] = Some(*value);
             }
             Step::GetToken(service) => {
-                self.actor(session)?;
-                let service = usize::from(*service == Service::Quorum);
-                self.values[service].ok_or(HsmError::QuorumNotEnabled)?;
-                self.tokens.push((session, service, 0));
+                self.logged_in(session)?;
+                let service = service_index(*service);
+                self.m_values[service].ok_or(HsmError::QuorumNotEnabled)?;
+                self.tokens.push(ModelToken {
+                    session,
+                    service,
+                    approvals: 0,
+                });
             }
-            Step::Approve(of, approvers, wrong) => {
-                self.actor(session)?;
-                let last = self.tokens.iter().rposition(|token| token.0 == *of);
-                let token = last
-                    .filter(|_| *of == session)
-                    .ok_or(HsmError::NoSuchToken)?;
-                for (index, (officer, key)) in approvers.iter().enumerate() {
-                    if approvers[..index].iter().any(|(other, _)| other == officer) {
-                        return Err(HsmError::InvalidInput);
-                    }
-                    match self.keys[*officer] {
-                        None => return Err(HsmError::NoSuchUser),
-                        Some(own) if own != *key || *wrong && index == 0 => {
-                            return Err(HsmError::BadSignature);
-                        }
-                        Some(_) => {}
-                    }
+            Step::Approve {
+                token_session,
+                approvers,
+                forge_first,
+            } => {
+                self.logged_in(session)?;
+                if *token_session != session {
+                    return Err(HsmError::NoSuchToken);
                 }
-                if approvers.len() < self.values[self.tokens[token].1].unwrap_or(1) as usize {
-                    return Err(HsmError::QuorumMissing);
-                }
-                self.tokens[token].2 = approvers.len();
+                self.approve_last_token(session, approvers, *forge_first)?;
             }
-            Step::Delete(all) => {
-                let own = self.actor(session)?;
+            Step::DeleteTokens { all } => {
+                let officer = self.logged_in(session)?;
                 let sessions = self.sessions;
                 self.tokens
-                    .retain(|token| !all && sessions[token.0] != Some(own));
+                    .retain(|token| !all && sessions[token.session] != Some(officer));
             }
-            Step::Create(user) => {
-                self.actor(session)?;
-                if self.users.contains(user) {
+            Step::CreateUser(user) => {
+                self.logged_in(session)?;
+                if self.crypto_users.contains(user) {
                     return Err(HsmError::UserExists);
                 }
-                self.approved(session)?;
-                self.users.push(*user);
+                self.authorize_user_change(session)?;
+                self.crypto_users.push(*user);
             }
             Step::DeleteUser(user) => {
-                self.actor(session)?;
+                self.logged_in(session)?;
                 let index = self
-                    .users
+                    .crypto_users
                     .iter()
-                    .position(|other| other == user)
+                    .position(|existing| existing == user)
                     .ok_or(HsmError::NoSuchUser)?;
-                self.approved(session)?;
-                self.users.remove(index);
+                self.authorize_user_change(session)?;
+                self.crypto_users.remove(index);
             }
-            Step::Change(officer, key) => {
-                if self.actor(session)? != *officer {
-                    if self.sessions.contains(&Some(*officer)) {
-                        return Err(HsmError::UserBusy);
-                    }
-                    self.approved(session)?;
-                }
-                if self.factors[*officer].is_some() || key.is_some() {
-                    self.keys[*officer] = *key;
-                }
-                self.factors[*officer] = *key;
+            Step::ChangePassword(officer, key) => self.change_password(session, *officer, *key)?,
+        }
+        Ok(())
+    }
+
+    fn approve_last_token(
+        &mut self,
+        session: usize,
+        approvers: &[(Officer, KeyId)],
+        forge_first: bool,
+    ) -> Outcome {
+        let token = self
+            .tokens
+            .iter_mut()
+            .rfind(|token| token.session == session)
+            .ok_or(HsmError::NoSuchToken)?;
+
+        for (index, (officer, key)) in approvers.iter().enumerate() {
+            if approvers[..index]
+                .iter()
+                .any(|(earlier, _)| earlier == officer)
+            {
+                return Err(HsmError::InvalidInput);
+            }
+            let registered = self.quorum_keys[*officer].ok_or(HsmError::NoSuchUser)?;
+            if registered != *key || (forge_first && index == 0) {
+                return Err(HsmError::BadSignature);
             }
         }
+
+        if approvers.len() < self.m_values[token.service].unwrap_or(1) as usize {
+            return Err(HsmError::QuorumMissing);
+        }
+        token.approvals = approvers.len();
+        Ok(())
+    }
+
+    fn change_password(&mut self, session: usize, officer: Officer, key: Option<KeyId>) -> Outcome {
+        if self.logged_in(session)? != officer {
+            if self.sessions.contains(&Some(officer)) {
+                return Err(HsmError::UserBusy);
+            }
+            self.authorize_user_change(session)?;
+        }
+
+        // A second factor doubles as the quorum key, so setting or removing it changes both.
+        if self.two_factor_keys[officer].is_some() || key.is_some() {
+            self.quorum_keys[officer] = key;
+        }
+        self.two_factor_keys[officer] = key;
         Ok(())
     }
 }
 
-fn pem(key: u8) -> String {
+/// Returns a fake public key. It doesn't need to be real PEM, because each [`Proof`] carries its
+/// own verdict.
+fn pem(key: KeyId) -> String {
     format!("the key {key}")
 }
 
-fn proof(key: u8, text: &[u8], verdict: SignatureVerdict) -> Proof {
+fn proof(key: KeyId, signed_data: &[u8], verdict: SignatureVerdict) -> Proof {
     Proof {
         key: pem(key),
-        digest: Bytes(Sha256::digest(text).to_vec()),
+        digest: Bytes(Sha256::digest(signed_data).to_vec()),
         verdict,
     }
 }
 
-/// A device with its sessions.
-struct Device {
+/// The HSM under test, with its open sessions and a clock.
+struct Harness {
     hsm: Hsm,
     sessions: [SessionHandle; SESSIONS],
     now: LabTime,
 }
 
-impl Device {
+impl Harness {
     fn new(password: &Secret) -> Self {
         let officer = (UserType::Co, OFFICERS[0], password.clone());
-        // No officer is locked out here.
+        // The model doesn't track lockouts, so disable them.
         let policy = Policy {
             login_failures_max: u32::MAX,
             ..Policy::default()
@@ -250,151 +335,152 @@ impl Device {
         for name in &OFFICERS[1..] {
             hsm = hsm.with_user(UserType::Co, name, password.clone());
         }
+
         let mut now = LabTime::default();
-        let sessions = [1, 2, 3].map(|client| open(&mut hsm, &mut now, client));
+        let sessions = [1, 2, 3].map(|client| open_encrypted_session(&mut hsm, &mut now, client));
         Self { hsm, sessions, now }
     }
 
     fn perform(&mut self, session: usize, operation: &Operation) -> Result<Reply, HsmError> {
-        self.now = self.now.plus_micros(50_000);
+        self.now = self.now.plus_micros(MICROS_PER_OPERATION);
         self.hsm
             .perform(self.now, self.sessions[session], operation)
     }
 
-    /// Signs a new challenge of the device with a key.
-    fn factor(&mut self, session: usize, key: Option<u8>) -> Option<Proof> {
-        let key = key?;
+    /// Requests a new challenge from the HSM and signs it with `key`.
+    fn sign_challenge(&mut self, session: usize, key: KeyId) -> Proof {
         let Ok(Reply::Challenge(record)) = self.perform(session, &Operation::Challenge) else {
-            panic!("no challenge")
+            panic!("the HSM didn't issue a challenge")
         };
-        Some(proof(key, &record, SignatureVerdict::Valid))
+        proof(key, &record, SignatureVerdict::Valid)
     }
 
-    fn act(&mut self, session: usize, step: &Step, password: &Secret) -> Result<Reply, HsmError> {
-        let user_type = UserType::Co;
+    fn apply(&mut self, session: usize, step: &Step, password: &Secret) -> Result<Reply, HsmError> {
         match step {
             Step::Login(officer, key) => {
-                let factor = self.factor(session, *key);
-                let second_factor = factor.as_ref();
-                self.perform(
-                    session,
-                    &Operation::Login {
-                        user_type,
-                        name: OFFICERS[*officer],
-                        password,
-                        second_factor,
-                    },
-                )
+                let proof = key.map(|key| self.sign_challenge(session, key));
+                let operation = Operation::Login {
+                    user_type: UserType::Co,
+                    name: OFFICERS[*officer],
+                    password,
+                    second_factor: proof.as_ref(),
+                };
+                self.perform(session, &operation)
             }
             Step::Logout => self.perform(session, &Operation::Logout),
             Step::Reopen => {
-                let answer = self.perform(session, &Operation::Close(Closing::Quit));
-                self.sessions[session] = open(&mut self.hsm, &mut self.now, 9);
-                answer
+                let result = self.perform(session, &Operation::Close(Closing::Quit));
+                self.sessions[session] = open_encrypted_session(&mut self.hsm, &mut self.now, 9);
+                result
             }
-            Step::Register(officer, key, verdict) => {
-                let (name, proof) = (OFFICERS[*officer], &proof(*key, b"any text", *verdict));
-                self.perform(
-                    session,
-                    &Operation::RegisterQuorumKey {
-                        user_type,
-                        name,
-                        proof,
-                    },
-                )
+            Step::RegisterQuorumKey(officer, key, verdict) => {
+                let operation = Operation::RegisterQuorumKey {
+                    user_type: UserType::Co,
+                    name: OFFICERS[*officer],
+                    proof: &proof(*key, b"any text", *verdict),
+                };
+                self.perform(session, &operation)
             }
-            Step::SetValue(service, value) => self.perform(
-                session,
-                &Operation::SetMValue {
+            Step::SetMValue(service, value) => {
+                let operation = Operation::SetMValue {
                     service: *service,
                     value: *value,
-                },
-            ),
+                };
+                self.perform(session, &operation)
+            }
             Step::GetToken(service) => {
                 self.perform(session, &Operation::GetToken { service: *service })
             }
-            Step::Approve(of, approvers, wrong) => {
+            Step::Approve {
+                token_session,
+                approvers,
+                forge_first,
+            } => {
                 let records = self
-                    .last_token(*of)
+                    .last_token(*token_session)
                     .map_or_else(Vec::new, |token| token.record().to_vec());
-                let approval = |(index, (officer, key)): (usize, &(usize, u8))| {
-                    let text: &[u8] = if *wrong && index == 0 {
-                        b"another file"
-                    } else {
-                        &records
-                    };
-                    // A signature is compared with the key that the device has.
-                    let own = self
-                        .hsm
-                        .user(user_type, OFFICERS[*officer])
-                        .and_then(|user| user.quorum_key());
-                    let is_own = own
-                        .and_then(|own| own.pem())
-                        .is_some_and(|own| own == pem(*key));
-                    let verdict = if is_own {
-                        SignatureVerdict::Valid
-                    } else {
-                        SignatureVerdict::Invalid
-                    };
-                    Approval {
-                        user_type,
-                        name: OFFICERS[*officer].to_owned(),
-                        proof: proof(*key, text, verdict),
-                    }
+                let operation = Operation::ApproveToken {
+                    records: &records,
+                    approvals: &self.sign_token(&records, approvers, *forge_first),
                 };
-                let approvals: Vec<_> = approvers.iter().enumerate().map(approval).collect();
-                self.perform(
-                    session,
-                    &Operation::ApproveToken {
-                        records: &records,
-                        approvals: &approvals,
-                    },
-                )
+                self.perform(session, &operation)
             }
-            Step::Delete(all) => self.perform(
-                session,
-                &Operation::DeleteTokens(if *all {
+            Step::DeleteTokens { all } => {
+                let scope = if *all {
                     TokenScope::All
                 } else {
                     TokenScope::Own
-                }),
-            ),
-            Step::Create(user) => {
-                let (user_type, name) = (UserType::Cu, &format!("user{user}"));
-                self.perform(
-                    session,
-                    &Operation::CreateUser {
-                        user_type,
-                        name,
-                        password,
-                        second_factor: None,
-                    },
-                )
+                };
+                self.perform(session, &Operation::DeleteTokens(scope))
+            }
+            Step::CreateUser(user) => {
+                let operation = Operation::CreateUser {
+                    user_type: UserType::Cu,
+                    name: &format!("user{user}"),
+                    password,
+                    second_factor: None,
+                };
+                self.perform(session, &operation)
             }
             Step::DeleteUser(user) => {
-                let (user_type, name) = (UserType::Cu, &format!("user{user}"));
-                self.perform(session, &Operation::DeleteUser { user_type, name })
+                let operation = Operation::DeleteUser {
+                    user_type: UserType::Cu,
+                    name: &format!("user{user}"),
+                };
+                self.perform(session, &operation)
             }
-            Step::Change(officer, key) => {
-                let factor = self.factor(session, *key);
-                let keys = match &factor {
+            Step::ChangePassword(officer, key) => {
+                let proof = key.map(|key| self.sign_challenge(session, key));
+                let keys = match &proof {
                     Some(proof) => KeyChange::Register {
                         proof,
                         rotates_quorum: true,
                     },
                     None => KeyChange::EndTwoFactor,
                 };
-                self.perform(
-                    session,
-                    &Operation::ChangePassword {
-                        user_type,
-                        name: OFFICERS[*officer],
-                        password,
-                        keys,
-                    },
-                )
+                let operation = Operation::ChangePassword {
+                    user_type: UserType::Co,
+                    name: OFFICERS[*officer],
+                    password,
+                    keys,
+                };
+                self.perform(session, &operation)
             }
         }
+    }
+
+    /// Builds each approver's approval of a token. It's valid only if they use their registered
+    /// quorum key.
+    fn sign_token(
+        &self,
+        records: &[u8],
+        approvers: &[(Officer, KeyId)],
+        forge_first: bool,
+    ) -> Vec<Approval> {
+        let mut approvals = Vec::new();
+        for (index, &(officer, key)) in approvers.iter().enumerate() {
+            let signed_data: &[u8] = if forge_first && index == 0 {
+                b"another file"
+            } else {
+                records
+            };
+            let is_registered = self
+                .hsm
+                .user(UserType::Co, OFFICERS[officer])
+                .and_then(|user| user.quorum_key()?.pem())
+                .is_some_and(|registered| registered == pem(key));
+            let verdict = if is_registered {
+                SignatureVerdict::Valid
+            } else {
+                SignatureVerdict::Invalid
+            };
+            approvals.push(Approval {
+                user_type: UserType::Co,
+                name: OFFICERS[officer].to_owned(),
+                proof: proof(key, signed_data, verdict),
+            });
+        }
+        approvals
     }
 
     fn last_token(&self, session: usize) -> Option<&Token> {
@@ -403,11 +489,33 @@ impl Device {
             .iter()
             .rfind(|token| token.session() == self.sessions[session])
     }
+
+    /// Returns the HSM's tokens in the model's representation.
+    fn tokens(&self) -> Vec<ModelToken> {
+        let to_model = |token: &Token| ModelToken {
+            session: self
+                .sessions
+                .iter()
+                .position(|handle| *handle == token.session())
+                .expect("invariant 7: a token must not outlive its session"),
+            service: service_index(token.service()),
+            approvals: token.approvers().len(),
+        };
+        self.hsm.tokens().iter().map(to_model).collect()
+    }
+
+    /// Returns the HSM's m values in the model's representation.
+    fn m_values(&self) -> [Option<u32>; 2] {
+        Service::ALL.map(|service| {
+            let value = self.hsm.m_value(service);
+            (value > 1).then_some(value)
+        })
+    }
 }
 
-fn open(hsm: &mut Hsm, now: &mut LabTime, client: u32) -> SessionHandle {
+fn open_encrypted_session(hsm: &mut Hsm, now: &mut LabTime, client: u32) -> SessionHandle {
     let handle = hsm.open_session(Client(client));
-    *now = now.plus_micros(50_000);
+    *now = now.plus_micros(MICROS_PER_OPERATION);
     hsm.perform(*now, handle, &Operation::Encrypt).unwrap();
     handle
 }
@@ -416,93 +524,108 @@ proptest! {
     #![proptest_config(effort::property(3_000))]
 
     #[test]
-    fn a_quorum_decides_as_the_model_says(steps in prop::collection::vec(step(), 0..60)) {
+    fn hsm_matches_quorum_model(steps in prop::collection::vec(step(), 0..60)) {
         let password = &Secret::new(&Salt::from_seed(1), "password1");
-        let (mut device, mut model) = (Device::new(password), Model::default());
+        let mut harness = Harness::new(password);
+        let mut model = Model::default();
+
         for (session, step) in steps {
-            let before = device.hsm.clone();
-            let outcome = device.act(session, &step, password).map(|_| ());
-            prop_assert_eq!(outcome, model.act(session, &step), "{}: {:?}", session, step);
-            let tokens = device.hsm.tokens().iter().map(|token| {
-                let session = device.sessions.iter().position(|handle| *handle == token.session());
-                (session.expect("7: a token survives its session"), usize::from(token.service() == Service::Quorum), token.approvers().len())
-            });
-            prop_assert_eq!(tokens.collect::<Vec<_>>(), model.tokens.clone(), "{:?}", step);
-            let values = Service::ALL.map(|service| Some(device.hsm.m_value(service)).filter(|value| *value > 1));
-            prop_assert_eq!(values, model.values);
-            for (index, name) in OFFICERS.iter().enumerate() {
-                let user = device.hsm.user(UserType::Co, name).unwrap();
-                let keys = [user.quorum_key(), user.two_factor()].map(|key| key.and_then(|key| key.pem()).map(str::to_owned));
-                prop_assert_eq!(keys, [model.keys[index], model.factors[index]].map(|key| key.map(pem)));
-                prop_assert!(user.has_quorum_key() || !user.has_two_factor(), "6");
+            let before = harness.hsm.clone();
+            let outcome = harness.apply(session, &step, password).map(|_| ());
+            prop_assert_eq!(outcome, model.apply(session, &step), "{}: {:?}", session, step);
+            prop_assert_eq!(&harness.tokens(), &model.tokens, "{:?}", step);
+            prop_assert_eq!(harness.m_values(), model.m_values);
+
+            for (officer, name) in OFFICERS.iter().enumerate() {
+                let user = harness.hsm.user(UserType::Co, name).unwrap();
+                let quorum_key = user.quorum_key().and_then(|key| key.pem()).map(str::to_owned);
+                prop_assert_eq!(quorum_key, model.quorum_keys[officer].map(pem));
+                let two_factor_key = user.two_factor().and_then(|key| key.pem()).map(str::to_owned);
+                prop_assert_eq!(two_factor_key, model.two_factor_keys[officer].map(pem));
+                prop_assert!(
+                    user.has_quorum_key() || !user.has_two_factor(),
+                    "invariant 6: a user with a second factor must have a quorum key"
+                );
             }
+
             if outcome.is_err() {
-                prop_assert_eq!(before.tokens(), device.hsm.tokens(), "a refused operation uses up no token");
+                prop_assert_eq!(
+                    before.tokens(),
+                    harness.hsm.tokens(),
+                    "a rejected operation must not spend a token"
+                );
             }
         }
     }
 }
 
 #[test]
-fn a_full_device_gives_up_an_expired_token_and_no_other() {
+fn full_token_table_evicts_only_expired_tokens() {
     let password = &Secret::new(&Salt::from_seed(1), "password1");
-    let mut device = Device::new(password);
-    let get = Step::GetToken(Service::Users);
-    for step in [Step::Login(0, None), Step::SetValue(Service::Users, 2)] {
-        device.act(0, &step, password).unwrap();
+    let mut harness = Harness::new(password);
+    for step in [Step::Login(0, None), Step::SetMValue(Service::Users, 2)] {
+        harness.apply(0, &step, password).unwrap();
     }
+
+    let get_token = Step::GetToken(Service::Users);
     for _ in 0..dojo_cluster::hsm::TOKENS_MAX {
-        device.act(0, &get, password).unwrap();
+        harness.apply(0, &get_token, password).unwrap();
     }
-    assert_eq!(device.act(0, &get, password), Err(HsmError::TooManyTokens));
-    device.now = device.now.plus_micros(600 * 1_000_000 - 1_024 * 50_000);
-    device.act(0, &get, password).unwrap();
-    let ids = (
-        device.hsm.tokens()[0].id(),
-        device.hsm.tokens().len(),
-        device.hsm.tokens().last().unwrap().id(),
+    assert_eq!(
+        harness.apply(0, &get_token, password),
+        Err(HsmError::TooManyTokens)
     );
-    assert_eq!(ids, (2, 1_024, 1_025));
-    device.hsm.purge_tokens(device.now);
+
+    // Skip ahead to ten minutes after the first token was issued, when it expires.
+    harness.now = harness
+        .now
+        .plus_micros(600 * 1_000_000 - 1_024 * MICROS_PER_OPERATION);
+    harness.apply(0, &get_token, password).unwrap();
+    let tokens = harness.hsm.tokens();
+    assert_eq!(tokens[0].id(), 2);
+    assert_eq!(tokens.len(), 1_024);
+    assert_eq!(tokens.last().unwrap().id(), 1_025);
+
+    harness.hsm.purge_tokens(harness.now);
+    let tokens = harness.hsm.tokens();
     assert!(
-        device
-            .hsm
-            .tokens()
+        tokens
             .iter()
-            .all(|token| token.seconds_left(device.now) > 0)
+            .all(|token| token.seconds_left(harness.now) > 0)
     );
     assert_eq!(
-        device.hsm.tokens().last().unwrap().id(),
+        tokens.last().unwrap().id(),
         1_025,
-        "it is valid for ten minutes"
+        "the newest token should still be valid"
     );
 }
 
-/// `docs/reference/cloudhsm-cli.md` 8.2.
+/// The expected offsets come from `docs/reference/cloudhsm-cli.md` 8.2.
 #[test]
-fn a_token_has_its_parts_in_the_published_places() {
+fn token_record_matches_published_layout() {
     let password = &Secret::new(&Salt::from_seed(1), "password1");
-    let mut device = Device::new(password);
+    let mut harness = Harness::new(password);
     for step in [
         Step::Login(0, None),
-        Step::SetValue(Service::Users, 2),
+        Step::SetMValue(Service::Users, 2),
         Step::GetToken(Service::Users),
     ] {
-        device.act(0, &step, password).unwrap();
+        harness.apply(0, &step, password).unwrap();
     }
-    let token = &device.hsm.tokens()[0];
-    let (head, rest) = token.record().split_at(8);
-    assert_eq!(head, [0, 1, 0, 3, 0, 0, 0, 1], "form, service and number");
+
+    let token = &harness.hsm.tokens()[0];
+    let (header, rest) = token.record().split_at(8);
+    assert_eq!(
+        header,
+        [0, 1, 0, 3, 0, 0, 0, 1],
+        "format, service, and token number"
+    );
     assert_eq!(
         rest[24..56].strip_prefix(b"ada").unwrap(),
         [0; 29],
-        "the user"
+        "username"
     );
     let issued = u64::from_be_bytes(rest[56..64].try_into().unwrap());
-    assert_eq!(token.seconds_left(device.now), 600);
-    assert_eq!(
-        issued,
-        device.now.unix_micros() / 1_000_000,
-        "the time of issue"
-    );
+    assert_eq!(token.seconds_left(harness.now), 600);
+    assert_eq!(issued, harness.now.unix_micros() / 1_000_000, "issue time");
 }
