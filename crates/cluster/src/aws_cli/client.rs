@@ -98,7 +98,7 @@ impl Client {
         } = context;
         self.before.get_or_insert(Before {
             clock: **clock,
-            admitted_learner: account.admits_learner(),
+            admitted_learner: account.allows_remote_access(),
         });
 
         let job = &mut |job| replay.job(job).cloned();
@@ -140,7 +140,7 @@ impl Client {
                 "This request went to the {region} Region, but the lab's network is in {REGION}."
             ));
         }
-        if before.admitted_learner && !context.account.admits_learner() {
+        if before.admitted_learner && !context.account.allows_remote_access() {
             console.notice(format!(
                 "The client instance's security groups no longer allow connections from your local computer. In a real \
                  AWS account, you'd be locked out, but {SIMULATOR} still lets you connect."

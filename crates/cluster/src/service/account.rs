@@ -1,4 +1,4 @@
-//! An account: its clusters, security groups and backups.
+//! The state of an AWS account: its clusters, security groups, and backups.
 
 use dojo_base::{
     bytes::to_hex,
@@ -9,7 +9,7 @@ use serde::{Deserialize, Serialize};
 use super::{
     BackupList, ClusterImage, KeyStore,
     identity::Identity,
-    network::{DEFAULT_GROUP, Group, HSM_PORTS, Rule, SUBNETS, Subnet},
+    network::{DEFAULT_GROUP, HSM_PORTS, Rule, SUBNETS, SecurityGroup, Subnet},
 };
 use crate::{
     cloud::{Cluster, ClusterState},
@@ -17,58 +17,69 @@ use crate::{
     secret::Salt,
 };
 
-/// Tags with their values, in the order in which they were first given.
+/// The CIDR block of the learner's local computer.
+const LEARNER_CIDR: &str = "203.0.113.25/32";
+const SSH_PORT: u16 = 22;
+const RDP_PORT: u16 = 3389;
+
+const DEFAULT_RETENTION_DAYS: u16 = 90;
+
+/// Key-value pairs, in the order in which the keys were first added.
 pub(super) type Tags = Vec<(String, String)>;
 
 /// An AWS account. It owns its clusters, one in each [`Record`].
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
 pub struct Account {
-    /// The time in which it is.
+    /// The simulated year, which determines the HSM type and the API features that are available.
     pub era: Era,
-    /// The client instance has a role, and so needs no access key.
+    /// Whether the client instance has an IAM role, which lets it call AWS without an access key.
     pub has_role: bool,
-    /// The address of the client instance.
+    /// The private IP address of the client instance.
     pub instance_address: String,
-    /// The security groups of the client instance.
+    /// The IDs of the security groups that are attached to the client instance.
     pub instance_groups: Vec<String>,
-    /// All security groups.
-    pub groups: Vec<Group>,
+    /// Every security group in the VPC, including the one that's created for each cluster.
+    pub groups: Vec<SecurityGroup>,
     /// The clusters, oldest first.
     pub clusters: Vec<Record>,
-    /// The index of the current cluster: the first one, or the one that was most recently changed or connected to.
+    /// The index of the current cluster: the first one, or the one that was most recently changed
+    /// or connected to.
     #[serde(rename = "at_hand")]
     pub selected: usize,
     /// The backups in all Regions, oldest first.
     pub backups: BackupList,
-    /// Clusters that are gone but still listed as `DELETED`. The `due` time of each is when it leaves the list.
+    /// Clusters that are gone but still listed as `DELETED`. The `due` time of each is when it
+    /// leaves the list.
     #[serde(default, skip_serializing_if = "Vec::is_empty")]
     pub(super) deleted_clusters: Vec<Record>,
     /// When expired backups are next purged, if there are any backups.
     #[serde(default, skip_serializing_if = "Option::is_none")]
     pub(super) next_purge: Option<LabTime>,
-    /// The key stores of the KMS.
+    /// The account's AWS KMS custom key stores, oldest first.
     #[serde(default, skip_serializing_if = "Vec::is_empty")]
     pub key_stores: Vec<KeyStore>,
-    /// The number of identifiers that were given.
-    pub(super) named: u32,
-    /// The number of the identity that the next first HSM gets.
+    /// How many resource IDs have been generated. Each new ID is derived from this counter.
+    #[serde(rename = "named")]
+    pub(super) ids_issued: u32,
+    /// Where the search for an unused [`Identity`] starts.
     pub(super) next_identity: usize,
 }
 
-/// What the service knows of a cluster.
+/// A cluster together with the settings and lifecycle state that AWS keeps for it.
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
 pub struct Record {
-    /// Its state, and the HSMs that a tool can use.
+    /// The cluster itself, with the HSMs that tools can connect to.
     pub cluster: Cluster,
-    /// Its other HSMs.
-    pub slots: Vec<Slot>,
-    /// The type of its HSMs.
+    /// The HSMs that the API lists but that tools can't connect to.
+    pub slots: Vec<PendingHsm>,
+    /// The HSM type as the API spells it, such as `hsm2m.medium`.
     pub hsm_type: String,
-    /// The identifiers of its subnets, one for each zone.
+    /// The IDs of the cluster's subnets, at most one per Availability Zone.
     pub subnets: Vec<String>,
-    /// Its security group.
+    /// The ID of the cluster's security group.
     pub group: String,
-    /// When the change of its state is done.
+    /// When the cluster finishes being created, initialized, or deleted. `None` if none of those
+    /// is in progress.
     pub due: Option<LabTime>,
     pub(super) created: LabTime,
     pub(super) mode: String,
@@ -76,44 +87,45 @@ pub struct Record {
     pub(super) retention_days: u16,
     pub(super) tags: Tags,
     pub(super) source_backup: Option<String>,
-    /// The number of the identity of its first HSM.
+    /// The index of the first HSM's [`Identity`], once that HSM is ready.
     pub(super) identity: Option<usize>,
-    /// The backup that follows the activation was made, or none is to be made.
+    /// Whether the automatic backup that follows activation has been taken or isn't needed.
     pub is_backed_up: bool,
 }
 
-/// An HSM that no tool can use.
+/// An HSM that tools can't connect to, typically because it's still being created or deleted.
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
-pub struct Slot {
-    /// Its identifier.
+pub struct PendingHsm {
+    /// The HSM ID, which starts with `hsm-`.
     pub id: String,
-    /// Its zone.
+    /// The Availability Zone, such as `us-west-2a`.
     pub zone: String,
-    /// Its address.
+    /// The IP address that's reserved for the HSM.
     pub address: String,
-    /// Why no tool can use it.
+    /// Why tools can't connect to the HSM.
     pub phase: Phase,
-    /// What it is restored from; `None` in a cluster that nobody has claimed.
+    /// The snapshot that the new HSM is restored from. `None` if the cluster is uninitialized or
+    /// the HSM is being deleted.
     pub(super) source: Option<Hsm>,
 }
 
-/// Why no tool can use an HSM.
+/// The lifecycle stage of an HSM that tools can't connect to.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, Serialize, Deserialize)]
 #[serde(rename_all = "kebab-case")]
 pub enum Phase {
-    /// It is being created until this time.
+    /// The HSM is being created and will be ready at this time.
     Creating(LabTime),
-    /// It is ready, and its cluster is not initialized.
+    /// The HSM is ready, but its cluster hasn't been initialized.
     Unclaimed,
-    /// Its creation has failed.
+    /// The HSM couldn't be created and has to be deleted.
     Degraded,
-    /// It is being deleted until this time.
+    /// The HSM is being deleted and will be gone at this time.
     Deleting(LabTime),
 }
 
 impl Phase {
-    /// Returns the state that the API prints.
-    pub const fn word(self) -> &'static str {
+    /// Returns the HSM's `State` as the API reports it.
+    pub const fn state_name(self) -> &'static str {
         match self {
             Self::Creating(_) => "CREATE_IN_PROGRESS",
             Self::Unclaimed => "ACTIVE",
@@ -123,40 +135,42 @@ impl Phase {
     }
 }
 
-/// A backup (`docs/reference/lifecycle.md` 12).
+/// A backup of a cluster's users, keys, and certificates (`docs/reference/lifecycle.md` 12).
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
 pub struct Backup {
     pub(super) id: String,
     pub(super) region: String,
-    /// Its cluster without HSMs, as a new cluster begins with it.
+    /// The contents that a cluster restored from this backup starts with.
     pub(super) cluster: ClusterImage,
     pub(super) hsm_type: String,
     pub(super) mode: String,
     pub(super) created: LabTime,
-    /// When it was copied, from which Region, and which backup.
+    /// For a copy from another Region: the time of the copy, the source Region, and the source
+    /// backup's ID.
     pub(super) copied: Option<(LabTime, String, String)>,
-    /// When it is ready, while it is not.
+    /// When the backup will be ready. `None` once it is.
     pub(super) due: Option<LabTime>,
-    /// When it is gone, once it was deleted.
-    pub(super) ends: Option<LabTime>,
+    /// When a backup that's pending deletion is permanently removed.
+    #[serde(rename = "ends")]
+    pub(super) deletion_time: Option<LabTime>,
     pub(super) never_expires: bool,
     pub(super) tags: Tags,
     pub(super) policy: Option<String>,
 }
 
 impl Account {
-    /// Returns an account without a cluster, whose client instance has a role and this address.
+    /// Creates an account with no clusters. Its client instance has an IAM role.
     pub fn empty(era: Era, instance_address: &str) -> Self {
         let rules = vec![
-            Rule::tcp((22, 22), LEARNER),
-            Rule::tcp((3389, 3389), LEARNER),
+            Rule::tcp((SSH_PORT, SSH_PORT), LEARNER_CIDR),
+            Rule::tcp((RDP_PORT, RDP_PORT), LEARNER_CIDR),
         ];
         Self {
             era,
             has_role: true,
             instance_address: instance_address.to_owned(),
             instance_groups: vec![DEFAULT_GROUP.to_owned()],
-            groups: vec![Group {
+            groups: vec![SecurityGroup {
                 id: DEFAULT_GROUP.to_owned(),
                 name: "default".to_owned(),
                 rules,
@@ -167,7 +181,7 @@ impl Account {
             deleted_clusters: Vec::new(),
             next_purge: None,
             key_stores: Vec::new(),
-            named: 0,
+            ids_issued: 0,
             next_identity: 0,
         }
     }
@@ -178,42 +192,45 @@ impl Account {
             has_role: false,
             ..Self::empty(Era::Y2023, instance_address)
         };
+
         let mut record = account.new_record(cluster.id(), LabTime::default(), salt);
         record.subnets = SUBNETS[..3]
             .iter()
             .map(|subnet| subnet.id.to_owned())
             .collect();
         record.is_backed_up = cluster.state() == ClusterState::Active;
+
         account.instance_groups.push(record.group.clone());
         account.groups.push(record.new_group(cluster.id()));
         account.clusters.push(Record { cluster, ..record });
         account
     }
 
-    /// Returns true if the groups of the instance let the learner's own computer in, by SSH or Remote Desktop.
-    pub fn admits_learner(&self) -> bool {
-        let own = self
-            .groups
+    /// Returns `true` if the client instance's security groups allow SSH or Remote Desktop
+    /// connections from the learner's local computer.
+    pub fn allows_remote_access(&self) -> bool {
+        let address = LEARNER_CIDR.trim_end_matches("/32");
+        self.groups
             .iter()
-            .filter(|group| self.instance_groups.contains(&group.id));
-        let address = LEARNER.trim_end_matches("/32");
-        own.flat_map(|group| &group.rules).any(|rule| {
-            [22, 3389]
-                .iter()
-                .any(|port| rule.admits(*port, address, &[]))
+            .filter(|group| self.instance_groups.contains(&group.id))
+            .flat_map(|group| &group.rules)
+            .any(|rule| rule.allows(SSH_PORT, address, &[]) || rule.allows(RDP_PORT, address, &[]))
+    }
+
+    /// Returns `true` if any HSM has this IP address, including one that's still being created.
+    pub fn has_hsm_at(&self, address: &str) -> bool {
+        self.clusters.iter().any(|record| {
+            record.cluster.at(address).is_some()
+                || record.slots.iter().any(|hsm| hsm.address == address)
         })
     }
 
-    /// Returns true if an HSM of a record has this address, or will have it.
-    pub fn has_hsm_at(&self, address: &str) -> bool {
-        let has = |record: &Record| {
-            record.cluster.at(address).is_some()
-                || record.slots.iter().any(|slot| slot.address == address)
-        };
-        self.clusters.iter().any(has)
+    /// Returns `true` if neither the client instance nor an HSM has this IP address.
+    pub(super) fn is_address_free(&self, address: &str) -> bool {
+        address != self.instance_address && !self.has_hsm_at(address)
     }
 
-    /// Returns the record of the current cluster.
+    /// Returns the record of the current cluster, or `None` if the account has no clusters.
     pub fn selected_record(&self) -> Option<&Record> {
         self.clusters.get(self.selected)
     }
@@ -237,7 +254,7 @@ impl Account {
         self.era.versions().hsm_type
     }
 
-    /// Returns the record of a cluster that has nothing yet.
+    /// Creates a record with default settings and a placeholder cluster.
     pub(super) fn new_record(&mut self, id: &str, created: LabTime, salt: &Salt) -> Record {
         Record {
             cluster: Cluster::none(),
@@ -249,7 +266,7 @@ impl Account {
             created,
             mode: "FIPS".to_owned(),
             network_type: "IPV4".to_owned(),
-            retention_days: 90,
+            retention_days: DEFAULT_RETENTION_DAYS,
             tags: Tags::new(),
             source_backup: None,
             identity: None,
@@ -257,51 +274,49 @@ impl Account {
         }
     }
 
-    /// Returns a new identifier, such as `cluster-igklspoyj5v` (`docs/reference/lifecycle.md` 2.1).
+    /// Generates a resource ID, such as `cluster-igklspoyj5v` (`docs/reference/lifecycle.md` 2.1).
     pub(super) fn new_id(&mut self, kind: &str, salt: &Salt) -> String {
         const ALPHABET: &[u8; 32] = b"abcdefghijklmnopqrstuvwxyz234567";
-        self.named = self.named.wrapping_add(1);
-        let chance = salt.chance(&format!("{kind} {}", self.named));
-        format!(
-            "{kind}-{}",
-            chance[..11]
-                .iter()
-                .map(|byte| char::from(ALPHABET[usize::from(byte & 31)]))
-                .collect::<String>()
-        )
+        const SUFFIX_LENGTH: usize = 11;
+
+        self.ids_issued = self.ids_issued.wrapping_add(1);
+        let random_bytes = salt.chance(&format!("{kind} {}", self.ids_issued));
+        let suffix: String = random_bytes[..SUFFIX_LENGTH]
+            .iter()
+            .map(|byte| char::from(ALPHABET[usize::from(*byte) % ALPHABET.len()]))
+            .collect();
+        format!("{kind}-{suffix}")
     }
 }
 
-/// The address from which the learner comes.
-const LEARNER: &str = "203.0.113.25/32";
-
-/// Returns the identifier that EC2 has for something of a cluster or an HSM.
-pub(super) fn derived_id(kind: &str, of: &str, salt: &Salt) -> String {
-    format!(
-        "{kind}-0{}",
-        to_hex(&salt.chance(&format!("{kind} of {of}"))[..8])
-    )
+/// Derives a stable EC2-style ID for a resource that belongs to `owner`, such as an HSM's network
+/// interface (`eni`) or a cluster's security group (`sg`).
+pub(super) fn derived_id(kind: &str, owner: &str, salt: &Salt) -> String {
+    let random_bytes = salt.chance(&format!("{kind} of {owner}"));
+    format!("{kind}-0{}", to_hex(&random_bytes[..8]))
 }
 
 impl Record {
-    /// Returns the certificates of its first HSM. There are none before that is ready. The API shows them only while
-    /// the cluster is UNINITIALIZED.
+    /// Returns the CSR and certificates of the cluster's first HSM, or `None` until that HSM is
+    /// ready. The API includes them only while the cluster is `UNINITIALIZED`.
     pub fn identity(&self) -> Option<Identity> {
         self.identity
-            .map(|number| Identity::new(&self.hsm_type, number))
+            .map(|index| Identity::new(&self.hsm_type, index))
     }
 
-    /// Makes its first HSM one whose creation has failed. Returns `None` where that is not unclaimed.
+    /// Marks the cluster's first HSM as `DEGRADED`, as if its creation had failed. Returns `None`
+    /// and changes nothing unless that HSM is in [`Phase::Unclaimed`].
     pub fn fail_hsm(&mut self) -> Option<()> {
-        self.slots
-            .first_mut()
-            .filter(|slot| slot.phase == Phase::Unclaimed)?
-            .phase = Phase::Degraded;
+        let hsm = self.slots.first_mut()?;
+        if hsm.phase != Phase::Unclaimed {
+            return None;
+        }
+        hsm.phase = Phase::Degraded;
         self.identity = None;
         Some(())
     }
 
-    /// Returns its subnet in a zone.
+    /// Returns the cluster's subnet in an Availability Zone, if it has one there.
     pub fn subnet_in(&self, zone: &str) -> Option<&'static Subnet> {
         self.subnets
             .iter()
@@ -309,16 +324,16 @@ impl Record {
             .find(|subnet| subnet.zone == zone)
     }
 
-    /// Returns its security group as it is made: whoever has the group reaches the HSMs.
-    pub(super) fn new_group(&self, id: &str) -> Group {
-        Group {
+    /// Creates the cluster's security group, which lets its own members connect to the HSMs.
+    pub(super) fn new_group(&self, id: &str) -> SecurityGroup {
+        SecurityGroup {
             id: self.group.clone(),
             name: format!("cloudhsm-{id}-sg"),
             rules: vec![Rule::tcp(HSM_PORTS, &self.group)],
         }
     }
 
-    /// Returns the number of its HSMs in any state.
+    /// Counts the cluster's HSMs in any state.
     pub(super) fn hsm_count(&self) -> usize {
         self.cluster.nodes().len() + self.slots.len()
     }

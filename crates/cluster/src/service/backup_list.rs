@@ -9,8 +9,9 @@ use super::Backup;
 
 /// An account's backups in all Regions, oldest first.
 ///
-/// A list read from a state file stays unparsed until it's dereferenced. Its [`BackupSummary`] lets time pass without
-/// that, so commands that have nothing to do with backups don't slow down as backups accumulate.
+/// A list read from a state file stays unparsed until it's dereferenced. Its [`BackupSummary`] is
+/// enough to tell whether a change is due, so commands that have nothing to do with backups don't
+/// slow down as backups accumulate.
 #[derive(Clone, Debug, Default, Serialize, Deserialize)]
 #[serde(from = "Lazy<Vec<Backup>>", into = "Lazy<Vec<Backup>>")]
 pub struct BackupList {
@@ -28,11 +29,11 @@ pub struct BackupSummary {
 }
 
 impl BackupSummary {
-    /// Summarizes the given backups.
+    /// Counts `backups` and finds the earliest time at which one of them changes state.
     pub fn of(backups: &[Backup]) -> Self {
         let next_change = backups
             .iter()
-            .flat_map(|backup| [backup.due, backup.ends])
+            .flat_map(|backup| [backup.due, backup.deletion_time])
             .flatten()
             .min();
         Self {
@@ -43,7 +44,8 @@ impl BackupSummary {
 }
 
 impl BackupList {
-    /// Creates a list from backups that may not have been parsed yet, and the summary that was stored with them.
+    /// Creates a list from backups that may not have been parsed yet, and the summary that was
+    /// stored with them.
     pub fn stored(backups: Lazy<Vec<Backup>>, summary: BackupSummary) -> Self {
         Self {
             backups,
@@ -72,10 +74,11 @@ impl BackupList {
         self.len() == 0
     }
 
-    /// Marks the backups that have finished as ready, and removes the deleted ones that can no longer be restored.
+    /// Marks the backups that have finished as ready, and removes the deleted ones that can no
+    /// longer be restored.
     pub(super) fn settle(&mut self, now: LabTime) {
         if self.summary().next_change.is_some_and(|time| time <= now) {
-            self.retain(|backup| backup.ends.is_none_or(|end| now < end));
+            self.retain(|backup| backup.deletion_time.is_none_or(|end| now < end));
             for backup in self.iter_mut() {
                 backup.due.take_if(|due| *due <= now);
             }

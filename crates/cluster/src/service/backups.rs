@@ -1,27 +1,30 @@
-//! Backups, and the operations on them and on their policies (`docs/reference/lifecycle.md` 12).
+//! The operations on backups and their resource policies (`docs/reference/lifecycle.md` 12).
 
 use dojo_base::clock::LabTime;
 use serde_json::{Value, json};
 
 use super::{
     Account, Backup, Call,
-    call::{Answer, Stop, invalid, no_resource},
+    call::{ApiResult, Stop, invalid_request, resource_not_found},
     describe::timestamp,
-    network::REGION,
-    progress::{BACK_UP, BACKUP_KEPT},
+    network::{REGION, is_region},
+    progress::{BACK_UP, BACKUP_RECOVERY_PERIOD},
     tags,
 };
 use crate::{cloud::ClusterState, inferred, inferred::fill, secret::Salt};
 
 impl Account {
-    /// Makes a backup of a cluster, if that is active and has an HSM.
+    /// Starts a backup of the cluster at `index`. Does nothing unless the cluster is active and has
+    /// an HSM.
     pub(super) fn back_up(&mut self, index: usize, now: LabTime, salt: &Salt) {
         let record = &self.clusters[index];
-        let cluster = record
-            .cluster
-            .backed_up(now)
-            .filter(|_| record.cluster.state() == ClusterState::Active);
-        let Some(cluster) = cluster else { return };
+        if record.cluster.state() != ClusterState::Active {
+            return;
+        }
+        let Some(cluster) = record.cluster.backed_up(now) else {
+            return;
+        };
+
         let backup = Backup {
             region: REGION.to_owned(),
             cluster: cluster.into(),
@@ -30,7 +33,7 @@ impl Account {
             created: now,
             copied: None,
             due: Some(now.plus_micros(BACK_UP)),
-            ends: None,
+            deletion_time: None,
             never_expires: false,
             tags: record.tags.clone(),
             policy: None,
@@ -41,48 +44,45 @@ impl Account {
 }
 
 impl Call<'_> {
-    /// Finds a backup of the Region by its identifier or its ARN.
+    /// Looks up a backup in the request's Region by ID or ARN, and returns its index.
     pub(super) fn find_backup(&self, name: &str) -> Option<usize> {
-        let is_meant = |backup: &Backup| {
+        self.account.backups.iter().position(|backup| {
             backup.region == self.region && (backup.id == name || backup.arn() == name)
-        };
-        self.account.backups.iter().position(is_meant)
+        })
     }
 
-    /// Returns the index of the backup that a member names.
-    fn backup(&self, option: &str) -> Result<usize, Stop> {
-        let name = self.text(option).unwrap_or_default();
-        self.find_backup(name).ok_or_else(|| no_resource(name))
+    /// Returns the index of the backup whose ID or ARN is in the request member `member`.
+    fn backup(&self, member: &str) -> Result<usize, Stop> {
+        let name = self.get_str(member).unwrap_or_default();
+        self.find_backup(name)
+            .ok_or_else(|| resource_not_found(name))
     }
 
-    /// The same for a backup that has to be in a state.
-    fn backup_in(&self, option: &str, state: &str) -> Result<usize, Stop> {
-        let index = self.backup(option)?;
+    /// Like [`Call::backup`], but fails unless the backup is in `state`.
+    fn backup_in_state(&self, member: &str, state: &str) -> Result<usize, Stop> {
+        let index = self.backup(member)?;
         let backup = &self.account.backups[index];
-        match backup.state_word() == state {
-            true => Ok(index),
-            false => Err(invalid(
-                "wrong-state",
-                fill(
-                    inferred::API_BACKUP_STATE,
-                    &[("id", &backup.id), ("state", state)],
-                ),
-            )),
+        if backup.state_name() != state {
+            let message = fill(
+                inferred::API_BACKUP_STATE,
+                &[("id", &backup.id), ("state", state)],
+            );
+            return Err(invalid_request("wrong-state", message));
         }
+        Ok(index)
     }
 
-    /// The same for a backup that can be used.
-    pub(super) fn ready_backup(&self, option: &str) -> Result<usize, Stop> {
-        self.backup_in(option, "READY")
+    /// Like [`Call::backup`], but fails unless the backup is `READY`.
+    pub(super) fn ready_backup(&self, member: &str) -> Result<usize, Stop> {
+        self.backup_in_state(member, "READY")
     }
 
-    fn change_backup(&mut self, index: usize, change: impl FnOnce(&mut Backup)) -> Answer {
-        change(&mut self.account.backups[index]);
-        Ok(json!({ "Backup": self.describe_backup(&self.account.backups[index]) }))
+    fn backup_response(&self, index: usize) -> Value {
+        json!({ "Backup": self.describe_backup(&self.account.backups[index]) })
     }
 }
 
-pub(super) fn describe(call: &mut Call) -> Answer {
+pub(super) fn describe(call: &mut Call) -> ApiResult {
     call.check_filters(&[
         "backupIds",
         "sourceBackupIds",
@@ -90,124 +90,134 @@ pub(super) fn describe(call: &mut Call) -> Answer {
         "states",
         "neverExpires",
     ])?;
-    // No other account shares a backup with this one.
-    let (region, shared) = (call.region, call.get("Shared") == true);
-    let is_here = |backup: &Backup| backup.region == region && !shared;
-    call.approach(
-        call.account
-            .backups
-            .iter()
-            .filter(|backup| is_here(backup))
-            .filter_map(|backup| backup.due)
-            .min(),
-    );
-    let is_meant = |backup: &&Backup| {
-        let never = if backup.never_expires {
-            ["True", "true"]
-        } else {
-            ["False", "false"]
-        };
-        let source = backup.copied.as_ref().map_or("", |(.., id)| id);
-        let values = [
-            ("backupIds", backup.id.as_str()),
-            ("sourceBackupIds", source),
-            ("clusterIds", backup.cluster.id()),
-            ("states", backup.state_word()),
-            ("neverExpires", never[0]),
-            ("neverExpires", never[1]),
-        ];
-        is_here(backup) && call.passes(&values)
-    };
-    let mut found: Vec<Value> = call
+
+    // No other account shares backups with this one, so a request for shared backups finds none.
+    let wants_shared = call.get("Shared") == true;
+    let region = call.region;
+    let is_visible = |backup: &Backup| backup.region == region && !wants_shared;
+
+    let next_ready = call
         .account
         .backups
         .iter()
-        .filter(is_meant)
-        .map(|one| call.describe_backup(one))
+        .filter(|backup| is_visible(backup))
+        .filter_map(|backup| backup.due)
+        .min();
+    call.advance_clock_toward(next_ready);
+
+    let mut backups: Vec<Value> = call
+        .account
+        .backups
+        .iter()
+        .filter(|backup| is_visible(backup) && backup_matches(call, backup))
+        .map(|backup| call.describe_backup(backup))
         .collect();
     if call.get("SortAscending") != true {
-        found.reverse();
+        backups.reverse();
     }
-    Ok(json!({ "Backups": found }))
+    Ok(json!({ "Backups": backups }))
 }
 
-pub(super) fn delete(call: &mut Call) -> Answer {
-    let end = call.after(BACKUP_KEPT);
-    call.change_backup(call.ready_backup("BackupId")?, |backup| {
-        backup.ends = Some(end)
-    })
+/// Returns `true` if `backup` matches the request's `Filters`.
+fn backup_matches(call: &Call, backup: &Backup) -> bool {
+    let source_id = backup.copied.as_ref().map_or("", |(.., id)| id);
+    let capitalized = if backup.never_expires {
+        "True"
+    } else {
+        "False"
+    };
+    let lowercase = if backup.never_expires {
+        "true"
+    } else {
+        "false"
+    };
+    call.matches_filters(&[
+        ("backupIds", backup.id.as_str()),
+        ("sourceBackupIds", source_id),
+        ("clusterIds", backup.cluster.id()),
+        ("states", backup.state_name()),
+        ("neverExpires", capitalized),
+        ("neverExpires", lowercase),
+    ])
 }
 
-pub(super) fn restore(call: &mut Call) -> Answer {
-    call.change_backup(call.backup_in("BackupId", "PENDING_DELETION")?, |backup| {
-        backup.ends = None
-    })
+pub(super) fn delete(call: &mut Call) -> ApiResult {
+    let index = call.ready_backup("BackupId")?;
+    call.account.backups[index].deletion_time = Some(call.time_after(BACKUP_RECOVERY_PERIOD));
+    Ok(call.backup_response(index))
 }
 
-pub(super) fn modify(call: &mut Call) -> Answer {
-    let never_expires = call.get("NeverExpires") == true;
-    call.change_backup(call.ready_backup("BackupId")?, |backup| {
-        backup.never_expires = never_expires
-    })
+/// Handles `RestoreBackup`, which cancels a pending deletion. It doesn't create a cluster.
+pub(super) fn restore(call: &mut Call) -> ApiResult {
+    let index = call.backup_in_state("BackupId", "PENDING_DELETION")?;
+    call.account.backups[index].deletion_time = None;
+    Ok(call.backup_response(index))
 }
 
-pub(super) fn copy(call: &mut Call) -> Answer {
+pub(super) fn modify(call: &mut Call) -> ApiResult {
+    let index = call.ready_backup("BackupId")?;
+    call.account.backups[index].never_expires = call.get("NeverExpires") == true;
+    Ok(call.backup_response(index))
+}
+
+pub(super) fn copy(call: &mut Call) -> ApiResult {
     let source = call.account.backups[call.ready_backup("BackupId")?].clone();
-    let region = call.text("DestinationRegion").unwrap_or_default();
-    if region == call.region || !super::table::is_region(region) {
-        return Err(invalid(
+    let region = call.get_str("DestinationRegion").unwrap_or_default();
+    if region == call.region || !is_region(region) {
+        return Err(invalid_request(
             "region",
             fill(inferred::API_REGION, &[("region", region)]),
         ));
     }
-    let reply = json!({
+
+    let destination = json!({
         "CreateTimestamp": timestamp(source.created),
         "SourceRegion": source.region,
         "SourceBackup": source.id,
         "SourceCluster": source.cluster.id(),
     });
+    let tags = if call.request.contains_key("TagList") {
+        tags::merge_requested(call, Vec::new())?
+    } else {
+        source.tags.clone()
+    };
     let copy = Backup {
-        tags: if call.request.contains_key("TagList") {
-            tags::changed(call, Vec::new())?
-        } else {
-            source.tags.clone()
-        },
+        tags,
         id: call.account.new_id("backup", call.salt),
         region: region.to_owned(),
         copied: Some((*call.clock, source.region.clone(), source.id.clone())),
-        due: Some(call.after(BACK_UP)),
+        due: Some(call.time_after(BACK_UP)),
         policy: None,
         ..source
     };
     call.account.backups.push(copy);
-    Ok(json!({ "DestinationBackup": reply }))
+    Ok(json!({ "DestinationBackup": destination }))
 }
 
-pub(super) fn put_policy(call: &mut Call) -> Answer {
-    let (index, policy) = (
-        call.ready_backup("ResourceArn")?,
-        call.text("Policy").unwrap_or_default(),
-    );
+pub(super) fn put_policy(call: &mut Call) -> ApiResult {
+    let index = call.ready_backup("ResourceArn")?;
+    let policy = call.get_str("Policy").unwrap_or_default();
     if !dojo_base::saved::parse(policy).is_ok_and(|policy| policy.get("Statement").is_some()) {
-        return Err(invalid("policy", inferred::API_POLICY));
+        return Err(invalid_request("policy", inferred::API_POLICY));
     }
     call.account.backups[index].policy = Some(policy.to_owned());
     Ok(json!({ "ResourceArn": call.account.backups[index].arn(), "Policy": policy }))
 }
 
-pub(super) fn get_policy(call: &mut Call) -> Answer {
-    let policy = &call.account.backups[call.backup("ResourceArn")?].policy;
-    Ok(policy
-        .as_ref()
-        .map_or_else(|| json!({}), |policy| json!({ "Policy": policy })))
+pub(super) fn get_policy(call: &mut Call) -> ApiResult {
+    let index = call.backup("ResourceArn")?;
+    match &call.account.backups[index].policy {
+        Some(policy) => Ok(json!({ "Policy": policy })),
+        None => Ok(json!({})),
+    }
 }
 
-pub(super) fn delete_policy(call: &mut Call) -> Answer {
+pub(super) fn delete_policy(call: &mut Call) -> ApiResult {
     let index = call.backup("ResourceArn")?;
     let backup = &mut call.account.backups[index];
     let policy = backup
         .policy
         .take()
-        .ok_or_else(|| no_resource(&backup.arn()))?;
+        .ok_or_else(|| resource_not_found(&backup.arn()))?;
     Ok(json!({ "ResourceArn": backup.arn(), "Policy": policy }))
 }

@@ -1,4 +1,5 @@
-//! One call of the API: what an operation gets, and how it refuses (`docs/reference/road-from-an-empty-account.md` 8).
+//! The context that an operation's handler receives, and the errors that it can return
+//! (`docs/reference/road-from-an-empty-account.md` 8).
 
 use dojo_base::{
     clock::LabTime,
@@ -7,20 +8,20 @@ use dojo_base::{
 };
 use serde_json::{Map, Value};
 
-use super::{Account, Record, network::REGION, progress::QUERY_MICROS};
+use super::{Account, Record, network::REGION, progress::POLL_STEP_MICROS};
 use crate::{inferred, inferred::fill, secret::Salt};
 
 /// The members of a request, by their names in the API, such as `ClusterId`.
 pub type Request = Map<String, Value>;
 
-/// A refusal of the service.
+/// An error response from an AWS service.
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub struct ApiError {
-    /// The class, such as `CloudHsmInvalidRequestException`.
+    /// The AWS error code, such as `CloudHsmInvalidRequestException`.
     pub class: &'static str,
-    /// The text.
+    /// The error message, in the service's wording.
     pub message: String,
-    /// The cause, as events name it.
+    /// A keyword for the cause, such as `wrong-state`, which lessons can match in events.
     pub reason: &'static str,
     /// The simulator's own explanation, for when the service's message doesn't give the cause.
     pub notice: Option<String>,
@@ -28,45 +29,50 @@ pub struct ApiError {
 
 const INVALID_REQUEST: &str = "CloudHsmInvalidRequestException";
 
-/// The class of an [`ApiError`] that comes from the simulator. No AWS service uses it.
+/// The error code of an [`ApiError`] that comes from the simulator. No AWS service uses it.
 const NOT_SIMULATED: &str = "NotSimulated";
 
 impl ApiError {
-    /// Returns `true` if the real service might accept the request, but the simulator lacks a feature that it needs.
-    /// The message then names that feature, and a client must present it as a notice instead of a service error.
+    /// Returns `true` if the real service might accept the request, but the simulator lacks a
+    /// feature that it needs. The message then names that feature, and a client must present it as
+    /// a notice instead of a service error.
     pub fn is_not_simulated(&self) -> bool {
         self.class == NOT_SIMULATED
     }
 }
 
-/// Why an operation has no answer: it waits for a job, or it refuses.
+/// Why an operation returned without a response: it's waiting for a job, or it failed.
 pub type Stop = replay::Stop<ApiError>;
 
-/// The reply of an operation.
-pub(super) type Answer = Result<Value, Stop>;
+/// An operation's JSON response, or the reason that there isn't one.
+pub(super) type ApiResult = Result<Value, Stop>;
 
-/// A call. An operation is [replayed](replay), so it changes nothing before its last job is done.
+/// One API request, along with everything that its handler can read or change.
+///
+/// An operation that needs a job is [rerun](replay) from the start, so a handler must not change
+/// anything until its last job has finished.
 pub struct Call<'a> {
     /// The account that the request is for.
     pub account: &'a mut Account,
-    /// Lab time. A query may move it on.
+    /// The lab's clock. Describing a resource that's still changing advances it.
     pub clock: &'a mut LabTime,
-    /// The Unix time, in seconds, on the real computer that sent the request. `None` for a request from the lab.
+    /// The Unix time, in seconds, on the real computer that sent the request. `None` for a request
+    /// from inside the lab.
     pub real_time: Option<u64>,
-    /// Salt of the lab.
+    /// The lab's salt, from which resource IDs and other random values are derived.
     pub salt: &'a Salt,
-    /// The Region that is asked.
+    /// The Region that the request was sent to.
     pub region: &'a str,
-    /// The caller has the role of the instance, and no access key of a user.
+    /// Whether the caller is using the instance's IAM role instead of an IAM user's access key.
     pub has_role: bool,
-    /// What is asked.
+    /// The request's parameters, which haven't necessarily been validated.
     pub request: &'a Request,
-    /// Returns the output of a job, once that is there.
+    /// Returns the output of a cryptographic job, or a [`Need`] if the job hasn't run yet.
     pub job: &'a mut dyn FnMut(Job) -> Result<JobOutput, Need>,
 }
 
-/// Returns the refusal of a request that is well formed, and cannot be done.
-pub(super) fn invalid(reason: &'static str, message: impl Into<String>) -> Stop {
+/// Returns the CloudHSM error for a request that's well formed but can't be carried out.
+pub(super) fn invalid_request(reason: &'static str, message: impl Into<String>) -> Stop {
     Stop::Ended(ApiError {
         class: INVALID_REQUEST,
         message: message.into(),
@@ -75,8 +81,12 @@ pub(super) fn invalid(reason: &'static str, message: impl Into<String>) -> Stop 
     })
 }
 
-/// Like [`invalid`], with a notice that gives the cause.
-pub(super) fn invalid_because(reason: &'static str, message: &str, notice: String) -> Stop {
+/// Like [`invalid_request`], with a notice that gives the cause.
+pub(super) fn invalid_request_with_notice(
+    reason: &'static str,
+    message: &str,
+    notice: String,
+) -> Stop {
     Stop::Ended(ApiError {
         class: INVALID_REQUEST,
         message: message.to_owned(),
@@ -85,7 +95,7 @@ pub(super) fn invalid_because(reason: &'static str, message: &str, notice: Strin
     })
 }
 
-/// Returns the refusal of a request about something that does not exist.
+/// Returns the CloudHSM error for a request that refers to something that doesn't exist.
 pub(super) fn not_found(message: String) -> Stop {
     Stop::Ended(ApiError {
         class: "CloudHsmResourceNotFoundException",
@@ -95,13 +105,13 @@ pub(super) fn not_found(message: String) -> Stop {
     })
 }
 
-/// The same for an identifier of this service.
-pub(super) fn no_resource(id: &str) -> Stop {
+/// Returns the error for an unknown cluster, HSM, or backup ID.
+pub(super) fn resource_not_found(id: &str) -> Stop {
     not_found(format!("The resource '{id}' was not found."))
 }
 
-/// Returns the error for a request that needs a feature that isn't simulated. `feature` completes the sentence "HSM
-/// Dojo doesn't simulate ...".
+/// Returns the error for a request that needs a feature that isn't simulated. `feature` completes
+/// the sentence "HSM Dojo doesn't simulate ...".
 pub(super) fn not_simulated(feature: impl Into<String>) -> Stop {
     Stop::Ended(ApiError {
         class: NOT_SIMULATED,
@@ -111,16 +121,25 @@ pub(super) fn not_simulated(feature: impl Into<String>) -> Stop {
     })
 }
 
-/// Returns the texts of a value that is one text, or a list of them.
-pub(super) fn texts(value: &Value) -> Vec<&str> {
-    value.as_array().map_or_else(
-        || value.as_str().into_iter().collect(),
-        |all| all.iter().filter_map(Value::as_str).collect(),
+/// Returns the error message for a request that would exceed the quota for `resource`.
+pub(super) fn quota_message(resource: &str, limit: usize) -> String {
+    fill(
+        inferred::API_QUOTA,
+        &[("what", resource), ("limit", &limit.to_string())],
     )
 }
 
+/// Returns the strings in `value`, which can be a single string or a list.
+pub(super) fn strings(value: &Value) -> Vec<&str> {
+    match value {
+        Value::Array(items) => items.iter().filter_map(Value::as_str).collect(),
+        Value::String(text) => vec![text],
+        _ => Vec::new(),
+    }
+}
+
 impl<'a> Call<'a> {
-    /// Returns a member; null where it is missing.
+    /// Returns a member of the request, or null if it's missing.
     pub(super) fn get(&self, member: &str) -> &'a Value {
         debug_assert!(
             member.starts_with(char::is_uppercase),
@@ -129,12 +148,12 @@ impl<'a> Call<'a> {
         self.request.get(member).unwrap_or(&Value::Null)
     }
 
-    /// Returns a member that is a text.
-    pub(super) fn text(&self, member: &str) -> Option<&'a str> {
+    /// Returns a member of the request, or `None` if it's missing or isn't a string.
+    pub(super) fn get_str(&self, member: &str) -> Option<&'a str> {
         self.get(member).as_str()
     }
 
-    /// Returns the clusters of the Region that is asked.
+    /// Returns the clusters in the request's Region.
     pub(super) fn clusters(&self) -> &[Record] {
         if self.region == REGION {
             &self.account.clusters
@@ -149,70 +168,71 @@ impl<'a> Call<'a> {
             .position(|record| record.cluster.id() == id)
     }
 
-    /// Returns the index of the cluster that the request names.
+    /// Returns the index of the cluster that the request's `ClusterId` refers to.
     pub(super) fn cluster(&self) -> Result<usize, Stop> {
-        let id = self.text("ClusterId").unwrap_or_default();
-        self.find_cluster(id).ok_or_else(|| no_resource(id))
+        let id = self.get_str("ClusterId").unwrap_or_default();
+        self.find_cluster(id).ok_or_else(|| resource_not_found(id))
     }
 
-    /// Returns the refusal for a cluster that is in another state.
+    /// Returns the error for a request that the cluster at `index` can't accept in its current
+    /// state.
     pub(super) fn wrong_state(&self, index: usize) -> Stop {
-        invalid(
-            "wrong-state",
-            fill(
-                inferred::API_STATE,
-                &[("id", self.account.clusters[index].cluster.id())],
-            ),
-        )
+        let id = self.account.clusters[index].cluster.id();
+        invalid_request("wrong-state", fill(inferred::API_STATE, &[("id", id)]))
     }
 
-    /// Returns the error for a request whose response depends on the network of a Region other than the lab's.
-    pub(super) fn no_network(&self) -> Stop {
+    /// Returns the error for a request whose response depends on the network of a Region other than
+    /// the lab's.
+    pub(super) fn other_region_error(&self) -> Stop {
         let region = self.region;
         not_simulated(format!(
-            "networks in other Regions. This call is for {region}, but the lab's network is in {REGION}"
+            "networks in other Regions. This call is for {region}, but the lab's network is in \
+             {REGION}"
         ))
     }
 
-    /// Returns the time at which something is done that begins now.
-    pub(super) fn after(&self, micros: u64) -> LabTime {
+    /// Returns the lab time `micros` microseconds from now.
+    pub(super) fn time_after(&self, micros: u64) -> LabTime {
         self.clock.plus_micros(micros)
     }
 
-    /// Moves lab time on towards a change that a query has found, so that a loop does not wait real minutes.
-    pub(super) fn approach(&mut self, due: Option<LabTime>) {
-        // The later pages of a response belong to the same query.
-        if let Some(due) = due.filter(|_| self.get("NextToken").is_null()) {
-            *self.clock = due.min(self.after(QUERY_MICROS)).max(*self.clock);
-            self.account.settle(*self.clock, self.salt);
+    /// Advances the clock toward `due` by at most [`POLL_STEP_MICROS`], so that a polling loop
+    /// doesn't have to wait for minutes of real time.
+    pub(super) fn advance_clock_toward(&mut self, due: Option<LabTime>) {
+        let Some(due) = due else { return };
+        // The later pages of a response belong to the same poll.
+        if !self.get("NextToken").is_null() {
+            return;
         }
+        *self.clock = due.min(self.time_after(POLL_STEP_MICROS)).max(*self.clock);
+        self.account.settle(*self.clock, self.salt);
     }
 
-    /// Returns `true` if a resource matches all of the request's `Filters`. `values` pairs each filter name with the
-    /// resource's value for it.
-    pub(super) fn passes(&self, values: &[(&str, &str)]) -> bool {
-        let filters = self.get("Filters").as_object().into_iter().flatten();
-        filters.into_iter().all(|(name, wanted)| {
-            values
+    /// Iterates over the request's `Filters`, as names and accepted values.
+    fn filters(&self) -> impl Iterator<Item = (&'a String, &'a Value)> {
+        self.get("Filters").as_object().into_iter().flatten()
+    }
+
+    /// Returns `true` if a resource matches all of the request's `Filters`. `attributes` pairs each
+    /// filter name with the resource's value for it.
+    pub(super) fn matches_filters(&self, attributes: &[(&str, &str)]) -> bool {
+        self.filters().all(|(filter, accepted)| {
+            attributes
                 .iter()
-                .any(|(own, value)| own == name && texts(wanted).contains(value))
+                .any(|(name, value)| name == filter && strings(accepted).contains(value))
         })
     }
 
-    /// Refuses a filter that has none of these names.
-    pub(super) fn check_filters(&self, known: &[&str]) -> Result<(), Stop> {
-        match self
-            .get("Filters")
-            .as_object()
-            .into_iter()
-            .flat_map(Map::keys)
-            .find(|name| !known.contains(&name.as_str()))
-        {
-            Some(name) => Err(invalid(
-                "filter",
-                fill(inferred::API_FILTER, &[("name", name)]),
-            )),
-            None => Ok(()),
+    /// Fails if the request has a filter whose name isn't in `supported`.
+    pub(super) fn check_filters(&self, supported: &[&str]) -> Result<(), Stop> {
+        for (name, _) in self.filters() {
+            if !supported.contains(&name.as_str()) {
+                return Err(invalid_request(
+                    "filter",
+                    fill(inferred::API_FILTER, &[("name", name)]),
+                ));
+            }
         }
+        Ok(())
     }
 }

@@ -1,5 +1,5 @@
-//! Clusters, HSMs and backups as the API shows them. The order of members is that of the service model
-//! (`docs/reference/road-from-an-empty-account.md` 3.3).
+//! Converts clusters, HSMs, and backups to the JSON that API responses contain. Members appear in
+//! the same order as in the service model (`docs/reference/road-from-an-empty-account.md` 3.3).
 
 use dojo_base::clock::{Era, LabTime};
 use serde_json::{Map, Value, json};
@@ -11,16 +11,15 @@ use super::{
 };
 use crate::cloud::ClusterState;
 
-/// Returns an object without its members that are null.
-pub(super) fn present(mut object: Value) -> Value {
-    object
-        .as_object_mut()
-        .into_iter()
-        .for_each(|members| members.retain(|_, value| !value.is_null()));
+/// Removes an object's null members, because AWS omits members that have no value.
+pub(super) fn without_nulls(mut object: Value) -> Value {
+    if let Some(members) = object.as_object_mut() {
+        members.retain(|_, value| !value.is_null());
+    }
     object
 }
 
-/// Returns a time as version 2 of the AWS CLI prints it. The service keeps milliseconds.
+/// Formats a time the way AWS CLI version 2 prints it. The service has millisecond precision.
 pub(super) fn timestamp(time: LabTime) -> String {
     match time.subsecond_micros() / 1_000 {
         0 => time.format("%FT%T+00:00"),
@@ -35,8 +34,8 @@ pub(super) fn tag_list(tags: &Tags) -> Value {
 }
 
 impl Record {
-    /// Returns the state that the API prints.
-    pub(super) fn state_word(&self) -> &'static str {
+    /// Returns the cluster's `State` as the API reports it.
+    pub(super) fn state_name(&self) -> &'static str {
         match self.cluster.state() {
             ClusterState::Active if self.pending().is_some() => "UPDATE_IN_PROGRESS",
             ClusterState::Deleted => "DELETED",
@@ -46,8 +45,8 @@ impl Record {
 }
 
 impl Backup {
-    pub(super) fn state_word(&self) -> &'static str {
-        match (self.ends, self.due) {
+    pub(super) fn state_name(&self) -> &'static str {
+        match (self.deletion_time, self.due) {
             (Some(_), _) => "PENDING_DELETION",
             (None, Some(_)) => "CREATE_IN_PROGRESS",
             (None, None) => "READY",
@@ -68,26 +67,34 @@ impl Call<'_> {
         (self.account.era >= Era::Y2026).then_some(value)
     }
 
-    /// Describes a cluster. The reply to its creation has no tags.
-    pub(super) fn describe_cluster(&self, record: &Record, has_tags: bool) -> Value {
-        let (cluster, state) = (&record.cluster, record.cluster.state());
-        let nodes = cluster.nodes().iter().map(|node| {
-            (
-                node.hsm().id(),
+    /// Describes a cluster. `include_tags` is `false` for `CreateCluster`, whose response has none.
+    pub(super) fn describe_cluster(&self, record: &Record, include_tags: bool) -> Value {
+        let cluster = &record.cluster;
+        let state = cluster.state();
+
+        // The API describes a usable HSM the same way as one that's waiting for initialization.
+        let usable_hsms = cluster.nodes().iter().map(|node| {
+            let id = node.hsm().id();
+            self.describe_hsm(
+                record,
+                id,
                 &node.availability_zone,
                 &node.eni_ip,
                 Phase::Unclaimed,
             )
         });
-        let slots = record
+        let pending_hsms = record
             .slots
             .iter()
-            .map(|slot| (slot.id.as_str(), &slot.zone, &slot.address, slot.phase));
-        let hsms: Value = nodes
-            .chain(slots)
-            .map(|(id, zone, address, phase)| self.describe_hsm(record, id, zone, address, phase))
+            .map(|hsm| self.describe_hsm(record, &hsm.id, &hsm.zone, &hsm.address, hsm.phase));
+        let hsms: Value = usable_hsms.chain(pending_hsms).collect();
+
+        let subnet_mapping: Map<_, _> = record
+            .subnets
+            .iter()
+            .filter_map(|id| Subnet::find(id))
+            .map(|subnet| (subnet.zone.to_owned(), subnet.id.into()))
             .collect();
-        let subnets = record.subnets.iter().filter_map(|id| Subnet::find(id));
         let certificates = match (state, record.identity()) {
             (ClusterState::Uninitialized, Some(identity)) => json!({
                 "ClusterCsr": identity.request,
@@ -96,9 +103,12 @@ impl Call<'_> {
                 "ManufacturerHardwareCertificate": identity.manufacturer_hardware,
             }),
             (ClusterState::InitializeInProgress, _) => json!({}),
-            _ => present(json!({ "ClusterCertificate": cluster.certificate() })),
+            _ => without_nulls(json!({ "ClusterCertificate": cluster.certificate() })),
         };
-        present(json!({
+        let state_message =
+            (state == ClusterState::DeleteInProgress).then_some("The cluster is being deleted.");
+
+        without_nulls(json!({
             "BackupPolicy": "DEFAULT",
             "BackupRetentionPolicy": { "Type": "DAYS", "Value": record.retention_days.to_string() },
             "ClusterId": cluster.id(),
@@ -107,18 +117,18 @@ impl Call<'_> {
             "HsmType": record.hsm_type,
             "SecurityGroup": (state != ClusterState::CreateInProgress).then_some(&record.group),
             "SourceBackupId": record.source_backup,
-            "State": record.state_word(),
-            "StateMessage": (state == ClusterState::DeleteInProgress).then_some("The cluster is being deleted."),
-            "SubnetMapping": subnets.map(|subnet| (subnet.zone.to_owned(), subnet.id.into())).collect::<Map<_, _>>(),
+            "State": record.state_name(),
+            "StateMessage": state_message,
+            "SubnetMapping": subnet_mapping,
             "VpcId": VPC,
             "NetworkType": self.since_2024(&record.network_type),
             "Certificates": certificates,
-            "TagList": has_tags.then(|| tag_list(&record.tags)),
+            "TagList": include_tags.then(|| tag_list(&record.tags)),
             "Mode": self.since_2024(&record.mode),
         }))
     }
 
-    /// Describes an HSM. It has no address before it is ready.
+    /// Describes an HSM. Its network interface and IP address are omitted while it's being created.
     pub(super) fn describe_hsm(
         &self,
         record: &Record,
@@ -128,7 +138,12 @@ impl Call<'_> {
         phase: Phase,
     ) -> Value {
         let has_address = !matches!(phase, Phase::Creating(_));
-        present(json!({
+        let state_message = match phase {
+            Phase::Unclaimed if self.account.era < Era::Y2026 => Some("HSM created."),
+            Phase::Degraded => Some("HSM creation failed. Please delete this HSM and try again."),
+            _ => None,
+        };
+        without_nulls(json!({
             "AvailabilityZone": zone,
             "ClusterId": record.cluster.id(),
             "SubnetId": record.subnet_in(zone).map(|subnet| subnet.id),
@@ -136,21 +151,17 @@ impl Call<'_> {
             "EniIp": has_address.then_some(address),
             "HsmId": id,
             "HsmType": self.since_2024(&record.hsm_type),
-            "State": phase.word(),
-            "StateMessage": match phase {
-                Phase::Unclaimed if self.account.era < Era::Y2026 => Some("HSM created."),
-                Phase::Degraded => Some("HSM creation failed. Please delete this HSM and try again."),
-                _ => None,
-            },
+            "State": phase.state_name(),
+            "StateMessage": state_message,
         }))
     }
 
     pub(super) fn describe_backup(&self, backup: &Backup) -> Value {
         let copied = backup.copied.as_ref();
-        present(json!({
+        without_nulls(json!({
             "BackupId": backup.id,
             "BackupArn": self.since_2024(backup.arn()),
-            "BackupState": backup.state_word(),
+            "BackupState": backup.state_name(),
             "ClusterId": copied.is_none().then(|| backup.cluster.id()),
             "CreateTimestamp": timestamp(backup.created),
             "CopyTimestamp": copied.map(|(time, ..)| timestamp(*time)),
@@ -158,7 +169,7 @@ impl Call<'_> {
             "SourceRegion": copied.map(|(_, region, _)| region),
             "SourceBackup": copied.map(|(.., id)| id),
             "SourceCluster": copied.map(|_| backup.cluster.id()),
-            "DeleteTimestamp": backup.ends.map(timestamp),
+            "DeleteTimestamp": backup.deletion_time.map(timestamp),
             "TagList": tag_list(&backup.tags),
             "HsmType": self.since_2024(&backup.hsm_type),
             "Mode": self.since_2024(&backup.mode),

@@ -1,71 +1,59 @@
-//! Operations that add an HSM to a cluster, and delete one (`docs/reference/lifecycle.md` 5.2, 5.5 and 5.6).
+//! The operations that create and delete HSMs (`docs/reference/lifecycle.md` 5.2, 5.5 and 5.6).
 
 use serde_json::json;
 
 use super::{
-    Call, Phase, Slot,
+    Call, PendingHsm, Phase, Record,
     account::derived_id,
-    call::{Answer, Stop, invalid, no_resource},
+    call::{ApiResult, Stop, invalid_request, quota_message, resource_not_found},
     network::Subnet,
     progress::{CREATE_HSM, DELETE_HSM},
 };
 use crate::{cloud::ClusterState, hsm::Card, inferred, inferred::fill};
 
-/// HSMs of an account at most (`docs/reference/lifecycle.md` 2.2).
+/// The quota of HSMs per account (`docs/reference/lifecycle.md` 2.2).
 const HSMS_MAX: usize = 6;
 
-pub(super) fn create(call: &mut Call) -> Answer {
-    let zone = call.text("AvailabilityZone").unwrap_or_default();
+pub(super) fn create(call: &mut Call) -> ApiResult {
+    let zone = call.get_str("AvailabilityZone").unwrap_or_default();
     let index = call.cluster()?;
     let record = &call.account.clusters[index];
     let id = record.cluster.id();
-    match record.cluster.state() {
-        ClusterState::CreateInProgress | ClusterState::DeleteInProgress => {
-            return Err(call.wrong_state(index));
-        }
-        state if state != ClusterState::Active && record.hsm_count() > 0 => {
-            let message = format!(
-                "Cluster '{id}' already contains an HSM but has not yet been fully activated"
-            );
-            return Err(invalid("not-activated", message));
-        }
-        _ => {}
+    let state = record.cluster.state();
+    if matches!(
+        state,
+        ClusterState::CreateInProgress | ClusterState::DeleteInProgress
+    ) {
+        return Err(call.wrong_state(index));
     }
-    let no_subnet = || {
-        invalid(
-            "no-subnet",
-            fill(inferred::API_NO_SUBNET, &[("id", id), ("zone", zone)]),
-        )
+    if state != ClusterState::Active && record.hsm_count() > 0 {
+        let message =
+            format!("Cluster '{id}' already contains an HSM but has not yet been fully activated");
+        return Err(invalid_request("not-activated", message));
+    }
+
+    let Some(subnet) = record.subnet_in(zone) else {
+        let message = fill(inferred::API_NO_SUBNET, &[("id", id), ("zone", zone)]);
+        return Err(invalid_request("no-subnet", message));
     };
-    let address = address(call, record.subnet_in(zone).ok_or_else(no_subnet)?)?;
-    if call
-        .account
-        .clusters
-        .iter()
-        .map(|record| record.hsm_count())
-        .sum::<usize>()
-        >= HSMS_MAX
-    {
-        return Err(invalid(
-            "quota",
-            fill(
-                inferred::API_QUOTA,
-                &[("what", "HSMs"), ("limit", &HSMS_MAX.to_string())],
-            ),
-        ));
+    let address = choose_address(call, subnet)?;
+    let hsm_count: usize = call.account.clusters.iter().map(Record::hsm_count).sum();
+    if hsm_count >= HSMS_MAX {
+        return Err(invalid_request("quota", quota_message("HSMs", HSMS_MAX)));
     }
-    // It is a copy of this moment. What the tools change from now on does not reach it.
+
+    // The new HSM is restored from a snapshot taken now, so it misses changes that tools make while
+    // it's being created.
     let source = record
         .cluster
         .source_of_added()
         .map(|hsm| hsm.restored(String::new(), Card::default(), *call.clock));
-    let (id, phase) = (
-        call.account.new_id("hsm", call.salt),
-        Phase::Creating(call.after(CREATE_HSM)),
-    );
-    let reply = call.describe_hsm(&call.account.clusters[index], &id, zone, &address, phase);
+    let id = call.account.new_id("hsm", call.salt);
+    let phase = Phase::Creating(call.time_after(CREATE_HSM));
+    let description = call.describe_hsm(&call.account.clusters[index], &id, zone, &address, phase);
+
     call.account.back_up(index, *call.clock, call.salt);
-    call.account.clusters[index].slots.push(Slot {
+    call.account.clusters[index].slots.push(PendingHsm {
         id,
         zone: zone.to_owned(),
         address,
@@ -73,88 +61,85 @@ pub(super) fn create(call: &mut Call) -> Answer {
         source,
     });
     call.account.selected = index;
-    Ok(json!({ "Hsm": reply }))
+    Ok(json!({ "Hsm": description }))
 }
 
-/// Chooses a new HSM's IP address: the requested `IpAddress`, or else the next free address in the subnet.
-fn address(call: &Call, subnet: &Subnet) -> Result<String, Stop> {
-    let is_free = |address: &String| {
-        *address != call.account.instance_address && !call.account.has_hsm_at(address)
-    };
-    let wanted = call.text("IpAddress");
-    let found = subnet
+/// Chooses a new HSM's IP address: the requested `IpAddress`, or else the next free address in the
+/// subnet.
+fn choose_address(call: &Call, subnet: &Subnet) -> Result<String, Stop> {
+    let requested = call.get_str("IpAddress");
+    subnet
         .addresses()
-        .filter(is_free)
-        .find(|address| wanted.is_none_or(|wanted| wanted == address));
-    let values = [
-        ("address", wanted.unwrap_or_default()),
-        ("subnet", subnet.id),
-    ];
-    found.ok_or_else(|| invalid("address", fill(inferred::API_ADDRESS, &values)))
+        .filter(|address| call.account.is_address_free(address))
+        .find(|address| requested.is_none_or(|requested| requested == address))
+        .ok_or_else(|| {
+            let values = [
+                ("address", requested.unwrap_or_default()),
+                ("subnet", subnet.id),
+            ];
+            invalid_request("address", fill(inferred::API_ADDRESS, &values))
+        })
 }
 
-pub(super) fn delete(call: &mut Call) -> Answer {
+pub(super) fn delete(call: &mut Call) -> ApiResult {
     let index = call.cluster()?;
-    let given = ["HsmId", "EniId", "EniIp"]
+    let selectors: Vec<_> = ["HsmId", "EniId", "EniIp"]
         .into_iter()
-        .filter_map(|member| Some((member, call.text(member)?)));
-    let [(member, wanted)] = given.collect::<Vec<_>>()[..] else {
-        return Err(invalid("which-hsm", inferred::API_WHICH_HSM));
+        .filter_map(|member| Some((member, call.get_str(member)?)))
+        .collect();
+    let [(member, value)] = selectors[..] else {
+        return Err(invalid_request("which-hsm", inferred::API_WHICH_HSM));
     };
-    let is_meant = |id: &str, address: &str| match member {
-        "HsmId" => id == wanted,
-        "EniId" => derived_id("eni", id, call.salt) == wanted,
-        _ => address == wanted,
+    let is_target = |id: &str, address: &str| match member {
+        "HsmId" => id == value,
+        "EniId" => derived_id("eni", id, call.salt) == value,
+        _ => address == value,
     };
-    let (record, phase) = (
-        &call.account.clusters[index],
-        Phase::Deleting(call.after(DELETE_HSM)),
-    );
+
+    let record = &call.account.clusters[index];
     let node = record
         .cluster
         .nodes()
         .iter()
-        .find(|node| is_meant(node.hsm().id(), &node.eni_ip));
-    let slot = record
+        .find(|node| is_target(node.hsm().id(), &node.eni_ip));
+    let pending_index = record
         .slots
         .iter()
-        .position(|slot| is_meant(&slot.id, &slot.address));
-    let id = match (node, slot.map(|slot| (slot, record.slots[slot].phase))) {
-        (None, None) => return Err(no_resource(wanted)),
-        _ if record.due.is_some() => return Err(call.wrong_state(index)),
-        (Some(node), _) => {
-            let (id, zone, address) = (
-                node.hsm().id().to_owned(),
-                node.availability_zone.clone(),
-                node.eni_ip.clone(),
-            );
-            call.account.back_up(index, *call.clock, call.salt);
-            let record = &mut call.account.clusters[index];
-            record.cluster.remove(&address);
-            record.slots.push(Slot {
-                id: id.clone(),
-                zone,
-                address,
-                phase,
-                source: None,
-            });
-            id
+        .position(|hsm| is_target(&hsm.id, &hsm.address));
+    if record.due.is_some() && (node.is_some() || pending_index.is_some()) {
+        return Err(call.wrong_state(index));
+    }
+
+    let phase = Phase::Deleting(call.time_after(DELETE_HSM));
+    let id = if let Some(node) = node {
+        let id = node.hsm().id().to_owned();
+        let hsm = PendingHsm {
+            id: id.clone(),
+            zone: node.availability_zone.clone(),
+            address: node.eni_ip.clone(),
+            phase,
+            source: None,
+        };
+        call.account.back_up(index, *call.clock, call.salt);
+        let record = &mut call.account.clusters[index];
+        record.cluster.remove(&hsm.address);
+        record.slots.push(hsm);
+        id
+    } else if let Some(pending_index) = pending_index {
+        let record = &mut call.account.clusters[index];
+        let hsm = &mut record.slots[pending_index];
+        if !matches!(hsm.phase, Phase::Unclaimed | Phase::Degraded) {
+            let message = fill(inferred::API_HSM_STATE, &[("id", &hsm.id)]);
+            return Err(invalid_request("wrong-state", message));
         }
-        (None, Some((slot, Phase::Unclaimed | Phase::Degraded))) => {
-            let record = &mut call.account.clusters[index];
-            // The key of the request goes with its HSM.
-            record
-                .identity
-                .take_if(|_| record.cluster.state() == ClusterState::Uninitialized);
-            record.slots[slot].phase = phase;
-            record.slots[slot].id.clone()
+        // The CSR's private key is lost along with the HSM.
+        if record.cluster.state() == ClusterState::Uninitialized {
+            record.identity = None;
         }
-        (None, Some((slot, _))) => {
-            return Err(invalid(
-                "wrong-state",
-                fill(inferred::API_HSM_STATE, &[("id", &record.slots[slot].id)]),
-            ));
-        }
+        hsm.phase = phase;
+        hsm.id.clone()
+    } else {
+        return Err(resource_not_found(value));
     };
     call.account.selected = index;
     Ok(json!({ "HsmId": id }))

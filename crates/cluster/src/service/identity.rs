@@ -1,35 +1,40 @@
-//! The certificates with which a new HSM proves its identity (`docs/reference/lifecycle.md` 9).
+//! The certificates that prove a new HSM's identity (`docs/reference/lifecycle.md` 9).
 //!
-//! `scripts/identities` made them in advance, so a cluster costs no search for a key.
+//! `scripts/identities` generates them ahead of time, so creating a cluster doesn't have to wait
+//! for key generation.
 
 use crate::assets::section;
 
-/// Identities of each HSM type: one more than an account has clusters.
+/// The number of identities per HSM type. It's one more than the cluster quota, so there's always
+/// an unused one.
 pub(super) const COUNT: usize = 5;
 
-/// Returns a text of the file by its name; empty where there is none.
+/// Returns the PEM section of `identities.pem` with this name, such as `customer key`, or an empty
+/// string if there isn't one.
 pub fn text(name: &str) -> &'static str {
     section(include_str!("identities.pem"), name).unwrap_or_default()
 }
 
-/// What the service shows of the first HSM until its cluster is initialized, in PEM.
+/// The PEM-encoded CSR and certificates that the API returns for an uninitialized cluster's first
+/// HSM.
 #[derive(Clone, Copy, Debug)]
 pub struct Identity {
-    /// The request for the owner's certificate.
+    /// The certificate signing request that the cluster's owner has to sign (`ClusterCsr`).
     pub request: &'static str,
-    /// The card's certificate for the same key.
+    /// The certificate that the HSM hardware issued for the key in the CSR (`HsmCertificate`).
     pub hsm: &'static str,
-    /// The provider's certificate for the card.
+    /// The certificate that AWS issued for the HSM hardware (`AwsHardwareCertificate`).
     pub aws_hardware: &'static str,
-    /// The manufacturer's certificate for the card.
+    /// The certificate that the manufacturer issued for the HSM hardware
+    /// (`ManufacturerHardwareCertificate`).
     pub manufacturer_hardware: &'static str,
 }
 
 impl Identity {
-    pub(super) fn new(hsm_type: &str, number: usize) -> Self {
+    pub(super) fn new(hsm_type: &str, index: usize) -> Self {
         Self {
-            request: text(&format!("{hsm_type} csr {number}")),
-            hsm: text(&format!("{hsm_type} hsm {number}")),
+            request: text(&format!("{hsm_type} csr {index}")),
+            hsm: text(&format!("{hsm_type} hsm {index}")),
             aws_hardware: text(&format!("{hsm_type} aws")),
             manufacturer_hardware: text(&format!("{hsm_type} manufacturer")),
         }

@@ -1,4 +1,4 @@
-//! The contents of a backup, and the access that savers need to store them separately.
+//! The contents of a backup, and accessors for saving them separately from the account.
 
 use dojo_base::saved::Lazy;
 use serde::{Deserialize, Deserializer, Serialize, Serializer};
@@ -6,14 +6,14 @@ use serde::{Deserialize, Deserializer, Serialize, Serializer};
 use super::{Account, Backup};
 use crate::{cloud::Cluster, hsm::Hsm};
 
-/// The most backups that are still cheap to save inline. A few inline backups also compress better than chunks, whose
-/// digests would push a finished lesson over what SCORM 1.2 can store.
+/// The most backups that are still cheap to save inline. A few inline backups also compress better
+/// than chunks, whose digests would push a finished lesson over what SCORM 1.2 can store.
 const INLINE_BACKUPS_MAX: usize = 4;
 
 /// A cluster as a backup captured it: its certificates, and the users and keys of its first HSM.
 ///
-/// Only restoring the backup needs the contents, so an image read from a state file stays unparsed until then. It
-/// serializes as the [`Cluster`] it holds.
+/// Only restoring the backup needs the contents, so an image read from a state file stays unparsed
+/// until then. It serializes as the [`Cluster`] it holds.
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub struct ClusterImage {
     id: String,
@@ -73,15 +73,15 @@ impl Backup {
 }
 
 impl Account {
-    /// Returns the copies that HSMs still being created will be restored from.
+    /// Iterates over the snapshots that HSMs still being created will be restored from.
     pub fn pending_devices_mut(&mut self) -> impl Iterator<Item = &mut Hsm> {
         self.clusters
             .iter_mut()
             .flat_map(|record| &mut record.slots)
-            .filter_map(|slot| slot.source.as_mut())
+            .filter_map(|hsm| hsm.source.as_mut())
     }
 
-    /// Returns `true` if the backups and pending HSMs hold too much to be written out again with every save.
+    /// Returns `true` if the backups and pending HSMs are too large to rewrite with every save.
     pub fn has_bulky_backups(&self) -> bool {
         let is_bulky = |image: &ClusterImage| match image.contents.parsed() {
             Some(cluster) => cluster.source_of_added().is_some_and(Hsm::exceeds_one_page),
@@ -91,13 +91,14 @@ impl Account {
             .clusters
             .iter()
             .flat_map(|record| &record.slots)
-            .filter_map(|slot| slot.source.as_ref());
+            .filter_map(|hsm| hsm.source.as_ref());
+
         self.backups.len() > INLINE_BACKUPS_MAX
             || self
                 .backups
                 .contents()
                 .parsed()
-                .is_none_or(|all| all.iter().any(|backup| is_bulky(&backup.cluster)))
+                .is_none_or(|backups| backups.iter().any(|backup| is_bulky(&backup.cluster)))
             || pending.any(Hsm::exceeds_one_page)
     }
 }

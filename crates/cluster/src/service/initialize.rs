@@ -1,4 +1,5 @@
-//! `InitializeCluster`: the owner claims a cluster with a certificate for its key (`docs/reference/lifecycle.md` 10).
+//! `InitializeCluster`, in which the owner claims a cluster by providing a signed certificate for
+//! its CSR (`docs/reference/lifecycle.md` 10).
 
 use dojo_base::{
     bytes::Bytes,
@@ -12,7 +13,7 @@ use serde_json::json;
 
 use super::{
     Call, Record,
-    call::{Answer, Stop, invalid, invalid_because, not_simulated},
+    call::{ApiResult, Stop, invalid_request, invalid_request_with_notice, not_simulated},
     progress::INITIALIZE,
 };
 use crate::{cloud::ClusterState, hsm::only_certificates, inferred, inferred::fill};
@@ -20,84 +21,89 @@ use crate::{cloud::ClusterState, hsm::only_certificates, inferred, inferred::fil
 /// How far ahead the clock of the computer that signed a certificate may be.
 const CLOCK_SKEW_SECONDS: u64 = 300;
 
-pub(super) fn initialize(call: &mut Call) -> Answer {
-    let signed = call.text("SignedCert").unwrap_or_default();
-    let anchor = call.text("TrustAnchor").unwrap_or_default();
+pub(super) fn initialize(call: &mut Call) -> ApiResult {
+    let signed = call.get_str("SignedCert").unwrap_or_default();
+    let anchor = call.get_str("TrustAnchor").unwrap_or_default();
     let index = call.cluster()?;
     let record = &call.account.clusters[index];
     let identity = match (record.cluster.state(), record.identity()) {
         (ClusterState::Uninitialized, Some(identity)) => identity,
         (ClusterState::Uninitialized, None) => {
-            return Err(invalid(
+            return Err(invalid_request(
                 "no-hsm",
                 fill(inferred::API_NO_HSM, &[("id", record.cluster.id())]),
             ));
         }
         _ => return Err(call.wrong_state(index)),
     };
-    let (certificates, anchors) = (
-        read(call, signed, Kind::Certificate)?,
-        read(call, anchor, Kind::Certificate)?,
-    );
-    let Some(certificate) = certificates
-        .into_iter()
-        .next()
-        .filter(|_| !anchors.is_empty())
-    else {
-        return Err(invalid("no-certificate", inferred::API_NO_CERTIFICATE));
+
+    let certificates = parse_pem(call, signed, Kind::Certificate)?;
+    let anchors = parse_pem(call, anchor, Kind::Certificate)?;
+    let certificate = match certificates.into_iter().next() {
+        Some(certificate) if !anchors.is_empty() => certificate,
+        _ => {
+            return Err(invalid_request(
+                "no-certificate",
+                inferred::API_NO_CERTIFICATE,
+            ));
+        }
     };
-    // A file that was exchanged with the other one, or given twice, is found by its key.
-    if read(call, identity.request, Kind::Request)?
+
+    // Comparing public keys also catches swapping the two files or passing the trust anchor twice.
+    let csrs = parse_pem(call, identity.request, Kind::Request)?;
+    if csrs
         .iter()
-        .all(|request| request.public_key != certificate.public_key)
+        .all(|csr| csr.public_key != certificate.public_key)
     {
-        return Err(invalid("other-key", inferred::API_OTHER_KEY));
+        return Err(invalid_request("other-key", inferred::API_OTHER_KEY));
     }
-    let is_strong = |anchor: &Certificate| {
-        matches!(
-            anchor.kind,
-            Some(KeyKind::Rsa(2_048..) | KeyKind::P256 | KeyKind::P384)
-        )
-    };
-    let bad_anchor = |notice: &str| {
-        invalid_because(
-            "trust-anchor",
-            inferred::API_TRUST_ANCHOR,
-            notice.to_owned(),
-        )
-    };
-    if !anchors.iter().all(is_strong) {
-        return Err(bad_anchor(
-            "The trust anchor's key type isn't supported. The AWS documentation lists RSA 2048 and RSA 4096. HSM Dojo \
-             accepts RSA keys of at least 2048 bits and EC keys on the P-256 or P-384 curve.",
-        ));
-    }
-    if !anchors.iter().all(Certificate::is_ca) {
-        return Err(bad_anchor(
-            "The trust anchor isn't a CA certificate, so it isn't allowed to sign certificates.",
-        ));
-    }
+    check_anchors(&anchors)?;
     check_chain(call, &certificate, &anchors)?;
     check_dates(call, &certificate, &anchors)?;
+
     let now = *call.clock;
     call.account.clusters[index].claim(signed, anchor, now);
     call.account.selected = index;
     Ok(json!({
         "State": ClusterState::InitializeInProgress.word(),
-        "StateMessage": "Cluster is initializing. State will change to INITIALIZED upon completion.",
+        "StateMessage":
+            "Cluster is initializing. State will change to INITIALIZED upon completion.",
     }))
 }
 
-fn read(call: &mut Call, text: &str, kind: Kind) -> Result<Vec<Certificate>, Stop> {
-    let output = (call.job)(
-        Task::Read {
-            file: Bytes(text.into()),
-            kind,
-            is_pem: true,
-        }
-        .job(),
-    )?;
+/// Runs a job that parses the certificates or CSRs in `pem`.
+fn parse_pem(call: &mut Call, pem: &str, kind: Kind) -> Result<Vec<Certificate>, Stop> {
+    let task = Task::Read {
+        file: Bytes(pem.into()),
+        kind,
+        is_pem: true,
+    };
+    let output = (call.job)(task.job())?;
     Ok(x509::Answer::certificates(&output))
+}
+
+/// Checks that every trust anchor is a CA certificate with a supported key type.
+fn check_anchors(anchors: &[Certificate]) -> Result<(), Stop> {
+    let has_supported_key = |anchor: &Certificate| {
+        matches!(
+            anchor.kind,
+            Some(KeyKind::Rsa(2_048..) | KeyKind::P256 | KeyKind::P384)
+        )
+    };
+    let notice = if !anchors.iter().all(has_supported_key) {
+        "The trust anchor's key type isn't supported. The AWS documentation lists RSA 2048 and RSA \
+         4096. HSM Dojo accepts RSA keys of at least 2048 bits and EC keys on the P-256 or P-384 \
+         curve."
+    } else if !anchors.iter().all(Certificate::is_ca) {
+        "The trust anchor isn't a CA certificate, so it isn't allowed to sign certificates."
+    } else {
+        return Ok(());
+    };
+    Err(invalid_request_with_notice(
+        "trust-anchor",
+        inferred::API_TRUST_ANCHOR,
+        notice.to_owned(),
+    ))
 }
 
 /// Checks that the trust anchor issued the certificate. Dates are left to [`check_dates`].
@@ -119,65 +125,67 @@ fn check_chain(
             "this certificate's signature algorithm ({algorithm})"
         )));
     }
-    match chain
+
+    let first_flaw = chain
         .flaws
         .into_iter()
-        .find(|(_, flaw)| !matches!(flaw, Flaw::NotYetValid | Flaw::Expired))
-    {
+        .find(|(_, flaw)| !matches!(flaw, Flaw::NotYetValid | Flaw::Expired));
+    match first_flaw {
         None => Ok(()),
-        Some((0, _)) => Err(invalid("other-ca", inferred::API_OTHER_CA)),
-        Some(_) => Err(invalid("trust-anchor", inferred::API_TRUST_ANCHOR)),
+        Some((0, _)) => Err(invalid_request("other-ca", inferred::API_OTHER_CA)),
+        Some(_) => Err(invalid_request("trust-anchor", inferred::API_TRUST_ANCHOR)),
     }
 }
 
 /// Checks that all the certificates are valid now.
 ///
-/// A request from a real computer is checked against that computer's clock. Within a lab, a certificate that starts in
-/// the future must have been uploaded from a real computer whose time is unknown, so "now" moves up to its start.
+/// A request from a real computer is checked against that computer's clock. Within a lab, a
+/// certificate that starts in the future must have been uploaded from a real computer whose time is
+/// unknown, so "now" moves up to its start.
 fn check_dates(
     call: &Call,
     certificate: &Certificate,
     anchors: &[Certificate],
 ) -> Result<(), Stop> {
-    let anchors = anchors.iter().map(|anchor| {
-        (
-            anchor,
-            "trust anchor",
-            "trust-anchor",
-            inferred::API_TRUST_ANCHOR,
-        )
-    });
-    let all = anchors.chain([(
-        certificate,
-        "signed certificate",
-        "expired",
-        inferred::API_NO_CERTIFICATE,
-    )]);
-    let latest_start = all
-        .clone()
-        .filter_map(|(certificate, ..)| Some(certificate.issuance.as_ref()?.not_before))
+    let latest_start = anchors
+        .iter()
+        .chain([certificate])
+        .filter_map(|certificate| Some(certificate.issuance.as_ref()?.not_before))
         .max();
     let now = call
         .real_time
         .unwrap_or_else(|| lab_seconds(call).max(latest_start.unwrap_or_default()));
-    // The lab's own OpenSSL dates certificates by lab time, which skips ahead of real time whenever a script waits.
+    // The lab's own OpenSSL dates certificates by lab time, which skips ahead of real time whenever
+    // a script waits.
     let latest_valid_start = now
         .max(lab_seconds(call))
         .saturating_add(CLOCK_SKEW_SECONDS);
-    for (certificate, name, reason, message) in all {
-        let problem = match &certificate.issuance {
-            Some(dates) if dates.not_after <= now => {
-                format!("expired on {}", unix_date(dates.not_after))
-            }
-            Some(dates) if dates.not_before > latest_valid_start => {
-                format!("isn't valid until {}", unix_date(dates.not_before))
-            }
-            _ => continue,
+
+    let date_notice = |certificate: &Certificate, name: &str| {
+        let dates = certificate.issuance.as_ref()?;
+        let problem = if dates.not_after <= now {
+            format!("expired on {}", unix_date(dates.not_after))
+        } else if dates.not_before > latest_valid_start {
+            format!("isn't valid until {}", unix_date(dates.not_before))
+        } else {
+            return None;
         };
-        return Err(invalid_because(
-            reason,
-            message,
-            format!("The {name} {problem} (UTC)."),
+        Some(format!("The {name} {problem} (UTC)."))
+    };
+    for anchor in anchors {
+        if let Some(notice) = date_notice(anchor, "trust anchor") {
+            return Err(invalid_request_with_notice(
+                "trust-anchor",
+                inferred::API_TRUST_ANCHOR,
+                notice,
+            ));
+        }
+    }
+    if let Some(notice) = date_notice(certificate, "signed certificate") {
+        return Err(invalid_request_with_notice(
+            "expired",
+            inferred::API_NO_CERTIFICATE,
+            notice,
         ));
     }
     Ok(())
@@ -188,9 +196,11 @@ fn lab_seconds(call: &Call) -> u64 {
 }
 
 impl Record {
-    /// Begins the initialization with certificates that are known to be right.
+    /// Starts initializing the cluster with a signed certificate and a trust anchor, both in PEM
+    /// format. The caller is responsible for validating them.
     pub fn claim(&mut self, signed: &str, anchor: &str, now: LabTime) {
-        // People often keep a CA's private key in the same file as its certificate. It must not be saved.
+        // People often keep a CA's private key in the same file as its certificate, and that key
+        // must not be saved.
         self.cluster.trust(&only_certificates(anchor));
         self.cluster.set_certificate(&only_certificates(signed));
         self.cluster.set_state(ClusterState::InitializeInProgress);

@@ -1,13 +1,23 @@
-//! The provider's service: an account with its network, its clusters and their backups, and the operations of its API
+//! The simulated AWS APIs: CloudHSM, plus the parts of EC2, KMS, and STS that a cluster needs
 //! (`docs/reference/lifecycle.md`, `docs/reference/road-from-an-empty-account.md`).
 //!
-//! A change that takes time has a moment at which it is due, and [`Account::settle`] completes it. So the service needs
-//! no timer, and a road that is half done is a plain value.
+//! An [`Account`] holds all of the state: security groups, backups, key stores, and one [`Record`]
+//! per cluster. A lab reaches its account and its current cluster through [`Clusters`].
+//!
+//! To call an operation, a client puts a [`Request`] in a [`Call`] and passes it to [`invoke`],
+//! which validates it against the [operation table](table) and runs the handler. The result is a
+//! JSON response or a [`Stop`], which is either an [`ApiError`] or a request for a cryptographic
+//! job.
+//!
+//! A slow change, such as creating an HSM, only records the time at which it's due, and
+//! [`Account::settle`] completes it later. That way the service needs no timers, and an account
+//! can be saved at any point during cluster setup.
 
 mod account;
 mod backup_list;
 mod backups;
 mod call;
+mod cluster_set;
 mod clusters;
 mod describe;
 mod ec2;
@@ -20,7 +30,6 @@ mod model;
 pub mod network;
 mod omitted;
 mod operation;
-mod owner;
 mod pages;
 mod progress;
 mod retention;
@@ -29,11 +38,11 @@ pub mod table;
 mod tags;
 pub mod validation;
 
-pub use account::{Account, Backup, Phase, Record, Slot};
+pub use account::{Account, Backup, PendingHsm, Phase, Record};
 pub use backup_list::{BackupList, BackupSummary};
 pub use call::{ApiError, Call, Request, Stop};
+pub use cluster_set::Clusters;
 pub use image::ClusterImage;
 pub use kms::{KMS_USER, KeyStore};
 pub use operation::{Service, invoke};
-pub use owner::Clusters;
-pub use progress::{Pending, QUERY_MICROS};
+pub use progress::{POLL_STEP_MICROS, PendingChange};

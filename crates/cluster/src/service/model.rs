@@ -1,5 +1,5 @@
-//! The vocabulary of the operation table: members, shapes and constraints, as the public service models define them
-//! (`docs/reference/road-from-an-empty-account.md` 11.1).
+//! The building blocks of the operation table: members, shapes, and constraints, as the public
+//! service models define them (`docs/reference/road-from-an-empty-account.md` 11.1).
 
 use dojo_base::clock::Era;
 use regex_lite::Regex;
@@ -9,20 +9,21 @@ use regex_lite::Regex;
 pub struct Member {
     /// The name in the API, such as `ClusterId`.
     pub name: &'static str,
-    /// The type and constraints of its value.
+    /// The type and constraints of the member's value.
     pub shape: Shape,
-    /// Whether a request without it is invalid.
+    /// Whether a request without this member is invalid.
     pub is_required: bool,
-    /// The first era whose service model has it.
+    /// The first era whose service model has this member.
     pub since: Era,
-    /// The feature that it belongs to, if the simulator lacks that feature. A request that sets it gets a notice.
+    /// The feature that this member belongs to, if the simulator lacks that feature. A request that
+    /// sets the member gets a notice.
     pub missing_feature: Option<&'static str>,
 }
 
 /// The type of a value, with its constraints.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub enum Shape {
-    /// A string.
+    /// Free-form text, optionally limited by length or by a pattern.
     String {
         /// The allowed number of characters.
         length: Bounds,
@@ -31,7 +32,7 @@ pub enum Shape {
         /// Whether the service leaves the value out of its error messages.
         is_sensitive: bool,
     },
-    /// One of these strings.
+    /// A string that must be one of these values.
     Enum(&'static [&'static str]),
     /// An integer within these bounds.
     Integer(Bounds),
@@ -39,7 +40,7 @@ pub enum Shape {
     Boolean,
     /// Binary data, encoded as a Base64 string.
     Blob,
-    /// A list.
+    /// A JSON array whose items all have the same shape.
     List {
         /// The shape of each item.
         item: &'static Shape,
@@ -71,9 +72,10 @@ pub struct Bounds {
 /// A constraint on the characters of a string.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub enum Pattern {
-    /// A regular expression.
+    /// A regular expression that's implicitly anchored at both ends.
     Regex(&'static str),
-    /// The characters of a CloudHSM tag. The model's expression uses Unicode categories, which `regex_lite` lacks.
+    /// The characters allowed in a CloudHSM tag. The model's expression uses Unicode categories,
+    /// which `regex_lite` lacks.
     Tag,
 }
 
@@ -104,7 +106,8 @@ impl Member {
         }
     }
 
-    /// Marks the member as not simulated. `feature` completes the sentence "HSM Dojo doesn't simulate ...".
+    /// Marks the member as not simulated. `feature` completes the sentence "HSM Dojo doesn't
+    /// simulate ...".
     pub(super) const fn needs(self, feature: &'static str) -> Self {
         Self {
             missing_feature: Some(feature),
@@ -119,7 +122,7 @@ impl Member {
 }
 
 impl Bounds {
-    /// No limits.
+    /// Bounds that accept every value.
     pub const ANY: Self = Self {
         min: None,
         max: None,
@@ -163,7 +166,8 @@ impl Pattern {
     }
 }
 
-/// Converts an API name such as `CreateCluster` to the form that commands and events use: `create-cluster`.
+/// Converts an API name such as `CreateCluster` to the form that commands and events use:
+/// `create-cluster`.
 pub fn kebab_case(name: &str) -> String {
     let mut result = String::new();
     for character in name.chars() {
@@ -180,7 +184,7 @@ mod tests {
     use super::*;
 
     #[test]
-    fn a_pattern_must_match_the_whole_string() {
+    fn pattern_must_match_whole_string() {
         let pattern = Pattern::Regex("a|[0-9]+");
         assert!(pattern.matches("30"));
         for text in ["+30", "30 ", "30\n", "ab", ""] {

@@ -1,7 +1,7 @@
 //! The response fields that AWS returns and the simulator never does
 //! (`docs/reference/road-from-an-empty-account.md` 11.6).
 //!
-//! Fields that AWS would also leave out for the lab's resources, such as `OutpostArn`, aren't listed.
+//! Fields that AWS would also omit for the lab's resources, such as `OutpostArn`, aren't listed.
 
 use dojo_base::clock::Era::{self, Y2023, Y2026};
 
@@ -10,51 +10,168 @@ use super::operation::Operation;
 const INSTANCE: &str = "Reservations.Instances";
 const INTERFACE: &str = "Reservations.Instances.NetworkInterfaces";
 
-/// Each row has an operation, the first era whose service model has the fields, the path to the structure that holds
-/// them, and their names.
-const OMITTED: &[(&str, Era, &str, &str)] = &[
-    ("AuthorizeSecurityGroupIngress", Y2026, "SecurityGroupRules", "SecurityGroupRuleArn"),
-    ("DescribeAvailabilityZones", Y2023, "AvailabilityZones", "GroupName"),
-    ("DescribeAvailabilityZones", Y2026, "AvailabilityZones", "Geography GroupLongName SubGeography"),
-    (
-        "DescribeInstances",
-        Y2023,
-        INSTANCE,
-        "AmiLaunchIndex BlockDeviceMappings BootMode CapacityReservationSpecification ClientToken CpuOptions
-        CurrentInstanceBootMode EbsOptimized EnaSupport EnclaveOptions HibernationOptions Hypervisor ImageId KeyName
-        MaintenanceOptions MetadataOptions Monitoring PlatformDetails PrivateDnsNameOptions ProductCodes
-        PublicDnsName PublicIpAddress RootDeviceName RootDeviceType SriovNetSupport StateTransitionReason
-        UsageOperation UsageOperationUpdateTime VirtualizationType",
-    ),
-    ("DescribeInstances", Y2026, INSTANCE, "NetworkPerformanceOptions Operator"),
-    ("DescribeInstances", Y2023, INTERFACE, "Association Attachment MacAddress PrivateIpAddresses"),
-    ("DescribeInstances", Y2026, INTERFACE, "Operator"),
-    ("DescribeInstances", Y2023, "Reservations.Instances.Placement", "GroupName"),
-    ("DescribeSecurityGroups", Y2023, "SecurityGroups", "Description"),
-    ("DescribeSubnets", Y2023, "Subnets", "MapCustomerOwnedIpOnLaunch PrivateDnsNameOptionsOnLaunch"),
-    ("DescribeSubnets", Y2026, "Subnets", "BlockPublicAccessStates"),
-    ("DescribeVpcs", Y2023, "Vpcs", "DhcpOptionsId"),
-    ("DescribeVpcs", Y2026, "Vpcs", "BlockPublicAccessStates"),
-    ("RevokeSecurityGroupIngress", Y2026, "", "RevokedSecurityGroupRules"),
+/// Fields that are missing from one structure in an operation's response.
+struct Omission {
+    operation: &'static str,
+    /// The first era whose service model has the fields.
+    since: Era,
+    /// The dot-separated path to the structure. It's empty for the top level of the response.
+    parent: &'static str,
+    fields: &'static [&'static str],
+}
+
+const OMITTED: &[Omission] = &[
+    Omission {
+        operation: "AuthorizeSecurityGroupIngress",
+        since: Y2026,
+        parent: "SecurityGroupRules",
+        fields: &["SecurityGroupRuleArn"],
+    },
+    Omission {
+        operation: "DescribeAvailabilityZones",
+        since: Y2023,
+        parent: "AvailabilityZones",
+        fields: &["GroupName"],
+    },
+    Omission {
+        operation: "DescribeAvailabilityZones",
+        since: Y2026,
+        parent: "AvailabilityZones",
+        fields: &["Geography", "GroupLongName", "SubGeography"],
+    },
+    Omission {
+        operation: "DescribeInstances",
+        since: Y2023,
+        parent: INSTANCE,
+        fields: &[
+            "AmiLaunchIndex",
+            "BlockDeviceMappings",
+            "BootMode",
+            "CapacityReservationSpecification",
+            "ClientToken",
+            "CpuOptions",
+            "CurrentInstanceBootMode",
+            "EbsOptimized",
+            "EnaSupport",
+            "EnclaveOptions",
+            "HibernationOptions",
+            "Hypervisor",
+            "ImageId",
+            "KeyName",
+            "MaintenanceOptions",
+            "MetadataOptions",
+            "Monitoring",
+            "PlatformDetails",
+            "PrivateDnsNameOptions",
+            "ProductCodes",
+            "PublicDnsName",
+            "PublicIpAddress",
+            "RootDeviceName",
+            "RootDeviceType",
+            "SriovNetSupport",
+            "StateTransitionReason",
+            "UsageOperation",
+            "UsageOperationUpdateTime",
+            "VirtualizationType",
+        ],
+    },
+    Omission {
+        operation: "DescribeInstances",
+        since: Y2026,
+        parent: INSTANCE,
+        fields: &["NetworkPerformanceOptions", "Operator"],
+    },
+    Omission {
+        operation: "DescribeInstances",
+        since: Y2023,
+        parent: INTERFACE,
+        fields: &[
+            "Association",
+            "Attachment",
+            "MacAddress",
+            "PrivateIpAddresses",
+        ],
+    },
+    Omission {
+        operation: "DescribeInstances",
+        since: Y2026,
+        parent: INTERFACE,
+        fields: &["Operator"],
+    },
+    Omission {
+        operation: "DescribeInstances",
+        since: Y2023,
+        parent: "Reservations.Instances.Placement",
+        fields: &["GroupName"],
+    },
+    Omission {
+        operation: "DescribeSecurityGroups",
+        since: Y2023,
+        parent: "SecurityGroups",
+        fields: &["Description"],
+    },
+    Omission {
+        operation: "DescribeSubnets",
+        since: Y2023,
+        parent: "Subnets",
+        fields: &[
+            "MapCustomerOwnedIpOnLaunch",
+            "PrivateDnsNameOptionsOnLaunch",
+        ],
+    },
+    Omission {
+        operation: "DescribeSubnets",
+        since: Y2026,
+        parent: "Subnets",
+        fields: &["BlockPublicAccessStates"],
+    },
+    Omission {
+        operation: "DescribeVpcs",
+        since: Y2023,
+        parent: "Vpcs",
+        fields: &["DhcpOptionsId"],
+    },
+    Omission {
+        operation: "DescribeVpcs",
+        since: Y2026,
+        parent: "Vpcs",
+        fields: &["BlockPublicAccessStates"],
+    },
+    Omission {
+        operation: "RevokeSecurityGroupIngress",
+        since: Y2026,
+        parent: "",
+        fields: &["RevokedSecurityGroupRules"],
+    },
 ];
 
-/// The row for what AWS returns only for a Windows instance.
-const OMITTED_ON_WINDOWS: (&str, Era, &str, &str) =
-    ("DescribeInstances", Y2023, INSTANCE, "Platform");
+/// The fields that AWS returns only for a Windows instance.
+const OMITTED_ON_WINDOWS: Omission = Omission {
+    operation: "DescribeInstances",
+    since: Y2023,
+    parent: INSTANCE,
+    fields: &["Platform"],
+};
 
 impl Operation {
-    /// Returns the fields of the real response that aren't simulated. Each is a path of member names from the top of
-    /// the response, passing through any lists on the way.
+    /// Returns the fields of the real response that aren't simulated. Each is a path of member
+    /// names from the top of the response, passing through any lists on the way.
     pub fn omitted_fields(&self, era: Era, has_windows_instance: bool) -> Vec<Vec<&'static str>> {
-        let rows = OMITTED
+        let omissions = OMITTED
             .iter()
-            .chain(has_windows_instance.then_some(&OMITTED_ON_WINDOWS));
-        let rows = rows
-            .filter(|(name, since, ..)| *name == self.name && (*since == Y2023 || era == Y2026));
+            .chain(has_windows_instance.then_some(&OMITTED_ON_WINDOWS))
+            .filter(|omission| omission.operation == self.name && era >= omission.since);
+
         let mut paths = Vec::new();
-        for (_, _, parent, fields) in rows {
-            for field in fields.split_whitespace() {
-                paths.push(parent.split_terminator('.').chain([field]).collect());
+        for omission in omissions {
+            for &field in omission.fields {
+                paths.push(
+                    omission
+                        .parent
+                        .split_terminator('.')
+                        .chain([field])
+                        .collect(),
+                );
             }
         }
         paths

@@ -1,10 +1,10 @@
-//! An operation of the API, and the steps that every call goes through, whichever client sent it.
+//! API operations, and the steps that every call goes through regardless of which client sent it.
 
 use dojo_base::clock::Era;
 
 use super::{
     Call, Request,
-    call::{Answer, not_simulated},
+    call::{ApiResult, not_simulated},
     ec2,
     model::{Member, kebab_case},
     pages::Paging,
@@ -26,7 +26,7 @@ pub enum Service {
 }
 
 impl Service {
-    /// Returns the name that the service has in endpoints, SDKs and the AWS CLI.
+    /// Returns the name that the service has in endpoints, SDKs, and the AWS CLI.
     pub const fn name(self) -> &'static str {
         match self {
             Self::CloudHsm => "cloudhsmv2",
@@ -39,32 +39,35 @@ impl Service {
 
 /// One row of the [operation table](super::table::OPERATIONS).
 pub struct Operation {
-    /// The service that it belongs to.
+    /// The service that offers the operation.
     pub service: Service,
     /// The name in the API, such as `CreateCluster`.
     pub name: &'static str,
-    /// The members of its request, in the order of the service model.
+    /// The members of the request, in the same order as in the service model.
     pub members: &'static [Member],
-    /// How its response is divided into pages, if it is.
+    /// How the response is divided into pages, or `None` if it isn't paginated.
     pub paging: Option<Paging>,
-    /// The first era whose service model has it.
+    /// The first era whose service model has the operation.
     pub since: Era,
-    /// Handles a request that has passed validation. A paginated operation returns all of its items.
-    pub(super) run: fn(&mut Call) -> Answer,
+    /// Handles a request that has passed validation. For a paginated operation, it returns the
+    /// items of all pages.
+    pub(super) run: fn(&mut Call) -> ApiResult,
 }
 
-/// Calls an operation by its name in the API, such as `CreateCluster`. This is how every client reaches the service.
+/// Calls an operation by its name in the API, such as `CreateCluster`. This is how every client
+/// reaches the service.
 ///
-/// Changes that are due are completed first. An operation that needs a cryptographic job stops without changing
-/// anything, and the client calls it again once [`Call::job`] has the result.
+/// Changes that are due are completed first. An operation that needs a cryptographic job stops
+/// without changing anything, and the client calls it again once [`Call::job`] has the result.
 ///
 /// # Errors
-/// The service rejects the request, the operation or one of its options isn't simulated, or the call needs a job.
-pub fn invoke(service: Service, name: &str, call: &mut Call) -> Answer {
+///
+/// Returns a [`Stop`](super::Stop) if the service rejects the request, the operation or one of its
+/// options isn't simulated, or the call has to wait for a job.
+pub fn invoke(service: Service, name: &str, call: &mut Call) -> ApiResult {
     let operation = OPERATIONS
         .iter()
-        .find(|operation| operation.service == service && operation.name == name);
-    let operation = operation
+        .find(|operation| operation.service == service && operation.name == name)
         .ok_or_else(|| not_simulated(format!("the {} operation {name}", service.name())))?;
     call.account.settle(*call.clock, call.salt);
     operation.invoke(call)
@@ -81,7 +84,8 @@ impl Operation {
         era >= self.since
     }
 
-    /// Finds the first top-level member of `request` that needs a feature that isn't simulated, and names the feature.
+    /// Finds the first top-level member of `request` that needs a feature that isn't simulated.
+    /// Returns the member and the name of the feature.
     pub fn missing_feature(&self, request: &Request) -> Option<(&'static Member, &'static str)> {
         let feature = |member| validation::missing_feature(std::slice::from_ref(member), request);
         self.members
@@ -92,13 +96,15 @@ impl Operation {
     /// Validates the request, runs the operation, and returns one page of the response.
     ///
     /// # Errors
-    /// The service rejects the request, the request needs something that isn't simulated, or the call has to wait for a
-    /// job.
-    pub fn invoke(&self, call: &mut Call) -> Answer {
+    ///
+    /// Returns a [`Stop`](super::Stop) if the service rejects the request, the request needs
+    /// something that isn't simulated, or the call has to wait for a job.
+    pub fn invoke(&self, call: &mut Call) -> ApiResult {
         validation::check(self, call)?;
         if let Some((_, feature)) = self.missing_feature(call.request) {
             return Err(not_simulated(feature));
         }
+
         call.account.settle_key_stores(*call.clock, call.salt);
         if self.service == Service::Ec2 && call.get("DryRun") == true {
             return Err(ec2::dry_run());

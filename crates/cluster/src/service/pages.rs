@@ -8,7 +8,7 @@ use sha2::{Digest, Sha256};
 
 use super::{
     ApiError, Call,
-    call::{Answer, Stop},
+    call::{ApiResult, Stop},
     operation::{Operation, Service},
 };
 use crate::inferred;
@@ -24,7 +24,7 @@ pub struct Paging {
     pub output_token: &'static str,
     /// The request member that sets the page size.
     pub limit: &'static str,
-    /// The response member that says whether more pages follow, if the service has one.
+    /// The response member that indicates whether more pages follow, if the service has one.
     pub more_results: Option<&'static str>,
     /// The page size if the request sets none. `None` returns everything.
     pub(super) default_limit: Option<usize>,
@@ -32,7 +32,8 @@ pub struct Paging {
     pub(super) item_id: &'static str,
 }
 
-/// The first item of a page. Finding it by ID keeps a script from skipping items when it deletes them as it goes.
+/// The first item of a page. Finding it by ID keeps a script from skipping items when it deletes
+/// them as it goes.
 struct Position {
     id_digest: String,
     /// Where to continue if the item itself no longer exists.
@@ -41,30 +42,21 @@ struct Position {
 
 impl Paging {
     /// Runs `operation` and returns the page that the request asks for.
-    pub(super) fn run(&self, operation: &Operation, call: &mut Call) -> Answer {
-        let token = call
-            .text(self.input_token)
-            .filter(|token| !token.is_empty());
-        let position = token
-            .map(|token| decode(operation, token).ok_or_else(|| invalid_token(operation)))
-            .transpose()?;
-        let limit = call
-            .get(self.limit)
-            .as_u64()
-            .map(|limit| usize::try_from(limit).unwrap_or(usize::MAX));
-        let limit = limit.or(self.default_limit).unwrap_or(usize::MAX);
+    pub(super) fn run(&self, operation: &Operation, call: &mut Call) -> ApiResult {
+        let position = match call.get_str(self.input_token) {
+            None | Some("") => None,
+            Some(token) => Some(decode(operation, token).ok_or_else(|| invalid_token(operation))?),
+        };
+        let limit = match call.get(self.limit).as_u64() {
+            Some(limit) => usize::try_from(limit).unwrap_or(usize::MAX),
+            None => self.default_limit.unwrap_or(usize::MAX),
+        };
 
         let mut response = (operation.run)(call)?;
         let Some(items) = response[self.items].as_array_mut() else {
             return Ok(response);
         };
-        let start = position.map_or(0, |position| {
-            // Trying the old index first guarantees progress even if a damaged save has duplicate IDs.
-            let mut candidates = std::iter::once(position.index).chain(0..items.len());
-            let is_first = |item: &Value| self.id_digest(item) == position.id_digest;
-            let found = candidates.find(|index| items.get(*index).is_some_and(is_first));
-            found.unwrap_or(position.index.min(items.len()))
-        });
+        let start = position.map_or(0, |position| self.start_index(items, &position));
         items.drain(..start);
         let next = items.get(limit).map(|item| Position {
             id_digest: self.id_digest(item),
@@ -79,6 +71,16 @@ impl Paging {
             response[member] = next.is_some().into();
         }
         Ok(response)
+    }
+
+    /// Returns the index in `items` of the item that a continuation token points to.
+    fn start_index(&self, items: &[Value], position: &Position) -> usize {
+        let is_first = |item: &Value| self.id_digest(item) == position.id_digest;
+        // Trying the old index first guarantees progress even if a damaged save has duplicate IDs.
+        std::iter::once(position.index)
+            .chain(0..items.len())
+            .find(|index| items.get(*index).is_some_and(is_first))
+            .unwrap_or(position.index.min(items.len()))
     }
 
     fn id_digest(&self, item: &Value) -> String {

@@ -1,66 +1,70 @@
-//! Changes that take time: how long they take, and what is so when they are done (`docs/reference/lifecycle.md` 6).
+//! Changes that take time, such as creating an HSM: how long each one takes and what happens when
+//! it finishes (`docs/reference/lifecycle.md` 6).
 
 use dojo_base::clock::LabTime;
 
-use super::{Account, Phase, Record, Slot, identity, network::HSM_PORTS};
+use super::{Account, Phase, Record, identity, network::HSM_PORTS};
 use crate::{
     cloud::{Cluster, ClusterState, Node},
-    hsm::{Card, DeviceKind, Hsm, Key, Policy, UserType},
+    hsm::{Card, DeviceKind, Hsm, Policy, UserType},
     secret::{Salt, Secret},
 };
 
+// All durations are in microseconds.
 const SECOND: u64 = 1_000_000;
+pub(super) const DAY: u64 = 86_400 * SECOND;
 
-/// Real durations in microseconds.
+// How long each change takes in AWS.
 pub(super) const CREATE_CLUSTER: u64 = 240 * SECOND;
 pub(super) const CREATE_HSM: u64 = 330 * SECOND;
 pub(super) const INITIALIZE: u64 = 180 * SECOND;
 pub(super) const DELETE_HSM: u64 = 120 * SECOND;
 pub(super) const DELETE_CLUSTER: u64 = 180 * SECOND;
 pub(super) const BACK_UP: u64 = 120 * SECOND;
-/// How long a deleted cluster stays in the list.
+
+/// How long a deleted cluster is still listed as `DELETED`.
 const DELETED_CLUSTER_LISTED: u64 = 900 * SECOND;
 /// How long a deleted backup can be restored.
-pub(super) const BACKUP_KEPT: u64 = 7 * 86_400 * SECOND;
+pub(super) const BACKUP_RECOVERY_PERIOD: u64 = 7 * DAY;
 
-/// Lab time, in microseconds, by which a query moves on while a change is under way. It is less than any duration, so
-/// that the first query sees the change.
-pub const QUERY_MICROS: u64 = 110 * SECOND;
+/// The most lab time, in microseconds, that one describe call skips while a change is in progress.
+/// It's shorter than any change takes, so the first poll always sees the change in progress.
+pub const POLL_STEP_MICROS: u64 = 110 * SECOND;
 
-/// A change that is under way.
+/// A change to a cluster or an HSM that's still in progress. Changes are ordered by due time.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord)]
-pub struct Pending {
-    /// When it is done.
+pub struct PendingChange {
+    /// When the change finishes.
     pub due: LabTime,
-    /// What will happen, such as `The HSM will be ready`.
+    /// A sentence for the learner about what will happen, such as `The HSM will be ready`.
     pub result: &'static str,
 }
 
 impl Record {
-    /// Returns the change that will finish first.
-    pub fn pending(&self) -> Option<Pending> {
+    /// Returns the change to the cluster or its HSMs that will finish first.
+    pub fn pending(&self) -> Option<PendingChange> {
         let result = match self.cluster.state() {
             ClusterState::CreateInProgress => "The cluster will be created",
             ClusterState::InitializeInProgress => "The cluster will be initialized",
             _ => "The cluster will be deleted",
         };
-        let of_hsms = self.slots.iter().filter_map(|slot| match slot.phase {
-            Phase::Creating(due) => Some(Pending {
+        let hsm_changes = self.slots.iter().filter_map(|hsm| match hsm.phase {
+            Phase::Creating(due) => Some(PendingChange {
                 due,
                 result: "The HSM will be ready",
             }),
-            Phase::Deleting(due) => Some(Pending {
+            Phase::Deleting(due) => Some(PendingChange {
                 due,
                 result: "The HSM will be deleted",
             }),
             Phase::Unclaimed | Phase::Degraded => None,
         });
-        of_hsms
-            .chain(self.due.map(|due| Pending { due, result }))
+        hsm_changes
+            .chain(self.due.map(|due| PendingChange { due, result }))
             .min()
     }
 
-    /// Returns the kind of its devices.
+    /// Returns the HSM variant that the cluster's HSM type and mode call for.
     fn kind(&self) -> DeviceKind {
         match (&*self.hsm_type, &*self.mode) {
             ("hsm1.medium", _) => DeviceKind::Hsm1,
@@ -69,36 +73,39 @@ impl Record {
         }
     }
 
-    /// Returns true for a cluster that was saved when devices had no kind.
-    fn lacks_kind(&self) -> bool {
-        let is_oldest = |node: &Node| node.hsm().policy().kind == DeviceKind::Hsm1;
-        self.kind() != DeviceKind::Hsm1 && self.cluster.nodes().iter().any(is_oldest)
+    /// Returns `true` if the cluster comes from an older save that didn't record the type of each
+    /// HSM, so that its HSMs were wrongly loaded as `hsm1.medium`.
+    fn needs_kind_migration(&self) -> bool {
+        let is_hsm1 = |node: &Node| node.hsm().policy().kind == DeviceKind::Hsm1;
+        self.kind() != DeviceKind::Hsm1 && self.cluster.nodes().iter().any(is_hsm1)
     }
 
-    /// Completes the change of its state.
-    fn complete(&mut self, salt: &Salt) {
-        let done = self.due.take();
+    /// Returns `true` if the cluster has been activated but hasn't had its first backup.
+    fn needs_backup(&self) -> bool {
+        !self.is_backed_up && self.cluster.state() == ClusterState::Active
+    }
+
+    /// Finishes creating, initializing, or deleting the cluster.
+    fn complete_state_change(&mut self, salt: &Salt) {
+        let due = self.due.take();
         let state = match self.cluster.state() {
             ClusterState::CreateInProgress if self.source_backup.is_some() => ClusterState::Active,
             ClusterState::CreateInProgress => ClusterState::Uninitialized,
             ClusterState::InitializeInProgress => {
-                for Slot {
-                    id, zone, address, ..
-                } in std::mem::take(&mut self.slots)
-                {
+                for pending in std::mem::take(&mut self.slots) {
                     let preco = (UserType::Preco, "admin", Secret::new(salt, "password"));
-                    self.cluster.add(Node::new(
-                        address,
-                        zone,
-                        Hsm::initialized(id, Policy::default(), preco).of_kind(self.kind()),
-                    ));
+                    let hsm =
+                        Hsm::initialized(pending.id, Policy::default(), preco).of_kind(self.kind());
+                    self.cluster
+                        .add(Node::new(pending.address, pending.zone, hsm));
                 }
+                // Install the trust anchor on the HSMs that were just added.
                 let anchor = self.cluster.trust_anchor().to_owned();
                 self.cluster.trust(&anchor);
                 ClusterState::Initialized
             }
             ClusterState::DeleteInProgress => {
-                self.due = done.map(|done| done.plus_micros(DELETED_CLUSTER_LISTED));
+                self.due = due.map(|due| due.plus_micros(DELETED_CLUSTER_LISTED));
                 ClusterState::Deleted
             }
             other => other,
@@ -106,114 +113,126 @@ impl Record {
         self.cluster.set_state(state);
     }
 
-    /// Completes the changes of its HSMs that are due.
+    /// Finishes creating and deleting the HSMs that are due.
     fn complete_hsms(&mut self, now: LabTime) {
-        for mut slot in std::mem::take(&mut self.slots) {
-            match (slot.phase, slot.source.as_ref()) {
-                (Phase::Deleting(due), _) if due <= now => continue,
+        for mut pending in std::mem::take(&mut self.slots) {
+            match (pending.phase, pending.source.as_ref()) {
+                (Phase::Deleting(due), _) if due <= now => {}
                 (Phase::Creating(due), Some(source)) if due <= now => {
-                    let devices = || self.cluster.nodes().iter().map(Node::hsm);
-                    let card = Card::next_free(&devices().map(Hsm::card).collect::<Vec<_>>());
-                    let number = devices()
-                        .map(|hsm| hsm.node_id().saturating_add(1))
-                        .max()
-                        .unwrap_or(0);
-                    let mut device = source
-                        .restored(slot.id, card, due)
-                        .with_node_id(number)
-                        .of_kind(self.kind());
-                    // A key that was deleted since the backup does not come back.
-                    let has = |hsm: &Hsm, key: &Key| hsm.key(key.handle).is_some();
-                    let is_current = devices().any(|hsm| hsm.key_list() == device.key_list());
-                    if devices().next().is_some() && !is_current {
-                        device.remove_keys(|key| !devices().any(|hsm| has(hsm, key)));
-                    }
-                    self.cluster.add(Node::new(slot.address, slot.zone, device));
-                    continue;
+                    let hsm = self.restore_hsm(source, pending.id, due);
+                    self.cluster
+                        .add(Node::new(pending.address, pending.zone, hsm));
                 }
-                (Phase::Creating(due), None) if due <= now => slot.phase = Phase::Unclaimed,
-                _ => {}
+                (Phase::Creating(due), None) if due <= now => {
+                    pending.phase = Phase::Unclaimed;
+                    self.slots.push(pending);
+                }
+                _ => self.slots.push(pending),
             }
-            self.slots.push(slot);
         }
+    }
+
+    /// Builds a new HSM for the cluster from the snapshot that was taken when it was requested.
+    fn restore_hsm(&self, source: &Hsm, id: String, time: LabTime) -> Hsm {
+        let peers = || self.cluster.nodes().iter().map(Node::hsm);
+        let card = Card::next_free(&peers().map(Hsm::card).collect::<Vec<_>>());
+        let node_id = peers()
+            .map(|peer| peer.node_id().saturating_add(1))
+            .max()
+            .unwrap_or(0);
+        let mut hsm = source
+            .restored(id, card, time)
+            .with_node_id(node_id)
+            .of_kind(self.kind());
+
+        // Don't bring back keys that were deleted after the snapshot.
+        let is_in_sync = peers().any(|peer| peer.key_list() == hsm.key_list());
+        if !self.cluster.nodes().is_empty() && !is_in_sync {
+            hsm.remove_keys(|key| peers().all(|peer| peer.key(key.handle).is_none()));
+        }
+        hsm
     }
 }
 
 impl Account {
-    /// Returns the change of any cluster that is done first.
-    pub fn pending(&self) -> Option<Pending> {
+    /// Returns the change that will finish first, across all clusters.
+    pub fn pending(&self) -> Option<PendingChange> {
         self.clusters.iter().filter_map(Record::pending).min()
     }
 
-    /// Returns true if [`Account::settle`] has something to do for a cluster.
+    /// Returns `true` if [`Account::settle`] has work to do for a cluster.
     pub fn is_due(&self, now: LabTime) -> bool {
-        let needs_backup = |record: &Record| {
-            !record.is_backed_up && record.cluster.state() == ClusterState::Active
-        };
-        self.pending().is_some_and(|pending| pending.due <= now)
+        self.pending().is_some_and(|change| change.due <= now)
             || self
                 .selected_record()
-                .is_some_and(|record| needs_backup(record) || record.lacks_kind())
+                .is_some_and(|record| record.needs_backup() || record.needs_kind_migration())
     }
 
-    /// Completes all changes that are due.
+    /// Completes every change to clusters, HSMs, and backups that's due by `now`.
     pub fn settle(&mut self, now: LabTime, salt: &Salt) {
         for index in 0..self.clusters.len() {
-            let record = &mut self.clusters[index];
-            if record.due.is_some_and(|due| due <= now) {
-                if record.cluster.state() == ClusterState::CreateInProgress {
-                    self.groups.push(record.new_group(record.cluster.id()));
-                }
-                record.complete(salt);
-            }
-            let (kind, before) = (record.kind(), record.cluster.nodes().len());
-            if record.lacks_kind() {
-                record
-                    .cluster
-                    .devices_mut()
-                    .for_each(|hsm| *hsm = hsm.clone().of_kind(kind));
-            }
-            record.complete_hsms(now);
-            if record.cluster.nodes().len() > before {
-                self.log_in_key_store(index, now);
-            }
-            let record = &self.clusters[index];
-            if record.identity.is_none()
-                && record
-                    .slots
-                    .iter()
-                    .any(|slot| slot.phase == Phase::Unclaimed)
-            {
-                self.give_identity(index);
-            }
-            let record = &mut self.clusters[index];
-            if record.cluster.state() == ClusterState::Active
-                && !std::mem::replace(&mut record.is_backed_up, true)
-            {
-                self.back_up(index, now, salt);
-            }
+            self.settle_cluster(index, now, salt);
         }
         self.remove_deleted();
         self.deleted_clusters
-            .retain(|record| record.due.is_some_and(|unlisted| now < unlisted));
+            .retain(|record| record.due.is_some_and(|listed_until| now < listed_until));
         self.purge_expired_backups(now);
         self.backups.settle(now);
-        self.apply_groups();
+        self.apply_security_groups();
     }
 
-    /// Gives the first HSM of a cluster a key that no other cluster has.
-    fn give_identity(&mut self, index: usize) {
-        let numbers = (0..identity::COUNT)
-            .map(|step| (self.next_identity % identity::COUNT + step) % identity::COUNT);
-        let mut free = numbers.filter(|number| {
+    fn settle_cluster(&mut self, index: usize, now: LabTime, salt: &Salt) {
+        let record = &mut self.clusters[index];
+        if record.due.is_some_and(|due| due <= now) {
+            if record.cluster.state() == ClusterState::CreateInProgress {
+                self.groups.push(record.new_group(record.cluster.id()));
+            }
+            record.complete_state_change(salt);
+        }
+
+        if record.needs_kind_migration() {
+            let kind = record.kind();
+            for hsm in record.cluster.devices_mut() {
+                *hsm = hsm.clone().of_kind(kind);
+            }
+        }
+
+        let previous_count = record.cluster.nodes().len();
+        record.complete_hsms(now);
+        if record.cluster.nodes().len() > previous_count {
+            self.log_in_key_store(index, now);
+        }
+
+        let record = &self.clusters[index];
+        let has_ready_hsm = record.slots.iter().any(|hsm| hsm.phase == Phase::Unclaimed);
+        if record.identity.is_none() && has_ready_hsm {
+            self.assign_identity(index);
+        }
+
+        let record = &mut self.clusters[index];
+        if record.needs_backup() {
+            record.is_backed_up = true;
+            self.back_up(index, now, salt);
+        }
+    }
+
+    /// Gives the cluster at `index` an identity that no other cluster is using.
+    fn assign_identity(&mut self, index: usize) {
+        let start = self.next_identity % identity::COUNT;
+        let is_unused = |candidate: &usize| {
             self.clusters
                 .iter()
-                .all(|other| other.identity != Some(*number))
-        });
-        let number = free.next().unwrap_or(0);
-        (self.clusters[index].identity, self.next_identity) = (Some(number), number + 1);
+                .all(|record| record.identity != Some(*candidate))
+        };
+        let unused = (0..identity::COUNT)
+            .map(|offset| (start + offset) % identity::COUNT)
+            .find(is_unused)
+            .unwrap_or(0);
+        self.clusters[index].identity = Some(unused);
+        self.next_identity = unused + 1;
     }
 
+    /// Moves the clusters whose deletion has finished to `deleted_clusters`.
     fn remove_deleted(&mut self) {
         while let Some(index) = self
             .clusters
@@ -221,34 +240,35 @@ impl Account {
             .position(|record| record.cluster.state() == ClusterState::Deleted)
         {
             let mut record = self.clusters.remove(index);
-            let group = &record.group;
-            // A group that the instance still has cannot be deleted.
-            self.groups
-                .retain(|other| other.id != *group || self.instance_groups.contains(group));
-            self.selected = self
-                .selected
-                .saturating_sub(usize::from(index <= self.selected));
-            // Its users, keys and certificates survive only in its backups.
+            if index <= self.selected {
+                self.selected = self.selected.saturating_sub(1);
+            }
+
+            // A security group can't be deleted while it's attached to the instance.
+            if !self.instance_groups.contains(&record.group) {
+                self.groups.retain(|group| group.id != record.group);
+            }
+
+            // The cluster's users, keys, and certificates survive only in its backups.
             let deleted = std::mem::replace(&mut record.cluster, Cluster::none());
             record.cluster.set_id(deleted.id());
             self.deleted_clusters.push(record);
         }
     }
 
-    /// Tells each cluster which of its ports the client instance cannot reach.
-    pub(super) fn apply_groups(&mut self) {
+    /// Recomputes which ports of each cluster the security groups block for the client instance.
+    pub(super) fn apply_security_groups(&mut self) {
         for record in &mut self.clusters {
-            let rules = || {
+            let is_open = |port: u16| {
                 self.groups
                     .iter()
                     .filter(|group| group.id == record.group)
                     .flat_map(|group| &group.rules)
+                    .any(|rule| rule.allows(port, &self.instance_address, &self.instance_groups))
             };
-            let is_closed = |port: &u16| {
-                !rules()
-                    .any(|rule| rule.admits(*port, &self.instance_address, &self.instance_groups))
-            };
-            let closed = (HSM_PORTS.0..=HSM_PORTS.1).filter(is_closed).collect();
+            let closed = (HSM_PORTS.0..=HSM_PORTS.1)
+                .filter(|port| !is_open(*port))
+                .collect();
             record.cluster.close_ports(closed);
         }
     }

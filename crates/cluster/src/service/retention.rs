@@ -3,9 +3,10 @@
 
 use dojo_base::clock::LabTime;
 
-use super::{Account, progress::BACKUP_KEPT};
-
-const DAY: u64 = 86_400 * 1_000_000;
+use super::{
+    Account,
+    progress::{BACKUP_RECOVERY_PERIOD, DAY},
+};
 
 /// Returns the first midnight UTC after `time`, which is when the purge next runs.
 fn next_midnight(time: LabTime) -> LabTime {
@@ -13,22 +14,23 @@ fn next_midnight(time: LabTime) -> LabTime {
 }
 
 impl Account {
-    /// Catches up on the purges since the last call. Expired backups become `PENDING_DELETION`, as if they had been
-    /// deleted by hand at the time of the purge.
+    /// Catches up on the purges since the last call. Expired backups become `PENDING_DELETION`, as
+    /// if they had been deleted by hand at the time of the purge.
     ///
-    /// A cluster's last backup is never purged. Neither are copies in other Regions or the backups of a deleted
-    /// cluster, because no cluster's policy applies to them.
+    /// A cluster's last backup is never purged. Neither are copies in other Regions or the backups
+    /// of a deleted cluster, because no cluster's policy applies to them.
     pub(super) fn purge_expired_backups(&mut self, now: LabTime) {
         let next_purge = (!self.backups.is_empty()).then(|| next_midnight(now));
         let first_purge = std::mem::replace(&mut self.next_purge, next_purge);
         let Some(first_purge) = first_purge.filter(|time| *time <= now) else {
             return;
         };
+
         for record in &self.clusters {
             let newest_first = self.backups.iter_mut().rev().filter(|backup| {
                 backup.cluster.id() == record.cluster.id()
                     && backup.copied.is_none()
-                    && backup.ends.is_none()
+                    && backup.deletion_time.is_none()
             });
             for backup in newest_first.skip(1).filter(|backup| !backup.never_expires) {
                 let expires = backup
@@ -36,7 +38,7 @@ impl Account {
                     .plus_micros(u64::from(record.retention_days) * DAY);
                 let purged = next_midnight(expires).max(first_purge);
                 if purged <= now {
-                    backup.ends = Some(purged.plus_micros(BACKUP_KEPT));
+                    backup.deletion_time = Some(purged.plus_micros(BACKUP_RECOVERY_PERIOD));
                 }
             }
         }

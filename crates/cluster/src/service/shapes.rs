@@ -53,11 +53,13 @@ pub(super) mod cloudhsm {
     pub const ENI_ID: Shape = pattern("eni-[0-9a-fA-F]{8,17}");
     pub const RESOURCE_ID: Shape = pattern("(?:cluster|backup)-[2-7a-zA-Z]{11,16}");
     pub const BACKUP_ID_OR_ARN: Shape = pattern(concat!(
-        "^(arn:aws(-(us-gov))?:cloudhsm:([a-z]{2}(-(gov|isob|iso))?-(east|west|north|south|central){1,2}-[0-9]{1})",
+        "^(arn:aws(-(us-gov))?:cloudhsm:",
+        "([a-z]{2}(-(gov|isob|iso))?-(east|west|north|south|central){1,2}-[0-9]{1})",
         ":[0-9]{12}:backup/)?backup-[2-7a-zA-Z]{11,16}",
     ));
     pub const ARN: Shape = pattern(concat!(
-        "arn:aws(-(us-gov))?:cloudhsm:([a-z]{2}(-(gov|isob|iso))?-(east|west|north|south|central){1,2}-[0-9]{1})",
+        "arn:aws(-(us-gov))?:cloudhsm:",
+        "([a-z]{2}(-(gov|isob|iso))?-(east|west|north|south|central){1,2}-[0-9]{1})",
         ":[0-9]{12}:(backup/backup|cluster/cluster|hsm/hsm)-[2-7a-zA-Z]{11,16}",
     ));
     pub const REGION: Shape = pattern(r"[a-z]{2}(-(gov))?-(east|west|north|south|central){1,2}-\d");
@@ -143,7 +145,8 @@ pub(super) mod ec2 {
         Member::optional("VirtualName", STRING),
         Member::optional("NoDevice", STRING),
     ]));
-    /// The model limits `ResourceType` to about a hundred values. They're left out because these tags aren't simulated.
+    /// The model limits `ResourceType` to about a hundred values. They're left out because these
+    /// tags aren't simulated.
     pub const TAG_SPECIFICATIONS: Shape = list(&Shape::Structure(&[
         Member::optional("ResourceType", STRING),
         Member::optional("Tags", list(&TAG)),

@@ -1,13 +1,14 @@
-//! Every simulated operation, with the members and constraints that the public service models give it
-//! (`docs/reference/road-from-an-empty-account.md` 11.1).
+//! Every simulated operation, with the members and constraints that the public service models give
+//! it (`docs/reference/road-from-an-empty-account.md` 11.1).
 //!
-//! Clients derive their options and validation from this table. It knows nothing about any of them.
+//! Clients derive their options and validation from this table, which has nothing specific to any
+//! one client.
 
 use dojo_base::clock::Era;
 
 use super::{
     Call, backups,
-    call::Answer,
+    call::ApiResult,
     clusters, ec2, hsms, initialize, kms,
     shapes::{self, INTEGER, STRING, STRINGS, cloudhsm, integer, string},
     tags,
@@ -43,7 +44,7 @@ pub fn title(name: &str) -> String {
     name.split('-').map(capitalized).collect()
 }
 
-type Handler = fn(&mut Call) -> Answer;
+type Handler = fn(&mut Call) -> ApiResult;
 
 const fn hsm(name: &'static str, members: &'static [Member], run: Handler) -> Operation {
     Operation {
@@ -84,24 +85,32 @@ impl Operation {
         }
     }
 
+    /// Marks the operation as paginated. The arguments set the [`Paging`] fields of the same names.
     const fn paginated(
         self,
         items: &'static str,
         item_id: &'static str,
         default_limit: Option<usize>,
     ) -> Self {
-        let (input_token, output_token, limit, more_results) = match self.service {
-            Service::Kms => ("Marker", "NextMarker", "Limit", Some("Truncated")),
-            _ => ("NextToken", "NextToken", "MaxResults", None),
-        };
-        let paging = Paging {
-            items,
-            input_token,
-            output_token,
-            limit,
-            more_results,
-            default_limit,
-            item_id,
+        let paging = match self.service {
+            Service::Kms => Paging {
+                items,
+                input_token: "Marker",
+                output_token: "NextMarker",
+                limit: "Limit",
+                more_results: Some("Truncated"),
+                default_limit,
+                item_id,
+            },
+            _ => Paging {
+                items,
+                input_token: "NextToken",
+                output_token: "NextToken",
+                limit: "MaxResults",
+                more_results: None,
+                default_limit,
+                item_id,
+            },
         };
         Self {
             paging: Some(paging),
@@ -124,7 +133,8 @@ const EC2_FILTERS: Member = optional("Filters", shapes::ec2::FILTERS);
 const EC2_NEXT_TOKEN: Member = optional("NextToken", STRING);
 const EC2_MAX_RESULTS: Member = optional("MaxResults", integer(5, 1_000));
 
-/// Returns the members of a request that adds or removes inbound rules. The two requests differ only in `extra`.
+/// Returns the members of a request that adds or removes inbound rules. The two requests differ
+/// only in `extra`.
 const fn ingress_members(extra: Member) -> [Member; 11] {
     [
         optional("CidrIp", STRING),
@@ -168,6 +178,7 @@ const XKS_CREDENTIAL: Member = external(
 );
 const XKS_CONNECTIVITY: Member = external("XksProxyConnectivity", shapes::kms::XKS_CONNECTIVITY);
 
+/// Returns a member that applies only to external key stores (XKS), which aren't simulated.
 const fn external(name: &'static str, shape: Shape) -> Member {
     optional(name, shape).needs(kms::EXTERNAL_KEY_STORES)
 }

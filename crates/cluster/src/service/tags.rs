@@ -1,16 +1,16 @@
-//! The tags of clusters and backups (`docs/reference/road-from-an-empty-account.md` 3.4).
+//! The operations on cluster and backup tags (`docs/reference/road-from-an-empty-account.md` 3.4).
 
 use serde_json::json;
 
 use super::{
     ApiError, Call,
     account::Tags,
-    call::{Answer, Stop, invalid, no_resource, texts},
+    call::{ApiResult, Stop, invalid_request, quota_message, resource_not_found, strings},
     describe::tag_list,
 };
 use crate::{inferred, inferred::fill};
 
-/// Tags of one resource at most.
+/// The most tags that one resource can have.
 const TAGS_MAX: usize = 50;
 
 /// Returns `true` for a tag key that only AWS may set or remove.
@@ -21,7 +21,7 @@ pub(super) fn is_reserved(key: &str) -> bool {
 
 fn check_key(key: &str) -> Result<(), Stop> {
     if is_reserved(key) {
-        return Err(invalid(
+        return Err(invalid_request(
             "malformed",
             fill(inferred::API_RESERVED_TAG, &[("id", key)]),
         ));
@@ -30,24 +30,21 @@ fn check_key(key: &str) -> Result<(), Stop> {
 }
 
 /// Adds the request's `TagList` to `tags`. A key that's already there gets the new value.
-pub(super) fn changed(call: &Call, mut tags: Tags) -> Result<Tags, Stop> {
+pub(super) fn merge_requested(call: &Call, mut tags: Tags) -> Result<Tags, Stop> {
     for tag in call.get("TagList").as_array().into_iter().flatten() {
-        let [key, value] =
-            ["Key", "Value"].map(|member| tag[member].as_str().unwrap_or_default().to_owned());
+        let key = tag["Key"].as_str().unwrap_or_default().to_owned();
+        let value = tag["Value"].as_str().unwrap_or_default().to_owned();
         check_key(&key)?;
-        match tags.iter_mut().find(|(known, _)| *known == key) {
-            Some(tag) => tag.1 = value,
+        match tags.iter_mut().find(|(existing, _)| *existing == key) {
+            Some((_, old_value)) => *old_value = value,
             None => tags.push((key, value)),
         }
     }
+
     if tags.len() > TAGS_MAX {
-        let message = fill(
-            inferred::API_QUOTA,
-            &[("what", "tags"), ("limit", &TAGS_MAX.to_string())],
-        );
         return Err(Stop::Ended(ApiError {
             class: "CloudHsmResourceLimitExceededException",
-            message,
+            message: quota_message("tags", TAGS_MAX),
             reason: "quota",
             notice: None,
         }));
@@ -55,29 +52,31 @@ pub(super) fn changed(call: &Call, mut tags: Tags) -> Result<Tags, Stop> {
     Ok(tags)
 }
 
-/// Returns the tags of the resource that the request names.
-fn of<'c>(call: &'c mut Call) -> Result<&'c mut Tags, Stop> {
-    let id = call.text("ResourceId").unwrap_or_default();
+/// Returns the tags of the cluster or backup that the request's `ResourceId` refers to.
+fn resource_tags<'c>(call: &'c mut Call) -> Result<&'c mut Tags, Stop> {
+    let id = call.get_str("ResourceId").unwrap_or_default();
     match (call.find_cluster(id), call.find_backup(id)) {
         (Some(index), _) => Ok(&mut call.account.clusters[index].tags),
         (None, Some(index)) => Ok(&mut call.account.backups[index].tags),
-        (None, None) => Err(no_resource(id)),
+        (None, None) => Err(resource_not_found(id)),
     }
 }
 
-pub(super) fn list(call: &mut Call) -> Answer {
-    Ok(json!({ "TagList": tag_list(of(call)?) }))
+pub(super) fn list(call: &mut Call) -> ApiResult {
+    Ok(json!({ "TagList": tag_list(resource_tags(call)?) }))
 }
 
-pub(super) fn tag(call: &mut Call) -> Answer {
-    let before = of(call)?.clone();
-    *of(call)? = changed(call, before)?;
+pub(super) fn tag(call: &mut Call) -> ApiResult {
+    let existing = resource_tags(call)?.clone();
+    *resource_tags(call)? = merge_requested(call, existing)?;
     Ok(json!({}))
 }
 
-pub(super) fn untag(call: &mut Call) -> Answer {
-    let keys = texts(call.get("TagKeyList"));
-    keys.iter().copied().try_for_each(check_key)?;
-    of(call)?.retain(|(key, _)| !keys.contains(&key.as_str()));
+pub(super) fn untag(call: &mut Call) -> ApiResult {
+    let keys = strings(call.get("TagKeyList"));
+    for key in &keys {
+        check_key(key)?;
+    }
+    resource_tags(call)?.retain(|(key, _)| !keys.contains(&key.as_str()));
     Ok(json!({}))
 }

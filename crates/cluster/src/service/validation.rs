@@ -1,7 +1,8 @@
-//! Checks a request against the operation table (`docs/reference/road-from-an-empty-account.md` 11.1).
+//! Checks a request against the operation table
+//! (`docs/reference/road-from-an-empty-account.md` 11.1).
 //!
-//! [`violations`] finds every broken constraint. A client reports the kinds that AWS SDKs check before sending a
-//! request, and the service reports whatever still reaches it.
+//! [`violations`] finds every broken constraint. A client reports the kinds that AWS SDKs check
+//! before sending a request, and the service reports whatever still reaches it.
 
 use dojo_base::clock::Era;
 use serde_json::{Map, Value};
@@ -17,11 +18,12 @@ use crate::inferred::{self, fill};
 /// A value that breaks a constraint of the service model.
 #[derive(Clone, Debug, PartialEq)]
 pub struct Violation {
-    /// Where the value is in the request. For a missing or unknown member, this leads to the enclosing structure.
+    /// Where the value is in the request. For a missing or unknown member, this leads to the
+    /// enclosing structure.
     pub path: Vec<Step>,
-    /// The value itself. It's null for a missing or unknown member.
+    /// The offending value, or null for a missing or unknown member.
     pub value: Value,
-    /// The constraint that it breaks.
+    /// The rule that the value failed to satisfy.
     pub constraint: Constraint,
     /// Whether the service leaves the value out of its message.
     pub is_sensitive: bool,
@@ -56,15 +58,15 @@ pub enum Constraint {
     Type(Shape),
     /// The minimum length of a string or list.
     MinLength(i64),
-    /// The maximum length of a string, list or map.
+    /// The maximum length of a string, list, or map.
     MaxLength(i64),
-    /// The minimum of an integer.
+    /// The smallest value that an integer can have.
     MinValue(i64),
-    /// The maximum of an integer.
+    /// The largest value that an integer can have.
     MaxValue(i64),
     /// The string must match this pattern.
     Pattern(Pattern),
-    /// The string must be one of these.
+    /// The string must be one of these values.
     Enum(&'static [&'static str]),
 }
 
@@ -73,16 +75,16 @@ pub fn violations(members: &'static [Member], request: &Request, era: Era) -> Ve
     let mut validator = Validator {
         era,
         path: Vec::new(),
-        found: Vec::new(),
+        violations: Vec::new(),
     };
     validator.structure(members, request);
-    validator.found
+    validator.violations
 }
 
 struct Validator {
     era: Era,
     path: Vec<Step>,
-    found: Vec<Violation>,
+    violations: Vec<Violation>,
 }
 
 impl Validator {
@@ -92,12 +94,12 @@ impl Validator {
             .filter(|member| member.exists_in(self.era))
             .collect();
         let find = |name: &str| members.iter().find(|member| member.name == name);
+
         let mut broken = Vec::new();
-        for member in members
-            .iter()
-            .filter(|member| member.is_required && !object.contains_key(member.name))
-        {
-            broken.push(Constraint::Required(member.name));
+        for member in &members {
+            if member.is_required && !object.contains_key(member.name) {
+                broken.push(Constraint::Required(member.name));
+            }
         }
         for name in object.keys().filter(|name| find(name).is_none()) {
             let known = members.iter().map(|member| member.name).collect();
@@ -107,6 +109,7 @@ impl Validator {
             });
         }
         self.report(broken, &Value::Null, false);
+
         for (name, value) in object {
             if let Some(member) = find(name) {
                 self.visit(Step::Member(member.name), &member.shape, value);
@@ -124,6 +127,7 @@ impl Validator {
             }
         );
         self.report(broken_constraint(shape, value), value, is_sensitive);
+
         match (shape, value) {
             (Shape::Structure(members), Value::Object(object)) => self.structure(members, object),
             (
@@ -161,7 +165,7 @@ impl Validator {
         is_sensitive: bool,
     ) {
         for constraint in broken {
-            self.found.push(Violation {
+            self.violations.push(Violation {
                 path: self.path.clone(),
                 value: value.clone(),
                 constraint,
@@ -180,7 +184,7 @@ fn broken_constraint(shape: &Shape, value: &Value) -> Option<Constraint> {
             },
             Value::String(text),
         ) => {
-            // Matching is skipped for a string of the wrong length, so that oversized input is rejected quickly.
+            // Skip the pattern if the length is wrong, so that oversized input is rejected quickly.
             check_length(length, text.chars().count()).or_else(|| {
                 pattern
                     .filter(|pattern| !pattern.matches(text))
@@ -220,8 +224,11 @@ fn check_bounds(
     too_small: fn(i64) -> Constraint,
     too_large: fn(i64) -> Constraint,
 ) -> Option<Constraint> {
-    let below = bounds.min.filter(|min| number < *min).map(too_small);
-    below.or_else(|| bounds.max.filter(|max| number > *max).map(too_large))
+    match (bounds.min, bounds.max) {
+        (Some(min), _) if number < min => Some(too_small(min)),
+        (_, Some(max)) if number > max => Some(too_large(max)),
+        _ => None,
+    }
 }
 
 /// Rejects a request that breaks a constraint, with the error that the operation's service returns.
@@ -286,7 +293,8 @@ fn rejection(service: Service, sentences: &[String]) -> Stop {
     })
 }
 
-/// Returns the service's message for a violation. Services ignore unknown members, so those yield `None`.
+/// Returns the service's message for a violation, or `None` for an unknown member, which services
+/// ignore.
 fn describe(violation: &Violation) -> Option<String> {
     let with_limit = |text, limit: &i64| fill(text, &[("limit", &limit.to_string())]);
     let mut path = violation.path.clone();
@@ -307,11 +315,15 @@ fn describe(violation: &Violation) -> Option<String> {
         ),
         Constraint::Enum(values) => fill(inferred::API_ENUM, &[("set", &values.join(", "))]),
     };
-    let value = match &violation.value {
-        _ if violation.is_sensitive => String::new(),
-        Value::Null => " null".to_owned(),
-        Value::String(text) => format!(" '{text}'"),
-        other => format!(" '{other}'"),
+
+    let value = if violation.is_sensitive {
+        String::new()
+    } else {
+        match &violation.value {
+            Value::Null => " null".to_owned(),
+            Value::String(text) => format!(" '{text}'"),
+            other => format!(" '{other}'"),
+        }
     };
     Some(format!(
         "Value{value} at '{}' failed to satisfy constraint: {rule}",
@@ -319,7 +331,8 @@ fn describe(violation: &Violation) -> Option<String> {
     ))
 }
 
-/// Formats a path as the services do, such as `tagList.1.member.key`. A plain item is reported at its list.
+/// Formats a path as the services do, such as `tagList.1.member.key`. The path ends at its last
+/// member, so an invalid string in a list is reported at the list.
 fn service_path(path: &[Step]) -> String {
     let last_member = path
         .iter()
@@ -339,7 +352,8 @@ pub(super) fn missing_feature(
     object: &Map<String, Value>,
 ) -> Option<&'static str> {
     members.iter().find_map(|member| {
-        // An empty list asks for nothing. Scripts pass them when they feed a response back into a request.
+        // An empty list doesn't use the feature. Scripts pass empty lists when they feed a response
+        // back into a request.
         let value = object
             .get(member.name)
             .filter(|value| !value.as_array().is_some_and(Vec::is_empty))?;

@@ -1,23 +1,25 @@
 //! The filters of EC2's describe operations (`docs/reference/road-from-an-empty-account.md` 11.5).
 //!
-//! Every filter that the service model documents is listed here. One can only be simulated if the response has the
-//! attribute that it tests.
+//! Every filter that the service model documents is listed here. A filter can be simulated only if
+//! the response has the attribute that it tests.
 
 use serde_json::Value;
 
 use super::error;
 use crate::{
     inferred::{self, fill},
-    service::call::{Stop, not_simulated, texts},
+    service::call::{Stop, not_simulated, strings},
 };
 
-/// The filters of one operation.
+/// The filters that one describe operation accepts.
 pub(super) struct Filters {
-    /// Each name with the path of the attribute that it tests. A path passes through every item of a list.
+    /// Each filter name with the path of the attribute that it tests. A path passes through every
+    /// item of a list.
     simulated: &'static [(&'static str, &'static str)],
-    /// The other names, separated by whitespace.
+    /// The names of the filters that AWS accepts but that aren't simulated, separated by
+    /// whitespace.
     not_simulated: &'static str,
-    /// Whether the operation has `tag:<key>`, `tag-key` and `tag-value`.
+    /// Whether the operation accepts `tag:<key>`, `tag-key`, and `tag-value`.
     has_tags: bool,
 }
 
@@ -31,7 +33,8 @@ pub(super) const ZONES: Filters = Filters {
         ("zone-type", "ZoneType"),
     ],
     not_simulated: "\
-        group-long-name group-name message parent-zone-id parent-zone-name parent-zoneID parent-zoneName",
+        group-long-name group-name message parent-zone-id parent-zone-name parent-zoneID
+        parent-zoneName",
     has_tags: false,
 };
 
@@ -39,9 +42,18 @@ pub(super) const VPCS: Filters = Filters {
     simulated: &[
         ("cidr", "CidrBlock"),
         ("cidr-block", "CidrBlock"),
-        ("cidr-block-association.association-id", "CidrBlockAssociationSet.AssociationId"),
-        ("cidr-block-association.cidr-block", "CidrBlockAssociationSet.CidrBlock"),
-        ("cidr-block-association.state", "CidrBlockAssociationSet.CidrBlockState.State"),
+        (
+            "cidr-block-association.association-id",
+            "CidrBlockAssociationSet.AssociationId",
+        ),
+        (
+            "cidr-block-association.cidr-block",
+            "CidrBlockAssociationSet.CidrBlock",
+        ),
+        (
+            "cidr-block-association.state",
+            "CidrBlockAssociationSet.CidrBlockState.State",
+        ),
         ("cidrBlock", "CidrBlock"),
         ("is-default", "IsDefault"),
         ("isDefault", "IsDefault"),
@@ -50,8 +62,9 @@ pub(super) const VPCS: Filters = Filters {
         ("vpc-id", "VpcId"),
     ],
     not_simulated: "\
-        dhcp-options-id ipv6-cidr-block-association.association-id ipv6-cidr-block-association.ipv6-cidr-block
-        ipv6-cidr-block-association.ipv6-pool ipv6-cidr-block-association.state",
+        dhcp-options-id ipv6-cidr-block-association.association-id
+        ipv6-cidr-block-association.ipv6-cidr-block ipv6-cidr-block-association.ipv6-pool
+        ipv6-cidr-block-association.state",
     has_tags: true,
 };
 
@@ -77,9 +90,10 @@ pub(super) const SUBNETS: Filters = Filters {
         ("vpc-id", "VpcId"),
     ],
     not_simulated: "\
-        customer-owned-ipv4-pool enable-lni-at-device-index ipv6-cidr-block-association.association-id
-        ipv6-cidr-block-association.ipv6-cidr-block ipv6-cidr-block-association.state map-customer-owned-ip-on-launch
-        outpost-arn private-dns-name-options-on-launch.enable-resource-name-dns-a-record
+        customer-owned-ipv4-pool enable-lni-at-device-index
+        ipv6-cidr-block-association.association-id ipv6-cidr-block-association.ipv6-cidr-block
+        ipv6-cidr-block-association.state map-customer-owned-ip-on-launch outpost-arn
+        private-dns-name-options-on-launch.enable-resource-name-dns-a-record
         private-dns-name-options-on-launch.enable-resource-name-dns-aaaa-record
         private-dns-name-options-on-launch.hostname-type",
     has_tags: true,
@@ -125,7 +139,8 @@ pub(super) const GROUPS: Filters = Filters {
         ("owner-id", "OwnerId"),
         ("vpc-id", "VpcId"),
     ],
-    not_simulated: "description egress.ip-permission.group-name egress.ip-permission.ipv6-cidr
+    not_simulated: "\
+        description egress.ip-permission.group-name egress.ip-permission.ipv6-cidr
         egress.ip-permission.prefix-list-id ip-permission.group-name ip-permission.ipv6-cidr
         ip-permission.prefix-list-id",
     has_tags: true,
@@ -144,10 +159,22 @@ pub(super) const INSTANCES: Filters = Filters {
         ("instance-type", "InstanceType"),
         ("instance.group-id", "SecurityGroups.GroupId"),
         ("instance.group-name", "SecurityGroups.GroupName"),
-        ("network-interface.group-id", "NetworkInterfaces.Groups.GroupId"),
-        ("network-interface.group-name", "NetworkInterfaces.Groups.GroupName"),
-        ("network-interface.network-interface-id", "NetworkInterfaces.NetworkInterfaceId"),
-        ("network-interface.private-ip-address", "NetworkInterfaces.PrivateIpAddress"),
+        (
+            "network-interface.group-id",
+            "NetworkInterfaces.Groups.GroupId",
+        ),
+        (
+            "network-interface.group-name",
+            "NetworkInterfaces.Groups.GroupName",
+        ),
+        (
+            "network-interface.network-interface-id",
+            "NetworkInterfaces.NetworkInterfaceId",
+        ),
+        (
+            "network-interface.private-ip-address",
+            "NetworkInterfaces.PrivateIpAddress",
+        ),
         ("network-interface.subnet-id", "NetworkInterfaces.SubnetId"),
         ("network-interface.vpc-id", "NetworkInterfaces.VpcId"),
         ("private-dns-name", "PrivateDnsName"),
@@ -159,43 +186,54 @@ pub(super) const INSTANCES: Filters = Filters {
     ],
     not_simulated: "\
         affinity block-device-mapping.attach-time block-device-mapping.delete-on-termination
-        block-device-mapping.device-name block-device-mapping.status block-device-mapping.volume-id boot-mode
-        capacity-reservation-id capacity-reservation-specification.capacity-reservation-preference
+        block-device-mapping.device-name block-device-mapping.status
+        block-device-mapping.volume-id boot-mode capacity-reservation-id
+        capacity-reservation-specification.capacity-reservation-preference
         capacity-reservation-specification.capacity-reservation-target.capacity-reservation-id
-        capacity-reservation-specification.capacity-reservation-target.capacity-reservation-resource-group-arn
-        client-token current-instance-boot-mode dns-name ebs-optimized ena-support enclave-options.enabled group-id
-        group-name hibernation-options.configured host-id hypervisor image-id instance-lifecycle ip-address
-        ipv6-address kernel-id key-name launch-index launch-time maintenance-options.auto-recovery
-        metadata-options.http-endpoint metadata-options.http-protocol-ipv4 metadata-options.http-protocol-ipv6
+        capacity-reservation-specification.capacity-reservation-target.\
+            capacity-reservation-resource-group-arn
+        client-token current-instance-boot-mode dns-name ebs-optimized ena-support
+        enclave-options.enabled group-id group-name hibernation-options.configured host-id
+        hypervisor image-id instance-lifecycle ip-address ipv6-address kernel-id key-name
+        launch-index launch-time maintenance-options.auto-recovery metadata-options.http-endpoint
+        metadata-options.http-protocol-ipv4 metadata-options.http-protocol-ipv6
         metadata-options.http-put-response-hop-limit metadata-options.http-tokens
         metadata-options.instance-metadata-tags metadata-options.state monitoring-state
-        network-interface.addresses.association.allocation-id network-interface.addresses.association.association-id
-        network-interface.addresses.association.carrier-ip network-interface.addresses.association.customer-owned-ip
-        network-interface.addresses.association.ip-owner-id network-interface.addresses.association.public-dns-name
+        network-interface.addresses.association.allocation-id
+        network-interface.addresses.association.association-id
+        network-interface.addresses.association.carrier-ip
+        network-interface.addresses.association.customer-owned-ip
+        network-interface.addresses.association.ip-owner-id
+        network-interface.addresses.association.public-dns-name
         network-interface.addresses.association.public-ip network-interface.addresses.primary
-        network-interface.addresses.private-dns-name network-interface.addresses.private-ip-address
-        network-interface.association.allocation-id network-interface.association.association-id
-        network-interface.association.carrier-ip network-interface.association.customer-owned-ip
-        network-interface.association.ip-owner-id network-interface.association.public-dns-name
-        network-interface.association.public-ip network-interface.attachment.attach-time
-        network-interface.attachment.attachment-id network-interface.attachment.delete-on-termination
+        network-interface.addresses.private-dns-name
+        network-interface.addresses.private-ip-address network-interface.association.allocation-id
+        network-interface.association.association-id network-interface.association.carrier-ip
+        network-interface.association.customer-owned-ip network-interface.association.ip-owner-id
+        network-interface.association.public-dns-name network-interface.association.public-ip
+        network-interface.attachment.attach-time network-interface.attachment.attachment-id
+        network-interface.attachment.delete-on-termination
         network-interface.attachment.device-index network-interface.attachment.instance-id
-        network-interface.attachment.instance-owner-id network-interface.attachment.network-card-index
-        network-interface.attachment.status network-interface.availability-zone
-        network-interface.deny-all-igw-traffic network-interface.description
-        network-interface.ipv4-prefixes.ipv4-prefix network-interface.ipv6-address
-        network-interface.ipv6-addresses.ipv6-address network-interface.ipv6-addresses.is-primary-ipv6
-        network-interface.ipv6-native network-interface.ipv6-prefixes.ipv6-prefix network-interface.mac-address
-        network-interface.operator.managed network-interface.operator.principal network-interface.outpost-arn
-        network-interface.owner-id network-interface.private-dns-name network-interface.public-dns-name
-        network-interface.requester-id network-interface.requester-managed network-interface.source-dest-check
-        network-interface.status network-interface.tag-key network-interface.tag-value
-        network-performance-options.bandwidth-weighting operator.managed operator.principal outpost-arn owner-id
-        placement-group-name placement-partition-number platform platform-details
+        network-interface.attachment.instance-owner-id
+        network-interface.attachment.network-card-index network-interface.attachment.status
+        network-interface.availability-zone network-interface.deny-all-igw-traffic
+        network-interface.description network-interface.ipv4-prefixes.ipv4-prefix
+        network-interface.ipv6-address network-interface.ipv6-addresses.ipv6-address
+        network-interface.ipv6-addresses.is-primary-ipv6 network-interface.ipv6-native
+        network-interface.ipv6-prefixes.ipv6-prefix network-interface.mac-address
+        network-interface.operator.managed network-interface.operator.principal
+        network-interface.outpost-arn network-interface.owner-id
+        network-interface.private-dns-name network-interface.public-dns-name
+        network-interface.requester-id network-interface.requester-managed
+        network-interface.source-dest-check network-interface.status network-interface.tag-key
+        network-interface.tag-value network-performance-options.bandwidth-weighting
+        operator.managed operator.principal outpost-arn owner-id placement-group-name
+        placement-partition-number platform platform-details
         private-dns-name-options.enable-resource-name-dns-a-record
-        private-dns-name-options.enable-resource-name-dns-aaaa-record private-dns-name-options.hostname-type
-        product-code product-code.type ramdisk-id reason requester-id reservation-id root-device-name
-        root-device-type spot-instance-request-id state-reason-code state-reason-message tpm-support usage-operation
+        private-dns-name-options.enable-resource-name-dns-aaaa-record
+        private-dns-name-options.hostname-type product-code product-code.type ramdisk-id reason
+        requester-id reservation-id root-device-name root-device-type spot-instance-request-id
+        state-reason-code state-reason-message tpm-support usage-operation
         usage-operation-update-time virtualization-type",
     has_tags: true,
 };
@@ -205,13 +243,16 @@ impl Filters {
     pub fn apply(&self, filter: &Value, resources: &mut Vec<Value>) -> Result<(), Stop> {
         let name = filter["Name"].as_str().unwrap_or("null");
         let attribute = self.attribute(name)?;
-        let patterns: Vec<Vec<Token>> =
-            texts(&filter["Values"]).into_iter().map(tokenize).collect();
+        let patterns: Vec<Vec<Token>> = strings(&filter["Values"])
+            .into_iter()
+            .map(tokenize)
+            .collect();
         if patterns.is_empty() {
             return Err(not_simulated(
                 "EC2 filters that have no values. Add Values= to the filter",
             ));
         }
+
         resources.retain(|resource| {
             attribute.values(resource).into_iter().any(|value| {
                 let text = value
@@ -224,29 +265,36 @@ impl Filters {
     }
 
     fn attribute<'a>(&self, name: &'a str) -> Result<Attribute<'a>, Stop> {
-        if let Some((_, path)) = self.simulated.iter().find(|(known, _)| *known == name) {
+        if let Some((_, path)) = self.simulated.iter().find(|(filter, _)| *filter == name) {
             return Ok(Attribute::Path(path));
         }
-        match (name, name.strip_prefix("tag:")) {
-            ("tag-key", _) if self.has_tags => Ok(Attribute::Path("Tags.Key")),
-            ("tag-value", _) if self.has_tags => Ok(Attribute::Path("Tags.Value")),
-            (_, Some(key)) if self.has_tags => Ok(Attribute::Tag(key)),
-            // The model lists the `tag:<key>` filters under the bare name `tag`.
-            ("tag", _) if self.has_tags => Err(not_simulated(
-                "an EC2 tag filter that has no key. Use Name=tag:<key>",
-            )),
-            _ if self
-                .not_simulated
-                .split_whitespace()
-                .any(|known| known == name) =>
-            {
-                Err(not_simulated(format!("the EC2 filter {name}")))
+
+        if self.has_tags {
+            if let Some(key) = name.strip_prefix("tag:") {
+                return Ok(Attribute::Tag(key));
             }
-            _ => Err(error(
-                "InvalidParameterValue",
-                fill(inferred::EC2_FILTER, &[("name", name)]),
-            )),
+            match name {
+                "tag-key" => return Ok(Attribute::Path("Tags.Key")),
+                "tag-value" => return Ok(Attribute::Path("Tags.Value")),
+                // The model lists the `tag:<key>` filters under the bare name `tag`.
+                "tag" => {
+                    return Err(not_simulated(
+                        "an EC2 tag filter that has no key. Use Name=tag:<key>",
+                    ));
+                }
+                _ => {}
+            }
         }
+
+        if self
+            .not_simulated
+            .split_whitespace()
+            .any(|filter| filter == name)
+        {
+            return Err(not_simulated(format!("the EC2 filter {name}")));
+        }
+        let message = fill(inferred::EC2_FILTER, &[("name", name)]);
+        Err(error("InvalidParameterValue", message))
     }
 }
 
@@ -260,16 +308,20 @@ enum Attribute<'a> {
 impl Attribute<'_> {
     fn values<'v>(&self, resource: &'v Value) -> Vec<&'v Value> {
         match self {
-            Self::Path(path) => path.split('.').fold(vec![resource], |values, member| {
-                let members = values.into_iter().filter_map(|value| value.get(member));
-                members
-                    .flat_map(|value| {
-                        value
-                            .as_array()
-                            .map_or(std::slice::from_ref(value), Vec::as_slice)
-                    })
-                    .collect()
-            }),
+            Self::Path(path) => {
+                let mut values = vec![resource];
+                for member in path.split('.') {
+                    values = values
+                        .into_iter()
+                        .filter_map(|value| value.get(member))
+                        .flat_map(|value| match value {
+                            Value::Array(items) => items.as_slice(),
+                            single => std::slice::from_ref(single),
+                        })
+                        .collect();
+                }
+                values
+            }
             Self::Tag(key) => {
                 let tags = resource["Tags"].as_array().into_iter().flatten();
                 tags.filter(|tag| tag["Key"] == *key)
@@ -280,6 +332,7 @@ impl Attribute<'_> {
     }
 }
 
+/// One element of a wildcard pattern in a filter value.
 enum Token {
     Literal(char),
     /// `?`
@@ -304,7 +357,7 @@ fn tokenize(pattern: &str) -> Vec<Token> {
 
 fn matches(pattern: &[Token], text: &str) -> bool {
     let text: Vec<char> = text.chars().collect();
-    // `reached[n]` says whether the tokens so far can match exactly the first `n` characters.
+    // `reached[n]` is `true` if the tokens so far can match exactly the first `n` characters.
     let mut reached = vec![false; text.len() + 1];
     reached[0] = true;
     for token in pattern {
@@ -362,7 +415,7 @@ mod tests {
     }
 
     #[test]
-    fn every_filter_that_is_not_simulated_gets_a_notice() {
+    fn unsimulated_filters_get_a_notice() {
         for filters in [ZONES, VPCS, SUBNETS, GROUPS, INSTANCES] {
             for name in filters.not_simulated.split_whitespace() {
                 let result =

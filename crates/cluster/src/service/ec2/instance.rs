@@ -1,12 +1,12 @@
-//! The client instance, as DescribeInstances shows it.
+//! The client instance, as `DescribeInstances` reports it.
 
 use serde_json::{Value, json};
 
-use super::{named, zone_id};
+use super::{name_tag, zone_id};
 use crate::service::{
     Call,
     account::derived_id,
-    describe::{present, timestamp},
+    describe::{timestamp, without_nulls},
     network::{ACCOUNT, INSTANCE, REGION, SUBNETS, VPC},
 };
 
@@ -15,11 +15,10 @@ pub(super) fn describe(call: &Call) -> Value {
     let subnet = &SUBNETS[3];
     let address = &account.instance_address;
     let dns_name = format!("ip-{}.{REGION}.compute.internal", address.replace('.', "-"));
-    let groups = account
+    let groups: Value = account
         .instance_groups
         .iter()
-        .filter_map(|id| account.groups.iter().find(|group| group.id == *id));
-    let groups: Value = groups
+        .filter_map(|id| account.groups.iter().find(|group| group.id == *id))
         .map(|group| json!({ "GroupId": group.id, "GroupName": group.name }))
         .collect();
     let profile = json!({
@@ -40,11 +39,12 @@ pub(super) fn describe(call: &Call) -> Value {
         "VpcId": VPC,
         "InterfaceType": "interface",
     });
-    present(json!({
+
+    without_nulls(json!({
         "InstanceId": INSTANCE,
         "InstanceType": "t2.micro",
         "LaunchTime": timestamp(account.era.beginning()),
-        "Placement": present(json!({
+        "Placement": without_nulls(json!({
             "AvailabilityZone": subnet.zone,
             "AvailabilityZoneId": call.since_2024(zone_id(subnet.zone)),
             "Tenancy": "default",
@@ -59,6 +59,6 @@ pub(super) fn describe(call: &Call) -> Value {
         "NetworkInterfaces": [interface],
         "SecurityGroups": groups,
         "SourceDestCheck": true,
-        "Tags": named("cloudhsm-client"),
+        "Tags": name_tag("cloudhsm-client"),
     }))
 }

@@ -1,5 +1,5 @@
-//! The EC2 and STS operations that cluster setup needs: describing the network and opening a cluster's ports
-//! (`docs/reference/lifecycle.md` 8).
+//! The EC2 and STS operations that cluster setup needs: describing the network and opening a
+//! cluster's ports (`docs/reference/lifecycle.md` 8).
 
 mod filters;
 mod instance;
@@ -12,9 +12,11 @@ use self::{filters::Filters, rules::describe_permission};
 use super::{
     ApiError, Call,
     account::derived_id,
-    call::{Answer, Stop, not_simulated, texts},
-    describe::present,
-    network::{ACCOUNT, Group, HSM_PORTS, INSTANCE, REGION, Rule, SUBNETS, VPC, VPC_RANGE, ZONES},
+    call::{ApiResult, Stop, not_simulated, quota_message, strings},
+    describe::without_nulls,
+    network::{
+        ACCOUNT, HSM_PORTS, INSTANCE, REGION, Rule, SUBNETS, SecurityGroup, VPC, VPC_RANGE, ZONES,
+    },
 };
 use crate::{inferred, inferred::fill};
 
@@ -30,7 +32,7 @@ fn error(class: &'static str, message: String) -> Stop {
     })
 }
 
-/// Returns the error with which EC2 reports that the caller of a dry run has the necessary permissions.
+/// Returns the error that EC2 uses to report that a dry run would have succeeded.
 pub(super) fn dry_run() -> Stop {
     error(
         "DryRunOperation",
@@ -38,6 +40,7 @@ pub(super) fn dry_run() -> Stop {
     )
 }
 
+/// Returns the error for two request members that can't be used together.
 fn conflict(first: &str, second: &str) -> Stop {
     error(
         "InvalidParameterCombination",
@@ -48,14 +51,14 @@ fn conflict(first: &str, second: &str) -> Stop {
     )
 }
 
-fn missing(class: &'static str, what: &str, id: &str) -> Stop {
+fn not_found(class: &'static str, what: &str, id: &str) -> Stop {
     error(
         class,
         fill(inferred::EC2_MISSING, &[("what", what), ("id", id)]),
     )
 }
 
-fn wrong_value(value: &str) -> Stop {
+fn invalid_value(value: &str) -> Stop {
     error(
         "InvalidParameterValue",
         fill(inferred::EC2_VALUE, &[("value", value)]),
@@ -63,7 +66,7 @@ fn wrong_value(value: &str) -> Stop {
 }
 
 /// Returns an `InvalidParameterValue` error, with a notice that gives the cause.
-fn invalid_because(message: String, cause: impl Into<String>) -> Stop {
+fn invalid_value_with_notice(message: String, cause: impl Into<String>) -> Stop {
     Stop::Ended(ApiError {
         class: "InvalidParameterValue",
         message,
@@ -73,100 +76,109 @@ fn invalid_because(message: String, cause: impl Into<String>) -> Stop {
 }
 
 /// Returns the error for a request that lacks `what`.
-fn incomplete(what: &str, advice: &str) -> Stop {
-    invalid_because(fill(inferred::EC2_INCOMPLETE, &[("what", what)]), advice)
+fn incomplete_request(what: &str, advice: &str) -> Stop {
+    invalid_value_with_notice(fill(inferred::EC2_INCOMPLETE, &[("what", what)]), advice)
 }
 
 /// How a describe operation selects its resources.
 struct Listing {
-    /// The request members that select resources by name, each with the response member that it's compared with.
-    /// The first one takes values that are unique across Regions.
-    named: &'static [(&'static str, &'static str)],
-    /// The error code for an unknown name, and the term that its message uses, such as "subnet ID".
-    missing: (&'static str, &'static str),
+    /// The request members that select resources by ID or name, each with the response member that
+    /// it's compared with. The first one takes values that are unique across Regions.
+    selectors: &'static [(&'static str, &'static str)],
+    /// The error code for an unknown ID or name.
+    not_found_code: &'static str,
+    /// What the error message calls an unknown ID or name, such as "subnet ID".
+    noun: &'static str,
     filters: Filters,
-    /// Whether a real account has such resources in every Region, as it has zones and usually a default VPC.
+    /// Whether a real account has such resources in every Region, as it does with Availability
+    /// Zones and usually a default VPC.
     is_in_every_region: bool,
 }
 
 impl Listing {
-    /// Returns the resources that match the request's names and filters.
-    fn select(&self, call: &Call, mut all: Vec<Value>) -> Result<Vec<Value>, Stop> {
+    /// Returns the resources that match the request's IDs, names, and filters.
+    fn select(&self, call: &Call, mut resources: Vec<Value>) -> Result<Vec<Value>, Stop> {
         if call.region != REGION {
             // An ID from the lab's Region can't exist anywhere else, so that error is certain.
-            let (selector, member) = self.named[0];
-            let mut ids = texts(call.get(selector)).into_iter();
-            if let Some(id) = ids.find(|id| all.iter().any(|resource| resource[member] == *id)) {
-                return Err(missing(self.missing.0, self.missing.1, id));
+            let (selector, member) = self.selectors[0];
+            for id in strings(call.get(selector)) {
+                if resources.iter().any(|resource| resource[member] == id) {
+                    return Err(not_found(self.not_found_code, self.noun, id));
+                }
             }
             if self.is_in_every_region {
-                return Err(call.no_network());
+                return Err(call.other_region_error());
             }
-            all.clear();
+            resources.clear();
         }
-        for (selector, member) in self.named {
-            let names = texts(call.get(selector));
-            if let Some(name) = names
-                .iter()
-                .find(|name| all.iter().all(|one| one[member] != **name))
-            {
-                return Err(missing(self.missing.0, self.missing.1, name));
+
+        for (selector, member) in self.selectors {
+            let names = strings(call.get(selector));
+            for name in &names {
+                if !resources.iter().any(|resource| resource[member] == *name) {
+                    return Err(not_found(self.not_found_code, self.noun, name));
+                }
             }
-            all.retain(|one| names.is_empty() || names.iter().any(|name| one[member] == *name));
+            if !names.is_empty() {
+                resources.retain(|resource| names.iter().any(|name| resource[member] == *name));
+            }
         }
+
         for filter in call.get("Filters").as_array().into_iter().flatten() {
-            self.filters.apply(filter, &mut all)?;
+            self.filters.apply(filter, &mut resources)?;
         }
-        Ok(all)
+        Ok(resources)
     }
 }
 
-fn named(name: &str) -> Value {
+/// Returns a tag list that contains only a `Name` tag.
+fn name_tag(name: &str) -> Value {
     json!([{ "Key": "Name", "Value": name }])
 }
 
-/// Returns the ID of one of the lab's Availability Zones. AWS maps names to IDs differently in each account.
+/// Returns the ID of one of the lab's Availability Zones. AWS maps names to IDs differently in each
+/// account.
 fn zone_id(zone: &str) -> String {
-    format!(
-        "usw2-az{}",
-        ZONES.iter().take_while(|other| **other != zone).count() + 1
-    )
+    let index = ZONES.iter().take_while(|other| **other != zone).count();
+    format!("usw2-az{}", index + 1)
 }
 
-pub(super) fn describe_subnets(call: &mut Call) -> Answer {
-    let is_free = |address: &String| {
-        *address != call.account.instance_address && !call.account.has_hsm_at(address)
-    };
-    let all = SUBNETS.iter().map(|subnet| {
+pub(super) fn describe_subnets(call: &mut Call) -> ApiResult {
+    let subnets = SUBNETS.iter().map(|subnet| {
+        let free_addresses = subnet
+            .addresses()
+            .filter(|address| call.account.is_address_free(address))
+            .count();
         json!({
             "AvailabilityZone": subnet.zone,
             "AvailabilityZoneId": zone_id(subnet.zone),
-            "AvailableIpAddressCount": subnet.addresses().filter(is_free).count(),
-            "CidrBlock": subnet.range(),
+            "AvailableIpAddressCount": free_addresses,
+            "CidrBlock": subnet.cidr(),
             "DefaultForAz": false,
-            "MapPublicIpOnLaunch": subnet.number == 0,
+            "MapPublicIpOnLaunch": subnet.third_octet == 0,
             "State": "available",
             "SubnetId": subnet.id,
             "VpcId": VPC,
             "OwnerId": ACCOUNT,
             "AssignIpv6AddressOnCreation": false,
             "Ipv6CidrBlockAssociationSet": [],
-            "Tags": named(subnet.name),
+            "Tags": name_tag(subnet.name),
             "SubnetArn": format!("arn:aws:ec2:{REGION}:{ACCOUNT}:subnet/{}", subnet.id),
             "EnableDns64": false,
             "Ipv6Native": false,
         })
     });
     let listing = Listing {
-        named: &[("SubnetIds", "SubnetId")],
-        missing: ("InvalidSubnetID.NotFound", "subnet ID"),
+        selectors: &[("SubnetIds", "SubnetId")],
+        not_found_code: "InvalidSubnetID.NotFound",
+        noun: "subnet ID",
         filters: filters::SUBNETS,
         is_in_every_region: true,
     };
-    Ok(json!({ "Subnets": listing.select(call, all.collect())? }))
+    Ok(json!({ "Subnets": listing.select(call, subnets.collect())? }))
 }
 
-pub(super) fn describe_vpcs(call: &mut Call) -> Answer {
+pub(super) fn describe_vpcs(call: &mut Call) -> ApiResult {
     let vpc = json!({
         "CidrBlock": VPC_RANGE,
         "State": "available",
@@ -179,24 +191,25 @@ pub(super) fn describe_vpcs(call: &mut Call) -> Answer {
             "CidrBlockState": { "State": "associated" },
         }],
         "IsDefault": false,
-        "Tags": named("cloudhsm"),
+        "Tags": name_tag("cloudhsm"),
     });
     let listing = Listing {
-        named: &[("VpcIds", "VpcId")],
-        missing: ("InvalidVpcID.NotFound", "vpc ID"),
+        selectors: &[("VpcIds", "VpcId")],
+        not_found_code: "InvalidVpcID.NotFound",
+        noun: "vpc ID",
         filters: filters::VPCS,
         is_in_every_region: true,
     };
     Ok(json!({ "Vpcs": listing.select(call, vec![vpc])? }))
 }
 
-pub(super) fn describe_zones(call: &mut Call) -> Answer {
+pub(super) fn describe_zones(call: &mut Call) -> ApiResult {
     if call.get("AllAvailabilityZones") == true {
         return Err(not_simulated(
             "Local Zones or Wavelength Zones, so it can't handle --all-availability-zones",
         ));
     }
-    let all = ZONES.map(|zone| {
+    let zones = ZONES.map(|zone| {
         json!({
             "State": "available",
             "OptInStatus": "opt-in-not-required",
@@ -209,49 +222,69 @@ pub(super) fn describe_zones(call: &mut Call) -> Answer {
         })
     });
     let listing = Listing {
-        named: &[("ZoneNames", "ZoneName"), ("ZoneIds", "ZoneId")],
-        missing: ("InvalidParameterValue", "zone"),
+        selectors: &[("ZoneNames", "ZoneName"), ("ZoneIds", "ZoneId")],
+        not_found_code: "InvalidParameterValue",
+        noun: "zone",
         filters: filters::ZONES,
         is_in_every_region: true,
     };
-    Ok(json!({ "AvailabilityZones": listing.select(call, all.into())? }))
+    Ok(json!({ "AvailabilityZones": listing.select(call, zones.into())? }))
 }
 
-pub(super) fn describe_groups(call: &mut Call) -> Answer {
-    let all = call.account.groups.iter().map(|Group { id, name, rules }| {
-        let anywhere =
-            Rule { protocol: "-1".to_owned(), ports: (0, 0), source: "0.0.0.0/0".to_owned(), description: None };
-        let outbound = if name == "default" { anywhere } else { Rule::tcp(HSM_PORTS, id) };
-        present(json!({
-            "GroupId": id,
-            "IpPermissionsEgress": [describe_permission(&outbound)],
-            "VpcId": VPC,
-            "SecurityGroupArn": call.since_2024(format!("arn:aws:ec2:{REGION}:{ACCOUNT}:security-group/{id}")),
-            "OwnerId": ACCOUNT,
-            "GroupName": name,
-            "IpPermissions": rules.iter().map(describe_permission).collect::<Vec<_>>(),
-        }))
-    });
+fn describe_group(call: &Call, group: &SecurityGroup) -> Value {
+    let SecurityGroup { id, name, rules } = group;
+    let outbound = if name == "default" {
+        Rule {
+            protocol: "-1".to_owned(),
+            ports: (0, 0),
+            source: "0.0.0.0/0".to_owned(),
+            description: None,
+        }
+    } else {
+        Rule::tcp(HSM_PORTS, id)
+    };
+    let arn = format!("arn:aws:ec2:{REGION}:{ACCOUNT}:security-group/{id}");
+    without_nulls(json!({
+        "GroupId": id,
+        "IpPermissionsEgress": [describe_permission(&outbound)],
+        "VpcId": VPC,
+        "SecurityGroupArn": call.since_2024(arn),
+        "OwnerId": ACCOUNT,
+        "GroupName": name,
+        "IpPermissions": rules.iter().map(describe_permission).collect::<Vec<_>>(),
+    }))
+}
+
+pub(super) fn describe_groups(call: &mut Call) -> ApiResult {
+    let groups = call
+        .account
+        .groups
+        .iter()
+        .map(|group| describe_group(call, group));
     let listing = Listing {
-        named: &[("GroupIds", "GroupId"), ("GroupNames", "GroupName")],
-        missing: ("InvalidGroup.NotFound", "security group"),
+        selectors: &[("GroupIds", "GroupId"), ("GroupNames", "GroupName")],
+        not_found_code: "InvalidGroup.NotFound",
+        noun: "security group",
         filters: filters::GROUPS,
         is_in_every_region: true,
     };
-    Ok(json!({ "SecurityGroups": listing.select(call, all.collect())? }))
+    Ok(json!({ "SecurityGroups": listing.select(call, groups.collect())? }))
 }
 
-pub(super) fn describe_instances(call: &mut Call) -> Answer {
-    match call.get("MaxResults").as_i64() {
-        Some(_) if !texts(call.get("InstanceIds")).is_empty() => {
+pub(super) fn describe_instances(call: &mut Call) -> ApiResult {
+    if let Some(limit) = call.get("MaxResults").as_i64() {
+        if !strings(call.get("InstanceIds")).is_empty() {
             return Err(conflict("InstanceIds", "MaxResults"));
         }
-        Some(limit @ ..=0) => return Err(wrong_value(&limit.to_string())),
-        _ => {}
+        if limit <= 0 {
+            return Err(invalid_value(&limit.to_string()));
+        }
     }
+
     let listing = Listing {
-        named: &[("InstanceIds", "InstanceId")],
-        missing: ("InvalidInstanceID.NotFound", "instance ID"),
+        selectors: &[("InstanceIds", "InstanceId")],
+        not_found_code: "InvalidInstanceID.NotFound",
+        noun: "instance ID",
         filters: filters::INSTANCES,
         is_in_every_region: false,
     };
@@ -259,65 +292,63 @@ pub(super) fn describe_instances(call: &mut Call) -> Answer {
         let id = derived_id("r", INSTANCE, call.salt);
         json!({ "ReservationId": id, "OwnerId": ACCOUNT, "Groups": [], "Instances": [instance] })
     };
-    let found = listing.select(call, vec![instance::describe(call)])?;
-    Ok(json!({ "Reservations": found.into_iter().map(reservation).collect::<Value>() }))
+    let instances = listing.select(call, vec![instance::describe(call)])?;
+    Ok(json!({ "Reservations": instances.into_iter().map(reservation).collect::<Value>() }))
 }
 
 /// Looks up a security group by ID and returns its index in the account.
-fn group(call: &Call, id: &str) -> Result<usize, Stop> {
-    let found = call.account.groups.iter().position(|group| group.id == id);
-    if found.is_none() && call.region != REGION {
-        return Err(call.no_network());
+fn group_index(call: &Call, id: &str) -> Result<usize, Stop> {
+    match call.account.groups.iter().position(|group| group.id == id) {
+        Some(index) if call.region == REGION => Ok(index),
+        None if call.region != REGION => Err(call.other_region_error()),
+        _ => Err(not_found("InvalidGroup.NotFound", "security group", id)),
     }
-    found
-        .filter(|_| call.region == REGION)
-        .ok_or_else(|| missing("InvalidGroup.NotFound", "security group", id))
 }
 
-/// `Groups` replaces all security groups of the instance.
-pub(super) fn modify_instance(call: &mut Call) -> Answer {
-    let (id, mut groups) = (call.text("InstanceId").unwrap_or_default(), Vec::new());
+/// Handles `ModifyInstanceAttribute`. `Groups` replaces all of the instance's security groups.
+pub(super) fn modify_instance(call: &mut Call) -> ApiResult {
+    let id = call.get_str("InstanceId").unwrap_or_default();
     if id != INSTANCE || call.region != REGION {
-        return Err(missing("InvalidInstanceID.NotFound", "instance ID", id));
+        return Err(not_found("InvalidInstanceID.NotFound", "instance ID", id));
     }
-    for id in texts(call.get("Groups")) {
-        group(call, id)?;
-        groups.extend((!groups.iter().any(|other| other == id)).then(|| id.to_owned()));
+
+    let mut groups = Vec::new();
+    for group_id in strings(call.get("Groups")) {
+        group_index(call, group_id)?;
+        if !groups.iter().any(|other| other == group_id) {
+            groups.push(group_id.to_owned());
+        }
     }
     if groups.is_empty() {
         let advice =
             "An instance needs at least one security group. List all of its groups after --groups.";
-        return Err(incomplete("security group", advice));
+        return Err(incomplete_request("security group", advice));
     }
     if groups.len() > GROUPS_MAX {
-        let message = fill(
-            inferred::API_QUOTA,
-            &[
-                ("what", "security groups"),
-                ("limit", &GROUPS_MAX.to_string()),
-            ],
-        );
+        let message = quota_message("security groups", GROUPS_MAX);
         let cause = format!(
             "The request lists {} security groups, but an instance can have at most {GROUPS_MAX}.",
             groups.len()
         );
-        return Err(invalid_because(message, cause));
+        return Err(invalid_value_with_notice(message, cause));
     }
+
     call.account.instance_groups = groups;
-    call.account.apply_groups();
+    call.account.apply_security_groups();
     Ok(json!({}))
 }
 
-pub(super) fn caller_identity(call: &mut Call) -> Answer {
-    let (user, arn) = match call.has_role {
-        true => (
+pub(super) fn caller_identity(call: &mut Call) -> ApiResult {
+    let (user, arn) = if call.has_role {
+        (
             format!("AROAEXAMPLEROLEID1234:{INSTANCE}"),
             format!("sts::{ACCOUNT}:assumed-role/cloudhsm-client/{INSTANCE}"),
-        ),
-        false => (
+        )
+    } else {
+        (
             "AIDAEXAMPLEUSERID1234".to_owned(),
             format!("iam::{ACCOUNT}:user/learner"),
-        ),
+        )
     };
     Ok(json!({ "UserId": user, "Account": ACCOUNT, "Arn": format!("arn:aws:{arn}") }))
 }

@@ -1,16 +1,21 @@
 //! Adds and removes the inbound rules of security groups (`docs/reference/lifecycle.md` 8).
 
+use std::ops::RangeInclusive;
+
 use serde_json::{Value, json};
 
-use super::{conflict, error, group, incomplete, invalid_because, missing, wrong_value};
+use super::{
+    conflict, error, group_index, incomplete_request, invalid_value, invalid_value_with_notice,
+    not_found,
+};
 use crate::{
     inferred::{self, fill},
     service::{
         Call,
         account::derived_id,
-        call::{Answer, Stop, not_simulated, texts},
-        describe::present,
-        network::{ACCOUNT, Rule, canonical_range},
+        call::{ApiResult, Stop, not_simulated, quota_message, strings},
+        describe::without_nulls,
+        network::{ACCOUNT, Rule, canonical_cidr},
     },
 };
 
@@ -28,15 +33,16 @@ pub(super) fn describe_permission(rule: &Rule) -> Value {
     permission
 }
 
-/// Describes a rule's protocol, ports and source. Rule IDs are derived from this, so it must not change.
+/// Describes a rule's protocol, ports, and source. Rule IDs are derived from the result, so its
+/// format must not change.
 fn describe_rule(rule: &Rule) -> Value {
     let is_group = rule.source.starts_with("sg-");
     let ports = matches!(rule.protocol.as_str(), "tcp" | "udp" | "icmp").then_some(rule.ports);
-    let pair = present(
+    let pair = without_nulls(
         json!({ "Description": rule.description, "UserId": ACCOUNT, "GroupId": rule.source }),
     );
-    let range = present(json!({ "Description": rule.description, "CidrIp": rule.source }));
-    present(json!({
+    let range = without_nulls(json!({ "Description": rule.description, "CidrIp": rule.source }));
+    without_nulls(json!({
         "IpProtocol": rule.protocol,
         "FromPort": ports.map(|ports| ports.0),
         "ToPort": ports.map(|ports| ports.1),
@@ -56,17 +62,19 @@ fn rule_id(call: &Call, group_id: &str, rule: &Rule) -> String {
 /// Returns the index of the security group that the request changes.
 fn target_group(call: &Call) -> Result<usize, Stop> {
     let id = call
-        .text("GroupId")
+        .get_str("GroupId")
         .ok_or_else(|| error("MissingParameter", inferred::EC2_NO_GROUP.to_owned()))?;
-    group(call, id)
+    group_index(call, id)
 }
 
 fn no_source() -> Stop {
-    let advice = "A rule needs a source. Add --cidr or --source-group, or put a CidrIp or a GroupId in --ip-permissions.";
-    incomplete("source", advice)
+    let advice = "A rule needs a source. Add --cidr or --source-group, or put a CidrIp or a \
+                  GroupId in --ip-permissions.";
+    incomplete_request("source", advice)
 }
 
-/// Returns the rules that the request describes, with `IpPermissions` or with the members for a single rule.
+/// Returns the rules that the request describes, either in `IpPermissions` or in the members for a
+/// single rule.
 fn requested_rules(call: &Call) -> Result<Vec<Rule>, Stop> {
     let single = [json!({
         "IpProtocol": call.get("IpProtocol"),
@@ -82,6 +90,7 @@ fn requested_rules(call: &Call) -> Result<Vec<Rule>, Stop> {
         (Some(permissions), None) => permissions.as_slice(),
         (None, _) => &single,
     };
+
     let mut rules = Vec::new();
     for permission in permissions {
         rules.extend(rules_of(call, permission)?);
@@ -96,22 +105,18 @@ fn requested_rules(call: &Call) -> Result<Vec<Rule>, Stop> {
 /// Returns one rule for each source of a permission.
 fn rules_of(call: &Call, permission: &Value) -> Result<Vec<Rule>, Stop> {
     let (protocol, ports) = protocol_and_ports(permission)?;
-    let rule = |source: String, item: &Value| {
-        let description = item["Description"].as_str().map(str::to_owned);
-        Rule {
-            protocol: protocol.clone(),
-            ports,
-            source,
-            description,
-        }
+    let rule = |source: String, item: &Value| Rule {
+        protocol: protocol.clone(),
+        ports,
+        source,
+        description: item["Description"].as_str().map(str::to_owned),
     };
+
     let mut rules = Vec::new();
     for range in permission["IpRanges"].as_array().into_iter().flatten() {
         let cidr = range["CidrIp"].as_str().ok_or_else(no_source)?;
-        rules.push(rule(
-            canonical_range(cidr).ok_or_else(|| wrong_value(cidr))?,
-            range,
-        ));
+        let source = canonical_cidr(cidr).ok_or_else(|| invalid_value(cidr))?;
+        rules.push(rule(source, range));
     }
     for pair in permission["UserIdGroupPairs"]
         .as_array()
@@ -125,7 +130,7 @@ fn rules_of(call: &Call, permission: &Value) -> Result<Vec<Rule>, Stop> {
             return Err(not_simulated("security groups in other accounts"));
         }
         let id = pair["GroupId"].as_str().ok_or_else(no_source)?;
-        group(call, id)?;
+        group_index(call, id)?;
         rules.push(rule(id.to_owned(), pair));
     }
     if rules.is_empty() {
@@ -135,111 +140,114 @@ fn rules_of(call: &Call, permission: &Value) -> Result<Vec<Rule>, Stop> {
     }
 }
 
-fn protocol_and_ports(permission: &Value) -> Result<(String, (i32, i32)), Stop> {
-    let ports = |min: i32, max: i32| {
-        let port = |member: &str| {
-            if permission[member].is_null() {
-                let advice =
-                    "A TCP, UDP or ICMP rule needs ports. Add --port, or both FromPort and ToPort.";
-                return Err(incomplete("port", advice));
-            }
-            let number = permission[member]
-                .as_i64()
-                .and_then(|number| i32::try_from(number).ok());
-            let valid = number.filter(|number| (min..=max).contains(number));
-            valid.ok_or_else(|| wrong_value(&permission[member].to_string()))
-        };
-        Ok::<_, Stop>((port("FromPort")?, port("ToPort")?))
-    };
-    let port_range = || match ports(0, u16::MAX.into())? {
-        (from, to) if from > to => {
-            let message = fill(inferred::EC2_VALUE, &[("value", &format!("{from}-{to}"))]);
-            Err(invalid_because(
-                message,
-                format!("Put the lower port first in a port range: {to}-{from}."),
-            ))
+/// Reads a permission's `FromPort` and `ToPort`, both of which must be in `allowed`.
+fn ports(permission: &Value, allowed: RangeInclusive<i32>) -> Result<(i32, i32), Stop> {
+    let port = |member: &str| {
+        let value = &permission[member];
+        if value.is_null() {
+            let advice =
+                "A TCP, UDP or ICMP rule needs ports. Add --port, or both FromPort and ToPort.";
+            return Err(incomplete_request("port", advice));
         }
-        range => Ok(range),
+        value
+            .as_i64()
+            .and_then(|number| i32::try_from(number).ok())
+            .filter(|number| allowed.contains(number))
+            .ok_or_else(|| invalid_value(&value.to_string()))
     };
+    Ok((port("FromPort")?, port("ToPort")?))
+}
+
+/// Reads the port range of a TCP or UDP permission.
+fn port_range(permission: &Value) -> Result<(i32, i32), Stop> {
+    let (from, to) = ports(permission, 0..=u16::MAX.into())?;
+    if from > to {
+        let message = fill(inferred::EC2_VALUE, &[("value", &format!("{from}-{to}"))]);
+        let notice = format!("Put the lower port first in a port range: {to}-{from}.");
+        return Err(invalid_value_with_notice(message, notice));
+    }
+    Ok((from, to))
+}
+
+/// Reads a permission's protocol and ports, normalized to the form that a [`Rule`] stores.
+fn protocol_and_ports(permission: &Value) -> Result<(String, (i32, i32)), Stop> {
     let Some(protocol) = permission["IpProtocol"].as_str() else {
-        return Err(incomplete(
+        return Err(incomplete_request(
             "protocol",
             "A rule needs a protocol. Add --protocol, or IpProtocol in --ip-permissions.",
         ));
     };
     let (protocol, ports) = match protocol.to_ascii_lowercase().as_str() {
         "all" | "-1" => ("-1", (0, 0)),
-        "tcp" | "6" => ("tcp", port_range()?),
-        "udp" | "17" => ("udp", port_range()?),
-        "icmp" | "1" => ("icmp", ports(-1, u8::MAX.into())?),
+        "tcp" | "6" => ("tcp", port_range(permission)?),
+        "udp" | "17" => ("udp", port_range(permission)?),
+        "icmp" | "1" => ("icmp", ports(permission, -1..=u8::MAX.into())?),
         "icmpv6" | "58" => return Err(not_simulated("ICMPv6 rules")),
-        // Any other protocol is allowed on all ports, whatever the request says.
+        // Any other protocol is allowed on all ports, regardless of the ports in the request.
         other => {
-            return other
-                .parse::<u8>()
-                .map(|number| (number.to_string(), (0, 0)))
-                .map_err(|_| wrong_value(other));
+            let number: u8 = other.parse().map_err(|_| invalid_value(other))?;
+            return Ok((number.to_string(), (0, 0)));
         }
     };
     Ok((protocol.to_owned(), ports))
 }
 
-pub fn authorize(call: &mut Call) -> Answer {
+pub fn authorize(call: &mut Call) -> ApiResult {
     let index = target_group(call)?;
     let added = requested_rules(call)?;
     let mut rules = call.account.groups[index].rules.clone();
     for rule in &added {
         if rules.iter().any(|other| other.is_same_as(rule)) {
-            let Rule {
-                protocol,
-                ports: (from, to),
-                source,
-                ..
-            } = rule;
-            let text = format!(
-                "peer: {source}, {}, from port: {from}, to port: {to}",
-                protocol.to_uppercase()
-            );
-            return Err(error(
-                "InvalidPermission.Duplicate",
-                fill(inferred::EC2_DUPLICATE, &[("rule", &text)]),
-            ));
+            return Err(duplicate_rule(rule));
         }
         if rules.len() >= RULES_MAX {
-            let message = fill(
-                inferred::API_QUOTA,
-                &[("what", "rules"), ("limit", &RULES_MAX.to_string())],
-            );
+            let message = quota_message("rules", RULES_MAX);
             return Err(error("RulesPerSecurityGroupLimitExceeded", message));
         }
         rules.push(rule.clone());
     }
     call.account.groups[index].rules = rules;
-    call.account.apply_groups();
+    call.account.apply_security_groups();
 
     let group_id = &call.account.groups[index].id;
-    let describe = |rule: &Rule| {
-        let is_group = rule.source.starts_with("sg-");
-        let permission = describe_rule(rule);
-        present(json!({
-            "SecurityGroupRuleId": rule_id(call, group_id, rule),
-            "GroupId": group_id,
-            "GroupOwnerId": ACCOUNT,
-            "IsEgress": false,
-            "IpProtocol": rule.protocol,
-            "FromPort": permission["FromPort"],
-            "ToPort": permission["ToPort"],
-            "CidrIpv4": (!is_group).then_some(&rule.source),
-            "ReferencedGroupInfo": is_group.then(|| json!({ "GroupId": rule.source, "UserId": ACCOUNT })),
-            "Description": rule.description,
-        }))
-    };
-    Ok(
-        json!({ "Return": true, "SecurityGroupRules": added.iter().map(describe).collect::<Value>() }),
-    )
+    let descriptions: Value = added
+        .iter()
+        .map(|rule| describe_added_rule(call, group_id, rule))
+        .collect();
+    Ok(json!({ "Return": true, "SecurityGroupRules": descriptions }))
 }
 
-/// Returns the rules of a security group that `SecurityGroupRuleIds` names.
+fn duplicate_rule(rule: &Rule) -> Stop {
+    let (from, to) = rule.ports;
+    let summary = format!(
+        "peer: {}, {}, from port: {from}, to port: {to}",
+        rule.source,
+        rule.protocol.to_uppercase()
+    );
+    let message = fill(inferred::EC2_DUPLICATE, &[("rule", &summary)]);
+    error("InvalidPermission.Duplicate", message)
+}
+
+/// Describes a rule as an item of `SecurityGroupRules`.
+fn describe_added_rule(call: &Call, group_id: &str, rule: &Rule) -> Value {
+    let is_group = rule.source.starts_with("sg-");
+    let referenced_group = is_group.then(|| json!({ "GroupId": rule.source, "UserId": ACCOUNT }));
+    let permission = describe_rule(rule);
+    without_nulls(json!({
+        "SecurityGroupRuleId": rule_id(call, group_id, rule),
+        "GroupId": group_id,
+        "GroupOwnerId": ACCOUNT,
+        "IsEgress": false,
+        "IpProtocol": rule.protocol,
+        "FromPort": permission["FromPort"],
+        "ToPort": permission["ToPort"],
+        "CidrIpv4": (!is_group).then_some(&rule.source),
+        "ReferencedGroupInfo": referenced_group,
+        "Description": rule.description,
+    }))
+}
+
+/// Looks up the rules that `SecurityGroupRuleIds` lists in the security group at `index`.
 fn rules_by_id(call: &Call, index: usize, ids: &[&str]) -> Result<Vec<Rule>, Stop> {
     let mut other_members = SINGLE_RULE_MEMBERS.into_iter().chain(["IpPermissions"]);
     if let Some(member) = other_members.find(|member| !call.get(member).is_null()) {
@@ -252,7 +260,7 @@ fn rules_by_id(call: &Call, index: usize, ids: &[&str]) -> Result<Vec<Rule>, Sto
             .iter()
             .find(|rule| rule_id(call, &group.id, rule) == *id);
         rule.cloned().ok_or_else(|| {
-            missing(
+            not_found(
                 "InvalidSecurityGroupRuleId.NotFound",
                 "security group rule ID",
                 id,
@@ -262,14 +270,15 @@ fn rules_by_id(call: &Call, index: usize, ids: &[&str]) -> Result<Vec<Rule>, Sto
     ids.iter().map(find).collect()
 }
 
-pub fn revoke(call: &mut Call) -> Answer {
+pub fn revoke(call: &mut Call) -> ApiResult {
     let index = target_group(call)?;
-    let ids = texts(call.get("SecurityGroupRuleIds"));
+    let ids = strings(call.get("SecurityGroupRuleIds"));
     let removed = if ids.is_empty() {
         requested_rules(call)?
     } else {
         rules_by_id(call, index, &ids)?
     };
+
     let rules = &mut call.account.groups[index].rules;
     if !removed
         .iter()
@@ -281,6 +290,6 @@ pub fn revoke(call: &mut Call) -> Answer {
         ));
     }
     rules.retain(|rule| !removed.iter().any(|other| other.is_same_as(rule)));
-    call.account.apply_groups();
+    call.account.apply_security_groups();
     Ok(json!({ "Return": true }))
 }

@@ -11,33 +11,34 @@ use dojo_base::{
 use serde::{Deserialize, Serialize};
 use serde_json::{Value, json};
 
-use super::{EXTERNAL_KEY_STORES, KeyStore, check_zones, error, invalid_request, is_logged_in};
+use super::{EXTERNAL_KEY_STORES, KeyStore, check_zones, error, is_logged_in, validation_error};
 use crate::{
     cloud::Cluster,
     hsm::{Class, Flag, Key, KeyOperation, Operation, Source},
-    inferred::{self, fill},
+    inferred,
     secret::Salt,
     service::{
         Call,
         account::Tags,
-        call::{Answer, Stop, not_simulated},
-        describe::{present, timestamp},
+        call::{ApiResult, Stop, not_simulated, quota_message},
+        describe::{timestamp, without_nulls},
         network::{ACCOUNT, REGION},
         operation::Service,
+        progress::DAY,
         tags::is_reserved,
         validation::missing_member,
     },
 };
 
-const DAY_MICROS: u64 = 86_400 * 1_000_000;
 const WAITING_PERIOD_DAYS: RangeInclusive<u64> = 7..=30;
 const TAGS_MAX: usize = 50;
 const KEY_BYTES: usize = 32;
 
-/// More keys than any HSM holds. It bounds the work that a damaged key counter in a save can cause.
+/// The most keys to rebuild from an older save. It's more than any HSM holds, and it bounds the
+/// work that a damaged key counter can cause.
 const RESTORED_KEYS_MAX: u32 = 20_000;
 
-/// What KMS knows about a key. The key material is in the cluster, labeled with the key's ARN.
+/// The metadata of a KMS key. The key material is in the cluster, labeled with the key's ARN.
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
 pub(super) struct KmsKey {
     id: String,
@@ -112,10 +113,10 @@ impl KeyStore {
         if self.kms_keys.is_some() {
             return;
         }
-        let material = cluster
+        let hsm_keys = cluster
             .and_then(|cluster| cluster.nodes().first())
             .map_or(&[][..], |node| node.hsm().keys());
-        let creation_times: BTreeMap<&str, LabTime> = material
+        let creation_times: BTreeMap<&str, LabTime> = hsm_keys
             .iter()
             .map(|key| (key.label.as_str(), key.created))
             .collect();
@@ -130,8 +131,8 @@ impl KeyStore {
         self.kms_keys = Some(keys.collect());
     }
 
-    /// Deletes the keys whose waiting period is over. KMS can only delete their key material while it's logged in, so a
-    /// disconnected key store leaves that behind in the cluster.
+    /// Deletes the keys whose waiting period is over. KMS can delete their key material only while
+    /// it's logged in, so a disconnected key store leaves the material behind in the cluster.
     pub(super) fn delete_due_keys(&mut self, cluster: Option<&mut Cluster>, now: LabTime) {
         let is_due = |key: &KmsKey| key.deletion_time().is_some_and(|time| time <= now);
         let labels: Vec<String> = self
@@ -144,16 +145,20 @@ impl KeyStore {
             return;
         }
         self.keys_mut().retain(|key| !is_due(key));
-        let cluster = cluster.filter(|_| self.is_connected());
-        for hsm in cluster
-            .into_iter()
-            .flat_map(Cluster::devices_mut)
-            .filter(|hsm| is_logged_in(hsm))
-        {
-            let material = hsm.keys().iter().filter(|key| labels.contains(&key.label));
-            let handles: Vec<u32> = material.map(|key| key.handle).collect();
+
+        if !self.is_connected() {
+            return;
+        }
+        let Some(cluster) = cluster else { return };
+        for hsm in cluster.devices_mut().filter(|hsm| is_logged_in(hsm)) {
+            let handles: Vec<u32> = hsm
+                .keys()
+                .iter()
+                .filter(|key| labels.contains(&key.label))
+                .map(|key| key.handle)
+                .collect();
             for handle in handles {
-                // The HSM rejects this for a key that only copies the label and belongs to another user.
+                // The HSM rejects this for another user's key that merely has the same label.
                 _ = hsm.perform_elsewhere(now, &Operation::Key(KeyOperation::Delete(handle)));
             }
         }
@@ -166,7 +171,7 @@ impl KeyStore {
             KeyState::Enabled => "Enabled",
             KeyState::Disabled => "Disabled",
         };
-        let metadata = present(json!({
+        let metadata = without_nulls(json!({
             "AWSAccountId": ACCOUNT,
             "KeyId": key.id,
             "Arn": key.arn(),
@@ -189,18 +194,20 @@ impl KeyStore {
     }
 }
 
-/// Rejects a request for anything but a single-Region symmetric encryption key in a CloudHSM key store.
+/// Rejects a request for anything but a single-Region symmetric encryption key in a CloudHSM key
+/// store.
 fn check_key_type(call: &Call) -> Result<(), Stop> {
-    match (call.text("Origin"), call.text("CustomKeyStoreId")) {
+    match (call.get_str("Origin"), call.get_str("CustomKeyStoreId")) {
         (Some("AWS_CLOUDHSM"), Some(_)) => {}
         (Some("AWS_CLOUDHSM"), None) => {
             return Err(missing_member(Service::Kms, "CustomKeyStoreId"));
         }
         (Some("EXTERNAL_KEY_STORE"), _) => return Err(not_simulated(EXTERNAL_KEY_STORES)),
-        (_, Some(_)) => return Err(invalid_request(inferred::KMS_ORIGIN)),
+        (_, Some(_)) => return Err(validation_error(inferred::KMS_ORIGIN)),
         (_, None) => return Err(not_simulated("KMS keys outside a CloudHSM key store")),
     }
-    let differs = |member, supported| call.text(member).is_some_and(|value| value != supported);
+
+    let differs = |member, supported| call.get_str(member).is_some_and(|value| value != supported);
     let is_unsupported = differs("KeySpec", "SYMMETRIC_DEFAULT")
         || differs("CustomerMasterKeySpec", "SYMMETRIC_DEFAULT")
         || differs("KeyUsage", "ENCRYPT_DECRYPT")
@@ -219,12 +226,10 @@ fn check_key_type(call: &Call) -> Result<(), Stop> {
 fn requested_tags(call: &Call) -> Result<Tags, Stop> {
     let requested = call.get("Tags").as_array().map_or(&[][..], Vec::as_slice);
     if requested.len() > TAGS_MAX {
-        let message = fill(
-            inferred::API_QUOTA,
-            &[("what", "tags"), ("limit", &TAGS_MAX.to_string())],
-        );
+        let message = quota_message("tags", TAGS_MAX);
         return Err(error("LimitExceededException", "quota", &message, ""));
     }
+
     let mut tags = Tags::new();
     for tag in requested {
         let key = tag["TagKey"].as_str().unwrap_or_default();
@@ -244,15 +249,13 @@ fn requested_tags(call: &Call) -> Result<Tags, Stop> {
                 key,
             ));
         }
-        tags.push((
-            key.to_owned(),
-            tag["TagValue"].as_str().unwrap_or_default().to_owned(),
-        ));
+        let value = tag["TagValue"].as_str().unwrap_or_default();
+        tags.push((key.to_owned(), value.to_owned()));
     }
     Ok(tags)
 }
 
-pub fn create(call: &mut Call) -> Answer {
+pub fn create(call: &mut Call) -> ApiResult {
     check_key_type(call)?;
     let tags = requested_tags(call)?;
     let index = call.store()?;
@@ -260,9 +263,10 @@ pub fn create(call: &mut Call) -> Answer {
     if !store.is_connected() {
         return Err(store.wrong_state());
     }
+
     let now = *call.clock;
     let number = store.keys_created;
-    let description = call.text("Description").unwrap_or_default().to_owned();
+    let description = call.get_str("Description").unwrap_or_default().to_owned();
     let key = KmsKey {
         description,
         tags,
@@ -272,9 +276,12 @@ pub fn create(call: &mut Call) -> Answer {
     let seed = Bytes(store.random_bytes("key", number, call.salt));
     let wrong_state = store.wrong_state();
 
-    let output = (call.job)((&Task::Generate(Algorithm::Aes, KEY_BYTES, seed)).into())?;
-    let (keys::Answer::Key(material), Some(cluster)) = ((&output).into(), call.cluster_of(index))
-    else {
+    let task = Task::Generate(Algorithm::Aes, KEY_BYTES, seed);
+    let output = (call.job)((&task).into())?;
+    let keys::Answer::Key(material) = (&output).into() else {
+        return Err(wrong_state);
+    };
+    let Some(cluster) = call.cluster_of(index) else {
         return Err(wrong_state);
     };
     check_zones(cluster)?;
@@ -291,7 +298,8 @@ pub fn create(call: &mut Call) -> Answer {
     Ok(response)
 }
 
-/// Creates the key on one HSM as `kmsuser` and copies it to the others. Returns `None` if that HSM rejects it.
+/// Creates the key on one HSM as `kmsuser` and copies it to the others. Returns `None` if that HSM
+/// rejects it.
 fn store_backing_key(cluster: &mut Cluster, mut key: Key, now: LabTime) -> Option<()> {
     key.handle = cluster.next_key();
     for flag in [Flag::Encrypt, Flag::Decrypt, Flag::Wrap, Flag::Unwrap] {
@@ -300,6 +308,7 @@ fn store_backing_key(cluster: &mut Cluster, mut key: Key, now: LabTime) -> Optio
     for flag in [Flag::Sign, Flag::Verify, Flag::Extractable] {
         key.flags.set(flag, false);
     }
+
     let first = cluster.devices_mut().find(|hsm| is_logged_in(hsm))?;
     let create = KeyOperation::Create(std::slice::from_ref(&key), Source::Generated);
     first.perform_elsewhere(now, &Operation::Key(create)).ok()?;
@@ -310,26 +319,29 @@ fn store_backing_key(cluster: &mut Cluster, mut key: Key, now: LabTime) -> Optio
     Some(())
 }
 
-/// Finds the key that the request names by ID or ARN. Returns the index of its key store and its index in that store.
+/// Finds the key whose ID or ARN is the request's `KeyId`. Returns the index of its key store and
+/// its index in that store.
 fn find_key(call: &Call) -> Result<(usize, usize), Stop> {
-    let name = call.text("KeyId").unwrap_or_default();
+    let name = call.get_str("KeyId").unwrap_or_default();
     if name.starts_with("alias/") || name.contains(":alias/") {
         return Err(not_simulated("KMS aliases"));
     }
-    let found = call
-        .stores()
-        .iter()
-        .enumerate()
-        .find_map(|(store_index, store)| {
-            Some((
-                store_index,
-                store
-                    .keys()
-                    .iter()
-                    .position(|key| key.id == name || key.arn() == name)?,
-            ))
-        });
-    found.ok_or_else(|| error("NotFoundException", "not-found", inferred::KMS_NO_KEY, name))
+
+    for (store_index, store) in call.stores().iter().enumerate() {
+        let key_index = store
+            .keys()
+            .iter()
+            .position(|key| key.id == name || key.arn() == name);
+        if let Some(key_index) = key_index {
+            return Ok((store_index, key_index));
+        }
+    }
+    Err(error(
+        "NotFoundException",
+        "not-found",
+        inferred::KMS_NO_KEY,
+        name,
+    ))
 }
 
 fn key_mut<'a>(call: &'a mut Call) -> Result<&'a mut KmsKey, Stop> {
@@ -337,45 +349,51 @@ fn key_mut<'a>(call: &'a mut Call) -> Result<&'a mut KmsKey, Stop> {
     Ok(&mut call.account.key_stores[store].keys_mut()[key])
 }
 
-pub fn describe(call: &mut Call) -> Answer {
+pub fn describe(call: &mut Call) -> ApiResult {
     let (store, key) = find_key(call)?;
     let store = &call.account.key_stores[store];
     Ok(store.key_metadata(&store.keys()[key]))
 }
 
-pub fn list(call: &mut Call) -> Answer {
-    let keys = call.stores().iter().flat_map(KeyStore::keys);
-    Ok(
-        json!({ "Keys": keys.map(|key| json!({ "KeyId": key.id, "KeyArn": key.arn() })).collect::<Value>() }),
-    )
+pub fn list(call: &mut Call) -> ApiResult {
+    let keys: Value = call
+        .stores()
+        .iter()
+        .flat_map(KeyStore::keys)
+        .map(|key| json!({ "KeyId": key.id, "KeyArn": key.arn() }))
+        .collect();
+    Ok(json!({ "Keys": keys }))
 }
 
-pub fn list_tags(call: &mut Call) -> Answer {
-    let tags = key_mut(call)?.tags.iter();
-    Ok(
-        json!({ "Tags": tags.map(|(key, value)| json!({ "TagKey": key, "TagValue": value })).collect::<Value>() }),
-    )
+pub fn list_tags(call: &mut Call) -> ApiResult {
+    let tags: Value = key_mut(call)?
+        .tags
+        .iter()
+        .map(|(key, value)| json!({ "TagKey": key, "TagValue": value }))
+        .collect();
+    Ok(json!({ "Tags": tags }))
 }
 
-pub fn enable(call: &mut Call) -> Answer {
+pub fn enable(call: &mut Call) -> ApiResult {
     key_mut(call)?.change_state(KeyState::Enabled)?;
     Ok(json!({}))
 }
 
-pub fn disable(call: &mut Call) -> Answer {
+pub fn disable(call: &mut Call) -> ApiResult {
     key_mut(call)?.change_state(KeyState::Disabled)?;
     Ok(json!({}))
 }
 
-pub fn schedule_deletion(call: &mut Call) -> Answer {
+pub fn schedule_deletion(call: &mut Call) -> ApiResult {
     let days = call
         .get("PendingWindowInDays")
         .as_u64()
         .unwrap_or(*WAITING_PERIOD_DAYS.end());
     if !WAITING_PERIOD_DAYS.contains(&days) {
-        return Err(invalid_request(inferred::KMS_WAITING_PERIOD));
+        return Err(validation_error(inferred::KMS_WAITING_PERIOD));
     }
-    let time = call.after(days * DAY_MICROS);
+
+    let time = call.time_after(days * DAY);
     let key = key_mut(call)?;
     key.change_state(KeyState::PendingDeletion(time))?;
     Ok(json!({
@@ -386,8 +404,8 @@ pub fn schedule_deletion(call: &mut Call) -> Answer {
     }))
 }
 
-/// A key whose deletion is canceled stays disabled until it's enabled again.
-pub fn cancel_deletion(call: &mut Call) -> Answer {
+/// Handles `CancelKeyDeletion`. The key stays disabled until it's enabled again.
+pub fn cancel_deletion(call: &mut Call) -> ApiResult {
     let key = key_mut(call)?;
     if key.deletion_time().is_none() {
         return Err(error(

@@ -1,5 +1,5 @@
-//! AWS KMS, as far as it uses a cluster as a CloudHSM key store (`docs/reference/cloudhsm-cli-keys.md` 10,
-//! `docs/reference/road-from-an-empty-account.md` 12).
+//! The parts of AWS KMS that use a cluster as a CloudHSM key store
+//! (`docs/reference/cloudhsm-cli-keys.md` 10, `docs/reference/road-from-an-empty-account.md` 12).
 
 pub(super) mod keys;
 pub(super) mod stores;
@@ -22,33 +22,36 @@ pub const KMS_USER: &str = "kmsuser";
 
 pub(super) const EXTERNAL_KEY_STORES: &str = "external key stores";
 
-/// A CloudHSM key store.
+/// A KMS custom key store, which keeps the key material for its KMS keys in a CloudHSM cluster.
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
 pub struct KeyStore {
     /// The ID, such as `cks-09e99146541774f22`.
     pub id: String,
-    state: Connection,
+    state: ConnectionState,
     name: String,
-    /// The ID of its cluster, which may have been deleted since.
+    /// The ID of the key store's cluster, which may have been deleted since.
     cluster: String,
-    /// What KMS believes the password of `kmsuser` to be.
+    /// The `kmsuser` password that KMS has on file, which may not be the one on the HSMs.
     password: Secret,
     created: LabTime,
-    /// How many keys were ever created in it. Key IDs are derived from this counter.
+    /// How many keys have ever been created in the key store. Key IDs are derived from this.
     #[serde(rename = "keys")]
     keys_created: u32,
-    /// Its keys. Older saves have only the counter, and [`Account::settle_key_stores`] fills this in from it.
+    /// The KMS keys. Older saves have only the counter, and [`Account::settle_key_stores`] rebuilds
+    /// this list from it.
     #[serde(default, skip_serializing_if = "Option::is_none")]
     kms_keys: Option<Vec<KmsKey>>,
-    /// The [`lineage`] of its cluster, kept so that the key store can be moved after the cluster is deleted.
+    /// The [`lineage`] of the cluster, kept so that the key store can be moved after the cluster is
+    /// deleted.
     #[serde(default, skip_serializing_if = "Option::is_none")]
     lineage: Option<String>,
 }
 
-/// The connection state of a key store. Every variant after the first two is `FAILED`, with that error code.
+/// The connection state of a key store. The API reports every variant after the first two as
+/// `FAILED`, with the variant as the error code.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, Serialize, Deserialize)]
 #[serde(rename_all = "SCREAMING_SNAKE_CASE")]
-enum Connection {
+enum ConnectionState {
     Connected,
     Disconnected,
     ClusterNotFound,
@@ -63,12 +66,15 @@ enum Connection {
 impl KeyStore {
     /// Returns `true` while KMS is logged in to the cluster.
     pub fn is_connected(&self) -> bool {
-        self.state == Connection::Connected
+        self.state == ConnectionState::Connected
     }
 
     /// Returns `true` from a failed connection attempt until the key store is disconnected.
     pub fn has_failed(&self) -> bool {
-        !matches!(self.state, Connection::Connected | Connection::Disconnected)
+        !matches!(
+            self.state,
+            ConnectionState::Connected | ConnectionState::Disconnected
+        )
     }
 
     fn keys(&self) -> &[KmsKey] {
@@ -90,8 +96,8 @@ impl KeyStore {
 }
 
 impl Account {
-    /// Deletes the KMS keys whose waiting period is over, and completes key stores that were loaded from an older save.
-    /// Call it within [`Account::with`].
+    /// Deletes the KMS keys whose waiting period is over, and fills in the fields that key stores
+    /// from older saves lack.
     pub(super) fn settle_key_stores(&mut self, now: LabTime, salt: &Salt) {
         for store in &mut self.key_stores {
             let mut clusters = self.clusters.iter_mut().map(|record| &mut record.cluster);
@@ -105,7 +111,8 @@ impl Account {
     }
 }
 
-/// Returns a value that two clusters share exactly if they share a backup history: a digest of the cluster certificate.
+/// Returns a digest of the cluster certificate, which is the same for two clusters only if they
+/// share a backup history.
 fn lineage(cluster: &Cluster) -> String {
     to_hex(&Sha256::digest(cluster.certificate().unwrap_or_default()))
 }
@@ -120,7 +127,7 @@ fn error(class: &'static str, reason: &'static str, text: &str, id: &str) -> Sto
     })
 }
 
-fn invalid_request(text: &str) -> Stop {
+fn validation_error(text: &str) -> Stop {
     error("ValidationException", "malformed", text, "")
 }
 
@@ -133,6 +140,7 @@ fn store_not_found(id: &str) -> Stop {
     )
 }
 
+/// Returns `true` if KMS is logged in to `hsm`.
 fn is_logged_in(hsm: &Hsm) -> bool {
     hsm.logged_in_elsewhere()
         .is_some_and(|user| user.is(UserType::Cu, KMS_USER))
@@ -166,9 +174,9 @@ impl Call<'_> {
         }
     }
 
-    /// Returns the index of the key store that the request names.
+    /// Returns the index of the key store that the request's `CustomKeyStoreId` refers to.
     fn store(&self) -> Result<usize, Stop> {
-        let id = self.text("CustomKeyStoreId").unwrap_or_default();
+        let id = self.get_str("CustomKeyStoreId").unwrap_or_default();
         self.stores()
             .iter()
             .position(|store| store.id == id)

@@ -1,4 +1,4 @@
-//! The operations that create, connect, update and delete a CloudHSM key store
+//! The operations that create, connect, update, and delete a CloudHSM key store
 //! (`docs/reference/road-from-an-empty-account.md` 12).
 
 use dojo_base::{
@@ -8,8 +8,8 @@ use dojo_base::{
 use serde_json::{Value, json};
 
 use super::{
-    Connection, EXTERNAL_KEY_STORES, KMS_USER, KeyStore, check_zones, error, invalid_request,
-    is_logged_in, lineage, store_not_found,
+    ConnectionState, EXTERNAL_KEY_STORES, KMS_USER, KeyStore, check_zones, error, is_logged_in,
+    lineage, store_not_found, validation_error,
 };
 use crate::{
     cloud::{Cluster, ClusterState, Node},
@@ -19,15 +19,15 @@ use crate::{
     service::{
         Account, Call,
         account::derived_id,
-        call::{Answer, Stop, not_simulated},
-        describe::{present, timestamp},
+        call::{ApiResult, Stop, not_simulated},
+        describe::{timestamp, without_nulls},
         operation::Service,
         validation::missing_member,
     },
 };
 
-fn password(call: &Call) -> Option<Secret> {
-    call.text("KeyStorePassword")
+fn requested_password(call: &Call) -> Option<Secret> {
+    call.get_str("KeyStorePassword")
         .map(|text| Secret::new(call.salt, text))
 }
 
@@ -44,15 +44,15 @@ fn check_name_is_free(call: &Call, name: &str) -> Result<(), Stop> {
 }
 
 fn active_cluster<'a>(call: &'a Call, id: &str) -> Result<&'a Cluster, Stop> {
-    let not_found = || {
-        error(
+    let Some(index) = call.existing_cluster(id) else {
+        return Err(error(
             "CloudHsmClusterNotFoundException",
             "not-found",
             inferred::KMS_NO_CLUSTER,
             id,
-        )
+        ));
     };
-    let cluster = &call.account.clusters[call.existing_cluster(id).ok_or_else(not_found)?].cluster;
+    let cluster = &call.account.clusters[index].cluster;
     if cluster.state() != ClusterState::Active {
         return Err(error(
             "CloudHsmClusterNotActiveException",
@@ -64,18 +64,19 @@ fn active_cluster<'a>(call: &'a Call, id: &str) -> Result<&'a Cluster, Stop> {
     Ok(cluster)
 }
 
-pub fn create(call: &mut Call) -> Answer {
-    if call.text("CustomKeyStoreType") == Some("EXTERNAL_KEY_STORE") {
+pub fn create(call: &mut Call) -> ApiResult {
+    if call.get_str("CustomKeyStoreType") == Some("EXTERNAL_KEY_STORE") {
         return Err(not_simulated(EXTERNAL_KEY_STORES));
     }
-    let needed = |member| {
-        call.text(member)
+    let required = |member| {
+        call.get_str(member)
             .ok_or_else(|| missing_member(Service::Kms, member))
     };
-    let name = needed("CustomKeyStoreName")?;
-    let cluster_id = needed("CloudHsmClusterId")?;
-    let trust_anchor = needed("TrustAnchorCertificate")?;
-    let password = password(call).ok_or_else(|| invalid_request(inferred::KMS_PASSWORD))?;
+    let name = required("CustomKeyStoreName")?;
+    let cluster_id = required("CloudHsmClusterId")?;
+    let trust_anchor = required("TrustAnchorCertificate")?;
+    let password =
+        requested_password(call).ok_or_else(|| validation_error(inferred::KMS_PASSWORD))?;
     check_name_is_free(call, name)?;
 
     let cluster = active_cluster(call, cluster_id)?;
@@ -102,7 +103,7 @@ pub fn create(call: &mut Call) -> Answer {
     let response = json!({ "CustomKeyStoreId": id });
     call.account.key_stores.push(KeyStore {
         id,
-        state: Connection::Disconnected,
+        state: ConnectionState::Disconnected,
         name: name.to_owned(),
         cluster: cluster_id.to_owned(),
         password,
@@ -114,11 +115,11 @@ pub fn create(call: &mut Call) -> Answer {
     Ok(response)
 }
 
-pub fn describe(call: &mut Call) -> Answer {
-    let id = call.text("CustomKeyStoreId");
-    let name = call.text("CustomKeyStoreName");
+pub fn describe(call: &mut Call) -> ApiResult {
+    let id = call.get_str("CustomKeyStoreId");
+    let name = call.get_str("CustomKeyStoreName");
     if id.is_some() && name.is_some() {
-        return Err(invalid_request(inferred::KMS_ID_AND_NAME));
+        return Err(validation_error(inferred::KMS_ID_AND_NAME));
     }
     let is_wanted = |store: &&KeyStore| {
         id.is_none_or(|id| id == store.id) && name.is_none_or(|name| name == store.name)
@@ -139,7 +140,7 @@ fn describe_store(call: &Call, store: &KeyStore) -> Value {
     let cluster = call
         .find_cluster(&store.cluster)
         .map(|index| &call.account.clusters[index].cluster);
-    present(json!({
+    without_nulls(json!({
         "CustomKeyStoreId": store.id,
         "CustomKeyStoreName": store.name,
         "CloudHsmClusterId": store.cluster,
@@ -151,37 +152,43 @@ fn describe_store(call: &Call, store: &KeyStore) -> Value {
     }))
 }
 
-/// Returns the state that a connection attempt ends in. KMS may use any HSM, so the login has to work on all of them.
-fn try_connection(cluster: &Cluster, password: &Secret) -> Connection {
-    let failure = |node: &Node| {
-        let hsm = node.hsm();
-        match hsm.user(UserType::Cu, KMS_USER) {
-            _ if !node.faults().answers() || hsm.mutual_tls().is_enforced => {
-                Some(Connection::NetworkErrors)
-            }
-            None => Some(Connection::UserNotFound),
-            Some(user) if hsm.is_locked(user) => Some(Connection::UserLockedOut),
-            Some(user) if hsm.logged_in_users().any(|other| other.id() == user.id()) => {
-                Some(Connection::UserLoggedIn)
-            }
-            Some(user) if !user.has_password(password) || user.has_two_factor() => {
-                Some(Connection::InvalidCredentials)
-            }
-            Some(_) => None,
-        }
-    };
+/// Returns the state that a connection attempt ends in. KMS may use any HSM, so the login has to
+/// work on all of them.
+fn try_connection(cluster: &Cluster, password: &Secret) -> ConnectionState {
     if cluster.nodes().is_empty() {
-        return Connection::InsufficientCloudhsmHsms;
+        return ConnectionState::InsufficientCloudhsmHsms;
     }
     cluster
         .nodes()
         .iter()
-        .find_map(failure)
-        .unwrap_or(Connection::Connected)
+        .find_map(|node| login_failure(node, password))
+        .unwrap_or(ConnectionState::Connected)
 }
 
-/// The call succeeds even if the connection fails. Once connected, KMS rotates the password of `kmsuser`.
-pub fn connect(call: &mut Call) -> Answer {
+/// Returns the reason that KMS can't log in to one HSM, or `None` if it can.
+fn login_failure(node: &Node, password: &Secret) -> Option<ConnectionState> {
+    let hsm = node.hsm();
+    if !node.faults().answers() || hsm.mutual_tls().is_enforced {
+        return Some(ConnectionState::NetworkErrors);
+    }
+    let Some(user) = hsm.user(UserType::Cu, KMS_USER) else {
+        return Some(ConnectionState::UserNotFound);
+    };
+
+    if hsm.is_locked(user) {
+        Some(ConnectionState::UserLockedOut)
+    } else if hsm.logged_in_users().any(|other| other.id() == user.id()) {
+        Some(ConnectionState::UserLoggedIn)
+    } else if !user.has_password(password) || user.has_two_factor() {
+        Some(ConnectionState::InvalidCredentials)
+    } else {
+        None
+    }
+}
+
+/// Handles `ConnectCustomKeyStore`, which succeeds even if the connection fails. Once connected,
+/// KMS rotates the `kmsuser` password.
+pub fn connect(call: &mut Call) -> ApiResult {
     let index = call.store()?;
     let store = &call.account.key_stores[index];
     if store.has_failed() {
@@ -190,20 +197,18 @@ pub fn connect(call: &mut Call) -> Answer {
     if store.is_connected() {
         return Ok(json!({}));
     }
+
     let now = *call.clock;
-    let known = store.password.clone();
-    let rotated = Secret::new(
-        call.salt,
-        &to_hex(&call.salt.chance(&format!("kmsuser {}", now.micros()))[..16]),
-    );
-    let state = call
-        .cluster_of(index)
-        .map_or(Connection::ClusterNotFound, |cluster| {
-            try_connection(cluster, &known)
-        });
-    if let Some(cluster) = call
-        .cluster_of(index)
-        .filter(|_| state == Connection::Connected)
+    let password = store.password.clone();
+    let random_bytes = call.salt.chance(&format!("kmsuser {}", now.micros()));
+    let rotated = Secret::new(call.salt, &to_hex(&random_bytes[..16]));
+    let state = match call.cluster_of(index) {
+        Some(cluster) => try_connection(cluster, &password),
+        None => ConnectionState::ClusterNotFound,
+    };
+
+    if state == ConnectionState::Connected
+        && let Some(cluster) = call.cluster_of(index)
     {
         let change = Operation::ChangePassword {
             user_type: UserType::Cu,
@@ -239,41 +244,42 @@ impl Account {
     }
 }
 
-pub fn disconnect(call: &mut Call) -> Answer {
+pub fn disconnect(call: &mut Call) -> ApiResult {
     let index = call.store()?;
     let now = *call.clock;
     let store = &mut call.account.key_stores[index];
-    if store.state == Connection::Disconnected {
+    if store.state == ConnectionState::Disconnected {
         return Err(store.wrong_state());
     }
-    if std::mem::replace(&mut store.state, Connection::Disconnected) == Connection::Connected {
-        let devices = call
-            .cluster_of(index)
-            .into_iter()
-            .flat_map(Cluster::devices_mut);
-        for hsm in devices.filter(|hsm| is_logged_in(hsm)) {
+
+    let was_connected = store.is_connected();
+    store.state = ConnectionState::Disconnected;
+    if was_connected && let Some(cluster) = call.cluster_of(index) {
+        for hsm in cluster.devices_mut().filter(|hsm| is_logged_in(hsm)) {
             _ = hsm.log_out_elsewhere(now);
         }
     }
     Ok(json!({}))
 }
 
-/// Renames a key store, moves it to a related cluster, or tells KMS a password. Nothing changes on the HSMs.
-pub fn update(call: &mut Call) -> Answer {
+/// Renames a key store, moves it to a related cluster, or changes the password that KMS has on
+/// file. Nothing changes on the HSMs.
+pub fn update(call: &mut Call) -> ApiResult {
     let index = call.store()?;
     let store = &call.account.key_stores[index];
-    let name = call.text("NewCustomKeyStoreName");
-    let password = password(call);
-    let new_cluster = call.text("CloudHsmClusterId");
+    let name = call.get_str("NewCustomKeyStoreName");
+    let password = requested_password(call);
+    let new_cluster = call.get_str("CloudHsmClusterId");
 
     let only_renames = name.is_some() && password.is_none() && new_cluster.is_none();
     let may_stay_connected = only_renames && store.is_connected() && call.account.era >= Era::Y2026;
-    if store.state != Connection::Disconnected && !may_stay_connected {
+    if store.state != ConnectionState::Disconnected && !may_stay_connected {
         return Err(store.wrong_state());
     }
     if let Some(name) = name.filter(|name| *name != store.name) {
         check_name_is_free(call, name)?;
     }
+
     let cluster_id = new_cluster.unwrap_or(&store.cluster).to_owned();
     let cluster = active_cluster(call, &cluster_id)?;
     // An older save has no lineage for a key store whose cluster was already deleted.
@@ -306,10 +312,10 @@ pub fn update(call: &mut Call) -> Answer {
     Ok(json!({}))
 }
 
-pub fn delete(call: &mut Call) -> Answer {
+pub fn delete(call: &mut Call) -> ApiResult {
     let index = call.store()?;
     let store = &call.account.key_stores[index];
-    if store.state != Connection::Disconnected {
+    if store.state != ConnectionState::Disconnected {
         return Err(store.wrong_state());
     }
     if !store.keys().is_empty() {

@@ -8,14 +8,16 @@ use std::{
 use super::Account;
 use crate::cloud::Cluster;
 
-/// Every cluster of a lab. It dereferences to the selected one, which lessons and the diagram refer to.
+/// All of a lab's clusters. It dereferences to the selected one, which lessons and the diagram
+/// refer to.
 ///
-/// The clusters belong to an [`Account`]. A lab that starts with a ready-made cluster has no account until the learner
-/// first uses `aws`, so until then that cluster stands alone.
+/// The clusters belong to an [`Account`]. A lab that starts with a ready-made cluster has no
+/// account until the learner first uses `aws`, so until then that cluster stands alone.
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub struct Clusters {
     account: Option<Rc<Account>>,
-    /// What this dereferences to if the account has no cluster: the standalone one, or else [`Cluster::none`].
+    /// What this dereferences to if the account has no cluster: the standalone one, or else
+    /// [`Cluster::none`].
     standalone: Cluster,
 }
 
@@ -68,7 +70,8 @@ impl Clusters {
         self.account.as_mut().map(Rc::make_mut)
     }
 
-    /// Iterates over every cluster, starting with the selected one. Saved chunks depend on this order.
+    /// Iterates over every cluster, starting with the selected one. Saved chunks depend on this
+    /// order.
     pub fn all(&self) -> impl Iterator<Item = &Cluster> {
         let others = self
             .account()
@@ -80,18 +83,18 @@ impl Clusters {
 
     /// Like [`Clusters::all`], for modification.
     pub fn all_mut(&mut self) -> impl Iterator<Item = &mut Cluster> {
-        let mut all = Vec::new();
+        let mut others = Vec::new();
         let mut selected = &mut self.standalone;
         if let Some(account) = self.account.as_mut().map(Rc::make_mut) {
             for (index, record) in account.clusters.iter_mut().enumerate() {
                 if index == account.selected {
                     selected = &mut record.cluster;
                 } else {
-                    all.push(&mut record.cluster);
+                    others.push(&mut record.cluster);
                 }
             }
         }
-        [selected].into_iter().chain(all)
+        [selected].into_iter().chain(others)
     }
 
     /// Returns the cluster that has an HSM at `address`.
@@ -104,7 +107,8 @@ impl Clusters {
         self.select(|cluster| cluster.id() == id);
     }
 
-    /// Selects a cluster that has an HSM at one of these addresses. If there's none, the selection doesn't change.
+    /// Selects a cluster that has an HSM at one of these addresses. If there's none, the selection
+    /// doesn't change.
     pub fn select_by_address<'a>(&mut self, addresses: impl Iterator<Item = &'a str> + Clone) {
         self.select(|cluster| {
             addresses
@@ -125,12 +129,15 @@ impl Clusters {
         }
     }
 
-    /// Returns the saved form, in which the selected cluster is separate and its record in the account is empty.
+    /// Returns the saved form, in which the selected cluster is separate and its record in the
+    /// account holds a placeholder.
     pub fn to_saved(&self) -> (Cluster, Option<Account>) {
         let mut account = self.account().cloned();
-        let record = account.as_mut().and_then(Account::selected_record_mut);
-        let selected = record.map(|record| std::mem::replace(&mut record.cluster, Cluster::none()));
-        (selected.unwrap_or_else(|| self.standalone.clone()), account)
+        let selected = match account.as_mut().and_then(Account::selected_record_mut) {
+            Some(record) => std::mem::replace(&mut record.cluster, Cluster::none()),
+            None => self.standalone.clone(),
+        };
+        (selected, account)
     }
 
     /// Reverses [`Clusters::to_saved`].
