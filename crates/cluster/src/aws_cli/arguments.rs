@@ -1,29 +1,30 @@
-//! Divides a command line into global options, the command, and the options of an operation
+//! Splits a command line into global options, the command, and the options of an operation
 //! (`docs/reference/road-from-an-empty-account.md` 11.2).
 //!
-//! Like the real program, it makes three passes. The first takes the global options and the service name, the second
-//! takes the operation name, and the third parses what's left. So any option may come before the operation, as long as
-//! its value can't be mistaken for a name.
+//! Like the real AWS CLI, the parser makes three passes. The first takes the global options and the
+//! service name, the second takes the operation name, and the third parses what's left. As a
+//! result, any option can come before the operation, as long as its value can't be mistaken for a
+//! name.
 
 use super::{
     Version,
-    failure::{Failure, near},
+    failure::{Failure, close_matches},
     options::{self, Options, help},
     output::Format,
     scan::{Arity, Parsed, Spec, scan, take_positional},
 };
 use crate::service::table::{OPERATIONS, Operation};
 
-/// A command line.
-pub(super) struct Line {
+/// A parsed `aws` command line.
+pub(super) struct CommandLine {
     globals: Vec<Parsed<Support>>,
     pub command: Command,
 }
 
-/// What a command line asks for.
+/// The action that a command line requests.
 pub(super) enum Command {
     Version,
-    /// `configure`, with the words after it.
+    /// `aws configure`, with the arguments that follow it.
     Configure(Vec<String>),
     Operation(&'static Operation, Options),
 }
@@ -31,7 +32,7 @@ pub(super) enum Command {
 /// What the simulator does with a global option.
 #[derive(Clone, Copy, PartialEq, Eq)]
 enum Support {
-    /// It works, or it can't change the result of a call that never leaves the lab.
+    /// The option works, or it can't affect a call that never leaves the lab.
     Accepted,
     /// Like `Accepted`, but only with one of these values.
     OneOf(&'static [&'static str]),
@@ -64,13 +65,14 @@ const GLOBALS: [(&str, Arity, Support); 19] = [
     ("cli-error-format", Arity::One, Support::NotSimulated),
 ];
 
-/// The services that are simulated, and the classic one, whose name is easily typed by mistake.
+/// The simulated services, plus `configure` and `cloudhsm` (CloudHSM Classic), which is easy to
+/// type by mistake.
 const SERVICES: [&str; 6] = ["cloudhsmv2", "cloudhsm", "ec2", "kms", "sts", "configure"];
 
 /// The supported commands, as notices list them.
-const ALL: &str = "aws cloudhsmv2, aws ec2, aws kms, aws sts and aws configure";
+const SUPPORTED_COMMANDS: &str = "aws cloudhsmv2, aws ec2, aws kms, aws sts and aws configure";
 
-impl Line {
+impl CommandLine {
     /// Returns the last value of a global option.
     pub fn global(&self, name: &str) -> Option<&str> {
         self.globals
@@ -83,9 +85,10 @@ impl Line {
         self.global(name).is_some()
     }
 
-    /// Returns the output format, given the `output` setting from the command line or the user's configuration.
+    /// Returns the output format, given the `output` setting from the command line or the user's
+    /// configuration.
     pub fn format(&self, setting: Option<&str>, version: Version) -> Result<Format, Failure> {
-        let format = Format::find(setting, version)?;
+        let format = Format::from_name(setting, version)?;
         if format == Format::Table && self.global("color") == Some("on") {
             return Err(Failure::NotSimulated(
                 "colored tables (--color on)".to_owned(),
@@ -95,21 +98,23 @@ impl Line {
     }
 }
 
-/// Reads a command line.
-pub(super) fn read(arguments: &[String], version: Version) -> Result<Line, Failure> {
+/// Parses the arguments that follow `aws`. With `--version`, the command isn't checked.
+pub(super) fn parse(arguments: &[String], version: Version) -> Result<CommandLine, Failure> {
     let specs = GLOBALS.map(|(name, arity, meaning)| Spec {
         name: name.to_owned(),
         arity,
         meaning,
     });
     let (globals, words) = scan(arguments, &specs)?;
-    let mut line = Line {
+    let mut line = CommandLine {
         globals,
         command: Command::Version,
     };
     if !line.has("version") {
-        line.globals.iter().try_for_each(check_global)?;
-        line.command = command(words, version)?;
+        for option in &line.globals {
+            check_global(option)?;
+        }
+        line.command = parse_command(words, version)?;
     }
     Ok(line)
 }
@@ -126,19 +131,22 @@ fn check_global(option: &Parsed<Support>) -> Result<(), Failure> {
     }
 }
 
-fn command(mut words: Vec<String>, version: Version) -> Result<Command, Failure> {
+fn parse_command(mut words: Vec<String>, version: Version) -> Result<Command, Failure> {
     let missing = |what| Failure::Usage(format!("the following arguments are required: {what}"));
     let service = take_positional(&mut words).ok_or_else(|| missing("command"))?;
     if service == "help"
-        || service == "configure" && words.iter().take(2).any(|word| word == "help")
+        || (service == "configure" && words.iter().take(2).any(|word| word == "help"))
     {
-        return Err(help(ALL));
+        return Err(help(SUPPORTED_COMMANDS));
     }
     if service == "configure" {
         return Ok(Command::Configure(words));
     }
+
+    // A name that's close to a known service is a typo. Any other plausible name is assumed to be a
+    // real service that isn't simulated.
     if !SERVICES.contains(&service.as_str())
-        && (!is_name(&service) || !near(&service, &SERVICES).is_empty())
+        && (!is_name(&service) || !close_matches(&service, &SERVICES).is_empty())
     {
         return Err(Failure::choice("command", &service, &SERVICES));
     }
@@ -150,7 +158,7 @@ fn command(mut words: Vec<String>, version: Version) -> Result<Command, Failure>
         .collect();
     if operations.is_empty() {
         return Err(Failure::NotSimulated(format!(
-            "aws {service}. It supports {ALL}"
+            "aws {service}. It supports {SUPPORTED_COMMANDS}"
         )));
     }
 
@@ -159,26 +167,24 @@ fn command(mut words: Vec<String>, version: Version) -> Result<Command, Failure>
         .iter()
         .map(|operation| operation.command())
         .collect();
-    match names
-        .iter()
-        .position(|known| *known == name)
-        .map(|index| operations[index])
-    {
-        Some(operation) => Ok(Command::Operation(
-            operation,
-            options::parse(operation, &words, version)?,
-        )),
-        None if name == "help" => Err(help(&names.join(", "))),
-        // The table has every CloudHSM operation, but only some of the other services'.
-        None if service == "cloudhsmv2" || !is_name(&name) => {
-            let valid: Vec<&str> = names.iter().map(String::as_str).chain(["help"]).collect();
-            Err(Failure::choice("operation", &name, &valid))
-        }
-        None => Err(Failure::NotSimulated(format!(
-            "aws {service} {name}. It supports {}",
-            names.join(", ")
-        ))),
+    if let Some(index) = names.iter().position(|candidate| *candidate == name) {
+        let operation = operations[index];
+        let options = options::parse(operation, &words, version)?;
+        return Ok(Command::Operation(operation, options));
     }
+
+    if name == "help" {
+        return Err(help(&names.join(", ")));
+    }
+    // The table has every CloudHSM operation, but only some of the other services' operations.
+    if service == "cloudhsmv2" || !is_name(&name) {
+        let valid: Vec<&str> = names.iter().map(String::as_str).chain(["help"]).collect();
+        return Err(Failure::choice("operation", &name, &valid));
+    }
+    Err(Failure::NotSimulated(format!(
+        "aws {service} {name}. It supports {}",
+        names.join(", ")
+    )))
 }
 
 /// Returns `true` if `word` could be the name of a real service or operation.

@@ -1,4 +1,4 @@
-//! Sends the requests of one command to the simulated service, and tells the learner about their side effects.
+//! Sends a command's requests to the simulated service, and notifies the learner of side effects.
 
 use dojo_base::{SIMULATOR, clock::LabTime, event::ToolEvent, replay};
 use serde_json::Value;
@@ -15,10 +15,10 @@ use crate::service::{
     table::{Operation, Service, is_region},
 };
 
-/// The longest label that a host name can have.
+/// The maximum length of one label in a DNS host name.
 const HOST_LABEL_MAX: usize = 63;
 
-/// The connection of one command to the service.
+/// Sends all of the requests for one command, which can be several if the response is paginated.
 pub(super) struct Client {
     operation: &'static Operation,
     region: String,
@@ -27,9 +27,10 @@ pub(super) struct Client {
     before: Option<Before>,
 }
 
+/// The parts of the lab's state that [`Client::finish`] checks for side effects.
 struct Before {
     clock: LabTime,
-    admitted_learner: bool,
+    allowed_remote_access: bool,
 }
 
 impl Client {
@@ -46,6 +47,7 @@ impl Client {
         } else {
             region.ok_or(Failure::NoRegion)?
         };
+
         if region.is_empty() {
             return Err(Failure::other(format!(
                 "Invalid endpoint: https://{}..amazonaws.com",
@@ -89,24 +91,18 @@ impl Client {
             ))
             .into());
         }
-        let real_time = context.real_time;
-        let Context {
-            account,
-            clock,
-            salt,
-            ..
-        } = context;
+
         self.before.get_or_insert(Before {
-            clock: **clock,
-            admitted_learner: account.allows_remote_access(),
+            clock: *context.clock,
+            allowed_remote_access: context.account.allows_remote_access(),
         });
 
         let job = &mut |job| replay.job(job).cloned();
         let mut call = Call {
-            account,
-            clock,
-            real_time,
-            salt,
+            account: context.account,
+            clock: context.clock,
+            real_time: context.real_time,
+            salt: context.salt,
             region,
             has_role: !self.has_access_key,
             request,
@@ -115,23 +111,26 @@ impl Client {
         service::invoke(operation.service, operation.name, &mut call).map_err(|stop| match stop {
             replay::Stop::Waits(need) => Stop::Waits(need),
             replay::Stop::Ended(error) if error.is_not_simulated() => {
-                let what = match operation.missing_feature(request) {
-                    Some((member, feature)) => options::blame(options, member, feature),
+                let feature = match operation.missing_feature(request) {
+                    Some((member, feature)) => {
+                        options::describe_missing_feature(options, member, feature)
+                    }
                     None => error.message,
                 };
-                Failure::NotSimulated(what).into()
+                Failure::NotSimulated(feature).into()
             }
             replay::Stop::Ended(error) => Failure::Service(operation.name.to_owned(), error).into(),
         })
     }
 
-    /// Reports what the requests did, once for the whole command.
+    /// Reports the outcome and any surprising side effects, once for the whole command.
     pub fn finish(self, has_succeeded: bool, context: &mut Context) {
         let Some(before) = self.before else { return };
         let Self {
             operation, region, ..
         } = self;
         let console = &mut *context.console;
+
         if region != REGION
             && operation.service != Service::Sts
             && !operation.name.contains("Backup")
@@ -140,20 +139,22 @@ impl Client {
                 "This request went to the {region} Region, but the lab's network is in {REGION}."
             ));
         }
-        if before.admitted_learner && !context.account.allows_remote_access() {
+        if before.allowed_remote_access && !context.account.allows_remote_access() {
             console.notice(format!(
-                "The client instance's security groups no longer allow connections from your local computer. In a real \
-                 AWS account, you'd be locked out, but {SIMULATOR} still lets you connect."
+                "The client instance's security groups no longer allow connections from your local \
+                 computer. In a real AWS account, you'd be locked out, but {SIMULATOR} still lets \
+                 you connect."
             ));
         }
         if *context.clock > before.clock && context.home.has_learner {
             let seconds = (context.clock.micros() - before.clock.micros()).div_ceil(1_000_000);
             let unit = if seconds == 1 { "second" } else { "seconds" };
             console.notice(format!(
-                "An operation was still in progress, so {SIMULATOR} advanced the lab's clock by {seconds} {unit} \
-                 before responding."
+                "An operation was still in progress, so {SIMULATOR} advanced the lab's clock by \
+                 {seconds} {unit} before responding."
             ));
         }
+
         if has_succeeded {
             console.report(ToolEvent::ServiceAnswered {
                 operation: operation.command(),

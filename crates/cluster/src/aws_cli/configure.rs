@@ -1,86 +1,102 @@
-//! `aws configure`, with `get` and `set` (`docs/reference/road-from-an-empty-account.md` 4).
+//! `aws configure` and its `get` and `set` subcommands
+//! (`docs/reference/road-from-an-empty-account.md` 4).
 
 use super::{
-    End, Home, Replay, Stop,
+    Exit, Home, Replay, Stop,
     failure::Failure,
-    home::{DEFAULT, KEY_ID, SECRET_KEY, is_secret},
+    home::{DEFAULT_PROFILE, KEY_ID, SECRET_KEY, is_secret},
 };
 
-/// The settings for which it asks, with their prompts.
-const QUESTIONS: [(&str, &str); 4] = [
+/// The settings that `aws configure` prompts for, each with its label.
+const PROMPTS: [(&str, &str); 4] = [
     (KEY_ID, "AWS Access Key ID"),
     (SECRET_KEY, "AWS Secret Access Key"),
     ("region", "Default region name"),
     ("output", "Default output format"),
 ];
 
-/// Runs `configure` with the words behind it.
+/// Runs `aws configure` with the arguments that follow it.
 pub(super) fn run(
     words: &[String],
     profile: &str,
     replay: &mut Replay,
     home: &mut Home,
-) -> Result<End, Stop> {
-    // A name may say to which profile it belongs.
-    let place = |name: &str| match name.split('.').collect::<Vec<_>>()[..] {
-        [DEFAULT, name] => (DEFAULT.to_owned(), name.to_owned()),
-        ["profile", profile, name] => (profile.to_owned(), name.to_owned()),
-        _ => (profile.to_owned(), name.to_owned()),
-    };
+) -> Result<Exit, Stop> {
     let missing = |names| {
         Err(Failure::Usage(format!("the following arguments are required: {names}")).into())
     };
     match words.iter().map(String::as_str).collect::<Vec<_>>()[..] {
-        [] => ask(profile, replay, home)?,
+        [] => prompt_for_settings(profile, replay, home)?,
         ["get", name] => {
-            let (profile, name) = place(name);
-            let output = home
-                .stored(&profile, &name)
-                .map(|value| format!("{value}\n"));
-            return Ok(End {
-                status: i32::from(output.is_none()),
-                output: output.unwrap_or_default(),
-                is_paged: false,
+            let (profile, name) = split_profile(name, profile);
+            return Ok(match home.file_setting(profile, name) {
+                Some(value) => Exit {
+                    output: format!("{value}\n"),
+                    ..Exit::default()
+                },
+                None => Exit {
+                    status: 1,
+                    ..Exit::default()
+                },
             });
         }
         ["set", name, value] => {
-            let (profile, name) = place(name);
-            home.store(&profile, &name, value);
+            let (profile, name) = split_profile(name, profile);
+            home.write_setting(profile, name, value);
         }
         ["get"] => return missing("varname"),
         ["set"] => return missing("varname, value"),
         ["set", _] => return missing("value"),
         _ => {
-            let what = format!(
-                "aws configure {}. It supports aws configure, aws configure get and aws configure set",
+            let feature = format!(
+                "aws configure {}. It supports aws configure, aws configure get and aws configure \
+                 set",
                 words[0]
             );
-            return Err(Failure::NotSimulated(what).into());
+            return Err(Failure::NotSimulated(feature).into());
         }
     }
-    Ok(End::default())
+    Ok(Exit::default())
 }
 
-/// Asks for each setting. An empty answer keeps what is there. Nothing is written before the last answer.
-fn ask(profile: &str, replay: &mut Replay, home: &mut Home) -> Result<(), Stop> {
+/// Splits a qualified name, such as `default.region` or `profile.dev.region`, into a profile and a
+/// setting. An unqualified name belongs to `current_profile`.
+fn split_profile<'a>(name: &'a str, current_profile: &'a str) -> (&'a str, &'a str) {
+    match name.split('.').collect::<Vec<_>>()[..] {
+        [DEFAULT_PROFILE, setting] => (DEFAULT_PROFILE, setting),
+        ["profile", profile, setting] => (profile, setting),
+        _ => (current_profile, name),
+    }
+}
+
+/// Prompts for each setting. An empty answer keeps the current value. Nothing is written until the
+/// last prompt has been answered.
+fn prompt_for_settings(profile: &str, replay: &mut Replay, home: &mut Home) -> Result<(), Stop> {
     let mut answers = Vec::new();
-    for (name, words) in QUESTIONS {
-        let shown = match home.stored(profile, name) {
+    for (name, label) in PROMPTS {
+        let current = match home.file_setting(profile, name) {
             None => "None".to_owned(),
-            Some(secret) if is_secret(name) => {
-                "*".repeat(16)
-                    + &secret
-                        .chars()
-                        .skip(secret.chars().count().saturating_sub(4))
-                        .collect::<String>()
-            }
+            Some(secret) if is_secret(name) => mask(secret),
             Some(value) => value.to_owned(),
         };
-        answers.push((name, replay.line(&format!("{words} [{shown}]: "))?.trim()));
+        let answer = replay.line(&format!("{label} [{current}]: "))?;
+        answers.push((name, answer.trim()));
     }
-    answers
-        .into_iter()
-        .filter(|(_, answer)| !answer.is_empty())
-        .for_each(|(name, answer)| home.store(profile, name, answer));
+
+    for (name, answer) in answers {
+        if !answer.is_empty() {
+            home.write_setting(profile, name, answer);
+        }
+    }
     Ok(())
+}
+
+/// Hides all but the last few characters of a credential behind a fixed number of asterisks.
+fn mask(secret: &str) -> String {
+    const ASTERISKS: usize = 16;
+    const VISIBLE_CHARACTERS: usize = 4;
+
+    let hidden = secret.chars().count().saturating_sub(VISIBLE_CHARACTERS);
+    let visible: String = secret.chars().skip(hidden).collect();
+    "*".repeat(ASTERISKS) + &visible
 }

@@ -1,19 +1,31 @@
-//! The versions of the program, and how each words a failure (`docs/reference/host.md` 6.1,
-//! `docs/reference/road-from-an-empty-account.md` 4).
+//! The ways in which a command can fail, and how each AWS CLI version words them
+//! (`docs/reference/host.md` 6.1, `docs/reference/road-from-an-empty-account.md` 4).
 
 use dojo_base::{SIMULATOR, event::ToolEvent};
 
-use super::{Context, End, PROGRAM, Version};
+use super::{Context, Exit, PROGRAM, Version};
 use crate::service::ApiError;
+
+// Exit statuses. All but the last are the real AWS CLI's.
+const STATUS_USAGE: i32 = 252;
+const STATUS_CONFIGURATION: i32 = 253;
+const STATUS_SERVICE_ERROR: i32 = 254;
+const STATUS_GENERAL_ERROR: i32 = 255;
+const STATUS_NOT_SIMULATED: i32 = 127;
+
+/// How similar a valid choice must be to a mistyped one to be suggested, in percent.
+const SUGGESTION_THRESHOLD: u32 = 78;
 
 /// Returns what `aws --version` prints.
 pub(super) fn version_text(version: Version) -> &'static str {
     match version {
         Version::V2_11 => {
-            "aws-cli/2.11.21 Python/3.11.3 Linux/4.14.314-237.533.amzn2.x86_64 exe/x86_64.amzn.2 prompt/off"
+            "aws-cli/2.11.21 Python/3.11.3 Linux/4.14.314-237.533.amzn2.x86_64 exe/x86_64.amzn.2 \
+             prompt/off"
         }
         Version::V2_33 => {
-            "aws-cli/2.33.15 Python/3.9.25 Linux/6.1.163-186.299.amzn2023.x86_64 source/x86_64.amzn.2023"
+            "aws-cli/2.33.15 Python/3.9.25 Linux/6.1.163-186.299.amzn2023.x86_64 \
+             source/x86_64.amzn.2023"
         }
         Version::V2_36 => crate::inferred::AWS_VERSION_ON_WINDOWS,
     }
@@ -28,28 +40,29 @@ To see help text, you can run:
   aws <command> <subcommand> help
 ";
 
-/// Why a command has not done its work.
+/// The reason that an `aws` command failed.
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub(super) enum Failure {
-    /// The command line is wrong, for this reason.
+    /// The command line is malformed. The message is printed with the usage text.
     Usage(String),
-    /// An argument is none of the words that it can be.
+    /// An argument's value isn't one of the valid choices.
     Choice {
         argument: String,
-        given: String,
+        value: String,
         valid: Vec<String>,
     },
-    /// These words belong to no option.
+    /// These arguments aren't options of the operation or values of an option.
     Unknown(Vec<String>),
-    /// The value of an option is wrong.
+    /// An option's value is invalid. The message is printed without the usage text.
     Value(String),
     NoRegion,
     NoCredentials,
-    /// The service has refused this operation.
+    /// The service returned an error for the operation with this API name.
     Service(String, ApiError),
-    /// Anything else.
+    /// A general error, such as an unknown profile or an unreachable endpoint.
     Other(String),
-    /// The command needs something that isn't simulated. The text completes "HSM Dojo doesn't simulate ...".
+    /// The command needs something that isn't simulated. The text completes the sentence "HSM Dojo
+    /// doesn't simulate ...".
     NotSimulated(String),
     /// Like `NotSimulated`, but found in `--query` after the operation has run.
     NotSimulatedInQuery(String),
@@ -60,80 +73,92 @@ impl Failure {
         Self::Other(text.into())
     }
 
-    pub fn choice(argument: &str, given: &str, valid: &[&str]) -> Self {
+    pub fn choice(argument: &str, value: &str, valid: &[&str]) -> Self {
         let valid = valid.iter().map(|word| (*word).to_owned()).collect();
         Self::Choice {
             argument: argument.to_owned(),
-            given: given.to_owned(),
+            value: value.to_owned(),
             valid,
         }
     }
 
-    /// Prints the failure of a command, and reports it.
-    pub fn report(self, command: &str, context: &mut Context) -> End {
+    /// Prints the error or notice, reports it as a tool event, and returns the exit status.
+    pub fn report(self, command: &str, context: &mut Context) -> Exit {
         let (status, reason) = match &self {
-            Self::Usage(_) | Self::Choice { .. } => (252, "usage"),
-            Self::Unknown(_) => (252, "unknown-option"),
-            Self::Value(_) => (252, "value"),
-            Self::NoRegion => (253, "no-region"),
-            Self::NoCredentials => (253, "no-credentials"),
-            Self::Service(_, error) => (254, error.reason),
-            Self::Other(_) => (255, "other"),
-            Self::NotSimulated(_) | Self::NotSimulatedInQuery(_) => (127, "not-yet"),
-        };
-        match self {
-            Self::NotSimulated(what) => {
-                context.console.not_simulated(format!("{SIMULATOR} doesn't simulate {what}. No request was sent."));
+            Self::Usage(_) | Self::Choice { .. } => (STATUS_USAGE, "usage"),
+            Self::Unknown(_) => (STATUS_USAGE, "unknown-option"),
+            Self::Value(_) => (STATUS_USAGE, "value"),
+            Self::NoRegion => (STATUS_CONFIGURATION, "no-region"),
+            Self::NoCredentials => (STATUS_CONFIGURATION, "no-credentials"),
+            Self::Service(_, error) => (STATUS_SERVICE_ERROR, error.reason),
+            Self::Other(_) => (STATUS_GENERAL_ERROR, "other"),
+            Self::NotSimulated(_) | Self::NotSimulatedInQuery(_) => {
+                (STATUS_NOT_SIMULATED, "not-yet")
             }
-            Self::NotSimulatedInQuery(what) => context.console.not_simulated(format!(
-                "{SIMULATOR} doesn't simulate {what}. The operation ran, but its response isn't shown."
+        };
+
+        match self {
+            Self::NotSimulated(feature) => context.console.not_simulated(format!(
+                "{SIMULATOR} doesn't simulate {feature}. No request was sent."
+            )),
+            Self::NotSimulatedInQuery(feature) => context.console.not_simulated(format!(
+                "{SIMULATOR} doesn't simulate {feature}. The operation ran, but its response isn't \
+                 shown."
             )),
             failure => {
-                let notice = if let Self::Service(_, error) = &failure { error.notice.clone() } else { None };
-                context.console.error(&format!("\n{}\n", failure.text(context.version)));
+                let notice = match &failure {
+                    Self::Service(_, error) => error.notice.clone(),
+                    _ => None,
+                };
+                context
+                    .console
+                    .error(&format!("\n{}\n", failure.message(context.version)));
                 context.console.explain(notice);
             }
         }
+
         context
             .console
             .report(ToolEvent::refused(PROGRAM, command, reason));
-        End {
+        Exit {
             status,
-            ..End::default()
+            ..Exit::default()
         }
     }
 
-    /// Returns what is printed after an empty line, without the last line break.
-    fn text(self, version: Version) -> String {
+    /// Formats the error as `version` prints it, without the leading blank line or the final
+    /// newline.
+    fn message(self, version: Version) -> String {
         let prefix = if version == Version::V2_36 {
             "aws: [ERROR]: "
         } else {
             ""
         };
-        let classed = |class: &str, text: &str| match version {
-            Version::V2_36 => format!("{prefix}An error occurred ({class}): {text}"),
+        let with_code = |code: &str, text: &str| match version {
+            Version::V2_36 => format!("{prefix}An error occurred ({code}): {text}"),
             _ => text.to_owned(),
         };
+
         match (self, version) {
             (Self::Usage(reason), Version::V2_11) => format!("{USAGE}\naws: error: {reason}\n"),
             (Self::Usage(reason), Version::V2_33) => format!("aws: [ERROR]: {reason}\n\n{USAGE}"),
             (Self::Usage(reason), Version::V2_36) => {
                 format!(
                     "{}\n\n{}",
-                    classed("ParamValidation", &reason),
+                    with_code("ParamValidation", &reason),
                     USAGE.trim_end()
                 )
             }
             (
                 Self::Choice {
                     argument,
-                    given,
+                    value,
                     valid,
                 },
                 _,
             ) => {
                 let valid: Vec<&str> = valid.iter().map(String::as_str).collect();
-                Self::Usage(choice(&argument, &given, &valid, version)).text(version)
+                Self::Usage(invalid_choice(&argument, &value, &valid, version)).message(version)
             }
             (Self::Unknown(words), Version::V2_36) => {
                 format!("{USAGE}\n\n{prefix}Unknown options: {}", words.join(", "))
@@ -141,10 +166,11 @@ impl Failure {
             (Self::Unknown(words), _) => {
                 format!("{USAGE}\nUnknown options: {}\n", words.join(", "))
             }
-            (Self::Value(text), _) => classed("ParamValidation", &text),
-            (Self::NoRegion, _) => classed(
+            (Self::Value(text), _) => with_code("ParamValidation", &text),
+            (Self::NoRegion, _) => with_code(
                 "NoRegion",
-                "You must specify a region. You can also configure your region by running \"aws configure\".",
+                "You must specify a region. You can also configure your region by running \
+                 \"aws configure\".",
             ),
             (Self::NoCredentials, _) => {
                 let command = if version == Version::V2_11 {
@@ -153,13 +179,15 @@ impl Failure {
                     "login"
                 };
                 let text = format!(
-                    "Unable to locate credentials. You can configure credentials by running \"aws {command}\"."
+                    "Unable to locate credentials. You can configure credentials by running \
+                     \"aws {command}\"."
                 );
-                classed("NoCredentials", &text)
+                with_code("NoCredentials", &text)
             }
-            (Self::Service(operation, ApiError { class, message, .. }), _) => {
+            (Self::Service(operation, error), _) => {
                 format!(
-                    "{prefix}An error occurred ({class}) when calling the {operation} operation: {message}"
+                    "{prefix}An error occurred ({}) when calling the {operation} operation: {}",
+                    error.class, error.message
                 )
             }
             (Self::Other(text) | Self::NotSimulated(text) | Self::NotSimulatedInQuery(text), _) => {
@@ -169,44 +197,46 @@ impl Failure {
     }
 }
 
-/// Returns the words that are near to one that was given, the nearest first.
-pub(super) fn near<'a>(given: &str, valid: &[&'a str]) -> Vec<&'a str> {
-    let likeness =
-        |word: &str| (strsim::normalized_damerau_levenshtein(given, word) * 100.0) as u32;
-    let mut near: Vec<_> = valid
+/// Returns the choices that `value` could be a typo of, most similar first.
+pub(super) fn close_matches<'a>(value: &str, choices: &[&'a str]) -> Vec<&'a str> {
+    let similarity =
+        |choice: &str| (strsim::normalized_damerau_levenshtein(value, choice) * 100.0) as u32;
+    let mut matches: Vec<_> = choices
         .iter()
         .copied()
-        .filter(|word| likeness(word) >= 78)
+        .filter(|choice| similarity(choice) >= SUGGESTION_THRESHOLD)
         .collect();
-    near.sort_by_key(|word| std::cmp::Reverse(likeness(word)));
-    near
+    matches.sort_by_key(|choice| std::cmp::Reverse(similarity(choice)));
+    matches
 }
 
-/// Returns the reason for an argument that is none of the valid words.
-fn choice(argument: &str, given: &str, valid: &[&str], version: Version) -> String {
-    let near: String = near(given, valid)
+/// Formats the usage error for a value that isn't a valid choice, with suggestions if any are
+/// close. Version 2.11 also lists all of the choices in two columns.
+fn invalid_choice(argument: &str, value: &str, valid: &[&str], version: Version) -> String {
+    let suggestions: String = close_matches(value, valid)
         .iter()
-        .map(|word| format!("\n  * {word}"))
+        .map(|choice| format!("\n  * {choice}"))
         .collect();
     if version != Version::V2_11 {
-        let advice = if near.is_empty() {
-            near
+        let advice = if suggestions.is_empty() {
+            String::new()
         } else {
-            format!("\nMaybe you meant:\n{near}")
+            format!("\nMaybe you meant:\n{suggestions}")
         };
-        return format!("argument {argument}: Found invalid choice '{given}'\n{advice}");
+        return format!("argument {argument}: Found invalid choice '{value}'\n{advice}");
     }
-    let row = |pair: &[&str]| {
+
+    let format_row = |pair: &[&str]| {
         pair.iter()
-            .map(|word| format!("{word:<40}"))
+            .map(|choice| format!("{choice:<40}"))
             .collect::<Vec<_>>()
             .join(" | ")
     };
-    let rows: Vec<_> = valid.chunks(2).map(row).collect();
-    let advice = if near.is_empty() {
-        near
+    let rows: Vec<_> = valid.chunks(2).map(format_row).collect();
+    let advice = if suggestions.is_empty() {
+        String::new()
     } else {
-        format!("\n\n\nInvalid choice: '{given}', maybe you meant:\n{near}")
+        format!("\n\n\nInvalid choice: '{value}', maybe you meant:\n{suggestions}")
     };
     format!(
         "argument {argument}: Invalid choice, valid choices are:\n\n{}{advice}",

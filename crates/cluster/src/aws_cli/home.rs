@@ -1,8 +1,9 @@
-//! The settings of a user: environment variables, and the files `config` and `credentials` in the folder `.aws`.
+//! A user's AWS CLI settings: environment variables, `~/.aws/config`, and `~/.aws/credentials`.
 
 use crate::service::network::REGION;
 
-/// The environment variables that the program reads, each with its setting. The first for a setting counts.
+/// The environment variables that the AWS CLI reads, each with the setting that it overrides. If
+/// two variables have the same setting, the earlier one takes precedence.
 pub const VARIABLES: [(&str, &str); 7] = [
     ("AWS_PROFILE", "profile"),
     ("AWS_REGION", "region"),
@@ -13,148 +14,140 @@ pub const VARIABLES: [(&str, &str); 7] = [
     ("AWS_SECRET_ACCESS_KEY", SECRET_KEY),
 ];
 
-/// Marks an argument that carries a variable. No operating system allows this character in a real argument.
+/// Marks an argument that carries an environment variable. No operating system allows this
+/// character in a real argument.
 const VARIABLE_MARK: char = '\0';
 
 pub(super) const KEY_ID: &str = "aws_access_key_id";
 pub(super) const SECRET_KEY: &str = "aws_secret_access_key";
-pub(super) const DEFAULT: &str = "default";
+pub(super) const DEFAULT_PROFILE: &str = "default";
 
-/// What the program knows of its user.
+/// A user's AWS CLI settings, from the `.aws` directory in their home directory and from the
+/// environment.
 #[derive(Clone, Debug, Default, PartialEq, Eq)]
 pub struct Home {
-    /// The text of `config`.
+    /// The contents of `~/.aws/config`. It's empty if the file doesn't exist.
     pub config: String,
-    /// The text of `credentials`.
+    /// The contents of `~/.aws/credentials`. It's empty if the file doesn't exist.
     pub credentials: String,
-    /// The settings that variables give, in the order of [`VARIABLES`].
+    /// The names and values of the settings from environment variables, in the order of
+    /// [`VARIABLES`].
     pub variables: Vec<(&'static str, String)>,
-    /// The machine has credentials without an access key.
+    /// Whether the machine has an IAM role, so that requests don't need an access key.
     pub has_role: bool,
-    /// `true` in a lab shell. `false` in a native run, where the caller's credentials may be real.
+    /// `true` in a lab's shell. `false` when the `hsm-dojo` command runs `aws` directly, in which
+    /// case the caller's credentials may be real.
     pub has_learner: bool,
 }
 
 impl Home {
-    /// Returns the profile that `--profile` or else `AWS_PROFILE` selects.
+    /// Returns the profile to use: the `--profile` option, then `AWS_PROFILE`, then `default`.
     pub(super) fn profile(&self, option: Option<&str>) -> String {
-        // CI environments often set AWS_PROFILE to a real profile that has nothing to do with the lab.
+        // CI environments often set AWS_PROFILE to a real profile that's unrelated to the lab.
         let variable = self
             .variable("profile")
             .filter(|profile| self.has_learner || self.has_profile(profile));
         option
             .filter(|profile| !profile.is_empty())
             .or(variable)
-            .unwrap_or(DEFAULT)
+            .unwrap_or(DEFAULT_PROFILE)
             .to_owned()
     }
 
     pub(super) fn has_profile(&self, profile: &str) -> bool {
-        let has = |text: &str, head: String| text.lines().any(|line| line.trim() == head);
-        profile == DEFAULT
-            || has(&self.config, head(profile, false))
-            || has(&self.credentials, head(profile, true))
+        let contains_line =
+            |text: &str, header: &str| text.lines().any(|line| line.trim() == header);
+        profile == DEFAULT_PROFILE
+            || contains_line(&self.config, &section_header(profile, false))
+            || contains_line(&self.credentials, &section_header(profile, true))
     }
 
-    /// Returns true if there is an access key. The service takes any.
+    /// Returns `true` if both parts of an access key are set. The service accepts any values.
     pub(super) fn has_key(&self, profile: &str) -> bool {
         [KEY_ID, SECRET_KEY]
             .iter()
             .all(|name| self.setting(profile, name).is_some())
     }
 
-    /// Returns a setting: that of a variable, or else that of a file.
+    /// Returns a setting from the environment, falling back to the files.
     pub(super) fn setting(&self, profile: &str, name: &str) -> Option<String> {
         self.variable(name)
-            .or_else(|| self.stored(profile, name))
+            .or_else(|| self.file_setting(profile, name))
             .map(str::to_owned)
     }
 
-    /// Returns the configured Region. A script that has none gets the lab's Region.
+    /// Returns the configured Region. Outside a lab's shell, it defaults to the lab's Region.
     pub(super) fn region(&self, profile: &str) -> Option<String> {
         self.setting(profile, "region")
             .or_else(|| (!self.has_learner).then(|| REGION.to_owned()))
     }
 
-    /// Returns the variable for a setting. Only an empty pager counts as set.
+    /// Returns a setting from the environment. An empty variable counts as unset, except for
+    /// `AWS_PAGER`, where it turns the pager off.
     pub(super) fn variable(&self, name: &str) -> Option<&str> {
-        let is_meant = |(setting, value): &&(&str, String)| {
-            *setting == name && (!value.is_empty() || name == "cli_pager")
-        };
         self.variables
             .iter()
-            .find(is_meant)
+            .find(|(setting, value)| *setting == name && (!value.is_empty() || name == "cli_pager"))
             .map(|(_, value)| value.as_str())
     }
 
-    /// Returns a setting of a file.
-    pub(super) fn stored(&self, profile: &str, name: &str) -> Option<&str> {
-        let (text, head) = (
-            if is_secret(name) {
-                &self.credentials
-            } else {
-                &self.config
-            },
-            head(profile, is_secret(name)),
-        );
-        let section = text
-            .lines()
-            .skip_while(|line| line.trim() != head)
+    /// Returns a setting from the profile's section in `config` or `credentials`.
+    pub(super) fn file_setting(&self, profile: &str, name: &str) -> Option<&str> {
+        let file = if is_secret(name) {
+            &self.credentials
+        } else {
+            &self.config
+        };
+        let header = section_header(profile, is_secret(name));
+        file.lines()
+            .skip_while(|line| line.trim() != header)
             .skip(1)
-            .take_while(|line| !line.starts_with('['));
-        section
-            .filter_map(|line| line.split_once('='))
-            .find(|(key, _)| key.trim() == name)
-            .map(|(_, value)| value.trim())
+            .take_while(|line| !line.starts_with('['))
+            .find_map(|line| setting_value(line, name))
     }
 
-    /// Writes a setting to its file, and leaves all other lines as they are.
-    pub(super) fn store(&mut self, profile: &str, name: &str, value: &str) {
-        // Anything else from a script may be a real key, under whatever name.
+    /// Writes a setting to `config` or `credentials`, leaving all other lines unchanged.
+    pub(super) fn write_setting(&mut self, profile: &str, name: &str, value: &str) {
+        // Outside a lab's shell, any other setting could hold a real credential, so don't save it.
         if !self.has_learner && !["region", "output", "cli_pager"].contains(&name) {
-            // The value is dropped, but the script can count on the profile from now on.
+            // Create the profile anyway, because the script will expect it to exist.
             if !self.has_profile(profile) {
-                self.store(profile, "region", REGION);
+                self.write_setting(profile, "region", REGION);
             }
             return;
         }
-        let (text, head) = (
-            if is_secret(name) {
-                &mut self.credentials
-            } else {
-                &mut self.config
-            },
-            head(profile, is_secret(name)),
-        );
-        let mut lines: Vec<&str> = text.lines().collect();
-        let start = lines
-            .iter()
-            .position(|line| line.trim() == head)
-            .unwrap_or_else(|| {
-                lines.push(&head);
-                lines.len() - 1
-            })
-            + 1;
-        let end = start
-            + lines[start..]
-                .iter()
-                .take_while(|line| !line.starts_with('['))
-                .count();
-        let line = format!("{name} = {value}");
-        match (start..end).find(|index| {
-            lines[*index]
-                .split_once('=')
-                .is_some_and(|(key, _)| key.trim() == name)
-        }) {
-            Some(index) => lines[index] = &line,
-            None => lines.insert(end, &line),
+
+        let file = if is_secret(name) {
+            &mut self.credentials
+        } else {
+            &mut self.config
+        };
+        let header = section_header(profile, is_secret(name));
+        let mut lines: Vec<&str> = file.lines().collect();
+        let header_index = lines.iter().position(|line| line.trim() == header);
+        let section_start = if let Some(index) = header_index {
+            index + 1
+        } else {
+            lines.push(&header);
+            lines.len()
+        };
+        let section_end = (section_start..lines.len())
+            .find(|index| lines[*index].starts_with('['))
+            .unwrap_or(lines.len());
+
+        let new_line = format!("{name} = {value}");
+        let existing =
+            (section_start..section_end).find(|index| setting_value(lines[*index], name).is_some());
+        match existing {
+            Some(index) => lines[index] = &new_line,
+            None => lines.insert(section_end, &new_line),
         }
-        *text = lines.join("\n") + "\n";
+        *file = lines.join("\n") + "\n";
     }
 }
 
-/// Encodes an environment variable of a real computer as an argument, which is all that a native run passes into the
-/// lab. [`take_variables`] decodes it.
+/// Encodes one of a real computer's environment variables as an argument, because arguments are all
+/// that the `hsm-dojo` command passes into the lab. [`take_variables`] decodes it.
 pub fn variable_argument(name: &str, value: &str) -> String {
     format!("{VARIABLE_MARK}{name}={value}")
 }
@@ -171,14 +164,20 @@ pub fn take_variables(arguments: &mut Vec<String>) -> Vec<(String, String)> {
         .collect()
 }
 
-/// Returns true for a setting of the file `credentials`.
+/// Returns `true` for a setting that belongs in `credentials` instead of `config`.
 pub(super) fn is_secret(name: &str) -> bool {
     [KEY_ID, SECRET_KEY, "aws_session_token"].contains(&name)
 }
 
-/// Returns the first line of a profile in one of the files.
-fn head(profile: &str, is_credentials: bool) -> String {
-    if is_credentials || profile == DEFAULT {
+/// Returns the value from a `key = value` line if its key is `name`.
+fn setting_value<'a>(line: &'a str, name: &str) -> Option<&'a str> {
+    let (key, value) = line.split_once('=')?;
+    (key.trim() == name).then(|| value.trim())
+}
+
+/// Returns the line that starts a profile's section, which differs between the two files.
+fn section_header(profile: &str, is_credentials: bool) -> String {
+    if is_credentials || profile == DEFAULT_PROFILE {
         format!("[{profile}]")
     } else {
         format!("[profile {profile}]")

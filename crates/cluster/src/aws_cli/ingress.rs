@@ -1,5 +1,5 @@
-//! The options that the AWS CLI adds to EC2's security group operations, such as `--protocol` and `--port`. They aren't
-//! part of the API: the CLI turns them into one item of `IpPermissions`.
+//! The options that the AWS CLI adds to EC2's security group operations, such as `--protocol` and
+//! `--port`. They aren't part of the API, so the CLI turns them into one item of `IpPermissions`.
 
 use serde_json::{Map, Value, json};
 
@@ -12,6 +12,7 @@ use crate::service::{Request, table::Operation};
 
 pub(super) const PERMISSIONS: &str = "IpPermissions";
 
+/// An option that sets one part of a permission, as an alternative to `--ip-permissions`.
 #[derive(Clone, Copy, PartialEq, Eq)]
 pub(super) enum Shortcut {
     Protocol,
@@ -43,6 +44,7 @@ pub(super) fn apply(options: &Options, request: &mut Request) -> Result<(), Fail
     let has_permissions = request
         .get(PERMISSIONS)
         .is_some_and(|value| *value != json!([]));
+
     let mut permission = Map::new();
     let mut group = Map::new();
     for (name, shortcut) in Shortcut::ALL {
@@ -76,6 +78,7 @@ pub(super) fn apply(options: &Options, request: &mut Request) -> Result<(), Fail
             Shortcut::GroupOwner => group.insert("UserId".to_owned(), value.into()),
         };
     }
+
     if !group.is_empty() {
         permission.insert("UserIdGroupPairs".to_owned(), json!([group]));
     }

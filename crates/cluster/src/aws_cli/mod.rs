@@ -1,7 +1,13 @@
-//! The AWS CLI: reads a command line, calls the [service](crate::service), and prints the reply
+//! The AWS CLI: parses a command line, calls the [service](crate::service), and prints the response
 //! (`docs/reference/host.md` 6, `docs/reference/road-from-an-empty-account.md`).
 //!
-//! A command is [replayed](dojo_base::replay): it asks for files, lines and jobs, and begins again when they have come.
+//! [`AwsCli`] is one run of the `aws` command. The caller passes it each event along with a
+//! [`Context`], which provides the AWS account and the user's settings ([`Home`]), until it returns
+//! an [`Exit`]. The options of each operation are derived from the service's
+//! [operation table](crate::service::table), and the wording of errors depends on the [`Version`].
+//!
+//! A command never blocks. When it needs a file, a line of input, or a cryptographic job, it stops
+//! and is [rerun](dojo_base::replay) from the start once that's available.
 
 mod arguments;
 mod client;
@@ -33,12 +39,12 @@ use serde::{Deserialize, Serialize};
 pub use values::with_home;
 
 use self::{
-    arguments::{Command, Line},
+    arguments::{Command, CommandLine},
     client::Client,
     failure::Failure,
     options::Options,
     output::Format,
-    paging::{Pages, Paginator},
+    paging::Paginator,
     query::Query,
 };
 use crate::{
@@ -46,156 +52,175 @@ use crate::{
     service::{Account, network::REGION, table::Operation},
 };
 
-/// The name under which events speak of this program.
+/// The program name that identifies the AWS CLI in tool events.
 pub const PROGRAM: &str = "aws";
 
-/// Exit status after an interrupt.
+/// The exit status after Ctrl-C.
 const INTERRUPTED: i32 = 130;
 
-/// What the program reaches while it handles one event.
+/// Everything that the AWS CLI can read or change while it handles an event.
 pub struct Context<'a> {
-    /// The account, with all of its clusters in their records.
+    /// The AWS account that requests are sent to.
     pub account: &'a mut Account,
-    /// Lab time.
+    /// The lab's clock. Polling a resource that's still changing advances it.
     pub clock: &'a mut LabTime,
     /// The Unix time, in seconds, if the program runs on a real computer instead of one in the lab.
     pub real_time: Option<u64>,
-    /// Salt of the lab.
+    /// The lab's salt, from which resource IDs and other random values are derived.
     pub salt: &'a Salt,
-    /// The version that the machine has.
+    /// The installed AWS CLI version, which determines the available options and the wording of
+    /// errors.
     pub version: Version,
     /// Whether the account's client instance runs Windows.
     pub has_windows_instance: bool,
-    /// The settings of the user.
+    /// The user's settings, which `aws configure` changes.
     pub home: &'a mut Home,
-    /// Where errors, notices and events go.
+    /// Receives standard error, notices, and events. Standard output is returned in [`Exit`].
     pub console: &'a mut Console,
 }
 
-/// How the program has ended.
+/// The result of a finished `aws` command.
 #[derive(Clone, Debug, Default, PartialEq, Eq)]
-pub struct End {
-    /// The exit status.
+pub struct Exit {
+    /// The exit status: 0 on success, and usually 252 to 255 for an error.
     pub status: i32,
-    /// What it prints on standard output.
+    /// The text to print on standard output.
     pub output: String,
-    /// On a terminal that goes through the pager.
+    /// Whether the output should go through the pager when standard output is a terminal.
     pub is_paged: bool,
 }
 
-/// A running AWS CLI.
+/// A running `aws` command. It can be saved while it's waiting.
 #[derive(Clone, Debug, Default, PartialEq, Serialize, Deserialize)]
 pub struct AwsCli {
     arguments: Vec<String>,
-    given: Vec<Given>,
-    wants: Option<Need>,
+    /// The lines, files, and job results received so far, which are replayed on each rerun.
+    #[serde(rename = "given")]
+    responses: Vec<Given>,
+    #[serde(rename = "wants")]
+    waiting_for: Option<Need>,
 }
 
 type Replay<'a> = replay::Replay<'a, Given>;
 type Stop = replay::Stop<Failure>;
 
 impl AwsCli {
-    /// Handles one event. Returns how the program has ended; `None` while it waits.
-    pub fn handle(&mut self, event: Event, context: &mut Context) -> Option<End> {
+    /// Handles one event. Returns the result once the command has finished, or `None` while it's
+    /// still waiting.
+    pub fn handle(&mut self, event: Event, context: &mut Context) -> Option<Exit> {
         match event {
             Event::Started(arguments) => self.arguments = arguments,
-            Event::Line(line) => self.given.push(Given::Line(line)),
-            Event::File(file) => self.given.push(Given::File(file.ok().map(Bytes))),
-            Event::Job(output) => self.given.push(Given::Job(output)),
+            Event::Line(line) => self.responses.push(Given::Line(line)),
+            Event::File(file) => self.responses.push(Given::File(file.ok().map(Bytes))),
+            Event::Job(output) => self.responses.push(Given::Job(output)),
             Event::Interrupt => {
-                return Some(End {
+                return Some(Exit {
                     status: INTERRUPTED,
-                    ..End::default()
+                    ..Exit::default()
                 });
             }
             Event::EndOfInput => {
-                return Some(Failure::other("EOF when reading a line").report("configure", context));
+                let failure = Failure::other("EOF when reading a line");
+                return Some(failure.report("configure", context));
             }
             Event::Time | Event::Bytes(_) | Event::ProgramsEnded(_) => return None,
         }
-        let line = arguments::read(&self.arguments, context.version);
+
+        let line = arguments::parse(&self.arguments, context.version);
         let name = match &line {
-            Ok(Line {
+            Ok(CommandLine {
                 command: Command::Operation(operation, _),
                 ..
             }) => operation.command(),
             _ => String::new(),
         };
-        let mut file_flaws = Vec::new();
+        let mut file_notices = Vec::new();
         let outcome = line.map_err(Stop::Ended).and_then(|line| {
             run(
                 &line,
-                &mut Replay::new(&self.given),
-                &mut file_flaws,
+                &mut Replay::new(&self.responses),
+                &mut file_notices,
                 context,
             )
         });
+
         match outcome {
-            Ok(end) => Some(end),
+            Ok(exit) => Some(exit),
             Err(Stop::Ended(failure)) => {
-                let end = failure.report(&name, context);
-                for flaw in file_flaws {
-                    context.console.notice(flaw);
+                let exit = failure.report(&name, context);
+                for notice in file_notices {
+                    context.console.notice(notice);
                 }
-                Some(end)
+                Some(exit)
             }
             Err(Stop::Waits(need)) => {
-                self.wants = Some(need);
+                self.waiting_for = Some(need);
                 None
             }
         }
     }
 
-    /// Returns what the program waits for.
+    /// Returns what the command needs before it can continue.
     pub fn waiting(&self) -> Waiting {
-        self.wants.clone().map_or(Waiting::Input, Waiting::from)
+        self.waiting_for
+            .clone()
+            .map_or(Waiting::Input, Waiting::from)
     }
 }
 
-/// Returns `true` if a command line may look inside a backup, so that a front end can avoid loading backups otherwise.
+/// Returns `true` if a command line might read the contents of a backup. A front end can skip
+/// loading backups for any other command.
 pub fn may_read_backups(arguments: &[String]) -> bool {
     arguments
         .iter()
         .any(|word| ["create-cluster", "update-custom-key-store"].contains(&word.as_str()))
 }
 
-/// Runs a command. `file_flaws` collects notices about its input files, which are shown only if it fails.
+/// Runs a command. `file_notices` collects notices about its input files, which are shown only if
+/// it fails.
 fn run(
-    line: &Line,
+    line: &CommandLine,
     replay: &mut Replay,
-    file_flaws: &mut Vec<String>,
+    file_notices: &mut Vec<String>,
     context: &mut Context,
-) -> Result<End, Stop> {
+) -> Result<Exit, Stop> {
     let profile = context.home.profile(line.global("profile"));
     match &line.command {
-        Command::Version => Ok(End {
+        Command::Version => Ok(Exit {
             output: format!("{}\n", failure::version_text(context.version)),
-            ..End::default()
+            ..Exit::default()
         }),
         Command::Configure(words) => configure::run(words, &profile, replay, context.home),
         Command::Operation(operation, options) => run_operation(
-            line, operation, options, &profile, replay, file_flaws, context,
+            line,
+            operation,
+            options,
+            &profile,
+            replay,
+            file_notices,
+            context,
         ),
     }
 }
 
 fn run_operation(
-    line: &Line,
+    line: &CommandLine,
     operation: &'static Operation,
     options: &Options,
     profile: &str,
     replay: &mut Replay,
-    file_flaws: &mut Vec<String>,
+    file_notices: &mut Vec<String>,
     context: &mut Context,
-) -> Result<End, Stop> {
+) -> Result<Exit, Stop> {
     let query = line.global("query").map(Query::new).transpose()?;
     check_profile(profile, context)?;
+
     let home = &*context.home;
-    let output = line
+    let format_name = line
         .global("output")
         .map(str::to_owned)
         .or_else(|| home.setting(profile, "output"));
-    let format = line.format(output.as_deref(), context.version)?;
+    let format = line.format(format_name.as_deref(), context.version)?;
     let region = line
         .global("region")
         .map(str::to_owned)
@@ -205,7 +230,7 @@ fn run_operation(
             .setting(profile, "cli_pager")
             .is_none_or(|pager| !pager.is_empty());
 
-    let request = values::request(options, context.version, replay, file_flaws)?;
+    let request = values::request(options, context.version, replay, file_notices)?;
     let paginator = Paginator::new(operation, options, &request, line.has("no-paginate"))?;
     let mut client = Client::new(operation, region, home.has_key(profile))?;
     if let Some(query) = &query {
@@ -222,12 +247,13 @@ fn run_operation(
 
     let mut send = |request: &_| client.send(request, options, replay, context);
     let responses = match paginator {
-        Some(paginator) if format == Format::Text => {
-            paginator.collect(request, &mut send).map(Pages::separate)
-        }
-        Some(paginator) => paginator
-            .collect(request, &mut send)
-            .map(|pages| vec![pages.merged()]),
+        Some(paginator) => paginator.collect(request, &mut send).map(|pages| {
+            if format == Format::Text {
+                pages.separate()
+            } else {
+                vec![pages.merged()]
+            }
+        }),
         None => send(&request).map(|response| vec![response]),
     };
     if !matches!(
@@ -244,23 +270,21 @@ fn run_operation(
             None => Ok(response),
         };
         match result {
-            Ok(result) => output += &format.print(operation.name, &result),
-            Err(Failure::NotSimulated(what)) => {
-                return Ok(End {
-                    output,
-                    ..Failure::NotSimulatedInQuery(what).report(&operation.command(), context)
-                });
-            }
-            // The real program has already printed the earlier pages by now.
+            Ok(result) => output += &format.render(operation.name, &result),
             Err(failure) => {
-                return Ok(End {
+                let failure = match failure {
+                    Failure::NotSimulated(feature) => Failure::NotSimulatedInQuery(feature),
+                    other => other,
+                };
+                // The real AWS CLI has already printed the earlier pages by now.
+                return Ok(Exit {
                     output,
                     ..failure.report(&operation.command(), context)
                 });
             }
         }
     }
-    Ok(End {
+    Ok(Exit {
         status: 0,
         output,
         is_paged,
@@ -274,8 +298,9 @@ fn check_profile(profile: &str, context: &mut Context) -> Result<(), Failure> {
     if !context.home.has_learner {
         // The profile may well exist on the user's computer, where the real CLI would succeed.
         context.console.not_simulated(format!(
-            "{SIMULATOR} doesn't read the AWS CLI profiles on this computer. To create this profile in the state file, \
-             run: hsm-dojo aws configure set region {REGION} --profile {profile}"
+            "{SIMULATOR} doesn't read the AWS CLI profiles on this computer. To create this \
+             profile in the state file, run: hsm-dojo aws configure set region {REGION} --profile \
+             {profile}"
         ));
     }
     Err(Failure::other(format!(

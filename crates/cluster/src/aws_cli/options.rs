@@ -1,4 +1,4 @@
-//! Derives the options of an operation from its row in the operation table, and parses them
+//! Derives an operation's options from its row in the operation table, and parses them
 //! (`docs/reference/road-from-an-empty-account.md` 11.2).
 
 use super::{
@@ -10,10 +10,10 @@ use super::{
 };
 use crate::service::table::{Member, Operation, Service, Shape, kebab_case};
 
-/// The options that follow an operation, in the order of the command line.
+/// The options that follow an operation, in command-line order.
 pub(super) type Options = Vec<Parsed<Meaning>>;
 
-/// What an option of an operation does.
+/// The effect that one of an operation's options has.
 #[derive(Clone, Copy, PartialEq, Eq)]
 pub(super) enum Meaning {
     /// Sets a request member to the option's value. Without a value, it sets a Boolean to true.
@@ -22,7 +22,7 @@ pub(super) enum Meaning {
     Negated(&'static Member),
     Page(PageOption),
     Ingress(Shortcut),
-    /// `--cli-input-json`
+    /// `--cli-input-json`, which provides the members that no other option sets.
     InputJson,
     NotSimulated,
 }
@@ -36,7 +36,8 @@ impl Meaning {
     }
 }
 
-/// Returns `true` for a structure that only wraps a Boolean. For EC2, the CLI offers these as `--x` and `--no-x`.
+/// Returns `true` for a structure that only wraps a Boolean. For EC2, the CLI offers these as `--x`
+/// and `--no-x`.
 fn is_wrapped_boolean(shape: Shape) -> bool {
     matches!(
         shape,
@@ -55,8 +56,9 @@ fn specs(operation: &Operation, version: Version) -> Vec<Spec<Meaning>> {
             name: name.to_owned(),
             arity,
             meaning,
-        })
+        });
     };
+
     for member in operation
         .members
         .iter()
@@ -76,6 +78,7 @@ fn specs(operation: &Operation, version: Version) -> Vec<Spec<Meaning>> {
             add(&format!("no-{name}"), Arity::Zero, Meaning::Negated(member));
         }
     }
+
     if ingress::applies_to(operation) {
         for (name, shortcut) in Shortcut::ALL {
             add(name, Arity::One, Meaning::Ingress(shortcut));
@@ -96,7 +99,8 @@ fn specs(operation: &Operation, version: Version) -> Vec<Spec<Meaning>> {
     specs
 }
 
-/// The real help pages are AWS's text, so the simulator lists what it supports instead.
+/// Returns the notice that replaces a help page. The real pages are AWS's text, so the simulator
+/// lists what it supports instead.
 pub(super) fn help(supported: &str) -> Failure {
     Failure::NotSimulated(format!("the AWS CLI help pages. It supports {supported}"))
 }
@@ -122,7 +126,7 @@ pub(super) fn not_simulated(option: &str) -> Failure {
     Failure::NotSimulated(format!("the AWS CLI option --{option}"))
 }
 
-/// Parses the words that are left after the global options and the names of the service and operation.
+/// Parses the arguments that are left after the global options and the service and operation names.
 pub(super) fn parse(
     operation: &Operation,
     words: &[String],
@@ -142,16 +146,15 @@ pub(super) fn parse(
         return Err(not_simulated(&option.name));
     }
 
-    // A required Boolean has two spellings, so it's left to request validation. So is everything with JSON input.
-    let is_needed = |member: &&Member| {
+    // A required Boolean has two spellings, so it's left to request validation. So are all required
+    // members when `--cli-input-json` might provide them.
+    let needs_option = |member: &Member| {
         member.is_required && member.shape != Shape::Boolean && !has(Meaning::InputJson)
     };
-    let missing = operation
+    let missing: Vec<String> = operation
         .members
         .iter()
-        .filter(is_needed)
-        .filter(|member| !has(Meaning::Member(member)));
-    let missing: Vec<String> = missing
+        .filter(|member| needs_option(member) && !has(Meaning::Member(member)))
         .map(|member| format!("--{}", kebab_case(member.name)))
         .collect();
     if !missing.is_empty() {
@@ -161,7 +164,7 @@ pub(super) fn parse(
         )));
     }
 
-    // The real parser sets the first stray value aside in case it's `help`, and so reports it last.
+    // The real parser sets the first stray value aside in case it's `help`, so it's reported last.
     unknown.extend(first_value);
     if !unknown.is_empty() {
         return Err(Failure::Unknown(unknown));
@@ -191,21 +194,30 @@ pub(super) fn last_value(options: &Options, meaning: Meaning) -> Option<&str> {
         .map(Parsed::value)
 }
 
-/// Describes a feature that `member` needs and that isn't simulated, along with the option that set the member.
-pub(super) fn blame(options: &Options, member: &Member, feature: &str) -> String {
-    let find = |is_source: &dyn Fn(Meaning) -> bool| {
-        options.iter().rfind(|option| is_source(option.meaning))
-    };
-    if let Some(Parsed { name, .. }) = find(&|meaning| meaning.member() == Some(member)) {
+/// Describes a feature that `member` needs and that isn't simulated, along with the option that set
+/// the member.
+pub(super) fn describe_missing_feature(
+    options: &Options,
+    member: &Member,
+    feature: &str,
+) -> String {
+    let setter = options
+        .iter()
+        .rfind(|option| option.meaning.member() == Some(member));
+    if let Some(Parsed { name, .. }) = setter {
         return if member.missing_feature.is_some() {
             format!("{feature}, so it can't handle --{name}")
         } else {
             format!("{feature}, so it can't handle this --{name} value")
         };
     }
-    let shortcut = find(&|meaning| meaning == Meaning::Ingress(Shortcut::SourceGroup));
-    let name = shortcut
-        .filter(|_| member.name == ingress::PERMISSIONS)
-        .map_or("cli-input-json", |option| &option.name);
+
+    let source_group = options
+        .iter()
+        .rfind(|option| option.meaning == Meaning::Ingress(Shortcut::SourceGroup));
+    let name = match source_group {
+        Some(option) if member.name == ingress::PERMISSIONS => &option.name,
+        _ => "cli-input-json",
+    };
     format!("{feature}, so it can't handle this --{name} value")
 }

@@ -1,14 +1,15 @@
-//! `--output`: a result as JSON, as text or as a table (`docs/reference/road-from-an-empty-account.md` 6).
+//! `--output`: formats a result as JSON, text, or a table
+//! (`docs/reference/road-from-an-empty-account.md` 6).
 
 use std::collections::BTreeSet;
 
 use serde_json::Value;
 
-use super::{Version, failure::Failure, query::float, table};
+use super::{Version, failure::Failure, query::format_float, table};
 
 const INDENT: &str = "    ";
 
-/// A form of output.
+/// A supported value of `--output`.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub(super) enum Format {
     Json,
@@ -18,7 +19,8 @@ pub(super) enum Format {
 }
 
 impl Format {
-    pub fn find(name: Option<&str>, version: Version) -> Result<Self, Failure> {
+    /// Parses the name of a format. The default is JSON.
+    pub fn from_name(name: Option<&str>, version: Version) -> Result<Self, Failure> {
         match name.unwrap_or("json") {
             "json" => Ok(Self::Json),
             "text" => Ok(Self::Text),
@@ -35,8 +37,8 @@ impl Format {
         }
     }
 
-    /// Returns the result of an operation as it is printed.
-    pub fn print(self, operation: &str, result: &Value) -> String {
+    /// Formats an operation's result for standard output. A table uses `operation` as its title.
+    pub fn render(self, operation: &str, result: &Value) -> String {
         match self {
             Self::Off => String::new(),
             Self::Json if result.as_object().is_some_and(|members| members.is_empty()) => {
@@ -47,13 +49,14 @@ impl Format {
                 write_json(&mut output, result, 0);
                 output + "\n"
             }
-            Self::Text => text(result, None, None),
-            Self::Table => table::table(operation, result),
+            Self::Text => render_text(result, None, None),
+            Self::Table => table::render(operation, result),
         }
     }
 }
 
-/// Appends a value as Python's `json.dump` indents it. `serde_json` would write the exponents of floats differently.
+/// Appends a value, indented as Python's `json.dump` does it. `serde_json` would write the
+/// exponents of floats differently.
 fn write_json(output: &mut String, value: &Value, depth: usize) {
     let (open, close, entries): (_, _, Vec<_>) = match value {
         Value::Array(items) => ('[', ']', items.iter().map(|item| (None, item)).collect()),
@@ -65,9 +68,10 @@ fn write_json(output: &mut String, value: &Value, depth: usize) {
                 .map(|(name, value)| (Some(name), value))
                 .collect(),
         ),
-        Value::Number(_) => return output.push_str(&word(value)),
+        Value::Number(_) => return output.push_str(&scalar_text(value)),
         _ => return output.push_str(&value.to_string()),
     };
+
     output.push(open);
     for (index, (name, value)) in entries.iter().enumerate() {
         output.push_str(if index == 0 { "\n" } else { ",\n" });
@@ -88,83 +92,100 @@ pub(super) fn is_scalar(value: &Value) -> bool {
     !value.is_array() && !value.is_object()
 }
 
-/// Returns a value as Python prints it.
-pub(super) fn word(value: &Value) -> String {
+/// Formats a scalar as Python's `str()` does. Lists and objects are formatted as compact JSON.
+pub(super) fn scalar_text(value: &Value) -> String {
     match value {
         Value::Null => "None".to_owned(),
-        Value::Bool(truth) => if *truth { "True" } else { "False" }.to_owned(),
+        Value::Bool(true) => "True".to_owned(),
+        Value::Bool(false) => "False".to_owned(),
         Value::String(text) => text.clone(),
-        Value::Number(number) if number.is_f64() => float(number.as_f64().unwrap_or_default()),
+        Value::Number(number) if number.is_f64() => {
+            format_float(number.as_f64().unwrap_or_default())
+        }
         other => other.to_string(),
     }
 }
 
-/// Returns the names of the members of some objects, sorted: those that are scalars, or the others.
-pub(super) fn names(objects: &[Value], of_scalars: bool) -> Vec<&str> {
-    let members = objects.iter().filter_map(Value::as_object).flatten();
-    let names: BTreeSet<_> = members
-        .filter(|(_, value)| is_scalar(value) == of_scalars)
+/// Returns the sorted names of the members that are scalars in any of `objects`.
+pub(super) fn scalar_names(objects: &[Value]) -> Vec<&str> {
+    member_names(objects, is_scalar)
+}
+
+/// Returns the sorted names of the members that are lists or objects in any of `objects`.
+pub(super) fn nested_names(objects: &[Value]) -> Vec<&str> {
+    member_names(objects, |value| !is_scalar(value))
+}
+
+fn member_names(objects: &[Value], include: fn(&Value) -> bool) -> Vec<&str> {
+    let names: BTreeSet<_> = objects
+        .iter()
+        .filter_map(Value::as_object)
+        .flatten()
+        .filter(|(_, value)| include(value))
         .map(|(name, _)| name.as_str())
         .collect();
     names.into_iter().collect()
 }
 
-/// Returns the members of an object under these names; empty for one that it lacks.
-pub(super) fn row(object: &Value, names: &[&str]) -> Vec<String> {
-    names
+/// Returns one cell for each of `columns`. The cell is empty if `object` lacks that member.
+pub(super) fn row(object: &Value, columns: &[&str]) -> Vec<String> {
+    columns
         .iter()
-        .map(|name| object.get(name).map(word).unwrap_or_default())
+        .map(|name| object.get(name).map(scalar_text).unwrap_or_default())
         .collect()
 }
 
-/// Returns a value as lines with tabs. `label` is the name of the member that it is. The objects of a list all have the
-/// same `columns`.
-fn text(value: &Value, label: Option<&str>, columns: Option<&[&str]>) -> String {
-    let line = |words: Vec<String>| match words.is_empty() {
-        true => String::new(),
-        false => {
-            label
-                .map(str::to_uppercase)
-                .into_iter()
-                .chain(words)
-                .collect::<Vec<_>>()
-                .join("\t")
-                + "\n"
-        }
-    };
+/// Formats a value as tab-separated lines, for `--output text`.
+///
+/// `label` is the name of the member that holds the value. `columns` is set for the objects in a
+/// list, so that they all have the same columns.
+fn render_text(value: &Value, label: Option<&str>, columns: Option<&[&str]>) -> String {
     match value {
         Value::Object(members) => {
-            let own = names(std::slice::from_ref(value), true);
-            let columns = columns.unwrap_or(&own);
-            let others: BTreeSet<_> = members
+            let own_columns = scalar_names(std::slice::from_ref(value));
+            let columns = columns.unwrap_or(&own_columns);
+            let nested: BTreeSet<_> = members
                 .keys()
                 .filter(|name| !columns.contains(&name.as_str()))
                 .collect();
-            others
-                .into_iter()
-                .fold(line(row(value, columns)), |lines, name| {
-                    lines + &text(&value[name], Some(name), None)
-                })
+
+            let mut output = text_line(label, &row(value, columns));
+            for name in nested {
+                output += &render_text(&value[name], Some(name), None);
+            }
+            output
         }
         Value::Array(items) if items.iter().any(Value::is_object) => {
-            let columns = names(items, true);
+            let columns = scalar_names(items);
             items
                 .iter()
-                .map(|item| text(item, label, Some(&columns)))
+                .map(|item| render_text(item, label, Some(&columns)))
                 .collect()
         }
         Value::Array(items) => {
-            let words = items.iter().filter(|item| is_scalar(item)).map(word);
-            let first = if label.is_some() {
-                words.map(|word| line(vec![word])).collect()
+            let cells = items.iter().filter(|item| is_scalar(item)).map(scalar_text);
+            let mut output = if label.is_some() {
+                cells.map(|cell| text_line(label, &[cell])).collect()
             } else {
-                line(words.collect())
+                text_line(None, &cells.collect::<Vec<_>>())
             };
-            items
-                .iter()
-                .filter(|item| !is_scalar(item))
-                .fold(first, |lines, item| lines + &text(item, label, None))
+            for list in items.iter().filter(|item| !is_scalar(item)) {
+                output += &render_text(list, label, None);
+            }
+            output
         }
-        scalar => word(scalar) + "\n",
+        scalar => scalar_text(scalar) + "\n",
+    }
+}
+
+/// Joins the uppercase label and the cells with tabs. Without any cells, there's no line.
+fn text_line(label: Option<&str>, cells: &[String]) -> String {
+    if cells.is_empty() {
+        return String::new();
+    }
+    let line = cells.join("\t") + "\n";
+    match label {
+        Some(label) => format!("{}\t{line}", label.to_uppercase()),
+        None => line,
     }
 }

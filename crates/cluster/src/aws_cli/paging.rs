@@ -1,5 +1,5 @@
-//! The CLI's side of pagination: it requests page after page until the service has no more or `--max-items` is reached
-//! (`docs/reference/road-from-an-empty-account.md` 11.4).
+//! The CLI's side of pagination: it requests page after page until the service has no more or
+//! `--max-items` is reached (`docs/reference/road-from-an-empty-account.md` 11.4).
 
 use base64::{Engine, engine::general_purpose::STANDARD};
 use dojo_base::saved;
@@ -16,7 +16,7 @@ use crate::service::{
     table::{Operation, Paging},
 };
 
-/// The field of a resume token that says how many items of its page were already printed.
+/// The field of a resume token that holds the number of items already printed from its page.
 const SKIP_FIELD: &str = "boto_truncate_amount";
 
 /// An option that the CLI adds to every paginated operation.
@@ -35,7 +35,7 @@ impl PageOption {
     ];
 }
 
-/// How to collect the pages of one command.
+/// Fetches the pages of a response according to a command's pagination options.
 pub(super) struct Paginator<'a> {
     paging: &'static Paging,
     starting_token: Option<&'a str>,
@@ -43,7 +43,7 @@ pub(super) struct Paginator<'a> {
     pub max_items: Option<i64>,
 }
 
-/// The items that a command has collected.
+/// The items that a [`Paginator`] fetched, grouped by page.
 pub(super) struct Pages {
     /// The response member that holds the items.
     key: &'static str,
@@ -53,8 +53,8 @@ pub(super) struct Pages {
 }
 
 impl<'a> Paginator<'a> {
-    /// Returns `None` if the command makes a single call: the operation has no pages, `--no-paginate` is given, or the
-    /// request sets the service's own token or limit.
+    /// Returns `None` if the command makes a single call: the operation isn't paginated,
+    /// `--no-paginate` is set, or the request has the service's own token or limit.
     pub fn new(
         operation: &'static Operation,
         options: &'a Options,
@@ -76,10 +76,12 @@ impl<'a> Paginator<'a> {
                 max_items: value(PageOption::MaxItems).and_then(parse_integer),
             }));
         }
-        let conflicts = PageOption::ALL
+
+        let conflicts: Vec<String> = PageOption::ALL
             .iter()
-            .filter(|(.., option)| value(*option).is_some_and(|text| !text.is_empty()));
-        let conflicts: Vec<String> = conflicts.map(|(name, ..)| format!("--{name}")).collect();
+            .filter(|(.., option)| value(*option).is_some_and(|text| !text.is_empty()))
+            .map(|(name, ..)| format!("--{name}"))
+            .collect();
         if conflicts.is_empty() {
             return Ok(None);
         }
@@ -89,7 +91,7 @@ impl<'a> Paginator<'a> {
         )))
     }
 
-    /// Calls `send` for each page.
+    /// Fetches pages with `send` until there are no more or `--max-items` is reached.
     pub fn collect(
         &self,
         mut request: Request,
@@ -111,9 +113,11 @@ impl<'a> Paginator<'a> {
         let mut remaining = self
             .max_items
             .map(|count| usize::try_from(count.max(0)).unwrap_or(usize::MAX));
+
         let mut pages = Vec::new();
         let resume_token = loop {
-            // A shell loop gets the word `None` from text output when there's no token. It means the first page.
+            // Text output prints `None` when there's no token, and shell loops pass that back in.
+            // It means the first page.
             if !token.is_null() && token != "None" {
                 request.insert(input_token.to_owned(), token.clone());
             }
@@ -123,6 +127,7 @@ impl<'a> Paginator<'a> {
                 .map(std::mem::take)
                 .unwrap_or_default();
             items.drain(..skip.min(items.len()));
+
             if let Some(count) = remaining.filter(|count| *count < items.len()) {
                 items.truncate(count);
                 pages.push(items);
@@ -131,6 +136,7 @@ impl<'a> Paginator<'a> {
                     skip + count
                 ));
             }
+
             remaining = remaining.map(|count| count - items.len());
             pages.push(items);
             token = response[output_token].take();
@@ -150,14 +156,16 @@ impl<'a> Paginator<'a> {
     }
 }
 
-/// Splits a `--starting-token` into the service's token and the number of items to skip. Anything that the CLI didn't
-/// issue itself is passed on for the service to judge.
+/// Splits a `--starting-token` into the service's token and the number of items to skip. A token
+/// that the CLI didn't issue is passed to the service unchanged.
 fn decode(text: &str, input_token: &str) -> (Value, usize) {
     let split = || {
-        let fields = saved::parse(&String::from_utf8(STANDARD.decode(text).ok()?).ok()?).ok()?;
-        let skip = fields
-            .get(SKIP_FIELD)
-            .map_or(Some(0), |count| usize::try_from(count.as_u64()?).ok())?;
+        let json = String::from_utf8(STANDARD.decode(text).ok()?).ok()?;
+        let fields = saved::parse(&json).ok()?;
+        let skip = match fields.get(SKIP_FIELD) {
+            Some(count) => usize::try_from(count.as_u64()?).ok()?,
+            None => 0,
+        };
         Some((fields.get(input_token)?.clone(), skip))
     };
     split().unwrap_or_else(|| (text.into(), 0))
@@ -173,7 +181,8 @@ impl Pages {
         response
     }
 
-    /// Returns one response for each page and one for the token. Text output queries and prints them separately.
+    /// Returns one response for each page and one for the token. Text output queries and prints
+    /// them separately.
     pub fn separate(self) -> Vec<Value> {
         let token = self
             .resume_token

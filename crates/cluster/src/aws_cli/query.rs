@@ -1,7 +1,8 @@
 //! `--query`: JMESPath as the AWS CLI evaluates it (`docs/reference/jmespath.md`).
 //!
-//! The AWS CLI uses the Python library, which differs from the specification in what it parses, what it computes and
-//! how it words errors. Scripts depend on the library, so that's what this module follows.
+//! The AWS CLI uses the Python library, which differs from the specification in what it parses,
+//! what it computes, and how it words errors. Scripts depend on the library's behavior, so that's
+//! what this module follows.
 
 mod evaluator;
 mod fields;
@@ -14,7 +15,7 @@ mod tests;
 
 use serde_json::Value;
 
-pub(super) use self::python::float;
+pub(super) use self::python::format_float;
 use self::{evaluator::Evaluator, parser::Node};
 use super::failure::Failure;
 
@@ -24,17 +25,18 @@ const LENGTH_MAX: usize = 32_768;
 /// Maximum nesting of an expression or a result. It bounds recursion.
 const DEPTH_MAX: usize = 128;
 
-/// A parsed expression.
+/// A parsed `--query` expression.
 pub(super) struct Query {
     root: Node,
 }
 
-/// Why an expression has no result.
+/// An error from parsing or evaluating an expression.
 #[derive(Debug, PartialEq, Eq)]
 enum Error {
     /// The Python library raises an exception with this message.
     Raised(String),
-    /// The library handles this and we don't. The text completes the sentence "HSM Dojo doesn't simulate ...".
+    /// The library handles this and we don't. The text completes the sentence "HSM Dojo doesn't
+    /// simulate ...".
     Unsupported(String),
 }
 
@@ -55,7 +57,8 @@ impl Error {
 }
 
 impl Query {
-    /// Parses an expression. As in the AWS CLI, unknown functions and wrong arguments go unnoticed until the search.
+    /// Parses an expression. As in the AWS CLI, unknown functions and invalid arguments go
+    /// unnoticed until the search.
     pub fn new(text: &str) -> Result<Self, Failure> {
         if text.len() > LENGTH_MAX {
             return Err(Failure::NotSimulated(format!(
@@ -67,11 +70,12 @@ impl Query {
             Err(Error::Raised(message)) => Err(Failure::Value(format!(
                 "Bad value for --query {text}: {message}"
             ))),
-            Err(Error::Unsupported(what)) => Err(Failure::NotSimulated(what)),
+            Err(Error::Unsupported(feature)) => Err(Failure::NotSimulated(feature)),
         }
     }
 
-    /// Fails if the expression reads one of the `omitted` fields, because it would silently get null.
+    /// Fails if the expression reads one of the `omitted` fields, because it would silently get
+    /// null.
     pub fn check_fields(&self, omitted: &[Vec<&str>]) -> Result<(), Failure> {
         match fields::first_read(&self.root, omitted)? {
             Some(name) => Err(Failure::NotSimulated(format!(
@@ -82,8 +86,8 @@ impl Query {
     }
 
     /// Evaluates the expression against a response.
-    pub fn search(&self, reply: &Value) -> Result<Value, Failure> {
-        Ok(Evaluator::search(&self.root, reply)?)
+    pub fn search(&self, response: &Value) -> Result<Value, Failure> {
+        Ok(Evaluator::search(&self.root, response)?)
     }
 }
 
@@ -91,7 +95,7 @@ impl From<Error> for Failure {
     fn from(error: Error) -> Self {
         match error {
             Error::Raised(message) => Self::other(message),
-            Error::Unsupported(what) => Self::NotSimulated(what),
+            Error::Unsupported(feature) => Self::NotSimulated(feature),
         }
     }
 }

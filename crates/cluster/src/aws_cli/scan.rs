@@ -1,8 +1,9 @@
-//! Picks options out of a command line the way Python's `argparse` does, which the real AWS CLI is built on.
+//! Picks options out of a command line in the same way as Python's `argparse`, which the real AWS
+//! CLI is built on.
 
 use super::failure::Failure;
 
-/// An option that a parser knows.
+/// The definition of an option that [`scan`] recognizes.
 pub(super) struct Spec<T> {
     /// The name without its leading hyphens.
     pub name: String,
@@ -37,7 +38,8 @@ impl<T> Parsed<T> {
     }
 }
 
-/// Splits `words` into the options that `specs` describe and everything else. Both keep their order.
+/// Splits `words` into the options that `specs` describe and everything else, preserving the order
+/// of both.
 pub(super) fn scan<T: Copy>(
     words: &[String],
     specs: &[Spec<T>],
@@ -50,6 +52,7 @@ pub(super) fn scan<T: Copy>(
             others.push(word.clone());
             continue;
         };
+
         let name = &spec.name;
         let is_value =
             |word: &&String| !looks_like_option(word) && matches!(find(word, specs), Ok(None));
@@ -70,6 +73,7 @@ pub(super) fn scan<T: Copy>(
                 vec![next_value().ok_or_else(missing)?]
             }
         };
+
         let option = Parsed {
             name: name.clone(),
             meaning: spec.meaning,
@@ -95,6 +99,7 @@ fn find<'a, T>(word: &str, specs: &'a [Spec<T>]) -> Result<Option<&'a Spec<T>>, 
     if let Some(exact) = specs.iter().find(|spec| spec.name == name) {
         return Ok(Some(exact));
     }
+
     let candidates: Vec<&Spec<T>> = specs
         .iter()
         .filter(|spec| spec.name.starts_with(name))
@@ -112,7 +117,8 @@ fn find<'a, T>(word: &str, specs: &'a [Spec<T>]) -> Result<Option<&'a Spec<T>>, 
     Ok(candidates.first().copied())
 }
 
-/// Returns `true` if an unknown word counts as an option. Negative numbers and words with a space don't.
+/// Returns `true` if an unrecognized word counts as an option. Negative numbers and words that
+/// contain a space don't.
 fn looks_like_option(word: &str) -> bool {
     let Some(rest) = word.strip_prefix('-').filter(|rest| !rest.is_empty()) else {
         return false;
@@ -132,7 +138,7 @@ pub(super) fn take_positional(words: &mut Vec<String>) -> Option<String> {
     Some(words.remove(index))
 }
 
-/// Parses an integer like Python's `int`. A number beyond the range of `i64` becomes the nearest one within it.
+/// Parses an integer like Python's `int()`, saturating at the limits of `i64`.
 pub(super) fn parse_integer(text: &str) -> Option<i64> {
     let text = text.trim();
     let digits = text.strip_prefix(['+', '-']).unwrap_or(text);
@@ -142,6 +148,7 @@ pub(super) fn parse_integer(text: &str) -> Option<i64> {
     {
         return None;
     }
+
     let nearest = if text.starts_with('-') {
         i64::MIN
     } else {

@@ -1,5 +1,5 @@
-//! The shorthand syntax for structures, such as `Name=vpc-id,Values=a,b` or `IpRanges=[{CidrIp=10.0.0.0/16}]`
-//! (`docs/reference/road-from-an-empty-account.md` 11.3).
+//! The shorthand syntax for structures, such as `Name=vpc-id,Values=a,b` or
+//! `IpRanges=[{CidrIp=10.0.0.0/16}]` (`docs/reference/road-from-an-empty-account.md` 11.3).
 //!
 //! The parser knows nothing about the API, so every scalar that it returns is a string.
 
@@ -7,7 +7,7 @@ use serde_json::{Map, Value};
 
 use super::Version;
 
-/// How deeply brackets may be nested. No request of a simulated operation needs more than three levels.
+/// How deeply brackets can be nested. No simulated operation needs more than three levels.
 const DEPTH_MAX: usize = 32;
 
 /// Why shorthand couldn't be parsed.
@@ -35,15 +35,21 @@ pub(super) fn parse<E>(
         load,
     };
     parser.top_level().map_err(|problem| match problem {
-        Problem::Expected { expected, received, position } => {
+        Problem::Expected {
+            expected,
+            received,
+            position,
+        } => {
             let indent = if version == Version::V2_11 { "" } else { " " };
-            let location = mark(text, position);
-            Error::Syntax(format!("Expected: '{expected}', received: '{received}' for input:\n{indent}{location}"))
+            let location = with_caret(text, position);
+            Error::Syntax(format!(
+                "Expected: '{expected}', received: '{received}' for input:\n{indent}{location}"
+            ))
         }
         Problem::DuplicateKey { key, position } => Error::Syntax(format!(
-            "Second instance of key \"{key}\" encountered for input:\n{}\nThis is often because there is a preceding \
-             \",\" instead of a space.",
-            mark(text, position)
+            "Second instance of key \"{key}\" encountered for input:\n{}\n\
+             This is often because there is a preceding \",\" instead of a space.",
+            with_caret(text, position)
         )),
         Problem::TooDeep => Error::TooDeep,
         Problem::Load(error) => Error::Load(error),
@@ -51,7 +57,7 @@ pub(super) fn parse<E>(
 }
 
 /// Returns `text` with a caret on a line below the byte at `position`.
-fn mark(text: &str, position: usize) -> String {
+fn with_caret(text: &str, position: usize) -> String {
     let (before, after) = text.split_at(position);
     let column = before
         .chars()
@@ -65,7 +71,8 @@ fn mark(text: &str, position: usize) -> String {
     )
 }
 
-/// An [`Error`] without its message, which is costly to build and is discarded when the parser backtracks.
+/// An [`Error`] without its message, which is costly to build and would be discarded whenever the
+/// parser backtracks.
 enum Problem<E> {
     Expected {
         expected: String,
@@ -85,7 +92,8 @@ enum Problem<E> {
 enum Place {
     /// After `=` or inside brackets. It may be empty and may contain `=`.
     First,
-    /// After a comma in a list without brackets. It ends at `=`, which shows that it was the next key instead.
+    /// After a comma in a list without brackets. It ends at `=`, which reveals that it was really
+    /// the next key.
     Later,
 }
 
@@ -129,16 +137,18 @@ impl<'a, E> Parser<'a, E> {
         let rest = self.rest();
         let is_key_character =
             |character: char| character.is_ascii_alphanumeric() || "-_.#/:".contains(character);
-        let key = &rest[..rest
+        let length = rest
             .find(|character| !is_key_character(character))
-            .unwrap_or(rest.len())];
+            .unwrap_or(rest.len());
+        let key = &rest[..length];
         self.position += key.len();
         self.loads_files = self.version != Version::V2_11 && self.expect_padded('@').is_ok();
         self.expect_padded('=')?;
         Ok(key)
     }
 
-    /// Reads one scalar, or several as a list. The list ends before the comma that precedes the next key.
+    /// Reads one scalar, or several as a list. The list ends before the comma that precedes the
+    /// next key.
     fn comma_separated(&mut self) -> Result<Value, Problem<E>> {
         let mut values = vec![self.scalar(Place::First)?];
         self.skip_whitespace();
@@ -153,6 +163,7 @@ impl<'a, E> Parser<'a, E> {
                         }
                     }
                     Err(Problem::Expected { .. }) if self.peek().is_some() => {
+                        // That was the next key, so back up to the comma before it.
                         if self.peek() != Some(',') {
                             self.position =
                                 self.text[..self.position].rfind(',').unwrap_or_default();
@@ -170,7 +181,8 @@ impl<'a, E> Parser<'a, E> {
         })
     }
 
-    /// Reads an item of a list without brackets and the comma after it. Also returns whether the text ends there.
+    /// Reads an item of a list without brackets, and the comma after it. Also returns whether the
+    /// text ends there.
     fn later_item(&mut self) -> Result<(Value, bool), Problem<E>> {
         let value = self.scalar(Place::Later)?;
         self.skip_whitespace();
@@ -229,7 +241,7 @@ impl<'a, E> Parser<'a, E> {
 
     fn scalar(&mut self, place: Place) -> Result<Value, Problem<E>> {
         let text = match self.peek() {
-            // "singled" is the real program's spelling.
+            // "singled" is the real AWS CLI's spelling.
             Some('\'') => self
                 .quoted('\'')
                 .ok_or_else(|| self.no_match("singled quoted"))?,
@@ -241,15 +253,15 @@ impl<'a, E> Parser<'a, E> {
                 text => text.replace("\\,", ",").trim_end().to_owned(),
             },
         };
-        Ok(if self.loads_files {
-            (self.load)(text).map_err(Problem::Load)?
+        if self.loads_files {
+            (self.load)(text).map(Value::from).map_err(Problem::Load)
         } else {
-            text
+            Ok(text.into())
         }
-        .into())
     }
 
-    /// Reads a quoted string. It ends at the first quote that doesn't follow a backslash, or else at the last quote.
+    /// Reads a quoted string. It ends at the first quote that doesn't follow a backslash, or else
+    /// at the last quote.
     fn quoted(&mut self, quote: char) -> Option<String> {
         let inside = &self.rest()[1..];
         let unescaped = inside
@@ -344,7 +356,7 @@ mod tests {
     }
 
     #[test]
-    fn lists_structures_quotes_and_escapes_are_parsed() {
+    fn parses_lists_structures_quotes_and_escapes() {
         for (text, value) in [
             ("a=b", json!({ "a": "b" })),
             ("a=", json!({ "a": "" })),
@@ -375,7 +387,7 @@ mod tests {
     }
 
     #[test]
-    fn an_error_points_at_its_cause() {
+    fn syntax_errors_point_at_the_cause() {
         let syntax = |text: &str| Err(Error::Syntax(text.to_owned()));
         assert_eq!(
             parse("ab"),

@@ -1,66 +1,71 @@
-//! `--output table`: each object and each list is a section, inside the section of what it is a member of
-//! (`docs/reference/road-from-an-empty-account.md` 6.2).
+//! `--output table` (`docs/reference/road-from-an-empty-account.md` 6.2).
+//!
+//! Each object or list becomes a section with a title. The sections for its nested members follow
+//! it, indented by one more `|` on each side.
 
 use serde_json::Value;
 
-use super::output::{is_scalar, names, row, word};
+use super::output::{is_scalar, nested_names, row, scalar_names, scalar_text};
 
-/// Columns of the screen. In a wider table, a section with one row has its columns below each other.
-const SCREEN: usize = 80;
+/// The assumed terminal width. If a table is wider, its single-row sections are laid out
+/// vertically.
+const SCREEN_WIDTH: usize = 80;
 
-/// Columns that a cell needs besides its text.
+/// The width that a cell needs in addition to its text.
 const PADDING: usize = 4;
+
+/// The number of spaces before the text of a left-aligned cell.
+const CELL_INDENT: usize = 2;
 
 #[derive(Default)]
 struct Section {
     title: String,
+    /// The nesting level, which is also the number of extra `|` characters on each side.
     depth: usize,
-    head: Vec<String>,
+    headers: Vec<String>,
     rows: Vec<Vec<String>>,
 }
 
-/// Returns the table for the result of an operation; nothing for an empty result.
-pub(super) fn table(operation: &str, result: &Value) -> String {
+/// Formats a result as a table that's titled `operation`. An empty result produces no output.
+pub(super) fn render(operation: &str, result: &Value) -> String {
     let mut sections = Vec::new();
-    add(&mut sections, operation, result, 0);
-    let widest = |sections: &[Section]| sections.iter().map(Section::width).max();
-    if widest(&sections) > Some(SCREEN) {
-        for section in sections
-            .iter_mut()
-            .filter(|section| section.rows.len() == 1 && !section.head.is_empty())
-        {
-            let pairs = std::mem::take(&mut section.head)
-                .into_iter()
-                .zip(section.rows.remove(0));
-            section.rows = pairs.map(|(name, value)| vec![name, value]).collect();
+    add_sections(&mut sections, operation, result, 0);
+
+    if sections
+        .iter()
+        .any(|section| section.width() > SCREEN_WIDTH)
+    {
+        for section in &mut sections {
+            section.make_vertical();
         }
     }
-    let Some(width) = widest(&sections) else {
+    let Some(width) = sections.iter().map(Section::width).max() else {
         return String::new();
     };
-    let lines = sections.iter().flat_map(|section| {
+
+    let mut output = "-".repeat(width) + "\n";
+    for section in &sections {
         let bars = "|".repeat(section.depth);
-        section
-            .lines(width - 2 * section.depth)
-            .into_iter()
-            .map(move |line| format!("{bars}{line}{bars}\n"))
-    });
-    "-".repeat(width) + "\n" + &lines.collect::<String>()
+        for line in section.lines(width - 2 * section.depth) {
+            output += &format!("{bars}{line}{bars}\n");
+        }
+    }
+    output
 }
 
-/// Adds the sections of a value.
-fn add(sections: &mut Vec<Section>, title: &str, value: &Value, depth: usize) {
-    let section = |head: &[&str], rows| Section {
+/// Appends the sections for `value` and everything nested in it.
+fn add_sections(sections: &mut Vec<Section>, title: &str, value: &Value, depth: usize) {
+    let section = |headers: &[&str], rows| Section {
         title: title.to_owned(),
         depth,
-        head: head.iter().map(|name| (*name).to_owned()).collect(),
+        headers: headers.iter().map(|name| (*name).to_owned()).collect(),
         rows,
     };
     let objects = match value {
         Value::Array(items) if items.first().is_some_and(Value::is_object) => &items[..],
         Value::Object(members) if !members.is_empty() => std::slice::from_ref(value),
         Value::Array(items) if !items.is_empty() => {
-            return sections.push(section(&[], rows(items)));
+            return sections.push(section(&[], list_rows(items)));
         }
         Value::String(text) if !text.is_empty() => return sections.push(section(&[], Vec::new())),
         Value::Bool(true) | Value::Number(_) if *value != 0 => {
@@ -68,145 +73,170 @@ fn add(sections: &mut Vec<Section>, title: &str, value: &Value, depth: usize) {
         }
         _ => return,
     };
-    let (head, inner) = (names(objects, true), names(objects, false));
-    // Objects with inner sections have a section each.
-    for group in objects.chunks(if inner.is_empty() { objects.len() } else { 1 }) {
-        sections.push(match head[..] {
+
+    let headers = scalar_names(objects);
+    let nested = nested_names(objects);
+    // Objects share one section, unless each has to be followed by its own nested sections.
+    let objects_per_section = if nested.is_empty() { objects.len() } else { 1 };
+    for group in objects.chunks(objects_per_section) {
+        sections.push(match headers[..] {
             [] => section(&[], Vec::new()),
-            [only] if value.is_object() => {
-                section(&[], vec![vec![only.to_owned(), word(&value[only])]])
+            [name] if value.is_object() => {
+                section(&[], vec![vec![name.to_owned(), scalar_text(&value[name])]])
             }
             _ => section(
-                &head,
-                group.iter().map(|object| row(object, &head)).collect(),
+                &headers,
+                group.iter().map(|object| row(object, &headers)).collect(),
             ),
         });
-        inner
-            .iter()
-            .for_each(|name| add(sections, name, &group[0][name], depth + 1));
+        for name in &nested {
+            add_sections(sections, name, &group[0][name], depth + 1);
+        }
     }
 }
 
-/// Returns the rows of a list of scalars, or of lists.
-fn rows(items: &[Value]) -> Vec<Vec<String>> {
-    let of_item = |item: &Value| match item {
-        Value::Array(cells) if cells.iter().all(is_scalar) => {
-            vec![cells.iter().map(word).collect()]
+/// Converts a list to rows: one for each scalar, and one for each inner list of scalars.
+fn list_rows(items: &[Value]) -> Vec<Vec<String>> {
+    let mut rows = Vec::new();
+    for item in items {
+        match item {
+            Value::Array(cells) if cells.is_empty() => {}
+            Value::Array(cells) if cells.iter().all(is_scalar) => {
+                rows.push(cells.iter().map(scalar_text).collect());
+            }
+            Value::Array(lists) => rows.extend(list_rows(lists)),
+            scalar => rows.push(vec![scalar_text(scalar)]),
         }
-        Value::Array(lists) => rows(lists),
-        scalar => vec![vec![word(scalar)]],
-    };
-    items
-        .iter()
-        .flat_map(of_item)
-        .filter(|row: &Vec<String>| !row.is_empty())
-        .collect()
+    }
+    rows
 }
 
-fn length(text: &str) -> usize {
+fn text_width(text: &str) -> usize {
     text.chars().count()
 }
 
-/// Returns a text in the middle of a cell, with the bar at its end. The first cell of a line has one at its start, too.
-fn centred(text: &str, width: usize, is_first: bool) -> String {
-    let before = (width / 2).saturating_sub(length(text) / 2 + 1);
-    cell(text, width, is_first, before)
+/// Returns the number of border characters in a cell. Every cell has one on the right, and the
+/// first cell of a line also has one on the left.
+fn border_width(is_first: bool) -> usize {
+    if is_first { 2 } else { 1 }
 }
 
-fn cell(text: &str, width: usize, is_first: bool, before: usize) -> String {
-    let after = width.saturating_sub(usize::from(is_first) + before + length(text) + 1);
+fn centered_cell(text: &str, width: usize, is_first: bool) -> String {
+    let indent = (width / 2).saturating_sub(text_width(text) / 2 + 1);
+    cell(text, width, is_first, indent)
+}
+
+fn left_aligned_cell(text: &str, width: usize, is_first: bool) -> String {
+    let has_room = width >= CELL_INDENT + text_width(text) + border_width(is_first);
+    let indent = if has_room { CELL_INDENT } else { 0 };
+    cell(text, width, is_first, indent)
+}
+
+/// Formats a cell that's `width` characters wide, including its borders.
+fn cell(text: &str, width: usize, is_first: bool, indent: usize) -> String {
+    let left_border = if is_first { "|" } else { "" };
+    let fill = width.saturating_sub(indent + text_width(text) + border_width(is_first));
     format!(
-        "{}{}{text}{}|",
-        if is_first { "|" } else { "" },
-        " ".repeat(before),
-        " ".repeat(after)
+        "{left_border}{}{text}{}|",
+        " ".repeat(indent),
+        " ".repeat(fill)
     )
 }
 
+fn row_line(
+    cells: &[String],
+    widths: &[usize],
+    format_cell: fn(&str, usize, bool) -> String,
+) -> String {
+    cells
+        .iter()
+        .zip(widths)
+        .enumerate()
+        .map(|(index, (text, width))| format_cell(text, *width, index == 0))
+        .collect()
+}
+
+/// Returns a horizontal rule, such as `+----+----+`.
+fn rule_line(widths: &[usize]) -> String {
+    let mut line = "+".to_owned();
+    for (index, width) in widths.iter().enumerate() {
+        line += &"-".repeat(width.saturating_sub(border_width(index == 0)));
+        line += "+";
+    }
+    line
+}
+
 impl Section {
-    /// Returns the least width of each column.
-    fn columns(&self) -> Vec<usize> {
-        let all = || self.rows.iter().chain([&self.head]);
-        let width = |index| {
-            all()
+    /// Turns a section with headers and a single row into one row per column, with the header on
+    /// the left. Other sections are left unchanged.
+    fn make_vertical(&mut self) {
+        if self.rows.len() != 1 || self.headers.is_empty() {
+            return;
+        }
+        let values = self.rows.remove(0);
+        self.rows = std::mem::take(&mut self.headers)
+            .into_iter()
+            .zip(values)
+            .map(|(header, value)| vec![header, value])
+            .collect();
+    }
+
+    fn min_column_widths(&self) -> Vec<usize> {
+        let column_width = |index: usize| {
+            self.rows
+                .iter()
+                .chain([&self.headers])
                 .filter_map(|row| row.get(index))
-                .map(|text: &String| length(text) + PADDING)
+                .map(|text| text_width(text) + PADDING)
                 .max()
         };
-        (0..).map_while(width).collect()
+        (0..).map_while(column_width).collect()
     }
 
+    /// Returns the width of the narrowest table that this section fits in.
     fn width(&self) -> usize {
-        length(&self.title).max(self.columns().iter().sum()) + 2 + 2 * self.depth
+        let contents = text_width(&self.title).max(self.min_column_widths().iter().sum());
+        contents + 2 + 2 * self.depth
     }
 
-    /// Returns the widths of the columns, stretched in proportion until they fill the table.
-    fn stretched(&self, width: usize) -> Vec<usize> {
-        let least = self.columns();
-        let factor = width as f64 / least.iter().sum::<usize>() as f64;
-        let mut widths: Vec<usize> = least
+    /// Returns the column widths, scaled proportionally so that they add up to `total`.
+    fn column_widths(&self, total: usize) -> Vec<usize> {
+        let minimums = self.min_column_widths();
+        let factor = total as f64 / minimums.iter().sum::<usize>() as f64;
+        let mut widths: Vec<usize> = minimums
             .iter()
-            .map(|one| (factor * *one as f64).round_ties_even() as usize)
+            .map(|minimum| (factor * *minimum as f64).round_ties_even() as usize)
             .collect();
-        // Rounding is wrong by half a character at most in each column.
+
+        // Rounding is off by at most half a character per column, so one pass corrects the total.
         let sum: usize = widths.iter().sum();
-        widths
-            .iter_mut()
-            .take(sum.saturating_sub(width))
-            .for_each(|one| *one -= 1);
-        widths
-            .iter_mut()
-            .rev()
-            .take(width.saturating_sub(sum))
-            .for_each(|one| *one += 1);
+        for width in widths.iter_mut().take(sum.saturating_sub(total)) {
+            *width -= 1;
+        }
+        for width in widths.iter_mut().rev().take(total.saturating_sub(sum)) {
+            *width += 1;
+        }
         widths
     }
 
+    /// Formats the section, without the extra `|` characters that show its depth.
     fn lines(&self, width: usize) -> Vec<String> {
-        let (mut lines, widths) = (
-            vec![centred(&self.title, width, true)],
-            self.stretched(width),
-        );
-        let rule = |widths: &[usize]| {
-            let part = |(index, width): (usize, &usize)| {
-                "-".repeat(width.saturating_sub(1 + usize::from(index == 0))) + "+"
-            };
-            widths
-                .iter()
-                .enumerate()
-                .map(part)
-                .fold("+".to_owned(), |line, part| line + &part)
-        };
+        let mut lines = vec![centered_cell(&self.title, width, true)];
         if self.rows.is_empty() {
-            lines.push(rule(&[width]));
+            lines.push(rule_line(&[width]));
             return lines;
         }
-        let line = |row: &[String], one: fn(&str, usize, bool) -> String| {
-            row.iter()
-                .zip(&widths)
-                .enumerate()
-                .map(|(index, (text, width))| one(text, *width, index == 0))
-                .collect::<String>()
-        };
-        if !self.head.is_empty() {
-            lines.extend([rule(&widths), line(&self.head, centred)]);
+
+        let widths = self.column_widths(width);
+        if !self.headers.is_empty() {
+            lines.push(rule_line(&widths));
+            lines.push(row_line(&self.headers, &widths, centered_cell));
         }
-        lines.push(rule(&widths));
-        lines.extend(self.rows.iter().map(|row| {
-            line(row, |text, width, is_first| {
-                cell(
-                    text,
-                    width,
-                    is_first,
-                    if width >= length(text) + 3 + usize::from(is_first) {
-                        2
-                    } else {
-                        0
-                    },
-                )
-            })
-        }));
-        lines.push(rule(&widths));
+        lines.push(rule_line(&widths));
+        for row in &self.rows {
+            lines.push(row_line(row, &widths, left_aligned_cell));
+        }
+        lines.push(rule_line(&widths));
         lines
     }
 }

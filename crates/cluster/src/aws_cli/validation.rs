@@ -1,5 +1,6 @@
-//! The checks that the AWS CLI makes before it sends a request: required and unknown members, types, and minimums
-//! (`docs/reference/road-from-an-empty-account.md` 11.1). Maximums, patterns and enums are left to the service.
+//! The checks that the AWS CLI makes before it sends a request: required and unknown members,
+//! types, and minimums (`docs/reference/road-from-an-empty-account.md` 11.1). Maximums, patterns,
+//! and enums are left to the service.
 
 use serde_json::Value;
 
@@ -36,7 +37,7 @@ fn failure(report: &str) -> Failure {
     Failure::Value(format!("Parameter validation failed:\n{report}"))
 }
 
-/// Returns botocore's message for a violation. Returns `None` for the constraints that botocore doesn't check.
+/// Returns botocore's message for a violation, or `None` if botocore doesn't check that constraint.
 fn describe(violation: &Violation) -> Option<String> {
     let name = path_name(&violation.path);
     let value = &violation.value;
@@ -75,6 +76,7 @@ fn describe(violation: &Violation) -> Option<String> {
     })
 }
 
+/// Formats a path as botocore does, such as `TagList[0].Key`. The empty path is `input`.
 fn path_name(path: &[Step]) -> String {
     let steps = path.iter().map(|step| match step {
         Step::Member(name) => format!(".{name}"),
@@ -132,6 +134,6 @@ fn python_literal(value: &Value) -> String {
                 .map(|(key, value)| format!("'{key}': {}", python_literal(value)));
             format!("{{{}}}", entries.collect::<Vec<_>>().join(", "))
         }
-        scalar => super::output::word(scalar),
+        scalar => super::output::scalar_text(scalar),
     }
 }

@@ -1,4 +1,5 @@
-//! Builds a request from the values of its options: files named by `file://`, JSON and shorthand.
+//! Builds a request from a command's option values, which can be plain text, JSON, shorthand, or
+//! `file://` paths.
 
 use dojo_base::{
     diagnosis::{self, Expected},
@@ -19,17 +20,18 @@ use crate::service::{
     table::{Member, Shape},
 };
 
-/// Returns the request, not yet validated. If an option is given twice, its last value counts.
+/// Builds the request without validating it. If an option is repeated, its last value is used.
 ///
-/// A file in the wrong encoding or format adds an explanation to `file_flaws`.
+/// A file in the wrong encoding or format adds an explanation to `file_notices`.
 pub(super) fn request(
     options: &Options,
     version: Version,
     replay: &mut Replay,
-    file_flaws: &mut Vec<String>,
+    file_notices: &mut Vec<String>,
 ) -> Result<Request, Stop> {
     let mut request = Request::new();
-    // Read files in command-line order, even for overridden options, because saved commands replay them in that order.
+    // Read files in command-line order, even for overridden options, because saved commands replay
+    // them in that order.
     for (index, option) in options.iter().enumerate() {
         let Some(member) = option.meaning.member() else {
             continue;
@@ -37,23 +39,25 @@ pub(super) fn request(
         let is_overridden = options[index + 1..]
             .iter()
             .any(|later| later.meaning.member() == Some(member));
-        match (Reader {
+        let mut reader = Reader {
             option,
             member,
             version,
             replay,
-            file_flaws,
-        })
-        .value()
-        {
-            Ok(value) => _ = request.insert(member.name.to_owned(), value),
+            file_notices,
+        };
+        match reader.value() {
+            Ok(value) => {
+                request.insert(member.name.to_owned(), value);
+            }
             Err(Stop::Ended(_)) if is_overridden => {}
             Err(stop) => return Err(stop),
         }
     }
+
     ingress::apply(options, &mut request)?;
     if let Some(input) = last_value(options, Meaning::InputJson) {
-        for (name, value) in input_json(input, replay, file_flaws)? {
+        for (name, value) in input_json(input, replay, file_notices)? {
             request.entry(name).or_insert(value);
         }
     }
@@ -81,13 +85,13 @@ fn unparsable(option: &str, reason: &str) -> Failure {
     Failure::Value(format!("Error parsing parameter '{option}': {reason}"))
 }
 
-/// What a value on the command line stands for.
+/// The result of treating a command-line value as a possible `file://` or `fileb://` path.
 enum Loaded<'a> {
-    /// It names no file.
-    Itself,
+    /// The value isn't a path, so it's used as is.
+    Literal,
     Text(String),
     Binary(&'a [u8]),
-    /// It names a file that can't be loaded, for this reason.
+    /// The file can't be loaded, for this reason.
     Unreadable(String),
 }
 
@@ -95,13 +99,13 @@ fn load<'a>(
     word: &str,
     expected: Expected,
     replay: &mut Replay<'a>,
-    file_flaws: &mut Vec<String>,
+    file_notices: &mut Vec<String>,
 ) -> Result<Loaded<'a>, Stop> {
     let Some(path) = word
         .strip_prefix("file://")
         .or(word.strip_prefix("fileb://"))
     else {
-        return Ok(Loaded::Itself);
+        return Ok(Loaded::Literal);
     };
     let Some(bytes) = replay.read(path)? else {
         let reason = format!(
@@ -109,27 +113,32 @@ fn load<'a>(
         );
         return Ok(Loaded::Unreadable(reason));
     };
-    file_flaws.extend(
+    file_notices.extend(
         diagnosis::explain(path, bytes, expected)
             .or_else(|| explain_extra_text(path, bytes, expected)),
     );
+
+    if word.starts_with("fileb") {
+        return Ok(Loaded::Binary(bytes));
+    }
     Ok(match std::str::from_utf8(bytes) {
-        _ if word.starts_with("fileb") => Loaded::Binary(bytes),
         // Python converts every kind of line ending when it reads text.
         Ok(text) => Loaded::Text(text.replace("\r\n", "\n").replace('\r', "\n")),
         Err(_) => Loaded::Unreadable(format!(
-            "Unable to load paramfile ({path}), text contents could not be decoded.  If this is a binary file, please use the fileb:// prefix instead of the file:// prefix."
+            "Unable to load paramfile ({path}), text contents could not be decoded.  If this is a \
+             binary file, please use the fileb:// prefix instead of the file:// prefix."
         )),
     })
 }
 
-/// Explains a certificate that comes with a readable dump, as `openssl ca` and `openssl x509 -text` write it. The other
-/// tools skip such text, but CloudHSM's API allows only the characters of PEM, and a colon isn't one of them.
+/// Returns a notice for a certificate that comes with a readable dump, as `openssl ca` and
+/// `openssl x509 -text` write it. The other tools skip such text, but CloudHSM's API allows only
+/// PEM characters, and a colon isn't one of them.
 fn explain_extra_text(path: &str, bytes: &[u8], expected: Expected) -> Option<String> {
     (expected == Expected::Certificate && bytes.contains(&b':')).then(|| {
         format!(
-            "{path} contains text outside the certificate, which the AWS CloudHSM API doesn't accept. Extract the \
-             certificate with: openssl x509 -in {path}"
+            "{path} contains text outside the certificate, which the AWS CloudHSM API doesn't \
+             accept. Extract the certificate with: openssl x509 -in {path}"
         )
     })
 }
@@ -137,10 +146,10 @@ fn explain_extra_text(path: &str, bytes: &[u8], expected: Expected) -> Option<St
 fn input_json(
     word: &str,
     replay: &mut Replay,
-    file_flaws: &mut Vec<String>,
+    file_notices: &mut Vec<String>,
 ) -> Result<Request, Stop> {
-    let text = match load(word, Expected::Json, replay, file_flaws)? {
-        Loaded::Itself => word.to_owned(),
+    let text = match load(word, Expected::Json, replay, file_notices)? {
+        Loaded::Literal => word.to_owned(),
         Loaded::Text(text) => text,
         Loaded::Binary(bytes) => String::from_utf8(bytes.to_vec()).unwrap_or_default(),
         Loaded::Unreadable(reason) => return Err(Failure::Other(reason).into()),
@@ -164,7 +173,7 @@ struct Reader<'a, 'r> {
     member: &'a Member,
     version: Version,
     replay: &'a mut Replay<'r>,
-    file_flaws: &'a mut Vec<String>,
+    file_notices: &'a mut Vec<String>,
 }
 
 impl Reader<'_, '_> {
@@ -172,23 +181,9 @@ impl Reader<'_, '_> {
         let shape = self.member.shape;
         let words = &self.option.values;
         let is_set = matches!(self.option.meaning, Meaning::Member(_));
-        let file = match &words[..] {
-            [word] => match load(
-                word,
-                expected_in_file(self.member),
-                self.replay,
-                self.file_flaws,
-            )? {
-                Loaded::Itself => None,
-                Loaded::Text(text) => Some(text),
-                Loaded::Binary(bytes) => {
-                    return Err(validation::unexpected_bytes(self.member.name, shape, bytes).into());
-                }
-                Loaded::Unreadable(reason) => return Err(self.unparsable(&reason)),
-            },
-            _ => None,
-        };
+        let file = self.file_contents()?;
         let text = file.as_deref().unwrap_or(self.option.value());
+
         match shape {
             Shape::Boolean => Ok(is_set.into()),
             Shape::Structure(_) if words.is_empty() => Ok(json!({ "Value": is_set })),
@@ -210,7 +205,8 @@ impl Reader<'_, '_> {
             Shape::List { .. } if words.len() == 1 && text.trim_start().starts_with('[') => {
                 self.json(text)
             }
-            // A file has to hold the whole list as JSON. Anything else fails validation because it isn't a list.
+            // A file has to hold the whole list as JSON. Anything else fails validation because it
+            // isn't a list.
             Shape::List { .. } if file.is_some() => Ok(text.into()),
             Shape::List {
                 item: Shape::Structure(_),
@@ -224,6 +220,27 @@ impl Reader<'_, '_> {
                 .map(|word| self.shorthand(word, item))
                 .collect(),
             Shape::List { .. } => Ok(words.iter().map(String::as_str).collect()),
+        }
+    }
+
+    /// Loads the option's value from a file, if it has exactly one value and that's a path.
+    fn file_contents(&mut self) -> Result<Option<String>, Stop> {
+        let [word] = &self.option.values[..] else {
+            return Ok(None);
+        };
+        let member = self.member;
+        match load(
+            word,
+            expected_in_file(member),
+            self.replay,
+            self.file_notices,
+        )? {
+            Loaded::Literal => Ok(None),
+            Loaded::Text(text) => Ok(Some(text)),
+            Loaded::Binary(bytes) => {
+                Err(validation::unexpected_bytes(member.name, member.shape, bytes).into())
+            }
+            Loaded::Unreadable(reason) => Err(self.unparsable(&reason)),
         }
     }
 
@@ -242,19 +259,16 @@ impl Reader<'_, '_> {
     }
 
     fn shorthand(&mut self, text: &str, shape: &Shape) -> Result<Value, Stop> {
-        let parsed = shorthand::parse(text, self.version, &mut |word| match load(
-            &word,
-            Expected::Text,
-            self.replay,
-            self.file_flaws,
-        )? {
-            Loaded::Itself => Ok(word),
-            Loaded::Text(text) => Ok(text),
-            Loaded::Binary(_) => {
-                Err(Failure::NotSimulated("fileb:// inside shorthand syntax".to_owned()).into())
-            }
-            Loaded::Unreadable(reason) => Err(Failure::Other(reason).into()),
-        });
+        let mut load_value =
+            |word: String| match load(&word, Expected::Text, self.replay, self.file_notices)? {
+                Loaded::Literal => Ok(word),
+                Loaded::Text(text) => Ok(text),
+                Loaded::Binary(_) => {
+                    Err(Failure::NotSimulated("fileb:// inside shorthand syntax".to_owned()).into())
+                }
+                Loaded::Unreadable(reason) => Err(Failure::Other(reason).into()),
+            };
+        let parsed = shorthand::parse(text, self.version, &mut load_value);
         let mut value = parsed.map_err(|error| match error {
             shorthand::Error::Syntax(message) => self.unparsable(&message),
             shorthand::Error::TooDeep => self.unparsable("brackets are nested too deeply"),
@@ -281,13 +295,15 @@ fn looks_like_json(text: &str) -> bool {
     text.trim_start().starts_with(['{', '['])
 }
 
-/// The real program doesn't catch Python's error for a malformed integer, so this ends with status 255.
+/// Parses an integer value. The real AWS CLI doesn't catch Python's error for a malformed one, so
+/// the failure is a general error (status 255) instead of a usage error.
 fn integer(text: &str) -> Result<Value, Failure> {
     let malformed = || Failure::other(format!("invalid literal for int() with base 10: '{text}'"));
     parse_integer(text).map(Value::from).ok_or_else(malformed)
 }
 
-/// Converts the strings of parsed shorthand to the types in `shape`. What doesn't fit is left to validation.
+/// Converts the strings in parsed shorthand to the types in `shape`. Values that don't fit are left
+/// for validation to report.
 fn coerce(value: &mut Value, shape: &Shape) -> Result<(), Failure> {
     match (shape, &mut *value) {
         (Shape::Structure(members), Value::Object(object)) => {
@@ -303,9 +319,9 @@ fn coerce(value: &mut Value, shape: &Shape) -> Result<(), Failure> {
             },
             Value::Object(entries),
         ) => {
-            entries
-                .values_mut()
-                .try_for_each(|entry| coerce(entry, entry_shape))?;
+            for entry in entries.values_mut() {
+                coerce(entry, entry_shape)?;
+            }
         }
         (
             Shape::List {
@@ -313,9 +329,9 @@ fn coerce(value: &mut Value, shape: &Shape) -> Result<(), Failure> {
             },
             Value::Array(items),
         ) => {
-            items
-                .iter_mut()
-                .try_for_each(|item| coerce(item, item_shape))?;
+            for item in items {
+                coerce(item, item_shape)?;
+            }
         }
         (Shape::List { .. }, single) => *single = Value::Array(vec![single.take()]),
         (Shape::Integer(_), Value::String(text)) => *value = integer(text)?,

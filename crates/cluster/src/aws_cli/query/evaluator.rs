@@ -1,4 +1,5 @@
-//! Evaluates a parsed JMESPath expression within a budget, so that no query can exhaust time or memory.
+//! Evaluates a parsed JMESPath expression within a budget, so that no query can exhaust time or
+//! memory.
 
 use std::borrow::Cow;
 
@@ -6,35 +7,38 @@ use serde_json::{Map, Value};
 
 use super::{DEPTH_MAX, Error, functions, lexer::Comparison, parser::Node, python};
 
-/// Units of work that any search may use. Evaluating a node costs one, and so does copying or comparing a value.
+/// Units of work that any search may use. Evaluating a node costs one, and so does copying or
+/// comparing a value.
 const BASE_BUDGET: usize = 500_000;
 
-/// How many times a search may copy the whole response on top of that.
+/// How many times a search may copy the whole response, in addition to [`BASE_BUDGET`].
 const RESPONSE_COPIES: usize = 64;
 
-/// Bytes of text that cost one unit.
+/// The number of bytes of text that cost one unit of work.
 const BYTES_PER_UNIT: usize = 32;
 
 /// Levels of nesting that cost one more unit per value, because the output indents them.
 const LEVELS_PER_UNIT: usize = 8;
 
-/// Maximum depth of recursion. One level of an expression, such as a projection, can take two nodes.
+/// Maximum depth of recursion. One level of an expression, such as a projection, can take two
+/// nodes.
 const RECURSION_MAX: usize = 2 * DEPTH_MAX;
 
-/// The state of one search.
+/// Tracks the work and recursion depth of one search.
 pub(super) struct Evaluator {
+    /// The units of work that remain.
     budget: usize,
-    /// Nodes that are being evaluated.
+    /// The number of nodes that are currently being evaluated.
     depth: usize,
 }
 
 impl Evaluator {
-    /// Evaluates a whole expression.
+    /// Evaluates a whole expression, with a budget that grows with the size of the response.
     pub fn search(root: &Node, response: &Value) -> Result<Value, Error> {
         let budget = cost(response, 0)?
             .saturating_mul(RESPONSE_COPIES)
             .saturating_add(BASE_BUDGET);
-        Self { budget, depth: 0 }.owned(root, response)
+        Self { budget, depth: 0 }.evaluate_owned(root, response)
     }
 
     /// Evaluates a node, borrowing the result from the input or the expression where possible.
@@ -54,9 +58,8 @@ impl Evaluator {
             (Node::Current, _) => return Ok(Cow::Borrowed(input)),
             (Node::Literal(value), _) => return Ok(Cow::Borrowed(value)),
             (Node::Field(name), _) => {
-                return self
-                    .pay_for_text(name.len())
-                    .map(|()| Cow::Borrowed(&input[name]));
+                self.charge_for_text(name.len())?;
+                return Ok(Cow::Borrowed(&input[name]));
             }
             (Node::Index(index), Value::Array(items)) => {
                 return Ok(Cow::Borrowed(item_at(items, *index)));
@@ -73,7 +76,10 @@ impl Evaluator {
             (Node::Call(name, arguments), _) => functions::call(self, name, arguments, input),
             (Node::Reference(_), _) => Err(functions::misplaced_reference()),
             (_, Value::Null) => Ok(Value::Null),
-            (Node::List(items), _) => items.iter().map(|item| self.owned(item, input)).collect(),
+            (Node::List(items), _) => items
+                .iter()
+                .map(|item| self.evaluate_owned(item, input))
+                .collect(),
             (Node::Object(members), _) => self.object(members, input),
             (Node::Slice(bounds), Value::Array(items)) => self.slice(items, *bounds),
             (Node::Flatten, Value::Array(items)) => self.flatten(items),
@@ -93,20 +99,20 @@ impl Evaluator {
         built.map(Cow::Owned)
     }
 
-    /// Evaluates a node and pays for keeping the result.
-    pub fn owned(&mut self, node: &Node, input: &Value) -> Result<Value, Error> {
+    /// Evaluates a node and charges the budget for copying the result.
+    pub fn evaluate_owned(&mut self, node: &Node, input: &Value) -> Result<Value, Error> {
         let result = self.evaluate(node, input)?;
-        self.pay_for(&result)?;
+        self.charge_for(&result)?;
         Ok(result.into_owned())
     }
 
-    /// Pays for one pass over a value.
-    fn pay_for(&mut self, value: &Value) -> Result<(), Error> {
+    /// Charges the budget for one pass over a value.
+    fn charge_for(&mut self, value: &Value) -> Result<(), Error> {
         self.spend(cost(value, 0)?)
     }
 
-    /// Pays for building or hashing a string.
-    pub fn pay_for_text(&mut self, bytes: usize) -> Result<(), Error> {
+    /// Charges the budget for building or hashing a string.
+    pub fn charge_for_text(&mut self, bytes: usize) -> Result<(), Error> {
         self.spend(bytes / BYTES_PER_UNIT)
     }
 
@@ -123,7 +129,7 @@ impl Evaluator {
         for step in steps {
             current = match current {
                 Cow::Borrowed(value) => self.evaluate(step, value)?,
-                Cow::Owned(value) => Cow::Owned(self.owned(step, &value)?),
+                Cow::Owned(value) => Cow::Owned(self.evaluate_owned(step, &value)?),
             };
         }
         Ok(current)
@@ -155,8 +161,9 @@ impl Evaluator {
         let mut left = self.evaluate(first, input)?;
         for (comparison, right) in rest {
             let right = self.evaluate(right, input)?;
-            // A comparison ends with its smaller operand, so paying for either one is enough.
-            self.pay_for(&right)?;
+            // A comparison stops at the end of its smaller operand, so charging for either one is
+            // enough.
+            self.charge_for(&right)?;
             left = Cow::Owned(compare(&left, *comparison, &right)?);
         }
         Ok(left)
@@ -165,8 +172,8 @@ impl Evaluator {
     fn object(&mut self, members: &[(String, Node)], input: &Value) -> Result<Value, Error> {
         let mut object = Map::new();
         for (name, node) in members {
-            self.pay_for_text(name.len())?;
-            object.insert(name.clone(), self.owned(node, input)?);
+            self.charge_for_text(name.len())?;
+            object.insert(name.clone(), self.evaluate_owned(node, input)?);
         }
         Ok(Value::Object(object))
     }
@@ -184,7 +191,7 @@ impl Evaluator {
             {
                 continue;
             }
-            let result = self.owned(each, item)?;
+            let result = self.evaluate_owned(each, item)?;
             if !result.is_null() {
                 results.push(result);
             }
@@ -209,22 +216,21 @@ impl Evaluator {
         if step == 0 {
             return Err(Error::Raised("slice step cannot be zero".to_owned()));
         }
+
         let stride = usize::try_from(step.unsigned_abs()).unwrap_or(usize::MAX);
         let length = items.len() as i64;
         // Going backward, a bound is the position just after its item.
-        let shift = i64::from(step < 0);
+        let shift = if step < 0 { 1 } else { 0 };
         let position = |bound: i64| {
             let index = if bound < 0 { bound + length } else { bound };
             index.saturating_add(shift).clamp(0, length) as usize
         };
-        let (low, high) = if step < 0 {
-            (stop, start)
-        } else {
-            (start, stop)
-        };
+        let low = if step < 0 { stop } else { start };
+        let high = if step < 0 { start } else { stop };
         let range = items
             .get(low.map_or(0, position)..high.map_or(items.len(), position))
             .unwrap_or_default();
+
         if step < 0 {
             self.copy_all(range.iter().rev().step_by(stride))
         } else {
@@ -234,7 +240,7 @@ impl Evaluator {
 
     fn copy_all<'a>(&mut self, values: impl Iterator<Item = &'a Value>) -> Result<Value, Error> {
         values
-            .map(|value| self.pay_for(value).map(|()| value.clone()))
+            .map(|value| self.charge_for(value).map(|()| value.clone()))
             .collect()
     }
 }
@@ -255,7 +261,7 @@ fn compare(left: &Value, comparison: Comparison, right: &Value) -> Result<Value,
     }))
 }
 
-/// Returns the item at an index, counting from the end if it's negative, or null if there's none.
+/// Returns the item at an index, or null if there's none. A negative index counts from the end.
 fn item_at(items: &[Value], index: i64) -> &Value {
     let index = if index < 0 {
         index + items.len() as i64
@@ -272,7 +278,7 @@ fn item_at(items: &[Value], index: i64) -> &Value {
 fn is_truthy(value: &Value) -> bool {
     match value {
         Value::Null => false,
-        Value::Bool(truth) => *truth,
+        Value::Bool(boolean) => *boolean,
         Value::Number(_) => true,
         Value::String(text) => !text.is_empty(),
         Value::Array(items) => !items.is_empty(),

@@ -1,7 +1,8 @@
-//! Works out whether an expression reads certain fields of a response, without having the response.
+//! Determines whether an expression reads certain fields of a response, without having the
+//! response.
 //!
-//! It follows the expression through the structure of the response. Lists are transparent, and every branch counts as
-//! taken, so the result doesn't depend on the data.
+//! The analysis follows the expression through the structure of the response. Lists are transparent
+//! and every branch counts as taken, so the result doesn't depend on the data.
 
 use std::collections::BTreeSet;
 
@@ -27,7 +28,8 @@ struct Analysis<'a> {
     budget: usize,
 }
 
-/// Returns the name of the first of `fields` that the expression reads. Each field is a path of member names.
+/// Returns the name of the first of `fields` that the expression reads. Each field is a path of
+/// member names.
 pub(super) fn first_read<'a>(
     root: &'a Node,
     fields: &'a [Vec<&'a str>],
@@ -40,13 +42,11 @@ pub(super) fn first_read<'a>(
         found: None,
         budget: BUDGET,
     };
-    analysis.visit(
-        root,
-        &Origins::from([Origin {
-            path: &[],
-            keys: Vec::new(),
-        }]),
-    )?;
+    let whole_response = Origin {
+        path: &[],
+        keys: Vec::new(),
+    };
+    analysis.visit(root, &Origins::from([whole_response]))?;
     Ok(analysis.found)
 }
 
@@ -58,6 +58,7 @@ impl<'a> Analysis<'a> {
             .budget
             .checked_sub(cost)
             .ok_or_else(Error::too_much_data)?;
+
         match node {
             Node::Current | Node::Index(_) | Node::Slice(_) | Node::Flatten => Ok(input.clone()),
             Node::Literal(_) => Ok(Origins::new()),
@@ -82,12 +83,13 @@ impl<'a> Analysis<'a> {
                 Ok(result)
             }
             Node::Not(operand) | Node::Reference(operand) => {
-                self.visit(operand, input).map(|_| Origins::new())
+                self.visit(operand, input)?;
+                Ok(Origins::new())
             }
             Node::Compare(first, rest) => {
                 self.visit(first, input)?;
-                self.visit_all(rest.iter().map(|(_, operand)| operand), input)
-                    .map(|_| Origins::new())
+                self.visit_all(rest.iter().map(|(_, operand)| operand), input)?;
+                Ok(Origins::new())
             }
             Node::Call(name, arguments) => self.call(name, arguments, input),
         }
@@ -129,16 +131,19 @@ impl<'a> Analysis<'a> {
         })
     }
 
-    /// Steps into the member called `name`, or into every member. Only the paths toward `self.fields` are followed.
+    /// Steps into the member called `name`, or into every member if it's `None`. Only the paths
+    /// toward `self.fields` are followed.
     fn members(&mut self, input: &Origins<'a>, name: Option<&str>) -> Origins<'a> {
         let is_selected = |member: &str| name.is_none_or(|name| name == member);
         let mut result = Origins::new();
         for Origin { path, keys } in input {
             if let Some((outermost, inner)) = keys.split_last() {
-                result.extend(is_selected(outermost).then(|| Origin {
-                    path,
-                    keys: inner.to_vec(),
-                }));
+                if is_selected(outermost) {
+                    result.insert(Origin {
+                        path,
+                        keys: inner.to_vec(),
+                    });
+                }
                 continue;
             }
             for field in self.fields {

@@ -1,4 +1,4 @@
-//! The built-in functions of JMESPath, with the Python library's argument checks and error messages.
+//! JMESPath's built-in functions, with the Python library's argument checks and error messages.
 
 use std::cmp::Ordering;
 
@@ -62,7 +62,8 @@ impl Type {
     }
 }
 
-/// The types that one parameter accepts, in the order that error messages list them. Empty means any value.
+/// The types that one parameter accepts, in the order that error messages list them. An empty list
+/// accepts any value.
 type Parameter = &'static [Type];
 
 const ANY: Parameter = &[];
@@ -78,7 +79,7 @@ const REFERENCE: Parameter = &[Type::Reference];
 struct Function {
     name: &'static str,
     parameters: &'static [Parameter],
-    /// Accepts further arguments, whose types aren't checked.
+    /// Whether the function accepts extra arguments, whose types aren't checked.
     is_variadic: bool,
     run: Run,
 }
@@ -140,12 +141,8 @@ static FUNCTIONS: &[Function] = &[
         extreme(call, Comparison::Less)
     }),
     variadic("not_null", &[ANY], |call| {
-        Ok(call
-            .values
-            .iter()
-            .find(|v| !v.is_null())
-            .cloned()
-            .unwrap_or_default())
+        let first = call.values.iter().find(|value| !value.is_null());
+        Ok(first.cloned().unwrap_or_default())
     }),
     function("reverse", &[SEQUENCE], reverse),
     function("sort", &[&[Type::Strings, Type::Numbers]], sort),
@@ -193,7 +190,7 @@ impl<'a> Call<'a> {
     /// Applies the expression reference to an item. Without a reference, returns the item itself.
     fn apply(&mut self, item: &Value) -> Result<Value, Error> {
         self.evaluator
-            .owned(self.reference.unwrap_or(&Node::Current), item)
+            .evaluate_owned(self.reference.unwrap_or(&Node::Current), item)
     }
 
     /// Returns the key that an item is ordered by.
@@ -208,7 +205,7 @@ impl<'a> Call<'a> {
     }
 }
 
-/// Evaluates the arguments, checks them and calls the function.
+/// Evaluates the arguments, checks them, and calls the function.
 pub(super) fn call(
     evaluator: &mut Evaluator,
     name: &str,
@@ -221,12 +218,16 @@ pub(super) fn call(
         values.push(if is_reference {
             Value::Null
         } else {
-            evaluator.owned(argument, input)?
+            evaluator.evaluate_owned(argument, input)?
         });
     }
-    let function = FUNCTIONS.iter().find(|function| function.name == name);
-    let function = function.ok_or_else(|| Error::Raised(format!("Unknown function: {name}()")))?;
+
+    let function = FUNCTIONS
+        .iter()
+        .find(|function| function.name == name)
+        .ok_or_else(|| Error::Raised(format!("Unknown function: {name}()")))?;
     check_count(function, arguments.len())?;
+
     let mut reference = None;
     for (index, argument) in arguments.iter().enumerate() {
         let parameter = function.parameters.get(index).copied().unwrap_or(ANY);
@@ -236,6 +237,7 @@ pub(super) fn call(
             _ => check_type(name, parameter, &values[index])?,
         }
     }
+
     (function.run)(&mut Call {
         evaluator,
         name,
@@ -244,18 +246,22 @@ pub(super) fn call(
     })
 }
 
-/// Returns the error for `&expression` where a value belongs. Python would expose an object and its memory address.
+/// Returns the error for `&expression` where a value belongs. Python would expose an object and its
+/// memory address.
 pub(super) fn misplaced_reference() -> Error {
     Error::Unsupported(
-        "expression references in a --query, except as arguments of map, max_by, min_by and sort_by".to_owned(),
+        "expression references in a --query, except as arguments of map, max_by, min_by and \
+         sort_by"
+            .to_owned(),
     )
 }
 
-fn check_count(function: &Function, given: usize) -> Result<(), Error> {
+fn check_count(function: &Function, actual: usize) -> Result<(), Error> {
     let expected = function.parameters.len();
-    if given == expected || (function.is_variadic && given > expected) {
+    if actual == expected || (function.is_variadic && actual > expected) {
         return Ok(());
     }
+
     let at_least = if function.is_variadic {
         "at least "
     } else {
@@ -268,7 +274,7 @@ fn check_count(function: &Function, given: usize) -> Result<(), Error> {
     };
     let name = function.name;
     Err(Error::Raised(format!(
-        "Expected {at_least}{expected} {noun} for function {name}(), received {given}"
+        "Expected {at_least}{expected} {noun} for function {name}(), received {actual}"
     )))
 }
 
@@ -276,18 +282,20 @@ fn check_type(name: &str, parameter: Parameter, value: &Value) -> Result<(), Err
     if parameter.is_empty() || parameter.contains(&Type::of(value)) {
         return Ok(());
     }
+
     let item_types: Vec<_> = parameter
         .iter()
         .filter_map(|accepted| accepted.item())
         .collect();
-    let (Value::Array(items), Some(&default)) = (value, item_types.first()) else {
-        return Err(type_error(name, value, Type::of(value).name(), parameter));
+    let items = match value {
+        Value::Array(items) if !item_types.is_empty() => items,
+        _ => return Err(type_error(name, value, Type::of(value).name(), parameter)),
     };
     let item_type = items
         .first()
         .map(Type::of)
         .filter(|first| item_types.contains(first))
-        .unwrap_or(default);
+        .unwrap_or(item_types[0]);
     match items.iter().find(|item| Type::of(item) != item_type) {
         // For an item, the library names the Python type instead of the JMESPath type.
         Some(item) => Err(type_error(name, item, python::type_name(item), parameter)),
@@ -298,7 +306,8 @@ fn check_type(name: &str, parameter: Parameter, value: &Value) -> Result<(), Err
 fn type_error(function: &str, value: &Value, found: &str, expected: &[Type]) -> Error {
     let expected: Value = expected.iter().map(|accepted| accepted.name()).collect();
     Error::Raised(format!(
-        "In function {function}(), invalid type for value: {}, expected one of: {}, received: \"{found}\"",
+        "In function {function}(), invalid type for value: {}, expected one of: {}, received: \
+         \"{found}\"",
         python::str(value),
         python::str(&expected)
     ))
@@ -328,7 +337,7 @@ fn join(call: &mut Call) -> Result<Value, Error> {
     let separator = call.text(0);
     let parts: Vec<_> = call.items(1).iter().filter_map(Value::as_str).collect();
     call.evaluator
-        .pay_for_text(separator.len().saturating_mul(parts.len()))?;
+        .charge_for_text(separator.len().saturating_mul(parts.len()))?;
     Ok(parts.join(separator).into())
 }
 
@@ -350,9 +359,12 @@ fn extreme(call: &mut Call, comparison: Comparison) -> Result<Value, Error> {
     let mut best: Option<(Value, &Value)> = None;
     for item in call.items(0) {
         let key = call.key(item, &[Type::Number, Type::String])?;
-        match &best {
-            Some((best_key, _)) if python::order(&key, comparison, best_key)? != better => {}
-            _ => best = Some((key, item)),
+        let is_better = match &best {
+            Some((best_key, _)) => python::order(&key, comparison, best_key)? == better,
+            None => true,
+        };
+        if is_better {
+            best = Some((key, item));
         }
     }
     Ok(best.map_or(Value::Null, |(_, item)| item.clone()))
@@ -387,7 +399,7 @@ fn reverse(call: &mut Call) -> Result<Value, Error> {
     })
 }
 
-/// Sorts a list, keeping the order of items with equal keys. All keys must have the type of the first.
+/// Sorts a list stably. All keys must have the same type as the first.
 fn sort(call: &mut Call) -> Result<Value, Error> {
     let items = call.items(0);
     let Some(first) = items.first() else {
@@ -398,6 +410,7 @@ fn sort(call: &mut Call) -> Result<Value, Error> {
     if !sortable.contains(&key_type) {
         return Err(type_error(call.name, first, key_type.name(), &sortable));
     }
+
     let mut keyed = Vec::new();
     for item in items {
         keyed.push((call.key(item, &[key_type])?, item));

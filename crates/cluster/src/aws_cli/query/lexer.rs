@@ -45,7 +45,8 @@ pub(super) enum Comparison {
     GreaterOrEqual,
 }
 
-/// Each symbol with its token type and the name that error messages use. Longer symbols come first.
+/// Each symbol with its token type and the name that error messages use. Longer symbols come first
+/// so that they're matched first.
 const SYMBOLS: [(&str, Kind, &str); 24] = [
     ("[]", Kind::Flatten, "flatten"),
     ("[?", Kind::Filter, "filter"),
@@ -88,7 +89,7 @@ impl Kind {
         }
     }
 
-    /// Returns the characters of an operator or a bracket, or an empty string for any other token.
+    /// Returns the characters of an operator or bracket, or an empty string for any other token.
     pub fn symbol(self) -> &'static str {
         SYMBOLS
             .iter()
@@ -137,11 +138,12 @@ pub(super) fn tokenize(text: &str) -> Result<Vec<Token>, Error> {
     Ok(tokens)
 }
 
-/// Reads the token at the start of `rest`. Returns its type, its value and its length in bytes.
+/// Reads the token at the start of `rest`. Returns its type, its value, and its length in bytes.
 fn read_token(first: char, rest: &str) -> Result<(Kind, Value, usize), Error> {
     if let Some((symbol, kind, _)) = SYMBOLS.iter().find(|(symbol, ..)| rest.starts_with(symbol)) {
         return Ok((*kind, (*symbol).into(), symbol.len()));
     }
+
     let length_while =
         |is_part: fn(&u8) -> bool| 1 + rest.bytes().skip(1).take_while(is_part).count();
     match first {
@@ -152,30 +154,22 @@ fn read_token(first: char, rest: &str) -> Result<(Kind, Value, usize), Error> {
         '0'..='9' | '-' => match &rest[..length_while(u8::is_ascii_digit)] {
             "-" => Err(Error::Raised("Unknown token '-'".to_owned())),
             digits => {
-                // Numbers are only indexes and slice bounds, so one that overflows is past the end of any list.
+                // Numbers are used only as indexes and slice bounds, so one that overflows is past
+                // the end of any list.
                 let limit = if first == '-' { -i64::MAX } else { i64::MAX };
-                Ok((
-                    Kind::Number,
-                    digits.parse().unwrap_or(limit).into(),
-                    digits.len(),
-                ))
+                let number = digits.parse().unwrap_or(limit);
+                Ok((Kind::Number, number.into(), digits.len()))
             }
         },
         '\'' => {
             let body = delimited(first, rest)?;
-            Ok((
-                Kind::Literal,
-                body.replace("\\'", "'").into(),
-                body.len() + 2,
-            ))
+            let text = body.replace("\\'", "'");
+            Ok((Kind::Literal, text.into(), body.len() + 2))
         }
         '`' => {
             let body = delimited(first, rest)?;
-            Ok((
-                Kind::Literal,
-                literal(&body.replace("\\`", "`"))?,
-                body.len() + 2,
-            ))
+            let value = literal(&body.replace("\\`", "`"))?;
+            Ok((Kind::Literal, value, body.len() + 2))
         }
         '"' => {
             let body = delimited(first, rest)?;
@@ -188,7 +182,7 @@ fn read_token(first: char, rest: &str) -> Result<(Kind, Value, usize), Error> {
     }
 }
 
-/// Returns the text between the delimiter at the start of `rest` and the next one that isn't escaped.
+/// Returns the text between the delimiter at the start of `rest` and the next unescaped one.
 fn delimited(delimiter: char, rest: &str) -> Result<&str, Error> {
     let mut characters = rest.char_indices().skip(1);
     while let Some((offset, character)) = characters.next() {
@@ -202,7 +196,8 @@ fn delimited(delimiter: char, rest: &str) -> Result<&str, Error> {
     Err(Error::Raised(format!("Unclosed {delimiter} delimiter")))
 }
 
-/// Reads the text between backticks. Anything that isn't JSON, such as `ACTIVE`, is a string without its quotes.
+/// Parses the text between backticks. Anything that isn't JSON, such as `ACTIVE`, is treated as an
+/// unquoted string.
 fn literal(body: &str) -> Result<Value, Error> {
     if let Some(value) = json(body)? {
         return Ok(value);
@@ -211,14 +206,17 @@ fn literal(body: &str) -> Result<Value, Error> {
         .ok_or_else(|| Error::Raised(format!("Bad token {body}")))
 }
 
-/// Parses JSON. Returns `None` if Python would reject it too, and an error if only Python can represent the value.
+/// Parses JSON. Returns `None` if Python would reject it too, and an error if only Python can
+/// represent the value.
 fn json(text: &str) -> Result<Option<Value>, Error> {
     /// Digits in the shortest integer that may not fit in 64 bits.
     const LONG_INTEGER: usize = 19;
+
     match serde_json::from_str::<Value>(text) {
         Ok(Value::Number(_)) => python::parse_number(text).map(Some),
         Ok(value) => {
-            // serde_json silently rounds an oversized integer, and then prints it with different digits.
+            // serde_json silently rounds an oversized integer, which then prints with different
+            // digits.
             let printed = value.to_string();
             let mut numbers = text.split(|c: char| !c.is_ascii_alphanumeric() && c != '.');
             let is_long = |number: &str| {
@@ -230,20 +228,22 @@ fn json(text: &str) -> Result<Option<Value>, Error> {
             Ok(Some(value))
         }
         Err(_) => {
-            // Skipping a value checks its syntax, but not its depth, its range or its surrogate pairs.
+            // Parsing as `IgnoredAny` checks the syntax, but not depth, number ranges, or surrogate
+            // pairs.
             let finite = text
                 .replace("NaN", "null")
                 .replace("-Infinity", "null")
                 .replace("Infinity", "null");
+            // The replacement would turn the invalid escape in `\NaN` into a valid `\n`.
             let has_new_escape = text.contains("\\NaN")
                 || text.contains("\\Infinity")
                 || text.contains("\\-Infinity");
             if has_new_escape || serde_json::from_str::<IgnoredAny>(&finite).is_err() {
                 return Ok(None);
             }
-            let what =
+            let feature =
                 "--query literals with NaN, infinity, an unpaired surrogate or very deep nesting";
-            Err(Error::Unsupported(what.to_owned()))
+            Err(Error::Unsupported(feature.to_owned()))
         }
     }
 }
@@ -260,14 +260,12 @@ fn string_error(body: &str) -> &'static str {
         }
         match characters.next() {
             Some('"' | '\\' | '/' | 'b' | 'f' | 'n' | 'r' | 't') => {}
-            Some('u')
-                if characters
-                    .by_ref()
-                    .take(4)
-                    .filter(char::is_ascii_hexdigit)
-                    .count()
-                    == 4 => {}
-            Some('u') => return r"Invalid \uXXXX escape",
+            Some('u') => {
+                let hex_digits = characters.by_ref().take(4).filter(char::is_ascii_hexdigit);
+                if hex_digits.count() != 4 {
+                    return r"Invalid \uXXXX escape";
+                }
+            }
             _ => return r"Invalid \escape",
         }
     }

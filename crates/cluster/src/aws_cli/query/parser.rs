@@ -1,6 +1,6 @@
 //! Parses a JMESPath expression into a tree by operator precedence.
 //!
-//! Paths, pipes and runs of one operator become flat lists, so a long expression isn't a deep one.
+//! Paths, pipes, and runs of one operator become flat lists, so a long expression isn't a deep one.
 
 use serde_json::Value;
 
@@ -17,9 +17,9 @@ pub(super) enum Node {
     Literal(Value),
     Field(String),
     Index(i64),
-    /// Start, stop and step.
+    /// `[start:stop:step]`, where each part is optional.
     Slice([Option<i64>; 3]),
-    /// Splices the lists in a list into it.
+    /// `[]`, which flattens one level of nested lists.
     Flatten,
     /// The values of an object, as a list.
     Values,
@@ -53,7 +53,10 @@ impl Node {
     }
 
     fn ends_with_index(&self) -> bool {
-        matches!(self, Self::Chain(steps) if matches!(steps.last(), Some(Self::Index(_) | Self::Slice(_))))
+        let Self::Chain(steps) = self else {
+            return false;
+        };
+        matches!(steps.last(), Some(Self::Index(_) | Self::Slice(_)))
     }
 }
 
@@ -76,7 +79,7 @@ fn precedence(kind: Kind) -> u8 {
     }
 }
 
-/// Parses a whole expression.
+/// Parses a whole expression, and fails if any tokens are left over.
 pub(super) fn parse(text: &str) -> Result<Node, Error> {
     if text.is_empty() {
         return Err(Error::Raised(
@@ -214,7 +217,8 @@ impl<'a> Parser<'a> {
         self.projection(left, Some(Box::new(condition)), Kind::Filter)
     }
 
-    /// Parses what a projection applies to each item of `list`. `opener` determines how far that extends.
+    /// Parses the expression that a projection applies to each item of `list`. The precedence of
+    /// `opener` determines how far that expression extends.
     fn projection(
         &mut self,
         list: Node,
@@ -257,12 +261,13 @@ impl<'a> Parser<'a> {
         }
     }
 
-    /// Parses an index, a slice or `[*]`, after the opening bracket.
+    /// Parses an index, a slice, or `[*]`, after the opening bracket.
     fn brackets(&mut self, left: Node) -> Result<Node, Error> {
         match (self.peek().kind, self.peek_at(1).kind) {
             (Kind::Colon, _) | (Kind::Number, Kind::Colon) => {
                 let slice = self.slice()?;
-                // The Python library doesn't start a projection at a slice that directly follows an index.
+                // The Python library doesn't start a projection at a slice that directly follows an
+                // index.
                 if left.ends_with_index() {
                     return Ok(left.then(slice));
                 }
@@ -304,7 +309,8 @@ impl<'a> Parser<'a> {
         Ok(Node::List(items))
     }
 
-    /// Parses `{name: expression, ...}` after the opening brace. The Python library doesn't require the commas.
+    /// Parses `{name: expression, ...}` after the opening brace. The Python library doesn't require
+    /// the commas.
     fn object(&mut self) -> Result<Node, Error> {
         let mut members = Vec::new();
         loop {
@@ -321,7 +327,8 @@ impl<'a> Parser<'a> {
         }
     }
 
-    /// Parses a function's arguments after the opening parenthesis. Commas are optional here too.
+    /// Parses a function's arguments after the opening parenthesis. The Python library doesn't
+    /// require the commas.
     fn call(&mut self, function: Node) -> Result<Node, Error> {
         let Node::Field(name) = function else {
             let before_paren = &self.tokens[self.position.saturating_sub(2)];
@@ -356,7 +363,9 @@ impl<'a> Parser<'a> {
     /// Consumes the next token if it has this type.
     fn accept(&mut self, kind: Kind) -> bool {
         let is_next = self.peek().kind == kind;
-        self.position += usize::from(is_next);
+        if is_next {
+            self.position += 1;
+        }
         is_next
     }
 

@@ -1,4 +1,5 @@
-//! How Python compares, adds, parses and prints JSON values. All of this shows through in `--query`.
+//! How Python compares, adds, parses, and prints JSON values. All of this is visible in the results
+//! of `--query`.
 
 use std::cmp::Ordering;
 
@@ -61,7 +62,7 @@ impl Number {
         }
     }
 
-    /// Fails for a number that a JSON value can't hold exactly.
+    /// Converts to JSON. Fails for a number that a JSON value can't hold exactly.
     pub fn into_value(self) -> Result<Value, Error> {
         let number = match self {
             Self::Integer(integer) => serde_json::Number::from_i128(integer),
@@ -94,12 +95,14 @@ pub(super) fn parse_number(text: &str) -> Result<Value, Error> {
             "non-ASCII digits in a --query".to_owned(),
         ));
     }
+
     let is_digit = |c: char| c.is_ascii_digit();
     let separates_digits =
         |(at, _)| text[..at].ends_with(is_digit) && text[at + 1..].starts_with(is_digit);
     if !text.match_indices('_').all(separates_digits) {
         return Ok(Value::Null);
     }
+
     let text = text.replace('_', "");
     let Ok(float) = text.parse() else {
         return Ok(Value::Null);
@@ -111,7 +114,8 @@ pub(super) fn parse_number(text: &str) -> Result<Value, Error> {
     }
 }
 
-/// Python's `==`: `1`, `1.0` and `true` are all equal, and the order of an object's members doesn't matter.
+/// Python's `==`: `1`, `1.0`, and `true` are all equal, and the order of an object's members
+/// doesn't matter.
 pub(super) fn equal(left: &Value, right: &Value) -> bool {
     match (left, right) {
         (Value::Number(_) | Value::Bool(_), Value::Number(_) | Value::Bool(_)) => {
@@ -134,7 +138,8 @@ pub(super) fn equal(left: &Value, right: &Value) -> bool {
     }
 }
 
-/// Orders two numbers, or two strings by code point. Any other pair is an error that names `operator`.
+/// Orders two numbers, or two strings by code point. Any other pair is an error that names
+/// `operator`.
 pub(super) fn order(left: &Value, operator: Comparison, right: &Value) -> Result<Ordering, Error> {
     match (left, right) {
         (Value::Number(_), Value::Number(_)) => Ok(Number::of(left).compare(Number::of(right))),
@@ -211,7 +216,7 @@ fn repr_string(text: &str) -> String {
 /// Formats a value as `json.dumps` does, without spaces and with only ASCII characters.
 pub(super) fn json(value: &Value) -> String {
     match value {
-        Value::Number(number) if number.is_f64() => float(Number::of(value).as_float()),
+        Value::Number(number) if number.is_f64() => format_float(Number::of(value).as_float()),
         Value::String(text) => json_string(text),
         Value::Array(items) => {
             format!("[{}]", items.iter().map(json).collect::<Vec<_>>().join(","))
@@ -237,14 +242,14 @@ fn json_string(text: &str) -> String {
     escaped
 }
 
-/// Formats a float. Rust switches to an exponent at the same magnitudes, but Python signs and pads the exponent.
-pub fn float(number: f64) -> String {
+/// Formats a float as `repr()` does. Rust switches to an exponent at the same magnitudes, but
+/// Python signs and pads the exponent.
+pub fn format_float(number: f64) -> String {
     let shortest = format!("{number:?}");
-    match shortest
-        .split_once('e')
-        .map(|(digits, exponent)| (digits, exponent.parse::<i32>()))
+    if let Some((digits, exponent)) = shortest.split_once('e')
+        && let Ok(exponent) = exponent.parse::<i32>()
     {
-        Some((digits, Ok(exponent))) => format!("{digits}e{exponent:+03}"),
-        _ => shortest,
+        return format!("{digits}e{exponent:+03}");
     }
+    shortest
 }

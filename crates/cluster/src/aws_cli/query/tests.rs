@@ -1,4 +1,5 @@
-//! Regression tests for `--query`. Expected results and messages are those of Python's jmespath 1.1.0.
+//! Regression tests for `--query`. The expected results and messages come from Python's jmespath
+//! 1.1.0.
 
 use serde_json::json;
 
@@ -7,7 +8,12 @@ use super::*;
 fn response() -> Value {
     json!({
         "Backups": [
-            { "Id": "b", "Created": "2023-05-01T10:00:00+00:00", "Days": 7, "Tags": [["x", "y"], ["z"]] },
+            {
+                "Id": "b",
+                "Created": "2023-05-01T10:00:00+00:00",
+                "Days": 7,
+                "Tags": [["x", "y"], ["z"]],
+            },
             { "Id": "a", "Created": "2019-12-31T23:59:59+00:00", "Days": 90, "Tags": [] },
             { "Id": "c", "Created": "2026-01-15T08:30:00+00:00", "Days": 7 },
         ],
@@ -33,7 +39,7 @@ fn assert_results(cases: &[(&str, &str)]) {
 fn assert_unsupported(expression: &str, cause: &str) {
     let outcome = search(expression);
     assert!(
-        matches!(&outcome, Err(Failure::NotSimulated(what)) if what.contains(cause)),
+        matches!(&outcome, Err(Failure::NotSimulated(feature)) if feature.contains(cause)),
         "{expression}: {outcome:?}"
     );
 }
@@ -177,7 +183,8 @@ fn syntax_errors_point_at_the_cause() {
         ),
         (
             "a]",
-            "Unexpected token: ]: Parse error at column 1, token \"]\" (RBRACKET), for expression:\n\"a]\"\n  ^",
+            "Unexpected token: ]: Parse error at column 1, token \"]\" (RBRACKET), for \
+             expression:\n\"a]\"\n  ^",
         ),
     ] {
         let expected = Failure::Value(format!("Bad value for --query {expression}: {message}"));
@@ -208,15 +215,18 @@ fn other_errors_surface_only_during_the_search() {
         ),
         (
             "keys(Backups[].Id)",
-            "In function keys(), invalid type for value: ['b', 'a', 'c'], expected one of: ['object'], received: \"array\"",
+            "In function keys(), invalid type for value: ['b', 'a', 'c'], expected one of: \
+             ['object'], received: \"array\"",
         ),
         (
             "join(',', Backups[].Days)",
-            "In function join(), invalid type for value: 7, expected one of: ['array-string'], received: \"int\"",
+            "In function join(), invalid type for value: 7, expected one of: ['array-string'], \
+             received: \"int\"",
         ),
         (
             "sort_by(Backups, &Tags[0][0])",
-            "In function sort_by(), invalid type for value: None, expected one of: ['string'], received: \"null\"",
+            "In function sort_by(), invalid type for value: None, expected one of: ['string'], \
+             received: \"null\"",
         ),
     ] {
         let query = Query::new(expression).unwrap();
@@ -226,7 +236,7 @@ fn other_errors_surface_only_during_the_search() {
 }
 
 #[test]
-fn values_that_only_python_can_hold_are_never_approximated() {
+fn values_that_only_python_can_represent_are_unsupported() {
     for expression in [
         "`18446744073709551616`",
         "`[18446744073709551617]`",
@@ -304,7 +314,7 @@ fn size_is_limited() {
 }
 
 #[test]
-fn a_field_is_found_however_the_expression_reaches_it() {
+fn omitted_field_is_detected_through_any_expression() {
     let omitted = [vec!["A", "B", "X"]];
     let check = |expression: &str| Query::new(expression).unwrap().check_fields(&omitted);
     for expression in [
