@@ -1,80 +1,88 @@
-//! Finds the lines to type to reach the goal of a step from any situation of the learner.
+//! Chooses the input that **Show me** types to complete a step from wherever the learner is.
 
 use dojo_base::program::InputKind;
 
-use super::{Lesson, Scene, Step, fill};
+use super::{Lesson, Scene, Step, placeholders};
 
-/// Number of situations that a guide leads out of. It ends a lesson that leads in a circle.
-const DETOURS_MAX: usize = 8;
+/// The most situations that a guide tries to recover from, in case they lead to each other in a
+/// loop.
+const MAX_RECOVERIES: usize = 8;
 
-/// Types the solution of a step, line by line.
+/// Produces the input that completes a step, one line at a time.
 #[derive(Clone, Debug)]
 pub struct Guide {
-    /// Id of the step.
-    step: String,
-    /// The lines being typed: the way out of a situation, or the solution.
+    step_id: String,
+    /// The script being typed: either the recovery from a situation or the step's solution.
     lines: Vec<String>,
-    typed: usize,
+    /// The index in `lines` of the next line to type.
+    position: usize,
+    /// Whether `lines` is the solution, which is always the last script.
     solving: bool,
-    detours: usize,
+    recoveries: usize,
 }
 
 impl Guide {
-    /// Returns a guide to the goal of a step.
+    /// Creates a guide for `step`. It doesn't choose any input until [`Guide::next_line`] is
+    /// called.
     pub fn new(step: &Step) -> Self {
         Self {
-            step: step.id.clone(),
+            step_id: step.id.clone(),
             lines: Vec::new(),
-            typed: 0,
+            position: 0,
             solving: false,
-            detours: 0,
+            recoveries: 0,
         }
     }
 
-    /// Returns the id of the step that it leads to.
+    /// Returns the ID of the step that this guide completes.
     pub fn step(&self) -> &str {
-        &self.step
+        &self.step_id
     }
 
-    /// Returns the line to type next. `None` if another step is the current one, or if no line leads further.
+    /// Returns the next line to type, with its placeholders expanded.
     ///
-    /// The ways out of situations come first, and then the solution.
+    /// The guide first recovers from any situation that the learner is in, then types the solution.
+    /// Returns `None` if it has run out of lines or its step is no longer the current one.
     pub fn next_line(
         &mut self,
         lesson: &Lesson,
         current: Option<&Step>,
         scene: &Scene,
     ) -> Option<String> {
-        let step = current.filter(|step| step.id == self.step)?;
-        if self.typed == self.lines.len() && !self.solving {
+        let step = current.filter(|step| step.id == self.step_id)?;
+        if self.position == self.lines.len() && !self.solving {
             self.choose_lines(lesson, step, scene);
         }
-        // `ssh` asks only at the first connection. As a command, the answer would never end.
-        let is_asked = scene
+
+        // `ssh` asks about the host key only on the first connection. Without that prompt, the
+        // shell would run `yes` as a command, which never exits.
+        let at_host_key_prompt = scene
             .session
             .is_some_and(|session| session.input_kind() == Some(InputKind::HostKey));
-        self.typed +=
-            usize::from(!is_asked && self.lines.get(self.typed).is_some_and(|line| line == "yes"));
-        let line = fill::filled(self.lines.get(self.typed)?, scene).into_owned();
-        self.typed += 1;
+        if !at_host_key_prompt
+            && self
+                .lines
+                .get(self.position)
+                .is_some_and(|line| line == "yes")
+        {
+            self.position += 1;
+        }
+
+        let line = placeholders::filled(self.lines.get(self.position)?, scene).into_owned();
+        self.position += 1;
         Some(line)
     }
 
-    /// Chooses the lines to type from here.
     fn choose_lines(&mut self, lesson: &Lesson, step: &Step, scene: &Scene) {
-        self.typed = 0;
-        match lesson
-            .situation(step, scene)
-            .filter(|_| self.detours < DETOURS_MAX)
+        self.position = 0;
+        if let Some(situation) = lesson.situation(step, scene)
+            && self.recoveries < MAX_RECOVERIES
         {
-            Some(situation) => {
-                self.lines.clone_from(&situation.way);
-                self.detours += 1;
-            }
-            None => {
-                self.lines.clone_from(&step.solution);
-                self.solving = true;
-            }
+            self.lines.clone_from(&situation.way);
+            self.recoveries += 1;
+        } else {
+            self.lines.clone_from(&step.solution);
+            self.solving = true;
         }
     }
 }

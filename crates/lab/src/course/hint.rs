@@ -1,95 +1,101 @@
-//! The hint ladder of a step: which hints are shown, and what the next one is.
+//! Tracks which hints the learner has seen for a step, and which one comes next.
 //!
-//! If the learner is not where the step begins, the first hint explains the situation. The hints of the step follow,
-//! from a nudge to the command itself. [`Guide`](super::Guide) types the solution after that.
+//! If the learner is in a situation where the usual solution won't work, the first hint explains
+//! that. The step's own hints follow, from a gentle nudge to the exact command.
 
 use super::{Document, Lesson, Scene, Situation, Step};
 
-/// The hints that hold now, for the current step and one terminal.
+/// The hints that currently apply to a step, as seen from one terminal.
 #[derive(Clone, Debug, Default)]
 pub struct Hints<'a> {
-    /// Where the learner is; `None` where the step begins.
+    /// `None` if the step's usual solution will work from here.
     situation: Option<&'a Situation>,
-    /// The hints of the step with their indexes in it.
+    /// The applicable hints, each with its index in [`Step::hints`].
     step: Vec<(usize, &'a Document)>,
 }
 
 impl<'a> Hints<'a> {
-    /// Returns the hints for a step.
+    /// Collects the hints for `step` whose conditions are met in `scene`.
     pub fn new(lesson: &'a Lesson, step: &'a Step, scene: &Scene) -> Self {
-        let hints = step.hints.iter().enumerate();
-        let holding = hints.filter(|(_, hint)| hint.when.is_reached(scene, &|_| false));
+        let applicable = step
+            .hints
+            .iter()
+            .enumerate()
+            .filter(|(_, hint)| hint.when.is_reached(scene, &|_| false))
+            .map(|(index, hint)| (index, &hint.text));
         Self {
             situation: lesson.situation(step, scene),
-            step: holding.map(|(index, hint)| (index, &hint.text)).collect(),
+            step: applicable.collect(),
         }
     }
 
-    /// Returns the number of hints of the step, without that for the situation.
+    /// Returns the number of applicable hints, not counting the explanation of a situation.
     pub fn total(&self) -> usize {
         self.step.len()
     }
 }
 
-/// Hints shown for the current step. A front end starts a new ladder when the current step changes.
+/// Records how many of a step's hints have been revealed. Front ends create a new ladder whenever
+/// the current step changes.
 #[derive(Clone, Debug, Default, PartialEq, Eq)]
 pub struct HintLadder {
-    /// Number of hints of the step that are shown or passed over, of all that it has.
-    climbed: usize,
-    /// Id of the situation that was explained last.
+    /// Hints before this index in [`Step::hints`] have been revealed or passed over.
+    next_index: usize,
+    /// The ID of the most recently explained situation.
     situation: Option<String>,
 }
 
-/// One hint of a ladder.
+/// A hint that a [`HintLadder`] can reveal.
 #[derive(Clone, Copy, Debug)]
 pub enum Hint<'a> {
-    /// Where the learner is now.
+    /// An explanation of the situation that the learner is in, and how to recover from it.
     Situation(&'a Situation),
-    /// A hint of the step.
+    /// One of the step's own hints.
     Step {
-        /// Its index among all hints of the step.
+        /// The hint's position in [`Step::hints`], counting hints that don't currently apply.
         index: usize,
-        /// Its text.
+        /// The hint's text, with its placeholders not yet expanded.
         text: &'a Document,
     },
 }
 
 impl HintLadder {
-    /// Returns the hint to show next, or `None` if all are shown.
+    /// Returns the next hint without revealing it, or `None` if there are no more.
     pub fn next<'a>(&self, hints: &Hints<'a>) -> Option<Hint<'a>> {
-        if let Some(situation) = hints
-            .situation
-            .filter(|situation| !self.has_explained(situation))
+        if let Some(situation) = hints.situation
+            && !self.has_explained(situation)
         {
             return Some(Hint::Situation(situation));
         }
+
         let &(index, text) = hints
             .step
             .iter()
-            .find(|(index, _)| *index >= self.climbed)?;
+            .find(|(index, _)| *index >= self.next_index)?;
         Some(Hint::Step { index, text })
     }
 
-    /// Shows the next hint and returns it, or `None` if all are shown.
+    /// Marks the next hint as revealed and returns it, or returns `None` if there are no more.
     pub fn climb<'a>(&mut self, hints: &Hints<'a>) -> Option<Hint<'a>> {
         let next = self.next(hints)?;
         match next {
             Hint::Situation(situation) => self.situation = Some(situation.id.clone()),
-            Hint::Step { index, .. } => self.climbed = index + 1,
+            Hint::Step { index, .. } => self.next_index = index + 1,
         }
         Some(next)
     }
 
-    /// Returns the hints of the step that are shown, in their order.
+    /// Returns the step's revealed hints that still apply, in order.
     pub fn shown<'a>(&self, hints: &Hints<'a>) -> Vec<&'a Document> {
-        let shown = hints
+        hints
             .step
             .iter()
-            .take_while(|(index, _)| *index < self.climbed);
-        shown.map(|(_, text)| *text).collect()
+            .take_while(|(index, _)| *index < self.next_index)
+            .map(|(_, text)| *text)
+            .collect()
     }
 
-    /// Returns the present situation if it was explained.
+    /// Returns the situation that the learner is in, if its explanation has been revealed.
     pub fn explained<'a>(&self, hints: &Hints<'a>) -> Option<&'a Situation> {
         hints
             .situation
@@ -106,8 +112,8 @@ mod tests {
     use super::*;
     use crate::course;
 
-    /// The hints of a step in two situations.
-    fn example(lesson: &Lesson) -> [Hints<'_>; 2] {
+    /// Returns the first step's hints as they'd appear in two different situations.
+    fn hints_in_two_situations(lesson: &Lesson) -> [Hints<'_>; 2] {
         let step = || {
             lesson.steps[0]
                 .hints
@@ -129,7 +135,7 @@ mod tests {
             .unwrap()
     }
 
-    fn word(hint: Option<Hint>) -> String {
+    fn describe(hint: Option<Hint>) -> String {
         match hint {
             None => "none".to_owned(),
             Some(Hint::Situation(situation)) => situation.id.clone(),
@@ -138,46 +144,50 @@ mod tests {
     }
 
     #[test]
-    fn the_situation_comes_first_and_then_each_hint_of_the_step() {
+    fn situation_comes_before_the_step_hints() {
         let lesson = lesson();
-        let [hints, _] = &example(&lesson);
+        let [hints, _] = &hints_in_two_situations(&lesson);
         let mut ladder = HintLadder::default();
         assert!(ladder.explained(hints).is_none());
-        assert_eq!(word(ladder.climb(hints)), lesson.situations[0].id);
-        assert!(ladder.explained(hints).is_some() && ladder.shown(hints).is_empty());
+        assert_eq!(describe(ladder.climb(hints)), lesson.situations[0].id);
+        assert!(ladder.explained(hints).is_some());
+        assert!(ladder.shown(hints).is_empty());
+
         for (index, hint) in lesson.steps[0].hints.iter().enumerate() {
             let expected = format!("{index}: {:?}", hint.text);
-            assert_eq!(word(ladder.next(hints)), expected);
-            assert_eq!(word(ladder.climb(hints)), expected);
+            assert_eq!(describe(ladder.next(hints)), expected);
+            assert_eq!(describe(ladder.climb(hints)), expected);
             assert_eq!(ladder.shown(hints).len(), index + 1);
         }
-        assert_eq!(word(ladder.climb(hints)), "none");
+        assert_eq!(describe(ladder.climb(hints)), "none");
         assert_eq!(ladder.shown(hints).len(), hints.total());
     }
 
     #[test]
-    fn another_situation_is_explained_even_when_all_hints_are_shown() {
+    fn new_situation_is_explained_after_hints_run_out() {
         let lesson = lesson();
-        let [one, other] = &example(&lesson);
+        let [first, second] = &hints_in_two_situations(&lesson);
         let mut ladder = HintLadder::default();
-        while ladder.climb(one).is_some() {}
-        assert!(ladder.explained(other).is_none());
-        assert_eq!(word(ladder.climb(other)), lesson.situations[1].id);
-        assert_eq!(word(ladder.climb(other)), "none");
-        assert!(ladder.explained(&Hints::default()).is_none() && ladder.explained(one).is_none());
+        while ladder.climb(first).is_some() {}
+
+        assert!(ladder.explained(second).is_none());
+        assert_eq!(describe(ladder.climb(second)), lesson.situations[1].id);
+        assert_eq!(describe(ladder.climb(second)), "none");
+        assert!(ladder.explained(&Hints::default()).is_none());
+        assert!(ladder.explained(first).is_none());
     }
 
     #[test]
-    fn a_hint_that_does_not_hold_any_more_is_neither_shown_nor_next() {
+    fn hints_that_no_longer_apply_are_skipped() {
         let lesson = lesson();
-        let [mut hints, _] = example(&lesson);
+        let [mut hints, _] = hints_in_two_situations(&lesson);
         hints.situation = None;
         assert!(hints.total() > 2);
         let mut ladder = HintLadder::default();
         ladder.climb(&hints);
         hints.step.drain(..2);
         assert!(ladder.shown(&hints).is_empty());
-        assert!(word(ladder.climb(&hints)).starts_with("2: "));
+        assert!(describe(ladder.climb(&hints)).starts_with("2: "));
         assert_eq!(ladder.shown(&hints).len(), 1);
     }
 }

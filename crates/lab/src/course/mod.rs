@@ -1,34 +1,38 @@
-//! Lessons: what is to be reached, how far a learner has come, and what the coach says.
+//! Lessons at run time: loading them, tracking a learner's progress, and offering help.
 //!
-//! It reads the world and the events of both streams and changes neither. Whether a step is reached depends on states
-//! and events, never on the words that were typed. Progress is kept by the stable names of the steps.
+//! The catalog has an [`Entry`] for each built-in lesson. An [`Exercise`] identifies one of those
+//! lessons or a generated [`drill`], and loads it as a [`Lesson`]. Native builds embed the lesson
+//! files, while the web app's release build fetches each one when it's opened.
 //!
-//! The catalogue is part of every program. The text of each lesson is part of the native program; the page fetches it
-//! when the lesson is opened. A lab owns its lesson.
+//! After every input, [`Progress`] checks the lesson's goals against a [`Scene`] (the world and one
+//! terminal) and against new tool and audit log events. Goals test outcomes instead of the commands
+//! that were typed, and nothing in this module modifies the world. Progress is stored by step ID,
+//! so it survives changes to a lesson's wording.
+//!
+//! A learner who's stuck can reveal hints from a [`HintLadder`] or let a [`Guide`] type the
+//! solution. A [`Tally`] counts that help along with the attempt's time, commands, and mistakes.
 
-mod catalogue;
-mod coverage;
+mod catalog;
 pub mod drill;
-mod fill;
 mod goal;
 mod guide;
 mod hint;
+mod placeholders;
 mod progress;
-mod quorum;
 mod tally;
 
 #[cfg(not(in_parts))]
-pub use catalogue::TEXTS;
-pub use catalogue::{Entry, Exercise, NotTheLesson, SHELL_BASICS, catalogue};
+pub use catalog::TEXTS;
+pub use catalog::{Entry, Exercise, LessonMismatch, SHELL_BASICS, catalogue};
 #[cfg(not(target_arch = "wasm32"))]
-pub use catalogue::{built_in, lessons};
+pub use catalog::{built_in, lessons};
 pub use dojo_lesson::{
     Aside, Block, Change, Condition, Document, EventPattern, Fact, Goal, Inline, Lesson, Note,
     Quantifier, Situation, Step, Stream, WorldChange,
 };
-pub use fill::{YOURS, filled, filled_document, filled_sentence};
 pub use goal::{MatchableEvent, Scene};
 pub use guide::Guide;
 pub use hint::{Hint, HintLadder, Hints};
+pub use placeholders::{YOURS, filled, filled_document, filled_sentence};
 pub use progress::{Cause, Observation, Progress, StepState};
 pub use tally::{Counter, Tally};

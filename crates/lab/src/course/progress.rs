@@ -1,4 +1,4 @@
-//! The progress of a learner in one lesson.
+//! Tracks which steps of a lesson are complete, and decides which coach notes an input triggers.
 
 use std::collections::{BTreeMap, BTreeSet};
 
@@ -7,44 +7,48 @@ use serde::{Deserialize, Serialize};
 
 use super::{Goal, Inline, Lesson, MatchableEvent, Note, Scene, Step};
 
-/// Progress in one lesson. A step that was reached stays reached.
+/// A learner's progress through one lesson. A completed step stays completed, even if its goal
+/// later stops being met.
 #[derive(Clone, Debug, Default, PartialEq, Eq, Serialize, Deserialize)]
 pub struct Progress {
     done: BTreeSet<String>,
     skipped: BTreeSet<String>,
-    /// Ids of the steps that were reached before their turn.
-    #[serde(default, skip_serializing_if = "BTreeSet::is_empty")]
-    ahead: BTreeSet<String>,
-    /// By the id of a step that is not reached: indexes of the events of its goal that have happened.
-    happened: BTreeMap<String, Vec<usize>>,
-    /// Digest of the goals to which these indexes belong ([`Lesson::goals`]).
-    #[serde(default)]
-    goals: String,
-    /// By the id of a device: number of its audit events that were read.
-    read: BTreeMap<String, usize>,
-    /// Id of the step that was the current one when a line was last typed.
-    #[serde(default, skip_serializing_if = "Option::is_none")]
-    typed: Option<String>,
-    /// Id of the step that the learner has tried: something has happened since a line was typed in it.
-    #[serde(default, skip_serializing_if = "Option::is_none")]
-    tried: Option<String>,
+    /// The IDs of steps that were completed while an earlier step was current.
+    #[serde(rename = "ahead", default, skip_serializing_if = "BTreeSet::is_empty")]
+    done_early: BTreeSet<String>,
+    /// For each incomplete step's ID, the indexes of the event patterns in its goal that have
+    /// matched so far.
+    #[serde(rename = "happened")]
+    matched_events: BTreeMap<String, Vec<usize>>,
+    /// The value of [`Lesson::goals`] that the indexes in `matched_events` are valid for.
+    #[serde(rename = "goals", default)]
+    goals_digest: String,
+    /// The number of audit events that have already been processed, by HSM ID.
+    #[serde(rename = "read")]
+    audit_positions: BTreeMap<String, usize>,
+    /// The ID of the step that was current when the last line was entered.
+    #[serde(rename = "typed", default, skip_serializing_if = "Option::is_none")]
+    last_input_step: Option<String>,
+    /// The ID of the last step that the learner attempted. See [`Progress::observe`].
+    #[serde(rename = "tried", default, skip_serializing_if = "Option::is_none")]
+    attempted_step: Option<String>,
 }
 
-/// The state of a step.
+/// How a step appears in the lesson's list of steps.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub enum StepState {
-    /// Its turn has not come yet.
+    /// The step comes after the current one. It may already have been completed early.
     Todo,
-    /// The step to do next.
+    /// The first step that's neither completed nor skipped.
     Current,
-    /// Reached.
+    /// The step's goal was met.
     Done,
-    /// Left out.
+    /// An optional step that the learner skipped, either explicitly or by completing a later one.
     Skipped,
 }
 
 impl StepState {
-    /// Returns the word for the state, as in the attribute `data-state`.
+    /// Returns the state as it's spelled in the web app's `data-state` attribute.
     pub const fn word(self) -> &'static str {
         match self {
             Self::Todo => "todo",
@@ -55,57 +59,67 @@ impl StepState {
     }
 }
 
-/// Who an input comes from.
+/// The source of an input, which determines whether it counts as an attempt at the current step.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub enum Cause {
-    /// The learner has typed it.
+    /// The learner typed the input.
     Learner,
-    /// A demonstration has typed it for the learner.
+    /// **Show me** typed the input for the learner.
     Demonstration,
-    /// The learner has said that the current step is done.
+    /// The learner chose **I'm done**.
     Word,
-    /// Nobody has typed it: a program goes on, or the lab is changed.
+    /// Nothing was typed. For example, a running program resumed or the lab was modified.
     Other,
 }
 
-/// What an input has led to in a lesson.
+/// The effect that one input had on a lesson.
 #[derive(Clone, Debug, Default, PartialEq, Eq)]
 pub struct Observation {
-    /// Ids of the steps that the input has reached.
+    /// The IDs of the steps that the input completed.
     pub reached: Vec<String>,
-    /// Ids of the coach's notes to show.
+    /// The IDs of the coach notes that the input triggered.
     pub notes: Vec<String>,
 }
 
 impl Progress {
-    /// Returns the progress at the start of a lesson. Earlier audit events do not count.
+    /// Starts tracking a lesson. Events that are already in the audit logs won't count toward
+    /// goals.
     pub fn begin(scene: &Scene) -> Self {
         let mut progress = Self::default();
         progress.mark_audit_read(scene);
         progress
     }
 
-    /// Returns why the current step is not reached, if the learner has tried it or `asks`: a sentence for each part of
-    /// its goal that is missing. Nobody has to try an optional step, so there the learner must ask.
-    pub fn missing<'a>(&self, lesson: &'a Lesson, scene: &Scene, asks: bool) -> Vec<&'a [Inline]> {
+    /// Returns a sentence for each unmet part of the current step's goal.
+    ///
+    /// Unless the learner `requested` the list, it's empty until they've attempted the step. For an
+    /// optional step or one that ends with **I'm done**, it's available only on request.
+    pub fn missing<'a>(
+        &self,
+        lesson: &'a Lesson,
+        scene: &Scene,
+        requested: bool,
+    ) -> Vec<&'a [Inline]> {
         let Some(step) = self.current(lesson) else {
             return Vec::new();
         };
-        let has_tried = !step.by_word && !step.optional && self.tried.as_ref() == Some(&step.id);
-        if !has_tried && !asks {
+        let show_unprompted =
+            !step.by_word && !step.optional && self.attempted_step.as_ref() == Some(&step.id);
+        if !show_unprompted && !requested {
             return Vec::new();
         }
-        let is_known = self.goals == lesson.goals;
-        let happened = self
-            .happened
-            .get(&step.id)
-            .filter(|_| is_known)
-            .map_or(&[][..], Vec::as_slice);
-        step.goal.missing(scene, &|index| happened.contains(&index))
+
+        let matched: &[usize] = match self.matched_events.get(&step.id) {
+            Some(indexes) if self.goals_digest == lesson.goals => indexes,
+            _ => &[],
+        };
+        step.goal.missing(scene, &|index| matched.contains(&index))
     }
 
-    /// Updates the progress after an input, and returns what the input has led to. A line that is typed is a try of
-    /// the step that is current then, as soon as something happens. A program that started in an earlier step is none.
+    /// Checks the lesson's goals after an input, and returns the completed steps and coach notes.
+    ///
+    /// A step counts as attempted once a line is entered while it's current and an event follows.
+    /// Events from a command that was entered during an earlier step don't count as an attempt.
     pub fn observe(
         &mut self,
         lesson: &Lesson,
@@ -113,82 +127,93 @@ impl Progress {
         events: &[ToolEvent],
         cause: Cause,
     ) -> Observation {
-        if self.goals != lesson.goals {
-            // An earlier version of the lesson had other events.
-            self.happened.clear();
-            self.goals.clone_from(&lesson.goals);
+        if self.goals_digest != lesson.goals {
+            // The saved indexes refer to event patterns in another version of the lesson.
+            self.matched_events.clear();
+            self.goals_digest.clone_from(&lesson.goals);
         }
+
         let mut events: Vec<MatchableEvent> = events.iter().map(MatchableEvent::from).collect();
         events.extend(self.new_audit_events(scene));
-        let matches = |goal: &Goal| self.new_matches(goal, &events, scene);
-        let seen: Vec<(&Step, Vec<usize>)> = lesson
+
+        // Do all matching before completing any step, so that an event that completes one step
+        // can't also match a pattern that applies only after that step.
+        let step_matches: Vec<(&Step, Vec<usize>)> = lesson
             .steps
             .iter()
-            .map(|step| (step, matches(&step.goal)))
+            .map(|step| (step, self.new_matches(&step.goal, &events, scene)))
             .collect();
-        let said = lesson.coach.iter().filter(|note| {
-            let indexes = matches(&note.when);
+        let triggered = lesson.coach.iter().filter(|note| {
+            let indexes = self.new_matches(&note.when, &events, scene);
             note.when
                 .is_reached(scene, &|index| indexes.contains(&index))
         });
-        let notes = without_overridden(said.collect());
+        let notes = without_overridden(triggered.collect());
+
         let current = self.current(lesson).map(|step| step.id.clone());
         if matches!(cause, Cause::Learner | Cause::Demonstration) {
-            self.typed.clone_from(&current);
+            self.last_input_step.clone_from(&current);
         }
-        if self.typed == current && !events.is_empty() {
-            self.tried.clone_from(&current);
+        if self.last_input_step == current && !events.is_empty() {
+            self.attempted_step.clone_from(&current);
         }
+
         let mut reached = Vec::new();
-        let mut is_ahead = false;
-        for (step, indexes) in seen {
+        let mut is_after_current = false;
+        for (step, indexes) in step_matches {
             let is_current = current.as_ref() == Some(&step.id);
-            let may_end = !lesson.ends_by_word(step) || (is_current && cause == Cause::Word);
-            if self.record_events(step, indexes, scene, may_end) {
+            let can_complete = !lesson.ends_by_word(step) || (is_current && cause == Cause::Word);
+            if self.update_step(step, indexes, scene, can_complete) {
                 reached.push(step.id.clone());
-                self.ahead.extend(is_ahead.then(|| step.id.clone()));
+                if is_after_current {
+                    self.done_early.insert(step.id.clone());
+                }
             }
-            is_ahead |= is_current;
+            is_after_current |= is_current;
         }
         Observation { reached, notes }
     }
 
-    /// Marks all audit events as read, so that they do not count as done by the learner.
+    /// Skips to the end of every audit log, so that existing events aren't credited to the learner.
     pub fn mark_audit_read(&mut self, scene: &Scene) {
         self.new_audit_events(scene);
     }
 
-    /// Leaves a step out, if it is optional and not reached.
+    /// Skips the step with the given ID. Does nothing if it's required or already complete.
     pub fn skip(&mut self, lesson: &Lesson, step: &str) {
         if lesson.step(step).is_some_and(|step| step.optional) && !self.done.contains(step) {
             self.skipped.insert(step.to_owned());
         }
     }
 
-    /// Returns the steps of the lesson with their states. One that is reached shows as done when its turn has come.
+    /// Returns every step with its state. A step that was completed early isn't reported as done
+    /// until the learner gets to it.
     pub fn states<'a>(&self, lesson: &'a Lesson) -> Vec<(&'a Step, StepState)> {
         let last_done = lesson
             .steps
             .iter()
             .rposition(|step| self.done.contains(&step.id));
-        let mut current = false;
-        let state = |(index, step): (usize, &'a Step)| {
-            let passed = step.optional && last_done.is_some_and(|last| index < last);
-            let state = match () {
-                () if current => StepState::Todo,
-                () if self.done.contains(&step.id) => StepState::Done,
-                () if passed || self.skipped.contains(&step.id) => StepState::Skipped,
-                () => {
-                    current = true;
-                    StepState::Current
-                }
+
+        let mut states = Vec::with_capacity(lesson.steps.len());
+        let mut found_current = false;
+        for (index, step) in lesson.steps.iter().enumerate() {
+            let bypassed = step.optional && last_done.is_some_and(|last| index < last);
+            let state = if found_current {
+                StepState::Todo
+            } else if self.done.contains(&step.id) {
+                StepState::Done
+            } else if bypassed || self.skipped.contains(&step.id) {
+                StepState::Skipped
+            } else {
+                found_current = true;
+                StepState::Current
             };
-            (step, state)
-        };
-        lesson.steps.iter().enumerate().map(state).collect()
+            states.push((step, state));
+        }
+        states
     }
 
-    /// Returns the step to do next.
+    /// Returns the step that the learner should work on, or `None` if no steps remain.
     pub fn current<'a>(&self, lesson: &'a Lesson) -> Option<&'a Step> {
         self.states(lesson)
             .into_iter()
@@ -196,23 +221,27 @@ impl Progress {
             .map(|(step, _)| step)
     }
 
-    /// Returns the steps just before the current one that were reached before their turn.
+    /// Returns the steps immediately before the current one that were completed early. The learner
+    /// hasn't seen their instructions.
     pub fn done_ahead<'a>(&self, lesson: &'a Lesson) -> Vec<&'a Step> {
-        let done = self
+        let mut done: Vec<&Step> = self
             .states(lesson)
             .into_iter()
-            .filter(|(_, state)| *state == StepState::Done);
-        let mut done: Vec<&Step> = done.map(|(step, _)| step).collect();
-        let in_turn = done.iter().rposition(|step| !self.ahead.contains(&step.id));
-        done.split_off(in_turn.map_or(0, |index| index + 1))
+            .filter(|(_, state)| *state == StepState::Done)
+            .map(|(step, _)| step)
+            .collect();
+        let last_in_order = done
+            .iter()
+            .rposition(|step| !self.done_early.contains(&step.id));
+        done.split_off(last_in_order.map_or(0, |index| index + 1))
     }
 
-    /// Returns the ids of the steps that were reached.
+    /// Returns the IDs of all completed steps, including those completed early.
     pub fn done(&self) -> &BTreeSet<String> {
         &self.done
     }
 
-    /// Returns true if every step is reached, apart from optional ones.
+    /// Returns `true` if every required step is complete.
     pub fn is_complete(&self, lesson: &Lesson) -> bool {
         lesson
             .steps
@@ -220,72 +249,82 @@ impl Progress {
             .all(|step| step.optional || self.done.contains(&step.id))
     }
 
-    /// Returns the indexes of a goal's event patterns that one of these events matches and that count by now.
+    /// Returns the indexes of the event patterns in `goal` that match any of `events`. A pattern
+    /// with an `after` step is ignored until that step is complete.
     fn new_matches(&self, goal: &Goal, events: &[MatchableEvent], scene: &Scene) -> Vec<usize> {
-        let counts = |after: Option<&str>| after.is_none_or(|step| self.done.contains(step));
-        let event_patterns = goal.event_patterns();
-        let hit = event_patterns.iter().enumerate().filter(|(_, pattern)| {
-            counts(pattern.after.as_deref())
-                && events.iter().any(|event| event.matches(pattern, scene))
-        });
-        hit.map(|(index, _)| index).collect()
+        goal.event_patterns()
+            .iter()
+            .enumerate()
+            .filter(|(_, pattern)| {
+                let is_active = pattern
+                    .after
+                    .as_ref()
+                    .is_none_or(|step| self.done.contains(step));
+                is_active && events.iter().any(|event| event.matches(pattern, scene))
+            })
+            .map(|(index, _)| index)
+            .collect()
     }
 
-    /// Records which events of a step's goal have happened. Returns true if the step is reached by that.
-    fn record_events(
+    /// Records a step's newly matched event patterns, then completes the step if `can_complete` is
+    /// set and its goal is met. Returns `true` if this call completed it.
+    fn update_step(
         &mut self,
         step: &Step,
-        indexes: Vec<usize>,
+        new_matches: Vec<usize>,
         scene: &Scene,
-        may_end: bool,
+        can_complete: bool,
     ) -> bool {
         if self.done.contains(&step.id) {
             return false;
         }
-        let happened = self.happened.entry(step.id.clone()).or_default();
-        let new: Vec<usize> = indexes
-            .into_iter()
-            .filter(|index| !happened.contains(index))
-            .collect();
-        happened.extend(new);
-        let reached = may_end
+
+        let matched = self.matched_events.entry(step.id.clone()).or_default();
+        for index in new_matches {
+            if !matched.contains(&index) {
+                matched.push(index);
+            }
+        }
+
+        let completed = can_complete
             && step
                 .goal
-                .is_reached(scene, &|index| happened.contains(&index));
-        if reached {
+                .is_reached(scene, &|index| matched.contains(&index));
+        if completed {
             self.done.insert(step.id.clone());
         }
-        if reached || happened.is_empty() {
-            self.happened.remove(&step.id);
+        if completed || matched.is_empty() {
+            self.matched_events.remove(&step.id);
         }
-        reached
+        completed
     }
 
+    /// Returns the audit events that were logged since the previous call.
     fn new_audit_events(&mut self, scene: &Scene) -> Vec<MatchableEvent> {
         let mut events = Vec::new();
         for node in scene.world.cluster.nodes() {
             let log = node.hsm().audit_log();
-            let read = self.read.entry(node.hsm().id().to_owned()).or_default();
+            let position = self
+                .audit_positions
+                .entry(node.hsm().id().to_owned())
+                .or_default();
             events.extend(
-                log.since(*read)
-                    .map(|event| MatchableEvent::audited(event, &node.eni_ip)),
+                log.since(*position)
+                    .map(|event| MatchableEvent::from_audit_event(event, &node.eni_ip)),
             );
-            *read = log.len();
+            *position = log.len();
         }
         events
     }
 }
 
-/// Returns the ids of notes. Where one names the true cause of a mistake, the other notes on mistakes are left out.
-fn without_overridden(notes: Vec<&Note>) -> Vec<String> {
-    let has_cause = notes.iter().any(|note| note.overrides);
-    let stays =
-        |note: &&Note| !has_cause || note.overrides || note.dead_end || note.teaches.is_none();
-    notes
-        .into_iter()
-        .filter(stays)
-        .map(|note| note.id.clone())
-        .collect()
+/// Returns the IDs of the notes to show. If one of them identifies the root cause of a mistake,
+/// other notes about mistakes are dropped unless they report a dead end.
+fn without_overridden(mut notes: Vec<&Note>) -> Vec<String> {
+    if notes.iter().any(|note| note.overrides) {
+        notes.retain(|note| note.overrides || note.dead_end || note.teaches.is_none());
+    }
+    notes.into_iter().map(|note| note.id.clone()).collect()
 }
 
 #[cfg(test)]
@@ -297,7 +336,7 @@ mod tests {
     };
 
     #[test]
-    fn events_of_an_earlier_version_of_the_goals_do_not_count() {
+    fn events_matched_by_another_lesson_version_are_discarded() {
         let lesson = course::built_in("several-hsms").unwrap();
         let world = Preset::ThreeHsms.world(Flavour::Linux, 1);
         let scene = Scene {
@@ -309,18 +348,19 @@ mod tests {
             .iter()
             .rfind(|step| !step.goal.event_patterns().is_empty())
             .unwrap();
-        for (goals, counts) in [(lesson.goals.as_str(), true), ("", false)] {
+
+        for (digest, expect_kept) in [(lesson.goals.as_str(), true), ("", false)] {
             let mut progress = Progress {
-                goals: goals.to_owned(),
+                goals_digest: digest.to_owned(),
                 ..Progress::begin(&scene)
             };
-            progress.happened.insert(step.id.clone(), vec![0]);
+            progress.matched_events.insert(step.id.clone(), vec![0]);
             progress.observe(&lesson, &scene, &[], Cause::Other);
             assert_eq!(
-                progress.happened.contains_key(&step.id) || progress.done.contains(&step.id),
-                counts
+                progress.matched_events.contains_key(&step.id) || progress.done.contains(&step.id),
+                expect_kept
             );
-            assert_eq!(progress.goals, lesson.goals);
+            assert_eq!(progress.goals_digest, lesson.goals);
         }
     }
 }

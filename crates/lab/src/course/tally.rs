@@ -1,37 +1,40 @@
-//! Counts of an attempt at a lesson. Undo does not change them.
+//! An attempt's running totals, such as elapsed time and hints used.
 
 use std::collections::BTreeMap;
 
 use serde::{Deserialize, Serialize};
 
-/// Counts of one attempt at a lesson, by name. They hold nothing that was typed.
+/// The running totals for one attempt at a lesson.
+///
+/// Undo doesn't roll the totals back, and they never contain anything that the learner typed.
 #[derive(Clone, Debug, Default, PartialEq, Eq, Serialize, Deserialize)]
 pub struct Tally(BTreeMap<String, usize>);
 
-/// Something that is counted.
+/// Identifies one of the totals in a [`Tally`].
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub enum Counter<'a> {
-    /// Lab time that has passed, in milliseconds. Undo does not reduce it.
+    /// Elapsed simulated time, in milliseconds.
     Millis,
-    /// Commands that the learner entered.
+    /// Commands that the learner entered, not counting those typed by **Show me**.
     Commands,
-    /// Hints that were asked for.
+    /// Times that the learner asked for a hint.
     Hints,
-    /// How often the learner has said that a step is done, and it was not.
+    /// Times that the learner chose **I'm done** before the step's goal was met.
     Checks,
-    /// Commands that were undone.
+    /// Commands that the learner rolled back with undo.
     TakenBack,
-    /// Passphrases that the learner has typed and that no solution has.
+    /// Passphrases that the learner entered that don't appear in any of the lesson's solutions.
     OwnPassphrases,
-    /// Lines of the solution of a step that were typed for the learner.
+    /// Lines that **Show me** typed for the step with this ID.
     Shown(&'a str),
-    /// How often a note of the coach was shown.
+    /// Times that the coach note with this ID was triggered.
     Note(&'a str),
-    /// Every goal was reached, so the attempt has ended.
+    /// Nonzero once the lesson is complete, which freezes all of the totals.
     Closed,
 }
 
 impl Counter<'_> {
+    /// Returns the key that this counter is saved under.
     fn name(self) -> String {
         match self {
             Self::Millis => "millis".to_owned(),
@@ -48,20 +51,20 @@ impl Counter<'_> {
 }
 
 impl Tally {
-    /// Returns a count.
-    pub fn of(&self, what: Counter) -> usize {
-        self.0.get(&what.name()).copied().unwrap_or_default()
+    /// Returns the total for `counter`, or 0 if it has never been incremented.
+    pub fn of(&self, counter: Counter) -> usize {
+        self.0.get(&counter.name()).copied().unwrap_or_default()
     }
 
-    /// Returns true where nothing but time is counted.
+    /// Returns `true` if nothing except elapsed time has been counted.
     pub fn is_blank(&self) -> bool {
         self.0.keys().all(|name| *name == Counter::Millis.name())
     }
 
-    /// Adds to a count, unless the attempt has ended.
-    pub fn add(&mut self, what: Counter, amount: usize) {
+    /// Adds `amount` to a total. Does nothing once the lesson is complete.
+    pub fn add(&mut self, counter: Counter, amount: usize) {
         if self.of(Counter::Closed) == 0 && amount > 0 {
-            let count = self.0.entry(what.name()).or_default();
+            let count = self.0.entry(counter.name()).or_default();
             *count = count.saturating_add(amount);
         }
     }

@@ -1,16 +1,17 @@
-//! Tests of goals: facts against worlds, events against records.
+//! Tests for evaluating facts and matching event patterns.
+
+use std::collections::{BTreeMap, BTreeSet};
 
 use dojo_base::{
     clock::LabTime,
     console::Console,
-    event::{EventOrigin, HsmChange, Rejection},
+    event::{EventOrigin, HsmChange, Rejection, ToolEvent},
 };
 use dojo_cluster::{
     cloud::{Cluster, Fault, Node},
     hsm::{Client, Operation, Policy, PublicKey, UserType},
 };
-use dojo_lesson::{CmuMode, Goal, Place, PromptName, UserKind};
-use std::collections::{BTreeMap, BTreeSet};
+use dojo_lesson::{CmuMode, EventPattern, Goal, Place, PromptName, Stream, UserKind};
 use strum::IntoEnumIterator;
 
 use super::*;
@@ -30,7 +31,7 @@ fn pattern(name: &str, fields: &[(&str, &str)]) -> EventPattern {
 }
 
 #[test]
-fn facts_are_read_from_the_world() {
+fn facts_reflect_the_world_and_terminal() {
     let world = &Preset::Activation.world(Flavour::Linux, 1);
     let session = Session::shell(Client(1), MachineId::Laptop, world);
     let scene = Scene {
@@ -48,7 +49,8 @@ fn facts_are_read_from_the_world() {
         password: password.to_owned(),
         on: Quantifier::Everywhere,
     };
-    for (fact, holds) in [
+
+    for (fact, expected) in [
         (Fact::ClusterState("INITIALIZED".to_owned()), true),
         (Fact::ClusterState("ACTIVE".to_owned()), false),
         (user("PRECO", Quantifier::Everywhere), true),
@@ -100,29 +102,31 @@ fn facts_are_read_from_the_world() {
     ] {
         assert_eq!(
             Goal::Holds(fact.clone()).is_reached(&scene, &|_| false),
-            holds,
+            expected,
             "{fact:?}"
         );
     }
-    let not = Goal::NoneOf(vec![Goal::Holds(Fact::TopProgram("shell".to_owned()))]);
-    assert!(!not.is_reached(&scene, &|_| false));
+
+    let not_in_shell = Goal::NoneOf(vec![Goal::Holds(Fact::TopProgram("shell".to_owned()))]);
+    assert!(!not_in_shell.is_reached(&scene, &|_| false));
 }
 
-/// A cluster of these devices. `admin` is the first officer of each.
-fn cluster(devices: impl IntoIterator<Item = Hsm>) -> World {
-    let node = |(index, hsm)| Node::new(format!("10.0.0.{index}"), "us-west-2a", hsm);
-    let cluster = Cluster::new(
-        "cluster-1",
-        devices.into_iter().enumerate().map(node).collect(),
-    );
+/// Builds a world whose cluster consists of `hsms`, at IP addresses starting from 10.0.0.0.
+fn world_with(hsms: impl IntoIterator<Item = Hsm>) -> World {
+    let nodes = hsms
+        .into_iter()
+        .enumerate()
+        .map(|(index, hsm)| Node::new(format!("10.0.0.{index}"), "us-west-2a", hsm))
+        .collect();
+    let cluster = Cluster::new("cluster-1", nodes);
     World {
         cluster: cluster.into(),
         ..Preset::ThreeHsms.world(Flavour::Linux, 1)
     }
 }
 
-fn device(password: &str, crypto_users: u32) -> Hsm {
-    let officer = (UserType::Co, "admin", secret(password));
+fn hsm_with(admin_password: &str, crypto_users: u32) -> Hsm {
+    let officer = (UserType::Co, "admin", secret(admin_password));
     Hsm::initialized("hsm-1", Policy::default(), officer)
         .with_crypto_users(crypto_users, &secret("cu12345"))
 }
@@ -131,7 +135,7 @@ fn secret(text: &str) -> Secret {
     Secret::new(&Preset::ThreeHsms.world(Flavour::Linux, 1).salt, text)
 }
 
-/// The device after operations on one session.
+/// Performs `operations` in one session, ignoring any that fail, and returns the updated HSM.
 fn after(mut hsm: Hsm, operations: &[Operation]) -> Hsm {
     let session = hsm.open_session(Client(1));
     let mut perform = |operation: &Operation| hsm.perform(LabTime::default(), session, operation);
@@ -151,7 +155,7 @@ fn login(password: &Secret) -> Operation<'_> {
     }
 }
 
-fn holds(fact: &Fact, world: &World) -> bool {
+fn is_true(fact: &Fact, world: &World) -> bool {
     fact.holds(&Scene {
         world,
         session: None,
@@ -159,8 +163,8 @@ fn holds(fact: &Fact, world: &World) -> bool {
 }
 
 #[test]
-fn a_quantifier_is_everywhere_somewhere_or_at_one_address() {
-    let world = cluster([device("co12345", 1), device("other12", 0)]);
+fn quantifier_selects_all_any_or_one_hsm() {
+    let world = world_with([hsm_with("co12345", 1), hsm_with("other12", 0)]);
     let user = |on| Fact::UserIs {
         name: "user_3".to_owned(),
         user_type: UserKind::Cu,
@@ -171,6 +175,7 @@ fn a_quantifier_is_everywhere_somewhere_or_at_one_address() {
         password: "other12".to_owned(),
         on,
     };
+
     for (on, has_user, has_password) in [
         (Quantifier::Everywhere, false, false),
         (Quantifier::Somewhere, true, true),
@@ -178,77 +183,67 @@ fn a_quantifier_is_everywhere_somewhere_or_at_one_address() {
         (Quantifier::At("10.0.0.1".to_owned()), false, true),
         (Quantifier::At("10.0.0.9".to_owned()), false, false),
     ] {
+        assert_eq!(is_true(&user(on.clone()), &world), has_user, "{on:?}");
         assert_eq!(
-            (
-                holds(&user(on.clone()), &world),
-                holds(&password(on.clone()), &world)
-            ),
-            (has_user, has_password),
+            is_true(&password(on.clone()), &world),
+            has_password,
             "{on:?}"
         );
     }
     assert!(
-        !holds(&user(Quantifier::Everywhere), &cluster([])),
-        "no server is not every server"
+        !is_true(&user(Quantifier::Everywhere), &world_with([])),
+        "`Everywhere` should be false for a cluster with no HSMs"
     );
 }
 
 #[test]
-fn failures_are_counted_and_a_locked_officer_does_not_count() {
-    let wrong = &secret("wrong-one");
-    let tried = |times: usize| after(device("co12345", 0), &vec![login(wrong); times]);
-    let world = cluster([tried(5), tried(6)]);
+fn counts_login_failures_and_excludes_locked_officers() {
+    let wrong_password = &secret("wrong-one");
+    let after_failures =
+        |count: usize| after(hsm_with("co12345", 0), &vec![login(wrong_password); count]);
+    let world = world_with([after_failures(5), after_failures(6)]);
+
     let failures = |least, on| {
-        holds(
-            &Fact::Failures {
-                name: "admin".to_owned(),
-                least,
-                on,
-            },
-            &world,
-        )
+        let name = "admin".to_owned();
+        is_true(&Fact::Failures { name, least, on }, &world)
     };
-    let officers = |least, on| holds(&Fact::Officers { least, on }, &world);
-    assert!(
-        failures(5, Quantifier::Everywhere)
-            && failures(6, Quantifier::Somewhere)
-            && !failures(6, Quantifier::Everywhere)
-    );
-    assert!(
-        officers(1, Quantifier::At("10.0.0.0".to_owned()))
-            && !officers(1, Quantifier::At("10.0.0.1".to_owned()))
-    );
+    assert!(failures(5, Quantifier::Everywhere));
+    assert!(failures(6, Quantifier::Somewhere));
+    assert!(!failures(6, Quantifier::Everywhere));
+
+    let officers = |least, on| is_true(&Fact::Officers { least, on }, &world);
+    assert!(officers(1, Quantifier::At("10.0.0.0".to_owned())));
+    assert!(!officers(1, Quantifier::At("10.0.0.1".to_owned())));
     assert!(!officers(2, Quantifier::Somewhere));
 }
 
 #[test]
-fn an_officer_is_logged_in_from_anywhere_and_a_crypto_user_does_not_count() {
-    let officer = |operations: &[Operation]| {
-        holds(
-            &Fact::OfficerLoggedIn(Quantifier::Somewhere),
-            &cluster([after(device("co12345", 1), operations)]),
-        )
+fn officer_logged_in_counts_any_session_but_not_crypto_users() {
+    let officer_logged_in = |operations: &[Operation]| {
+        let world = world_with([after(hsm_with("co12345", 1), operations)]);
+        is_true(&Fact::OfficerLoggedIn(Quantifier::Somewhere), &world)
     };
-    let (password, wrong, crypto_user) =
-        (&secret("co12345"), &secret("wrong-one"), &secret("cu12345"));
-    let as_user = Operation::Login {
+    let password = &secret("co12345");
+    let wrong_password = &secret("wrong-one");
+    let crypto_user_login = Operation::Login {
         user_type: UserType::Cu,
         name: "user_3",
-        password: crypto_user,
+        password: &secret("cu12345"),
         second_factor: None,
     };
-    assert!(officer(&[login(password)]));
+
+    assert!(officer_logged_in(&[login(password)]));
     assert!(
-        officer(&[vec![login(password)], vec![login(wrong); 6]].concat()),
-        "a locked officer stays logged in"
+        officer_logged_in(&[vec![login(password)], vec![login(wrong_password); 6]].concat()),
+        "an officer should stay logged in after being locked out"
     );
-    assert!(
-        !officer(&[login(password), Operation::Logout]) && !officer(&[as_user]) && !officer(&[])
-    );
+    assert!(!officer_logged_in(&[login(password), Operation::Logout]));
+    assert!(!officer_logged_in(&[crypto_user_login]));
+    assert!(!officer_logged_in(&[]));
 }
 
 #[test]
-fn files_registered_keys_and_m_values_are_facts() {
+fn checks_files_registered_keys_and_quorum_minimums() {
     let mut world = Preset::Quorum.world(Flavour::Linux, 1);
     let mut put = |name: &str, text: &str| {
         world.clock = world.clock.plus_micros(1);
@@ -258,95 +253,81 @@ fn files_registered_keys_and_m_values_are_facts() {
     };
     put("a.key", "secret\n");
     put("a.pub", "public\n");
-    let key =
+    let register =
         |hsm: &mut Hsm| hsm.register_quorum_key(UserType::Co, "officer1", PublicKey::new("public"));
-    assert_eq!(world.cluster.change_device("10.0.1.4", key), Some(true));
-    let file = |name: Option<&str>, text: &str, newer: Option<&str>| {
-        let (name, newer) = (name.map(str::to_owned), newer.map(str::to_owned));
-        holds(
-            &Fact::FileWith {
-                name,
-                text: text.to_owned(),
-                newer,
-            },
-            &world,
-        )
+    assert_eq!(
+        world.cluster.change_device("10.0.1.4", register),
+        Some(true)
+    );
+
+    let has_file = |name: Option<&str>, text: &str, newer: Option<&str>| {
+        let fact = Fact::FileWith {
+            name: name.map(str::to_owned),
+            text: text.to_owned(),
+            newer: newer.map(str::to_owned),
+        };
+        is_true(&fact, &world)
     };
-    assert!(
-        file(Some("a.key"), "", None)
-            && file(Some("a.key"), "secret", None)
-            && file(None, "public", None)
-    );
-    assert!(
-        !file(Some("b.key"), "", None)
-            && !file(Some("a.key"), "public", None)
-            && !file(None, "nowhere", None)
-    );
-    assert!(file(Some("a.pub"), "", Some("a.key")) && !file(Some("a.key"), "", Some("a.pub")));
+    assert!(has_file(Some("a.key"), "", None));
+    assert!(has_file(Some("a.key"), "secret", None));
+    assert!(has_file(None, "public", None));
+    assert!(!has_file(Some("b.key"), "", None));
+    assert!(!has_file(Some("a.key"), "public", None));
+    assert!(!has_file(None, "nowhere", None));
+    assert!(has_file(Some("a.pub"), "", Some("a.key")));
+    assert!(!has_file(Some("a.key"), "", Some("a.pub")));
+
     let registered = |purpose: &str, file: Option<&str>, on| {
-        let (name, purpose) = ("Officer1".to_owned(), purpose.parse().unwrap());
-        holds(
-            &Fact::KeyRegistered {
-                name,
-                purpose,
-                file: file.map(str::to_owned),
-                on,
-            },
-            &world,
-        )
+        let fact = Fact::KeyRegistered {
+            name: "Officer1".to_owned(),
+            purpose: purpose.parse().unwrap(),
+            file: file.map(str::to_owned),
+            on,
+        };
+        is_true(&fact, &world)
     };
-    assert!(
-        registered("quorum", None, Quantifier::Somewhere)
-            && !registered("quorum", None, Quantifier::Everywhere)
-    );
+    assert!(registered("quorum", None, Quantifier::Somewhere));
+    assert!(!registered("quorum", None, Quantifier::Everywhere));
     assert!(registered("quorum", Some("a.pub"), Quantifier::Somewhere));
     assert!(!registered("quorum", Some("a.key"), Quantifier::Somewhere));
     assert!(!registered("login", None, Quantifier::Somewhere));
-    let m = |service, value| {
-        holds(
-            &Fact::MValue {
-                service,
-                value,
-                on: Quantifier::Everywhere,
-            },
-            &world,
-        )
+
+    let has_m_value = |service, value| {
+        let on = Quantifier::Everywhere;
+        is_true(&Fact::MValue { service, value, on }, &world)
     };
-    assert!(m(3, 1) && m(4, 1) && !m(3, 2) && !m(5, 1));
+    assert!(has_m_value(3, 1));
+    assert!(has_m_value(4, 1));
+    assert!(!has_m_value(3, 2));
+    assert!(!has_m_value(5, 1));
 }
 
 #[test]
 fn a_cluster_with_one_fault_is_not_healthy() {
     let mut world = Preset::ThreeHsms.world(Flavour::Linux, 1);
-    assert!(holds(&Fact::EachHealthy, &world));
+    assert!(is_true(&Fact::EachHealthy, &world));
     assert!(world.cluster.set_fault("10.0.3.11", Fault::Slow));
-    assert!(!holds(&Fact::EachHealthy, &world));
+    assert!(!is_true(&Fact::EachHealthy, &world));
 }
 
 #[test]
-fn servers_agree_in_users_in_ids_and_in_passwords() {
-    let agree = |one, other, what: &str| {
-        holds(
-            &Fact::ServersAgree {
-                what: what.parse().unwrap(),
-                name: None,
-            },
-            &cluster([one, other]),
-        )
+fn compares_users_ids_and_passwords_across_hsms() {
+    let agree = |left, right, what: &str| {
+        let fact = Fact::ServersAgree {
+            what: what.parse().unwrap(),
+            name: None,
+        };
+        is_true(&fact, &world_with([left, right]))
     };
-    let same = || device("co12345", 2);
+    let base = || hsm_with("co12345", 2);
     for what in ["users", "ids", "passwords"] {
-        assert!(agree(same(), same(), what), "{what}");
-        assert!(
-            !agree(same(), device("co12345", 1), what)
-                && !agree(device("co12345", 1), same(), what),
-            "{what}"
-        );
+        assert!(agree(base(), base(), what), "{what}");
+        assert!(!agree(base(), hsm_with("co12345", 1), what), "{what}");
+        assert!(!agree(hsm_with("co12345", 1), base(), what), "{what}");
     }
-    assert!(
-        agree(same(), device("other12", 2), "ids")
-            && !agree(same(), device("other12", 2), "passwords")
-    );
+    assert!(agree(base(), hsm_with("other12", 2), "ids"));
+    assert!(!agree(base(), hsm_with("other12", 2), "passwords"));
+
     let password = &secret("co12345");
     let create = |name| Operation::CreateUser {
         user_type: UserType::Cu,
@@ -358,81 +339,77 @@ fn servers_agree_in_users_in_ids_and_in_passwords() {
         user_type: UserType::Cu,
         name,
     };
-    let straight = || after(same(), &[login(password), create("new")]);
-    let roundabout = || {
+    let direct = || after(base(), &[login(password), create("new")]);
+    let with_id_gap = || {
         after(
-            same(),
+            base(),
             &[login(password), create("old"), delete("old"), create("NEW")],
         )
     };
-    assert!(
-        agree(straight(), roundabout(), "users") && agree(straight(), roundabout(), "passwords")
-    );
-    assert!(agree(straight(), straight(), "ids") && !agree(straight(), roundabout(), "ids"));
+    assert!(agree(direct(), with_id_gap(), "users"));
+    assert!(agree(direct(), with_id_gap(), "passwords"));
+    assert!(agree(direct(), direct(), "ids"));
+    assert!(!agree(direct(), with_id_gap(), "ids"));
 }
 
 #[test]
-fn servers_agree_in_the_users_of_one_name() {
+fn comparison_can_be_limited_to_one_username() {
     let agree = |what: &str, name: &str| {
         let fact = Fact::ServersAgree {
             what: what.parse().unwrap(),
             name: Some(name.to_owned()),
         };
-        holds(
+        is_true(
             &fact,
-            &cluster([device("co12345", 1), device("other12", 2)]),
+            &world_with([hsm_with("co12345", 1), hsm_with("other12", 2)]),
         )
     };
-    for (what, admins) in [("users", true), ("ids", true), ("passwords", false)] {
-        assert_eq!(
-            (agree(what, "ADMIN"), agree(what, "nobody")),
-            (admins, true),
-            "{what}"
-        );
-        assert!(agree(what, "user_3") && !agree(what, "user_4"), "{what}");
+    for (what, admins_agree) in [("users", true), ("ids", true), ("passwords", false)] {
+        assert_eq!(agree(what, "ADMIN"), admins_agree, "{what}");
+        assert!(agree(what, "nobody"), "{what}");
+        assert!(agree(what, "user_3"), "{what}");
+        assert!(!agree(what, "user_4"), "{what}");
     }
 }
 
 #[test]
-fn a_planned_fault_is_still_to_come_whatever_its_count() {
+fn planned_fault_matches_regardless_of_its_count() {
     let mut world = Preset::ThreeHsms.world(Flavour::Linux, 1);
-    let set = |world: &mut World, words: &str| {
-        let faults = Fault::find_all(words).unwrap();
-        faults
-            .into_iter()
-            .for_each(|fault| assert!(world.cluster.set_fault("10.0.3.11", fault)));
-    };
+    let faults = "slow; fails createUser payments 1 invalid-input; \
+                  fails deleteUser payments 1 invalid-input";
+    for fault in Fault::find_all(faults).unwrap() {
+        assert!(world.cluster.set_fault("10.0.3.11", fault));
+    }
+
     let planned = |world: &World, fault: &str, at: &str| {
-        holds(
-            &Fact::Planned {
-                fault: fault.to_owned(),
-                at: at.to_owned(),
-            },
-            world,
-        )
+        let fact = Fact::Planned {
+            fault: fault.to_owned(),
+            at: at.to_owned(),
+        };
+        is_true(&fact, world)
     };
-    let (meant, other) = (
-        "fails createUser payments 2 invalid-input",
-        "fails deleteUser payments 1 invalid-input",
-    );
-    set(
-        &mut world,
-        "slow; fails createUser payments 1 invalid-input; fails deleteUser payments 1 invalid-input",
-    );
-    assert!(planned(&world, meant, "10.0.3.11") && planned(&world, other, "10.0.3.11"));
-    assert!(!planned(&world, meant, "10.0.2.9") && !planned(&world, "drops", "10.0.3.11"));
-    world.cluster.end_fault("10.0.3.11", meant);
-    assert!(!planned(&world, meant, "10.0.3.11") && planned(&world, other, "10.0.3.11"));
+    let create_fault = "fails createUser payments 2 invalid-input";
+    let delete_fault = "fails deleteUser payments 1 invalid-input";
+    assert!(planned(&world, create_fault, "10.0.3.11"));
+    assert!(planned(&world, delete_fault, "10.0.3.11"));
+    assert!(!planned(&world, create_fault, "10.0.2.9"));
+    assert!(!planned(&world, "drops", "10.0.3.11"));
+
+    world.cluster.end_fault("10.0.3.11", create_fault);
+    assert!(!planned(&world, create_fault, "10.0.3.11"));
+    assert!(planned(&world, delete_fault, "10.0.3.11"));
+
     world.cluster.end_fault("10.0.3.11", "unreachable");
     assert!(
         planned(&world, "slow", "10.0.3.11"),
-        "another condition stays"
+        "clearing one fault shouldn't clear a different one"
     );
+
     world.cluster.end_fault(
         "10.0.3.11",
         "slow; fails deleteUser payments 1 invalid-input",
     );
-    assert!(holds(&Fact::EachHealthy, &world));
+    assert!(is_true(&Fact::EachHealthy, &world));
 }
 
 fn configuration(world: &World) -> String {
@@ -442,11 +419,12 @@ fn configuration(world: &World) -> String {
 }
 
 #[test]
-fn a_configuration_is_right_if_it_lists_exactly_the_hsms() {
+fn configuration_must_list_exactly_the_cluster_hsms() {
     let mut world = Preset::ThreeHsms.world(Flavour::Linux, 1);
     let path = world.instance.cmu_config();
     let text = configuration(&world);
     assert!(world.is_configured());
+
     for (from, to) in [
         ("10.0.1.12", "10.0.1.13"),
         (
@@ -462,6 +440,7 @@ fn a_configuration_is_right_if_it_lists_exactly_the_hsms() {
     }
     world.put_file(MachineId::Instance, path, None).unwrap();
     assert!(!world.is_configured());
+
     assert!(world.has_right_certificate());
     world
         .put_file(
@@ -474,7 +453,7 @@ fn a_configuration_is_right_if_it_lists_exactly_the_hsms() {
 }
 
 #[test]
-fn the_terminal_knows_its_mode_and_who_is_logged_in_on_which_server() {
+fn terminal_facts_track_mode_and_logins_per_server() {
     let mut world = Preset::ThreeHsms.world(Flavour::Linux, 1);
     let mut console = Console::default();
     let mut session = Session::shell(Client(1), MachineId::Instance, &world);
@@ -484,12 +463,13 @@ fn the_terminal_knows_its_mode_and_who_is_logged_in_on_which_server() {
         world.clock = due;
         session.tick(&mut world, &mut console);
     }
+
     let user = |name: &str, on| Fact::LoggedInAs {
         name: name.to_owned(),
         user_type: UserKind::Co,
         on,
     };
-    let reaches = || {
+    let quantifiers = || {
         [
             Quantifier::Everywhere,
             Quantifier::Somewhere,
@@ -502,9 +482,10 @@ fn the_terminal_knows_its_mode_and_who_is_logged_in_on_which_server() {
             world,
             session: Some(session),
         };
-        reaches().map(|on| Fact::Connected(on).holds(&scene))
+        quantifiers().map(|on| Fact::Connected(on).holds(&scene))
     };
     assert_eq!(connected(&world, &session), [true; 4]);
+
     let number = |number: &str| Fact::ServerNumber {
         at: "10.0.3.11".to_owned(),
         number: number.to_owned(),
@@ -513,14 +494,12 @@ fn the_terminal_knows_its_mode_and_who_is_logged_in_on_which_server() {
         world: &world,
         session: Some(&session),
     };
-    assert!(number("1").holds(&scene) && !number("0").holds(&scene));
-    assert_eq!(
-        connected(
-            &world,
-            &Session::shell(Client(1), MachineId::Laptop, &world)
-        ),
-        [false; 4]
-    );
+    assert!(number("1").holds(&scene));
+    assert!(!number("0").holds(&scene));
+
+    let laptop_shell = Session::shell(Client(1), MachineId::Laptop, &world);
+    assert_eq!(connected(&world, &laptop_shell), [false; 4]);
+
     for (line, mode, everywhere, logged_in) in [
         ("listUsers", "global", false, [false; 4]),
         ("server 1", "server", false, [false; 4]),
@@ -541,45 +520,41 @@ fn the_terminal_knows_its_mode_and_who_is_logged_in_on_which_server() {
         assert!(Fact::Mode(mode.parse().unwrap()).holds(&scene), "{line}");
         assert_eq!(Fact::LoggedIn.holds(&scene), everywhere, "{line}");
         assert_eq!(
-            reaches().map(|on| user("Admin", on).holds(&scene)),
+            quantifiers().map(|on| user("Admin", on).holds(&scene)),
             logged_in,
             "{line}"
         );
         assert_eq!(
-            reaches().map(|on| user("alice", on).holds(&scene)),
+            quantifiers().map(|on| user("alice", on).holds(&scene)),
             [false; 4],
             "{line}"
         );
         assert_eq!(
-            reaches().map(|on| Fact::OfficerHere(on).holds(&scene)),
+            quantifiers().map(|on| Fact::OfficerHere(on).holds(&scene)),
             logged_in,
             "{line}"
         );
     }
-    let elsewhere = |session: &Session| {
-        let (name, user_type) = ("Admin".to_owned(), UserKind::Co);
-        Fact::LoggedInElsewhere {
-            name,
-            user_type,
-            on: Quantifier::Everywhere,
-        }
-        .holds(&Scene {
+
+    let elsewhere = Fact::LoggedInElsewhere {
+        name: "Admin".to_owned(),
+        user_type: UserKind::Co,
+        on: Quantifier::Everywhere,
+    };
+    let second_terminal = Session::shell(Client(2), MachineId::Instance, &world);
+    for (session, expected) in [(&session, false), (&second_terminal, true)] {
+        let scene = Scene {
             world: &world,
             session: Some(session),
-        })
-    };
-    assert!(!elsewhere(&session), "this terminal is here");
-    assert!(elsewhere(&Session::shell(
-        Client(2),
-        MachineId::Instance,
-        &world
-    )));
+        };
+        assert_eq!(elsewhere.holds(&scene), expected);
+    }
 }
 
 #[test]
-fn events_keep_their_index_after_any_other_goals() {
-    let a = || Goal::Happened(pattern("a", &[]));
-    let either = Goal::AnyOf(vec![Goal::AllOf(vec![a(), a()]), a()]);
+fn event_indexes_account_for_nested_goals() {
+    let event = || Goal::Happened(pattern("a", &[]));
+    let either = Goal::AnyOf(vec![Goal::AllOf(vec![event(), event()]), event()]);
     let world = &Preset::Activation.world(Flavour::Linux, 1);
     let scene = Scene {
         world,
@@ -590,12 +565,12 @@ fn events_keep_their_index_after_any_other_goals() {
 }
 
 #[test]
-fn an_event_matches_when_all_named_fields_agree() {
+fn event_matches_only_if_every_specified_field_does() {
     let scene = &Scene {
         world: &Preset::Single.world(Flavour::Linux, 1),
         session: None,
     };
-    let refused = ToolEvent::CommandRefused(Rejection {
+    let rejection = ToolEvent::CommandRefused(Rejection {
         user: None,
         program: "cloudhsm_mgmt_util",
         command: "loginHSM".to_owned(),
@@ -604,29 +579,24 @@ fn an_event_matches_when_all_named_fields_agree() {
         placeholder: false,
         right_password: false,
     });
-    let event = MatchableEvent::from(&refused);
+    let event = MatchableEvent::from(&rejection);
     let name = "command-refused";
-    assert!(event.matches(
-        &pattern(name, &[("reason", "user-missing"), ("user-type", "CO")]),
-        scene
-    ));
-    assert!(!event.matches(
-        &pattern(name, &[("reason", "user-missing"), ("user-type", "CU")]),
-        scene
-    ));
-    assert!(!event.matches(&pattern(name, &[("right-password", "true")]), scene));
-    assert!(!event.matches(&pattern(name, &[("no-such-field", "x")]), scene));
-    assert!(!event.matches(
-        &EventPattern {
-            stream: Stream::AuditLog,
-            ..pattern(name, &[])
-        },
-        scene
-    ));
+    let matches = |fields: &[(&str, &str)]| event.matches(&pattern(name, fields), scene);
+
+    assert!(matches(&[("reason", "user-missing"), ("user-type", "CO")]));
+    assert!(!matches(&[("reason", "user-missing"), ("user-type", "CU")]));
+    assert!(!matches(&[("right-password", "true")]));
+    assert!(!matches(&[("no-such-field", "x")]));
+
+    let wrong_stream = EventPattern {
+        stream: Stream::AuditLog,
+        ..pattern(name, &[])
+    };
+    assert!(!event.matches(&wrong_stream, scene));
 }
 
 #[test]
-fn lessons_know_exactly_the_events_and_fields_that_programs_report() {
+fn lesson_event_table_matches_the_events_that_programs_report() {
     let changes =
         HsmChange::iter().map(|change| ToolEvent::Changed(change, EventOrigin::default()));
     let others = ToolEvent::iter().filter(|event| !matches!(event, ToolEvent::Changed(..)));
@@ -660,15 +630,16 @@ fn printed_lines_match_by_whole_words() {
         .matches(&pattern("printed", &[(key, value)]), scene)
     };
     let list = "-rw-r--r-- 1 root root 696 a.cfg\n-rw-r--r-- 1 root root 12 /etc/b.cfg\n";
-    assert!(matches("line", "root b.cfg", list) && matches("lines", "root", list));
-    assert!(!matches("line", "a.cfg b.cfg", list) && !matches("lines", "a.cfg", list));
-    assert!(
-        !matches("line", "roo", list)
-            && !matches("line", "96", list)
-            && matches("line", "696", list)
-    );
+
+    assert!(matches("line", "root b.cfg", list));
+    assert!(matches("lines", "root", list));
+    assert!(!matches("line", "a.cfg b.cfg", list));
+    assert!(!matches("lines", "a.cfg", list));
+    assert!(!matches("line", "roo", list));
+    assert!(!matches("line", "96", list));
+    assert!(matches("line", "696", list));
     assert!(
         matches("line", "root", "roots of root"),
-        "a later place counts, too"
+        "a partial match shouldn't hide a later whole-word match"
     );
 }

@@ -1,0 +1,247 @@
+//! The catalog of built-in lessons, and lookup of lessons and drills by ID.
+//!
+//! The build script generates the catalog, so a front end can list lessons without loading them.
+
+use std::{borrow::Cow, fmt};
+
+use dojo_base::saved;
+use sha2::{Digest, Sha256};
+
+use super::{
+    Lesson,
+    drill::{self, DrillId},
+};
+
+/// The ID of the introductory shell lesson, which isn't tied to any HSM tool.
+pub const SHELL_BASICS: &str = "shell-basics";
+
+/// A built-in lesson's metadata, which is available without loading the lesson.
+// `crates/lab/build.rs` generates code that refers to these fields by name.
+#[derive(Debug, PartialEq, Eq)]
+pub struct Entry {
+    /// The stable ID that URLs and saved work refer to, such as `activate-linux`.
+    pub id: &'static str,
+    /// The title shown in lesson lists and above the lesson.
+    pub title: &'static str,
+    /// A description in one or two sentences, for lesson lists.
+    pub summary: &'static str,
+    /// The estimated time to complete the lesson.
+    pub minutes: u32,
+    /// The machines' operating system: `linux` or `windows`.
+    pub host: &'static str,
+    /// The ID of the preset that the lesson starts from.
+    pub world: &'static str,
+    /// The CloudHSM software on the client instance: `sdk-3`, `sdk-5`, `both`, or `none`.
+    pub client: &'static str,
+    /// The number of steps, including optional ones.
+    pub steps: usize,
+    /// The ID of the lesson to suggest after this one.
+    pub next: Option<&'static str>,
+    /// The name of the lesson's JSON file. It includes part of the digest, so a cache can't serve
+    /// an outdated version.
+    pub file: &'static str,
+    /// The SHA-256 digest of the lesson's JSON file, which [`Entry::read`] checks.
+    pub digest: [u8; 32],
+}
+
+impl Entry {
+    /// Returns `true` if the lesson is about key management, judging by the preset that it uses.
+    pub fn is_about_keys(&self) -> bool {
+        self.world == "active-cluster"
+    }
+
+    /// Returns `true` for a repair drill, which has one fixed problem instead of generated ones.
+    pub fn is_repair(&self) -> bool {
+        self.id.starts_with("repair-")
+    }
+
+    /// Parses the lesson from the contents of its JSON file.
+    ///
+    /// # Errors
+    /// Fails if `text` isn't exactly the expected file. For example, a web server might respond
+    /// with an error page or a different version of the lesson.
+    pub fn read(&self, text: &str) -> Result<Lesson, LessonMismatch> {
+        if Sha256::digest(text) != self.digest {
+            return Err(LessonMismatch);
+        }
+        saved::read(text).map_err(|_| LessonMismatch)
+    }
+}
+
+static CATALOG: &[Entry] = include!(concat!(env!("OUT_DIR"), "/catalogue.rs"));
+
+/// The name and contents of each lesson's JSON file, in catalog order. The web app's release build
+/// fetches these files instead of embedding them.
+#[cfg(not(in_parts))]
+pub static TEXTS: &[(&str, &str)] = include!(concat!(env!("OUT_DIR"), "/texts.rs"));
+
+/// Returns the built-in lessons in the order that they're offered to learners.
+pub fn catalogue() -> &'static [Entry] {
+    CATALOG
+}
+
+/// A reference to a built-in lesson or a generated drill, which may not have been loaded yet.
+#[derive(Clone, Copy, Debug, PartialEq, Eq)]
+pub struct Exercise {
+    /// The lesson's catalog entry. For a drill, this is the entry for its template.
+    pub entry: &'static Entry,
+    drill: Option<DrillId>,
+}
+
+/// The error returned when a lesson file doesn't match its catalog entry.
+#[derive(Clone, Debug, PartialEq, Eq)]
+pub struct LessonMismatch;
+
+impl fmt::Display for LessonMismatch {
+    fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
+        f.write_str("the file doesn't match the lesson that this version of HSM Dojo expects")
+    }
+}
+
+impl std::error::Error for LessonMismatch {}
+
+impl Exercise {
+    /// Looks up a lesson ID such as `users` or a drill ID such as `drill-easy-4711`.
+    pub fn find(id: &str) -> Option<Self> {
+        let drill = DrillId::find(id);
+        let entry_id = drill.map_or(id, |drill| drill.template());
+        let entry = CATALOG.iter().find(|entry| entry.id == entry_id)?;
+        Some(Self { entry, drill })
+    }
+
+    /// Returns the ID that [`Exercise::find`] accepts for this exercise.
+    pub fn id(self) -> Cow<'static, str> {
+        match self.drill {
+            Some(drill) => drill.to_string().into(),
+            None => self.entry.id.into(),
+        }
+    }
+
+    /// Returns the title to display, which includes the number if this is a drill.
+    pub fn title(self) -> Cow<'static, str> {
+        match self.drill {
+            Some(drill) => drill.title(self.entry.title).into(),
+            None => self.entry.title.into(),
+        }
+    }
+
+    /// Returns `true` for a generated drill, but not for a template or a repair drill.
+    pub fn is_drill(self) -> bool {
+        self.drill.is_some()
+    }
+
+    /// Parses the lesson from the contents of its JSON file. For a drill, it parses the template
+    /// and generates the drill from that.
+    ///
+    /// # Errors
+    /// Fails if `text` isn't the file that the catalog entry describes.
+    pub fn read(self, text: &str) -> Result<Lesson, LessonMismatch> {
+        let lesson = self.entry.read(text)?;
+        Ok(match self.drill {
+            Some(id) => drill::generate(lesson, id),
+            None => lesson,
+        })
+    }
+}
+
+/// Loads a lesson or drill from the embedded files. Returns `None` if the ID is unknown.
+#[cfg(not(target_arch = "wasm32"))]
+pub fn built_in(id: &str) -> Option<Lesson> {
+    let exercise = Exercise::find(id)?;
+    let (_, text) = TEXTS
+        .iter()
+        .find(|(file, _)| *file == exercise.entry.file)?;
+    exercise.read(text).ok()
+}
+
+/// Loads every built-in lesson, in catalog order.
+#[cfg(not(target_arch = "wasm32"))]
+pub fn lessons() -> Vec<Lesson> {
+    CATALOG
+        .iter()
+        .filter_map(|entry| built_in(entry.id))
+        .collect()
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+
+    #[test]
+    fn catalog_entries_match_their_lessons() {
+        let lessons = lessons();
+        assert_eq!(catalogue().len(), lessons.len());
+
+        for (entry, lesson) in catalogue().iter().zip(&lessons) {
+            let id = entry.id;
+            assert_eq!(id, lesson.id);
+            assert_eq!(entry.title, lesson.title, "{id}");
+            assert_eq!(entry.summary, lesson.summary, "{id}");
+            assert_eq!(entry.minutes, lesson.minutes, "{id}");
+            assert_eq!(entry.host, lesson.host, "{id}");
+            assert_eq!(entry.world, lesson.world, "{id}");
+            assert_eq!(entry.client, lesson.client, "{id}");
+            assert_eq!(entry.steps, lesson.steps.len(), "{id}");
+            assert_eq!(entry.next, lesson.next.as_deref(), "{id}");
+            assert_eq!(Exercise::find(id), Some(Exercise { entry, drill: None }));
+        }
+    }
+
+    #[test]
+    fn lesson_files_round_trip() {
+        for (file, text) in TEXTS {
+            let lesson: Lesson = saved::read(text).unwrap();
+            assert_eq!(saved::write(&lesson), *text, "{file}");
+        }
+    }
+
+    #[test]
+    fn rejects_a_file_that_does_not_match_the_entry() {
+        let exercise = Exercise::find("activate-linux").unwrap();
+        let (_, text) = TEXTS
+            .iter()
+            .find(|(file, _)| *file == exercise.entry.file)
+            .unwrap();
+        assert!(exercise.read(text).is_ok());
+
+        let (_, other_lesson) = TEXTS
+            .iter()
+            .find(|(file, _)| file.contains("windows"))
+            .unwrap();
+        for invalid in [
+            "",
+            "<!doctype html>",
+            "{}",
+            other_lesson,
+            &text[..text.len() - 1],
+            &text.replace("\"steps\"", "\"step\""),
+        ] {
+            assert_eq!(exercise.read(invalid).unwrap_err(), LessonMismatch);
+        }
+
+        for length in (0..text.len())
+            .step_by(97)
+            .filter(|length| text.is_char_boundary(*length))
+        {
+            assert_eq!(
+                exercise.read(&text[..length]).unwrap_err(),
+                LessonMismatch,
+                "truncated to {length} bytes"
+            );
+        }
+    }
+
+    #[test]
+    fn rejects_deeply_nested_goals() {
+        let text = TEXTS[0].1;
+        let goal = r#""goal":{"#;
+        let deep = text.replacen(
+            goal,
+            &format!(r#""goal":{}"#, r#"{"all-of":["#.repeat(100_000)),
+            1,
+        );
+        assert_ne!(deep, text);
+        assert!(saved::read::<Lesson>(text).is_ok());
+        assert!(saved::read::<Lesson>(&deep).is_err());
+    }
+}

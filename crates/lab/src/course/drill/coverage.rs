@@ -1,0 +1,254 @@
+//! Drills about `cluster-coverage`, in which an HSM joined a cluster that was in use and the users
+//! are now out of sync. The learner diagnoses and repairs them with CloudHSM CLI
+//! (`docs/reference/cloudhsm-cli.md` 14).
+
+use dojo_lesson::{Aside, Block, Change, Condition, Fact, Goal, Lesson, Quantifier};
+
+use super::{
+    DrillId, SERVERS,
+    template::{
+        self, Drill, at_command_prompt, create_user, hint, not, paragraph, user_change,
+        with_message,
+    },
+    users::{CRYPTO_USER_NAMES, LEFTOVER_NAMES, LOCKED_OUT, User},
+};
+
+const USER_COUNT: usize = 4;
+
+pub(super) fn lesson(template: Lesson, id: DrillId) -> Lesson {
+    template::fill(template, id, &CoverageDrill::generate(id))
+}
+
+/// Something for the learner to fix. `user` is an index into [`CoverageDrill::users`].
+#[derive(Clone, Copy)]
+enum Problem {
+    /// The user doesn't exist on the new HSM.
+    Missing { user: usize },
+    /// The user is locked out on one HSM. `server` is an index into [`SERVERS`].
+    LockedOut { user: usize, server: usize },
+    /// A deleted user still exists on the new HSM.
+    Leftover { name: &'static str },
+}
+
+struct CoverageDrill {
+    /// The index in [`SERVERS`] of the HSM that joined the cluster.
+    new_hsm: usize,
+    /// The crypto users that every HSM should have.
+    users: Vec<User>,
+    problems: Vec<Problem>,
+}
+
+impl CoverageDrill {
+    fn generate(id: DrillId) -> Self {
+        let mut prng = id.prng();
+        let new_hsm = prng.roll(SERVERS.len());
+        let first_name = prng.roll(CRYPTO_USER_NAMES.len());
+        let users = User::crypto_users(first_name, USER_COUNT, &mut prng);
+
+        let mut problems = vec![Problem::Missing { user: 0 }];
+        if prng.coin_flip() {
+            problems.push(Problem::Missing { user: 1 });
+        }
+        if prng.coin_flip() {
+            problems.push(Problem::LockedOut {
+                user: 2,
+                server: prng.roll(SERVERS.len()),
+            });
+        }
+        if prng.coin_flip() {
+            problems.push(Problem::Leftover {
+                name: prng.choose(&LEFTOVER_NAMES),
+            });
+        }
+
+        Self {
+            new_hsm,
+            users,
+            problems,
+        }
+    }
+
+    fn for_every_user(&self, goal: impl Fn(&User) -> Goal) -> Goal {
+        Goal::AllOf(self.users.iter().map(goal).collect())
+    }
+
+    /// Returns the three hints for `problem`: where to look, what's wrong, and how to fix it.
+    fn hints_for(&self, problem: Problem) -> [Aside; 3] {
+        let where_to_look = match problem {
+            Problem::LockedOut { .. } => "Run `user list` and check each user's `locked` field.",
+            Problem::Missing { .. } | Problem::Leftover { .. } => {
+                "Run `user list`, check each user's `cluster-coverage` field, and compare the \
+                 usernames with the worksheet."
+            }
+        };
+        let diagnosis = match problem {
+            Problem::Missing { user } => {
+                format!(
+                    "`{}` is missing from at least one HSM.",
+                    self.users[user].name
+                )
+            }
+            Problem::LockedOut { user, .. } => {
+                format!(
+                    "`{}` is locked out on at least one HSM.",
+                    self.users[user].name
+                )
+            }
+            Problem::Leftover { name } => {
+                format!("`{name}` exists on at least one HSM but isn't listed on the worksheet.")
+            }
+        };
+        let fix = vec![
+            paragraph("While logged in as `admin`, run:"),
+            Block::Listing(self.fix_command(problem)),
+        ];
+
+        [
+            vec![paragraph(where_to_look)],
+            vec![paragraph(&diagnosis)],
+            fix,
+        ]
+        .map(|blocks| hint(self.unresolved(problem), blocks))
+    }
+
+    /// Returns a condition that's met until `problem` is fixed.
+    fn unresolved(&self, problem: Problem) -> Goal {
+        match problem {
+            Problem::Missing { user } => not(self.users[user].exists(Quantifier::Everywhere)),
+            Problem::LockedOut { user, .. } => {
+                Goal::Holds(self.users[user].locked_out(Quantifier::Somewhere))
+            }
+            Problem::Leftover { name } => {
+                Goal::Holds(User::leftover(name).exists(Quantifier::Somewhere))
+            }
+        }
+    }
+
+    fn fix_command(&self, problem: Problem) -> String {
+        match problem {
+            Problem::Missing { user } => user_command("create", &self.users[user]),
+            Problem::LockedOut { user, .. } => user_command("change-password", &self.users[user]),
+            Problem::Leftover { name } => {
+                format!("user delete --username {name} --role crypto-user")
+            }
+        }
+    }
+}
+
+impl Drill for CoverageDrill {
+    fn changes(&self) -> Vec<Change> {
+        let new_hsm = Some(self.new_hsm);
+        let users = self.users.iter().map(|user| create_user(None, user));
+        let problems = self.problems.iter().map(|problem| match *problem {
+            Problem::Missing { user } => user_change(new_hsm, &self.users[user], Condition::Absent),
+            Problem::LockedOut { user, server } => {
+                user_change(Some(server), &self.users[user], LOCKED_OUT)
+            }
+            Problem::Leftover { name } => create_user(new_hsm, &User::leftover(name)),
+        });
+        users.chain(problems).collect()
+    }
+
+    fn sheet(&self) -> Block {
+        let User { name, password, .. } = User::admin();
+        let mut sheet = format!("admin        {name:<10}{password}");
+        for User { name, password, .. } in &self.users {
+            sheet.push_str(&format!("\ncrypto-user  {name:<10}{password}"));
+        }
+        Block::Listing(sheet)
+    }
+
+    fn hints(&self) -> Vec<Aside> {
+        self.problems
+            .iter()
+            .flat_map(|problem| self.hints_for(*problem))
+            .chain(self.users.iter().map(wrong_password_hint))
+            .collect()
+    }
+
+    fn solution(&self) -> Vec<String> {
+        let User { name, password, .. } = User::admin();
+        let mut lines = vec![format!(
+            "login --username {name} --role admin --password {password}"
+        )];
+        lines.extend(
+            self.problems
+                .iter()
+                .map(|problem| self.fix_command(*problem)),
+        );
+        lines
+    }
+
+    fn goal(&self) -> Goal {
+        let admin = User::admin();
+        let mut names = vec![admin.name.to_owned()];
+        names.extend(self.users.iter().map(|user| user.name.to_owned()));
+        let has_password = |user: &User| Goal::Holds(user.has_password(Quantifier::Everywhere));
+
+        Goal::AllOf(vec![
+            with_message(
+                "A user listed on the worksheet is missing from at least one HSM.",
+                self.for_every_user(|user| Goal::Holds(user.exists(Quantifier::Everywhere))),
+            ),
+            with_message(
+                "At least one HSM has a user that isn't listed on the worksheet.",
+                Goal::Holds(Fact::NoOtherUsers(names)),
+            ),
+            with_message(
+                "On at least one HSM, a user's password doesn't match the worksheet.",
+                Goal::AllOf(vec![
+                    has_password(&admin),
+                    self.for_every_user(has_password),
+                ]),
+            ),
+            with_message(
+                "A user listed on the worksheet is locked out on at least one HSM.",
+                self.for_every_user(|user| not(user.locked_out(Quantifier::Somewhere))),
+            ),
+            at_command_prompt(),
+        ])
+    }
+
+    fn findings(&self) -> Vec<String> {
+        let new_hsm = SERVERS[self.new_hsm];
+        self.problems
+            .iter()
+            .map(|problem| match *problem {
+                Problem::Missing { user } => {
+                    format!("`{}` was missing from {new_hsm}.", self.users[user].name)
+                }
+                Problem::LockedOut { user, server } => {
+                    format!(
+                        "`{}` was locked out on {}.",
+                        self.users[user].name, SERVERS[server]
+                    )
+                }
+                Problem::Leftover { name } => {
+                    format!("`{name}` existed on {new_hsm} but wasn't listed on the worksheet.")
+                }
+            })
+            .collect()
+    }
+}
+
+/// Formats a `user` subcommand that takes a crypto user's name and password.
+fn user_command(subcommand: &str, user: &User) -> String {
+    let User { name, password, .. } = user;
+    format!("user {subcommand} --username {name} --role crypto-user --password {password}")
+}
+
+/// Builds the hint for a learner who created `user` with the wrong password, a mistake that
+/// `user list` doesn't reveal.
+fn wrong_password_hint(user: &User) -> Aside {
+    let when = Goal::AllOf(vec![
+        Goal::Holds(user.exists(Quantifier::Everywhere)),
+        not(user.has_password(Quantifier::Everywhere)),
+    ]);
+    let diagnosis = format!(
+        "On at least one HSM, the password for `{}` doesn't match the worksheet. While logged in \
+         as `admin`, run:",
+        user.name
+    );
+    let command = user_command("change-password", user);
+    hint(when, vec![paragraph(&diagnosis), Block::Listing(command)])
+}

@@ -1,0 +1,122 @@
+//! Drill IDs, such as `drill-easy-4711`, and the levels that they name.
+
+use std::fmt;
+
+use super::{COVERAGE, QUORUM, TEMPLATE, prng::Prng};
+
+/// [`DrillId::random`] picks a number below this limit. Larger numbers are still valid in an ID.
+const RANDOM_DRILLS: u64 = 100_000;
+
+/// A drill's difficulty or topic, which determines the kind and number of its problems.
+// The discriminants are part of the seed, so don't reorder the variants.
+#[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord)]
+pub enum Level {
+    /// One problem, which shows up in the output of `listUsers`.
+    Easy,
+    /// Two problems of any kind.
+    Medium,
+    /// Three or four problems of any kind.
+    Hard,
+    /// Users differ between HSMs, and the learner repairs them with CloudHSM CLI.
+    Coverage,
+    /// The HSMs reject a quorum approval that someone else prepared.
+    Quorum,
+}
+
+impl Level {
+    /// Every level, with the three difficulties before the two topics.
+    pub const ALL: [Self; 5] = [
+        Self::Easy,
+        Self::Medium,
+        Self::Hard,
+        Self::Coverage,
+        Self::Quorum,
+    ];
+
+    /// Returns the level as it's spelled in a drill ID, such as `easy`.
+    pub const fn word(self) -> &'static str {
+        match self {
+            Self::Easy => "easy",
+            Self::Medium => "medium",
+            Self::Hard => "hard",
+            Self::Coverage => "coverage",
+            Self::Quorum => "quorum",
+        }
+    }
+
+    /// Looks up a level by its spelling in a drill ID. The match is case-sensitive.
+    pub fn find(name: &str) -> Option<Self> {
+        Self::ALL.into_iter().find(|level| level.word() == name)
+    }
+}
+
+/// Identifies a drill and completely determines its contents. Displays as a lesson ID.
+#[derive(Clone, Copy, Debug, PartialEq, Eq)]
+pub struct DrillId {
+    /// `None` for an ID without a level, such as `drill-4711`. Those drills have one to three
+    /// problems, and exist so that older links and results keep working.
+    pub level: Option<Level>,
+    /// Selects one drill within the level. Learners can share it to get the same drill.
+    pub number: u32,
+}
+
+impl DrillId {
+    /// Parses a lesson ID such as `drill-easy-4711`. Returns `None` if it doesn't name a drill.
+    pub fn find(id: &str) -> Option<Self> {
+        let rest = id.strip_prefix(TEMPLATE)?.strip_prefix('-')?;
+        let (level, digits) = match rest.split_once('-') {
+            Some((level, digits)) => (Some(Level::find(level)?), digits),
+            None => (None, rest),
+        };
+
+        // Reject spellings such as `007` and `+7`, so that each drill has exactly one ID.
+        let number: u32 = digits.parse().ok()?;
+        (number.to_string() == digits).then_some(Self { level, number })
+    }
+
+    /// Picks a drill at `level`, reducing `random` to a number that's short enough to share.
+    pub fn random(level: Level, random: u64) -> Self {
+        let number = u32::try_from(random % RANDOM_DRILLS).unwrap_or_default();
+        Self {
+            level: Some(level),
+            number,
+        }
+    }
+
+    /// Returns the ID of the lesson that this drill is generated from.
+    pub(in crate::course) fn template(self) -> &'static str {
+        match self.level {
+            Some(Level::Coverage) => COVERAGE,
+            Some(Level::Quorum) => QUORUM,
+            _ => TEMPLATE,
+        }
+    }
+
+    /// Appends the drill's number to the template's title, and the level if the template has
+    /// several.
+    pub(in crate::course) fn title(self, template_title: &str) -> String {
+        let mut title = format!("{template_title} {}", self.number);
+        if let Some(level) = self.level
+            && self.template() == TEMPLATE
+        {
+            title += &format!(" ({})", level.word());
+        }
+        title
+    }
+
+    /// Seeds the generator for this drill. The seed includes the level, so drills with the same
+    /// number at different levels are unrelated.
+    pub(super) fn prng(self) -> Prng {
+        let level = self.level.map_or(0, |level| level as u64 + 1);
+        Prng::new((level << 32) | u64::from(self.number))
+    }
+}
+
+impl fmt::Display for DrillId {
+    fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
+        match self.level {
+            Some(level) => write!(f, "{TEMPLATE}-{}-{}", level.word(), self.number),
+            None => write!(f, "{TEMPLATE}-{}", self.number),
+        }
+    }
+}

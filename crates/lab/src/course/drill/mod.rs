@@ -1,0 +1,67 @@
+//! Drills: generated exercises in which the learner diagnoses and repairs a broken cluster.
+//!
+//! A drill starts from a template, a built-in lesson that supplies the text, situations, and coach
+//! notes. The generator picks the problems, then fills in everything that depends on them: the
+//! handoff sheet that lists the expected users, the goal, the solution, and the specific hints.
+//!
+//! A [`DrillId`] consists of a [`Level`] and a number, which together seed the generator. Both
+//! appear in the lesson ID (`drill-easy-4711`), so a link opens the same drill for everyone, and a
+//! result can be verified later. Changing the order or range of the generator's random draws would
+//! change every existing drill.
+
+mod cmu;
+mod coverage;
+mod id;
+mod prng;
+mod quorum;
+mod template;
+mod users;
+
+use dojo_lesson::{Inline, Lesson};
+
+pub use id::{DrillId, Level};
+
+/// The ID of the template for easy, medium, and hard drills, and the prefix of every drill's ID.
+pub const TEMPLATE: &str = "drill";
+/// The ID of the template for [`Level::Coverage`] drills.
+pub const COVERAGE: &str = "drill-coverage";
+/// The ID of the template for [`Level::Quorum`] drills.
+pub const QUORUM: &str = "drill-quorum";
+
+/// The IP addresses of the HSMs, in the order that the preset's CMU configuration lists them.
+const SERVERS: [&str; 3] = ["10.0.2.9", "10.0.3.11", "10.0.1.12"];
+
+/// Returns `true` if `id` identifies one of the lessons that drills are generated from.
+pub fn is_template(id: &str) -> bool {
+    [TEMPLATE, COVERAGE, QUORUM].contains(&id)
+}
+
+/// Generates a drill that's repaired with CMU. `template` must be the [`TEMPLATE`] lesson.
+///
+/// To load a drill of any level, use [`Exercise::read`](super::Exercise::read).
+pub fn lesson(template: Lesson, id: DrillId) -> Lesson {
+    template::fill(template, id, &cmu::CmuDrill::generate(id))
+}
+
+/// Generates a drill of any level from the template that [`DrillId::template`] names.
+pub(super) fn generate(template: Lesson, id: DrillId) -> Lesson {
+    match id.level {
+        Some(Level::Coverage) => coverage::lesson(template, id),
+        Some(Level::Quorum) => quorum::lesson(template, id),
+        Some(Level::Easy | Level::Medium | Level::Hard) | None => lesson(template, id),
+    }
+}
+
+/// Parses a sentence in which backticks mark inline code. No other markup is recognized.
+pub fn words(text: &str) -> Vec<Inline> {
+    text.split('`')
+        .enumerate()
+        .map(|(index, segment)| {
+            if index.is_multiple_of(2) {
+                Inline::Words(segment.to_owned())
+            } else {
+                Inline::Code(segment.to_owned())
+            }
+        })
+        .collect()
+}

@@ -1,0 +1,261 @@
+//! Quorum drills, in which a colleague has prepared the approval to create a user, but the HSMs
+//! reject it (`docs/reference/hsm-model.md` 7).
+
+use dojo_lesson::{Aside, Block, Change, Fact, Goal, Lesson, Quantifier, UserKind, WorldChange};
+
+use super::{
+    DrillId,
+    template::{
+        self, Drill, at_command_prompt, hint, initial_change, not, paragraph, with_message,
+    },
+    users::{CRYPTO_USER_NAMES, User},
+};
+
+const APPROVAL_FILE: &str = "approval.txt";
+const SIGNING_SCRIPT: &str = "sign.sh";
+const GET_TOKEN: &str = "getToken 3 officer1 officer1.token";
+
+/// The ID of the template step in which the learner gets a token.
+const TOKEN_STEP: &str = "look";
+
+/// Generates a quorum drill. Unlike other drills, it keeps the template's changes and applies its
+/// own after them.
+pub(super) fn lesson(template: Lesson, id: DrillId) -> Lesson {
+    let template_changes = template.changes.clone();
+    let mut lesson = template::fill(template, id, &QuorumDrill::generate(id));
+    lesson.changes.splice(..0, template_changes);
+    lesson
+}
+
+#[derive(Clone, Copy, PartialEq, Eq)]
+enum Problem {
+    /// The files name `officer4` as an approver, but that officer has left the team.
+    ApproverLeft,
+    /// The script signs an old token file.
+    WrongTokenFile,
+    /// The token expires before it's approved.
+    TokenExpired,
+}
+
+impl Problem {
+    const ALL: [Self; 3] = [Self::ApproverLeft, Self::WrongTokenFile, Self::TokenExpired];
+}
+
+struct QuorumDrill {
+    /// The crypto user that the learner has to create.
+    user: User,
+    /// An existing officer who can provide the second approval.
+    approver: &'static str,
+    problems: Vec<Problem>,
+}
+
+impl QuorumDrill {
+    fn generate(id: DrillId) -> Self {
+        let mut prng = id.prng();
+        let user = User {
+            user_type: UserKind::Cu,
+            name: prng.choose(&CRYPTO_USER_NAMES),
+            password: prng.password(),
+        };
+        let approver = prng.choose(&["officer2", "officer3"]);
+
+        // Both draws can pick the same problem, so a drill has either one or two.
+        let first = prng.choose(&Problem::ALL);
+        let second = prng.choose(&Problem::ALL);
+        let problems = Problem::ALL
+            .into_iter()
+            .filter(|problem| *problem == first || *problem == second)
+            .collect();
+
+        Self {
+            user,
+            approver,
+            problems,
+        }
+    }
+
+    fn has(&self, problem: Problem) -> bool {
+        self.problems.contains(&problem)
+    }
+
+    /// Returns the shell command that fixes `problem`, or `None` if the fix is to get a new token.
+    fn shell_command(&self, problem: Problem) -> Option<String> {
+        match problem {
+            Problem::ApproverLeft => Some(format!(
+                "sed -i 's/officer[2-4]/{}/' {APPROVAL_FILE} {SIGNING_SCRIPT}",
+                self.approver
+            )),
+            Problem::WrongTokenFile => Some(format!(
+                "sed -i 's/old.token/officer1.token/' {SIGNING_SCRIPT}"
+            )),
+            Problem::TokenExpired => None,
+        }
+    }
+
+    /// Returns the three hints for `problem`: where to look, what's wrong, and how to fix it.
+    fn hints_for(&self, problem: Problem) -> [Aside; 3] {
+        let (where_to_look, diagnosis) = match problem {
+            Problem::ApproverLeft => (
+                "Check the approver names in `approval.txt`. Do all of those crypto officers exist \
+                 on the HSMs?",
+                "`officer4` has left the team. Use a different crypto officer as the approver.",
+            ),
+            Problem::WrongTokenFile => (
+                "Take a look at `sign.sh`. Which file does it sign?",
+                "The script signs `old.token`, but the current token is in `officer1.token`.",
+            ),
+            Problem::TokenExpired => (
+                "Run `listTokens` to see which quorum tokens are on the HSMs.",
+                "The HSMs no longer have a quorum token for this login session. A token is valid \
+                 for 10 minutes. After that, an HSM can remove it to make room for a new one.",
+            ),
+        };
+        let fix = match self.shell_command(problem) {
+            Some(command) => vec![paragraph("In the shell, run:"), Block::Listing(command)],
+            None => vec![
+                paragraph("In CMU, run:"),
+                Block::Listing(GET_TOKEN.to_owned()),
+            ],
+        };
+
+        [
+            vec![paragraph(where_to_look)],
+            vec![paragraph(diagnosis)],
+            fix,
+        ]
+        .map(|blocks| hint(unresolved(problem), blocks))
+    }
+}
+
+impl Drill for QuorumDrill {
+    fn changes(&self) -> Vec<Change> {
+        let approver = if self.has(Problem::ApproverLeft) {
+            "officer4"
+        } else {
+            self.approver
+        };
+        let token_file = if self.has(Problem::WrongTokenFile) {
+            "old.token"
+        } else {
+            "officer1.token"
+        };
+
+        let entry = |name: &str| {
+            format!("\nApprover Type = 2;\nApprover Name = {name};\nApproval File = {name}.sig;\n")
+        };
+        let approvals = format!(
+            "Multi Token File Path = officer1.token;\n\
+             Token File Path = ;\n\
+             Number of Approvals = 2;\n\
+             {}{}",
+            entry("officer1"),
+            entry(approver)
+        );
+        let script = format!(
+            "for name in officer1 {approver}; do\n  \
+             openssl dgst -sha256 -sign $name.key -out $name.sig {token_file}\n\
+             done\n"
+        );
+
+        let mut changes = vec![
+            create_file(APPROVAL_FILE, approvals),
+            create_file(SIGNING_SCRIPT, script),
+        ];
+        if self.has(Problem::TokenExpired) {
+            changes.push(Change {
+                after: Some(TOKEN_STEP.to_owned()),
+                until: None,
+                server: None,
+                what: WorldChange::TokensExpired,
+            });
+        }
+        changes
+    }
+
+    fn sheet(&self) -> Block {
+        Block::Listing(self.user.sheet_line())
+    }
+
+    fn hints(&self) -> Vec<Aside> {
+        self.problems
+            .iter()
+            .flat_map(|problem| self.hints_for(*problem))
+            .collect()
+    }
+
+    fn solution(&self) -> Vec<String> {
+        let mut lines = vec![GET_TOKEN.to_owned()];
+        for problem in &self.problems {
+            if let Some(command) = self.shell_command(*problem) {
+                lines.push(format!("$ {command}"));
+            }
+        }
+        lines.extend([
+            "$ bash sign.sh".to_owned(),
+            "approveToken approval.txt".to_owned(),
+            format!("createUser CU {} {}", self.user.name, self.user.password),
+            "y".to_owned(),
+        ]);
+        lines
+    }
+
+    fn goal(&self) -> Goal {
+        Goal::AllOf(vec![
+            with_message(
+                "The new crypto user doesn't exist on every HSM yet.",
+                Goal::Holds(self.user.exists(Quantifier::Everywhere)),
+            ),
+            with_message(
+                "The new crypto user doesn't have the required password on every HSM.",
+                Goal::Holds(self.user.has_password(Quantifier::Everywhere)),
+            ),
+            at_command_prompt(),
+        ])
+    }
+
+    fn findings(&self) -> Vec<String> {
+        self.problems
+            .iter()
+            .map(|problem| match problem {
+                Problem::ApproverLeft => {
+                    "`officer4` was listed as an approver but had left the team."
+                }
+                Problem::WrongTokenFile => {
+                    "The script signed `old.token` instead of the current token, `officer1.token`."
+                }
+                Problem::TokenExpired => "Your first quorum token had expired.",
+            })
+            .map(str::to_owned)
+            .collect()
+    }
+}
+
+/// Returns a condition that's met until `problem` is fixed.
+fn unresolved(problem: Problem) -> Goal {
+    match problem {
+        Problem::ApproverLeft => Goal::AnyOf(vec![
+            file_contains(APPROVAL_FILE, "officer4"),
+            file_contains(SIGNING_SCRIPT, "officer4"),
+        ]),
+        Problem::WrongTokenFile => file_contains(SIGNING_SCRIPT, "old.token"),
+        Problem::TokenExpired => not(Fact::HasToken {
+            service: 3,
+            approvals: 0,
+        }),
+    }
+}
+
+fn create_file(name: &str, text: String) -> Change {
+    initial_change(WorldChange::HasFile {
+        name: name.to_owned(),
+        text,
+    })
+}
+
+fn file_contains(name: &str, text: &str) -> Goal {
+    Goal::Holds(Fact::FileWith {
+        name: Some(name.to_owned()),
+        text: text.to_owned(),
+        newer: None,
+    })
+}

@@ -1,0 +1,141 @@
+//! Turns a template into a drill, and provides the building blocks that every kind of drill uses.
+
+use dojo_lesson::{
+    Aside, Block, Change, Condition, Document, Fact, Goal, Lesson, PromptName, WorldChange,
+};
+
+use super::{DrillId, SERVERS, users::User, words};
+
+/// The ID of the template step in which the learner repairs the cluster.
+const REPAIR_STEP: &str = "repair";
+
+/// Situations with this ID prefix apply only to the template, so generated drills omit them.
+const SAMPLE_PREFIX: &str = "sample-";
+
+/// The generated parts of a drill, which replace the corresponding parts of its template.
+pub(super) trait Drill {
+    /// Returns the changes to the preset that create the users and the problems.
+    fn changes(&self) -> Vec<Change>;
+
+    /// Returns the handoff sheet, which lists the users that the cluster should have.
+    fn sheet(&self) -> Block;
+
+    /// Returns increasingly specific hints for each problem: where to look, what's wrong, and how
+    /// to fix it. A hint applies only until its problem is fixed.
+    fn hints(&self) -> Vec<Aside>;
+
+    /// Returns the input lines that fix every problem.
+    fn solution(&self) -> Vec<String>;
+
+    /// Returns the goal of the repair step. Its messages name the kind of problem that remains
+    /// without giving away the location.
+    fn goal(&self) -> Goal;
+
+    /// Describes each problem in one sentence, for the summary at the end of the drill.
+    fn findings(&self) -> Vec<String>;
+}
+
+/// Builds the lesson for drill `id` by inserting the generated parts into `template`.
+pub(super) fn fill(mut template: Lesson, id: DrillId, drill: &dyn Drill) -> Lesson {
+    let next = DrillId {
+        number: id.number.wrapping_add(1),
+        ..id
+    };
+    template.id = id.to_string();
+    template.title = id.title(&template.title);
+    template.changes = drill.changes();
+    template.findings = drill
+        .findings()
+        .iter()
+        .map(|finding| words(finding))
+        .collect();
+    template.next = Some(next.to_string());
+    set_sheet(&mut template.text, drill.sheet());
+    template
+        .situations
+        .retain(|situation| !situation.id.starts_with(SAMPLE_PREFIX));
+
+    if let Some(step) = template
+        .steps
+        .iter_mut()
+        .find(|step| step.id == REPAIR_STEP)
+    {
+        // Repeat the sheet, because the introduction is collapsed by the time this step starts.
+        set_sheet(&mut step.text, drill.sheet());
+        step.hints.truncate(1);
+        step.hints.extend(drill.hints());
+        step.solution = drill.solution();
+        step.goal = drill.goal();
+    }
+    template
+}
+
+/// Replaces the first listing in `text` with `sheet`, or appends `sheet` if there's no listing.
+fn set_sheet(text: &mut Document, sheet: Block) {
+    let blocks = &mut text.0;
+    match blocks
+        .iter_mut()
+        .find(|block| matches!(block, Block::Listing(_)))
+    {
+        Some(listing) => *listing = sheet,
+        None => blocks.push(sheet),
+    }
+}
+
+/// Builds a change that's applied at the start of the drill and isn't limited to one HSM.
+pub(super) fn initial_change(what: WorldChange) -> Change {
+    Change {
+        after: None,
+        until: None,
+        server: None,
+        what,
+    }
+}
+
+/// Builds an initial change that puts `user` in the given state. `server` is an index into
+/// [`SERVERS`], or `None` for every HSM.
+pub(super) fn user_change(server: Option<usize>, user: &User, state: Condition) -> Change {
+    Change {
+        server: server.map(|index| SERVERS[index].to_owned()),
+        ..initial_change(WorldChange::HasUser {
+            user_type: user.user_type.to_string(),
+            name: user.name.to_owned(),
+            with: state,
+        })
+    }
+}
+
+/// Builds an initial change that creates `user` on one HSM, or on all of them if `server` is
+/// `None`.
+pub(super) fn create_user(server: Option<usize>, user: &User) -> Change {
+    user_change(server, user, Condition::Password(user.password.clone()))
+}
+
+pub(super) fn not(fact: Fact) -> Goal {
+    Goal::NoneOf(vec![Goal::Holds(fact)])
+}
+
+/// Attaches the message that the learner sees while `goal` isn't met.
+pub(super) fn with_message(message: &str, goal: Goal) -> Goal {
+    Goal::Worded(Box::new(goal), words(message))
+}
+
+/// Builds a goal that's met once the terminal is back at a command prompt.
+pub(super) fn at_command_prompt() -> Goal {
+    with_message(
+        "The terminal is still waiting for you to answer a prompt.",
+        Goal::Holds(Fact::AtPrompt(PromptName::Command)),
+    )
+}
+
+pub(super) fn paragraph(text: &str) -> Block {
+    Block::Paragraph(words(text))
+}
+
+/// Builds a hint that's offered only while the condition `when` is met.
+pub(super) fn hint(when: Goal, blocks: Vec<Block>) -> Aside {
+    Aside {
+        when,
+        text: Document(blocks),
+    }
+}

@@ -1,0 +1,82 @@
+//! The HSM users that appear in drills, and the facts that goals check about them.
+
+use dojo_lesson::{Condition, Fact, Quantifier, UserKind};
+
+use super::prng::Prng;
+
+pub(super) const CRYPTO_USER_NAMES: [&str; 6] = [
+    "payroll", "billing", "archive", "tls_edge", "signing", "kiosk",
+];
+
+/// Names for a leftover user, which exists on an HSM but isn't on the handoff sheet.
+pub(super) const LEFTOVER_NAMES: [&str; 4] = ["intern", "test", "old_app", "tmp_user"];
+
+/// Enough failed logins to lock a user out.
+pub(super) const LOCKED_OUT: Condition = Condition::FailedLogins(6);
+
+/// An HSM user's type and credentials, as a handoff sheet lists them.
+#[derive(Clone)]
+pub(super) struct User {
+    pub user_type: UserKind,
+    pub name: &'static str,
+    pub password: String,
+}
+
+impl User {
+    /// Returns the crypto officer that already exists in the preset.
+    pub fn admin() -> Self {
+        Self {
+            user_type: UserKind::Co,
+            name: "admin",
+            password: "co12345".to_owned(),
+        }
+    }
+
+    pub fn leftover(name: &'static str) -> Self {
+        Self {
+            user_type: UserKind::Cu,
+            name,
+            password: "leftover1".to_owned(),
+        }
+    }
+
+    /// Generates `count` crypto users with random passwords. Their names are consecutive entries
+    /// of [`CRYPTO_USER_NAMES`], starting at index `first` and wrapping around.
+    pub fn crypto_users(first: usize, count: usize, prng: &mut Prng) -> Vec<Self> {
+        (first..first + count)
+            .map(|index| Self {
+                user_type: UserKind::Cu,
+                name: CRYPTO_USER_NAMES[index % CRYPTO_USER_NAMES.len()],
+                password: prng.password(),
+            })
+            .collect()
+    }
+
+    /// Formats the user as a line of a handoff sheet, with the type spelled as in CMU.
+    pub fn sheet_line(&self) -> String {
+        format!("{}    {:<10}{}", self.user_type, self.name, self.password)
+    }
+
+    pub fn exists(&self, on: Quantifier) -> Fact {
+        Fact::UserIs {
+            name: self.name.to_owned(),
+            user_type: self.user_type,
+            on,
+        }
+    }
+
+    pub fn has_password(&self, on: Quantifier) -> Fact {
+        Fact::PasswordIs {
+            name: self.name.to_owned(),
+            password: self.password.clone(),
+            on,
+        }
+    }
+
+    pub fn locked_out(&self, on: Quantifier) -> Fact {
+        Fact::LockedOut {
+            name: self.name.to_owned(),
+            on,
+        }
+    }
+}

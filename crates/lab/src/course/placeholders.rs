@@ -1,0 +1,250 @@
+//! Expands the placeholders in lesson text, so that instructions and solutions stay correct no
+//! matter what the learner has configured or named.
+//!
+//! | Placeholder | Value |
+//! | --- | --- |
+//! | `{server 10.0.3.11}` | CMU's server number for the HSM at that IP address |
+//! | `{id example_user 10.0.3.11}` | The user's ID on that HSM, or [`UNKNOWN_ID`] |
+//! | `{password admin co54321 co12345}` | The first listed password that's correct, or [`YOURS`] |
+//! | `{@deputy}` | The second crypto officer's name (see [`Scene::name`]) |
+//! | `{refused}` | The name of the user with the most recent failed login |
+//! | `{tries}` | The fewest additional failed logins that would lock that user out on an HSM |
+//! | `{cluster}`, `{group}` | The ID of the current cluster or its security group |
+//! | `{address}` | The IP address of the cluster's first HSM |
+//! | `{store}` | The ID of the AWS KMS custom key store |
+//! | `{spare:label=a,sign=true}` | The check value of a key `a` that can't sign, else the newest |
+
+use std::borrow::Cow;
+
+use dojo_cluster::{
+    hsm::{AuditEvent, HsmError, Opcode, UserType},
+    secret::Secret,
+};
+
+use super::{Block, Document, Inline, Scene};
+use crate::host::account;
+
+/// Stands in for the ID of a user that doesn't exist on the HSM.
+const UNKNOWN_ID: &str = "<id>";
+
+/// Stands in for a password that the learner chose, which the lesson has no way to know.
+pub const YOURS: &str = "<YourPassword>";
+
+/// Expands placeholders such as `{server 10.0.3.11}`, leaving any other braces unchanged.
+pub fn filled<'a>(text: &'a str, scene: &Scene) -> Cow<'a, str> {
+    let mut expanded = Cow::Borrowed(text);
+    let mut position = 0;
+    while let Some((open, close)) = next_braces(&expanded, position) {
+        position = match resolve(&expanded[open + 1..close], scene) {
+            Some(value) => {
+                expanded.to_mut().replace_range(open..=close, &value);
+                open + value.len()
+            }
+            None => open + 1,
+        };
+    }
+    expanded
+}
+
+/// Returns the byte offsets of the first `{` at or after `from`, and of the next `}`.
+fn next_braces(text: &str, from: usize) -> Option<(usize, usize)> {
+    let open = from + text[from..].find('{')?;
+    let close = open + text[open..].find('}')?;
+    Some((open, close))
+}
+
+/// Returns the value of a placeholder, given the text between its braces. Returns `None` if the
+/// text isn't a placeholder or has no value in this scene.
+fn resolve(placeholder: &str, scene: &Scene) -> Option<String> {
+    let words: Vec<_> = placeholder.split(' ').collect();
+    match words[..] {
+        ["server", address] => Some(scene.server_number(address)?.to_string()),
+        ["id", name, address] => {
+            let hsm = scene.world.cluster.at(address)?;
+            let user = hsm
+                .users()
+                .iter()
+                .find(|user| user.name().eq_ignore_ascii_case(name));
+            Some(user.map_or_else(|| UNKNOWN_ID.to_owned(), |user| user.id().to_string()))
+        }
+        ["password", name, ref candidates @ ..] => {
+            Some(correct_password(scene.name(name), candidates, scene).to_owned())
+        }
+        [name] if name.starts_with('@') => Some(scene.name(name).to_owned()),
+        ["refused"] => last_failed_login(scene).map(|(name, _)| name.clone()),
+        ["tries"] => Some(tries_left(scene)?.to_string()),
+        [name] => account::fill(scene.world, name),
+        _ => None,
+    }
+}
+
+/// Returns the username and user type from the most recent failed login on any HSM.
+fn last_failed_login<'a>(scene: &Scene<'a>) -> Option<&'a (String, UserType)> {
+    let is_failed_login = |event: &&AuditEvent| {
+        event.opcode == Opcode::Login && Some(event.response.code) == HsmError::LoginFailure.code()
+    };
+    let nodes = scene.world.cluster.nodes();
+    let event = nodes
+        .iter()
+        .filter_map(|node| node.hsm().audit_log().since(0).rfind(is_failed_login))
+        .max_by_key(|event| event.at)?;
+    event.about.as_ref()
+}
+
+/// Returns how many more failures would lock out the user with the most recent failed login. HSMs
+/// where that user is already locked out are ignored, and the result is 0 if no others remain.
+fn tries_left(scene: &Scene) -> Option<u32> {
+    let (name, user_type) = last_failed_login(scene)?;
+    let per_hsm = scene.world.cluster.nodes().iter().filter_map(|node| {
+        let hsm = node.hsm();
+        let user = hsm.users().iter().find(|user| {
+            user.user_type() == *user_type && user.name().eq_ignore_ascii_case(name)
+        })?;
+        let tolerated = hsm
+            .policy()
+            .login_failures_max
+            .checked_sub(user.login_failures())?;
+        Some(tolerated.saturating_add(1))
+    });
+    Some(per_hsm.min().unwrap_or(0))
+}
+
+/// Returns the first candidate that's the user's password on every HSM that has the user, or
+/// [`YOURS`] if there's no match. If the user doesn't exist yet, the first candidate is used.
+fn correct_password<'a>(name: &str, candidates: &[&'a str], scene: &Scene) -> &'a str {
+    let nodes = scene.world.cluster.nodes();
+    candidates
+        .iter()
+        .copied()
+        .find(|password| {
+            let secret = Secret::new(&scene.world.salt, password);
+            nodes
+                .iter()
+                .flat_map(|node| node.hsm().users())
+                .filter(|user| user.name().eq_ignore_ascii_case(name))
+                .all(|user| user.has_password(&secret))
+        })
+        .unwrap_or(YOURS)
+}
+
+/// Expands the placeholders in every block of a document, including code listings.
+pub fn filled_document(document: &Document, scene: &Scene) -> Document {
+    let blocks = document.0.iter().map(|block| match block {
+        Block::Paragraph(sentence) => Block::Paragraph(filled_sentence(sentence, scene)),
+        Block::Points(items) => Block::Points(
+            items
+                .iter()
+                .map(|item| filled_sentence(item, scene))
+                .collect(),
+        ),
+        Block::Listing(code) => Block::Listing(filled(code, scene).into_owned()),
+    });
+    Document(blocks.collect())
+}
+
+/// Expands the placeholders in a sentence, preserving its formatting.
+pub fn filled_sentence(sentence: &[Inline], scene: &Scene) -> Vec<Inline> {
+    let expand = |text: &str| filled(text, scene).into_owned();
+    sentence
+        .iter()
+        .map(|inline| match inline {
+            Inline::Words(text) => Inline::Words(expand(text)),
+            Inline::Code(text) => Inline::Code(expand(text)),
+            Inline::Strong(text) => Inline::Strong(expand(text)),
+            Inline::Emphasis(text) => Inline::Emphasis(expand(text)),
+        })
+        .collect()
+}
+
+#[cfg(test)]
+mod tests {
+    use dojo_cluster::hsm::Client;
+
+    use super::*;
+    use crate::host::{ClientFiles, Flavour, MachineId, Preset, Session, World};
+
+    fn expand(text: &str, world: &World) -> String {
+        let session = Session::shell(Client(1), MachineId::Instance, world);
+        let scene = Scene {
+            world,
+            session: Some(&session),
+        };
+        filled(text, &scene).into_owned()
+    }
+
+    #[test]
+    fn expands_placeholders() {
+        let world = &Preset::OutOfSync.world(Flavour::Linux, 1);
+        let scene = Scene {
+            world,
+            session: None,
+        };
+        for (text, expected) in [
+            ("server {server 10.0.3.11}", "server 1"),
+            (
+                "{id example_user 10.0.2.9}, {id EXAMPLE_USER 10.0.1.12}",
+                "4, 4",
+            ),
+            ("{id example_user 10.0.3.11}", UNKNOWN_ID),
+            ("{password admin other12 co12345}", "co12345"),
+            ("{password example_officer password1}", YOURS),
+            ("{server 10.9.9.9} {else} {", "{server 10.9.9.9} {else} {"),
+        ] {
+            assert_eq!(filled(text, &scene), expected, "{text}");
+        }
+    }
+
+    #[test]
+    fn server_numbers_come_from_the_configuration_then_the_cluster() {
+        let mut world = Preset::ThreeHsms.world(Flavour::Linux, 1);
+        let all = "{server 10.0.2.9}{server 10.0.3.11}{server 10.0.1.12}";
+        assert_eq!(expand(all, &world), "012");
+
+        let text = world.instance.configured_for(&["10.0.1.12", "10.0.2.9"]);
+        world
+            .put_file(MachineId::Instance, world.instance.cmu_config(), Some(text))
+            .unwrap();
+        assert_eq!(
+            expand(all, &world),
+            "110",
+            "an HSM that isn't configured should get its index in the cluster"
+        );
+        assert_eq!(expand("{server 10.9.9.9}", &world), "{server 10.9.9.9}");
+    }
+
+    #[test]
+    fn password_expands_only_if_it_is_correct() {
+        let world = &Preset::ThreeHsms.world(Flavour::Linux, 1);
+        for (text, expected) in [
+            ("{password admin co12345}", "co12345"),
+            ("{password ADMIN other one co12345}", "co12345"),
+            ("{password admin other}", YOURS),
+            ("{password nobody any-1 any-2}", "any-1"),
+            ("{password admin}", YOURS),
+        ] {
+            assert_eq!(expand(text, world), expected, "{text}");
+        }
+    }
+
+    #[test]
+    fn other_braces_are_unchanged() {
+        let world = &Preset::ThreeHsms.world(Flavour::Linux, 1);
+        for text in [
+            "",
+            "{",
+            "}",
+            "{}",
+            "a } b {",
+            "{\"a\": {\"b\": 1}}",
+            "{server}",
+            "{id app_user}",
+            "{id nobody 10.9.9.9} x",
+        ] {
+            assert_eq!(expand(text, world), text);
+        }
+        assert_eq!(
+            expand("{ {server 10.0.2.9} {id app_user 10.0.2.9} }", world),
+            "{ 0 2 }"
+        );
+    }
+}
