@@ -1,4 +1,4 @@
-//! A task or a lesson of one's own, as a file or as the end of a link.
+//! Encodes a task or custom lesson as a file or link that an instructor can share.
 
 use std::{ops::RangeInclusive, rc::Rc};
 
@@ -12,30 +12,32 @@ use crate::{
     platform::packing,
 };
 
-/// The minutes that an examination may have.
+/// The valid range for an exam's time limit.
 pub const EXAM_MINUTES: RangeInclusive<u32> = 1..=600;
 
-/// Characters at the end of a link. Browsers take more, but many programs for mail and chat do not.
+/// The maximum length of the data in a link, in characters. Browsers accept longer URLs, but many
+/// email and chat apps don't.
 pub const LINK_MAX: usize = 7_500;
 
 const KIND: &str = "task";
 const FORMAT: u32 = 1;
 
-/// What learners are given.
+/// A task or custom lesson, packaged for sharing with learners.
 #[derive(Clone, Debug, PartialEq)]
 pub struct Handout {
-    /// The task or the lesson.
+    /// The exercise that learners will work on.
     pub own: Rc<Own>,
-    /// The minutes, if it is an examination.
+    /// The time limit in minutes if this is an exam, or `None` for practice.
     pub exam: Option<u32>,
 }
 
+/// The file format of a [`Handout`].
 #[derive(Serialize, Deserialize)]
-struct Saved {
+struct HandoutFile {
     program: String,
     kind: String,
     format: u32,
-    /// It shows a change of the rest.
+    /// The exercise's ID. It's derived from the contents, so a mismatch reveals an edit.
     id: String,
     #[serde(default, skip_serializing_if = "Option::is_none")]
     exam: Option<u32>,
@@ -43,24 +45,19 @@ struct Saved {
 }
 
 impl Handout {
-    /// Returns the text of its file.
+    /// Serializes the handout as JSON that [`Handout::read`] accepts.
     pub fn write(&self) -> String {
-        let (program, kind, id) = (
-            PROGRAM.to_owned(),
-            KIND.to_owned(),
-            self.own.id().to_owned(),
-        );
-        saved::write(&Saved {
-            program,
-            kind,
+        saved::write(&HandoutFile {
+            program: PROGRAM.to_owned(),
+            kind: KIND.to_owned(),
             format: FORMAT,
-            id,
+            id: self.own.id().to_owned(),
             exam: self.exam,
             own: Rc::clone(&self.own),
         })
     }
 
-    /// Returns the name of its file.
+    /// Suggests a file name based on the exercise's title.
     pub fn file_name(&self) -> String {
         let kind = if self.exam.is_some() {
             "examination"
@@ -73,43 +70,50 @@ impl Handout {
         )
     }
 
-    /// Reads the text of a file.
+    /// Parses the contents of a handout file.
     ///
     /// # Errors
-    /// Why it cannot be opened.
+    /// Returns a message for the user if `text` isn't a handout that this version can read, or if
+    /// it was edited or corrupted.
     pub fn read(text: &str) -> Result<Self, String> {
+        let corrupted =
+            |reason: &str| format!("the task was edited or corrupted ({})", visible(reason));
+
         let tree = handed::tree(text, KIND, FORMAT)?;
-        let damaged = |why: &str| format!("the task was edited or corrupted ({})", visible(why));
-        let Saved { id, exam, own, .. } =
-            saved::read_tree(&tree).map_err(|error| damaged(&error.to_string()))?;
-        match exam {
-            Some(minutes) if !EXAM_MINUTES.contains(&minutes) => Err(damaged(&format!(
+        let HandoutFile { id, exam, own, .. } =
+            saved::read_tree(&tree).map_err(|error| corrupted(&error.to_string()))?;
+        if let Some(minutes) = exam
+            && !EXAM_MINUTES.contains(&minutes)
+        {
+            return Err(corrupted(&format!(
                 "the exam time limit of {minutes} minutes isn't valid"
-            ))),
-            _ if id != own.id() => Err(damaged("its contents don't match its ID")),
-            _ => Ok(Self { own, exam }),
+            )));
         }
+        if id != own.id() {
+            return Err(corrupted("its contents don't match its ID"));
+        }
+        Ok(Self { own, exam })
     }
 
-    /// Returns the end of its link; `None` where that would be too long.
+    /// Encodes the handout as the part of a link that follows `task/`. Returns `None` if that would
+    /// be longer than [`LINK_MAX`].
     pub fn link(&self) -> Option<String> {
-        Some(BASE64.encode(packing::pack(&self.write()))).filter(|text| text.len() <= LINK_MAX)
+        let encoded = BASE64.encode(packing::pack(&self.write()));
+        (encoded.len() <= LINK_MAX).then_some(encoded)
     }
 
-    /// Reads the end of a link.
+    /// Decodes the part of a link that follows `task/`.
     ///
     /// # Errors
-    /// Why it cannot be opened.
-    pub fn read_link(text: &str) -> Result<Self, String> {
-        let unpacked = BASE64
-            .decode(text)
-            .ok()
-            .and_then(|bytes| packing::unpack(&bytes));
-        Self::read(&unpacked.ok_or_else(|| {
-            format!(
+    /// Returns a message for the user if the link is truncated or its contents are invalid.
+    pub fn read_link(encoded: &str) -> Result<Self, String> {
+        let bytes = BASE64.decode(encoded).ok();
+        let Some(json) = bytes.and_then(|bytes| packing::unpack(&bytes)) else {
+            return Err(format!(
                 "the link is truncated or corrupted (it has {} characters after \"task/\")",
-                text.chars().count()
-            )
-        })?)
+                encoded.chars().count()
+            ));
+        };
+        Self::read(&json)
     }
 }

@@ -1,71 +1,74 @@
-//! A lesson of one's own, read from the same TOML as the built-in ones.
+//! Loads and validates custom lessons, which use the same TOML format as the built-in ones.
 
 use std::rc::Rc;
 
 use dojo_base::text::visible;
 use dojo_lesson::loader::{self, Authored, LessonError};
 
-use super::values;
-use crate::{course::Exercise, host::Software, lab::Own};
+use super::validate;
+use crate::{
+    course::{Exercise, Goal},
+    host::{Software, World},
+    lab::Own,
+};
 
-/// A small lesson to begin with.
+/// A short example lesson that authors can use as a starting point.
 pub const TEMPLATE: &str = include_str!("../../../../static/lesson-template.toml");
 
-/// The JSON Schema of lesson files. A test makes it from the types of the loader.
+/// The JSON Schema for lesson files. A test generates it from the loader's types.
 pub const SCHEMA: &str = include_str!("../../../../static/lesson.schema.json");
 
-/// The notes and situations that a lesson can take by their ids.
+/// The name and contents of the file of coach notes and situations that any lesson can use by ID.
 const SHARED: (&str, &str) = (
     "shared.toml",
     include_str!("../../../../static/courses/shared.toml"),
 );
 
-/// Bytes of a file. The longest built-in lesson has a sixth of it.
-const BYTES_MAX: usize = 500_000;
+/// The size limit for a lesson file, which is several times the size of any built-in lesson.
+const MAX_FILE_BYTES: usize = 500_000;
 
-/// A lesson that was read from a file.
+/// A custom lesson that has been parsed and validated.
 #[derive(Clone, Debug)]
 pub struct Written {
-    /// The lesson as a lab takes it.
+    /// The lesson in the form that a lab runs.
     pub own: Rc<Own>,
-    /// The same with its tests.
+    /// The lesson with its test cases and source line numbers.
     pub authored: Authored,
 }
 
 /// Loads a lesson for the host named in its `host` field. See [`load_all`].
 ///
 /// # Errors
-/// The first error in any version of the lesson.
+/// Fails if any version of the lesson is invalid, even one for another host.
 pub fn load(file: &str, text: &str) -> Result<Written, LessonError> {
     load_all(file, text).map(|mut versions| versions.remove(0))
 }
 
-/// Loads one version of a lesson for each host that `text` describes, and checks that each version can start.
+/// Loads one version of a lesson for each host that `text` describes, and checks that each version
+/// can start. `file` is used only in error messages.
 ///
 /// # Errors
-/// The first error, with its line and field. `file` is the name that the error uses.
+/// Returns the first error found, with its line number and field.
 pub fn load_all(file: &str, text: &str) -> Result<Vec<Written>, LessonError> {
-    let at = |line, message: &str| error_at(file, line, message);
-    if text.len() > BYTES_MAX {
-        return Err(at(
-            1,
-            &format!("the file is larger than the {} KB limit", BYTES_MAX / 1_000),
-        ));
+    if text.len() > MAX_FILE_BYTES {
+        let message = format!(
+            "the file is larger than the {} KB limit",
+            MAX_FILE_BYTES / 1_000
+        );
+        return Err(error_at(file, 1, &message));
     }
-    let loaded =
-        loader::load_all(file, text, SHARED).map_err(|error| at(error.line, &error.message))?;
+    let loaded = loader::load_all(file, text, SHARED)
+        .map_err(|error| error_at(file, error.line, &error.message))?;
+
     let mut versions = Vec::new();
     for authored in loaded {
         let host = authored.lesson.host.clone();
-        let is_default = versions.is_empty();
-        let version = validate(file, authored);
-        versions.push(version.map_err(|error| {
-            if is_default {
-                error
-            } else {
-                error.on_host(&host)
-            }
-        })?);
+        let is_default_host = versions.is_empty();
+        match validate_version(file, authored) {
+            Ok(version) => versions.push(version),
+            Err(error) if is_default_host => return Err(error),
+            Err(error) => return Err(error.on_host(&host)),
+        }
     }
     Ok(versions)
 }
@@ -79,76 +82,69 @@ fn error_at(file: &str, line: usize, message: &str) -> LessonError {
 }
 
 /// Checks a lesson against the scenario that it starts in, by applying its initial changes once.
-fn validate(file: &str, authored: Authored) -> Result<Written, LessonError> {
-    let at = |line, message: &str| error_at(file, line, message);
-    let (lesson, lines) = (&authored.lesson, &authored.lines);
-    let own = Own::of_lesson(lesson.clone()).map_err(|why| {
-        let first = if why.starts_with("changes") {
+fn validate_version(file: &str, authored: Authored) -> Result<Written, LessonError> {
+    let Authored { lesson, lines, .. } = &authored;
+    let custom = Own::of_lesson(lesson.clone()).map_err(|message| {
+        // The message starts with the name of the field that it's about.
+        let line = if message.starts_with("world") {
+            None
+        } else if message.starts_with("changes") {
             lines.changes.first()
         } else {
             lines.steps.first()
         };
-        at(
-            first
-                .copied()
-                .filter(|_| !why.starts_with("world"))
-                .unwrap_or(lines.world),
-            &why,
-        )
+        error_at(file, line.copied().unwrap_or(lines.world), &message)
     })?;
-    if let Some(next) = lesson
-        .next
-        .as_ref()
-        .filter(|next| Exercise::find(next).is_none())
+
+    if let Some(next) = &lesson.next
+        && Exercise::find(next).is_none()
     {
-        return Err(at(
-            lines.next.unwrap_or(1),
-            &format!("next: there's no built-in lesson with the ID \"{next}\""),
-        ));
+        let message = format!("next: there's no built-in lesson with the ID \"{next}\"");
+        return Err(error_at(file, lines.next.unwrap_or(1), &message));
     }
-    let start = own.start(0);
-    let mut world = start.preset.world_with(
-        Software::find(&lesson.client).unwrap_or_default(),
-        start.flavour,
-        0,
-    );
-    // A change after a step may be about what the learner has made by then, so the tests look at it.
-    let at_start = lesson
-        .changes
-        .iter()
-        .zip(&lines.changes)
-        .filter(|(change, _)| change.after.is_none());
-    for (change, line) in at_start {
-        values::change(change, &mut world).map_err(|why| at(*line, &format!("changes: {why}")))?;
+
+    let start = custom.start(0);
+    let software = Software::find(&lesson.client).unwrap_or_default();
+    let mut world = start.preset.world_with(software, start.flavour, 0);
+    for (change, line) in lesson.changes.iter().zip(&lines.changes) {
+        // Later changes may depend on the learner's work, so the lesson tests check those instead.
+        if change.after.is_none() {
+            validate::apply_change(change, &mut world)
+                .map_err(|reason| error_at(file, *line, &format!("changes: {reason}")))?;
+        }
     }
-    let of_steps = lesson
-        .steps
-        .iter()
-        .zip(&lines.steps)
-        .flat_map(|(step, line)| {
-            let asides = step
-                .asides
-                .iter()
-                .map(|aside| ("asides.when", &aside.when, Some(*line)));
-            asides.chain([("goal", &step.goal, Some(*line))])
-        });
-    let of_notes = lesson
-        .coach
-        .iter()
-        .zip(&lines.notes)
-        .map(|(note, line)| ("coach.when", &note.when, *line));
-    let of_situations = lesson
-        .situations
-        .iter()
-        .zip(&lines.situations)
-        .map(|(one, line)| ("situations.when", &one.when, *line));
-    for (field, goal, line) in of_steps.chain(of_notes).chain(of_situations) {
-        line.map_or(Ok(()), |line| {
-            values::goal(goal, &world).map_err(|why| at(line, &format!("{field}: {why}")))
-        })?;
-    }
+    validate_goals(file, &authored, &world)?;
+
     Ok(Written {
-        own: Rc::new(own),
+        own: Rc::new(custom),
         authored,
     })
+}
+
+/// Checks the conditions in the lesson's steps, coach notes, and situations. Shared notes and
+/// situations, which have no line number in this file, are skipped.
+fn validate_goals(file: &str, authored: &Authored, world: &World) -> Result<(), LessonError> {
+    let Authored { lesson, lines, .. } = authored;
+    let check = |field: &str, goal: &Goal, line: usize| {
+        validate::check_goal(goal, world)
+            .map_err(|reason| error_at(file, line, &format!("{field}: {reason}")))
+    };
+
+    for (step, line) in lesson.steps.iter().zip(&lines.steps) {
+        for aside in &step.asides {
+            check("asides.when", &aside.when, *line)?;
+        }
+        check("goal", &step.goal, *line)?;
+    }
+    for (note, line) in lesson.coach.iter().zip(&lines.notes) {
+        if let Some(line) = line {
+            check("coach.when", &note.when, *line)?;
+        }
+    }
+    for (situation, line) in lesson.situations.iter().zip(&lines.situations) {
+        if let Some(line) = line {
+            check("situations.when", &situation.when, *line)?;
+        }
+    }
+    Ok(())
 }

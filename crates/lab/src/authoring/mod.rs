@@ -1,15 +1,26 @@
-//! What instructors make: tasks from a sandbox, lessons from files, and the files and links that hand them out.
+//! Tools for instructors to create, test, and share their own exercises.
+//!
+//! There are two ways to create one:
+//!
+//! - A **task** starts from a snapshot of a sandbox. The instructor fills in a [`Draft`] with
+//!   instructions and a list of goal conditions, each represented by [`Aim`].
+//! - A **custom lesson** is a TOML file in the same format as the built-in lessons. [`load`] parses
+//!   and validates it, and [`Trial`] runs its test cases, which are written as [`script`]s.
+//!
+//! A [`Handout`] packages either kind as a file or link for learners.
 
-mod aims;
+mod criteria;
 mod handout;
 mod lesson_file;
+mod lesson_tests;
 pub mod script;
+mod suggest;
 mod task;
-mod trial;
-mod values;
+mod validate;
 
-pub use aims::{AIMS, Aim, AimKind, aims_between};
+pub use criteria::{AIMS, Aim, AimKind};
 pub use handout::{EXAM_MINUTES, Handout, LINK_MAX};
 pub use lesson_file::{SCHEMA, TEMPLATE, Written, load, load_all};
+pub use lesson_tests::{Flaw, RunJob, Trial};
+pub use suggest::aims_between;
 pub use task::{Draft, HIDDEN};
-pub use trial::{Flaw, RunJob, Trial};

@@ -1,7 +1,8 @@
-//! Plays the lines with which a lesson tests itself.
+//! Runs the scripts that make up a lesson's solutions and test cases.
 //!
-//! A line is typed as it is, with what it leaves open filled in. `$ ` and `> ` mark lines for a shell
-//! ([`Lab::place_line`]). One that begins with `^` stands for something else: `docs/lesson-format.md` lists these.
+//! A script is a list of input lines, which are entered after their placeholders are expanded. The
+//! prefixes `$ ` and `> ` mark input for a shell (see [`Lab::place_line`]). A line that starts with
+//! `^` is a shortcut, such as `^start`. `docs/lesson-format.md` lists the shortcuts.
 
 use crate::{
     course::{self, Fact, Scene},
@@ -9,73 +10,69 @@ use crate::{
     lab::{FIRST_TERMINAL, Input, Lab, TerminalId},
 };
 
-/// The password that the learner of the scripts has chosen, where it is not that of the lesson.
-pub const OWN_PASSWORD: &str = "Own-Passw0rd";
+/// The password that a script enters wherever a learner would choose their own.
+pub const LEARNER_PASSWORD: &str = "Own-Passw0rd";
 
-/// How CMU is started on Linux and on Windows (`docs/reference/cmu.md` 3.1).
+/// The commands that start CMU on Linux and Windows, in that order (`docs/reference/cmu.md` 3.1).
 pub const START_CMU: [&str; 2] = [
     "/opt/cloudhsm/bin/cloudhsm_mgmt_util /opt/cloudhsm/etc/cloudhsm_mgmt_util.cfg",
     r"cloudhsm_mgmt_util.exe C:\ProgramData\Amazon\CloudHSM\data\cloudhsm_mgmt_util.cfg",
 ];
 
-/// How CloudHSM CLI is started there (`docs/reference/cloudhsm-cli.md` 3.1).
+/// The commands that start CloudHSM CLI on Linux and Windows, in that order
+/// (`docs/reference/cloudhsm-cli.md` 3.1).
 const START_CLI: [&str; 2] = [
     "/opt/cloudhsm/bin/cloudhsm-cli interactive",
     r#""C:\Program Files\Amazon\CloudHSM\bin\cloudhsm-cli.exe" interactive"#,
 ];
 
-/// Lines of one script, with those that others stand for; and how deep they may stand for each other.
-const LINES_MAX: usize = 5_000;
-const DEPTH_MAX: usize = 10;
+/// The most lines that a script can run, including those that its shortcuts expand to.
+const MAX_LINES: usize = 5_000;
 
-const WORDS: &str = "^before, ^connect, ^start, ^start-cli, ^tool, ^as-admin, ^wrong-password, ^elsewhere, ^C, ^D, ^done";
+/// How deeply shortcuts can be nested.
+const MAX_DEPTH: usize = 10;
 
-/// Where lines are played.
+/// The shortcuts that an error message suggests.
+const SHORTCUTS: &str = "^before, ^connect, ^start, ^start-cli, ^tool, ^as-admin, ^wrong-password, \
+                         ^elsewhere, ^C, ^D, ^done";
+
+/// Delivers a script's input to a lab and handles the resulting effects.
 pub trait Stage {
-    /// Returns the lab.
+    /// Returns the lab that the script runs in.
     fn lab(&mut self) -> &mut Lab;
 
-    /// Hands a terminal an input, and lets its program run to the next prompt.
+    /// Sends `input` to a terminal and runs its program until the next prompt.
     fn enter(&mut self, terminal: TerminalId, input: Input);
 
-    /// Goes to the beginning of a step at once, if the stage knows the way. Returns false where it has to be played.
+    /// Jumps straight to the start of a step, such as by restoring a snapshot. Returns `false` if
+    /// that isn't possible, in which case the script runs the earlier steps' solutions.
     fn jump_before(&mut self, _step: &str) -> bool {
         false
     }
 }
 
-/// Plays lines.
+/// Runs a script, starting in the lab's first terminal.
 ///
 /// # Errors
-/// Which line means nothing here.
-pub fn play(stage: &mut impl Stage, lines: &[impl AsRef<str>]) -> Result<(), String> {
-    Player {
-        stage,
-        played: 0,
-        depth: 0,
-    }
-    .lines(lines)
+/// Fails if a shortcut or step ID is unknown, or if the script is too long or too deeply nested.
+pub fn play(driver: &mut impl Stage, lines: &[impl AsRef<str>]) -> Result<(), String> {
+    Interpreter::new(driver).run(lines)
 }
 
-/// Plays lines for a step, and says that it is done where the step waits for that.
+/// Runs a script, then chooses **I'm done** if that's all that the current step still needs.
 ///
 /// # Errors
-/// As [`play`].
-pub fn attempt(stage: &mut impl Stage, lines: &[impl AsRef<str>]) -> Result<(), String> {
-    Player {
-        stage,
-        played: 0,
-        depth: 0,
-    }
-    .attempt(lines)
+/// Fails for the same reasons as [`play`].
+pub fn attempt(driver: &mut impl Stage, lines: &[impl AsRef<str>]) -> Result<(), String> {
+    Interpreter::new(driver).attempt(lines)
 }
 
-/// Returns a line of a lesson with everything filled in that it leaves open.
+/// Expands a line's placeholders, using [`LEARNER_PASSWORD`] for a password that the learner picks.
 pub fn filled(lab: &Lab, line: &str) -> String {
-    course::filled(line, &scene(lab)).replace(course::YOURS, OWN_PASSWORD)
+    course::filled(line, &scene(lab)).replace(course::YOURS, LEARNER_PASSWORD)
 }
 
-/// Returns what a lesson sees at the first terminal.
+/// Returns the scene for evaluating facts from the lab's first terminal.
 pub fn scene(lab: &Lab) -> Scene<'_> {
     Scene {
         world: lab.world(),
@@ -83,86 +80,102 @@ pub fn scene(lab: &Lab) -> Scene<'_> {
     }
 }
 
-struct Player<'a> {
-    stage: &'a mut dyn Stage,
-    played: usize,
+/// Runs one script, expanding its shortcuts and enforcing the limits on length and nesting.
+struct Interpreter<'a> {
+    driver: &'a mut dyn Stage,
+    line_count: usize,
     depth: usize,
 }
 
-impl Player<'_> {
-    fn lines(&mut self, lines: &[impl AsRef<str>]) -> Result<(), String> {
-        (self.played, self.depth) = (self.played + lines.len(), self.depth + 1);
-        if self.depth > DEPTH_MAX || self.played > LINES_MAX {
+impl<'a> Interpreter<'a> {
+    fn new(driver: &'a mut dyn Stage) -> Self {
+        Self {
+            driver,
+            line_count: 0,
+            depth: 0,
+        }
+    }
+
+    fn run(&mut self, lines: &[impl AsRef<str>]) -> Result<(), String> {
+        self.line_count += lines.len();
+        self.depth += 1;
+        if self.depth > MAX_DEPTH || self.line_count > MAX_LINES {
             return Err(
-                "this test can't finish. Either it has too many lines, or a solution uses a shortcut that runs \
-                 that same solution again."
+                "this test can't finish. Either it has too many lines, or a solution uses a \
+                 shortcut that runs that same solution again."
                     .to_owned(),
             );
         }
-        lines.iter().try_for_each(|line| self.line(line.as_ref()))?;
+
+        for line in lines {
+            self.run_line(line.as_ref())?;
+        }
         self.depth -= 1;
         Ok(())
     }
 
     fn attempt(&mut self, lines: &[impl AsRef<str>]) -> Result<(), String> {
-        self.lines(lines)?;
-        if self.stage.lab().waits_for_word(FIRST_TERMINAL) {
-            self.stage.enter(FIRST_TERMINAL, Input::Check);
+        self.run(lines)?;
+        if self.driver.lab().waits_for_word(FIRST_TERMINAL) {
+            self.driver.enter(FIRST_TERMINAL, Input::Check);
         }
         Ok(())
     }
 
-    fn line(&mut self, line: &str) -> Result<(), String> {
-        let input = match line
-            .strip_prefix('^')
-            .map(|words| words.split_once(' ').unwrap_or((words, "")))
-        {
-            Some(("C", "")) => Input::Interrupt,
-            Some(("D", "")) => Input::EndOfInput,
-            Some(("connect", "")) => Input::Connect,
-            Some(("done", "")) => Input::Check,
-            Some(("start", "")) => return self.start(START_CMU),
-            Some(("start-cli", "")) => return self.start_cli(),
-            Some(("tool", "")) => {
-                return if self.has_cmu() {
-                    self.start(START_CMU)
+    fn run_line(&mut self, line: &str) -> Result<(), String> {
+        if let Some(shortcut) = line.strip_prefix('^') {
+            return self.run_shortcut(shortcut);
+        }
+
+        let line = filled(self.driver.lab(), line);
+        if let Some((terminal, line)) = self.driver.lab().place_line(FIRST_TERMINAL, &line) {
+            self.driver.enter(terminal, Input::Line(line.to_owned()));
+        }
+        Ok(())
+    }
+
+    /// Runs a shortcut, given without its leading `^`. An unrecognized one is treated as a step ID.
+    fn run_shortcut(&mut self, shortcut: &str) -> Result<(), String> {
+        match shortcut.split_once(' ').unwrap_or((shortcut, "")) {
+            ("C", "") => self.driver.enter(FIRST_TERMINAL, Input::Interrupt),
+            ("D", "") => self.driver.enter(FIRST_TERMINAL, Input::EndOfInput),
+            ("connect", "") => self.driver.enter(FIRST_TERMINAL, Input::Connect),
+            ("done", "") => self.driver.enter(FIRST_TERMINAL, Input::Check),
+            ("start", "") => self.start(START_CMU)?,
+            ("start-cli", "") => self.start_cli()?,
+            ("tool", "") => {
+                if self.has_cmu() {
+                    self.start(START_CMU)?;
                 } else {
-                    self.start_cli()
-                };
-            }
-            Some(("as-admin", "")) => return self.log_in("{password admin co12345}"),
-            Some(("wrong-password", "")) => return self.log_in("wrong-1"),
-            Some(("token-in-hand", "")) => return self.get_token(),
-            Some(("activate", "")) => return self.lines(&["^log-in", "^change-password"]),
-            Some(("before", step)) => return self.before(step),
-            Some(("elsewhere", line)) => return self.elsewhere(line),
-            Some(_) => {
-                let solution = self.solution(&line[1..]).ok_or_else(|| {
-                    format!(
-                        "\"{line}\" isn't a step ID or a shortcut. The shortcuts include {WORDS}."
-                    )
-                })?;
-                return self.attempt(&solution);
-            }
-            None => {
-                let line = filled(self.stage.lab(), line);
-                if let Some((terminal, line)) = self.stage.lab().place_line(FIRST_TERMINAL, &line) {
-                    self.stage.enter(terminal, Input::Line(line.to_owned()));
+                    self.start_cli()?;
                 }
-                return Ok(());
             }
-        };
-        self.stage.enter(FIRST_TERMINAL, input);
+            ("as-admin", "") => self.log_in("{password admin co12345}")?,
+            ("wrong-password", "") => self.log_in("wrong-1")?,
+            ("token-in-hand", "") => self.solve_until_token()?,
+            ("activate", "") => self.run(&["^log-in", "^change-password"])?,
+            ("before", step) => self.solve_steps_before(step)?,
+            ("elsewhere", line) => self.enter_in_second_terminal(line),
+            _ => {
+                let Some(solution) = self.solution(shortcut) else {
+                    return Err(format!(
+                        "\"^{shortcut}\" isn't a step ID or a shortcut. The shortcuts include \
+                         {SHORTCUTS}."
+                    ));
+                };
+                self.attempt(&solution)?;
+            }
+        }
         Ok(())
     }
 
     fn solution(&mut self, step: &str) -> Option<Vec<String>> {
-        Some(self.stage.lab().lesson()?.step(step)?.solution.clone())
+        Some(self.driver.lab().lesson()?.step(step)?.solution.clone())
     }
 
-    /// Returns the ids and the solutions of all steps.
+    /// Returns each step's ID and solution, in order.
     fn solutions(&mut self) -> Vec<(String, Vec<String>)> {
-        self.stage
+        self.driver
             .lab()
             .steps()
             .into_iter()
@@ -171,99 +184,108 @@ impl Player<'_> {
     }
 
     fn has_cmu(&mut self) -> bool {
-        self.stage
+        self.driver
             .lab()
             .lesson()
             .is_none_or(|lesson| lesson.client != "sdk-5")
     }
 
-    fn start_line(&mut self, lines: [&'static str; 2]) -> &'static str {
-        lines[usize::from(self.stage.lab().start().flavour == Flavour::Windows)]
+    /// Picks the command for the lab's operating system.
+    fn host_command(&mut self, [linux, windows]: [&'static str; 2]) -> &'static str {
+        if self.driver.lab().start().flavour == Flavour::Windows {
+            windows
+        } else {
+            linux
+        }
     }
 
-    fn start(&mut self, lines: [&'static str; 2]) -> Result<(), String> {
-        let line = self.start_line(lines);
-        self.lines(&[line])
+    fn start(&mut self, commands: [&'static str; 2]) -> Result<(), String> {
+        let command = self.host_command(commands);
+        self.run(&[command])
     }
 
-    /// Starts CloudHSM CLI, and configures it first in a lesson that teaches this.
+    /// Starts CloudHSM CLI. If the lesson has steps that configure it, their solutions run first.
     fn start_cli(&mut self) -> Result<(), String> {
         for step in ["certificate", "configure"] {
-            self.solution(step)
-                .map_or(Ok(()), |solution| self.attempt(&solution))?;
+            if let Some(solution) = self.solution(step) {
+                self.attempt(&solution)?;
+            }
         }
         self.start(START_CLI)
     }
 
-    /// Tries to log in as `admin`, in the tool that runs. A new cluster is activated first.
+    /// Tries to log in to the running tool as `admin`, activating the cluster first if necessary.
     fn log_in(&mut self, password: &str) -> Result<(), String> {
-        let lab = self.stage.lab();
+        let lab = self.driver.lab();
+        let is_active = lab.world().cluster.state().word() == "ACTIVE";
         let is_cli = lab
             .session(FIRST_TERMINAL)
             .is_some_and(|session| session.program() == "cloudhsm-cli");
-        match (lab.world().cluster.state().word(), is_cli) {
-            ("ACTIVE", _) => {}
-            (_, true) => self.lines(&["cluster activate", OWN_PASSWORD, OWN_PASSWORD])?,
-            (_, false) => self.lines(&[
-                "loginHSM PRECO admin password",
-                "changePswd PRECO admin <YourPassword>",
-                "y",
-            ])?,
+
+        if is_cli {
+            if !is_active {
+                self.run(&["cluster activate", LEARNER_PASSWORD, LEARNER_PASSWORD])?;
+            }
+            self.run(&["login --username admin --role admin", password])
+        } else {
+            if !is_active {
+                self.run(&[
+                    "loginHSM PRECO admin password",
+                    "changePswd PRECO admin <YourPassword>",
+                    "y",
+                ])?;
+            }
+            self.run(&["loginHSM CO admin -hpswd", password])
         }
-        self.lines(&[
-            if is_cli {
-                "login --username admin --role admin"
-            } else {
-                "loginHSM CO admin -hpswd"
-            },
-            password,
-        ])
     }
 
-    fn get_token(&mut self) -> Result<(), String> {
+    /// Runs the steps' solutions in order until the terminal has a quorum token.
+    fn solve_until_token(&mut self) -> Result<(), String> {
+        let has_token = Fact::HasToken {
+            service: 3,
+            approvals: 0,
+        };
         for (_, solution) in self.solutions() {
-            if !(Fact::HasToken {
-                service: 3,
-                approvals: 0,
-            })
-            .holds(&scene(self.stage.lab()))
-            {
-                self.lines(&solution)?;
+            if !has_token.holds(&scene(self.driver.lab())) {
+                self.run(&solution)?;
             }
         }
         Ok(())
     }
 
-    fn before(&mut self, step: &str) -> Result<(), String> {
+    fn solve_steps_before(&mut self, step: &str) -> Result<(), String> {
         let solutions = self.solutions();
         let index = solutions
             .iter()
             .position(|(id, _)| id == step)
             .ok_or_else(|| format!("\"^before {step}\" refers to a step that doesn't exist."))?;
-        match self.stage.jump_before(step) {
-            true => Ok(()),
-            false => solutions[..index]
-                .iter()
-                .try_for_each(|(_, solution)| self.lines(solution)),
-        }
-    }
 
-    /// Types a line into the tool in a second terminal, and opens that terminal first.
-    fn elsewhere(&mut self, line: &str) -> Result<(), String> {
-        let tool = if self.has_cmu() { START_CMU } else { START_CLI };
-        let (start, lab) = (self.start_line(tool), self.stage.lab());
-        let open = lab.terminals().find(|id| *id != FIRST_TERMINAL);
-        let other = open.unwrap_or_else(|| lab.open_shell());
-        let is_at_shell = lab
-            .session(other)
-            .is_some_and(|session| session.program() == "shell");
-        for line in is_at_shell
-            .then(|| start.to_owned())
-            .into_iter()
-            .chain([filled(lab, line)])
-        {
-            self.stage.enter(other, Input::Line(line));
+        if !self.driver.jump_before(step) {
+            for (_, solution) in &solutions[..index] {
+                self.run(solution)?;
+            }
         }
         Ok(())
+    }
+
+    /// Enters `line` in the lesson's tool in a second terminal, opening the terminal and starting
+    /// the tool if necessary.
+    fn enter_in_second_terminal(&mut self, line: &str) {
+        let tool = if self.has_cmu() { START_CMU } else { START_CLI };
+        let start_command = self.host_command(tool);
+
+        let lab = self.driver.lab();
+        let existing = lab.terminals().find(|id| *id != FIRST_TERMINAL);
+        let terminal = existing.unwrap_or_else(|| lab.open_shell());
+        let is_at_shell = lab
+            .session(terminal)
+            .is_some_and(|session| session.program() == "shell");
+        let line = filled(lab, line);
+
+        if is_at_shell {
+            self.driver
+                .enter(terminal, Input::Line(start_command.to_owned()));
+        }
+        self.driver.enter(terminal, Input::Line(line));
     }
 }

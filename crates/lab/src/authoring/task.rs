@@ -1,4 +1,4 @@
-//! A task of one's own: a prepared lab, a text, and a goal. It becomes a lesson with one step.
+//! Builds a task, which is a one-step lesson that starts from a lab that the instructor prepared.
 
 use dojo_base::{saved::Value, text::visible};
 use serde::{Deserialize, Serialize};
@@ -9,7 +9,7 @@ use crate::{
     lab::{Lab, Own, Preparation},
 };
 
-/// What a task can hide from the learner, each with its title.
+/// The ID and label of each part of the interface that a task can hide from learners.
 pub const HIDDEN: [(&str, &str); 5] = [
     ("history", "Terminal history"),
     ("faults", "Faults tab"),
@@ -18,29 +18,36 @@ pub const HIDDEN: [(&str, &str); 5] = [
     ("picture", "Cluster diagram"),
 ];
 
-/// Characters of a title, and of a text.
-const TITLE_MAX: usize = 100;
-const TEXT_MAX: usize = 10_000;
+/// The number of entries at the start of [`HIDDEN`] that a new draft hides. These belong to the
+/// task's [`Preparation`], and the remaining entries belong to its step.
+const HIDDEN_BY_DEFAULT: usize = 2;
 
-/// What an instructor has written.
+const MAX_TITLE_CHARS: usize = 100;
+const MAX_TEXT_CHARS: usize = 10_000;
+
+/// The contents of the task editor, which may be incomplete or invalid.
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
 pub struct Draft {
-    /// The title.
+    /// The title that learners will see, limited to 100 characters.
     pub title: String,
-    /// What to do. An empty line begins a paragraph, and indented lines are code.
+    /// The instructions. Blank lines separate paragraphs, lines that start with `- ` are list
+    /// items, and indented lines are code.
     pub text: String,
-    /// Ids of [`HIDDEN`].
+    /// The IDs of the entries in [`HIDDEN`] that the instructor chose to hide.
     pub hidden: Vec<String>,
-    /// The goal.
+    /// The conditions that must all be met to complete the task.
     pub aims: Vec<Aim>,
-    /// The minutes of an examination, as they were written.
+    /// The exam time limit exactly as it was typed, which may not be a number.
     #[serde(default)]
     pub minutes: String,
 }
 
 impl Default for Draft {
     fn default() -> Self {
-        let hidden = HIDDEN[..2].iter().map(|(id, _)| (*id).to_owned()).collect();
+        let hidden = HIDDEN[..HIDDEN_BY_DEFAULT]
+            .iter()
+            .map(|(id, _)| (*id).to_owned())
+            .collect();
         Self {
             title: String::new(),
             text: String::new(),
@@ -52,59 +59,78 @@ impl Default for Draft {
 }
 
 impl Draft {
-    /// Returns true if a part of [`HIDDEN`] is hidden.
-    pub fn hides(&self, part: &str) -> bool {
-        self.hidden.iter().any(|hidden| hidden == part)
+    /// Returns `true` if the task hides the entry in [`HIDDEN`] with this ID.
+    pub fn hides(&self, id: &str) -> bool {
+        self.hidden.iter().any(|hidden| hidden == id)
     }
 
-    /// Returns the task that begins as this lab is, with these saved screens unless they are hidden.
+    /// Builds a task that starts from the current state of `start`. It includes the saved terminal
+    /// `screens` unless the draft hides the terminal history.
     ///
     /// # Errors
-    /// What is missing or wrong, as a sentence.
+    /// Returns a message for the instructor if the draft is incomplete or invalid.
     pub fn task(&self, start: &Lab, screens: Option<Value>) -> Result<Own, String> {
-        let flaws = [
-            (self.title.trim().is_empty(), "Enter a title for the task.".to_owned()),
-            (self.title.chars().count() > TITLE_MAX, format!("The title can't be longer than {TITLE_MAX} characters.")),
-            (self.text.trim().is_empty(), "Enter instructions for the task.".to_owned()),
-            (
-                self.text.chars().count() > TEXT_MAX,
-                format!("The instructions can't be longer than {TEXT_MAX} characters."),
-            ),
-            (self.aims.is_empty(), "Add at least one goal condition.".to_owned()),
-            (
-                self.aims.iter().all(|aim| aim.holds(start.world())),
-                "Every goal condition is already true at the start, so learners would have nothing to do.".to_owned(),
-            ),
-        ];
-        if let Some((_, why)) = flaws.into_iter().find(|(holds, _)| *holds) {
-            return Err(why);
-        }
+        self.validate(start)?;
+
         let preparation = Preparation {
-            screens: screens.filter(|_| !self.hides("history")),
+            screens: if self.hides("history") { None } else { screens },
             has_faults: !self.hides("faults"),
         };
-        let made = self
-            .lesson(start)
-            .and_then(|lesson| Own::of_task(lesson, start, preparation));
-        made.map_err(|why| format!("Couldn't create the task: {why}."))
+        self.lesson(start)
+            .and_then(|lesson| Own::of_task(lesson, start, preparation))
+            .map_err(|reason| format!("Couldn't create the task: {reason}."))
+    }
+
+    fn validate(&self, start: &Lab) -> Result<(), String> {
+        if self.title.trim().is_empty() {
+            return Err("Enter a title for the task.".to_owned());
+        }
+        if self.title.chars().count() > MAX_TITLE_CHARS {
+            return Err(format!(
+                "The title can't be longer than {MAX_TITLE_CHARS} characters."
+            ));
+        }
+        if self.text.trim().is_empty() {
+            return Err("Enter instructions for the task.".to_owned());
+        }
+        if self.text.chars().count() > MAX_TEXT_CHARS {
+            return Err(format!(
+                "The instructions can't be longer than {MAX_TEXT_CHARS} characters."
+            ));
+        }
+        if self.aims.is_empty() {
+            return Err("Add at least one goal condition.".to_owned());
+        }
+        if self
+            .aims
+            .iter()
+            .all(|criterion| criterion.holds(start.world()))
+        {
+            return Err(
+                "Every goal condition is already true at the start, so learners would have \
+                 nothing to do."
+                    .to_owned(),
+            );
+        }
+        Ok(())
     }
 
     fn lesson(&self, start: &Lab) -> Result<Lesson, String> {
-        let worded = |aim: &Aim| {
-            Ok(Goal::Worded(
-                Box::new(aim.goal()?),
-                words(&format!("Goal not met: {}", aim.sentence())),
-            ))
-        };
-        let title = visible(self.title.trim()).into_owned();
+        let mut goals = Vec::new();
+        for criterion in &self.aims {
+            let goal = criterion.goal()?;
+            let message = words(&format!("Goal not met: {}", criterion.sentence()));
+            goals.push(Goal::Worded(Box::new(goal), message));
+        }
+
         let step = Step {
             id: "task".to_owned(),
             title: "Complete the task".to_owned(),
             optional: false,
             irreversible: None,
-            text: document(&self.text),
+            text: parse_text(&self.text),
             asides: Vec::new(),
-            conceals: HIDDEN[2..]
+            conceals: HIDDEN[HIDDEN_BY_DEFAULT..]
                 .iter()
                 .filter(|(id, _)| self.hides(id))
                 .map(|(id, _)| (*id).to_owned())
@@ -112,16 +138,12 @@ impl Draft {
             by_word: true,
             hints: Vec::new(),
             solution: Vec::new(),
-            goal: Goal::AllOf(
-                self.aims
-                    .iter()
-                    .map(worded)
-                    .collect::<Result<_, String>>()?,
-            ),
+            goal: Goal::AllOf(goals),
         };
+
         Ok(Lesson {
             id: "task".to_owned(),
-            title,
+            title: visible(self.title.trim()).into_owned(),
             summary: String::new(),
             minutes: 0,
             audience: String::new(),
@@ -130,9 +152,9 @@ impl Draft {
             client: "both".to_owned(),
             chooses: None,
             changes: Vec::new(),
-            text: document(
-                "This lab was set up for you and doesn't affect your other work. When you finish the task, choose \
-                 \"I'm done.\"",
+            text: parse_text(
+                "This lab was set up for you and doesn't affect your other work. When you finish \
+                 the task, choose \"I'm done.\"",
             ),
             shows: None,
             findings: Vec::new(),
@@ -145,24 +167,35 @@ impl Draft {
     }
 }
 
-/// Returns a plain text as paragraphs, points and code.
-fn document(text: &str) -> Document {
-    let (mut blocks, mut goes_on) = (Vec::new(), false);
-    for line in text
-        .lines()
-        .map(|line| visible(&line.replace('\t', "    ")).into_owned())
-    {
-        let (is_code, point) = (line.starts_with("  "), line.strip_prefix("- "));
-        match (blocks.last_mut().filter(|_| goes_on), point) {
-            _ if line.trim().is_empty() => {}
-            (Some(Block::Listing(code)), _) if is_code => *code += &format!("\n{}", line.trim()),
-            _ if is_code => blocks.push(Block::Listing(line.trim().to_owned())),
-            (Some(Block::Points(points)), Some(point)) => points.push(words(point)),
-            (_, Some(point)) => blocks.push(Block::Points(vec![words(point)])),
-            (Some(Block::Paragraph(said)), None) => said.extend(words(&format!(" {line}"))),
-            (_, None) => blocks.push(Block::Paragraph(words(&line))),
+/// Splits plain text into paragraphs, lists, and code listings. See [`Draft::text`] for the syntax.
+fn parse_text(text: &str) -> Document {
+    let mut blocks = Vec::new();
+    let mut in_block = false;
+    for line in text.lines() {
+        let line = visible(&line.replace('\t', "    ")).into_owned();
+        if line.trim().is_empty() {
+            in_block = false;
+            continue;
         }
-        goes_on = !line.trim().is_empty();
+
+        let current = if in_block { blocks.last_mut() } else { None };
+        if line.starts_with("  ") {
+            match current {
+                Some(Block::Listing(code)) => *code += &format!("\n{}", line.trim()),
+                _ => blocks.push(Block::Listing(line.trim().to_owned())),
+            }
+        } else if let Some(item) = line.strip_prefix("- ") {
+            match current {
+                Some(Block::Points(items)) => items.push(words(item)),
+                _ => blocks.push(Block::Points(vec![words(item)])),
+            }
+        } else {
+            match current {
+                Some(Block::Paragraph(paragraph)) => paragraph.extend(words(&format!(" {line}"))),
+                _ => blocks.push(Block::Paragraph(words(&line))),
+            }
+        }
+        in_block = true;
     }
     Document(blocks)
 }

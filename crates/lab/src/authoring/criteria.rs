@@ -1,0 +1,383 @@
+//! The conditions that an instructor can combine into a task's goal.
+
+use std::num::NonZeroU32;
+
+use dojo_base::text::visible;
+use dojo_cluster::hsm::is_user_name;
+use dojo_lesson::{
+    Comparison, KeyPurpose,
+    Quantifier::{Everywhere, Somewhere},
+    UserKind, parse_value,
+};
+use serde::{Deserialize, Serialize};
+use strum::VariantNames;
+
+use crate::{
+    course::{Fact, Goal, Quantifier, Scene},
+    host::{World, keys},
+};
+
+/// One condition in a task's goal, such as "`alice` is locked out on every HSM."
+#[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
+pub struct Aim {
+    /// The ID of an entry in [`AIMS`].
+    pub kind: String,
+    /// The instructor's input for each of the kind's fields. [`Aim::goal`] validates it.
+    pub values: Vec<String>,
+}
+
+/// A form field's label and its allowed values. An empty list allows any text.
+type Field = (&'static str, &'static [&'static str]);
+
+/// A kind of goal condition, including the form fields that the task editor shows for it.
+pub struct AimKind {
+    /// The ID that drafts are saved with, such as `no-user`.
+    pub id: &'static str,
+    /// Describes the condition. The placeholders `{0}` and `{1}` must appear in that order.
+    pub sentence: &'static str,
+    /// Each form field's label and allowed values. An empty list allows any text.
+    pub fields: &'static [Field],
+    /// Validates the values and builds the goal. The caller must pass one value per field.
+    goal: fn(&[String]) -> Result<Goal, String>,
+}
+
+const USER_FIELD: Field = ("User", &[]);
+const USER_TYPES: [&str; 4] = ["CU", "CO", "PCO", "PRECO"];
+
+const fn kind(
+    id: &'static str,
+    sentence: &'static str,
+    fields: &'static [Field],
+    goal: fn(&[String]) -> Result<Goal, String>,
+) -> AimKind {
+    AimKind {
+        id,
+        sentence,
+        fields,
+        goal,
+    }
+}
+
+/// Every kind of goal condition, in the order that the task editor lists them.
+pub static AIMS: &[AimKind] = &[
+    kind(
+        "user",
+        "`{0}` exists on every HSM with the user type `{1}`.",
+        &[USER_FIELD, ("Type", &USER_TYPES)],
+        |values| {
+            fact_goal(Fact::UserIs {
+                name: username(&values[0])?,
+                user_type: parse_value("type", &values[1])?,
+                on: Everywhere,
+            })
+        },
+    ),
+    kind(
+        "no-user",
+        "No HSM has a user named `{0}`.",
+        &[USER_FIELD],
+        |values| user_exists(&values[0], &Somewhere).map(not),
+    ),
+    kind(
+        "users",
+        "Every HSM has these users: `{0}`.",
+        &[("Users", &[])],
+        |values| {
+            split_names(&values[0])
+                .map(|name| user_exists(name, &Everywhere))
+                .collect::<Result<_, _>>()
+                .map(Goal::AllOf)
+        },
+    ),
+    kind(
+        "no-other-users",
+        "No HSM has any users other than `{0}`.",
+        &[("Users", &[])],
+        |values| {
+            let mut names = split_names(&values[0]);
+            // An empty list fails here, because the empty string isn't a valid username.
+            let mut allowed = vec![username(names.next().unwrap_or_default())?];
+            for name in names {
+                allowed.push(username(name)?);
+            }
+            fact_goal(Fact::NoOtherUsers(allowed))
+        },
+    ),
+    kind(
+        "password",
+        "`{0}` has the password `{1}` on every HSM.",
+        &[USER_FIELD, ("Password", &[])],
+        |values| {
+            fact_goal(Fact::PasswordIs {
+                name: username(&values[0])?,
+                password: values[1].clone(),
+                on: Everywhere,
+            })
+        },
+    ),
+    // Deleting a user doesn't count as unlocking it.
+    kind(
+        "unlocked",
+        "`{0}` exists on every HSM and isn't locked out on any of them.",
+        &[USER_FIELD],
+        |values| {
+            let locked = Goal::Holds(Fact::LockedOut {
+                name: username(&values[0])?,
+                on: Somewhere,
+            });
+            Ok(Goal::AllOf(vec![
+                user_exists(&values[0], &Everywhere)?,
+                not(locked),
+            ]))
+        },
+    ),
+    kind(
+        "locked",
+        "`{0}` is locked out on every HSM.",
+        &[USER_FIELD],
+        |values| {
+            fact_goal(Fact::LockedOut {
+                name: username(&values[0])?,
+                on: Everywhere,
+            })
+        },
+    ),
+    kind(
+        "officers",
+        "On every HSM, {0} or more crypto officers can log in.",
+        &[("Number", &[])],
+        |values| {
+            let least: NonZeroU32 = values[0]
+                .parse()
+                .map_err(|_| "the number of officers must be greater than 0")?;
+            fact_goal(Fact::Officers {
+                least: least.get(),
+                on: Everywhere,
+            })
+        },
+    ),
+    kind(
+        "agree",
+        "All HSMs have the same {0}.",
+        &[("What to compare", Comparison::VARIANTS)],
+        |values| {
+            fact_goal(Fact::ServersAgree {
+                what: parse_value("in", &values[0])?,
+                name: None,
+            })
+        },
+    ),
+    kind(
+        "state",
+        "The cluster is in the `{0}` state.",
+        &[("State", &["ACTIVE", "INITIALIZED", "UNINITIALIZED"])],
+        |values| fact_goal(Fact::ClusterState(values[0].clone())),
+    ),
+    kind("healthy", "No HSM has a fault.", &[], |_| {
+        fact_goal(Fact::EachHealthy)
+    }),
+    kind(
+        "configured",
+        "The HSMs in CMU's configuration file match the HSMs in the cluster.",
+        &[],
+        |_| fact_goal(Fact::Configured),
+    ),
+    kind(
+        "cli-configured",
+        "CloudHSM CLI is configured for the cluster.",
+        &[],
+        |_| fact_goal(Fact::CliConfigured),
+    ),
+    kind(
+        "certificate",
+        "The client instance has the cluster's issuing certificate.",
+        &[],
+        |_| fact_goal(Fact::CertificateRight),
+    ),
+    kind(
+        "registered",
+        "`{0}` has registered a key for {1} authentication.",
+        &[USER_FIELD, ("Purpose", KeyPurpose::VARIANTS)],
+        |values| {
+            fact_goal(Fact::KeyRegistered {
+                name: username(&values[0])?,
+                purpose: parse_value("for", &values[1])?,
+                file: None,
+                on: Everywhere,
+            })
+        },
+    ),
+    kind(
+        "m-value",
+        "The quorum minimum value for service {0} is set to {1}.",
+        &[("Service", &["3", "4"]), ("Value", &[])],
+        |values| {
+            fact_goal(Fact::MValue {
+                service: parse_number(&values[0])?,
+                value: parse_number(&values[1])?.into(),
+                on: Everywhere,
+            })
+        },
+    ),
+    kind(
+        "key",
+        "Every HSM has a key with the attributes `{0}`.",
+        &[("Attributes, such as label=my-key owner=alice", &[])],
+        |values| has_key(&values[0], Everywhere),
+    ),
+    kind(
+        "no-key",
+        "No HSM has a key with the attributes `{0}`.",
+        &[("Attributes, such as label=my-key", &[])],
+        |values| has_key(&values[0], Somewhere).map(not),
+    ),
+    kind(
+        "file",
+        "The file `{0}` exists in the home directory on the client instance.",
+        &[("File", &[])],
+        |values| {
+            fact_goal(Fact::FileWith {
+                name: Some(values[0].clone()),
+                text: String::new(),
+                newer: None,
+            })
+        },
+    ),
+    kind(
+        "file-with",
+        "The file `{0}` in the home directory contains `{1}`.",
+        &[("File", &[]), ("Text", &[])],
+        |values| {
+            fact_goal(Fact::FileWith {
+                name: Some(values[0].clone()),
+                text: values[1].clone(),
+                newer: None,
+            })
+        },
+    ),
+];
+
+fn fact_goal(fact: Fact) -> Result<Goal, String> {
+    Ok(Goal::Holds(fact))
+}
+
+fn username(name: &str) -> Result<String, String> {
+    if !is_user_name(name) {
+        return Err(format!(
+            "\"{name}\" isn't a valid username (use 1 to 31 letters, digits, or underscores)"
+        ));
+    }
+    Ok(name.to_owned())
+}
+
+fn parse_number(text: &str) -> Result<u16, String> {
+    text.parse()
+        .map_err(|_| format!("\"{text}\" isn't a number"))
+}
+
+fn has_key(attributes: &str, on: Quantifier) -> Result<Goal, String> {
+    keys::check(attributes)?;
+    fact_goal(Fact::KeyWith {
+        words: attributes.to_owned(),
+        on,
+    })
+}
+
+/// Builds a goal that's met by a user with this name, whether it's an officer or a crypto user.
+fn user_exists(name: &str, on: &Quantifier) -> Result<Goal, String> {
+    let name = username(name)?;
+    let of_type = |user_type| {
+        Goal::Holds(Fact::UserIs {
+            name: name.clone(),
+            user_type,
+            on: on.clone(),
+        })
+    };
+    Ok(Goal::AnyOf(
+        [UserKind::Cu, UserKind::Co, UserKind::Pco, UserKind::Preco]
+            .map(of_type)
+            .into(),
+    ))
+}
+
+fn not(goal: Goal) -> Goal {
+    Goal::NoneOf(vec![goal])
+}
+
+fn split_names(list: &str) -> impl Iterator<Item = &str> {
+    list.split([' ', ',']).filter(|name| !name.is_empty())
+}
+
+impl AimKind {
+    /// Returns the sentence as plain text for a menu, with an ellipsis for each value.
+    pub fn label(&self) -> String {
+        self.format_sentence(self.fields.iter().map(|_| "…"))
+            .replace('`', "")
+    }
+
+    /// Substitutes `values` for the sentence's placeholders in a single pass, so that a value can
+    /// itself contain braces.
+    fn format_sentence<'a>(&self, values: impl Iterator<Item = &'a str>) -> String {
+        let mut segments = self.sentence.split('{');
+        let mut sentence = segments.next().unwrap_or_default().to_owned();
+        for (segment, value) in segments.zip(values) {
+            sentence += value;
+            // Skip the placeholder's digit and closing brace.
+            sentence += &segment[2..];
+        }
+        sentence
+    }
+}
+
+impl Aim {
+    /// Creates a condition, trimming the values and escaping any control characters in them.
+    pub fn new(kind: &str, values: &[&str]) -> Self {
+        Self {
+            kind: kind.to_owned(),
+            values: values
+                .iter()
+                .map(|value| visible(value.trim()).into_owned())
+                .collect(),
+        }
+    }
+
+    /// Returns `None` if the kind is unknown or the number of values is wrong for it.
+    fn find_kind(&self) -> Option<&'static AimKind> {
+        AIMS.iter()
+            .find(|kind| kind.id == self.kind && kind.fields.len() == self.values.len())
+    }
+
+    /// Describes the condition in a sentence, with backticks around inline code.
+    pub fn sentence(&self) -> String {
+        match self.find_kind() {
+            Some(kind) => kind.format_sentence(self.values.iter().map(String::as_str)),
+            None => self.kind.clone(),
+        }
+    }
+
+    /// Converts the condition to a goal that a lesson can check.
+    ///
+    /// # Errors
+    /// Returns a message for the instructor if the kind is unknown or a value is empty or invalid.
+    pub fn goal(&self) -> Result<Goal, String> {
+        let kind = self
+            .find_kind()
+            .ok_or_else(|| format!("there's no condition named \"{}\"", self.kind))?;
+        for ((label, _), value) in kind.fields.iter().zip(&self.values) {
+            if value.is_empty() {
+                return Err(format!("the \"{label}\" field is empty"));
+            }
+        }
+        (kind.goal)(&self.values)
+    }
+
+    /// Returns `true` if the condition is valid and is met in `world`.
+    pub fn holds(&self, world: &World) -> bool {
+        let scene = Scene {
+            world,
+            session: None,
+        };
+        self.goal()
+            .is_ok_and(|goal| goal.is_reached(&scene, &|_| false))
+    }
+}

@@ -1,0 +1,670 @@
+//! Runs the tests that are embedded in a lesson file: solutions, alternatives, near misses,
+//! examples, and routes.
+
+use std::{cell::Cell, fmt, net::Ipv4Addr, rc::Rc};
+
+use dojo_base::{
+    clock::LabTime,
+    crypto::{Job, JobOutput},
+    saved,
+    text::visible,
+};
+use dojo_cluster::assets::Certificates;
+use dojo_lesson::loader::Route;
+
+use super::{
+    Written,
+    script::{self, Stage},
+    validate,
+};
+use crate::{
+    course::{self, Change, Goal, Lesson, Situation, Step},
+    lab::{Effect, FIRST_TERMINAL, Input, Lab, TerminalId},
+    view,
+};
+
+/// A function that runs a cryptographic job to completion.
+pub type RunJob = fn(&Job) -> JobOutput;
+
+/// A program gets Ctrl-C once it has yielded this many times without waiting for a delay or a job.
+const BUSY_TURNS_BEFORE_INTERRUPT: usize = 20;
+
+/// A program that's still running after this many turns is abandoned.
+const MAX_TURNS: usize = 1_000;
+
+/// The number of lines of terminal output that a failure includes.
+const SCREEN_LINES: usize = 8;
+
+/// The amount of recent terminal output that's kept in case a test fails.
+const SCREEN_BYTES: usize = 4_000;
+
+/// A failed lesson test, with the details that an author needs to fix it.
+#[derive(Clone, Debug, PartialEq, Eq)]
+pub struct Flaw {
+    /// The line in the lesson file where the tested item starts, or 0 for a shared coach note or
+    /// situation.
+    pub line: usize,
+    /// The name of the field that was tested, followed by what went wrong.
+    pub message: String,
+    /// The last few lines of terminal output, with simulator notices in parentheses.
+    pub screen: Vec<String>,
+}
+
+impl fmt::Display for Flaw {
+    fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
+        write!(f, "{}: {}", self.line, self.message)?;
+        for line in &self.screen {
+            write!(f, "\n    | {line}")?;
+        }
+        Ok(())
+    }
+}
+
+/// Runs the tests for one lesson and collects the failures.
+///
+/// [`Trial::new`] runs the solutions, because the other tests start from the states that they
+/// produce. Call [`Trial::all`] to run the rest.
+pub struct Trial<'a> {
+    loaded: &'a Written,
+    /// The lab at the start of each step, up to the first step whose solution fails.
+    checkpoints: Vec<TestLab>,
+    /// The failures so far, in the order that the tests ran.
+    pub flaws: Vec<Flaw>,
+    /// The number of tests run so far, including failures.
+    pub played: usize,
+    /// Whether to also test the shared coach notes and situations that the lesson uses. It's off by
+    /// default, because their examples are written for the built-in lessons.
+    pub with_shared: bool,
+}
+
+impl<'a> Trial<'a> {
+    /// Runs the lesson's solutions.
+    ///
+    /// If `run_job` is `None`, programs can't generate keys or sign anything. Use
+    /// [`Trial::lacked_job`] to find out whether that affected the results.
+    pub fn new(
+        loaded: &'a Written,
+        certificates: Option<Rc<Certificates>>,
+        run_job: Option<RunJob>,
+    ) -> Self {
+        let mut lab = Lab::of_own(loaded.own.start(1), Rc::clone(&loaded.own));
+        if let Some(certificates) = certificates {
+            lab.set_certificates(certificates);
+        }
+        lab.run_jobs_with(run_job);
+
+        let start = TestLab {
+            lab,
+            screen: String::new(),
+            notes: Vec::new(),
+            skipped_job: Rc::default(),
+        };
+        let mut tests = Self {
+            loaded,
+            checkpoints: vec![start],
+            flaws: Vec::new(),
+            played: 0,
+            with_shared: false,
+        };
+        tests.solutions();
+        tests
+    }
+
+    /// Runs the remaining tests, unless there's already a failure. When a solution is broken, most
+    /// other tests would fail for the same reason.
+    #[must_use]
+    pub fn all(mut self) -> Self {
+        if self.flaws.is_empty() {
+            self.alternatives();
+            self.near_misses();
+            self.notes();
+            self.situations();
+            self.routes();
+        }
+        self
+    }
+
+    /// Summarizes the results, as in "3 steps, 12 tests passed."
+    pub fn summary(&self) -> String {
+        let steps = view::counted(self.loaded.authored.lesson.steps.len(), "step");
+        let tests = view::counted(self.played, "test");
+        match self.flaws.len() {
+            0 => format!("{steps}, {tests} passed."),
+            failed => format!("{steps}, {failed} of {tests} failed."),
+        }
+    }
+
+    /// Returns `true` if a test needed a cryptographic job that couldn't be run, which makes the
+    /// failures unreliable.
+    pub fn lacked_job(&self) -> bool {
+        self.checkpoints[0].skipped_job.get()
+    }
+
+    /// Tests that each of a step's alternatives completes the step.
+    pub fn alternatives(&mut self) {
+        self.step_scripts(true);
+    }
+
+    /// Tests that none of a step's near misses completes the step.
+    pub fn near_misses(&mut self) {
+        self.step_scripts(false);
+    }
+
+    /// Tests that each coach note appears after its `example` script, but not after any of its
+    /// `never` scripts.
+    pub fn notes(&mut self) {
+        let authored = &self.loaded.authored;
+        for (index, note) in authored.lesson.coach.iter().enumerate() {
+            let Some(line) = self.line_to_report(authored.lines.notes[index]) else {
+                continue;
+            };
+            let name = format!("the note \"{}\"", note.id);
+
+            let example = &authored.examples[index];
+            let (lab, lines) = self.starting_point(example);
+            self.test(lab, line, "coach.example:", |lab| {
+                let (setup, last) = split_last_line(lines);
+                script::play(lab, setup)?;
+                if lab.notes.contains(&note.id) {
+                    return Err(format!(
+                        "{name} appears too early, before the last line of its example."
+                    ));
+                }
+
+                lab.capture_notes(last)?;
+                if !lab.notes.contains(&note.id) {
+                    return Err(format!(
+                        "{name} doesn't appear after the input {example:?}."
+                    ));
+                }
+                lab.check_claims(&authored.note_claims, &note.id, &name)
+            });
+
+            for counterexample in &authored.silences[index] {
+                let (lab, lines) = self.starting_point(counterexample);
+                self.test(lab, line, "coach.never:", |lab| {
+                    let (setup, last) = split_last_line(lines);
+                    script::play(lab, setup)?;
+                    lab.capture_notes(last)?;
+                    if lab.notes.contains(&note.id) {
+                        return Err(format!(
+                            "{name} appears after the input {counterexample:?}, but it shouldn't."
+                        ));
+                    }
+                    Ok(())
+                });
+            }
+        }
+    }
+
+    /// Tests that each situation's example leads to it, and that its `way` script recovers from it.
+    pub fn situations(&mut self) {
+        let authored = &self.loaded.authored;
+        for (index, situation) in authored.lesson.situations.iter().enumerate() {
+            let Some(line) = self.line_to_report(authored.lines.situations[index]) else {
+                continue;
+            };
+            let (lab, lines) = self.starting_point(&authored.arrivals[index]);
+            self.test(lab, line, "situations:", |lab| {
+                lab.check_situation(situation, lines, &authored.situation_claims)
+            });
+        }
+    }
+
+    /// Tests that each route completes the expected steps and triggers the expected coach notes.
+    pub fn routes(&mut self) {
+        let authored = &self.loaded.authored;
+        for (route, line) in authored.routes.iter().zip(&authored.lines.routes) {
+            let (lab, lines) = self.starting_point(&route.lines);
+            self.test(lab, *line, "routes:", |lab| {
+                lab.check_route(&authored.lesson, route, lines)
+            });
+        }
+    }
+
+    /// Runs each step's solution in turn and saves a checkpoint after it, stopping at the first one
+    /// that fails.
+    fn solutions(&mut self) {
+        let authored = &self.loaded.authored;
+        let lesson = &authored.lesson;
+
+        let start = self.checkpoints[0].clone();
+        self.test(start, authored.lines.steps[0], "goal:", |lab| {
+            lab.check_initial_state(lesson)
+        });
+
+        for (index, (step, line)) in lesson.steps.iter().zip(&authored.lines.steps).enumerate() {
+            let before = self.checkpoints[index].clone();
+            self.test(before.clone(), *line, "text:", |lab| {
+                lab.check_text(step, &authored.step_claims)
+            });
+            let solved = self.test(before.clone(), *line, "solution:", |lab| {
+                lab.check_solution(lesson, index)
+            });
+            let Some(solved) = solved else { return };
+
+            for (change, line) in lesson.changes.iter().zip(&authored.lines.changes) {
+                if change.after.as_ref() != Some(&step.id) {
+                    continue;
+                }
+                // The lab applied the change when the step was completed, and applying it twice can
+                // fail. In that case, check it against the state before the step.
+                self.test(solved.clone(), *line, "changes:", |lab| {
+                    lab.check_change(change)
+                        .or_else(|error| before.check_change(change).map_err(|_| error))
+                });
+            }
+            self.checkpoints.push(solved);
+        }
+    }
+
+    /// Runs every step's alternatives if `should_complete` is set, or its near misses otherwise.
+    fn step_scripts(&mut self, should_complete: bool) {
+        let authored = &self.loaded.authored;
+        let reachable_steps = authored.lesson.steps.iter().take(self.checkpoints.len());
+        for (index, step) in reachable_steps.enumerate() {
+            let tests = &authored.trials[index];
+            let (field, scripts) = if should_complete {
+                ("alternatives:", &tests.alternatives)
+            } else {
+                ("near_misses:", &tests.near_misses)
+            };
+
+            for lines in scripts {
+                let subject = format!("the input {lines:?}");
+                let start = self.checkpoints[index].clone();
+                self.test(start, authored.lines.steps[index], field, |lab| {
+                    script::attempt(lab, lines)?;
+                    if should_complete {
+                        lab.expect_complete(&subject, &step.id)
+                    } else {
+                        lab.expect_incomplete(&subject, &step.id)
+                    }
+                });
+            }
+        }
+    }
+
+    /// Runs one test and returns the resulting lab if it passes. Otherwise, it records a failure
+    /// for the given line and field of the lesson file.
+    fn test(
+        &mut self,
+        mut lab: TestLab,
+        line: usize,
+        field: &str,
+        check: impl FnOnce(&mut TestLab) -> TestResult,
+    ) -> Option<TestLab> {
+        self.played += 1;
+        let Err(reason) = check(&mut lab) else {
+            return Some(lab);
+        };
+
+        self.flaws.push(Flaw {
+            line,
+            message: visible(&format!("{field} {reason}")).into_owned(),
+            screen: lab.recent_output(),
+        });
+        None
+    }
+
+    /// Returns the lab to run a script in, and the lines that remain to be run. A leading `^before`
+    /// shortcut is replaced by that step's checkpoint, which saves rerunning earlier solutions.
+    fn starting_point<'b>(&self, lines: &'b [String]) -> (TestLab, &'b [String]) {
+        let steps = &self.loaded.authored.lesson.steps;
+        if let [first, rest @ ..] = lines
+            && !rest.is_empty()
+            && let Some(id) = first.strip_prefix("^before ")
+            && let Some(index) = steps.iter().position(|step| step.id == id)
+            && let Some(checkpoint) = self.checkpoints.get(index)
+        {
+            return (checkpoint.clone(), rest);
+        }
+        (self.checkpoints[0].clone(), lines)
+    }
+
+    /// Returns the line number for failures of a coach note or situation, or `None` to skip it.
+    /// `line` is `None` for one that's defined in the shared file.
+    fn line_to_report(&self, line: Option<usize>) -> Option<usize> {
+        line.or(self.with_shared.then_some(0))
+    }
+}
+
+/// The outcome of one test. The error is a message for the lesson's author.
+type TestResult = Result<(), String>;
+
+/// A lab that records its output and coach notes so that a test can inspect them.
+#[derive(Clone)]
+struct TestLab {
+    lab: Lab,
+    /// The most recent terminal output, as plain text.
+    screen: String,
+    /// The IDs of the coach notes that have appeared.
+    notes: Vec<String>,
+    /// Set when a program requests a job that can't be run. All clones share the flag.
+    skipped_job: Rc<Cell<bool>>,
+}
+
+impl Stage for TestLab {
+    fn lab(&mut self) -> &mut Lab {
+        &mut self.lab
+    }
+
+    fn enter(&mut self, terminal: TerminalId, mut input: Input) {
+        if let Some(prompt) = self.lab.prompt(terminal) {
+            self.screen += &prompt.text;
+        }
+
+        let mut time = LabTime::default();
+        let mut busy_turns = 0;
+        for _ in 0..MAX_TURNS {
+            let effects = self.lab.apply(time, terminal, input);
+            for effect in &effects {
+                self.record(effect);
+            }
+            let Some(Effect::WakeAt(wake_at)) = effects.last() else {
+                return;
+            };
+
+            time = *wake_at;
+            if time <= self.lab.world().clock && self.lab.awaited_job(terminal).is_none() {
+                busy_turns += 1;
+            }
+            input = if busy_turns < BUSY_TURNS_BEFORE_INTERRUPT {
+                Input::Tick
+            } else {
+                Input::Interrupt
+            };
+        }
+    }
+}
+
+impl TestLab {
+    fn record(&mut self, effect: &Effect) {
+        match effect {
+            Effect::Typed { text, newline } => {
+                self.screen += &text.plain();
+                if *newline {
+                    self.screen += "\n";
+                }
+            }
+            Effect::Print(text) => self.screen += &text.plain(),
+            Effect::Notice(message) | Effect::NotSimulated(message) => {
+                self.screen += &format!("({message})\n");
+            }
+            Effect::Coach(note) => self.notes.push(note.clone()),
+            Effect::RunJob(_) => self.skipped_job.set(true),
+            _ => {}
+        }
+
+        let excess = self.screen.len().saturating_sub(SCREEN_BYTES);
+        self.screen.drain(..self.screen.floor_char_boundary(excess));
+    }
+
+    /// Returns the last nonblank lines of output, escaped for display.
+    fn recent_output(&self) -> Vec<String> {
+        let lines: Vec<_> = self
+            .screen
+            .lines()
+            .filter(|line| !line.trim().is_empty())
+            .collect();
+        lines[lines.len().saturating_sub(SCREEN_LINES)..]
+            .iter()
+            .map(|line| visible(&line.replace('\t', " ")).into_owned())
+            .collect()
+    }
+
+    /// Runs a script, leaving only the coach notes that it triggers in `self.notes`.
+    fn capture_notes(&mut self, lines: &[String]) -> TestResult {
+        self.notes.clear();
+        script::play(self, lines)
+    }
+
+    fn has_completed(&self, step: &str) -> bool {
+        self.lab
+            .progress()
+            .is_some_and(|progress| progress.done().contains(step))
+    }
+
+    fn situation_id(&self) -> Option<&str> {
+        self.lab
+            .situation(FIRST_TERMINAL)
+            .map(|situation| situation.id.as_str())
+    }
+
+    /// Returns `true` if every `states` condition for the step, note, or situation `id` is met.
+    fn claims_are_true(&self, claims: &[(String, Goal)], id: &str) -> bool {
+        claims
+            .iter()
+            .filter(|(owner, _)| owner == id)
+            .all(|(_, claim)| claim.is_reached(&script::scene(&self.lab), &|_| false))
+    }
+
+    /// Checks the `states` conditions of a note or situation after its example has run. The error
+    /// message refers to it as `name`.
+    fn check_claims(&self, claims: &[(String, Goal)], id: &str, name: &str) -> TestResult {
+        if !self.claims_are_true(claims, id) {
+            return Err(format!(
+                "the `states` condition of {name} is false after its example runs."
+            ));
+        }
+        Ok(())
+    }
+
+    /// Fails unless `step` is complete. The message blames `subject`, such as "the solution", and
+    /// lists what's missing if it's the current step.
+    fn expect_complete(&self, subject: &str, step: &str) -> TestResult {
+        if self.has_completed(step) {
+            return Ok(());
+        }
+
+        let mut message = format!("{subject} doesn't complete the step \"{step}\".");
+        if self
+            .lab
+            .current_step()
+            .is_some_and(|current| current.id == step)
+        {
+            for sentence in self.lab.missing(FIRST_TERMINAL, true) {
+                message += " ";
+                message += &view::plain_sentence(&sentence);
+            }
+        }
+        Err(message)
+    }
+
+    fn expect_incomplete(&self, subject: &str, step: &str) -> TestResult {
+        if self.has_completed(step) {
+            return Err(format!(
+                "{subject} completes the step \"{step}\", but it shouldn't."
+            ));
+        }
+        Ok(())
+    }
+
+    /// Checks that just pressing Enter doesn't complete any step.
+    fn check_initial_state(&mut self, lesson: &Lesson) -> TestResult {
+        script::play(self, &[""])?;
+        if let Some(step) = lesson
+            .steps
+            .iter()
+            .find(|step| self.has_completed(&step.id))
+        {
+            return Err(format!(
+                "the step \"{}\" is already complete before the learner does anything.",
+                step.id
+            ));
+        }
+        Ok(())
+    }
+
+    /// Checks that the current step's `states` conditions are met, and that every placeholder with
+    /// an IP address in its instructions and hints can be expanded.
+    fn check_text(&self, step: &Step, claims: &[(String, Goal)]) -> TestResult {
+        if !self.claims_are_true(claims, &step.id) {
+            return Err("the `states` condition is false when the step begins.".to_owned());
+        }
+
+        let expanded: String = std::iter::once(&step.text)
+            .chain(step.hints.iter().map(|hint| &hint.text))
+            .map(|text| saved::write(&self.lab.filled(text, FIRST_TERMINAL)))
+            .collect();
+        let unexpanded = expanded
+            .split('{')
+            .filter_map(|rest| Some(rest.split_once('}')?.0))
+            .find(|placeholder| ends_with_ip_address(placeholder));
+        if let Some(placeholder) = unexpanded {
+            return Err(format!(
+                "the placeholder \"{{{placeholder}}}\" couldn't be filled in. Check its name and \
+                 IP address."
+            ));
+        }
+        Ok(())
+    }
+
+    /// Runs the solution for the step at `index`, and checks that it completes that step, completes
+    /// no later one, and isn't flagged as a mistake.
+    fn check_solution(&mut self, lesson: &Lesson, index: usize) -> TestResult {
+        let step = &lesson.steps[index];
+        let is_test_only = |line: &&String| line.starts_with('^') && *line != "^D";
+        if let Some(shortcut) = step.solution.iter().find(is_test_only) {
+            return Err(format!(
+                "\"{shortcut}\" works only in tests, because \"Show me\" enters a solution exactly \
+                 as written."
+            ));
+        }
+
+        self.notes.clear();
+        script::attempt(self, &step.solution)?;
+        self.expect_complete("the solution", &step.id)?;
+
+        let later_steps = &lesson.steps[index + 1..];
+        if let Some(later) = later_steps
+            .iter()
+            .find(|later| self.has_completed(&later.id))
+        {
+            return Err(format!(
+                "the solution also completes the later step \"{}\". Add an `after` field to an \
+                 event in that step's goal.",
+                later.id
+            ));
+        }
+
+        for id in &self.notes {
+            if lesson.note(id).is_some_and(|note| note.teaches.is_some()) {
+                return Err(format!(
+                    "the solution triggers the coach note \"{id}\", which counts as a mistake."
+                ));
+            }
+        }
+        Ok(())
+    }
+
+    /// Checks that `change` can be applied, without modifying the lab.
+    fn check_change(&self, change: &Change) -> TestResult {
+        validate::apply_change(change, &mut self.lab.world().clone())
+    }
+
+    fn check_situation(
+        &mut self,
+        situation: &Situation,
+        example: &[String],
+        claims: &[(String, Goal)],
+    ) -> TestResult {
+        let name = format!("the situation \"{}\"", situation.id);
+        script::play(self, example)?;
+
+        // Skip past optional steps that the situation doesn't apply to.
+        while let Some(step) = self.lab.current_step()
+            && step.optional
+            && !situation.steps.is_empty()
+            && !situation.steps.contains(&step.id)
+        {
+            self.enter(FIRST_TERMINAL, Input::Skip(step.id.clone()));
+        }
+
+        let Some(actual) = self.situation_id() else {
+            return Err(format!(
+                "the example for {name} doesn't lead to that situation."
+            ));
+        };
+        if actual != situation.id {
+            return Err(format!(
+                "the example for {name} leads to the situation \"{actual}\" instead."
+            ));
+        }
+        self.check_claims(claims, &situation.id, &name)?;
+
+        // In this step, the learner kept the placeholder's angle brackets as part of the password.
+        let kept_brackets = self
+            .lab
+            .current_step()
+            .is_some_and(|step| step.id == "change-password");
+        let password = if kept_brackets {
+            format!("<{}>", script::LEARNER_PASSWORD)
+        } else {
+            script::LEARNER_PASSWORD.to_owned()
+        };
+        let recovery: Vec<_> = situation
+            .way
+            .iter()
+            .map(|line| line.replace(course::YOURS, &password))
+            .collect();
+
+        script::play(self, &recovery)?;
+        if !recovery.is_empty() && self.situation_id() == Some(&situation.id) {
+            return Err(format!(
+                "{name} still applies after the lines in its `way` field run."
+            ));
+        }
+        Ok(())
+    }
+
+    /// Runs `lines`, which is the part of the route that follows its starting checkpoint, and
+    /// checks the route's expectations.
+    fn check_route(&mut self, lesson: &Lesson, route: &Route, lines: &[String]) -> TestResult {
+        for id in route.reaches.iter().chain(&route.misses) {
+            if lesson.step(id).is_none() {
+                return Err(format!("there's no step with the ID \"{id}\"."));
+            }
+        }
+        for id in route.says.iter().flatten() {
+            if lesson.note(id).is_none() {
+                return Err(format!("there's no coach note with the ID \"{id}\"."));
+            }
+        }
+
+        let (setup, last) = split_last_line(lines);
+        script::play(self, setup)?;
+        self.notes.clear();
+        script::attempt(self, last)?;
+
+        if route
+            .says
+            .as_ref()
+            .is_some_and(|expected| *expected != self.notes)
+        {
+            return Err(format!(
+                "the route's last line triggers the notes {:?}, but `says` expects a different \
+                 list.",
+                self.notes
+            ));
+        }
+        for id in &route.reaches {
+            self.expect_complete("this route", id)?;
+        }
+        for id in &route.misses {
+            self.expect_incomplete("this route", id)?;
+        }
+        Ok(())
+    }
+}
+
+/// Splits a script before its last line. Both halves are empty if the script is.
+fn split_last_line(lines: &[String]) -> (&[String], &[String]) {
+    lines.split_at(lines.len().saturating_sub(1))
+}
+
+fn ends_with_ip_address(placeholder: &str) -> bool {
+    placeholder
+        .rsplit_once(' ')
+        .is_some_and(|(_, last)| last.parse::<Ipv4Addr>().is_ok())
+}

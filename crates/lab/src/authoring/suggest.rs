@@ -1,0 +1,115 @@
+//! Suggests a task's goal by comparing its starting state with a copy that the instructor solved.
+
+use dojo_cluster::{
+    hsm::{Service, User, UserType},
+    hsm_text::user_type_word,
+};
+
+use super::Aim;
+use crate::{
+    course::{Fact, Quantifier, Scene},
+    host::World,
+};
+
+/// Limits how many users and keys get their own suggestions, to keep the list readable.
+const MAX_LISTED: usize = 40;
+
+/// Suggests goal conditions that are true in `solved` but not in `start`.
+///
+/// If there are any, the list also gets conditions that pin down the final set of users, so that
+/// learners can't add or delete others along the way.
+pub fn aims_between(start: &World, solved: &World) -> Vec<Aim> {
+    let mut criteria = Vec::new();
+    for criterion in [start, solved].into_iter().flat_map(candidates) {
+        if !criteria.contains(&criterion) && criterion.holds(solved) && !criterion.holds(start) {
+            criteria.push(criterion);
+        }
+    }
+
+    // For a user who wasn't locked out, "unlocked" only repeats the "user" condition.
+    criteria.retain(|criterion| {
+        criterion.kind != "unlocked" || is_locked_out(start, &criterion.values[0])
+    });
+
+    let mut names: Vec<_> = users(solved).map(User::name).collect();
+    names.sort_unstable();
+    names.dedup();
+    if !criteria.is_empty() && (1..=MAX_LISTED).contains(&names.len()) {
+        let names = names.join(", ");
+        for kind in ["users", "no-other-users"] {
+            let criterion = Aim::new(kind, &[&names]);
+            if criterion.holds(solved) {
+                criteria.push(criterion);
+            }
+        }
+    }
+    criteria
+}
+
+fn is_locked_out(world: &World, name: &str) -> bool {
+    let fact = Fact::LockedOut {
+        name: name.to_owned(),
+        on: Quantifier::Somewhere,
+    };
+    fact.holds(&Scene {
+        world,
+        session: None,
+    })
+}
+
+/// Returns the users on each HSM, except for the appliance user.
+///
+/// It takes two more than [`MAX_LISTED`] from each HSM: one to allow for the appliance user, and
+/// one so that the caller can tell when the limit is exceeded.
+fn users(world: &World) -> impl Iterator<Item = &User> {
+    world
+        .cluster
+        .nodes()
+        .iter()
+        .flat_map(|node| node.hsm().users().iter().take(MAX_LISTED + 2))
+        .map(|user| &**user)
+        .filter(|user| user.user_type() != UserType::Au)
+}
+
+/// Lists conditions about the cluster, users, and keys in `world`, whether or not they're true.
+fn candidates(world: &World) -> Vec<Aim> {
+    let mut criteria = vec![Aim::new("state", &[world.cluster.state().word()])];
+
+    for user in users(world) {
+        let name = user.name();
+        criteria.push(Aim::new("user", &[name, user_type_word(user.user_type())]));
+        for kind in ["no-user", "unlocked", "locked"] {
+            criteria.push(Aim::new(kind, &[name]));
+        }
+        for purpose in ["quorum", "login"] {
+            criteria.push(Aim::new("registered", &[name, purpose]));
+        }
+    }
+
+    for comparison in ["users", "passwords"] {
+        criteria.push(Aim::new("agree", &[comparison]));
+    }
+    for kind in ["healthy", "configured", "cli-configured", "certificate"] {
+        criteria.push(Aim::new(kind, &[]));
+    }
+
+    for node in world.cluster.nodes() {
+        let hsm = node.hsm();
+        for service in Service::ALL {
+            let number = service.number().to_string();
+            let minimum = hsm.m_value(service).to_string();
+            criteria.push(Aim::new("m-value", &[&number, &minimum]));
+        }
+
+        let token_keys = hsm.keys().iter().filter(|key| key.is_token());
+        for key in token_keys.take(MAX_LISTED) {
+            let label = format!("label={}", key.label);
+            criteria.push(Aim::new("key", &[&label]));
+            criteria.push(Aim::new("no-key", &[&label]));
+            for name in &key.shared {
+                criteria.push(Aim::new("key", &[&format!("{label} shared={name}")]));
+            }
+        }
+    }
+    criteria
+}
