@@ -1,4 +1,6 @@
-//! cmi5: how a lesson is launched, and the statements about it. The specification is cited by its sections.
+//! Parses cmi5 launch information and builds xAPI statements.
+//!
+//! Section numbers in this module refer to the cmi5 specification.
 
 use dojo_base::{saved, saved::Value};
 use serde_json::json;
@@ -7,26 +9,27 @@ use time::OffsetDateTime;
 
 use super::{Interaction, Report, report::duration};
 
-/// Where a context has the session (9.6.3.1).
-const SESSION: &str = "https://w3id.org/xapi/cmi5/context/extensions/sessionid";
+/// The context extension that contains the session ID (cmi5 section 9.6.3.1).
+const SESSION_ID_EXTENSION: &str = "https://w3id.org/xapi/cmi5/context/extensions/sessionid";
 
-/// What the address of the page says about the launch (8.1).
+/// The query parameters that the platform adds to the launch URL (cmi5 section 8.1).
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub struct Launch {
-    /// Where the platform takes requests, with a slash at its end.
+    /// The base URL for xAPI requests, which always ends with a slash.
     pub endpoint: String,
-    /// Where the token is, for a single request.
+    /// The URL that returns the authorization token. It can be used only once.
     pub fetch: String,
-    /// The learner, as JSON.
+    /// The xAPI agent that identifies the learner, as JSON.
     pub actor: String,
-    /// The enrolment of the learner.
+    /// The ID of the learner's enrollment in the course.
     pub registration: String,
-    /// The lesson, as the platform names it.
+    /// The ID that the platform assigned to this lesson.
     pub activity: String,
 }
 
 impl Launch {
-    /// Reads the parameters of the address; `None` where one is missing.
+    /// Reads the launch parameters, calling `parameter` to look up each one by name. Returns `None`
+    /// if any are missing.
     pub fn read(parameter: impl Fn(&str) -> Option<String>) -> Option<Self> {
         let endpoint = parameter("endpoint")?;
         Some(Self {
@@ -38,97 +41,104 @@ impl Launch {
         })
     }
 
-    /// Returns who learns: the account, which stays when the learner's name changes.
+    /// Returns a stable identifier for the learner. It's based on their account if possible, so
+    /// that it survives a change of display name.
     pub fn learner(&self) -> String {
         let actor = saved::parse(&self.actor).unwrap_or_default();
-        match (
-            actor["account"]["homePage"].as_str(),
-            actor["account"]["name"].as_str(),
-        ) {
+        let account = &actor["account"];
+        match (account["homePage"].as_str(), account["name"].as_str()) {
             (Some(platform), Some(name)) => format!("{platform} {name}"),
             _ => self.actor.clone(),
         }
     }
 }
 
-/// What the platform says about the launch (10).
+/// The session settings from the platform's `LMS.LaunchData` document (cmi5 section 10).
 #[derive(Clone, Debug, PartialEq)]
 pub struct LaunchData {
+    /// The template that every statement's context must be based on.
     context: Value,
     session: String,
     mastery: Value,
-    /// What the learner does counts.
+    /// Whether the learner's work counts for credit, which is true only in `Normal` launch mode.
     pub counts: bool,
-    /// Address to which the learner returns.
+    /// Where to send the learner when they exit, if the platform provided an HTTP or HTTPS URL.
     pub return_to: Option<String>,
 }
 
 impl LaunchData {
-    /// Reads the document `LMS.LaunchData`; `None` where it is something else.
+    /// Parses the `LMS.LaunchData` document. Returns `None` if it's malformed or incomplete.
     pub fn read(text: &str) -> Option<Self> {
         let tree = saved::parse(text).ok()?;
         let context = &tree["contextTemplate"];
-        context["contextActivities"].as_object()?;
-        // Any other address could be a script.
-        let is_page =
-            |address: &&str| address.starts_with("https://") || address.starts_with("http://");
+        if !context["contextActivities"].is_object() {
+            return None;
+        }
+
+        // Other schemes, such as `javascript:`, could run a script.
+        let return_url = tree["returnURL"]
+            .as_str()
+            .filter(|url| url.starts_with("https://") || url.starts_with("http://"));
         Some(Self {
             context: context.clone(),
-            session: context["extensions"][SESSION].as_str()?.to_owned(),
+            session: context["extensions"][SESSION_ID_EXTENSION]
+                .as_str()?
+                .to_owned(),
             mastery: tree["masteryScore"].clone(),
             counts: tree["launchMode"] == "Normal",
-            return_to: tree["returnURL"]
-                .as_str()
-                .filter(is_page)
-                .map(str::to_owned),
+            return_to: return_url.map(str::to_owned),
         })
     }
 
-    /// Returns the share of the score that the platform asks for.
+    /// Returns the passing score, from 0 to 1, if the platform sets one.
     pub fn mastery(&self) -> Option<f64> {
         self.mastery.as_f64()
     }
 
-    /// Returns what is said at the end of a lesson, as far as the platform does not know it; nothing before. No
-    /// judgement follows a good one, and a bad one is repeated only if the learner has come to the end again.
+    /// Returns the verbs that still need to be sent to report the lesson's outcome. The list is
+    /// empty until the lesson is complete.
+    ///
+    /// `failed` is never sent after `passed`, and it's repeated only if the learner finishes again.
     pub fn verbs(&self, report: &Report) -> Vec<Verb> {
-        let judgement = match report.has_passed(self.mastery()) {
-            None => return Vec::new(),
-            Some(true) => Verb::Passed,
-            Some(false) => Verb::Failed,
+        let Some(passed) = report.has_passed(self.mastery()) else {
+            return Vec::new();
         };
-        let was_told = |verb: Verb| {
-            report.told.contains(if verb == Verb::Failed {
-                report.failure.as_str()
-            } else {
-                verb.name()
-            })
-        };
-        let mut verbs = vec![Verb::Completed, judgement];
-        verbs.retain(|verb| !(was_told(*verb) || *verb == Verb::Failed && was_told(Verb::Passed)));
+        let was_sent = |key: &str| report.told.contains(key);
+
+        let mut verbs = Vec::new();
+        if !was_sent(Verb::Completed.name()) {
+            verbs.push(Verb::Completed);
+        }
+        if !was_sent(Verb::Passed.name()) {
+            if passed {
+                verbs.push(Verb::Passed);
+            } else if !was_sent(&report.failure) {
+                verbs.push(Verb::Failed);
+            }
+        }
         verbs
     }
 }
 
-/// What a statement says (9.3).
+/// The action that a statement reports (cmi5 section 9.3).
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub enum Verb {
-    /// The lesson is open.
+    /// The learner opened the lesson. This must be the session's first statement.
     Initialized,
-    /// Every step is reached, apart from optional ones.
+    /// The learner completed every required step.
     Completed,
-    /// The score is high enough.
+    /// The lesson is complete, and its score meets the passing score if there is one.
     Passed,
-    /// It is not.
+    /// The lesson is complete, but its score is below the passing score.
     Failed,
-    /// The learner has made a mistake, or has ended a drill.
+    /// The learner made a mistake or finished a drill. See [`Interaction`].
     Answered,
-    /// The lesson is closed.
+    /// The learner closed the lesson. This must be the session's last statement.
     Terminated,
 }
 
 impl Verb {
-    /// Returns its name.
+    /// Returns the last segment of the verb's IRI, which is also its display name.
     pub const fn name(self) -> &'static str {
         match self {
             Self::Initialized => "initialized",
@@ -140,25 +150,26 @@ impl Verb {
         }
     }
 
-    /// Returns true for what is said at most once in an enrolment.
+    /// Returns `true` if the verb can be sent only once per enrollment.
     pub const fn is_final(self) -> bool {
         matches!(self, Self::Completed | Self::Passed)
     }
 }
 
-/// A statement.
+/// An xAPI statement that's ready to send.
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub struct Statement {
-    /// What it says.
+    /// The action that the statement reports, which determines how it's batched.
     pub verb: Verb,
-    /// Its id. The same statement always has the same one, so a platform that gets it twice keeps one.
+    /// A deterministic UUID, which lets the platform recognize a statement that's sent twice.
     pub id: String,
-    /// Its JSON.
+    /// The complete statement as JSON.
     pub text: String,
 }
 
 impl Statement {
-    /// Makes a statement. `timestamp` is the present time as ISO 8601 writes it, in UTC.
+    /// Builds one of the statements that cmi5 defines. `score` is a percentage, `seconds` is the
+    /// time since launch, and `timestamp` should come from [`Timestamps::issue`].
     pub fn new(
         verb: Verb,
         (launch, data): (&Launch, &LaunchData),
@@ -166,13 +177,14 @@ impl Statement {
         seconds: u64,
         timestamp: &str,
     ) -> Self {
-        let once_in = if verb.is_final() {
+        let scope = if verb.is_final() {
             &launch.registration
         } else {
             &data.session
         };
-        let id = uuid(&format!("{once_in} {} {}", launch.activity, verb.name()));
-        let mut statement = tree(verb, &id, (launch, data), timestamp);
+        let id = derive_uuid(&format!("{scope} {} {}", launch.activity, verb.name()));
+
+        let mut statement = base_statement(verb, &id, launch, data, timestamp);
         if verb != Verb::Initialized {
             statement["result"] = result(verb, score, seconds);
         }
@@ -183,31 +195,38 @@ impl Statement {
         }
     }
 
-    /// Makes the statement about an interaction. It is one that the specification allows and does not define (7.1.3),
-    /// so it has the context of the platform and no category.
+    /// Builds the statement for a mistake or drill.
+    ///
+    /// cmi5 allows such statements but doesn't define them (section 7.1.3), so this one uses the
+    /// platform's context without adding a category.
     pub fn answered(
-        one: &Interaction,
+        interaction: &Interaction,
         (launch, data): (&Launch, &LaunchData),
         timestamp: &str,
     ) -> Self {
-        let id = uuid(&format!(
+        let id = derive_uuid(&format!(
             "{} {} {}",
             launch.registration,
             launch.activity,
-            one.name()
+            interaction.name()
         ));
-        let mut statement = tree(Verb::Answered, &id, (launch, data), timestamp);
+        let activity_uuid = derive_uuid(&format!("hsm-dojo {}", interaction.id));
+
+        let mut statement = base_statement(Verb::Answered, &id, launch, data, timestamp);
         statement["object"] = json!({
             "objectType": "Activity",
-            "id": format!("urn:uuid:{}", uuid(&format!("hsm-dojo {}", one.id))),
+            "id": format!("urn:uuid:{activity_uuid}"),
             "definition": {
                 "type": "http://adlnet.gov/expapi/activities/cmi.interaction",
                 "interactionType": "other",
-                "name": { "en": one.id },
-                "description": { "en": one.description },
+                "name": { "en": interaction.id },
+                "description": { "en": interaction.description },
             },
         });
-        statement["result"] = json!({ "success": one.is_right, "response": one.response });
+        statement["result"] = json!({
+            "success": interaction.is_right,
+            "response": interaction.response,
+        });
         Self {
             verb: Verb::Answered,
             id,
@@ -216,7 +235,9 @@ impl Statement {
     }
 }
 
-/// Issues the timestamps of one session. They define the order of its statements (9.3), so each is later than the one
+/// Issues the timestamps for one session.
+///
+/// Timestamps define the order of statements (cmi5 section 9.3), so each is later than the one
 /// before, even within one millisecond or after the computer's clock is set back.
 #[derive(Clone, Debug, Default)]
 pub struct Timestamps {
@@ -224,7 +245,8 @@ pub struct Timestamps {
 }
 
 impl Timestamps {
-    /// Returns the next timestamp, in ISO 8601 format and UTC. `now_millis` is the current Unix time in milliseconds.
+    /// Returns the next timestamp, in ISO 8601 format and UTC. `now_millis` is the current Unix
+    /// time in milliseconds.
     pub fn issue(&mut self, now_millis: u64) -> String {
         self.last_millis = now_millis.max(self.last_millis.saturating_add(1));
         let nanos = i128::from(self.last_millis) * 1_000_000;
@@ -241,14 +263,17 @@ impl Timestamps {
     }
 }
 
-/// Divides the last statements of a session into those that get a request each, and a JSON array of the rest.
+/// Splits a session's final statements into those that get a request each, and a JSON array of the
+/// rest.
 ///
-/// A page that's closing can't wait for one response before it sends the next request. `failed` and `terminated`
-/// therefore share a request, so the platform can't end the session before it has the result (9.3.8). The others stay
-/// out of it because the platform may have them already, and one conflict would make it reject the whole array.
+/// A page that's closing can't wait for one response before it sends the next request. `failed` and
+/// `terminated` therefore share a request, so the platform can't end the session before it has the
+/// result (cmi5 section 9.3.8). The others stay out of it because the platform may have them
+/// already, and one conflict would make it reject the whole array.
 pub fn closing_batch(statements: &[Statement]) -> (Vec<&Statement>, String) {
-    let is_new = |statement: &&Statement| matches!(statement.verb, Verb::Failed | Verb::Terminated);
-    let (batch, singles): (Vec<_>, Vec<_>) = statements.iter().partition(is_new);
+    let (batch, singles): (Vec<_>, Vec<_>) = statements
+        .iter()
+        .partition(|statement| matches!(statement.verb, Verb::Failed | Verb::Terminated));
     let texts: Vec<_> = batch
         .iter()
         .map(|statement| statement.text.as_str())
@@ -256,24 +281,30 @@ pub fn closing_batch(statements: &[Statement]) -> (Vec<&Statement>, String) {
     (singles, format!("[{}]", texts.join(",")))
 }
 
-/// Bytes that a browser sends for a page that is being closed.
-const CLOSING_MAX: usize = 65_536;
+/// The total number of bytes that a browser will send for a page that's closing.
+const MAX_CLOSING_BYTES: usize = 65_536;
 
-/// Returns the form of the record that fits beside the statements at the end of a session.
+/// Returns the most complete version of the record that can be sent along with `statements` while
+/// the page closes, or `None` if even the one without the lab is too large.
 pub fn last_record<'a>(report: &'a Report, statements: &[Statement]) -> Option<&'a str> {
     let (singles, batch) = closing_batch(statements);
-    let taken = batch.len()
-        + singles
-            .iter()
-            .map(|statement| statement.text.len())
-            .sum::<usize>();
-    [&report.record, &report.brief]
+    let singles_bytes: usize = singles.iter().map(|statement| statement.text.len()).sum();
+    let statement_bytes = batch.len() + singles_bytes;
+
+    [&report.record, &report.record_without_lab]
         .into_iter()
         .map(String::as_str)
-        .find(|record| taken + record.len() <= CLOSING_MAX)
+        .find(|record| statement_bytes + record.len() <= MAX_CLOSING_BYTES)
 }
 
-fn tree(verb: Verb, id: &str, (launch, data): (&Launch, &LaunchData), timestamp: &str) -> Value {
+/// Builds the fields that every statement has.
+fn base_statement(
+    verb: Verb,
+    id: &str,
+    launch: &Launch,
+    data: &LaunchData,
+    timestamp: &str,
+) -> Value {
     json!({
         "id": id,
         "actor": saved::parse(&launch.actor).unwrap_or_default(),
@@ -287,7 +318,7 @@ fn tree(verb: Verb, id: &str, (launch, data): (&Launch, &LaunchData), timestamp:
     })
 }
 
-/// Returns the result of a statement (9.5).
+/// Builds a statement's `result` property (cmi5 section 9.5).
 fn result(verb: Verb, score: Option<u8>, seconds: u64) -> Value {
     let mut result = json!({ "duration": duration(seconds) });
     match verb {
@@ -295,7 +326,12 @@ fn result(verb: Verb, score: Option<u8>, seconds: u64) -> Value {
         Verb::Passed | Verb::Failed => {
             result["success"] = (verb == Verb::Passed).into();
             if let Some(score) = score {
-                result["score"] = json!({ "scaled": f64::from(score) / 100.0, "raw": score, "min": 0, "max": 100 });
+                result["score"] = json!({
+                    "scaled": f64::from(score) / 100.0,
+                    "raw": score,
+                    "min": 0,
+                    "max": 100,
+                });
             }
         }
         Verb::Initialized | Verb::Answered | Verb::Terminated => {}
@@ -303,9 +339,10 @@ fn result(verb: Verb, score: Option<u8>, seconds: u64) -> Value {
     result
 }
 
-/// Returns the context of a statement: that of the platform with what the specification adds (9.6).
+/// Builds a statement's `context` property from the platform's template (cmi5 section 9.6).
 fn context(verb: Verb, launch: &Launch, data: &LaunchData) -> Value {
     const CATEGORIES: &str = "https://w3id.org/xapi/cmi5/context/categories";
+
     let mut context = data.context.clone();
     context["registration"] = launch.registration.as_str().into();
     if verb == Verb::Answered {
@@ -315,16 +352,18 @@ fn context(verb: Verb, launch: &Launch, data: &LaunchData) -> Value {
         }
         return context;
     }
+
     let mut categories = match context["contextActivities"]["category"].take() {
         Value::Array(list) => list,
         Value::Null => Vec::new(),
-        one => vec![one],
+        single => vec![single],
     };
     categories.push(json!({ "id": format!("{CATEGORIES}/cmi5") }));
     if matches!(verb, Verb::Completed | Verb::Passed | Verb::Failed) {
         categories.push(json!({ "id": format!("{CATEGORIES}/moveon") }));
     }
     context["contextActivities"]["category"] = categories.into();
+
     if matches!(verb, Verb::Passed | Verb::Failed) && data.mastery.is_number() {
         context["extensions"]["https://w3id.org/xapi/cmi5/context/extensions/masteryscore"] =
             data.mastery.clone();
@@ -332,8 +371,8 @@ fn context(verb: Verb, launch: &Launch, data: &LaunchData) -> Value {
     context
 }
 
-/// Returns the UUID that belongs to a text, in the form of a random one.
-fn uuid(text: &str) -> String {
+/// Derives a UUID from the hash of `text`, formatted as a random (version 4) UUID.
+fn derive_uuid(text: &str) -> String {
     let mut bytes = [0; 16];
     bytes.copy_from_slice(&Sha256::digest(text)[..16]);
     uuid::Builder::from_random_bytes(bytes)

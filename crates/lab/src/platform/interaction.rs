@@ -1,64 +1,79 @@
-//! What a platform is told besides the score: the mistakes that were made, and how a drill has ended.
+//! The details that a platform receives along with the score: mistakes and drill outcomes.
 
-use crate::{course::Counter, lab::Lab, results::Claim, view};
+use crate::{
+    course::{Counter, Lesson},
+    lab::Lab,
+    results::Claim,
+    view,
+};
 
-/// Characters of a text. SCORM 2004 promises room for so many.
-const TEXT_MAX: usize = 250;
+/// The longest description that SCORM 2004 platforms are required to store.
+const MAX_TEXT_CHARS: usize = 250;
 
-/// A mistake or a drill. Each is told once in an enrolment.
+const ELLIPSIS: &str = "...";
+
+/// A mistake or a completed drill, which is reported to the platform once per enrollment.
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub struct Interaction {
-    /// `mistake-` and the id of the coach's note, or the id of the drill with its number.
+    /// Either `mistake-` followed by a coach note's ID, or a drill ID such as `drill-easy-4711`.
     pub id: String,
-    /// What the mistake teaches, or what was wrong in the drill.
+    /// The takeaway from the mistake, or the problems that the drill contained.
     pub description: String,
-    /// What the learner did. SCORM 1.2 has no description, so for a mistake it is that again.
+    /// For a drill, a summary of the attempt. For a mistake, a copy of the description, because
+    /// SCORM 1.2 has no description field.
     pub response: String,
-    /// The drill was repaired without `Show me`.
+    /// `true` only for a drill that the learner completed without **Show me**.
     pub is_right: bool,
 }
 
 impl Interaction {
-    /// Returns those of the present attempt in a lab.
+    /// Lists the mistakes in the lab's current attempt, followed by its drill if that's complete.
     pub fn of(lab: &Lab) -> Vec<Self> {
         let Some(lesson) = lab.lesson() else {
             return Vec::new();
         };
-        let made = lesson
-            .coach
-            .iter()
-            .filter(|note| lab.tally().of(Counter::Note(&note.id)) > 0);
-        let mistakes = made.filter_map(|note| {
-            let teaches = short(note.teaches.as_ref()?);
-            Some(Self {
-                id: format!("mistake-{}", note.id),
-                description: teaches.clone(),
-                response: teaches,
-                is_right: false,
-            })
-        });
-        let drill = (lab.is_complete() && !lesson.findings.is_empty()).then(|| {
-            let claim = Claim::of(lesson, &lab.outcome());
-            let findings: Vec<_> = lesson
-                .findings
-                .iter()
-                .map(|said| view::plain_sentence(said))
-                .collect();
-            let (response, is_right) = (
-                format!("{}: {}", claim.words(), claim.counts()),
-                claim.shown.is_empty(),
-            );
-            Self {
-                id: lesson.id.clone(),
-                description: short(&findings.join(" ")),
-                response,
-                is_right,
+
+        let mut interactions = Vec::new();
+        for note in &lesson.coach {
+            if let Some(takeaway) = &note.teaches
+                && lab.tally().of(Counter::Note(&note.id)) > 0
+            {
+                interactions.push(Self::mistake(&note.id, takeaway));
             }
-        });
-        mistakes.chain(drill).collect()
+        }
+        if lab.is_complete() && !lesson.findings.is_empty() {
+            interactions.push(Self::drill(lesson, lab));
+        }
+        interactions
     }
 
-    /// Returns the name under which it counts as told. A drill that was shown can still be repaired alone.
+    fn mistake(note_id: &str, takeaway: &str) -> Self {
+        let description = truncate(takeaway);
+        Self {
+            id: format!("mistake-{note_id}"),
+            response: description.clone(),
+            description,
+            is_right: false,
+        }
+    }
+
+    fn drill(lesson: &Lesson, lab: &Lab) -> Self {
+        let claim = Claim::of(lesson, &lab.outcome());
+        let findings: Vec<_> = lesson
+            .findings
+            .iter()
+            .map(|finding| view::plain_sentence(finding))
+            .collect();
+        Self {
+            id: lesson.id.clone(),
+            description: truncate(&findings.join(" ")),
+            response: format!("{}: {}", claim.words(), claim.counts()),
+            is_right: claim.shown.is_empty(),
+        }
+    }
+
+    /// Returns the key that marks this interaction as sent. A drill has a different key when it's
+    /// completed without **Show me**, so that a later unassisted attempt is also reported.
     pub fn name(&self) -> String {
         if self.is_right {
             format!("{} alone", self.id)
@@ -68,9 +83,10 @@ impl Interaction {
     }
 }
 
-fn short(text: &str) -> String {
-    match text.chars().count() > TEXT_MAX {
-        true => text.chars().take(TEXT_MAX - 3).collect::<String>() + "...",
-        false => text.to_owned(),
+fn truncate(text: &str) -> String {
+    if text.chars().count() <= MAX_TEXT_CHARS {
+        return text.to_owned();
     }
+    let prefix: String = text.chars().take(MAX_TEXT_CHARS - ELLIPSIS.len()).collect();
+    prefix + ELLIPSIS
 }

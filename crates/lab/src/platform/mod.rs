@@ -1,8 +1,12 @@
-//! Learning platforms: what they are told about a lesson, and what they keep of it, in the words and within the limits
-//! of SCORM 1.2, SCORM 2004 and cmi5.
+//! The data that HSM Dojo exchanges with a learning platform (LMS) over SCORM 1.2, SCORM 2004, or
+//! cmi5.
 //!
-//! A platform keeps a [`Record`] of each lesson, with which the learner continues on another machine. A [`Report`] says
-//! how far the learner is. Nothing here talks to a platform: `web/platform` does.
+//! The platform stores a [`Record`] for each lesson, so that the learner can resume on another
+//! computer. A [`Report`] is a snapshot of what to send: that record, the progress and score, and
+//! any new [`Interaction`]s. [`Edition`] formats a report as SCORM data model elements, and
+//! [`cmi5`] formats it as xAPI statements.
+//!
+//! This module does no I/O. The code that connects to a platform is in `src/web/platform/`.
 
 pub mod cmi5;
 mod interaction;

@@ -1,4 +1,8 @@
-//! Makes a text with a lab in it short, for a platform or a link.
+//! Compresses saved labs so that they fit in a learning platform's storage or in a link.
+//!
+//! The format is raw DEFLATE with a preset dictionary. To get that effect, the dictionary is
+//! compressed as the start of the stream but left out of the output, and then put back in front of
+//! the data before decompression.
 
 use dojo_base::saved;
 use miniz_oxide::{
@@ -8,21 +12,25 @@ use miniz_oxide::{
     inflate::decompress_to_vec_with_limit,
 };
 
-/// The strongest compression of the deflate format.
-const LEVEL: i32 = 10;
+const MAX_COMPRESSION_LEVEL: i32 = 10;
 
-/// Asks for a text without a head and a checksum.
-const RAW: i32 = -15;
+/// A negative window size selects raw DEFLATE, without the zlib header and checksum.
+const RAW_WINDOW_BITS: i32 = -15;
 
-/// A lab at its start. What is packed holds only what differs from it, and has a fourth of the length. Without exactly
-/// these bytes it cannot be read.
-const SAMPLE: &[u8] = include_bytes!("sample.json");
+/// The first byte of an uncompressed DEFLATE block that isn't the last in its stream.
+const STORED_BLOCK_HEADER: u8 = 0;
 
-/// Compresses a text behind the sample, which is left out.
+/// A newly started lab, which makes compressed labs about a quarter of the size they'd otherwise
+/// be. Changing these bytes would make all existing data unreadable.
+const DICTIONARY: &[u8] = include_bytes!("sample.json");
+
+/// Compresses `text` into bytes that only [`unpack`] can read.
 pub fn pack(text: &str) -> Vec<u8> {
+    let flags = create_comp_flags_from_zip_params(MAX_COMPRESSION_LEVEL, RAW_WINDOW_BITS, 0);
+    let mut compressor = CompressorOxide::new(flags);
+    compress_to_output(&mut compressor, DICTIONARY, TDEFLFlush::Sync, |_| true);
+
     let mut packed = Vec::new();
-    let mut compressor = CompressorOxide::new(create_comp_flags_from_zip_params(LEVEL, RAW, 0));
-    compress_to_output(&mut compressor, SAMPLE, TDEFLFlush::Sync, |_| true);
     compress_to_output(
         &mut compressor,
         text.as_bytes(),
@@ -35,18 +43,19 @@ pub fn pack(text: &str) -> Vec<u8> {
     packed
 }
 
-/// Returns the text that was packed; `None` where it is damaged.
+/// Decompresses the output of [`pack`]. Returns `None` if the data is corrupted or too large.
 pub fn unpack(packed: &[u8]) -> Option<String> {
-    // A block that is stored as it is: its length, the same inverted, and its bytes.
-    let length = u16::try_from(SAMPLE.len()).ok()?;
-    let whole = [
-        &[0],
+    // An uncompressed block has a header, its length, the complement of its length, and its data.
+    let length = u16::try_from(DICTIONARY.len()).ok()?;
+    let stream = [
+        &[STORED_BLOCK_HEADER],
         &length.to_le_bytes()[..],
         &(!length).to_le_bytes(),
-        SAMPLE,
+        DICTIONARY,
         packed,
     ]
     .concat();
-    let bytes = decompress_to_vec_with_limit(&whole, saved::BYTES_MAX).ok()?;
-    String::from_utf8(bytes.get(SAMPLE.len()..)?.to_vec()).ok()
+
+    let bytes = decompress_to_vec_with_limit(&stream, saved::BYTES_MAX).ok()?;
+    String::from_utf8(bytes.get(DICTIONARY.len()..)?.to_vec()).ok()
 }

@@ -1,4 +1,4 @@
-//! What a platform keeps of a lesson: what was reached, and the lab itself where there is room for it.
+//! The state that a platform stores for a lesson: the learner's progress, plus the lab if it fits.
 
 use std::collections::{BTreeMap, BTreeSet};
 
@@ -12,168 +12,184 @@ use crate::{
     lab::Lab,
 };
 
-/// Version of the form of a record.
+/// The current version of the saved format.
 const FORMAT: u32 = 1;
 
-/// What a learner has reached in a lesson, over all attempts. None of it is ever taken back.
+/// A learner's best progress in a lesson across all attempts. Undoing or starting over never
+/// reduces it.
+///
+/// The browser and the platform each keep a copy, and [`Record::join`] reconciles the two.
 #[derive(Clone, Debug, Default, PartialEq, Eq, Serialize, Deserialize)]
 pub struct Record {
     format: u32,
-    /// Names the enrolment of the learner. A platform that begins anew with a learner has no record, so the next one
-    /// has another number.
-    enrolment: u64,
-    /// Rises with everything that the learner does.
+    /// Distinguishes one enrollment from the next. When a platform resets a learner, it discards
+    /// their record, and the replacement gets a different number.
+    #[serde(rename = "enrolment")]
+    enrollment: u64,
+    /// Increases with each learner action, which shows which of two copies is newer.
     revision: u64,
-    /// Ids of the steps that were reached; true for those that the learner has reached without `Show me`.
+    /// The IDs of the completed steps. The value is `true` if the learner has ever completed the
+    /// step without **Show me**.
     steps: BTreeMap<String, bool>,
-    /// Best score in percent; `None` until every step is reached, apart from optional ones.
+    /// The best score as a percentage, or `None` until every required step is complete.
     score: Option<u8>,
-    /// What the platform has taken and must not be told twice.
-    told: BTreeSet<String>,
-    /// The platform has had this record.
-    is_known: bool,
-    /// How often the learner has come to the end of the lesson.
+    /// The keys of the statements and interactions that must not be sent again.
+    #[serde(rename = "told")]
+    sent: BTreeSet<String>,
+    /// Whether the platform has ever stored this record.
+    #[serde(rename = "is_known")]
+    is_stored: bool,
+    /// The number of times that the learner has finished the lesson.
     #[serde(default, skip_serializing_if = "saved::is_default")]
     finishes: u32,
-    /// The lab is at that end.
+    /// Whether the lesson was complete when the lab was last observed.
     #[serde(default, skip_serializing_if = "saved::is_default")]
     is_finished: bool,
 }
 
 impl Record {
-    /// Returns the record of a new enrolment.
-    pub fn new(enrolment: u64) -> Self {
+    /// Creates an empty record. `enrollment` should differ from that of any earlier record.
+    pub fn new(enrollment: u64) -> Self {
         Self {
             format: FORMAT,
-            enrolment,
+            enrollment,
             ..Self::default()
         }
     }
 
-    /// Notes that the learner has done something, so that this record is newer than others.
+    /// Records that the learner did something, which makes this copy newer than the others.
     pub fn revise(&mut self) {
         self.revision += 1;
     }
 
-    /// Adds what was reached in a lab. Returns true if that was new.
+    /// Merges in the progress from `lab`. Returns `true` if the steps or the score changed.
     pub fn observe(&mut self, lab: &Lab) -> bool {
-        let before = (self.steps.clone(), self.score);
-        for (step, _) in lab
-            .steps()
-            .into_iter()
-            .filter(|(_, state)| *state == StepState::Done)
-        {
-            let is_own = lab.tally().of(Counter::Shown(&step.id)) == 0;
-            *self.steps.entry(step.id.clone()).or_default() |= is_own;
+        let old_steps = self.steps.clone();
+        let old_score = self.score;
+
+        for (step, state) in lab.steps() {
+            if state == StepState::Done {
+                let unassisted = lab.tally().of(Counter::Shown(&step.id)) == 0;
+                *self.steps.entry(step.id.clone()).or_default() |= unassisted;
+            }
         }
+
         let was_finished = std::mem::replace(&mut self.is_finished, lab.is_complete());
-        self.finishes = self
-            .finishes
-            .saturating_add(u32::from(self.is_finished && !was_finished));
-        if self.reached(lab, false) == 100 {
-            self.score = self.score.max(Some(self.reached(lab, true)));
+        if self.is_finished && !was_finished {
+            self.finishes = self.finishes.saturating_add(1);
         }
-        before != (self.steps.clone(), self.score)
+        if self.percent_completed(lab) == 100 {
+            self.score = self.score.max(Some(self.percent_unassisted(lab)));
+        }
+
+        self.steps != old_steps || self.score != old_score
     }
 
-    /// Returns the percentage of the steps that were reached, apart from optional ones: of all, or only of those that
-    /// the learner has reached without `Show me`.
-    fn reached(&self, lab: &Lab, only_own: bool) -> u8 {
-        let needed = || {
-            lab.lesson()
-                .into_iter()
-                .flat_map(|lesson| &lesson.steps)
-                .filter(|step| !step.optional)
-        };
-        let reached = needed().filter(|step| {
-            self.steps
-                .get(&step.id)
-                .is_some_and(|is_own| *is_own || !only_own)
-        });
-        // A percentage fits.
-        (reached.count() * 100 / needed().count().max(1)) as u8
+    fn percent_completed(&self, lab: &Lab) -> u8 {
+        percent_of_required_steps(lab, |id| self.steps.contains_key(id))
     }
 
-    /// Returns the percentage of the lesson that was reached.
+    fn percent_unassisted(&self, lab: &Lab) -> u8 {
+        percent_of_required_steps(lab, |id| self.steps.get(id) == Some(&true))
+    }
+
+    /// Returns the percentage of required steps that have been completed in any attempt.
     pub fn progress(&self, lab: &Lab) -> u8 {
         if self.score.is_some() {
             100
         } else {
-            self.reached(lab, false)
+            self.percent_completed(lab)
         }
     }
 
-    /// Returns the best score in percent; `None` while the lesson is not complete.
+    /// Returns the percentage of required steps that were completed without **Show me**, or `None`
+    /// if the lesson isn't complete yet.
     pub fn score(&self) -> Option<u8> {
         self.score
     }
 
-    /// Returns the name under which a failure is told. Each time that the learner comes to the end has its own.
+    /// Returns the key that marks a failing result as sent. It changes each time that the learner
+    /// finishes the lesson, so that each failure is reported once.
     pub fn failure(&self) -> String {
         format!("failed-{}", self.finishes)
     }
 
-    /// Returns what the platform has taken and must not be told twice.
+    /// Returns the keys of the statements and interactions that the platform has already accepted.
     pub fn told(&self) -> &BTreeSet<String> {
-        &self.told
+        &self.sent
     }
 
-    /// Notes that the platform has taken something that it must not be told twice.
-    pub fn note_told(&mut self, what: &str) {
-        self.told.insert(what.to_owned());
+    /// Records that the platform accepted a statement or interaction, so that it isn't sent again.
+    pub fn note_told(&mut self, key: &str) {
+        self.sent.insert(key.to_owned());
     }
 
-    /// Notes that the platform has this record.
+    /// Records that the platform stored this record. If the platform later has no copy,
+    /// [`Record::join`] assumes that the learner was reset.
     pub fn note_known(&mut self) {
-        self.is_known = true;
+        self.is_stored = true;
     }
 
-    /// Joins the record of this browser with that of the platform. Also returns whose lab counts.
-    pub fn join(browser: Option<Self>, platform: Option<Self>, enrolment: u64) -> (Self, Newer) {
+    /// Reconciles the browser's record with the platform's, and decides which saved lab to resume.
+    /// `enrollment` is used only if a new record has to be created.
+    pub fn join(browser: Option<Self>, platform: Option<Self>, enrollment: u64) -> (Self, Newer) {
         match (browser, platform) {
-            (None, None) => (Self::new(enrolment), Newer::Browser),
-            // The platform has forgotten it, so it begins anew with the learner.
-            (Some(browser), None) if browser.is_known => (Self::new(enrolment), Newer::Neither),
+            (None, None) => (Self::new(enrollment), Newer::Browser),
+            // The platform discarded its copy, which means that it reset the learner's progress.
+            (Some(browser), None) if browser.is_stored => (Self::new(enrollment), Newer::Neither),
             (Some(browser), None) => (browser, Newer::Browser),
             (Some(browser), Some(platform))
-                if browser.enrolment == platform.enrolment || !browser.is_known =>
+                if browser.enrollment == platform.enrollment || !browser.is_stored =>
             {
-                browser.joined(platform)
+                browser.merge_with(platform)
             }
             (_, Some(platform)) => (platform, Newer::Platform),
         }
     }
 
-    fn joined(mut self, platform: Self) -> (Self, Newer) {
+    fn merge_with(mut self, platform: Self) -> (Self, Newer) {
         let newer = if platform.revision > self.revision {
             Newer::Platform
         } else {
             Newer::Browser
         };
-        for (step, is_own) in platform.steps {
-            *self.steps.entry(step).or_default() |= is_own;
+
+        for (step, unassisted) in platform.steps {
+            *self.steps.entry(step).or_default() |= unassisted;
         }
-        self.told.extend(platform.told);
-        self.enrolment = platform.enrolment;
+        self.sent.extend(platform.sent);
+        self.enrollment = platform.enrollment;
         self.revision = self.revision.max(platform.revision);
         self.score = self.score.max(platform.score);
         self.finishes = self.finishes.max(platform.finishes);
         if newer == Newer::Platform {
             self.is_finished = platform.is_finished;
         }
-        self.is_known = true;
+        self.is_stored = true;
         (self, newer)
     }
 }
 
-/// Whose lab counts where both the browser and the platform may have one.
+/// Returns the percentage of the lesson's required steps whose IDs satisfy `predicate`.
+fn percent_of_required_steps(lab: &Lab, predicate: impl Fn(&str) -> bool) -> u8 {
+    let Some(lesson) = lab.lesson() else {
+        return 0;
+    };
+    let required = lesson.steps.iter().filter(|step| !step.optional);
+    let total = required.clone().count();
+    let matching = required.filter(|step| predicate(&step.id)).count();
+    // The result is at most 100, so the cast can't truncate.
+    (matching * 100 / total.max(1)) as u8
+}
+
+/// Which saved lab to resume when the browser and the platform may each have one.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub enum Newer {
-    /// That of the browser.
+    /// The browser's lab is at least as recent as the platform's.
     Browser,
-    /// That of the platform.
+    /// The platform's lab is more recent, or the browser's belongs to another enrollment.
     Platform,
-    /// None: the learner begins anew.
+    /// The platform reset the learner's progress, so the lesson starts over.
     Neither,
 }
 
@@ -181,42 +197,42 @@ fn pack(text: &str) -> String {
     BASE64.encode(packing::pack(text))
 }
 
-/// Writes a record with its lab, as it was saved. A lab for which there is no room is left out.
-pub fn write(record: &Record, lab: &str, characters_max: usize) -> String {
-    let head = saved::write(record);
-    // Neither text has line breaks.
-    let whole = pack(&format!("{head}\n{lab}"));
-    if whole.len() <= characters_max {
-        whole
+/// Encodes a record and a saved lab for the platform to store. The lab is omitted if the result
+/// would otherwise be longer than `max_chars`.
+pub fn write(record: &Record, lab: &str, max_chars: usize) -> String {
+    let record_json = saved::write(record);
+    // Both are compact JSON, so a line break can separate them.
+    let with_lab = pack(&format!("{record_json}\n{lab}"));
+    if with_lab.len() <= max_chars {
+        with_lab
     } else {
-        pack(&head)
+        pack(&record_json)
     }
 }
 
-/// Reads a record with its lab, if that is there.
+/// Decodes what a platform stored, and returns the record and the saved lab if there is one.
 ///
 /// # Errors
-/// Why it cannot be read, in words for the learner.
-pub fn read(text: &str) -> Result<(Record, Option<String>), String> {
-    let damaged = || "the data is corrupted".to_owned();
-    let text = BASE64
-        .decode(text.trim())
-        .ok()
-        .and_then(|bytes| packing::unpack(&bytes))
-        .ok_or_else(damaged)?;
-    let (head, lab) = text
-        .split_once('\n')
-        .map_or((text.as_str(), None), |(head, lab)| {
-            (head, Some(lab.to_owned()))
-        });
-    let tree = saved::parse(head).map_err(|_| damaged())?;
+/// Returns a message for the learner if the data is corrupted or was saved by a newer version.
+pub fn read(encoded: &str) -> Result<(Record, Option<String>), String> {
+    let corrupted = || "the data is corrupted".to_owned();
+
+    let bytes = BASE64.decode(encoded.trim()).map_err(|_| corrupted())?;
+    let text = packing::unpack(&bytes).ok_or_else(corrupted)?;
+    let (record_json, lab) = match text.split_once('\n') {
+        Some((record_json, lab)) => (record_json, Some(lab.to_owned())),
+        None => (text.as_str(), None),
+    };
+
+    let tree = saved::parse(record_json).map_err(|_| corrupted())?;
     if tree["format"]
         .as_u64()
         .is_some_and(|format| format > FORMAT.into())
     {
         return Err("it was saved by a newer version of HSM Dojo".to_owned());
     }
-    let mut record: Record = saved::read_tree(&tree).map_err(|_| damaged())?;
-    record.is_known = true;
+
+    let mut record: Record = saved::read_tree(&tree).map_err(|_| corrupted())?;
+    record.is_stored = true;
     Ok((record, lab))
 }

@@ -1,67 +1,69 @@
-//! What a platform is told about a lesson at some moment.
+//! A snapshot of what to send to a platform, in a form that works for every standard.
 
 use std::collections::BTreeSet;
 
 use super::{Interaction, Record, Standard, write};
 use crate::lab::Lab;
 
-/// What a platform is told.
+/// Everything that a platform needs to know about a lesson at one point in time.
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub struct Report {
-    /// Percentage of the lesson that was reached.
+    /// The percentage of required steps that are complete.
     pub progress: u8,
-    /// Best score in percent; `None` while the lesson is not complete.
+    /// The best score as a percentage, or `None` if the lesson isn't complete yet.
     pub score: Option<u8>,
-    /// Id of the step to do next; `end` where there is none, because some platforms refuse an empty text.
+    /// The current step's ID. It's `end` if no steps remain, because some platforms reject an empty
+    /// string.
     pub step: String,
-    /// The record as the platform keeps it.
+    /// The encoded [`Record`], including the lab if it fits within the standard's limit.
     pub record: String,
-    /// The same without the lab.
-    pub brief: String,
-    /// The name under which a failure is told.
+    /// The encoded [`Record`] alone, as a fallback for when there's less room.
+    pub record_without_lab: String,
+    /// The key that marks a failing result as sent. See [`Record::failure`].
     pub failure: String,
-    /// The mistakes and drills that the platform does not know yet.
+    /// The mistakes and drills that haven't been sent yet.
     pub interactions: Vec<Interaction>,
-    /// Time since the lesson was launched, in seconds.
+    /// The time since the lesson was launched.
     pub seconds: u64,
-    /// What the platform has taken already and must not be told twice.
+    /// The keys of the statements and interactions that the platform has already accepted.
     pub told: BTreeSet<String>,
 }
 
 impl Report {
-    /// Returns the report on a lab and the record of its lesson.
+    /// Takes a snapshot of a lab and its record. `seconds` is the time since launch.
     pub fn new(standard: Standard, record: &Record, lab: &Lab, seconds: u64) -> Self {
         Self {
             progress: record.progress(lab),
             score: record.score(),
             step: lab.current_step().map_or("end", |step| &step.id).to_owned(),
             record: write(record, &lab.save(), standard.record_max()),
-            brief: write(record, "", 0),
+            record_without_lab: write(record, "", 0),
             failure: record.failure(),
             interactions: Interaction::of(lab)
                 .into_iter()
-                .filter(|one| !record.told().contains(&one.name()))
+                .filter(|interaction| !record.told().contains(&interaction.name()))
                 .collect(),
             seconds,
             told: record.told().clone(),
         }
     }
 
-    /// Returns whether the learner has passed; `None` while the lesson is not complete. `mastery` is the share of the
-    /// score that the platform asks for. Without it, a complete lesson is passed.
+    /// Returns whether the learner passed, or `None` if the lesson isn't complete yet.
+    ///
+    /// `mastery` is the passing score, from 0 to 1. Without one, completing the lesson is enough.
     pub fn has_passed(&self, mastery: Option<f64>) -> Option<bool> {
         let score = f64::from(self.score?) / 100.0;
         Some(mastery.is_none_or(|mastery| score >= mastery))
     }
 }
 
-/// Returns a percentage as a fraction of 1 with two decimals. The formatting of floating numbers would make the app
-/// larger.
+/// Formats a percentage as a fraction, such as `0.75`. This avoids floating-point formatting, which
+/// would make the web app larger.
 pub fn fraction(percent: u8) -> String {
     format!("{}.{:02}", percent / 100, percent % 100)
 }
 
-/// Returns a time as ISO 8601 writes it.
+/// Formats a duration in ISO 8601, such as `PT1H2M3S`.
 pub fn duration(seconds: u64) -> String {
     format!(
         "PT{}H{}M{}S",

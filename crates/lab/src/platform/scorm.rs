@@ -1,27 +1,27 @@
-//! SCORM: the names of what a platform is told, with their values.
+//! Maps a report to the API and data model elements of each SCORM edition.
 
 use super::{
     Edition, Interaction, Report,
     report::{duration, fraction},
 };
 
-/// What is asked of a platform.
+/// A data model element that's read from the platform. [`Edition::element`] returns its name.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub enum Element {
-    /// Who learns.
+    /// The learner's ID on the platform.
     Learner,
-    /// What was kept of the lesson.
+    /// The suspend data, which contains the encoded [`Record`](super::Record).
     Record,
-    /// Whether the lesson counts: `normal`, `browse` or `review`.
+    /// The launch mode: `normal`, `browse`, or `review`. Only `normal` counts for credit.
     Mode,
-    /// The score that is asked for.
+    /// The passing score, which [`Edition::mastery`] parses.
     Mastery,
-    /// The number of interactions that it has.
+    /// The number of interactions that the platform has stored.
     Interactions,
 }
 
 impl Edition {
-    /// Returns the name under which a window has the platform.
+    /// Returns the name of the `window` property that exposes the platform's API.
     pub const fn api(self) -> &'static str {
         match self {
             Self::Scorm12 => "API",
@@ -29,7 +29,7 @@ impl Edition {
         }
     }
 
-    /// Returns the name of a function of the platform from that in SCORM 2004.
+    /// Translates the SCORM 2004 name of an API function, such as `Commit`, to this edition.
     pub fn function(self, name: &str) -> String {
         match (self, name) {
             (Self::Scorm2004, _) => name.to_owned(),
@@ -38,7 +38,7 @@ impl Edition {
         }
     }
 
-    /// Returns the name of what is asked.
+    /// Returns this edition's name for a data model element, such as `cmi.learner_id`.
     pub const fn element(self, element: Element) -> &'static str {
         match (self, element) {
             (Self::Scorm12, Element::Learner) => "cmi.core.student_id",
@@ -52,7 +52,8 @@ impl Edition {
         }
     }
 
-    /// Reads the share of the score that a platform asks for; `None` where it asks for none.
+    /// Parses the platform's passing score as a fraction from 0 to 1. Returns `None` if `text`
+    /// isn't a number, such as when no passing score is set.
     pub fn mastery(self, text: &str) -> Option<f64> {
         let mastery: f64 = text.trim().parse().ok()?;
         Some(if self == Self::Scorm12 {
@@ -62,85 +63,91 @@ impl Edition {
         })
     }
 
-    /// Returns what a platform is told, by the names of its elements. The learner continues the same attempt, so a
-    /// platform keeps the best score. Only a failure ends it, so that the next launch is a new one.
+    /// Returns the names and values of the data model elements to set for `report`.
+    ///
+    /// The attempt is normally suspended, so that the learner resumes it and the platform keeps the
+    /// best score. A failing result ends the attempt, so that the next launch starts a new one.
     pub fn told(self, report: &Report, mastery: Option<f64>) -> Vec<(&'static str, String)> {
         let passed = report.has_passed(mastery);
-        let score = report.score.map(|score| score.to_string());
-        let (record, step) = (report.record.clone(), report.step.clone());
-        let word = |open: &str| match passed {
-            None => open.to_owned(),
-            Some(true) => "passed".to_owned(),
-            Some(false) => "failed".to_owned(),
-        };
-        let exit = |ended: &str| {
-            if passed == Some(false) {
-                ended
-            } else {
-                "suspend"
-            }
-            .to_owned()
-        };
-        let mut told = match self {
-            Self::Scorm12 => vec![
-                ("cmi.core.lesson_status", word("incomplete")),
-                ("cmi.core.lesson_location", step),
-                ("cmi.core.session_time", timespan(report.seconds)),
-                ("cmi.core.exit", exit("")),
-            ],
-            Self::Scorm2004 => vec![
-                (
-                    "cmi.completion_status",
-                    if passed.is_some() {
-                        "completed"
-                    } else {
-                        "incomplete"
-                    }
-                    .to_owned(),
-                ),
-                ("cmi.success_status", word("unknown")),
-                ("cmi.progress_measure", fraction(report.progress)),
-                ("cmi.location", step),
-                ("cmi.session_time", duration(report.seconds)),
-                ("cmi.exit", exit("normal")),
-            ],
-        };
-        told.push(("cmi.suspend_data", record));
-        if let Some(score) = score {
-            let [min, max, raw] = match self {
-                Self::Scorm12 => [
-                    "cmi.core.score.min",
-                    "cmi.core.score.max",
-                    "cmi.core.score.raw",
-                ],
-                Self::Scorm2004 => ["cmi.score.min", "cmi.score.max", "cmi.score.raw"],
-            };
-            told.extend([(min, "0".to_owned()), (max, "100".to_owned()), (raw, score)]);
-        }
-        if let (Self::Scorm2004, Some(score)) = (self, report.score) {
-            told.push(("cmi.score.scaled", fraction(score)));
-        }
-        told
-    }
+        let status = passed.map(|passed| if passed { "passed" } else { "failed" });
+        let failed = passed == Some(false);
 
-    /// Returns the elements of an interaction, as the one with this index. Its id and its type must come first.
-    pub fn interaction(self, index: usize, one: &Interaction) -> Vec<(String, String)> {
-        let result = |wrong| if one.is_right { "correct" } else { wrong };
-        let fields = match self {
+        let mut elements = match self {
             Self::Scorm12 => {
+                let exit = if failed { "" } else { "suspend" };
                 vec![
-                    ("id", &*one.id),
-                    ("type", "fill-in"),
-                    ("student_response", &one.response),
-                    ("result", result("wrong")),
+                    (
+                        "cmi.core.lesson_status",
+                        status.unwrap_or("incomplete").to_owned(),
+                    ),
+                    ("cmi.core.lesson_location", report.step.clone()),
+                    ("cmi.core.session_time", timespan(report.seconds)),
+                    ("cmi.core.exit", exit.to_owned()),
                 ]
             }
+            Self::Scorm2004 => {
+                let completion = if passed.is_some() {
+                    "completed"
+                } else {
+                    "incomplete"
+                };
+                let exit = if failed { "normal" } else { "suspend" };
+                vec![
+                    ("cmi.completion_status", completion.to_owned()),
+                    ("cmi.success_status", status.unwrap_or("unknown").to_owned()),
+                    ("cmi.progress_measure", fraction(report.progress)),
+                    ("cmi.location", report.step.clone()),
+                    ("cmi.session_time", duration(report.seconds)),
+                    ("cmi.exit", exit.to_owned()),
+                ]
+            }
+        };
+        elements.push(("cmi.suspend_data", report.record.clone()));
+        if let Some(score) = report.score {
+            elements.extend(self.score_elements(score));
+        }
+        elements
+    }
+
+    fn score_elements(self, percent: u8) -> Vec<(&'static str, String)> {
+        match self {
+            Self::Scorm12 => vec![
+                ("cmi.core.score.min", "0".to_owned()),
+                ("cmi.core.score.max", "100".to_owned()),
+                ("cmi.core.score.raw", percent.to_string()),
+            ],
             Self::Scorm2004 => vec![
-                ("id", &*one.id),
+                ("cmi.score.min", "0".to_owned()),
+                ("cmi.score.max", "100".to_owned()),
+                ("cmi.score.raw", percent.to_string()),
+                ("cmi.score.scaled", fraction(percent)),
+            ],
+        }
+    }
+
+    /// Returns the names and values of the elements that store `interaction` at `index`. Set them
+    /// in order, because SCORM requires the ID and type to come first.
+    pub fn interaction(self, index: usize, interaction: &Interaction) -> Vec<(String, String)> {
+        let result = if interaction.is_right {
+            "correct"
+        } else if self == Self::Scorm12 {
+            "wrong"
+        } else {
+            "incorrect"
+        };
+        let fields = match self {
+            Self::Scorm12 => vec![
+                ("id", interaction.id.as_str()),
+                ("type", "fill-in"),
+                ("student_response", &interaction.response),
+                ("result", result),
+            ],
+            Self::Scorm2004 => vec![
+                ("id", interaction.id.as_str()),
                 ("type", "other"),
-                ("description", &one.description),
-                ("learner_response", &one.response),
-                ("result", result("incorrect")),
+                ("description", &interaction.description),
+                ("learner_response", &interaction.response),
+                ("result", result),
             ],
         };
         fields
@@ -150,7 +157,7 @@ impl Edition {
     }
 }
 
-/// Returns a time as SCORM 1.2 writes it. It has at most four digits for the hours.
+/// Formats a duration for SCORM 1.2, such as `0001:02:03.00`. Hours are limited to four digits.
 fn timespan(seconds: u64) -> String {
     format!(
         "{:04}:{:02}:{:02}.00",

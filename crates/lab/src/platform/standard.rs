@@ -1,27 +1,27 @@
-//! The standards for which there are packages.
+//! The e-learning standards that lessons can be packaged for.
 
-/// What a package is made for.
+/// The protocol that a lesson package uses to communicate with its learning platform.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub enum Standard {
-    /// One of the editions of SCORM.
+    /// The lesson calls a JavaScript API that the platform provides.
     Scorm(Edition),
-    /// cmi5.
+    /// The lesson sends xAPI statements over HTTP.
     Cmi5,
 }
 
-/// An edition of SCORM.
+/// A version of SCORM. The versions use different names for their functions and data.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub enum Edition {
-    /// SCORM 1.2.
+    /// SCORM 1.2, which has one status for both completion and success.
     Scorm12,
-    /// SCORM 2004.
+    /// SCORM 2004, which reports completion, success, and progress separately.
     Scorm2004,
 }
 
 impl Standard {
-    /// Finds a standard by the word in the page of its package.
-    pub fn find(word: &str) -> Option<Self> {
-        Some(match word {
+    /// Parses the name that a package's launch page uses: `scorm-1.2`, `scorm-2004`, or `cmi5`.
+    pub fn find(name: &str) -> Option<Self> {
+        Some(match name {
             "scorm-1.2" => Self::Scorm(Edition::Scorm12),
             "scorm-2004" => Self::Scorm(Edition::Scorm2004),
             "cmi5" => Self::Cmi5,
@@ -29,12 +29,12 @@ impl Standard {
         })
     }
 
-    /// Returns how many characters a record may have.
+    /// Returns the maximum length of an encoded [`Record`](super::Record), in characters.
     pub const fn record_max(self) -> usize {
         match self {
             Self::Scorm(Edition::Scorm12) => 4_096,
             Self::Scorm(Edition::Scorm2004) => 64_000,
-            // A browser sends no more than 64 KiB for a page that is being closed, statements included.
+            // A browser sends at most 64 KiB for a page that's closing, including the statements.
             Self::Cmi5 => 48_000,
         }
     }
