@@ -1,4 +1,4 @@
-//! What a result says of one attempt.
+//! The outcome that a result file reports for one attempt.
 
 use std::collections::BTreeMap;
 
@@ -11,100 +11,114 @@ use crate::{
     view,
 };
 
-/// What a result says of one attempt. The counts end when the last step is reached.
+/// The reported outcome of one attempt, which verification compares with a replay.
+///
+/// The time and counts stop increasing once the lesson is complete.
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
 pub struct Claim {
-    /// Every step was reached, apart from optional ones.
+    /// Whether every required step was completed.
     pub complete: bool,
-    /// How many of these steps were reached.
+    /// The number of required steps that were completed.
     pub reached: usize,
-    /// How many there are.
+    /// The number of required steps in the lesson.
     pub steps: usize,
-    /// Title of the first one that was not reached.
+    /// The title of the first required step that wasn't completed.
     pub stopped_at: Option<String>,
-    /// Lab time. It passes while the lab is open.
+    /// Elapsed simulated time, which advances only while the lab is open.
     pub seconds: usize,
-    /// Commands that the learner entered.
+    /// The number of commands that the learner entered.
     pub commands: usize,
-    /// Hints that were asked for.
+    /// The number of times that the learner asked for a hint.
     pub hints: usize,
-    /// Titles of the steps for which `Show me` has typed lines, also if these were undone.
+    /// The titles of the steps where the learner used **Show me**, even if they undid its input.
     pub shown: Vec<String>,
-    /// Commands that were undone.
+    /// The number of commands that the learner rolled back with undo.
     pub undone: usize,
-    /// How often the learner has said that a step is done, and it was not.
+    /// The number of times that the learner chose **I'm done** before the step's goal was met.
     pub checked_early: usize,
-    /// The mistakes that the coach knows.
+    /// The mistakes that the coach recognized, grouped by their takeaway.
     pub mistakes: Vec<Mistake>,
-    /// The IDs behind the titles and sentences above. Results from the first release don't have them.
+    /// The IDs of the steps and coach notes that the other fields describe in words. Results from
+    /// the first release don't have them.
     #[serde(default, skip_serializing_if = "Option::is_none")]
     pub ids: Option<ClaimIds>,
 }
 
-/// The steps and coach notes in a [`Claim`], identified in a way that survives rewording the lesson.
+/// The steps and coach notes in a [`Claim`], identified in a way that survives rewording the
+/// lesson.
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
 pub struct ClaimIds {
     /// The first required step that wasn't completed.
     pub stopped_at: Option<String>,
-    /// The steps where the learner used `Show me`.
+    /// The steps where the learner used **Show me**.
     pub shown: Vec<String>,
     /// How often each coach note that counts as a mistake appeared.
     pub mistakes: BTreeMap<String, usize>,
 }
 
-/// A kind of mistake.
+/// A mistake that the learner made one or more times during an attempt.
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
 pub struct Mistake {
-    /// What it teaches.
+    /// A one-sentence takeaway, from the coach note that flagged the mistake.
     pub teaches: String,
-    /// How often it was made.
+    /// The number of times that a coach note with this takeaway was triggered.
     pub times: usize,
 }
 
 impl Claim {
-    /// Returns what an attempt at a lesson has come to.
-    pub fn of(lesson: &Lesson, Outcome { tally, done, .. }: &Outcome) -> Self {
-        let needed = lesson.steps.iter().filter(|step| !step.optional);
-        // An undo after the end does not take the end back.
-        let open = needed
-            .clone()
-            .filter(|step| !done.contains(&step.id) && tally.of(Counter::Closed) == 0);
-        let shown = lesson
+    /// Summarizes the outcome of an attempt at `lesson`.
+    pub fn of(lesson: &Lesson, outcome: &Outcome) -> Self {
+        let Outcome { tally, done, .. } = outcome;
+        let required: Vec<_> = lesson.steps.iter().filter(|step| !step.optional).collect();
+
+        // An attempt stays complete even if the learner undoes steps afterward.
+        let was_completed = tally.of(Counter::Closed) > 0;
+        let incomplete: Vec<_> = required
+            .iter()
+            .filter(|step| !was_completed && !done.contains(&step.id))
+            .collect();
+        let demonstrated: Vec<_> = lesson
             .steps
             .iter()
-            .filter(|step| tally.of(Counter::Shown(&step.id)) > 0);
+            .filter(|step| tally.of(Counter::Shown(&step.id)) > 0)
+            .collect();
+
         let mistakes = view::mistakes(lesson, tally)
             .into_iter()
-            .map(|(teaches, times)| Mistake { teaches, times });
-        let (steps, missed) = (needed.count(), open.clone().count());
-        let stopped_at = open.clone().next();
-        let notes = lesson.coach.iter().filter(|note| note.teaches.is_some());
-        let notes = notes.map(|note| (note.id.clone(), tally.of(Counter::Note(&note.id))));
-        let ids = ClaimIds {
-            stopped_at: stopped_at.map(|step| step.id.clone()),
-            shown: shown.clone().map(|step| step.id.clone()).collect(),
-            mistakes: notes.filter(|(_, times)| *times > 0).collect(),
-        };
+            .map(|(teaches, times)| Mistake { teaches, times })
+            .collect();
+        let mistake_ids = lesson
+            .coach
+            .iter()
+            .filter(|note| note.teaches.is_some())
+            .map(|note| (note.id.clone(), tally.of(Counter::Note(&note.id))))
+            .filter(|(_, times)| *times > 0)
+            .collect();
+
         Self {
-            complete: missed == 0,
-            reached: steps - missed,
-            steps,
-            stopped_at: stopped_at.map(|step| step.title.clone()),
+            complete: incomplete.is_empty(),
+            reached: required.len() - incomplete.len(),
+            steps: required.len(),
+            stopped_at: incomplete.first().map(|step| step.title.clone()),
             seconds: tally.of(Counter::Millis) / 1_000,
             commands: tally.of(Counter::Commands),
             hints: tally.of(Counter::Hints),
-            shown: shown.map(|step| step.title.clone()).collect(),
+            shown: demonstrated.iter().map(|step| step.title.clone()).collect(),
             undone: tally.of(Counter::TakenBack),
             checked_early: tally.of(Counter::Checks),
-            mistakes: mistakes.collect(),
-            ids: Some(ids),
+            mistakes,
+            ids: Some(ClaimIds {
+                stopped_at: incomplete.first().map(|step| step.id.clone()),
+                shown: demonstrated.iter().map(|step| step.id.clone()).collect(),
+                mistakes: mistake_ids,
+            }),
         }
     }
 
     /// Describes the first way in which a replay contradicts this claim.
     ///
-    /// Wording is never compared, because a lesson may have been reworded since the result was saved. A claim without
-    /// IDs is compared on completion and counts alone.
+    /// Wording is never compared, because a lesson may have been reworded since the result was
+    /// saved. A claim without IDs is compared on completion and counts alone.
     pub(super) fn contradiction(&self, replayed: &Self) -> Option<String> {
         let mut fields = self.comparable().into_iter().zip(replayed.comparable());
         let ((name, claimed), (_, found)) = fields.find(|(claimed, found)| claimed != found)?;
@@ -113,7 +127,7 @@ impl Claim {
         ))
     }
 
-    /// Lists the values that don't depend on wording, by field name. The IDs come last, if there are any.
+    /// Lists the values that don't depend on wording, by field name. The IDs, if any, come last.
     fn comparable(&self) -> Vec<(&'static str, Value)> {
         let mut fields = vec![
             ("complete", json!(self.complete)),
@@ -131,7 +145,7 @@ impl Claim {
         fields
     }
 
-    /// Returns how far the attempt has come, in a few words.
+    /// Returns a short status, such as `Complete` or `3 of 5 steps`.
     pub fn words(&self) -> String {
         match (self.complete, self.steps) {
             (true, _) if !self.shown.is_empty() => "Complete (used \"Show me\")".to_owned(),
@@ -141,23 +155,21 @@ impl Claim {
         }
     }
 
-    /// Returns how many mistakes were made.
+    /// Returns the total number of mistakes, including repeats.
     pub fn mistake_count(&self) -> usize {
         self.mistakes
             .iter()
             .fold(0, |count, mistake| count.saturating_add(mistake.times))
     }
 
-    /// Returns time and counts in one line.
+    /// Formats the time and counts, as in `4:05 min, 12 commands, 1 hint, 0 mistakes`.
     pub fn counts(&self) -> String {
         let counts = [
-            (self.commands, "command"),
-            (self.hints, "hint"),
-            (self.mistake_count(), "mistake"),
-        ];
-        let counts = counts
-            .map(|(count, one)| view::counted(count, one))
-            .join(", ");
+            view::counted(self.commands, "command"),
+            view::counted(self.hints, "hint"),
+            view::counted(self.mistake_count(), "mistake"),
+        ]
+        .join(", ");
         let undone = if self.undone > 0 {
             format!(", {} undone", self.undone)
         } else {

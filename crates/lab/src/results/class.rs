@@ -1,4 +1,4 @@
-//! Many results side by side: people and exercises, and the mistakes that they have in common.
+//! Combines a class's results into a table of learners and exercises, with their common mistakes.
 
 use std::cmp::Reverse;
 
@@ -6,52 +6,55 @@ use dojo_base::text::visible;
 
 use super::{Entry, ResultFile, Verdict, remarks};
 
-/// A result with what its check has found.
+/// A result file together with the outcome of verifying it.
 #[derive(Clone, Debug, PartialEq)]
 pub struct Checked {
-    /// Name of its file.
+    /// The file's name, which identifies it in reports and remarks.
     pub file: String,
-    /// The result.
+    /// The file's contents. Claims that were verified use the lesson's current wording.
     pub result: ResultFile,
-    /// What the check has found.
+    /// Whether the claims in the file can be trusted.
     pub verdict: Verdict,
 }
 
-/// A class at a glance. It names results by their indexes.
+/// An overview of a class's results, with a row per learner and a column per exercise.
+///
+/// It refers to each result by its index in the slice that was passed to [`Class::of`].
 #[derive(Clone, Debug, Default, PartialEq, Eq)]
 pub struct Class {
-    /// Ids and titles of the exercises.
+    /// The ID and title of the exercise in each column, sorted by title.
     pub exercises: Vec<(String, String)>,
-    /// The people, by their names.
+    /// The learners, sorted by name. Learners who share a name can have separate rows.
     pub rows: Vec<Row>,
-    /// The mistakes, the most common one first.
+    /// The class's mistakes, starting with the one that the most learners made.
     pub mistakes: Vec<Common>,
-    /// What an instructor should know about the files.
+    /// Messages for the instructor about the files, such as which duplicates were skipped.
     pub remarks: Vec<String>,
 }
 
-/// A person.
+/// One learner's results in a class report.
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub struct Row {
-    /// The name.
+    /// The name that the learner entered when saving the result.
     pub name: String,
-    /// The result for each exercise.
+    /// For each exercise in the report, the index of the learner's result if they submitted one.
     pub results: Vec<Option<usize>>,
 }
 
-/// A mistake, or a goal that was not reached.
+/// A mistake or unmet goal, aggregated across a class.
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub struct Common {
-    /// What it teaches, or what was missing.
+    /// The takeaway from the mistake, or a description of the unmet goal.
     pub text: String,
-    /// Who has made it.
+    /// The names of the learners that it applies to, without duplicates.
     pub people: Vec<String>,
-    /// How often it was made, in all attempts.
+    /// The total number of occurrences in all attempts.
     pub times: usize,
 }
 
 impl Checked {
-    /// Returns the attempt that counts, in a few words, and then its counts. What a wrong file says is left out.
+    /// Returns the graded attempt's status and a line of details, such as its time and counts. If
+    /// the file was edited or failed verification, its claims are omitted.
     pub fn words(&self) -> [String; 2] {
         if self.verdict.is_wrong() {
             return ["Not accepted".to_owned(), String::new()];
@@ -59,162 +62,180 @@ impl Checked {
         let Some(index) = self.result.counting() else {
             return ["No attempt".to_owned(), String::new()];
         };
-        let (Entry { claim, start, .. }, all) =
-            (&self.result.attempts[index], self.result.attempts.len());
-        let exam = start.exam.map(|minutes| format!("; {minutes}-minute exam"));
-        let number = (all > 1).then(|| format!("; attempt {} of {all}", index + 1));
-        [
-            claim.words(),
-            claim.counts() + &exam.unwrap_or_default() + &number.unwrap_or_default(),
-        ]
+
+        let Entry { claim, start, .. } = &self.result.attempts[index];
+        let total = self.result.attempts.len();
+        let mut details = claim.counts();
+        if let Some(minutes) = start.exam {
+            details += &format!("; {minutes}-minute exam");
+        }
+        if total > 1 {
+            details += &format!("; attempt {} of {total}", index + 1);
+        }
+        [claim.words(), details]
     }
 
-    /// Returns true if both have an attempt of the same lab. No two browsers have one.
+    /// Returns `true` if both results include an attempt from the same lab, which means that they
+    /// came from the same browser.
     fn shares_lab(&self, other: &Self) -> bool {
-        self.result.attempts.iter().any(|own| {
-            other
-                .result
-                .attempts
-                .iter()
-                .any(|entry| entry.start == own.start)
-        })
+        let theirs = &other.result.attempts;
+        self.result
+            .attempts
+            .iter()
+            .any(|ours| theirs.iter().any(|attempt| attempt.start == ours.start))
     }
 
-    /// Returns true if it has all that another file of the same person has. A file that was not confirmed hides none,
-    /// and one that was edited is not hidden.
-    fn replaces(&self, other: &Self) -> bool {
-        let has = |entry: &Entry| {
-            self.result
-                .attempts
-                .iter()
-                .any(|own| own.is_way_of(entry) && own.inputs.len() >= entry.inputs.len())
+    /// Returns `true` if `other` is from the same learner and adds nothing to this result.
+    ///
+    /// Only a verified result can supersede another. One that was edited or failed verification is
+    /// never superseded, so that the instructor still sees it.
+    fn supersedes(&self, other: &Self) -> bool {
+        let includes = |theirs: &Entry| {
+            self.result.attempts.iter().any(|ours| {
+                ours.is_same_attempt(theirs) && ours.inputs.len() >= theirs.inputs.len()
+            })
         };
-        let is_sound = matches!(self.verdict, Verdict::Follows(_)) && !other.verdict.is_wrong();
-        is_sound && self.is_of(&other.result.name) && other.result.attempts.iter().all(has)
+        matches!(self.verdict, Verdict::Follows(_))
+            && !other.verdict.is_wrong()
+            && self.is_from(&other.result.name)
+            && other.result.attempts.iter().all(includes)
     }
 
-    fn is_of(&self, name: &str) -> bool {
+    fn is_from(&self, name: &str) -> bool {
         self.result.name.to_lowercase() == name.to_lowercase()
     }
 }
 
 impl Class {
-    /// Returns the class of these results. Of several that one person has saved in one browser, the last one stands.
-    pub fn of(all: &[Checked]) -> Self {
-        let mut class = Self::default();
-        let mut order: Vec<usize> = (0..all.len()).collect();
-        order.sort_by_key(|index| {
-            (
-                all[*index].result.name.to_lowercase(),
-                Reverse(&all[*index].result.date),
-            )
-        });
-        for Checked { result, .. } in all {
-            if !class.exercises.iter().any(|(id, _)| *id == result.exercise) {
-                class
+    /// Builds the report. If a learner saved several results from one browser, an older file is
+    /// skipped when a newer one contains all of its attempts.
+    pub fn of(results: &[Checked]) -> Self {
+        let mut report = Self::default();
+        for Checked { result, .. } in results {
+            if !report
+                .exercises
+                .iter()
+                .any(|(id, _)| *id == result.exercise)
+            {
+                report
                     .exercises
                     .push((result.exercise.clone(), result.title.clone()));
             }
         }
-        class.exercises.sort_by(|one, other| one.1.cmp(&other.1));
-        order.into_iter().for_each(|index| class.add(all, index));
-        class
+        report.exercises.sort_by(|(_, a), (_, b)| a.cmp(b));
+
+        // Add each learner's newest file first, so that it can supersede the older ones.
+        let mut order: Vec<usize> = (0..results.len()).collect();
+        order.sort_by_key(|index| {
+            let result = &results[*index].result;
+            (result.name.to_lowercase(), Reverse(&result.date))
+        });
+        for index in order {
+            report.add(results, index);
+        }
+
+        report
             .mistakes
-            .sort_by_key(|common| Reverse((common.people.len(), common.times)));
-        class
+            .sort_by_key(|mistake| Reverse((mistake.people.len(), mistake.times)));
+        report
     }
 
-    /// Returns the indexes of the results that stand, row by row.
+    /// Returns the indexes of the results in the table, row by row. Skipped files aren't included.
     pub fn standing(&self) -> impl Iterator<Item = usize> {
         self.rows
             .iter()
             .flat_map(|row| row.results.iter().flatten().copied())
     }
 
-    fn add(&mut self, all: &[Checked], index: usize) {
-        let (checked @ Checked { result, file, .. }, name) = (&all[index], &all[index].result.name);
-        let twins: Vec<_> = self
+    fn add(&mut self, results: &[Checked], index: usize) {
+        let checked = &results[index];
+        let Checked { result, file, .. } = checked;
+        let name = &result.name;
+
+        let same_browser: Vec<_> = self
             .standing()
-            .map(|other| &all[other])
+            .map(|other| &results[other])
             .filter(|other| other.shares_lab(checked))
             .collect();
-        if let Some(later) = twins.iter().find(|twin| twin.replaces(checked)) {
-            return self.remark(&format!(
+        if let Some(newer) = same_browser.iter().find(|other| other.supersedes(checked)) {
+            self.remark(&format!(
                 "Skipped {file}: all of its attempts are already in {}.",
-                later.file
+                newer.file
             ));
+            return;
         }
-        if let Some(twin) = twins.iter().find(|twin| !twin.is_of(name)) {
+        if let Some(other) = same_browser.iter().find(|other| !other.is_from(name)) {
             self.remark(&format!(
                 "{} and {name} submitted attempts from the same browser.",
-                twin.result.name
+                other.result.name
             ));
         }
-        remarks(result)
-            .iter()
-            .for_each(|remark| self.remark(&format!("{name} ({file}): {remark}")));
+        for remark in remarks(result) {
+            self.remark(&format!("{name} ({file}): {remark}"));
+        }
+
         let column = self
             .exercises
             .iter()
             .position(|(id, _)| *id == result.exercise)
             .unwrap_or_default();
-        // Two people may have the same name.
-        let free = self
+        // Two learners can have the same name, so start a new row if this cell is already taken.
+        let existing_row = self
             .rows
             .iter()
-            .position(|row| checked.is_of(&row.name) && row.results[column].is_none());
-        let row = free.unwrap_or(self.rows.len());
-        self.rows.extend(free.is_none().then(|| Row {
-            name: name.clone(),
-            results: vec![None; self.exercises.len()],
-        }));
+            .position(|row| checked.is_from(&row.name) && row.results[column].is_none());
+        let row = existing_row.unwrap_or_else(|| {
+            self.rows.push(Row {
+                name: name.clone(),
+                results: vec![None; self.exercises.len()],
+            });
+            self.rows.len() - 1
+        });
         self.rows[row].results[column] = Some(index);
+
         if !checked.verdict.is_wrong() {
             self.add_mistakes(checked);
         }
     }
 
-    fn remark(&mut self, words: &str) {
-        self.remarks.push(visible(words).into_owned());
+    fn remark(&mut self, message: &str) {
+        self.remarks.push(visible(message).into_owned());
     }
 
-    fn add_mistakes(
-        &mut self,
-        Checked {
-            result, verdict, ..
-        }: &Checked,
-    ) {
-        let made = result
-            .attempts
-            .iter()
-            .flat_map(|entry| &entry.claim.mistakes);
-        let mut mistakes: Vec<_> = made
-            .map(|mistake| (mistake.teaches.clone(), mistake.times))
-            .collect();
-        if let Verdict::Follows(missing) = verdict {
-            mistakes.extend(
-                missing
-                    .iter()
-                    .map(|sentence| (format!("Didn't finish \"{}\". {sentence}", result.title), 1)),
-            );
+    fn add_mistakes(&mut self, checked: &Checked) {
+        let result = &checked.result;
+        for attempt in &result.attempts {
+            for mistake in &attempt.claim.mistakes {
+                self.add_mistake(&mistake.teaches, mistake.times, checked);
+            }
         }
-        for (text, times) in mistakes {
-            let known = self.mistakes.iter().position(|common| common.text == text);
-            let index = known.unwrap_or(self.mistakes.len());
-            self.mistakes.extend(known.is_none().then(|| Common {
-                text,
+
+        if let Verdict::Follows(unmet_goals) = &checked.verdict {
+            for sentence in unmet_goals {
+                let text = format!("Didn't finish \"{}\". {sentence}", result.title);
+                self.add_mistake(&text, 1, checked);
+            }
+        }
+    }
+
+    fn add_mistake(&mut self, text: &str, times: usize, source: &Checked) {
+        let existing = self
+            .mistakes
+            .iter()
+            .position(|mistake| mistake.text == text);
+        let index = existing.unwrap_or_else(|| {
+            self.mistakes.push(Common {
+                text: text.to_owned(),
                 people: Vec::new(),
                 times: 0,
-            }));
-            let common = &mut self.mistakes[index];
-            common.times = common.times.saturating_add(times);
-            if !common
-                .people
-                .iter()
-                .any(|name| name.to_lowercase() == result.name.to_lowercase())
-            {
-                common.people.push(result.name.clone());
-            }
+            });
+            self.mistakes.len() - 1
+        });
+
+        let mistake = &mut self.mistakes[index];
+        mistake.times = mistake.times.saturating_add(times);
+        if !mistake.people.iter().any(|name| source.is_from(name)) {
+            mistake.people.push(source.result.name.clone());
         }
     }
 }

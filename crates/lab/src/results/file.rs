@@ -1,144 +1,120 @@
-//! The file of a result: every attempt of one person at one exercise.
+//! The result file format, which contains all of one learner's attempts at one exercise.
 
 use std::rc::Rc;
 
 use dojo_base::{saved, text::visible};
-use dojo_cluster::secret;
 use serde::{Deserialize, Serialize};
 
-use super::{Claim, seal};
+use super::{Claim, checksum};
 use crate::{
     course::Lesson,
     handed::{self, PROGRAM},
     lab::{Attempt, Done, Own, Recorded, Start},
-    view,
 };
 
-/// This program: its release, and a digest of its sources (`build.rs`).
+/// Identifies this build by its release number and a digest of the simulator's source code. An
+/// attempt is guaranteed to replay only on a build with the same version.
 pub const VERSION: &str = concat!(env!("CARGO_PKG_VERSION"), "+", env!("HSM_DOJO_BUILD"));
 
-/// Characters of a name.
+/// The maximum length of a learner's name, in characters. Longer names are truncated.
 pub const NAME_MAX: usize = 100;
 
 const KIND: &str = "result";
 const FORMAT: u32 = 1;
 
-/// An attempt as a front end keeps it, with what only that knows. Times are in UTC, as ISO 8601 writes them.
+/// An attempt as a front end stores it, with the real-world times that the lab doesn't know.
 #[derive(Clone, Debug, PartialEq, Serialize, Deserialize)]
 pub struct Dated {
-    /// When it began.
+    /// When the attempt started, in ISO 8601 format and UTC.
     pub began: String,
-    /// When its last input came.
+    /// When the last input was received, in ISO 8601 format and UTC.
     pub ended: String,
-    /// The version that has recorded it; several with commas between them.
+    /// The [`VERSION`] that recorded the attempt, or a comma-separated list if there were several.
     pub version: String,
-    /// The attempt.
+    /// The starting state, recorded inputs, and outcome.
     pub attempt: Rc<Attempt>,
 }
 
-/// A result.
+/// The file that a learner submits, with all of their attempts at one exercise.
 #[derive(Clone, Debug, PartialEq, Serialize, Deserialize)]
 pub struct ResultFile {
     program: String,
     kind: String,
     format: u32,
-    /// The version that has written it.
+    /// The [`VERSION`] that saved the file, which can differ from the one that recorded an attempt.
     pub version: String,
-    /// The name that the learner has given.
+    /// The name that the learner entered. Nothing verifies it.
     pub name: String,
-    /// When it was saved.
+    /// When the file was saved, according to the learner's computer.
     pub date: String,
-    /// Id of the lesson, the drill or the task.
+    /// The ID of the lesson, drill, or task.
     pub exercise: String,
-    /// Its title.
+    /// The exercise's title. Verification replaces it with the lesson's current title.
     pub title: String,
-    /// The attempts in the order in which they began.
+    /// The attempts, ordered by start time.
     pub attempts: Vec<Entry>,
-    /// The lesson or the task, where it is not in the catalogue.
+    /// A copy of the exercise if it isn't in the catalog, so that the attempts can be replayed.
     #[serde(default, skip_serializing_if = "Option::is_none")]
     pub own: Option<Rc<Own>>,
 }
 
-/// An attempt in a result.
+/// One attempt in a result file: its claimed outcome, and everything needed to replay it.
 #[derive(Clone, Debug, PartialEq, Serialize, Deserialize)]
 pub struct Entry {
-    /// When it began.
+    /// When the attempt started, in ISO 8601 format and UTC.
     pub began: String,
-    /// When its last input came.
+    /// When the last input was received, in ISO 8601 format and UTC.
     pub ended: String,
-    /// The version that has recorded it.
+    /// The [`VERSION`] that recorded the attempt, or a comma-separated list if there were several.
     pub version: String,
-    /// Its number in its lab. Two have the same one where the learner has gone on from one place twice.
+    /// The attempt's number within its lab. Two entries have the same number if the learner
+    /// continued from the same point twice, such as in two browser tabs.
     pub number: u32,
-    /// What has come of it.
+    /// The reported outcome, which can't be trusted until it's verified.
     pub claim: Claim,
-    /// Where its lab starts.
+    /// The preset, seed, and other settings that a replay starts from.
     pub start: Start,
-    /// What has happened.
+    /// Every input in order, with the simulated time between them.
     pub inputs: Vec<Rc<Recorded>>,
 }
 
-/// A result that was read from a file.
+/// A result file that has been parsed and compared with its checksum, but not yet replayed.
 #[derive(Clone, Debug, PartialEq)]
 pub struct Opened {
-    /// What the file says.
+    /// The file's unverified contents.
     pub result: ResultFile,
-    /// The first place that is not as it was saved.
+    /// The location of the first edit, such as `attempt 1, input 7`, or `None` if there are none.
     pub changed: Option<String>,
 }
 
 impl ResultFile {
-    /// Returns the result of the attempts at a lesson. Those in which nothing was done are left out, except in an
-    /// examination.
+    /// Builds a result from the attempts that belong to `lesson`. An attempt in which the learner
+    /// did nothing is omitted unless it's an exam.
     pub fn new(
         name: &str,
         date: &str,
         lesson: &Lesson,
-        own: Option<Rc<Own>>,
+        custom: Option<Rc<Own>>,
         mut attempts: Vec<Dated>,
     ) -> Self {
         attempts.retain(|Dated { attempt, .. }| {
-            let is_begun = !attempt.outcome.tally.is_blank() || !attempt.outcome.done.is_empty();
+            let has_activity =
+                !attempt.outcome.tally.is_blank() || !attempt.outcome.done.is_empty();
             attempt.start.lesson.as_ref() == Some(&lesson.id)
-                && (is_begun || attempt.start.exam.is_some())
+                && (has_activity || attempt.start.exam.is_some())
         });
+
+        // Drop earlier snapshots of an attempt that was later continued.
         let all: Vec<_> = attempts
             .iter()
             .map(|dated| Rc::clone(&dated.attempt))
             .collect();
-        let is_longer = |other: &Attempt, own: &Attempt| {
-            other.number == own.number && other.continues(own) && !own.continues(other)
-        };
-        attempts.retain(|own| !all.iter().any(|other| is_longer(other, &own.attempt)));
-        attempts.sort_by(|one, other| {
-            (&one.began, one.attempt.number, &one.ended).cmp(&(
-                &other.began,
-                other.attempt.number,
-                &other.ended,
-            ))
+        attempts.retain(|dated| !all.iter().any(|other| extends(other, &dated.attempt)));
+
+        attempts.sort_by(|a, b| {
+            (&a.began, a.attempt.number, &a.ended).cmp(&(&b.began, b.attempt.number, &b.ended))
         });
-        let entry = |Dated {
-                         began,
-                         ended,
-                         version,
-                         attempt,
-                     }| {
-            let Attempt {
-                start,
-                number,
-                inputs,
-                outcome,
-            } = Rc::unwrap_or_clone(attempt);
-            Entry {
-                began,
-                ended,
-                version,
-                number,
-                claim: Claim::of(lesson, &outcome),
-                start,
-                inputs,
-            }
-        };
+
         Self {
             program: PROGRAM.to_owned(),
             kind: KIND.to_owned(),
@@ -148,17 +124,20 @@ impl ResultFile {
             date: date.to_owned(),
             exercise: lesson.id.clone(),
             title: lesson.title.clone(),
-            attempts: attempts.into_iter().map(entry).collect(),
-            own,
+            attempts: attempts
+                .into_iter()
+                .map(|dated| Entry::new(dated, lesson))
+                .collect(),
+            own: custom,
         }
     }
 
-    /// Returns its text, with the seal.
+    /// Serializes the result as indented JSON with a checksum.
     pub fn write(&self) -> String {
-        seal::sealed(saved::write_tree(self))
+        checksum::sealed(saved::write_tree(self))
     }
 
-    /// Returns the name of its file.
+    /// Suggests a file name based on the learner's name and the exercise ID.
     pub fn file_name(&self) -> String {
         format!(
             "hsm-dojo-result-{}-{}.json",
@@ -167,99 +146,78 @@ impl ResultFile {
         )
     }
 
-    /// Reads the text of a file.
+    /// Parses a result file and checks whether it was edited.
     ///
     /// # Errors
-    /// Why it is no result that this version can read.
+    /// Returns a message for the user if `text` isn't a result that this version can parse. A
+    /// checksum mismatch isn't an error, and is reported in [`Opened::changed`] instead.
     pub fn read(text: &str) -> Result<Opened, String> {
         let tree = handed::tree(text, KIND, FORMAT)?;
-        let changed = seal::first_change(&tree);
-        match (saved::read_tree(&tree), tree["version"].as_str()) {
-            (Ok(result), _) => Ok(Opened { result, changed }),
-            (Err(error), Some(version)) if version != VERSION => Err(format!(
+        let changed = checksum::first_change(&tree);
+        let result = saved::read_tree(&tree).map_err(|error| match tree["version"].as_str() {
+            Some(version) if version != VERSION => format!(
                 "this version can't read a result saved by HSM Dojo {} ({error})",
                 visible(version)
-            )),
-            (Err(error), _) => Err(format!("the result was edited or corrupted ({error})")),
-        }
+            ),
+            _ => format!("the result was edited or corrupted ({error})"),
+        })?;
+        Ok(Opened { result, changed })
     }
 
-    /// Returns the index of the attempt that counts: the first one in an examination, or else the last complete one, or
-    /// else the last one.
+    /// Returns the index of the attempt that's graded, or `None` if there are no attempts.
+    ///
+    /// That's the first exam attempt if there is one, using its latest entry if it has several.
+    /// Otherwise, it's the last complete attempt, or the last attempt if none is complete.
     pub fn counting(&self) -> Option<usize> {
-        let first = self
-            .attempts
-            .iter()
-            .find(|entry| entry.start.exam.is_some());
-        let exam = first.and_then(|first| {
-            self.attempts
+        let attempts = &self.attempts;
+        if let Some(first_exam) = attempts.iter().find(|entry| entry.start.exam.is_some()) {
+            return attempts
                 .iter()
-                .rposition(|entry| entry.is_way_of(first))
-        });
-        exam.or(self.attempts.iter().rposition(|entry| entry.claim.complete))
-            .or(self.attempts.len().checked_sub(1))
+                .rposition(|entry| entry.is_same_attempt(first_exam));
+        }
+        attempts
+            .iter()
+            .rposition(|entry| entry.claim.complete)
+            .or(attempts.len().checked_sub(1))
     }
+}
+
+/// Returns `true` if `later` is the same attempt as `earlier`, with more inputs added.
+fn extends(later: &Attempt, earlier: &Attempt) -> bool {
+    later.number == earlier.number && later.continues(earlier) && !earlier.continues(later)
 }
 
 impl Entry {
-    /// Returns true for the same attempt, or for another way in which it went on.
-    pub fn is_way_of(&self, other: &Self) -> bool {
-        (&self.start, self.number) == (&other.start, other.number)
+    fn new(dated: Dated, lesson: &Lesson) -> Self {
+        let attempt = Rc::unwrap_or_clone(dated.attempt);
+        Self {
+            began: dated.began,
+            ended: dated.ended,
+            version: dated.version,
+            number: attempt.number,
+            claim: Claim::of(lesson, &attempt.outcome),
+            start: attempt.start,
+            inputs: attempt.inputs,
+        }
     }
 
-    /// Returns why it cannot be replayed, as the end of a sentence about it.
-    pub fn gap(&self) -> Option<&'static str> {
-        Some(
-            match self
-                .inputs
-                .iter()
-                .position(|recorded| recorded.input == Done::Gap)?
-            {
-                0 => "was resumed from a lab saved elsewhere or by an earlier version",
-                _ => "includes input that wasn't recorded",
-            },
-        )
+    /// Returns `true` if both entries began as the same attempt, even if their inputs later
+    /// diverge.
+    pub fn is_same_attempt(&self, other: &Self) -> bool {
+        self.start == other.start && self.number == other.number
     }
-}
 
-/// Returns what was done in an attempt, for people to read: each with the time since its beginning, and with masks for
-/// passwords.
-pub fn typed_lines(entry: &Entry) -> Vec<(String, String)> {
-    let mut micros = 0_u64;
-    let line = |recorded: &Rc<Recorded>| {
-        micros = micros.saturating_add(recorded.after);
-        let words = match &recorded.input {
-            Done::Line(line) => secret::masked(line),
-            Done::Hidden(_) => "(hidden input)".to_owned(),
-            Done::Show(line) => format!("(Show me) {}", secret::masked(line)),
-            Done::Hint => "(Hint)".to_owned(),
-            Done::Check => "(I'm done)".to_owned(),
-            Done::Interrupt => "(Ctrl-C)".to_owned(),
-            Done::EndOfInput => "(Ctrl-D)".to_owned(),
-            Done::Connect => "(Connect to the client instance)".to_owned(),
-            Done::Skip(step) => format!("(skipped step {step})"),
-            Done::PutFile(_, path, _) => format!("(changed {path} in the Files tab)"),
-            Done::File(Some(_)) => "(saved a file in the editor)".to_owned(),
-            Done::Fault(address, _) => format!("(changed {address} in the Faults tab)"),
-            Done::AddHsm => "(added an HSM in the Faults tab)".to_owned(),
-            Done::Undo => "(Undo)".to_owned(),
-            Done::Redo => "(Redo)".to_owned(),
-            Done::Gap => "(gap in the recording)".to_owned(),
-            Done::File(None)
-            | Done::Tick
-            | Done::Job
-            | Done::WaitUntil(_)
-            | Done::Open(_)
-            | Done::Close
-            | Done::Leave => return None,
-        };
-        let place = if recorded.terminal == 1 {
-            String::new()
+    /// If a gap in the recording prevents a replay, explains it in a phrase that follows
+    /// "attempt 2".
+    pub fn gap_reason(&self) -> Option<&'static str> {
+        let position = self
+            .inputs
+            .iter()
+            .position(|recorded| recorded.input == Done::Gap)?;
+        Some(if position == 0 {
+            "was resumed from a lab saved elsewhere or by an earlier version"
         } else {
-            format!("(terminal {}) ", recorded.terminal)
-        };
-        let seconds = usize::try_from(micros / 1_000_000).unwrap_or(usize::MAX);
-        Some((view::clock_words(seconds), place + &visible(&words)))
-    };
-    entry.inputs.iter().filter_map(line).collect()
+            "includes input that wasn't recorded"
+        })
+    }
 }

@@ -1,22 +1,29 @@
-//! Results that learners hand in: what they claim, whether that follows from their inputs, and a class at a glance.
+//! Result files that learners submit, and the tools that instructors use to review them.
 //!
-//! No server and no secret is involved. So a result shows that these inputs lead to this claim, and that nobody has
-//! edited the file by hand. It cannot show who has typed them.
+//! A [`ResultFile`] contains one learner's attempts at an exercise. Each attempt has its recorded
+//! inputs and a [`Claim`] that reports the outcome. [`check`] validates the file's checksum,
+//! replays the inputs, and returns a [`Verdict`]. [`Class`] combines many checked results into a
+//! report, which [`csv()`] exports.
+//!
+//! Verification doesn't involve a server or a secret. It shows that the inputs produce the claimed
+//! outcome and that the file wasn't edited by hand, but not who typed the inputs.
 
+mod checksum;
 mod claim;
 mod class;
 mod file;
 mod remarks;
-mod seal;
 mod spreadsheet;
+mod transcript;
 mod verify;
 
+pub use checksum::sealed;
 pub use claim::{Claim, ClaimIds, Mistake};
 pub use class::{Checked, Class, Common, Row};
-pub use file::{Dated, Entry, NAME_MAX, Opened, ResultFile, VERSION, typed_lines};
+pub use file::{Dated, Entry, NAME_MAX, Opened, ResultFile, VERSION};
 pub use remarks::remarks;
-pub use seal::sealed;
 pub use spreadsheet::csv;
+pub use transcript::typed_lines;
 pub use verify::{LIMITS, Runner, Verdict, check, verify};
 #[cfg(not(target_arch = "wasm32"))]
 pub use verify::{check_now, verify_now};

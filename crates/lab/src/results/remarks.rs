@@ -1,14 +1,15 @@
-//! What an instructor should know about a result, although it is no fault of the file.
+//! Notes for the instructor about anything unusual in a result, such as a retaken exam.
 
 use dojo_base::text::visible;
 use time::Date;
 
 use super::{Entry, ResultFile, VERSION};
 
-/// Seconds by which the last input of an examination may be late. The page looks at its clock now and then.
-const GRACE: i64 = 30;
+/// How far past the time limit an exam's last input can be. The web app checks its clock only
+/// periodically.
+const GRACE_SECONDS: i64 = 30;
 
-/// Returns the remarks on a result, a sentence or two for each.
+/// Returns messages about things that an instructor should know but that don't affect the verdict.
 pub fn remarks(result: &ResultFile) -> Vec<String> {
     let mut remarks = Vec::new();
     if result.version != VERSION {
@@ -17,80 +18,92 @@ pub fn remarks(result: &ResultFile) -> Vec<String> {
             result.version
         ));
     }
-    let Some((counts, counting)) = result
-        .counting()
-        .map(|index| (index, &result.attempts[index]))
-    else {
+    let Some(graded_index) = result.counting() else {
         return remarks;
     };
-    if let Some(minutes) = counting
-        .start
-        .exam
-        .filter(|minutes| seconds(counting) > i64::from(*minutes) * 60 + GRACE)
+
+    let graded = &result.attempts[graded_index];
+    if let Some(minutes) = graded.start.exam
+        && duration_seconds(graded) > i64::from(minutes) * 60 + GRACE_SECONDS
     {
         remarks.push(format!(
             "Attempt {} exceeded the {minutes}-minute time limit.",
-            counts + 1
+            graded_index + 1
         ));
     }
-    let others = result
-        .attempts
-        .iter()
-        .enumerate()
-        .filter(|(index, _)| *index != counts);
-    remarks.extend(others.filter_map(|(index, entry)| {
-        Some(format!(
-            "Attempt {} {}.",
-            index + 1,
-            beside(result, entry, counting)?
-        ))
-    }));
+
+    for (index, attempt) in result.attempts.iter().enumerate() {
+        if index != graded_index
+            && let Some(remark) = ungraded_remark(result, attempt, graded)
+        {
+            remarks.push(format!("Attempt {} {remark}.", index + 1));
+        }
+    }
+
     remarks
         .iter()
         .map(|remark| visible(remark).into_owned())
         .collect()
 }
 
-/// Returns what is to be said of an attempt that does not count.
-fn beside(result: &ResultFile, entry: &Entry, counting: &Entry) -> Option<String> {
-    let is_exam = counting.start.exam.is_some();
-    let is_during = |time: &String| (&counting.began..=&counting.ended).contains(&time);
-    match entry.gap() {
-        _ if is_exam && entry.is_way_of(counting) => Some(
-            "is the same exam attempt, continued separately in a second browser tab or from a saved lab".to_owned(),
-        ),
-        _ if is_exam && entry.start.exam.is_some() => Some("is a retake of the exam and doesn't count".to_owned()),
-        _ if is_exam && (is_during(&entry.began) || is_during(&entry.ended)) => {
-            Some("is a practice attempt made during the exam".to_owned())
-        }
-        Some(why) => Some(format!("wasn't replayed because it {why}")),
-        None if entry.version != result.version => {
-            Some(format!("was recorded with HSM Dojo {} and wasn't verified", entry.version))
-        }
-        None => None,
+/// Describes what's notable about an ungraded attempt, as a phrase that follows "Attempt 2".
+fn ungraded_remark(result: &ResultFile, attempt: &Entry, graded: &Entry) -> Option<String> {
+    if graded.start.exam.is_some()
+        && let Some(remark) = relation_to_exam(attempt, graded)
+    {
+        return Some(remark.to_owned());
+    }
+    if let Some(reason) = attempt.gap_reason() {
+        return Some(format!("wasn't replayed because it {reason}"));
+    }
+    if attempt.version != result.version {
+        return Some(format!(
+            "was recorded with HSM Dojo {} and wasn't verified",
+            attempt.version
+        ));
+    }
+    None
+}
+
+fn relation_to_exam(attempt: &Entry, exam: &Entry) -> Option<&'static str> {
+    // ISO 8601 timestamps in UTC sort chronologically as strings.
+    let exam_period = &exam.began..=&exam.ended;
+
+    if attempt.is_same_attempt(exam) {
+        Some(
+            "is the same exam attempt, continued separately in a second browser tab or from a \
+             saved lab",
+        )
+    } else if attempt.start.exam.is_some() {
+        Some("is a retake of the exam and doesn't count")
+    } else if exam_period.contains(&&attempt.began) || exam_period.contains(&&attempt.ended) {
+        Some("is a practice attempt made during the exam")
+    } else {
+        None
     }
 }
 
-/// Returns the seconds from the beginning of an attempt to its last input.
-fn seconds(entry: &Entry) -> i64 {
-    unix_seconds(&entry.ended)
-        .zip(unix_seconds(&entry.began))
-        .map_or(0, |(ended, began)| ended - began)
+/// Returns the real time from an attempt's start to its last input, or 0 if a timestamp is invalid.
+fn duration_seconds(attempt: &Entry) -> i64 {
+    match (unix_seconds(&attempt.began), unix_seconds(&attempt.ended)) {
+        (Some(start), Some(end)) => end - start,
+        _ => 0,
+    }
 }
 
-/// Reads a time as a browser writes it. The crate `time` is built without its parser.
-fn unix_seconds(text: &str) -> Option<i64> {
-    let part = |start: usize| text.get(start..start + 2)?.parse::<u8>().ok();
-    let date = Date::from_calendar_date(
-        text.get(..4)?.parse().ok()?,
-        part(5)?.try_into().ok()?,
-        part(8)?,
-    )
-    .ok()?;
-    Some(
-        date.with_hms(part(11)?, part(14)?, part(17)?)
-            .ok()?
-            .assume_utc()
-            .unix_timestamp(),
-    )
+/// Parses a timestamp such as `2026-01-31T09:30:00.000Z`. This is done by hand because the `time`
+/// crate is built without its parser.
+fn unix_seconds(timestamp: &str) -> Option<i64> {
+    let two_digits = |start: usize| timestamp.get(start..start + 2)?.parse::<u8>().ok();
+
+    let year = timestamp.get(..4)?.parse().ok()?;
+    let month = two_digits(5)?.try_into().ok()?;
+    let day = two_digits(8)?;
+    let hour = two_digits(11)?;
+    let minute = two_digits(14)?;
+    let second = two_digits(17)?;
+
+    let date = Date::from_calendar_date(year, month, day).ok()?;
+    let time = date.with_hms(hour, minute, second).ok()?;
+    Some(time.assume_utc().unix_timestamp())
 }

@@ -1,11 +1,12 @@
-//! A class as CSV: a row for each attempt.
+//! Exports a class's results as CSV, with one row per attempt.
 
 use csv::{QuoteStyle, Terminator, WriterBuilder};
 use dojo_base::text::{undirected, visible};
 
 use super::{Checked, Class, Entry, remarks};
 
-const HEADS: [&str; 23] = [
+/// The column names. Instructors' scripts and spreadsheets depend on these.
+const HEADERS: [&str; 23] = [
     "name",
     "exercise",
     "title",
@@ -31,52 +32,51 @@ const HEADS: [&str; 23] = [
     "remarks",
 ];
 
-/// Returns the CSV of a class. Its byte-order mark tells a spreadsheet that it is UTF-8.
-pub fn csv(all: &[Checked]) -> String {
-    let mut rows = vec![HEADS.map(str::to_owned).to_vec()];
-    for checked in Class::of(all).standing().map(|index| &all[index]) {
-        let attempts = checked.result.attempts.iter().enumerate();
-        rows.extend(attempts.map(|(index, entry)| {
-            row(checked, index, entry)
-                .iter()
-                .map(|cell| as_text(cell))
-                .collect()
-        }));
-    }
-    // With quotes around every field, no semicolon begins a new cell in a spreadsheet that expects those.
+/// Characters that make a spreadsheet treat a cell as a formula, including their full-width forms.
+const FORMULA_PREFIXES: [char; 8] = ['=', '+', '-', '@', '＝', '＋', '－', '＠'];
+
+/// Formats results as CSV, starting with a byte order mark so that spreadsheets detect UTF-8. It
+/// skips the same duplicate files as the class report.
+pub fn csv(results: &[Checked]) -> String {
+    // Quote every field, so that a spreadsheet that expects semicolons doesn't split a cell at one.
     let mut writer = WriterBuilder::new()
         .quote_style(QuoteStyle::Always)
         .terminator(Terminator::CRLF)
         .from_writer(Vec::new());
-    // Writing to memory does not fail.
-    rows.iter().for_each(|row| _ = writer.write_record(row));
-    "\u{feff}".to_owned() + &String::from_utf8_lossy(&writer.into_inner().unwrap_or_default())
+
+    // Writing to a `Vec` can't fail, so it's safe to ignore errors.
+    _ = writer.write_record(HEADERS);
+    for checked in Class::of(results).standing().map(|index| &results[index]) {
+        for (index, entry) in checked.result.attempts.iter().enumerate() {
+            let cells = row(checked, index, entry).map(|cell| escape_cell(&cell));
+            _ = writer.write_record(cells);
+        }
+    }
+
+    let bytes = writer.into_inner().unwrap_or_default();
+    "\u{feff}".to_owned() + &String::from_utf8_lossy(&bytes)
 }
 
-fn row(
-    Checked {
+fn row(checked: &Checked, index: usize, entry: &Entry) -> [String; HEADERS.len()] {
+    let Checked {
         file,
         result,
         verdict,
-    }: &Checked,
-    index: usize,
-    entry: &Entry,
-) -> [String; HEADS.len()] {
-    let (claim, yes) = (&entry.claim, |holds: bool| {
-        if holds { "yes" } else { "no" }.to_owned()
-    });
-    let teach: Vec<_> = claim
+    } = checked;
+    let claim = &entry.claim;
+    let takeaways: Vec<_> = claim
         .mistakes
         .iter()
         .map(|mistake| mistake.teaches.as_str())
         .collect();
+
     [
         result.name.clone(),
         result.exercise.clone(),
         result.title.clone(),
         verdict.word().to_owned(),
         (index + 1).to_string(),
-        yes(result.counting() == Some(index)),
+        yes_or_no(result.counting() == Some(index)),
         entry
             .start
             .exam
@@ -84,8 +84,8 @@ fn row(
             .unwrap_or_default(),
         entry.began.clone(),
         entry.ended.clone(),
-        // Who counts this column must not count a forgery.
-        yes(claim.complete && !verdict.is_wrong()),
+        // Instructors may total this column without checking the verdict, so exclude forgeries.
+        yes_or_no(claim.complete && !verdict.is_wrong()),
         claim.reached.to_string(),
         claim.steps.to_string(),
         claim.stopped_at.clone().unwrap_or_default(),
@@ -96,25 +96,28 @@ fn row(
         claim.undone.to_string(),
         claim.checked_early.to_string(),
         claim.mistake_count().to_string(),
-        teach.join(" | "),
+        takeaways.join(" | "),
         file.clone(),
         remarks(result).join(" "),
     ]
 }
 
-/// Returns a cell that no spreadsheet takes for a formula: with an apostrophe before any sign that begins one. That is
-/// also so behind a semicolon, at which some spreadsheets divide a line whatever its quotes.
-fn as_text(cell: &str) -> String {
-    const SIGNS: [char; 8] = ['=', '+', '-', '@', '＝', '＋', '－', '＠'];
-    let part = |part: &str| match part
-        .trim_start_matches(|c: char| c.is_whitespace() || c == '"')
-        .starts_with(SIGNS)
-    {
-        true => format!("'{part}"),
-        false => part.to_owned(),
-    };
-    undirected(&visible(cell))
-        .split_inclusive(';')
-        .map(part)
-        .collect()
+fn yes_or_no(value: bool) -> String {
+    if value { "yes" } else { "no" }.to_owned()
+}
+
+/// Prevents formula injection by putting an apostrophe before anything that looks like a formula.
+///
+/// The text after each semicolon is checked too, because some spreadsheets split there even inside
+/// quotes.
+fn escape_cell(cell: &str) -> String {
+    let mut escaped = String::new();
+    for segment in undirected(&visible(cell)).split_inclusive(';') {
+        let content = segment.trim_start_matches(|c: char| c.is_whitespace() || c == '"');
+        if content.starts_with(FORMULA_PREFIXES) {
+            escaped.push('\'');
+        }
+        escaped.push_str(segment);
+    }
+    escaped
 }

@@ -1,4 +1,4 @@
-//! Replays the attempts of a result, and says whether its claims follow.
+//! Verifies a result by replaying its attempts and comparing the outcomes with its claims.
 
 use std::{fmt, rc::Rc};
 
@@ -15,49 +15,56 @@ use crate::{
     view,
 };
 
-/// What a result proves and what not, for whoever reads one.
-pub const LIMITS: &str = "Verification confirms that the recorded commands produce this result and that the file \
-    wasn't edited by hand. It doesn't show who typed the commands, whether they had help, or what they tried in \
-    another browser. Dates come from the learner's computer. Someone with programming skills could forge a result \
-    that passes verification.";
+/// Explains what verification does and doesn't prove, for display alongside results.
+pub const LIMITS: &str = "Verification confirms that the recorded commands produce this result and \
+    that the file wasn't edited by hand. It doesn't show who typed the commands, whether they had \
+    help, or what they tried in another browser. Dates come from the learner's computer. Someone \
+    with programming skills could forge a result that passes verification.";
 
-/// Inputs of one result that are replayed, and as how many the start of an attempt counts. A small file could ask for
-/// work without end.
-const WORK_MAX: usize = 30_000;
-const START_WORK: usize = 50;
+/// The most inputs that are replayed for one result. Recorded inputs have repeat counts, so a small
+/// file could otherwise demand an almost unlimited amount of work.
+const MAX_REPLAY_COST: usize = 30_000;
 
-/// What a replay needs of a front end.
-#[allow(async_fn_in_trait, reason = "no future changes its thread")]
+/// The number of inputs that starting an attempt counts as, toward [`MAX_REPLAY_COST`].
+const ATTEMPT_START_COST: usize = 50;
+
+/// The services that a front end provides during a replay.
+#[allow(
+    async_fn_in_trait,
+    reason = "replays run on one thread, so the futures needn't be `Send`"
+)]
 pub trait Runner {
-    /// Returns the certificates of the devices.
+    /// Returns the certificates that the simulated HSMs use.
     fn certificates(&self) -> &Rc<Certificates>;
 
-    /// Runs a cryptographic job; `None` where that is not possible now.
+    /// Runs a cryptographic job. Returns `None` if the cryptography module isn't available.
     async fn run(&mut self, job: &Job) -> Option<JobOutput>;
 
-    /// Lets the front end do something else between two inputs. Returns false where nobody waits for the verdict.
+    /// Yields to the front end after each input. Returning `false` cancels the replay.
     async fn pause(&mut self) -> bool {
         true
     }
 }
 
-/// What a check has found.
+/// The outcome of verifying a result file.
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub enum Verdict {
-    /// The attempt that counts follows from its inputs, and no other one is wrong. Has what it lacked at its end.
+    /// The replay confirms the graded attempt and doesn't disprove any other. If the graded attempt
+    /// is incomplete, the list describes the unmet parts of its current step's goal.
     Follows(Vec<String>),
-    /// The file is not as it was saved, from this place on.
+    /// The file doesn't match its checksum. Contains the location of the first change.
     Edited(String),
-    /// A claim does not follow: its place, and how.
+    /// The replay contradicts a claim. Contains a description of the mismatch.
     DoesNotFollow(String),
-    /// This other version has made it, and here it does not come out the same.
+    /// The replay doesn't match, but that could be because a different version recorded the result.
+    /// Contains that version.
     OtherVersion(String),
-    /// It cannot be replayed, for this reason.
+    /// The replay couldn't be completed. Contains the reason.
     NotReplayed(String),
 }
 
 impl Verdict {
-    /// Returns the label to show to people.
+    /// Returns a short label for display, such as `Verified`.
     pub const fn label(&self) -> &'static str {
         match self {
             Self::Follows(_) => "Verified",
@@ -79,7 +86,7 @@ impl Verdict {
         }
     }
 
-    /// Returns true where the file says what is not so.
+    /// Returns `true` if the result was edited or its replay contradicts it.
     pub const fn is_wrong(&self) -> bool {
         matches!(self, Self::Edited(_) | Self::DoesNotFollow(_))
     }
@@ -87,64 +94,58 @@ impl Verdict {
 
 impl fmt::Display for Verdict {
     fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
-        let words = match self {
+        let message = match self {
             Self::Follows(_) => {
                 "Verified. Replaying the recorded commands produces this result.".to_owned()
             }
-            Self::Edited(place) => {
-                format!(
-                    "The file was edited after it was saved (location of the first change: {place})."
-                )
-            }
-            Self::DoesNotFollow(how) => {
-                format!(
-                    "Failed verification. Replaying the recorded commands doesn't produce this result ({how})."
-                )
-            }
-            Self::OtherVersion(version) => format!(
-                "This result was recorded with HSM Dojo {version} and can't be verified with this version ({VERSION}). \
-                 Verify it with the version that recorded it."
+            Self::Edited(location) => format!(
+                "The file was edited after it was saved (location of the first change: {location})."
             ),
-            Self::NotReplayed(why) => {
-                format!(
-                    "The file hasn't been edited, but HSM Dojo couldn't replay all of the recorded commands because \
-                     {why}."
-                )
-            }
+            Self::DoesNotFollow(mismatch) => format!(
+                "Failed verification. Replaying the recorded commands doesn't produce this result \
+                 ({mismatch})."
+            ),
+            Self::OtherVersion(version) => format!(
+                "This result was recorded with HSM Dojo {version} and can't be verified with this \
+                 version ({VERSION}). Verify it with the version that recorded it."
+            ),
+            Self::NotReplayed(reason) => format!(
+                "The file hasn't been edited, but HSM Dojo couldn't replay all of the recorded \
+                 commands because {reason}."
+            ),
         };
-        f.write_str(&visible(&words))
+        f.write_str(&visible(&message))
     }
 }
 
 /// Verifies a result. `lesson` is the built-in lesson for its exercise, if there is one.
 ///
-/// The verdict doesn't cover the titles and sentences in `opened`. To display a result, use [`check`] instead.
+/// The verdict doesn't cover the titles and sentences in `parsed`. To display a result, use
+/// [`check`] instead.
 pub async fn verify(
-    opened: &Opened,
+    parsed: &Opened,
     lesson: Option<Rc<Lesson>>,
     runner: &mut impl Runner,
 ) -> Verdict {
-    check(String::new(), opened.clone(), lesson, runner)
+    check(String::new(), parsed.clone(), lesson, runner)
         .await
         .verdict
 }
 
 /// Verifies the result that was read from `file`, and updates its wording to match the lesson.
 ///
-/// Verification ignores titles and sentences, so the ones in the file can't be trusted. Replacing them also lets a
-/// class report group the same mistake across results that were saved before and after a lesson was reworded.
+/// Verification ignores titles and sentences, so the ones in the file can't be trusted. Replacing
+/// them also lets a class report group the same mistake across results that were saved before and
+/// after a lesson was reworded.
 pub async fn check(
     file: String,
-    opened: Opened,
+    parsed: Opened,
     lesson: Option<Rc<Lesson>>,
     runner: &mut impl Runner,
 ) -> Checked {
-    let Opened {
-        mut result,
-        changed,
-    } = opened;
-    let verdict = match changed {
-        Some(place) => Verdict::Edited(place),
+    let mut result = parsed.result;
+    let verdict = match parsed.changed {
+        Some(location) => Verdict::Edited(location),
         None => replay_attempts(&mut result, lesson, runner).await,
     };
     Checked {
@@ -157,74 +158,82 @@ pub async fn check(
 /// Replays every attempt, replacing each confirmed claim with the one from its replay.
 async fn replay_attempts(
     result: &mut ResultFile,
-    lesson: Option<Rc<Lesson>>,
+    built_in: Option<Rc<Lesson>>,
     runner: &mut impl Runner,
 ) -> Verdict {
-    let lesson = result
-        .own
-        .as_ref()
-        .map(|own| Rc::clone(own.lesson()))
-        .or(lesson);
+    let lesson = match &result.own {
+        Some(custom) => Some(Rc::clone(custom.lesson())),
+        None => built_in,
+    };
     let Some(lesson) = lesson.filter(|lesson| lesson.id == result.exercise) else {
-        return match result.version == VERSION {
-            true => Verdict::DoesNotFollow(format!(
-                "exercise: there's no exercise with the ID {}",
-                result.exercise
-            )),
-            false => Verdict::OtherVersion(result.version.clone()),
-        };
+        if result.version != VERSION {
+            return Verdict::OtherVersion(result.version.clone());
+        }
+        return Verdict::DoesNotFollow(format!(
+            "exercise: there's no exercise with the ID {}",
+            result.exercise
+        ));
     };
     result.title.clone_from(&lesson.title);
-    let work = result.attempts.iter().fold(0_usize, |work, entry| {
-        work.saturating_add(Attempt::count(&entry.inputs))
-            .saturating_add(START_WORK)
-    });
-    if work > WORK_MAX {
+
+    if replay_cost(result) > MAX_REPLAY_COST {
         return Verdict::NotReplayed(format!(
-            "the attempts in the file exceed the replay limit of {WORK_MAX} inputs"
+            "the attempts in the file exceed the replay limit of {MAX_REPLAY_COST} inputs"
         ));
     }
+
     let mut verdict = Verdict::Follows(Vec::new());
     for index in 0..result.attempts.len() {
         let entry = &result.attempts[index];
-        let (number, counts) = (index + 1, result.counting() == Some(index));
-        // Another version may simulate differently, so a mismatch isn't evidence of forgery.
-        let other = [&result.version, &entry.version]
-            .into_iter()
-            .find(|version| *version != VERSION);
-        // What keeps another attempt from being checked is a remark.
-        let replayed = match entry.gap() {
-            Some(_) if !counts => continue,
-            Some(why) => Err(Stop::NotReplayed(why)),
+        let number = index + 1;
+        let is_graded = result.counting() == Some(index);
+
+        let replayed = match entry.gap_reason() {
+            // A gap in an ungraded attempt only results in a remark.
+            Some(_) if !is_graded => continue,
+            Some(reason) => Err(ReplayError::NotReplayed(reason)),
             None => replay(result, entry, &lesson, runner).await,
         };
-        match (replayed, other) {
-            (Ok((lab, claim)), _) => {
-                if counts && !claim.complete {
-                    verdict = Verdict::Follows(lacks(lab));
+        match replayed {
+            Ok((lab, claim)) => {
+                if is_graded && !claim.complete {
+                    verdict = Verdict::Follows(unmet_goals(&lab));
                 }
                 result.attempts[index].claim = claim;
             }
-            (Err(Stop::NotReplayed(why)), _) => {
-                return Verdict::NotReplayed(format!("attempt {number} {why}"));
+            Err(ReplayError::NotReplayed(reason)) => {
+                return Verdict::NotReplayed(format!("attempt {number} {reason}"));
             }
-            (Err(Stop::Differs(how)), None) => {
-                return Verdict::DoesNotFollow(format!("attempt {number}, {how}"));
+            Err(ReplayError::Mismatch(mismatch)) => {
+                // Another version may simulate differently, so a mismatch isn't evidence of
+                // forgery. In an ungraded attempt, it only results in a remark.
+                if result.version != VERSION {
+                    return Verdict::OtherVersion(result.version.clone());
+                }
+                if entry.version == VERSION {
+                    return Verdict::DoesNotFollow(format!("attempt {number}, {mismatch}"));
+                }
+                if is_graded {
+                    return Verdict::OtherVersion(entry.version.clone());
+                }
             }
-            (Err(Stop::Differs(_)), Some(other)) if counts || result.version != VERSION => {
-                return Verdict::OtherVersion(other.clone());
-            }
-            _ => {}
         }
     }
     verdict
 }
 
-/// Why a replay has not confirmed an attempt.
-enum Stop {
-    /// The place in the attempt, and what differs there.
-    Differs(String),
-    /// The end of a sentence about the attempt.
+fn replay_cost(result: &ResultFile) -> usize {
+    result.attempts.iter().fold(0_usize, |cost, entry| {
+        cost.saturating_add(Attempt::count(&entry.inputs))
+            .saturating_add(ATTEMPT_START_COST)
+    })
+}
+
+/// The reason that a replay didn't confirm an attempt.
+enum ReplayError {
+    /// The replay contradicts the attempt. Contains the location and a description.
+    Mismatch(String),
+    /// The replay couldn't finish. Contains a phrase that follows "attempt 2".
     NotReplayed(&'static str),
 }
 
@@ -234,94 +243,106 @@ async fn replay(
     entry: &Entry,
     lesson: &Rc<Lesson>,
     runner: &mut impl Runner,
-) -> Result<(Lab, Claim), Stop> {
-    let mut lab = begin(result, &entry.start, lesson).ok_or(Stop::Differs(
-        "start: the starting state doesn't match the exercise".to_owned(),
-    ))?;
+) -> Result<(Lab, Claim), ReplayError> {
+    let Some(mut lab) = start_lab(result, &entry.start, lesson) else {
+        return Err(ReplayError::Mismatch(
+            "start: the starting state doesn't match the exercise".to_owned(),
+        ));
+    };
+
     for (number, recorded) in (1..).zip(&entry.inputs) {
         if matches!(recorded.input, Done::Fault(..) | Done::AddHsm) && !lab.offers_faults() {
-            return Err(Stop::Differs(format!(
+            return Err(ReplayError::Mismatch(format!(
                 "input {number}: the Faults tab isn't available in this exercise"
             )));
         }
+
         for _ in 0..=recorded.again {
-            let job = match lab
-                .awaited_job(recorded.terminal)
-                .filter(|_| recorded.input == Done::Job)
+            // Recordings don't include the output of jobs, so each job has to run again.
+            let mut finished_job = None;
+            if let Some(job) = lab.awaited_job(recorded.terminal)
+                && recorded.input == Done::Job
             {
-                Some(job) => {
-                    let answer = runner.run(&job).await;
-                    Some((
-                        job,
-                        answer.ok_or(Stop::NotReplayed(
-                            "needs the cryptography module, which isn't available",
-                        ))?,
-                    ))
-                }
-                None => None,
-            };
-            lab.replay(recorded, job, runner.certificates());
+                let output = runner.run(&job).await.ok_or(ReplayError::NotReplayed(
+                    "needs the cryptography module, which isn't available",
+                ))?;
+                finished_job = Some((job, output));
+            }
+
+            lab.replay(recorded, finished_job, runner.certificates());
             if !runner.pause().await {
-                return Err(Stop::NotReplayed("was interrupted during replay"));
+                return Err(ReplayError::NotReplayed("was interrupted during replay"));
             }
         }
     }
+
     let replayed = Claim::of(lesson, &lab.outcome());
     match entry.claim.contradiction(&replayed) {
-        Some(how) => Err(Stop::Differs(how)),
+        Some(mismatch) => Err(ReplayError::Mismatch(mismatch)),
         None => Ok((lab, replayed)),
     }
 }
 
-/// Returns a lab at this start, if that is a start of the exercise.
-fn begin(result: &ResultFile, start: &Start, lesson: &Rc<Lesson>) -> Option<Lab> {
-    if let Some(own) = &result.own {
-        return own
+/// Creates the lab that a replay begins with. Returns `None` if `start` isn't valid for the
+/// exercise, such as when it names a different preset.
+fn start_lab(result: &ResultFile, start: &Start, lesson: &Rc<Lesson>) -> Option<Lab> {
+    if let Some(custom) = &result.own {
+        return custom
             .has_start(start)
-            .then(|| Lab::of_own(start.clone(), Rc::clone(own)));
+            .then(|| Lab::of_own(start.clone(), Rc::clone(custom)));
     }
-    let usual = Start::lesson(Exercise::find(&lesson.id)?, start.seed)?;
-    let is_own = (&usual.lesson, usual.preset, usual.flavour)
-        == (&start.lesson, start.preset, start.flavour);
-    is_own.then(|| Lab::new(start.clone(), Some(Rc::clone(lesson))))
+
+    let expected = Start::lesson(Exercise::find(&lesson.id)?, start.seed)?;
+    let is_valid = expected.lesson == start.lesson
+        && expected.preset == start.preset
+        && expected.flavour == start.flavour;
+    is_valid.then(|| Lab::new(start.clone(), Some(Rc::clone(lesson))))
 }
 
-/// Returns what is missing of the current step of a lab, a sentence for each part.
-fn lacks(lab: Lab) -> Vec<String> {
+/// Describes each unmet part of the current step's goal in a sentence.
+fn unmet_goals(lab: &Lab) -> Vec<String> {
     lab.missing_parts(FIRST_TERMINAL, true)
         .iter()
-        .map(|said| view::plain_sentence(said))
+        .map(|sentence| view::plain_sentence(sentence))
         .collect()
 }
 
 /// The blocking form of [`verify`]. `run` performs the cryptographic jobs.
 #[cfg(not(target_arch = "wasm32"))]
-pub fn verify_now(opened: &Opened, run: fn(&Job) -> JobOutput) -> Verdict {
-    check_now(String::new(), opened.clone(), run).verdict
+pub fn verify_now(parsed: &Opened, run: fn(&Job) -> JobOutput) -> Verdict {
+    check_now(String::new(), parsed.clone(), run).verdict
 }
 
 /// The blocking form of [`check`]. `run` performs the cryptographic jobs.
 #[cfg(not(target_arch = "wasm32"))]
-pub fn check_now(file: String, opened: Opened, run: fn(&Job) -> JobOutput) -> Checked {
-    use std::task::{Context, Poll, Waker};
+pub fn check_now(file: String, parsed: Opened, run: fn(&Job) -> JobOutput) -> Checked {
+    use std::{
+        pin::pin,
+        task::{Context, Poll, Waker},
+    };
 
-    struct InPlace(Rc<Certificates>, fn(&Job) -> JobOutput);
+    struct BlockingRunner {
+        certificates: Rc<Certificates>,
+        run_job: fn(&Job) -> JobOutput,
+    }
 
-    impl Runner for InPlace {
+    impl Runner for BlockingRunner {
         fn certificates(&self) -> &Rc<Certificates> {
-            &self.0
+            &self.certificates
         }
 
         async fn run(&mut self, job: &Job) -> Option<JobOutput> {
-            Some(self.1(job))
+            Some((self.run_job)(job))
         }
     }
 
-    let lesson = crate::course::built_in(&opened.result.exercise).map(Rc::new);
-    let mut runner = InPlace(Rc::new(Certificates::built_in()), run);
-    match std::pin::pin!(check(file, opened, lesson, &mut runner))
-        .poll(&mut Context::from_waker(Waker::noop()))
-    {
+    let lesson = crate::course::built_in(&parsed.result.exercise).map(Rc::new);
+    let mut runner = BlockingRunner {
+        certificates: Rc::new(Certificates::built_in()),
+        run_job: run,
+    };
+    let future = pin!(check(file, parsed, lesson, &mut runner));
+    match future.poll(&mut Context::from_waker(Waker::noop())) {
         Poll::Ready(checked) => checked,
         Poll::Pending => unreachable!("this runner never waits"),
     }
