@@ -1,95 +1,95 @@
-//! The account as a front end shows it: network, zones, security group, the way to the owner's certificate, and what is
-//! under way.
+//! The contents of the AWS account diagram: the network, and the progress of cluster setup.
 
 use dojo_base::clock::LabTime;
 use dojo_cluster::{
     client::SDK_PORT,
     cloud::ClusterState,
     service::{
-        Phase,
+        PendingChange, Phase,
         network::{ACCOUNT, REGION, VPC_RANGE, ZONES},
     },
 };
 
 use crate::host::{World, account::is_signed};
 
-/// An account.
+const MICROS_PER_MINUTE: u64 = 60_000_000;
+
+/// The number of Availability Zones that have a subnet. They come first in [`ZONES`].
+const ZONES_WITH_SUBNETS: usize = 3;
+
+/// An overview of the AWS account and its current cluster.
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub struct AccountView {
-    /// Its number and its Region.
+    /// A heading with the account ID and Region.
     pub title: String,
-    /// Its network.
+    /// A label with the VPC's CIDR block.
     pub network: String,
-    /// The current cluster; `None` in an empty account.
+    /// The ID of the current cluster, or `None` if the account has no clusters.
     pub cluster: Option<String>,
-    /// The zones that have a subnet.
+    /// The Availability Zones in which the VPC has a subnet.
     pub zones: Vec<Zone>,
-    /// Whether the client instance reaches the HSMs; `None` before the cluster has its security group.
+    /// Whether the cluster's security group lets the client instance reach the HSMs. It's `None`
+    /// until the cluster has been created.
     pub ports_are_open: Option<bool>,
-    /// The way to an active cluster, each part with whether it is done.
+    /// The label of each milestone on the way to an active cluster, and whether it's been reached.
     pub trust: [(&'static str, bool); 4],
-    /// The other clusters, each with its state.
+    /// The ID and state of each of the account's other clusters, formatted for display.
     pub others: Vec<String>,
-    /// What is under way in words, and when it is done.
+    /// A description of the operation that's in progress, and the time when it will finish.
     pub pending: Option<(String, LabTime)>,
 }
 
-/// A zone.
+/// An Availability Zone in the account diagram.
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub struct Zone {
-    /// Its name.
+    /// The zone's name, such as `us-west-2a`.
     pub name: &'static str,
-    /// The current cluster has a subnet in it.
+    /// Whether the current cluster uses a subnet in this zone.
     pub is_used: bool,
-    /// Its HSMs in that cluster: `ready`, `coming`, `failed` or `leaving`.
+    /// The state of each of the cluster's HSMs in this zone: `ready`, `creating`, `failed`, or
+    /// `deleting`.
     pub hsms: Vec<&'static str>,
 }
 
-/// Returns the account of a world; `None` where nobody has asked the service yet.
+/// Summarizes the AWS account. Returns `None` if the world doesn't have one yet, which is the case
+/// for some presets until the first AWS API call.
 pub fn account(world: &World) -> Option<AccountView> {
-    let (account, cluster, state) = (world.account()?, &world.cluster, world.cluster.state());
+    let account = world.account()?;
+    let cluster = &world.cluster;
+    let state = cluster.state();
     let record = account.selected_record();
+
     let zone = |name: &&'static str| {
-        let nodes = cluster
+        let ready = cluster
             .nodes()
             .iter()
             .filter(|node| node.availability_zone == *name)
-            .map(|_| Phase::Unclaimed);
-        let slots = record
+            .map(|_| "ready");
+        let others = record
             .into_iter()
             .flat_map(|record| &record.slots)
-            .filter(|slot| slot.zone == *name);
-        let word = |phase| match phase {
-            Phase::Unclaimed => "ready",
-            Phase::Creating(_) => "creating",
-            Phase::Degraded => "failed",
-            Phase::Deleting(_) => "deleting",
-        };
-        let is_used = record.is_some_and(|record| record.subnet_in(name).is_some());
+            .filter(|slot| slot.zone == *name)
+            .map(|slot| phase_label(slot.phase));
         Zone {
             name,
-            is_used,
-            hsms: nodes
-                .chain(slots.map(|slot| slot.phase))
-                .map(word)
-                .collect(),
+            is_used: record.is_some_and(|record| record.subnet_in(name).is_some()),
+            hsms: ready.chain(others).collect(),
         }
     };
-    let is_initialized = matches!(state, ClusterState::Initialized | ClusterState::Active);
+
+    let is_created = record.is_some() && state != ClusterState::CreateInProgress;
+    let has_csr = record.is_some_and(|record| record.identity().is_some());
     let is_claimed = state.is_claimed();
+    let is_initialized = matches!(state, ClusterState::Initialized | ClusterState::Active);
+
     Some(AccountView {
         title: format!("Account {ACCOUNT}, {REGION}"),
         network: format!("VPC {VPC_RANGE}"),
         cluster: record.map(|_| cluster.id().to_owned()),
-        zones: ZONES[..3].iter().map(zone).collect(),
-        ports_are_open: record
-            .filter(|_| state != ClusterState::CreateInProgress)
-            .map(|_| cluster.admits(SDK_PORT)),
+        zones: ZONES[..ZONES_WITH_SUBNETS].iter().map(zone).collect(),
+        ports_are_open: is_created.then(|| cluster.admits(SDK_PORT)),
         trust: [
-            (
-                "CSR",
-                is_claimed || record.is_some_and(|record| record.identity().is_some()),
-            ),
+            ("CSR", is_claimed || has_csr),
             ("Signed", is_claimed || is_signed(world)),
             ("Initialized", is_initialized),
             ("Active", state == ClusterState::Active),
@@ -98,20 +98,26 @@ pub fn account(world: &World) -> Option<AccountView> {
             .other_records()
             .map(|other| format!("{}: {}", other.cluster.id(), other.cluster.state()))
             .collect(),
-        pending: account.pending().map(|pending| {
-            let minutes = pending
-                .due
-                .micros()
-                .saturating_sub(world.clock.micros())
-                .div_ceil(60_000_000)
-                .max(1);
-            (
-                format!(
-                    "{} in about {minutes} min (simulated time).",
-                    pending.result
-                ),
-                pending.due,
-            )
-        }),
+        pending: account
+            .pending()
+            .map(|pending| (describe_pending(&pending, world.clock), pending.due)),
     })
+}
+
+fn phase_label(phase: Phase) -> &'static str {
+    match phase {
+        Phase::Unclaimed => "ready",
+        Phase::Creating(_) => "creating",
+        Phase::Degraded => "failed",
+        Phase::Deleting(_) => "deleting",
+    }
+}
+
+fn describe_pending(pending: &PendingChange, now: LabTime) -> String {
+    let remaining_micros = pending.due.micros().saturating_sub(now.micros());
+    let minutes = remaining_micros.div_ceil(MICROS_PER_MINUTE).max(1);
+    format!(
+        "{} in about {minutes} min (simulated time).",
+        pending.result
+    )
 }

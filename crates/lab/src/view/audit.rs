@@ -1,4 +1,4 @@
-//! The audit logs of all HSMs merged into one, newest record last, with a filter.
+//! Merges the audit logs of all HSMs into one chronological list that can be filtered.
 
 use dojo_cluster::{
     hsm::AuditEvent,
@@ -7,41 +7,42 @@ use dojo_cluster::{
 
 use crate::host::World;
 
-/// Selects records.
+/// Selects audit records. The default filter matches all of them.
 #[derive(Clone, Copy, Debug, Default)]
 pub struct AuditFilter<'a> {
-    /// Only records of the HSM with this index in the cluster.
+    /// If set, matches only records from the HSM at this index in the cluster.
     pub hsm: Option<usize>,
-    /// Only records that contain this text in opcode, response or user name, ignoring case.
+    /// Text to search for in the opcode, response, username, and user type, ignoring case.
     pub find: &'a str,
-    /// Only refused operations.
+    /// If set, matches only operations that the HSM rejected.
     pub failed_only: bool,
 }
 
-/// One record with its HSM.
+/// An audit record in the merged log.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub struct AuditRow<'a> {
-    /// Index of the HSM in the cluster.
+    /// The index in the cluster of the HSM that logged the record.
     pub hsm: usize,
-    /// The record.
+    /// The unformatted record. See [`AuditRow::columns`] for display text.
     pub event: &'a AuditEvent,
 }
 
-/// The columns of a record in a list.
+/// An audit record's fields, formatted for a table.
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub struct AuditColumns {
-    /// Time of day in UTC, such as `14:02:11`.
+    /// The time of day in UTC, such as `14:02:11`.
     pub time: String,
-    /// Sequence number, such as `0x2`.
+    /// The record's sequence number in its HSM's log, such as `0x2`.
     pub sequence: String,
-    /// The user or the key that the operation is about, such as `app_user (AU)`; empty if it is about none.
+    /// The user or key that the operation affected, such as `app_user (AU)`. It's empty if the
+    /// record names neither.
     pub about: String,
-    /// Response code and text, such as `0 SUCCESS`.
+    /// The response code and its name, such as `0 SUCCESS`.
     pub response: String,
 }
 
 impl AuditRow<'_> {
-    /// Returns the columns of this record.
+    /// Formats the record for a table.
     pub fn columns(&self) -> AuditColumns {
         let AuditEvent {
             at,
@@ -51,7 +52,8 @@ impl AuditRow<'_> {
             keys,
             ..
         } = self.event;
-        // The text before the colon only says that this is a response.
+
+        // Drop the generic prefix before the colon, leaving just the name of the response.
         let text = response_text(response)
             .rsplit(": ")
             .next()
@@ -61,6 +63,7 @@ impl AuditRow<'_> {
             sequence: format!("{sequence:#x}"),
             about: match (about, keys) {
                 (Some((name, user_type)), _) => format!("{name} ({})", user_type_word(*user_type)),
+                // A key handle of 0 means that there's no such key.
                 (_, Some((0, key) | (key, 0))) => format!("key {key}"),
                 (_, Some((private, public))) => format!("keys {public} and {private}"),
                 (None, None) => String::new(),
@@ -71,57 +74,70 @@ impl AuditRow<'_> {
 }
 
 impl AuditFilter<'_> {
-    fn matches(&self, event: &AuditEvent, find: &str) -> bool {
-        let holds = |text: &str| text.to_ascii_lowercase().contains(find);
-        let named = || {
-            holds(event.opcode.name())
-                || holds(response_text(&event.response))
-                || event.about.as_ref().is_some_and(|(name, user_type)| {
-                    holds(name) || holds(user_type_word(*user_type))
-                })
-        };
-        (!self.failed_only || event.response.code != 0) && (find.is_empty() || named())
+    /// Checks everything except the HSM index. `query` is the trimmed, lowercase search text.
+    fn matches(&self, event: &AuditEvent, query: &str) -> bool {
+        if self.failed_only && event.response.code == 0 {
+            return false;
+        }
+
+        let contains_query = |text: &str| text.to_ascii_lowercase().contains(query);
+        query.is_empty()
+            || contains_query(event.opcode.name())
+            || contains_query(response_text(&event.response))
+            || event.about.as_ref().is_some_and(|(name, user_type)| {
+                contains_query(name) || contains_query(user_type_word(*user_type))
+            })
     }
 }
 
-/// Returns the newest `most` records that match a filter, oldest first, and the number of all matching records.
+/// Returns the most recent `limit` records that match `filter`, oldest first, along with the total
+/// number of matches.
 pub fn audit<'a>(
     world: &'a World,
     filter: &AuditFilter,
-    most: usize,
+    limit: usize,
 ) -> (Vec<AuditRow<'a>>, usize) {
     let nodes = world.cluster.nodes();
-    let find = filter.find.trim().to_ascii_lowercase();
+    let query = filter.find.trim().to_ascii_lowercase();
     let logs: Vec<_> = nodes.iter().map(|node| node.hsm().audit_log()).collect();
-    let wanted = |hsm: usize| filter.hsm.is_none_or(|only| only == hsm);
-    let mut left: Vec<_> = logs
+
+    // The number of records in each log that haven't been visited yet.
+    let mut remaining: Vec<_> = logs
         .iter()
         .enumerate()
-        .map(|(hsm, log)| if wanted(hsm) { log.len() } else { 0 })
+        .map(|(hsm, log)| {
+            let is_selected = filter.hsm.is_none_or(|selected| selected == hsm);
+            if is_selected { log.len() } else { 0 }
+        })
         .collect();
-    let (mut rows, mut total) = (Vec::new(), 0);
-    // Each log is sorted by time, so the newest remaining record is the last one of some log.
-    // A log ends where its older records are not in memory.
-    let newest =
-        |left: &[usize], hsm: usize| Some((hsm, logs[hsm].get(left[hsm].checked_sub(1)?)?));
-    while let Some((hsm, event)) = (0..logs.len())
-        .filter_map(|hsm| newest(&left, hsm))
-        .max_by_key(|(_, event)| event.at)
+
+    // Each log is sorted by time, so merge them from the end. A log runs out early if its older
+    // records aren't in memory.
+    let newest_unvisited = |remaining: &[usize], hsm: usize| {
+        let event = logs[hsm].get(remaining[hsm].checked_sub(1)?)?;
+        Some(AuditRow { hsm, event })
+    };
+    let mut rows = Vec::new();
+    let mut total = 0;
+    while let Some(row) = (0..logs.len())
+        .filter_map(|hsm| newest_unvisited(&remaining, hsm))
+        .max_by_key(|row| row.event.at)
     {
-        left[hsm] -= 1;
-        if filter.matches(event, &find) {
+        remaining[row.hsm] -= 1;
+        if filter.matches(row.event, &query) {
             total += 1;
-            if rows.len() < most {
-                rows.push(AuditRow { hsm, event });
+            if rows.len() < limit {
+                rows.push(row);
             }
         }
     }
+
     rows.reverse();
     (rows, total)
 }
 
-/// Returns records as the log service delivers them, for copies and files. With several HSMs in the cluster, the id of
-/// the HSM precedes each.
+/// Formats records as they appear in CloudWatch Logs, for copying or downloading. If the cluster
+/// has more than one HSM, each record is preceded by its HSM's ID.
 pub fn raw(world: &World, rows: &[AuditRow]) -> String {
     let nodes = world.cluster.nodes();
     let mut text = String::new();

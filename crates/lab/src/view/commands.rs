@@ -1,6 +1,6 @@
-//! The tools for HSMs, and their commands from their own tables.
+//! The command reference for the HSM tools, generated from the tables that define their commands.
 
-use dojo_base::arguments::{CommandSpec, Opt};
+use dojo_base::arguments::CommandSpec;
 use dojo_cluster::{
     cloudhsm_cli,
     cloudhsm_cli::{OPTIONS_LATER, table},
@@ -9,14 +9,15 @@ use dojo_cluster::{
 
 use crate::host::World;
 
-/// The tools by the names of their programs, each with its usual name.
+/// Each tool's executable name and display name.
 const TOOLS: [(&str, &str); 3] = [
     (cloudhsm_cli::PROGRAM, "CloudHSM CLI"),
     (cmu::PROGRAM, "CMU"),
     (kmu::PROGRAM, "KMU"),
 ];
 
-/// Returns the usual name of a program: that of a tool for HSMs is shorter than the name of its file.
+/// Returns the display name of an HSM tool, such as `CMU` for `cloudhsm_mgmt_util`. Other program
+/// names are returned unchanged.
 pub fn tool_name(program: &str) -> &str {
     TOOLS
         .iter()
@@ -24,57 +25,55 @@ pub fn tool_name(program: &str) -> &str {
         .map_or(program, |(_, name)| name)
 }
 
-/// Returns the tools that are installed on the client instance, by the names of their programs. KMU counts
-/// once there are keys.
+/// Returns the executable names of the HSM tools on the client instance. KMU is included only if
+/// the cluster has keys.
 pub fn installed_tools(world: &World) -> Vec<&'static str> {
-    let tools = &TOOLS[..if world.cluster.has_keys() {
-        TOOLS.len()
-    } else {
-        2
-    }];
-    tools
+    TOOLS
         .iter()
         .map(|(program, _)| *program)
+        .filter(|program| *program != kmu::PROGRAM || world.cluster.has_keys())
         .filter(|program| world.instance.files.has_program(program))
         .collect()
 }
 
-/// A command of a tool.
+/// One command's entry in the command reference.
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub struct CommandRow {
-    /// Its name, which may have several words.
+    /// The full command name, such as `listUsers` or `user create`.
     pub name: String,
-    /// Its name and its parameters.
+    /// A usage line with the command's name and parameters.
     pub syntax: String,
-    /// What it does.
+    /// The short description from the tool's own help.
     pub about: &'static str,
-    /// Parameters with what can be typed for them.
+    /// The syntax and accepted values of each parameter that needs an explanation.
     pub params: Vec<(String, String)>,
 }
 
-/// Returns the commands of a tool that HSM Dojo has, if their syntax or their description contains `find`.
-pub fn commands(program: &str, find: &str) -> Vec<CommandRow> {
+/// Returns a tool's simulated commands whose syntax or description contains `query`, ignoring case.
+/// An unrecognized `program` is treated as CMU.
+pub fn commands(program: &str, query: &str) -> Vec<CommandRow> {
     let mut rows = Vec::new();
     match program {
-        cloudhsm_cli::PROGRAM => collect(&mut vec![&table::ROOT], &mut rows),
+        cloudhsm_cli::PROGRAM => collect_cli_rows(&mut vec![&table::ROOT], &mut rows),
         kmu::PROGRAM => rows.extend(kmu::table::COMMANDS.iter().map(|command| CommandRow {
             name: command.name.to_owned(),
             syntax: command.syntax(),
             about: command.description,
             params: Vec::new(),
         })),
-        _ => rows.extend(cmu::COMMANDS.iter().map(|command| of_cmu(command))),
+        _ => rows.extend(cmu::COMMANDS.iter().map(|command| cmu_row(command))),
     }
-    let find = find.trim().to_ascii_lowercase();
+
+    let query = query.trim().to_ascii_lowercase();
     rows.retain(|row| {
         [&*row.syntax, row.about]
             .iter()
-            .any(|text| text.to_ascii_lowercase().contains(&find))
+            .any(|text| text.to_ascii_lowercase().contains(&query))
     });
     rows
 }
 
-fn of_cmu(command: &cmu::CmuCommand) -> CommandRow {
+fn cmu_row(command: &cmu::CmuCommand) -> CommandRow {
     let params = command
         .params
         .iter()
@@ -87,44 +86,48 @@ fn of_cmu(command: &cmu::CmuCommand) -> CommandRow {
     }
 }
 
-/// Adds the command at the end of a path that begins with the tool, and all below it.
-fn collect(path: &mut Vec<&'static CommandSpec>, rows: &mut Vec<CommandRow>) {
+/// Adds rows for a CloudHSM CLI command and all of its subcommands. `path` leads from the root of
+/// the command tree to that command.
+fn collect_cli_rows(path: &mut Vec<&'static CommandSpec>, rows: &mut Vec<CommandRow>) {
     let command = path[path.len() - 1];
     if table::is_simulated(&path[1..]) {
-        rows.push(of_cli(&path[1..]));
+        rows.push(cli_row(&path[1..]));
     }
-    for sub in command.all_commands() {
-        path.push(sub);
-        collect(path, rows);
+    for subcommand in command.all_commands() {
+        path.push(subcommand);
+        collect_cli_rows(path, rows);
         path.pop();
     }
 }
 
-fn of_cli(path: &[&'static CommandSpec]) -> CommandRow {
+fn cli_row(path: &[&'static CommandSpec]) -> CommandRow {
     let command = path[path.len() - 1];
     let name = path
         .iter()
         .map(|command| command.name)
         .collect::<Vec<_>>()
         .join(" ");
-    let options = command
-        .options
-        .iter()
-        .filter(|option| !OPTIONS_LATER.contains(&option.name) && option.name != "cluster-id");
-    let form = |option: &Opt| {
-        if option.required {
-            format!(" {option}")
-        } else {
-            format!(" [{option}]")
+
+    let mut syntax = name.clone();
+    let mut params = Vec::new();
+    for option in command.options {
+        if OPTIONS_LATER.contains(&option.name) || option.name == "cluster-id" {
+            continue;
         }
-    };
-    let choices = options.clone().filter(|option| !option.possible.is_empty());
+        if option.required {
+            syntax += &format!(" {option}");
+        } else {
+            syntax += &format!(" [{option}]");
+        }
+        if !option.possible.is_empty() {
+            params.push((option.to_string(), option.possible.join(", ")));
+        }
+    }
+
     CommandRow {
-        syntax: options.fold(name.clone(), |line, option| line + &form(option)),
         name,
+        syntax,
         about: command.about,
-        params: choices
-            .map(|option| (option.to_string(), option.possible.join(", ")))
-            .collect(),
+        params,
     }
 }

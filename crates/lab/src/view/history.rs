@@ -1,64 +1,68 @@
-//! The history of lines that were submitted at command prompts, for Up and Down.
+//! Command history for the Up and Down arrow keys and for reverse search.
 //!
-//! It is kept in memory only, because the lines of a tool hold passwords. The lab has those of bash.
+//! This history is never saved, because commands for the HSM tools can contain passwords. Bash's
+//! own history is part of the lab.
 
-/// Submitted lines, oldest first, and the present position among them.
+const MAX_LINES: usize = 1_000;
+
+/// The lines that were entered at a command prompt, and the user's position while browsing them.
 #[derive(Clone, Debug, Default, PartialEq, Eq)]
 pub struct History {
+    /// Ordered from oldest to newest.
     lines: Vec<String>,
-    /// Number of lines gone back; 0 is the line being written.
-    back: usize,
+    /// How many lines back the user has moved. At 0, they're editing a new line.
+    offset: usize,
+    /// The unfinished line to restore when the user moves back to offset 0.
     draft: String,
 }
 
-/// Number of lines that are kept.
-const LINES_MAX: usize = 1_000;
-
 impl History {
-    /// A history without lines.
+    /// An empty history, for use in constant expressions.
     pub const NEW: Self = Self {
         lines: Vec::new(),
-        back: 0,
+        offset: 0,
         draft: String::new(),
     };
 
-    /// Adds a submitted line, unless it is empty or equals the last one.
+    /// Records an entered line and stops browsing. Blank lines and immediate repeats are ignored.
     pub fn submit(&mut self, line: &str) {
-        self.back = 0;
+        self.offset = 0;
         self.draft.clear();
         if line.trim().is_empty() || self.lines.last().is_some_and(|last| last == line) {
             return;
         }
-        if self.lines.len() == LINES_MAX {
+        if self.lines.len() == MAX_LINES {
             self.lines.remove(0);
         }
         self.lines.push(line.to_owned());
     }
 
-    /// Goes back one line and returns it; `None` at the oldest. `written` is kept for the way forward.
-    pub fn older(&mut self, written: &str) -> Option<String> {
-        if self.back == self.lines.len() {
+    /// Moves to the previous line and returns it, or returns `None` if there isn't one.
+    /// `current_input` is saved when browsing starts, so that [`History::newer`] can restore it.
+    pub fn older(&mut self, current_input: &str) -> Option<String> {
+        if self.offset == self.lines.len() {
             return None;
         }
-        if self.back == 0 {
-            self.draft = written.to_owned();
+        if self.offset == 0 {
+            self.draft = current_input.to_owned();
         }
-        self.back += 1;
-        Some(self.lines[self.lines.len() - self.back].clone())
+        self.offset += 1;
+        Some(self.lines[self.lines.len() - self.offset].clone())
     }
 
-    /// Returns the latest line that contains this text, after skipping `skip` matches; `None` if there are not so many.
+    /// Searches backward for a line that contains `text`, skipping the first `skip` matches.
     pub fn find(&self, text: &str, skip: usize) -> Option<&str> {
         let lines = self.lines.iter().rev().map(String::as_str);
         lines.filter(|line| line.contains(text)).nth(skip)
     }
 
-    /// Goes forward one line and returns it, at the end the line being written; `None` if that is the present one.
+    /// Moves to the next line and returns it, ending with the input that [`History::older`] saved.
+    /// Returns `None` if the user isn't browsing the history.
     pub fn newer(&mut self) -> Option<String> {
-        self.back = self.back.checked_sub(1)?;
-        match self.back {
+        self.offset = self.offset.checked_sub(1)?;
+        match self.offset {
             0 => Some(std::mem::take(&mut self.draft)),
-            back => Some(self.lines[self.lines.len() - back].clone()),
+            offset => Some(self.lines[self.lines.len() - offset].clone()),
         }
     }
 }
@@ -68,7 +72,7 @@ mod tests {
     use super::*;
 
     #[test]
-    fn going_back_and_forth_returns_to_the_draft() {
+    fn browsing_back_and_forward_restores_the_draft() {
         let mut history = History::default();
         for line in ["one", "two", "two", " "] {
             history.submit(line);
@@ -82,7 +86,7 @@ mod tests {
     }
 
     #[test]
-    fn a_search_goes_from_the_latest_line_backwards() {
+    fn search_starts_from_the_newest_line() {
         let mut history = History::default();
         for line in ["loginHSM CO a", "listUsers", "loginHSM CO b"] {
             history.submit(line);

@@ -1,4 +1,4 @@
-//! What front ends say about one HSM: a description, its most important users, and whether it answers.
+//! Describes the state of one HSM: its users, logins, quorum settings, and faults.
 
 use std::rc::Rc;
 
@@ -12,129 +12,139 @@ use crate::{
     view::{counted, pulse},
 };
 
-/// Words for a login that belongs to no terminal of the lab.
+/// The suffix for a login that doesn't come from one of the lab's terminals.
 const ELSEWHERE: &str = " elsewhere";
 
-/// Describes an HSM in words.
+/// Describes an HSM in plain text, including its logins, lockouts, faults, and latest audit event.
 pub fn hsm_description(lab: &Lab, node: &Node) -> String {
     let hsm = node.hsm();
     let users = counted(hsm.users().len(), "user");
-    let mut words = format!(
+    let mut text = format!(
         "{} ({}, {}): {users}",
         node.eni_ip,
         hsm.id(),
         node.availability_zone
     );
+
     for user in hsm.users().iter().filter(|user| is_logged_in(hsm, user)) {
-        words += &format!(
+        text += &format!(
             ", {} logged in{}",
             user.name(),
             login_origins_in_full(lab, hsm, user)
         );
     }
     for user in hsm.users().iter().filter(|user| hsm.is_locked(user)) {
-        words += &format!(", {} locked out", user.name());
+        text += &format!(", {} locked out", user.name());
     }
     if let Some((_, fault)) = slow_or_unreachable(node) {
-        words += &format!(", {fault}");
+        text += &format!(", {fault}");
     }
-    if let Some(quorum) = quorum_words(hsm) {
-        words += &format!(", {quorum}");
+    if let Some(quorum) = quorum_status(hsm) {
+        text += &format!(", {quorum}");
     }
-    words + ". Last event: " + pulse::last_words(hsm) + "."
+    text + ". Last event: " + pulse::last_event_label(hsm) + "."
 }
 
-/// Returns at most `most` users: first those who are logged in or locked out, then officers, then others.
-pub fn important_users(hsm: &Hsm, most: usize) -> Vec<&User> {
-    let rank = |user: &User| match user.user_type() {
-        _ if hsm.is_locked(user) || is_logged_in(hsm, user) => 0,
-        UserType::Cu | UserType::Au => 2,
-        _ => 1,
+/// Picks up to `limit` users to display. Users who are logged in or locked out come first, followed
+/// by officers and then everyone else.
+pub fn important_users(hsm: &Hsm, limit: usize) -> Vec<&User> {
+    let rank = |user: &User| {
+        if is_highlighted(hsm, user) {
+            0
+        } else if matches!(user.user_type(), UserType::Cu | UserType::Au) {
+            2
+        } else {
+            1
+        }
     };
-    let mut shown = Vec::new();
-    for wanted in 0..3 {
-        let room = most - shown.len();
-        shown.extend(
+
+    let mut users = Vec::new();
+    for current_rank in 0..3 {
+        let remaining = limit - users.len();
+        users.extend(
             hsm.users()
                 .iter()
                 .map(Rc::as_ref)
-                .filter(|user| rank(user) == wanted)
-                .take(room),
+                .filter(|user| rank(user) == current_rank)
+                .take(remaining),
         );
     }
-    shown
+    users
 }
 
-/// Returns what an HSM has of a quorum: the approvals of its last token, else the number of approvals that an operation
-/// needs, else the number of registered keys; `None` for an HSM without any of it.
-pub(super) fn quorum_words(hsm: &Hsm) -> Option<String> {
+/// Summarizes an HSM's quorum state, or returns `None` if it has none.
+///
+/// The summary shows the newest token's approvals if there's a token. Otherwise, it shows the
+/// highest quorum minimum if one is set, or else just the number of registered keys.
+pub(super) fn quorum_status(hsm: &Hsm) -> Option<String> {
+    if let Some(token) = hsm.tokens().last() {
+        return Some(format!(
+            "token {}: {} of {} approvals",
+            token.id(),
+            token.approvers().len(),
+            hsm.m_value(token.service())
+        ));
+    }
+
     let keys = hsm
         .users()
         .iter()
         .filter(|user| user.has_quorum_key())
         .count();
-    let m = Service::ALL
-        .map(|service| hsm.m_value(service))
+    let minimum = Service::ALL
         .into_iter()
+        .map(|service| hsm.m_value(service))
         .max()
         .unwrap_or(1);
-    match hsm.tokens().last() {
-        Some(token) => Some(format!(
-            "token {}: {} of {} approvals",
-            token.id(),
-            token.approvers().len(),
-            hsm.m_value(token.service())
-        )),
-        None if m > 1 => Some(format!("quorum: {m} of {keys}")),
-        None if keys > 0 => Some(format!(
-            "{keys} quorum key{}",
-            if keys == 1 { "" } else { "s" }
-        )),
-        None => None,
+    if minimum > 1 {
+        Some(format!("quorum: {minimum} of {keys}"))
+    } else if keys > 0 {
+        Some(counted(keys, "quorum key"))
+    } else {
+        None
     }
 }
 
-/// Returns true if the user is logged in on some session.
+/// Returns `true` for a user that the diagram calls attention to: one who's locked out or logged
+/// in.
+pub(super) fn is_highlighted(hsm: &Hsm, user: &User) -> bool {
+    hsm.is_locked(user) || is_logged_in(hsm, user)
+}
+
 pub(super) fn is_logged_in(hsm: &Hsm, user: &User) -> bool {
     hsm.logged_in_users().any(|other| other.id() == user.id())
 }
 
-/// Returns the numbers of the terminals in which a user is logged in, or nothing if the lab has only one terminal.
+/// Returns the numbers of the terminals where `user` is logged in. The list is empty if the lab has
+/// only one terminal, because the number wouldn't add anything.
 fn login_terminals(lab: &Lab, hsm: &Hsm, user: &User) -> Vec<String> {
     if lab.terminals().count() < 2 {
         return Vec::new();
     }
-    let inside = |(client, inside): &(Client, Option<&User>)| {
-        *client != Client::ELSEWHERE && *inside == Some(user)
-    };
     hsm.sessions()
-        .filter(inside)
+        .filter(|(client, logged_in)| *client != Client::ELSEWHERE && *logged_in == Some(user))
         .map(|(client, _)| client.0.to_string())
         .collect()
 }
 
-/// Returns where a user is logged in, short enough for the diagram: ` (T1, T2) elsewhere`.
+/// Formats where a user is logged in, briefly enough for the diagram: ` (T1, T2) elsewhere`.
 pub(super) fn login_origins(lab: &Lab, hsm: &Hsm, user: &User) -> String {
     let terminals = login_terminals(lab, hsm, user);
-    let here = if terminals.is_empty() {
-        String::new()
-    } else {
-        format!(" (T{})", terminals.join(", T"))
-    };
-    if hsm.logged_in_elsewhere() == Some(user) {
-        here + ELSEWHERE
-    } else {
-        here
+    let mut origins = String::new();
+    if !terminals.is_empty() {
+        origins += &format!(" (T{})", terminals.join(", T"));
     }
+    if hsm.logged_in_elsewhere() == Some(user) {
+        origins += ELSEWHERE;
+    }
+    origins
 }
 
-/// Returns where a user is logged in, spelled out: ` from terminal 1 and terminal 2 and elsewhere`.
+/// Spells out where a user is logged in: ` from terminal 1 and terminal 2 and elsewhere`.
 fn login_origins_in_full(lab: &Lab, hsm: &Hsm, user: &User) -> String {
     let terminals = login_terminals(lab, hsm, user).join(" and terminal ");
-    match (
-        terminals.is_empty(),
-        hsm.logged_in_elsewhere() == Some(user),
-    ) {
+    let is_elsewhere = hsm.logged_in_elsewhere() == Some(user);
+    match (terminals.is_empty(), is_elsewhere) {
         (true, false) => String::new(),
         (true, true) => ELSEWHERE.to_owned(),
         (false, false) => format!(" from terminal {terminals}"),
@@ -142,11 +152,14 @@ fn login_origins_in_full(lab: &Lab, hsm: &Hsm, user: &User) -> String {
     }
 }
 
-/// Returns a sign and words for an HSM that is slow or unreachable; `None` for any other.
+/// Returns the symbol and label for an HSM that's slow or unreachable, or `None` if it's neither.
 pub(super) fn slow_or_unreachable(node: &Node) -> Option<(&'static str, &'static str)> {
-    match node.faults() {
-        faults if !faults.answers() => Some(("✕", "unreachable")),
-        faults if faults.is_slow() => Some(("…", "slow")),
-        _ => None,
+    let faults = node.faults();
+    if !faults.answers() {
+        Some(("✕", "unreachable"))
+    } else if faults.is_slow() {
+        Some(("…", "slow"))
+    } else {
+        None
     }
 }

@@ -1,4 +1,4 @@
-//! The keys of all HSMs as a table: a row for each key, with who has it, what it may do, and where it is.
+//! The table of keys, which has one row per key and shows which HSMs have a copy of it.
 
 use std::rc::Rc;
 
@@ -11,8 +11,8 @@ use dojo_cluster::{
 
 use crate::host::{World, keys::may_leave};
 
-/// The uses of a key, each with its word.
-const USES: [(Flag, &str); 7] = [
+/// The usage attributes that the table shows, with their labels.
+const USAGES: [(Flag, &str); 7] = [
     (Flag::Sign, "sign"),
     (Flag::Verify, "verify"),
     (Flag::Encrypt, "encrypt"),
@@ -22,104 +22,114 @@ const USES: [(Flag, &str); 7] = [
     (Flag::Derive, "derive"),
 ];
 
-/// A key on all HSMs. Where its copies differ, it has the values of the first one.
+/// A key in the cluster. If its copies differ between HSMs, the row describes the first copy.
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub struct KeyRow<'a> {
-    /// The first copy.
+    /// The copy on the first HSM that has the key.
     pub key: &'a Key,
-    /// Its handle as both generations of tools write it, such as `12 (0xc)`.
+    /// The handle in decimal for KMU and in hex for CloudHSM CLI, such as `12 (0xc)`.
     pub handle: String,
-    /// What it is, such as `RSA 2048, private`.
+    /// The key's algorithm, size, and class, such as `RSA 2048, private`.
     pub kind: String,
-    /// What it may do.
+    /// The operations that the key's attributes allow, such as `sign` and `wrap`.
     pub uses: Vec<&'static str>,
-    /// Whether its secret may leave the HSMs; empty for a public key.
+    /// Describes whether the key can be exported from the HSMs. It's empty for a public key.
     pub leaves: &'static str,
-    /// Where it is, such as `on both HSMs`.
+    /// Describes which HSMs have the key, such as `on both HSMs`.
     pub place: String,
-    /// It is missing somewhere, or its copies differ.
+    /// Whether the copies differ, or it's a token key that's missing from an HSM.
     pub is_odd: bool,
 }
 
-/// Returns the first `most` keys whose label, user or handle contains `find`, and the number of all those.
-pub fn keys<'a>(world: &'a World, find: &str, most: usize) -> (Vec<KeyRow<'a>>, usize) {
-    let (nodes, find) = (world.cluster.nodes(), find.trim().to_ascii_lowercase());
-    let has = |text: &String| text.to_ascii_lowercase().contains(&find);
-    let fits = |key: &Key| {
-        find.is_empty()
-            || [&key.label, &key.owner]
-                .into_iter()
-                .chain(&key.shared)
-                .any(has)
-            || [
-                key.handle.to_string(),
-                format!("{:#x}", key.handle),
-                reference(key.handle),
-            ]
-            .contains(&find)
-    };
-    let mut all = merged(nodes.iter().flat_map(|node| node.hsm().keys()));
-    all.retain(|copies| fits(copies[0]));
-    (
-        all.iter()
-            .take(most)
-            .map(|copies| row(copies, nodes))
-            .collect(),
-        all.len(),
-    )
+/// Returns the first `limit` keys that match `query`, along with the total number of matches.
+///
+/// The query can be part of a label or username, or a complete handle. Case is ignored.
+pub fn keys<'a>(world: &'a World, query: &str, limit: usize) -> (Vec<KeyRow<'a>>, usize) {
+    let nodes = world.cluster.nodes();
+    let query = query.trim().to_ascii_lowercase();
+
+    let mut keys = merged(nodes.iter().flat_map(|node| node.hsm().keys()));
+    keys.retain(|copies| matches_query(copies[0], &query));
+    let rows = keys
+        .iter()
+        .take(limit)
+        .map(|copies| row(copies, nodes))
+        .collect();
+    (rows, keys.len())
+}
+
+fn matches_query(key: &Key, query: &str) -> bool {
+    let contains_query = |text: &String| text.to_ascii_lowercase().contains(query);
+    query.is_empty()
+        || contains_query(&key.label)
+        || contains_query(&key.owner)
+        || key.shared.iter().any(contains_query)
+        || query == key.handle.to_string()
+        || query == format!("{:#x}", key.handle)
+        || query == reference(key.handle)
 }
 
 fn row<'a>(copies: &[&'a Rc<Key>], nodes: &[Node]) -> KeyRow<'a> {
     let key = copies[0];
-    let having: Vec<_> = nodes
+    let addresses: Vec<_> = nodes
         .iter()
         .filter(|node| node.hsm().key(key.handle).is_some())
-        .map(|node| &*node.eni_ip)
+        .map(|node| node.eni_ip.as_str())
         .collect();
-    let differs = copies.iter().any(|copy| *copy != key);
-    let place = match (&having[..], nodes.len()) {
-        ([only], _) if !key.is_token() => format!("session key on {only}"),
-        ([only], _) => format!("on {only} only"),
-        ([_, _], 2) => "on both HSMs".to_owned(),
-        (some, all) if some.len() == all => format!("on all {all} HSMs"),
-        (some, all) => format!("on {} of {all} HSMs", some.len()),
+    let copies_differ = copies.iter().any(|copy| *copy != key);
+
+    let total = nodes.len();
+    let mut location = match addresses[..] {
+        [only] if !key.is_token() => format!("session key on {only}"),
+        [only] => format!("on {only} only"),
+        [_, _] if total == 2 => "on both HSMs".to_owned(),
+        _ if addresses.len() == total => format!("on all {total} HSMs"),
+        _ => format!("on {} of {total} HSMs", addresses.len()),
     };
+    if copies_differ {
+        location += ", but the copies differ";
+    }
+
     KeyRow {
         key,
         handle: format!("{0} ({0:#x})", key.handle),
-        kind: kind(key),
-        uses: USES
+        kind: describe_type(key),
+        uses: USAGES
             .iter()
             .filter(|(flag, _)| key.has(*flag))
-            .map(|(_, word)| *word)
+            .map(|(_, label)| *label)
             .collect(),
-        leaves: match key.class {
-            Class::Public => "",
-            _ if !may_leave(key) => "not extractable",
-            _ if key.has(Flag::WrapWithTrusted) => "extractable only with a trusted key",
-            _ => "extractable",
-        },
-        place: if differs {
-            place + ", but the copies differ"
-        } else {
-            place
-        },
-        is_odd: differs || key.is_token() && having.len() < nodes.len(),
+        leaves: describe_extractability(key),
+        place: location,
+        is_odd: copies_differ || (key.is_token() && addresses.len() < total),
     }
 }
 
-fn kind(key: &Key) -> String {
-    let word = |attribute| {
+fn describe_extractability(key: &Key) -> &'static str {
+    if key.class == Class::Public {
+        ""
+    } else if !may_leave(key) {
+        "not extractable"
+    } else if key.has(Flag::WrapWithTrusted) {
+        "extractable only with a trusted key"
+    } else {
+        "extractable"
+    }
+}
+
+fn describe_type(key: &Key) -> String {
+    let attribute_text = |attribute| {
         shown(key, attribute, DeviceKind::default())
-            .and_then(|value| Some(value.as_str()?.to_owned()))
+            .and_then(|value| value.as_str().map(str::to_owned))
+            .unwrap_or_default()
     };
     let name = match key.material.algorithm {
         Algorithm::Aes => format!("AES {}", 8 * key.length()),
         Algorithm::Des3 => "Triple DES".to_owned(),
         Algorithm::GenericSecret => format!("Generic secret, {} bytes", key.length()),
         Algorithm::Rsa => format!("RSA {}", key.modulus_bits()),
-        Algorithm::Ec(_) => word(Attribute::Curve).unwrap_or_default(),
-        Algorithm::MlDsa(_) => word(Attribute::Parameters).unwrap_or_default(),
+        Algorithm::Ec(_) => attribute_text(Attribute::Curve),
+        Algorithm::MlDsa(_) => attribute_text(Attribute::Parameters),
     };
     match key.class {
         Class::Secret => name,

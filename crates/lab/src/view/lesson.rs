@@ -1,27 +1,27 @@
-//! Texts about a lesson that every front end shows.
+//! Headings and other lesson text that the web app and the `hsm-dojo` command share.
 
 use crate::{
     course::{Inline, StepState},
     lab::Lab,
 };
 
-/// Title of the hint that explains where the learner is.
+/// The heading for a hint that explains the learner's situation.
 pub const SITUATION: &str = "Where things stand";
 
-/// What is said in place of what the current step asks the learner to find out.
+/// The message that replaces information that the current step asks the learner to discover.
 pub const CONCEALED: &str =
     "This information is hidden for now so that you can work it out yourself.";
 
-/// Title of what is missing of a step.
+/// The heading for the unmet parts of a step's goal.
 pub const MISSING: &str = "Still to do:";
 
-/// Title of the text of a step that was reached before its turn.
+/// The introduction to the instructions for a step that was completed early.
 pub const AHEAD: &str = "You completed this step early. Here are its instructions for reference:";
 
-/// Title of the findings of a drill.
+/// The heading for the list of problems at the end of a drill.
 pub const FINDINGS: &str = "What was wrong";
 
-/// Returns the position of the current step, such as "Step 2 of 6"; `None` if no step is left.
+/// Formats the current step's position, such as `Step 2 of 6`. Returns `None` if no steps remain.
 pub fn step_position(lab: &Lab) -> Option<String> {
     let steps = lab.steps();
     let index = steps
@@ -30,13 +30,15 @@ pub fn step_position(lab: &Lab) -> Option<String> {
     Some(format!("Step {} of {}", index + 1, steps.len()))
 }
 
-/// Returns a sentence of a lesson without any marks.
-pub fn plain_sentence(said: &[Inline]) -> String {
-    let words = |inline: &Inline| match inline {
-        Inline::Words(text)
-        | Inline::Code(text)
-        | Inline::Strong(text)
-        | Inline::Emphasis(text) => text.clone(),
-    };
-    said.iter().map(words).collect()
+/// Converts a sentence to plain text, dropping its formatting.
+pub fn plain_sentence(sentence: &[Inline]) -> String {
+    sentence
+        .iter()
+        .map(|inline| match inline {
+            Inline::Words(text)
+            | Inline::Code(text)
+            | Inline::Strong(text)
+            | Inline::Emphasis(text) => text.as_str(),
+        })
+        .collect()
 }

@@ -1,39 +1,42 @@
-//! The files of a machine, by folder.
+//! Lists a machine's files for the Files tab, grouped by directory.
 
 use dojo_machine::files::Entry;
 
 use crate::host::Machine;
 
-/// A file with its full path.
+/// A file in the Files tab.
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub struct FileRow<'a> {
-    /// Full path, as its machine writes it.
+    /// The absolute path, in the style of the machine's operating system.
     pub path: String,
-    /// The file.
+    /// The file's contents and metadata.
     pub entry: &'a Entry,
 }
 
-/// Returns the folders with files whose path contains `find`, and those files, both sorted by name.
-pub fn listing<'a>(machine: &'a Machine, find: &str) -> Vec<(String, Vec<FileRow<'a>>)> {
-    let (files, find) = (&machine.files, find.trim().to_ascii_lowercase());
-    let mut listed = Vec::new();
+/// Returns the files whose path contains `query`, ignoring case, grouped under the path of their
+/// directory. Directories and files are both sorted by name.
+pub fn listing<'a>(machine: &'a Machine, query: &str) -> Vec<(String, Vec<FileRow<'a>>)> {
+    let files = &machine.files;
+    let query = query.trim().to_ascii_lowercase();
+
+    let mut groups = Vec::new();
     for folder in files.folders() {
         let mut rows = Vec::new();
-        // Root may read every folder, so nothing is left out.
+        // List as root, so that permissions don't hide anything.
         for entry in files.list(&folder, "root").unwrap_or_default() {
             let path = files.style().display(&folder.join(&entry.name));
-            if !entry.is_folder() && path.to_ascii_lowercase().contains(&find) {
+            if !entry.is_folder() && path.to_ascii_lowercase().contains(&query) {
                 rows.push(FileRow { path, entry });
             }
         }
         if !rows.is_empty() {
-            listed.push((files.style().display(&folder), rows));
+            groups.push((files.style().display(&folder), rows));
         }
     }
-    listed
+    groups
 }
 
-/// Returns a file by its full path.
+/// Looks up a file by its absolute path, ignoring permissions. Returns `None` for a directory.
 pub fn file<'a>(machine: &'a Machine, path: &str) -> Option<&'a Entry> {
     let files = &machine.files;
     files

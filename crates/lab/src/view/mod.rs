@@ -1,14 +1,23 @@
-//! What front ends show, as plain data. It needs no browser, so native tests cover it.
+//! View models: what the front ends display, computed as plain data.
+//!
+//! Nothing here depends on a browser or a terminal, so both front ends can share it and native
+//! tests can cover it. Most items are functions that derive a view from a [`Lab`](crate::lab::Lab)
+//! or its world, such as the cluster diagram ([`Picture`]) and the [`users()`], [`keys()`], and
+//! [`audit()`] tables.
+//!
+//! A few types store front-end state that isn't part of the simulation: a terminal's [`Screen`] and
+//! [`History`], the diagram's animations ([`Pulses`]), and the web app's [`Settings`].
 
 mod account;
 mod audit;
 mod commands;
+mod diagram;
+mod format;
 mod history;
 mod hsm;
 mod keys;
 mod lesson;
 mod listing;
-mod picture;
 mod pulse;
 mod screen;
 mod settings;
@@ -18,14 +27,15 @@ mod users;
 pub use account::{AccountView, Zone, account};
 pub use audit::{AuditColumns, AuditFilter, AuditRow, audit, raw};
 pub use commands::{CommandRow, commands, installed_tools, tool_name};
+pub use diagram::{Area, Card, Gate, Label, Picture, picture};
+pub use format::{clock_words, counted, time_words};
 pub use history::History;
 pub use hsm::{hsm_description, important_users};
 pub use keys::{KeyRow, keys};
 pub use lesson::{AHEAD, CONCEALED, FINDINGS, MISSING, SITUATION, plain_sentence, step_position};
 pub use listing::{FileRow, file, listing};
-pub use picture::{Area, Card, Gate, Label, Picture, picture};
 pub use pulse::{Pulse, Pulses};
 pub use screen::{Block, PAGE_BLOCKS, Page, SAVED_LINES, SCREEN_LINES, Screen};
 pub use settings::{SETTINGS, Setting, Settings, WIDTHS, percentage};
-pub use summary::{Summary, clock_words, counted, mistakes, summary, time_words};
+pub use summary::{Summary, mistakes, summary};
 pub use users::{UserCell, UserRow, users};

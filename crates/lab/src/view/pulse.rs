@@ -1,132 +1,141 @@
-//! The events that move through the drawing: the last one of each HSM between two states of a world.
+//! Detects recent HSM activity, which the cluster diagram animates as pulses.
 
 use dojo_cluster::{
     cloud::Cluster,
     hsm::{AuditEvent, Hsm, Opcode, UserType},
 };
 
-/// An event of an HSM.
+/// The latest event on one HSM, which the diagram animates along the link to that HSM.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub struct Pulse {
-    /// Index of the HSM in the cluster.
+    /// The index of the HSM in the cluster.
     pub hsm: usize,
-    /// False for a refused operation, and where a user became locked.
+    /// `false` if the HSM rejected the operation or locked a user out.
     pub succeeded: bool,
-    /// What happened, in a few words.
+    /// A short description of the event, such as `user created`.
     pub words: &'static str,
 }
 
-/// The last events. Their number rises with each set of new ones, so that each set is shown once.
+/// The most recent batch of pulses.
 #[derive(Clone, Debug, Default, PartialEq, Eq)]
 pub struct Pulses {
-    /// Number of this set of events.
+    /// Increases with each batch, so that a front end can animate each one exactly once.
     pub number: u64,
-    /// The events, in the order of the HSMs.
+    /// At most one pulse per HSM, in cluster order.
     pub list: Vec<Pulse>,
-    /// The events made the cluster ACTIVE.
+    /// Whether these events changed the cluster's state, as they do when it becomes `ACTIVE`.
     pub activated: bool,
 }
 
 impl Pulses {
-    /// Replaces the events by those between two states of the cluster, if there are any. After an undo or a fresh start
-    /// nothing is left of them.
+    /// Starts a new batch if anything happened between `before` and `after`. If the audit logs got
+    /// shorter, such as after an undo, the previous batch is cleared.
     pub fn update(&mut self, before: &Cluster, after: &Cluster) {
-        let mut list = Vec::new();
-        for (hsm, (old, new)) in before.nodes().iter().zip(after.nodes()).enumerate() {
+        let mut pulses = Vec::new();
+        for (index, (old, new)) in before.nodes().iter().zip(after.nodes()).enumerate() {
             if !old.shares_device(new)
-                && let Some((succeeded, words)) = between(old.hsm(), new.hsm())
+                && let Some((succeeded, label)) = latest_event(old.hsm(), new.hsm())
             {
-                list.push(Pulse {
-                    hsm,
+                pulses.push(Pulse {
+                    hsm: index,
                     succeeded,
-                    words,
+                    words: label,
                 });
             }
         }
-        let activated = before.state() != after.state() && !list.is_empty();
-        let events = |cluster: &Cluster| {
-            cluster
-                .nodes()
-                .iter()
-                .map(|node| node.hsm().audit_log().len())
-                .sum::<usize>()
-        };
-        if !list.is_empty() || events(after) < events(before) {
+
+        let activated = before.state() != after.state() && !pulses.is_empty();
+        if !pulses.is_empty() || audit_event_count(after) < audit_event_count(before) {
             *self = Self {
                 number: self.number + 1,
-                list,
+                list: pulses,
                 activated,
             };
         }
     }
 }
 
-/// Returns the last event of a device between two states of it.
-fn between(old: &Hsm, new: &Hsm) -> Option<(bool, &'static str)> {
-    let (before, log) = (old.audit_log(), new.audit_log());
-    if old.id() != new.id() || log.len() < before.len() {
+fn audit_event_count(cluster: &Cluster) -> usize {
+    cluster
+        .nodes()
+        .iter()
+        .map(|node| node.hsm().audit_log().len())
+        .sum()
+}
+
+fn locked_user_count(hsm: &Hsm) -> usize {
+    hsm.users()
+        .iter()
+        .filter(|user| hsm.is_locked(user))
+        .count()
+}
+
+/// Finds the latest event between two snapshots of an HSM, and returns whether it succeeded and its
+/// label. A lockout takes precedence over the audit events.
+fn latest_event(old: &Hsm, new: &Hsm) -> Option<(bool, &'static str)> {
+    let old_log = old.audit_log();
+    let new_log = new.audit_log();
+    if old.id() != new.id() || new_log.len() < old_log.len() {
         return None;
     }
-    let locked = |hsm: &Hsm| {
-        hsm.users()
-            .iter()
-            .filter(|user| hsm.is_locked(user))
-            .count()
-    };
-    match log.since(before.len()).next_back() {
-        _ if locked(new) > locked(old) => Some((false, "user locked")),
-        Some(event) => Some((event.response.code == 0, words(event))),
-        // A session that ends without a login leaves no audit event.
-        None if new.sessions().count() < old.sessions().count() => Some((true, "session closed")),
-        None => None,
+
+    if locked_user_count(new) > locked_user_count(old) {
+        return Some((false, "user locked"));
     }
+    if let Some(event) = new_log.since(old_log.len()).next_back() {
+        return Some((event.response.code == 0, event_label(event)));
+    }
+    // Closing a session that never logged in doesn't produce an audit event.
+    if new.sessions().count() < old.sessions().count() {
+        return Some((true, "session closed"));
+    }
+    None
 }
 
-/// The words for a refused operation that has none of its own.
-const REFUSED: &str = "request denied";
+/// The label for a rejected operation that doesn't have a more specific one.
+const DENIED: &str = "request denied";
 
-/// Returns the last audit event of a device in words.
-pub fn last_words(hsm: &Hsm) -> &'static str {
-    hsm.audit_log().last().map_or("", words)
+/// Returns the label for an HSM's most recent audit event, or an empty string if it has none.
+pub fn last_event_label(hsm: &Hsm) -> &'static str {
+    hsm.audit_log().last().map_or("", event_label)
 }
 
-/// Returns an audit event in words. Every operation has words for its success, and some have others for a refusal.
-fn words(event: &AuditEvent) -> &'static str {
+fn event_label(event: &AuditEvent) -> &'static str {
     let was_preco = matches!(event.about, Some((_, UserType::Preco)));
-    let (done, refused) = match event.opcode {
+    let (success, failure) = match event.opcode {
         Opcode::Login => ("login", "login failed"),
-        Opcode::Logout => ("logout", REFUSED),
+        Opcode::Logout => ("logout", DENIED),
         Opcode::ChangePassword if was_preco => ("PRECO is now CO", "change denied"),
         Opcode::ChangePassword => ("password changed", "change denied"),
-        // No device refuses these.
+        // An HSM never rejects these operations.
         Opcode::EncryptSession => ("session opened", "session opened"),
         Opcode::CloseSession | Opcode::AppFinalize => ("session closed", "session closed"),
-        Opcode::CreateUser | Opcode::CreateOfficer => ("user created", REFUSED),
-        Opcode::DeleteUser => ("user deleted", REFUSED),
-        Opcode::SetMValue => ("quorum set", REFUSED),
-        Opcode::GetToken => ("token issued", REFUSED),
+        Opcode::CreateUser | Opcode::CreateOfficer => ("user created", DENIED),
+        Opcode::DeleteUser => ("user deleted", DENIED),
+        Opcode::SetMValue => ("quorum set", DENIED),
+        Opcode::GetToken => ("token issued", DENIED),
         Opcode::ApproveToken => ("token approved", "approval denied"),
-        Opcode::DeleteToken => ("token deleted", REFUSED),
+        Opcode::DeleteToken => ("token deleted", DENIED),
         Opcode::GenerateKey
         | Opcode::GenerateKeyPair
         | Opcode::CreateObject
-        | Opcode::UnwrapKey => ("key created", REFUSED),
-        Opcode::ModifyObject | Opcode::ShareObject => ("key changed", REFUSED),
-        Opcode::DestroyObject => ("key deleted", REFUSED),
-        Opcode::WrapKey => ("key wrapped", REFUSED),
-        Opcode::ExtractUser if event.keys.is_some() => ("key sent", REFUSED),
-        Opcode::InsertUser if event.keys.is_some() => ("key received", REFUSED),
-        Opcode::ExtractUser => ("user sent", REFUSED),
-        Opcode::InsertUser => ("user received", REFUSED),
-        Opcode::RestoreBegin | Opcode::RestoreEnd => ("restored", REFUSED),
+        | Opcode::UnwrapKey => ("key created", DENIED),
+        Opcode::ModifyObject | Opcode::ShareObject => ("key changed", DENIED),
+        Opcode::DestroyObject => ("key deleted", DENIED),
+        Opcode::WrapKey => ("key wrapped", DENIED),
+        Opcode::ExtractUser if event.keys.is_some() => ("key sent", DENIED),
+        Opcode::InsertUser if event.keys.is_some() => ("key received", DENIED),
+        Opcode::ExtractUser => ("user sent", DENIED),
+        Opcode::InsertUser => ("user received", DENIED),
+        Opcode::RestoreBegin | Opcode::RestoreEnd => ("restored", DENIED),
         Opcode::InitToken
         | Opcode::GenPswdEncKey
         | Opcode::CreateApplianceUser
-        | Opcode::InitDone => ("initialized", REFUSED),
+        | Opcode::InitDone => ("initialized", DENIED),
     };
     if event.response.code == 0 {
-        done
+        success
     } else {
-        refused
+        failure
     }
 }

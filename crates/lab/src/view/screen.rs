@@ -1,5 +1,8 @@
-//! The screen of a terminal: a block for each command, with its prompt, its line, its output, and the answers to its
-//! own prompts.
+//! A terminal's scrollback, built by applying the effects that the lab returns.
+//!
+//! A [`Screen`] is a sequence of [`Block`]s, normally one per command, grouped into [`Page`]s. All
+//! three are copy-on-write. That keeps undo snapshots cheap, and lets the web app skip rendering
+//! any page or block that hasn't changed.
 
 use std::rc::Rc;
 
@@ -9,39 +12,41 @@ use dojo_base::{
 };
 use serde::{Deserialize, Serialize};
 
-/// Lines that a screen keeps. Older blocks are dropped; the latest one always stays.
+/// The approximate number of lines of scrollback. Older blocks are dropped, but the newest is
+/// always kept whole.
 pub const SCREEN_LINES: usize = 40_000;
 
-/// Lines of a screen that are saved, and that an undo brings back after a clear.
+/// The number of lines of a screen that are saved, and that undo restores after it's cleared.
 pub const SAVED_LINES: usize = 2_000;
 
-/// Bytes of text that a screen keeps.
-const BYTES_MAX: usize = 4_000_000;
+/// The approximate limit on the text in a screen's scrollback.
+const MAX_BYTES: usize = 4_000_000;
 
-/// Blocks whose numbers, divided by this, are equal belong to one page.
+/// The most blocks in a [`Page`]. A block belongs to page number `id / PAGE_BLOCKS`.
 pub const PAGE_BLOCKS: u64 = 64;
 
-/// Lines from which a block is long: the next answer begins another one, because a block is drawn anew with every
-/// answer.
-const LINES_LONG: usize = 200;
+/// Once a block has more lines than this, the next answer to a prompt starts a new block. Each
+/// answer renders its whole block again, which would get slow.
+const LONG_BLOCK_LINES: usize = 200;
 
-/// A run of blocks. It is shared and drawn as one, so that a long scrollback costs no more than a short one.
+/// Consecutive blocks that are shared and rendered as a unit, so that a long scrollback doesn't
+/// slow down updates.
 pub type Page = Vec<Rc<Block>>;
 
-/// The content of a screen. The last line of the last block may be incomplete.
+/// A terminal's output and current prompt. The last line of output may be unfinished.
 #[derive(Clone, Debug, Default, PartialEq, Serialize, Deserialize)]
 pub struct Screen {
-    /// No page is empty. The saved form is one list of blocks.
+    /// Every page has at least one block.
     #[serde(rename = "blocks", with = "saved_pages")]
     pages: Rc<Vec<Rc<Page>>>,
     next_id: u64,
-    /// Earlier output was dropped.
-    #[serde(default, skip_serializing_if = "std::ops::Not::not")]
-    is_cut: bool,
+    #[serde(rename = "is_cut", default, skip_serializing_if = "std::ops::Not::not")]
+    truncated: bool,
     #[serde(skip)]
     prompt: Option<Prompt>,
 }
 
+/// Serializes the pages as one flat list of blocks.
 mod saved_pages {
     use std::rc::Rc;
 
@@ -64,21 +69,21 @@ mod saved_pages {
 }
 
 fn pages_of(blocks: &[Rc<Block>]) -> Rc<Vec<Rc<Page>>> {
-    let pages = blocks.chunk_by(|one, other| one.id / PAGE_BLOCKS == other.id / PAGE_BLOCKS);
+    let pages = blocks.chunk_by(|a, b| a.id / PAGE_BLOCKS == b.id / PAGE_BLOCKS);
     Rc::new(pages.map(|page| Rc::new(page.to_vec())).collect())
 }
 
-/// A command with its output. Shared until it changes, so that a complete block is drawn once.
+/// A command and its output, including any prompts that it showed and the answers to them.
 #[derive(Clone, Debug, Default, PartialEq, Serialize, Deserialize)]
 pub struct Block {
-    /// Its number, which rises from block to block.
+    /// Increases from each block to the next. An ID can be reused after an undo.
     pub id: u64,
-    /// The lines. The last one is empty unless output ended within a line.
+    /// The text, without line breaks. If the output ends with a line break, the last line is empty.
     pub lines: Vec<Text>,
 }
 
 impl Block {
-    /// Returns the lines to draw: all but an empty last one.
+    /// Returns the lines to render, which excludes an empty last line.
     pub fn shown(&self) -> &[Text] {
         match self.lines.split_last() {
             Some((last, rest)) if last.is_empty() => rest,
@@ -94,30 +99,32 @@ impl Block {
             .sum()
     }
 
-    /// Returns true if a page of such blocks would be too large.
+    /// Returns `true` if a full page of blocks this size would take up too much of the scrollback.
     fn is_large(&self) -> bool {
-        self.lines.len() > LINES_LONG || self.bytes() > BYTES_MAX / PAGE_BLOCKS as usize
+        self.lines.len() > LONG_BLOCK_LINES || self.bytes() > MAX_BYTES / PAGE_BLOCKS as usize
     }
 
     fn push(&mut self, text: &Text) {
         for Span { meaning, text } in &text.0 {
             let text = undirected(text);
-            let mut parts = text.split('\n');
-            if let Some(first) = parts.next() {
-                self.last().push(*meaning, first);
+            let mut lines = text.split('\n');
+            if let Some(first) = lines.next() {
+                self.current_line().push(*meaning, first);
             }
-            for part in parts {
-                self.lines.push(Text::of(*meaning, part));
+            for line in lines {
+                self.lines.push(Text::of(*meaning, line));
             }
         }
     }
 
     fn end_line(&mut self) {
-        self.last();
+        // An empty block needs a line to end.
+        self.current_line();
         self.lines.push(Text::default());
     }
 
-    fn last(&mut self) -> &mut Text {
+    /// Returns the last line, creating it if the block is empty.
+    fn current_line(&mut self) -> &mut Text {
         if self.lines.is_empty() {
             self.lines.push(Text::default());
         }
@@ -137,27 +144,27 @@ impl Screen {
         self.pages.iter().flat_map(|page| page.iter())
     }
 
-    /// Returns true if nothing has been printed since the last clear.
+    /// Returns `true` if nothing has been printed since the screen was created or cleared.
     pub fn is_empty(&self) -> bool {
         self.pages.is_empty()
     }
 
-    /// Returns true if earlier output was dropped.
+    /// Returns `true` if older output was dropped to stay within a size limit.
     pub fn is_cut(&self) -> bool {
-        self.is_cut
+        self.truncated
     }
 
-    /// Returns the last block.
+    /// Returns the newest block, or `None` if the screen is empty.
     pub fn last(&self) -> Option<&Rc<Block>> {
         self.pages.last()?.last()
     }
 
-    /// Returns the prompt; `None` while a program is busy.
+    /// Returns the current prompt, or `None` while a program is busy.
     pub fn prompt(&self) -> Option<&Prompt> {
         self.prompt.as_ref()
     }
 
-    /// Returns the output in front of the prompt on its line, which a program printed without a line break.
+    /// Returns any output after the last line break. It appears on the same line as the prompt.
     pub fn open_line(&self) -> Text {
         self.last()
             .and_then(|block| block.lines.last())
@@ -165,96 +172,111 @@ impl Screen {
             .unwrap_or_default()
     }
 
-    /// Returns true if it has a secret or a mask in place of one.
+    /// Returns `true` if any text on the screen is marked as a secret, even if it's masked.
     pub fn has_secrets(&self) -> bool {
-        let secret = |line: &Text| line.0.iter().any(|span| span.meaning == Meaning::Secret);
-        self.blocks().any(|block| block.lines.iter().any(secret))
+        self.blocks()
+            .flat_map(|block| &block.lines)
+            .flat_map(|line| &line.0)
+            .any(|span| span.meaning == Meaning::Secret)
     }
 
-    /// Returns true if the numbers of the blocks rise and leave room for the next one. A screen from a file may violate
-    /// this.
+    /// Returns `true` if the block IDs are increasing and another one can be allocated. Check this
+    /// after loading a screen from saved data.
     pub fn is_sound(&self) -> bool {
-        let rises = self
+        let ids_increase = self
             .blocks()
             .zip(self.blocks().skip(1))
-            .all(|(one, next)| one.id < next.id);
-        rises && self.next_id < u64::MAX && self.last().is_none_or(|last| last.id < self.next_id)
+            .all(|(block, next)| block.id < next.id);
+        ids_increase
+            && self.next_id < u64::MAX
+            && self.last().is_none_or(|last| last.id < self.next_id)
     }
 
-    /// Applies an effect. Notices, notes and requests do not change the screen.
+    /// Updates the screen for one effect. Effects that aren't terminal output, such as notices and
+    /// coach notes, are ignored.
     pub fn apply(&mut self, effect: &Effect) {
         match effect {
-            Effect::Typed { text, newline } => self.typed(text, *newline),
-            Effect::Print(text) => self.open_block().push(text),
-            Effect::Clear => (self.pages, self.is_cut) = (Rc::default(), false),
+            Effect::Typed { text, newline } => self.echo(text, *newline),
+            Effect::Print(text) => self.current_block().push(text),
+            Effect::Clear => {
+                self.pages = Rc::default();
+                self.truncated = false;
+            }
             Effect::Prompt(prompt) => self.prompt = Some(prompt.clone()),
             Effect::WakeAt(_) | Effect::RunJob(_) | Effect::AwaitCode | Effect::Edit(_) => {
-                self.prompt = None
+                self.prompt = None;
             }
             _ => {}
         }
     }
 
-    /// Returns the screen for saving: with masked secrets, and at most `lines_max` lines.
+    /// Returns a copy that's safe to save, with secrets masked and at most `max_lines` lines.
     #[must_use]
-    pub fn masked_tail(&self, lines_max: usize) -> Self {
-        let masked = |lines: &[Text]| lines.iter().map(Text::masked).collect();
-        self.tail_with(lines_max, |block, from| {
+    pub fn masked_tail(&self, max_lines: usize) -> Self {
+        self.tail_with(max_lines, |block, first_line| {
             Rc::new(Block {
                 id: block.id,
-                lines: masked(&block.lines[from..]),
+                lines: block.lines[first_line..].iter().map(Text::masked).collect(),
             })
         })
     }
 
-    /// Returns the screen with at most `lines_max` lines. It shares their blocks.
+    /// Returns a copy with at most the last `max_lines` lines, sharing blocks where possible.
     #[must_use]
-    pub fn tail(&self, lines_max: usize) -> Self {
-        self.tail_with(lines_max, |block, from| match from {
-            0 => block.clone(),
-            from => Rc::new(Block {
+    pub fn tail(&self, max_lines: usize) -> Self {
+        self.tail_with(max_lines, |block, first_line| {
+            if first_line == 0 {
+                return Rc::clone(block);
+            }
+            Rc::new(Block {
                 id: block.id,
-                lines: block.lines[from..].to_vec(),
-            }),
+                lines: block.lines[first_line..].to_vec(),
+            })
         })
     }
 
-    /// Returns the last lines; `copy` returns a block from one of its lines on.
-    fn tail_with(&self, lines_max: usize, copy: impl Fn(&Rc<Block>, usize) -> Rc<Block>) -> Self {
-        let mut room = lines_max;
-        let (mut blocks, mut is_cut) = (Vec::new(), self.is_cut);
+    /// Builds a screen from at most the last `max_lines` lines. `copy` is called with each block to
+    /// keep and the index of its first line to keep.
+    fn tail_with(&self, max_lines: usize, copy: impl Fn(&Rc<Block>, usize) -> Rc<Block>) -> Self {
+        let mut remaining = max_lines;
+        let mut blocks = Vec::new();
+        let mut truncated = self.truncated;
         for block in self.blocks().rev() {
-            let from = block.lines.len().saturating_sub(room);
-            is_cut |= room == 0 || from > 0;
-            // Only the newest block may be cut. Others are kept whole or dropped.
-            if room == 0 || (from > 0 && !blocks.is_empty()) {
+            let first_line = block.lines.len().saturating_sub(remaining);
+            truncated |= remaining == 0 || first_line > 0;
+            // Only the newest block can be truncated. Older ones are kept whole or dropped.
+            if remaining == 0 || (first_line > 0 && !blocks.is_empty()) {
                 break;
             }
-            room -= block.lines.len() - from;
-            blocks.push(copy(block, from));
+            remaining -= block.lines.len() - first_line;
+            blocks.push(copy(block, first_line));
         }
+
         blocks.reverse();
         Self {
             pages: pages_of(&blocks),
             next_id: self.next_id,
-            is_cut,
+            truncated,
             prompt: None,
         }
     }
 
-    /// Returns where it ends: the number of the next block, and the number of lines of the last one.
+    /// Returns the current end position, which [`Screen::up_to`] can later rewind to. It consists
+    /// of the next block's ID and the number of lines in the last block.
     pub fn end(&self) -> [usize; 2] {
-        // A screen never has so many blocks that the number does not fit.
+        // In practice, there are never enough blocks for the cast to truncate.
         [
             self.next_id as usize,
             self.last().map_or(0, |block| block.lines.len()),
         ]
     }
 
-    /// Returns the screen as it was when it ended there, without what was dropped since. What ended within a line then
-    /// is left out.
+    /// Returns a copy that's rewound to a position from [`Screen::end`].
+    ///
+    /// Output that has since been dropped isn't restored. If the last block has grown, any line
+    /// that was unfinished at that position is left empty.
     #[must_use]
-    pub fn up_to(&self, [next_id, lines]: [usize; 2]) -> Self {
+    pub fn up_to(&self, [next_id, line_count]: [usize; 2]) -> Self {
         let next_id = next_id as u64;
         let mut pages: Vec<_> = self
             .pages
@@ -262,74 +284,80 @@ impl Screen {
             .filter(|page| page[0].id < next_id)
             .cloned()
             .collect();
-        if let Some(last) = pages.last_mut() {
-            if last.iter().any(|block| block.id >= next_id) {
-                Rc::make_mut(last).retain(|block| block.id < next_id);
+
+        // Check before each change, to avoid copying a page that can stay shared.
+        if let Some(page) = pages.last_mut() {
+            if page.iter().any(|block| block.id >= next_id) {
+                Rc::make_mut(page).retain(|block| block.id < next_id);
             }
-            if last.last().is_some_and(|block| block.lines.len() > lines) {
-                let last = last_mut(last);
-                last.lines.truncate(lines.saturating_sub(1));
-                last.lines.push(Text::default());
+            if page
+                .last()
+                .is_some_and(|block| block.lines.len() > line_count)
+            {
+                let block = last_block_mut(page);
+                block.lines.truncate(line_count.saturating_sub(1));
+                block.lines.push(Text::default());
             }
         }
+
         Self {
             pages: Rc::new(pages),
             next_id: self.next_id.min(next_id),
-            is_cut: self.is_cut,
+            truncated: self.truncated,
             prompt: None,
         }
     }
 
-    /// Returns true if it has the end of an earlier screen.
+    /// Returns `true` if this screen still contains the last block of `earlier`, or `earlier` is
+    /// empty.
     pub fn continues(&self, earlier: &Self) -> bool {
-        // After an undo, another command may have the same number.
-        let is_same = |one: &Block, other: &Block| {
-            one.id == other.id && one.lines.first() == other.lines.first()
+        let Some(last) = earlier.last() else {
+            return true;
         };
-        earlier
-            .last()
-            .is_none_or(|last| self.blocks().any(|block| is_same(block, last)))
+        // An undo lets a different command reuse an ID, so compare the first line too.
+        self.blocks()
+            .any(|block| block.id == last.id && block.lines.first() == last.lines.first())
     }
 
-    /// Removes the blocks, and returns them.
+    /// Removes and returns all of the blocks, leaving the prompt and the next block ID unchanged.
     pub fn take_blocks(&mut self) -> Vec<Rc<Block>> {
         let blocks = self.blocks().cloned().collect();
         self.pages = Rc::default();
         blocks
     }
 
-    /// Puts blocks in front of the others.
-    pub fn put_front(&mut self, mut front: Vec<Rc<Block>>) {
-        front.extend(self.take_blocks());
-        self.pages = pages_of(&front);
+    /// Inserts older blocks before the existing ones. Their IDs aren't checked.
+    pub fn put_front(&mut self, mut blocks: Vec<Rc<Block>>) {
+        blocks.extend(self.take_blocks());
+        self.pages = pages_of(&blocks);
     }
 
-    fn typed(&mut self, text: &Text, newline: bool) {
+    /// Moves the current prompt and the input that was entered at it into the scrollback.
+    fn echo(&mut self, input: &Text, newline: bool) {
         let Some(prompt) = self.prompt.take() else {
-            return self.interrupted(text);
+            // Without a prompt, the input is a key such as Ctrl-C that interrupted a program.
+            let block = self.current_block();
+            block.push(input);
+            block.end_line();
+            return;
         };
-        let is_long = |last: &Rc<Block>| {
-            last.lines.len() > LINES_LONG && last.lines.last().is_some_and(Text::is_empty)
-        };
-        if prompt.kind == PromptKind::Command || self.last().is_some_and(is_long) {
+
+        let should_split = self.last().is_some_and(|block| {
+            block.lines.len() > LONG_BLOCK_LINES && block.lines.last().is_some_and(Text::is_empty)
+        });
+        if prompt.kind == PromptKind::Command || should_split {
             self.new_block();
         }
         if prompt.kind == PromptKind::Key {
             return;
         }
-        let block = self.open_block();
+
+        let block = self.current_block();
         block.push(&Text::of(Meaning::Prompt, prompt.text));
-        block.push(text);
+        block.push(input);
         if newline {
             block.end_line();
         }
-    }
-
-    /// Shows the key that has interrupted a program at work.
-    fn interrupted(&mut self, key: &Text) {
-        let block = self.open_block();
-        block.push(key);
-        block.end_line();
     }
 
     fn new_block(&mut self) {
@@ -337,56 +365,59 @@ impl Screen {
             id: self.next_id,
             lines: Vec::new(),
         });
-        let begins_page = self.next_id.is_multiple_of(PAGE_BLOCKS);
-        // To count all lines at every command would cost more than the command.
-        if begins_page || self.last().is_some_and(|last| last.is_large()) {
+
+        // Trimming measures the whole screen, which is too slow to do for every command.
+        let starts_page = self.next_id.is_multiple_of(PAGE_BLOCKS);
+        if starts_page || self.last().is_some_and(|last| last.is_large()) {
             self.trim();
         }
+
         let pages = Rc::make_mut(&mut self.pages);
         match pages.last_mut() {
-            Some(page) if !begins_page => Rc::make_mut(page).push(block),
+            Some(page) if !starts_page => Rc::make_mut(page).push(block),
             _ => pages.push(Rc::new(vec![block])),
         }
         self.next_id += 1;
     }
 
-    fn open_block(&mut self) -> &mut Block {
+    /// Returns the last block, creating it if the screen is empty.
+    fn current_block(&mut self) -> &mut Block {
         if self.pages.is_empty() {
             self.new_block();
         }
         let pages = Rc::make_mut(&mut self.pages);
         let last = pages.len() - 1;
-        last_mut(&mut pages[last])
+        last_block_mut(&mut pages[last])
     }
 
-    /// Drops the oldest blocks of a screen that has grown too large.
+    /// Drops the oldest blocks until the screen is within its limits, always keeping the newest.
     fn trim(&mut self) {
-        let (mut lines, mut bytes) = (SCREEN_LINES, BYTES_MAX);
-        let fits = |block: &&Rc<Block>| {
-            let room = (
-                lines.checked_sub(block.lines.len()),
-                bytes.checked_sub(block.bytes()),
-            );
-            (lines, bytes) = (room.0.unwrap_or(0), room.1.unwrap_or(0));
-            room.0.is_some() && room.1.is_some()
-        };
-        let first = self
+        let mut first_id = self.last().map_or(0, |block| block.id);
+        let mut lines = 0;
+        let mut bytes = 0;
+        for block in self.blocks().rev() {
+            lines += block.lines.len();
+            bytes += block.bytes();
+            if lines > SCREEN_LINES || bytes > MAX_BYTES {
+                break;
+            }
+            first_id = block.id;
+        }
+
+        if self
             .blocks()
-            .rev()
-            .take_while(fits)
-            .last()
-            .or(self.last())
-            .map_or(0, |block| block.id);
-        if self.blocks().next().is_some_and(|oldest| oldest.id < first) {
-            self.is_cut = true;
+            .next()
+            .is_some_and(|oldest| oldest.id < first_id)
+        {
+            self.truncated = true;
             let pages = Rc::make_mut(&mut self.pages);
-            pages.retain(|page| page.iter().any(|block| block.id >= first));
-            Rc::make_mut(&mut pages[0]).retain(|block| block.id >= first);
+            pages.retain(|page| page.iter().any(|block| block.id >= first_id));
+            Rc::make_mut(&mut pages[0]).retain(|block| block.id >= first_id);
         }
     }
 }
 
-fn last_mut(page: &mut Rc<Page>) -> &mut Block {
+fn last_block_mut(page: &mut Rc<Page>) -> &mut Block {
     let page = Rc::make_mut(page);
     let last = page.len() - 1;
     Rc::make_mut(&mut page[last])
@@ -415,7 +446,7 @@ mod tests {
     }
 
     #[test]
-    fn answers_belong_to_the_block_of_their_command() {
+    fn prompt_answers_stay_in_their_command_block() {
         let mut screen = Screen::default();
         for effect in [
             output("welcome\n"),
@@ -440,7 +471,7 @@ mod tests {
     }
 
     #[test]
-    fn ctrl_c_is_shown_behind_the_output_of_a_program_at_work() {
+    fn ctrl_c_appears_after_a_busy_programs_output() {
         let mut screen = Screen::default();
         for effect in [
             Effect::Prompt(Prompt::command("$ ")),
@@ -454,7 +485,7 @@ mod tests {
     }
 
     #[test]
-    fn a_hidden_entry_leaves_its_prompt_and_nothing_of_the_entry() {
+    fn hidden_input_shows_only_its_prompt() {
         let mut screen = Screen::default();
         for effect in [
             Effect::Prompt(Prompt::hidden("Enter password: ")),
@@ -473,7 +504,7 @@ mod tests {
     }
 
     #[test]
-    fn what_is_saved_is_masked_and_short() {
+    fn masked_tail_hides_secrets_and_limits_lines() {
         let mut screen = Screen::default();
         for number in 0..10 {
             screen.apply(&Effect::Prompt(Prompt::command("$ ")));
@@ -493,7 +524,7 @@ mod tests {
     }
 
     #[test]
-    fn an_earlier_end_leaves_out_what_came_later() {
+    fn up_to_removes_later_output() {
         let mut screen = Screen::default();
         for effect in [
             output("welcome\n"),
@@ -503,7 +534,9 @@ mod tests {
         ] {
             screen.apply(&effect);
         }
-        let (one, then) = (screen.clone(), screen.end());
+        let snapshot = screen.clone();
+        let before_answer = screen.end();
+
         for effect in [
             Effect::Prompt(Prompt::answer("sure?")),
             typed("^C", true),
@@ -511,34 +544,40 @@ mod tests {
         ] {
             screen.apply(&effect);
         }
-        let within = screen.end();
+        let after_answer = screen.end();
+
         for effect in [Effect::Prompt(Prompt::command("$ ")), typed("two", true)] {
             screen.apply(&effect);
         }
-        assert_eq!(plain(&screen.up_to(then)), plain(&one));
+
+        assert_eq!(plain(&screen.up_to(before_answer)), plain(&snapshot));
         assert_eq!(
-            plain(&screen.up_to(within)),
+            plain(&screen.up_to(after_answer)),
             [vec!["welcome"], vec!["$ one", "box", "sure?^C", "gone"]]
         );
         assert_eq!(
             plain(&screen.up_to([usize::MAX, usize::MAX])),
             plain(&screen)
         );
-        assert!(screen.up_to(then).is_sound() && screen.up_to([0, 0]).is_empty());
+        assert!(screen.up_to(before_answer).is_sound());
+        assert!(screen.up_to([0, 0]).is_empty());
     }
 
     #[test]
-    fn a_screen_whose_blocks_are_out_of_order_is_not_sound() {
+    fn out_of_order_block_ids_are_invalid() {
         let mut screen = Screen::default();
         assert!(screen.is_sound());
         screen.apply(&output("one\n"));
         run(&mut screen, "");
-        assert!(screen.is_sound() && screen.masked_tail(1).is_sound());
+        assert!(screen.is_sound());
+        assert!(screen.masked_tail(1).is_sound());
+
         let too_low = Screen {
             next_id: 1,
             ..screen.clone()
         };
         assert!(!too_low.is_sound());
+
         let mut blocks = screen.take_blocks();
         blocks.reverse();
         screen.put_front(blocks);
@@ -546,14 +585,14 @@ mod tests {
     }
 
     #[test]
-    fn the_end_of_a_block_that_is_too_long_is_saved() {
+    fn masked_tail_keeps_the_end_of_an_oversized_block() {
         let mut screen = Screen::default();
         screen.apply(&output("1\n2\n3\n4\n"));
         assert_eq!(plain(&screen.masked_tail(3)), [["3", "4"]]);
         assert_eq!(plain(&screen.masked_tail(0)), Vec::<Vec<String>>::new());
     }
 
-    /// Enters a command that prints this.
+    /// Simulates entering a command whose output is `text`.
     fn run(screen: &mut Screen, text: &str) {
         for effect in [
             Effect::Prompt(Prompt::command("$ ")),
@@ -569,57 +608,64 @@ mod tests {
     }
 
     #[test]
-    fn a_screen_keeps_a_bounded_number_of_lines_and_bytes() {
-        let wide = "x".repeat(BYTES_MAX / 1_000) + "\n";
+    fn scrollback_is_limited_in_lines_and_bytes() {
+        let wide = "x".repeat(MAX_BYTES / 1_000) + "\n";
         let long = "row\n".repeat(SCREEN_LINES / 4);
         for text in ["row\n", &long, &wide, &wide.repeat(30)] {
-            let (mut screen, mut printed) = (Screen::default(), 0);
+            let mut screen = Screen::default();
+            let mut printed = 0;
             while printed < SCREEN_LINES * 3 / 2 {
                 run(&mut screen, text);
-                printed += text.lines().count() + text.len() * SCREEN_LINES / BYTES_MAX + 1;
+                printed += text.lines().count() + text.len() * SCREEN_LINES / MAX_BYTES + 1;
             }
-            // It is trimmed when the next page begins, or after a large command.
+
+            // Trimming happens only at a new page or after a large block, so allow some slack.
             let bytes: usize = screen.blocks().map(|block| block.bytes()).sum();
-            assert!(lines(&screen) <= SCREEN_LINES * 5 / 4 + LINES_LONG * PAGE_BLOCKS as usize);
-            assert!(bytes <= BYTES_MAX * 2 + text.len(), "{bytes}");
-            assert!(screen.is_cut() && screen.is_sound());
+            assert!(
+                lines(&screen) <= SCREEN_LINES * 5 / 4 + LONG_BLOCK_LINES * PAGE_BLOCKS as usize
+            );
+            assert!(bytes <= MAX_BYTES * 2 + text.len(), "{bytes}");
+            assert!(screen.is_cut());
+            assert!(screen.is_sound());
+
             screen.apply(&Effect::Clear);
-            assert!(!screen.is_cut() && screen.is_empty());
+            assert!(!screen.is_cut());
+            assert!(screen.is_empty());
         }
     }
 
     #[test]
-    fn the_latest_output_stays_whole() {
+    fn trimming_keeps_the_newest_block_whole() {
         let mut screen = Screen::default();
         run(&mut screen, "early\n");
         for _ in 0..3 {
             run(&mut screen, &"row\n".repeat(SCREEN_LINES * 2));
         }
         run(&mut screen, "late\n");
-        assert_eq!(
-            (lines(&screen), screen.blocks().count()),
-            (SCREEN_LINES * 2 + 2 + 3, 2)
-        );
+        assert_eq!(lines(&screen), SCREEN_LINES * 2 + 2 + 3);
+        assert_eq!(screen.blocks().count(), 2);
     }
 
     #[test]
-    fn a_question_that_is_answered_again_and_again_does_not_make_one_endless_block() {
+    fn repeated_prompts_are_split_across_blocks() {
         let mut screen = Screen::default();
         run(&mut screen, "");
-        for _ in 0..LINES_LONG * 5 {
+        for _ in 0..LONG_BLOCK_LINES * 5 {
             for effect in [Effect::Prompt(Prompt::answer("sure?")), typed("what", true)] {
                 screen.apply(&effect);
             }
         }
         let longest = screen.blocks().map(|block| block.lines.len()).max();
-        assert_eq!(longest, Some(LINES_LONG + 1));
-        assert_eq!(plain(&screen).concat().len(), LINES_LONG * 5 + 1);
+        assert_eq!(longest, Some(LONG_BLOCK_LINES + 1));
+        assert_eq!(plain(&screen).concat().len(), LONG_BLOCK_LINES * 5 + 1);
     }
 
     #[test]
-    fn a_change_copies_one_page() {
+    fn new_output_copies_only_the_last_page() {
         let mut screen = Screen::default();
-        (0..PAGE_BLOCKS * 5 / 2).for_each(|_| run(&mut screen, "row\n"));
+        for _ in 0..PAGE_BLOCKS * 5 / 2 {
+            run(&mut screen, "row\n");
+        }
         let before = screen.clone();
         run(&mut screen, "row\n");
         let earlier = screen.up_to(before.end());
@@ -628,7 +674,7 @@ mod tests {
                 .pages()
                 .iter()
                 .zip(later.pages())
-                .map(|(one, other)| Rc::ptr_eq(one, other));
+                .map(|(old, new)| Rc::ptr_eq(old, new));
             assert_eq!(shared.collect::<Vec<_>>(), [true, true, false]);
         }
         assert_eq!(plain(&earlier), plain(&before));

@@ -1,24 +1,26 @@
-//! The settings of the page, in one table. The form, the saved text and the style sheets derive from it.
+//! The web app's settings. One table drives the Settings dialog, the saved format, and the
+//! attributes that the style sheets select on.
 //!
-//! A setting has a few words to choose from. Unknown settings and words in a saved text are ignored.
+//! Each setting has a fixed list of values. Unknown settings and values are ignored when loading.
 
 use dojo_base::saved;
 use serde::{Deserialize, Serialize};
 
-/// A setting.
+/// The definition of one setting and its possible values.
 #[derive(Debug, PartialEq, Eq)]
 pub struct Setting {
-    /// Stable name. The page has it as `data-<id>`.
+    /// The name that the setting is saved under. The root element also has a `data-<id>` attribute
+    /// with the current value.
     pub id: &'static str,
-    /// Title.
+    /// The label in the Settings dialog.
     pub title: &'static str,
-    /// What it does, if the title does not say so.
+    /// An explanation for the Settings dialog, or an empty string if the label is enough.
     pub help: &'static str,
-    /// The words to choose from, with their titles. The first is the default.
+    /// Each possible value and its label. The first is the default.
     pub options: &'static [(&'static str, &'static str)],
 }
 
-/// The settings, in the order of the form.
+/// Every setting, in the order that the Settings dialog shows them.
 pub const SETTINGS: [Setting; 10] = [
     Setting {
         id: "theme",
@@ -58,7 +60,8 @@ pub const SETTINGS: [Setting; 10] = [
     Setting {
         id: "lines",
         title: "Terminal line wrapping",
-        help: "Line wrapping only changes the display. It doesn't add line breaks to text that you copy.",
+        help: "Line wrapping only changes the display. It doesn't add line breaks to text that you \
+            copy.",
         options: &[
             ("auto", "Wrap, except in tables"),
             ("break", "Always wrap"),
@@ -96,8 +99,8 @@ pub const SETTINGS: [Setting; 10] = [
     Setting {
         id: "waiting",
         title: "Simulated delays",
-        help: "Some commands take a while on a real cluster, and HSM Dojo simulates that delay. A shorter delay \
-            doesn't change a command's output.",
+        help: "Some commands take a while on a real cluster, and HSM Dojo simulates that delay. A \
+            shorter delay doesn't change a command's output.",
         options: &[
             ("real", "Realistic"),
             ("short", "10 times faster"),
@@ -107,22 +110,25 @@ pub const SETTINGS: [Setting; 10] = [
     Setting {
         id: "assist",
         title: "Tab completion and coaching",
-        help: "When this setting is on, the Tab key completes commands and paths, and a built-in coach offers tips \
-            during lessons. The real CloudHSM Management Utility (CMU) has neither feature.",
+        help: "When this setting is on, the Tab key completes commands and paths, and a built-in \
+            coach offers tips during lessons. The real CloudHSM Management Utility (CMU) has \
+            neither feature.",
         options: &[("on", "On"), ("off", "Off")],
     },
     Setting {
         id: "keys",
         title: "App keyboard shortcuts",
-        help: "Terminal shortcuts, such as Ctrl-C, still work when you turn off the app's shortcuts.",
+        help: "Terminal shortcuts, such as Ctrl-C, still work when you turn off the app's \
+            shortcuts.",
         options: &[("on", "On"), ("off", "Off")],
     },
 ];
 
-/// The names under which the widths of the lesson pane and of the cluster pane are saved.
+/// The setting IDs for the widths of the lesson pane and the cluster panel, in that order.
 pub const WIDTHS: [&str; 2] = ["lesson-width", "cluster-width"];
 
-/// Returns the width of a pane as style sheets spell it; empty for 0, where the layout decides.
+/// Formats a pane width for CSS, such as `42%`. A width of 0 means automatic, and produces an empty
+/// string.
 pub fn percentage(width: u8) -> String {
     if width == 0 {
         String::new()
@@ -131,109 +137,110 @@ pub fn percentage(width: u8) -> String {
     }
 }
 
-/// The chosen words, and the widths of panes.
+/// The user's current value for each of the [`SETTINGS`], plus the widths of the resizable panes.
 #[derive(Clone, Copy, Debug, Default, PartialEq, Eq)]
 pub struct Settings {
+    /// For each setting, an index into its options.
     choices: [u8; SETTINGS.len()],
     widths: [u8; WIDTHS.len()],
 }
 
-/// The saved form of [`Settings`]: the names and words that are not the defaults, and widths as percentages.
+/// The saved format of [`Settings`].
 #[derive(Serialize, Deserialize)]
 struct SavedSettings {
     format: u32,
+    /// The ID and value of each setting and width that differs from its default.
     chosen: Vec<(String, String)>,
 }
 
-/// Version of the saved form.
+/// The current version of the saved format.
 const FORMAT: u32 = 1;
 
 impl Settings {
-    /// Reads what [`Settings::text`] wrote. Unknown settings and words are ignored, and so is a text that is damaged.
+    /// Parses the output of [`Settings::text`]. Anything unknown or corrupted is ignored, which
+    /// leaves the affected settings at their defaults.
     pub fn read(text: &str) -> Self {
-        let chosen = saved::read(text)
-            .map_or_else(|_| words_of(text), |SavedSettings { chosen, .. }| chosen);
-        chosen.iter().fold(Self::default(), |settings, (id, word)| {
-            settings.with(id, word)
+        let pairs = match saved::read(text) {
+            Ok(SavedSettings { chosen, .. }) => chosen,
+            Err(_) => parse_legacy_format(text),
+        };
+        pairs.iter().fold(Self::default(), |settings, (id, value)| {
+            settings.with(id, value)
         })
     }
 
-    /// Returns the saved form.
+    /// Serializes the settings as JSON, omitting any that have their default value.
     pub fn text(self) -> String {
-        let chosen = SETTINGS
-            .iter()
-            .zip(self.choices)
-            .filter(|(_, choice)| *choice > 0);
-        let mut chosen: Vec<_> = chosen
-            .map(|(setting, _)| (setting.id.to_owned(), self.word(setting.id).to_owned()))
-            .collect();
-        let widths = WIDTHS
-            .iter()
-            .zip(self.widths)
-            .filter(|(_, percent)| *percent > 0);
-        chosen.extend(widths.map(|(id, percent)| ((*id).to_owned(), percent.to_string())));
+        let mut chosen = Vec::new();
+        for (setting, choice) in SETTINGS.iter().zip(self.choices) {
+            if choice > 0 {
+                chosen.push((setting.id.to_owned(), self.word(setting.id).to_owned()));
+            }
+        }
+        for (id, percent) in WIDTHS.into_iter().zip(self.widths) {
+            if percent > 0 {
+                chosen.push((id.to_owned(), percent.to_string()));
+            }
+        }
+
         saved::write(&SavedSettings {
             format: FORMAT,
             chosen,
         })
     }
 
-    /// Returns the word of a setting; empty for an unknown setting.
+    /// Returns a setting's current value, such as `dark`, or an empty string if `id` is unknown.
     pub fn word(self, id: &str) -> &'static str {
-        let found = SETTINGS
-            .iter()
-            .zip(self.choices)
-            .find(|(setting, _)| setting.id == id);
-        found.map_or("", |(setting, choice)| {
-            setting.options[usize::from(choice)].0
-        })
+        let Some(index) = setting_index(id) else {
+            return "";
+        };
+        let (value, _) = SETTINGS[index].options[usize::from(self.choices[index])];
+        value
     }
 
-    /// Returns the widths of the lesson pane and of the cluster pane, in percent of the page; 0 where the layout
-    /// decides.
+    /// Returns the widths of the lesson pane and the cluster panel, as percentages of the page. A
+    /// width of 0 means automatic.
     pub fn widths(self) -> [u8; WIDTHS.len()] {
         self.widths
     }
 
-    /// Returns true if a setting has this word.
-    pub fn is(self, id: &str, word: &str) -> bool {
-        self.word(id) == word
+    /// Returns `true` if the setting `id` currently has this value.
+    pub fn is(self, id: &str, value: &str) -> bool {
+        self.word(id) == value
     }
 
-    /// Returns the settings with one changed; unchanged if there is no such setting or word. The word of a width is its
-    /// percentage.
+    /// Returns a copy with one setting changed, ignoring an unknown ID or invalid value. For an ID
+    /// in [`WIDTHS`], the value is a number from 0 to 100.
     #[must_use]
-    pub fn with(mut self, id: &str, word: &str) -> Self {
-        if let (Some(pane), Ok(percent @ 0..=100)) =
-            (WIDTHS.iter().position(|name| *name == id), word.parse())
+    pub fn with(mut self, id: &str, value: &str) -> Self {
+        if let Some(pane) = WIDTHS.iter().position(|name| *name == id)
+            && let Ok(percent @ 0..=100) = value.parse()
         {
             self.widths[pane] = percent;
         }
-        for (setting, choice) in SETTINGS
-            .iter()
-            .zip(&mut self.choices)
-            .filter(|(setting, _)| setting.id == id)
-        {
-            if let Some(found) = setting
+
+        if let Some(index) = setting_index(id)
+            && let Some(choice) = SETTINGS[index]
                 .options
                 .iter()
-                .position(|(option, _)| *option == word)
-            {
-                // A setting has only a few words.
-                *choice = found as u8;
-            }
+                .position(|(option, _)| *option == value)
+        {
+            // A setting has only a few options, so the cast can't truncate.
+            self.choices[index] = choice as u8;
         }
         self
     }
 }
 
-/// Returns the names and words of the form of earlier versions: `theme=dark text=115`.
-fn words_of(text: &str) -> Vec<(String, String)> {
-    let pairs = text
-        .split_whitespace()
-        .filter_map(|pair| pair.split_once('='));
-    pairs
-        .map(|(id, word)| (id.to_owned(), word.to_owned()))
+fn setting_index(id: &str) -> Option<usize> {
+    SETTINGS.iter().position(|setting| setting.id == id)
+}
+
+/// Parses settings that were saved in the older format, such as `theme=dark text=115`.
+fn parse_legacy_format(text: &str) -> Vec<(String, String)> {
+    text.split_whitespace()
+        .filter_map(|pair| pair.split_once('='))
+        .map(|(id, value)| (id.to_owned(), value.to_owned()))
         .collect()
 }
 
@@ -242,7 +249,7 @@ mod tests {
     use super::*;
 
     #[test]
-    fn chosen_words_are_saved_and_read_again() {
+    fn settings_round_trip() {
         let settings = Settings::default()
             .with("theme", "dark")
             .with("assist", "off")
@@ -255,9 +262,10 @@ mod tests {
         assert_eq!(
             Settings::read("theme=dark assist=off"),
             settings,
-            "as earlier versions saved it"
+            "the legacy format should still load"
         );
-        assert!(settings.is("theme", "dark") && settings.is("motion", "system"));
+        assert!(settings.is("theme", "dark"));
+        assert!(settings.is("motion", "system"));
     }
 
     #[test]
@@ -265,19 +273,23 @@ mod tests {
         let settings = Settings::default()
             .with("cluster-width", "42")
             .with("view", "projector");
-        assert_eq!(
-            (settings.widths(), percentage(42), percentage(0)),
-            ([0, 42], "42%".to_owned(), String::new())
-        );
+        assert_eq!(settings.widths(), [0, 42]);
+        assert_eq!(percentage(42), "42%");
+        assert_eq!(percentage(0), "");
         assert_eq!(Settings::read(&settings.text()), settings);
-        for word in ["101", "-1", "wide", ""] {
-            assert_eq!(settings.with("cluster-width", word), settings, "{word}");
+
+        for invalid in ["101", "-1", "wide", ""] {
+            assert_eq!(
+                settings.with("cluster-width", invalid),
+                settings,
+                "{invalid}"
+            );
         }
         assert_eq!(settings.with("cluster-width", "0").widths(), [0, 0]);
     }
 
     #[test]
-    fn unknown_settings_and_words_are_ignored() {
+    fn unknown_settings_and_values_are_ignored() {
         for text in [
             "",
             "theme",
@@ -301,22 +313,16 @@ mod tests {
     }
 
     #[test]
-    fn names_and_words_are_plain_and_names_are_unique() {
-        let plain =
-            |word: &str| !word.is_empty() && word.chars().all(|c| c.is_ascii_alphanumeric());
-        for (position, setting) in SETTINGS.iter().enumerate() {
-            assert!(
-                plain(setting.id) && setting.options.iter().all(|(word, _)| plain(word)),
-                "{}",
-                setting.id
-            );
-            assert!(
-                SETTINGS[..position]
-                    .iter()
-                    .all(|other| other.id != setting.id),
-                "{} twice",
-                setting.id
-            );
+    fn ids_are_unique_and_ids_and_values_are_alphanumeric() {
+        let is_alphanumeric =
+            |text: &str| !text.is_empty() && text.chars().all(|c| c.is_ascii_alphanumeric());
+        for (index, setting) in SETTINGS.iter().enumerate() {
+            let id = setting.id;
+            assert!(is_alphanumeric(id), "{id}");
+            for (value, _) in setting.options {
+                assert!(is_alphanumeric(value), "{id}: {value}");
+            }
+            assert_eq!(setting_index(id), Some(index), "{id} is defined twice");
         }
     }
 }

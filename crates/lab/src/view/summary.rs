@@ -1,103 +1,89 @@
-//! Summary of an attempt at a lesson, shown when the lesson is complete.
+//! The summary of an attempt that's shown when a lesson is complete.
 
+use super::time_words;
 use crate::{
     course::{Counter, Lesson, StepState, Tally},
     lab::Lab,
 };
 
-/// Summary of a complete attempt.
+/// The statistics and mistakes from a completed attempt.
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub struct Summary {
-    /// Names and values, such as `Commands` and `7`.
+    /// Labeled values, such as `("Commands", "7")`. Zero counts and empty lists are omitted.
     pub facts: Vec<(&'static str, String)>,
-    /// What the mistakes teach, each sentence with how often it applied.
+    /// The takeaway from each mistake, and the number of times that the learner made it.
     pub mistakes: Vec<(String, usize)>,
 }
 
 impl Summary {
-    /// Returns what the mistakes teach as sentences. One that was made repeatedly ends with "(2 times)".
+    /// Formats the takeaway from each mistake, adding a suffix such as `(2 times)` for repeats.
     pub fn lessons(&self) -> impl Iterator<Item = String> {
-        self.mistakes.iter().map(|(teaches, times)| match times {
-            1 => (*teaches).to_owned(),
-            _ => format!("{teaches} ({times} times)"),
+        self.mistakes.iter().map(|(takeaway, times)| match times {
+            1 => takeaway.clone(),
+            _ => format!("{takeaway} ({times} times)"),
         })
     }
 }
 
-/// Returns the summary of a complete attempt; `None` while the lesson is not complete.
+/// Summarizes the current attempt. Returns `None` unless the lab has a lesson and it's complete.
 pub fn summary(lab: &Lab) -> Option<Summary> {
-    let (lesson, tally) = (lab.lesson()?, lab.tally());
+    let lesson = lab.lesson()?;
     if !lab.is_complete() {
         return None;
     }
-    let titles = |selects: &dyn Fn(&str, StepState) -> bool| {
-        let steps = lab
-            .steps()
-            .into_iter()
-            .filter(|(step, state)| selects(&step.id, *state));
-        steps
-            .map(|(step, _)| step.title.as_str())
-            .collect::<Vec<_>>()
-            .join("; ")
-    };
-    let counted = |what| match tally.of(what) {
+    let tally = lab.tally();
+
+    let mut demonstrated = Vec::new();
+    let mut skipped = Vec::new();
+    for (step, state) in lab.steps() {
+        if state == StepState::Done && tally.of(Counter::Shown(&step.id)) > 0 {
+            demonstrated.push(step.title.as_str());
+        } else if state == StepState::Skipped {
+            skipped.push(step.title.as_str());
+        }
+    }
+
+    let nonzero = |counter| match tally.of(counter) {
         0 => String::new(),
         count => count.to_string(),
     };
-    let facts = [
+    let mut stats = vec![
         ("Time", time_words(tally.of(Counter::Millis))),
-        ("Commands", counted(Counter::Commands)),
-        ("Hints", counted(Counter::Hints)),
-        ("Failed \"I'm done\" checks", counted(Counter::Checks)),
-        ("Undos", counted(Counter::TakenBack)),
-        (
-            "Completed by \"Show me\"",
-            titles(&|id, state| state == StepState::Done && tally.of(Counter::Shown(id)) > 0),
-        ),
-        ("Skipped", titles(&|_, state| state == StepState::Skipped)),
+        ("Commands", nonzero(Counter::Commands)),
+        ("Hints", nonzero(Counter::Hints)),
+        ("Failed \"I'm done\" checks", nonzero(Counter::Checks)),
+        ("Undos", nonzero(Counter::TakenBack)),
+        ("Completed by \"Show me\"", demonstrated.join("; ")),
+        ("Skipped", skipped.join("; ")),
     ];
-    let facts = facts
-        .into_iter()
-        .filter(|(_, value)| !value.is_empty())
-        .collect();
+    stats.retain(|(_, value)| !value.is_empty());
+
     Some(Summary {
-        facts,
+        facts: stats,
         mistakes: mistakes(lesson, tally),
     })
 }
 
-/// Returns what the mistakes of an attempt teach, each sentence with how often it applied.
+/// Returns the takeaway from each mistake in an attempt, and the number of times that it was made.
+/// Coach notes that have the same takeaway are combined.
 pub fn mistakes(lesson: &Lesson, tally: &Tally) -> Vec<(String, usize)> {
     let mut mistakes: Vec<(String, usize)> = Vec::new();
     for note in &lesson.coach {
-        let times = tally.of(Counter::Note(&note.id));
-        let Some(teaches) = note.teaches.as_ref().filter(|_| times > 0) else {
+        let Some(takeaway) = &note.teaches else {
             continue;
         };
-        // Several notes may teach the same.
-        match mistakes.iter_mut().find(|(said, _)| said == teaches) {
-            Some((_, all)) => *all = all.saturating_add(times),
-            None => mistakes.push((teaches.clone(), times)),
+        let times = tally.of(Counter::Note(&note.id));
+        if times == 0 {
+            continue;
+        }
+
+        match mistakes
+            .iter_mut()
+            .find(|(existing, _)| existing == takeaway)
+        {
+            Some((_, total)) => *total = total.saturating_add(times),
+            None => mistakes.push((takeaway.clone(), times)),
         }
     }
     mistakes
-}
-
-/// Returns a number with what it counts, such as `2 hints`.
-pub fn counted(count: usize, one: &str) -> String {
-    format!("{count} {one}{}", if count == 1 { "" } else { "s" })
-}
-
-/// Returns a time as a stopwatch shows it, in minutes and seconds.
-pub fn clock_words(seconds: usize) -> String {
-    format!("{}:{:02}", seconds / 60, seconds % 60)
-}
-
-/// Returns a time in words.
-pub fn time_words(millis: usize) -> String {
-    match millis / 60_000 {
-        0 => "less than a minute".to_owned(),
-        1 => "1 minute".to_owned(),
-        minutes => format!("{minutes} minutes"),
-    }
 }

@@ -1,179 +1,186 @@
-//! The users of all HSMs as a table: a row for each user, a column for each HSM, and the differences in words.
+//! The table of users, which has a row per user and a column per HSM so that differences stand out.
 
 use dojo_cluster::hsm::{Hsm, User, UserType};
 
+use super::hsm::is_logged_in;
 use crate::host::World;
 
-/// A user on one HSM.
+/// A difference that affects more HSMs than this is reported with a count instead of IP addresses.
+const MAX_LISTED_HSMS: usize = 3;
+
+/// A user's state on one HSM.
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub struct UserCell {
-    /// User id.
+    /// The ID that this HSM assigned to the user, which can differ from the ID on other HSMs.
     pub id: u32,
-    /// Type of the user.
+    /// The user's type on this HSM. It can differ between HSMs while a PRECO is becoming a CO.
     pub user_type: UserType,
-    /// Failed logins since the last success.
+    /// The number of failed logins since the last successful one.
     pub failures: u32,
-    /// Number of failed logins that lock the user out.
+    /// The number of consecutive failed logins that locks the user out.
     pub failures_lock: u32,
-    /// Locked out.
+    /// Whether too many failed logins have locked the user out of this HSM.
     pub locked: bool,
-    /// Logged in on some session.
+    /// Whether the user is logged in on any session, including one outside the lab's terminals.
     pub logged_in: bool,
-    /// Has a public key for quorum.
+    /// Whether the user has registered a public key for quorum authentication.
     pub quorum_key: bool,
-    /// Has two-factor authentication.
+    /// Whether the user needs two-factor authentication to log in.
     pub two_factor: bool,
 }
 
-/// A user on all HSMs.
+/// A user's state across the cluster.
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub struct UserRow<'a> {
-    /// Name.
+    /// The username, as it's capitalized on the first HSM that has the user.
     pub name: &'a str,
-    /// The user on each HSM; `None` if the HSM has no such user.
+    /// One cell per HSM, in cluster order. A cell is `None` if that HSM doesn't have the user.
     pub cells: Vec<Option<UserCell>>,
     user_type: UserType,
 }
 
 impl UserRow<'_> {
-    /// Returns the types of the user in the words of a tool, without repetition: `CO`, or `PRECO, CO` during an
-    /// activation.
-    pub fn types(&self, word: fn(UserType) -> &'static str) -> String {
-        let mut types = Vec::new();
+    /// Lists the user's distinct types, such as `CO`, or `PRECO, CO` partway through activation.
+    /// `type_name` provides a particular tool's name for each type.
+    pub fn types(&self, type_name: fn(UserType) -> &'static str) -> String {
+        let mut names = Vec::new();
         for cell in self.cells.iter().flatten() {
-            let word = word(cell.user_type);
-            if !types.contains(&word) {
-                types.push(word);
+            let name = type_name(cell.user_type);
+            if !names.contains(&name) {
+                names.push(name);
             }
         }
-        types.join(", ")
+        names.join(", ")
     }
 
-    /// Returns how HSMs differ from the first one that has the user; empty if all agree.
+    /// Describes how the HSMs differ from the first one that has the user, or returns an empty
+    /// string if they all agree. `addresses` has each HSM's IP address, in cluster order.
     pub fn differences(&self, addresses: &[&str]) -> String {
-        let Some(first) = self.cells.iter().flatten().next() else {
+        let Some(first) = self.first_cell() else {
             return String::new();
         };
-        let locks = self
-            .cells
-            .iter()
-            .flatten()
-            .filter(|cell| cell.locked)
-            .count();
-        let lock_differs = locks > 0 && locks < self.cells.iter().flatten().count();
-        let mut words = String::new();
-        for (what, differs) in [
-            (
-                "missing on",
-                (|_, cell| cell.is_none()) as fn(&UserCell, Option<&UserCell>) -> bool,
-            ),
-            ("different ID on", |first, cell| {
-                cell.is_some_and(|cell| cell.id != first.id)
-            }),
-            ("different type on", |first, cell| {
-                cell.is_some_and(|cell| cell.user_type != first.user_type)
-            }),
-            ("no quorum key on", |first, cell| {
-                cell.is_some_and(|cell| first.quorum_key && !cell.quorum_key)
-            }),
-            ("has a quorum key on", |first, cell| {
-                cell.is_some_and(|cell| !first.quorum_key && cell.quorum_key)
-            }),
-            ("no 2FA on", |first, cell| {
-                cell.is_some_and(|cell| first.two_factor && !cell.two_factor)
-            }),
-            ("has 2FA on", |first, cell| {
-                cell.is_some_and(|cell| !first.two_factor && cell.two_factor)
-            }),
-            ("locked out on", |_, cell| {
-                cell.is_some_and(|cell| cell.locked)
-            }),
-        ] {
-            let differing = self
+
+        let mut differences = Vec::new();
+        let mut report = |label: &str, differs: &dyn Fn(Option<&UserCell>) -> bool| {
+            let affected: Vec<_> = self
                 .cells
                 .iter()
                 .zip(addresses)
-                .filter(|(cell, _)| differs(first, cell.as_ref()));
-            let differing: Vec<_> = differing.map(|(_, address)| *address).collect();
-            if differing.is_empty() || (what == "locked out on" && !lock_differs) {
+                .filter(|(cell, _)| differs(cell.as_ref()))
+                .map(|(_, address)| *address)
+                .collect();
+            if !affected.is_empty() {
+                differences.push(format!("{label} {}", list_hsms(&affected)));
+            }
+        };
+
+        report("missing on", &|cell| cell.is_none());
+        report("different ID on", &|cell| {
+            cell.is_some_and(|cell| cell.id != first.id)
+        });
+        report("different type on", &|cell| {
+            cell.is_some_and(|cell| cell.user_type != first.user_type)
+        });
+        if first.quorum_key {
+            report("no quorum key on", &|cell| {
+                cell.is_some_and(|cell| !cell.quorum_key)
+            });
+        } else {
+            report("has a quorum key on", &|cell| {
+                cell.is_some_and(|cell| cell.quorum_key)
+            });
+        }
+        if first.two_factor {
+            report("no 2FA on", &|cell| {
+                cell.is_some_and(|cell| !cell.two_factor)
+            });
+        } else {
+            report("has 2FA on", &|cell| {
+                cell.is_some_and(|cell| cell.two_factor)
+            });
+        }
+        // Being locked out everywhere isn't a difference.
+        if !self.cells.iter().flatten().all(|cell| cell.locked) {
+            report("locked out on", &|cell| {
+                cell.is_some_and(|cell| cell.locked)
+            });
+        }
+        differences.join("; ")
+    }
+
+    /// Returns `true` if `cell` is empty or differs from the first HSM that has the user. Logins
+    /// and failure counts aren't compared.
+    pub fn is_odd(&self, cell: &Option<UserCell>) -> bool {
+        let Some(cell) = cell else {
+            return true;
+        };
+        let Some(first) = self.first_cell() else {
+            return true;
+        };
+        cell.id != first.id
+            || cell.user_type != first.user_type
+            || cell.locked != first.locked
+            || cell.quorum_key != first.quorum_key
+            || cell.two_factor != first.two_factor
+    }
+
+    fn first_cell(&self) -> Option<&UserCell> {
+        self.cells.iter().flatten().next()
+    }
+
+    fn represents(&self, user: &User) -> bool {
+        let is_officer =
+            |user_type: UserType| user_type.is_officer() || user_type == UserType::Preco;
+        let same_type = self.user_type == user.user_type()
+            || (is_officer(self.user_type) && is_officer(user.user_type()));
+        same_type && self.name.eq_ignore_ascii_case(user.name())
+    }
+}
+
+fn list_hsms(addresses: &[&str]) -> String {
+    if addresses.len() <= MAX_LISTED_HSMS {
+        addresses.join(", ")
+    } else {
+        format!("{} HSMs", addresses.len())
+    }
+}
+
+/// Returns the users whose name contains `query`, ignoring case, in the order that the HSMs list
+/// them.
+///
+/// Users with the same name but different types get separate rows. All officer types count as one,
+/// because a PRECO becomes a CO.
+pub fn users<'a>(world: &'a World, query: &str) -> Vec<UserRow<'a>> {
+    let nodes = world.cluster.nodes();
+    let query = query.trim().to_ascii_lowercase();
+
+    let mut rows: Vec<UserRow> = Vec::new();
+    for (column, node) in nodes.iter().enumerate() {
+        let hsm = node.hsm();
+        let mut search_start = 0;
+        for user in hsm.users() {
+            if !query.is_empty() && !user.name().to_ascii_lowercase().contains(&query) {
                 continue;
             }
-            words += if words.is_empty() { "" } else { "; " };
-            words += what;
-            words += " ";
-            words += &listed(&differing);
-        }
-        words
-    }
 
-    /// Returns true if a cell differs from the first one.
-    pub fn is_odd(&self, cell: &Option<UserCell>) -> bool {
-        let like = |other: &UserCell| match cell {
-            Some(cell) => {
-                let compared = |cell: &UserCell| {
-                    (
-                        cell.id,
-                        cell.user_type,
-                        cell.locked,
-                        cell.quorum_key,
-                        cell.two_factor,
-                    )
-                };
-                compared(cell) == compared(other)
-            }
-            None => false,
-        };
-        !self.cells.iter().flatten().next().is_some_and(like)
-    }
-}
-
-/// Lists a few HSMs by name, or the number of many.
-fn listed(addresses: &[&str]) -> String {
-    match addresses.len() {
-        0..=3 => addresses.join(", "),
-        many => format!("{many} HSMs"),
-    }
-}
-
-/// Returns the users whose name contains `find`, in the order in which the HSMs have them.
-///
-/// A name may exist once for each type. All kinds of officers are one type here, because a PRECO becomes a CO.
-pub fn users<'a>(world: &'a World, find: &str) -> Vec<UserRow<'a>> {
-    let nodes = world.cluster.nodes();
-    let find = find.trim().to_ascii_lowercase();
-    let mut rows: Vec<UserRow> = Vec::new();
-    for (index, node) in nodes.iter().enumerate() {
-        let hsm = node.hsm();
-        let mut next = 0;
-        for user in hsm
-            .users()
-            .iter()
-            .filter(|user| find.is_empty() || user.name().to_ascii_lowercase().contains(&find))
-        {
-            // Most HSMs have the same users in the same order, so the row is usually the one after the last.
-            let fits = |row: &UserRow| row.cells[index].is_none() && is_same(row, user);
-            let found = (next..rows.len())
-                .chain(0..next.min(rows.len()))
-                .find(|row| fits(&rows[*row]));
-            let row = found.unwrap_or(rows.len());
-            if found.is_none() {
+            // HSMs usually list the same users in the same order, so start searching just after
+            // the previous match and wrap around.
+            let existing = (search_start..rows.len())
+                .chain(0..search_start)
+                .find(|&row| rows[row].cells[column].is_none() && rows[row].represents(user));
+            let row = existing.unwrap_or_else(|| {
                 rows.push(UserRow {
                     name: user.name(),
                     cells: vec![None; nodes.len()],
                     user_type: user.user_type(),
                 });
-            }
-            rows[row].cells[index] = Some(cell(hsm, user));
-            next = row + 1;
+                rows.len() - 1
+            });
+            rows[row].cells[column] = Some(cell(hsm, user));
+            search_start = row + 1;
         }
     }
     rows
-}
-
-fn is_same(row: &UserRow, user: &User) -> bool {
-    let officer = |user_type: UserType| user_type.is_officer() || user_type == UserType::Preco;
-    let (one, other) = (row.user_type, user.user_type());
-    (one == other || (officer(one) && officer(other))) && row.name.eq_ignore_ascii_case(user.name())
 }
 
 fn cell(hsm: &Hsm, user: &User) -> UserCell {
@@ -183,7 +190,7 @@ fn cell(hsm: &Hsm, user: &User) -> UserCell {
         failures: user.login_failures(),
         failures_lock: hsm.policy().login_failures_max.saturating_add(1),
         locked: hsm.is_locked(user),
-        logged_in: hsm.logged_in_users().any(|other| other.id() == user.id()),
+        logged_in: is_logged_in(hsm, user),
         quorum_key: user.has_quorum_key(),
         two_factor: user.has_two_factor(),
     }
