@@ -62,7 +62,7 @@ impl Failure {
     }
 
     /// Returns the message without the advice to read the help.
-    pub fn words(&self) -> String {
+    pub fn message(&self) -> String {
         if let Self::Usage(words) = self {
             words.clone()
         } else {

@@ -32,13 +32,13 @@ use dojo_lab::host::{Flavour, Tool};
 use crate::{
     args::{
         command_line, environment, help,
-        options::{Request, Subcommand, TOOLS, Task, WorldOptions},
+        options::{Action, CommandArgs, Subcommand, TOOLS, WorldOptions},
     },
     commands::{audit, certificate, check, fault, init, lesson, list, users, verify},
     failure::Failure,
     interactive::{configure, shell, tool},
     terminal::{screen, screen::Screen},
-    world::{exchange::Exchange, installation::Installation, settings::Settings},
+    world::{handle::WorldHandle, installation::Installation, settings::Settings},
 };
 
 /// Runs the program and returns its exit status.
@@ -51,7 +51,7 @@ pub fn run() -> ExitCode {
         Ok(status) => ExitCode::from(u8::try_from(status).unwrap_or(1)),
         Err(failure) => {
             if !failure.is_broken_pipe() {
-                screen::say(&failure.to_string());
+                screen::print_notice(&failure.to_string());
             }
             ExitCode::from(failure.status())
         }
@@ -70,7 +70,7 @@ fn start(name: &OsStr, args: impl Iterator<Item = OsString>) -> Result<i32, Fail
         }
         Name::Other(other) => {
             if let Err(failure) = record_unsupported_link(name, &other) {
-                screen::say(&failure.to_string());
+                screen::print_notice(&failure.to_string());
             }
             return Err(Failure::NotSimulated(format!(
                 "{other} is a link to hsm-dojo, but HSM Dojo doesn't simulate that tool, so nothing was run. \
@@ -80,16 +80,18 @@ fn start(name: &OsStr, args: impl Iterator<Item = OsString>) -> Result<i32, Fail
         }
     }
     match command_line::parse(args)? {
-        Task::Help(topic) => print(&help::help(topic)),
-        Task::Version => print(&format!("hsm-dojo {}\n", env!("CARGO_PKG_VERSION"))),
-        Task::List(json) => print(&if json { list::json() } else { list::text() }),
-        Task::Generate(None) => Screen::new().print(&help::man_page()).map(|()| 0),
-        Task::Generate(Some(shell)) => Screen::new()
+        Action::Help(topic) => print(&help::help(topic)),
+        Action::Version => print(&format!("hsm-dojo {}\n", env!("CARGO_PKG_VERSION"))),
+        Action::List(json) => print(&if json { list::json() } else { list::text() }),
+        Action::Generate(None) => Screen::new().print(&help::man_page()).map(|()| 0),
+        Action::Generate(Some(shell)) => Screen::new()
             .print(&command_line::completions(shell))
             .map(|()| 0),
-        Task::Tool(tool, given, args) => run_tool(tool, Settings::new(given, None)?, &args),
-        Task::Command(command, request) => run_command(command, request),
-        Task::Shell(options) => shell::run(options),
+        Action::Tool(tool, world_options, args) => {
+            run_tool(tool, Settings::new(world_options, None)?, &args)
+        }
+        Action::Command(command, command_args) => run_command(command, command_args),
+        Action::Shell(options) => shell::run(options),
     }
 }
 
@@ -99,8 +101,8 @@ fn record_unsupported_link(path: &OsStr, tool: &str) -> Result<(), Failure> {
         WorldOptions::default(),
         Installation::find(Path::new(path))?,
     )?;
-    let (mut exchange, mut lab) = Exchange::open(settings, Flavour::default())?;
-    exchange.change(&mut lab, |lab| {
+    let (mut handle, mut lab) = WorldHandle::open(settings, Flavour::default())?;
+    handle.update(&mut lab, |lab| {
         let mut world = lab.world().clone();
         world.record_unsupported(&format!("HSM Dojo doesn't simulate {tool}."));
         lab.set_world(world);
@@ -126,17 +128,17 @@ fn run_tool(tool: Tool, settings: Settings, args: &[OsString]) -> Result<i32, Fa
     }
 }
 
-fn run_command(command: Subcommand, request: Request) -> Result<i32, Failure> {
+fn run_command(command: Subcommand, command_args: CommandArgs) -> Result<i32, Failure> {
     match command {
-        Subcommand::Audit => audit::run(request),
-        Subcommand::Fault => fault::run(request),
-        Subcommand::Users => users::run(request),
-        Subcommand::Init => init::init(request),
-        Subcommand::Install => init::install(request),
-        Subcommand::Check => check::run(request),
-        Subcommand::Certificate => certificate::run(request),
-        Subcommand::Verify => verify::run(request),
-        Subcommand::Lesson => lesson::run(request),
+        Subcommand::Audit => audit::run(command_args),
+        Subcommand::Fault => fault::run(command_args),
+        Subcommand::Users => users::run(command_args),
+        Subcommand::Init => init::init(command_args),
+        Subcommand::Install => init::install(command_args),
+        Subcommand::Check => check::run(command_args),
+        Subcommand::Certificate => certificate::run(command_args),
+        Subcommand::Verify => verify::run(command_args),
+        Subcommand::Lesson => lesson::run(command_args),
     }
 }
 

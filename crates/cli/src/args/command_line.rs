@@ -13,8 +13,8 @@ use clap_complete::Shell;
 use super::{
     environment,
     options::{
-        FLAGS, Flag, InitOptions, Options, Request, Subcommand, TEXTS, TOOLS, TOPICS, Task, Topic,
-        Value, WorldOptions, tool_summary,
+        Action, CommandArgs, FLAGS, Flag, InitOptions, ShellOptions, Subcommand, TEXTS, TOOLS,
+        TOPICS, Topic, Value, WorldOptions, tool_summary,
     },
 };
 use crate::{failure::Failure, world::lookup};
@@ -47,7 +47,7 @@ fn program(argument: fn(&Flag) -> Arg) -> clap::Command {
     };
     let own = Subcommand::ALL.map(|own| {
         command(own.name(), &|flag| flag.is_for(Some(own)))
-            .about(own.what())
+            .about(own.summary())
             .arg(words())
     });
     // From the first word that is no option of the simulator, everything is for the tool.
@@ -106,7 +106,7 @@ pub(crate) fn completions(shell: Shell) -> String {
 }
 
 /// Parses and checks the arguments after the name of the program.
-pub(crate) fn parse(args: impl Iterator<Item = OsString>) -> Result<Task, Failure> {
+pub(crate) fn parse(args: impl Iterator<Item = OsString>) -> Result<Action, Failure> {
     let mut args: Vec<_> = [PROGRAM.into()].into_iter().chain(args).collect();
     // A subcommand may stand behind `--`, where clap looks for none.
     let is_before_subcommand = |end: &usize| {
@@ -129,22 +129,22 @@ pub(crate) fn parse(args: impl Iterator<Item = OsString>) -> Result<Task, Failur
     let matches = match program(argument).try_get_matches_from(&args) {
         Ok(matches) => matches,
         Err(error) if error.kind() == ErrorKind::DisplayHelp => {
-            return Ok(Task::Help(asked_topic(&args)));
+            return Ok(Action::Help(asked_topic(&args)));
         }
-        Err(error) if error.kind() == ErrorKind::DisplayVersion => return Ok(Task::Version),
+        Err(error) if error.kind() == ErrorKind::DisplayVersion => return Ok(Action::Version),
         Err(error) => return Err(refusal(&error, &args)),
     };
     if let Some(shell) = read(&matches, "generate", text)? {
-        return Ok(Task::Generate(shell));
+        return Ok(Action::Generate(shell));
     }
     let (lesson, drill) = (
         read(&matches, "lesson", lookup::lesson)?,
         read(&matches, "drill", lookup::level)?,
     );
-    let options = Options {
+    let options = ShellOptions {
         lesson,
         drill,
-        given: given(&matches, WorldOptions::default())?,
+        world_options: parse_world_options(&matches, WorldOptions::default())?,
     };
     let (list, json) = (has(&matches, "list"), has(&matches, "json"));
     match matches.subcommand() {
@@ -153,9 +153,13 @@ pub(crate) fn parse(args: impl Iterator<Item = OsString>) -> Result<Task, Failur
                 "--lesson, --drill, --list, and --json can't be used before '{name}'."
             )))
         }
-        Some((HELP, matches)) => topic(&words(matches)).map(Task::Help),
-        Some((name, matches)) => subcommand(name, matches, given(matches, options.given)?),
-        None if list => Ok(Task::List(json)),
+        Some((HELP, matches)) => topic(&words(matches)).map(Action::Help),
+        Some((name, matches)) => subcommand(
+            name,
+            matches,
+            parse_world_options(matches, options.world_options)?,
+        ),
+        None if list => Ok(Action::List(json)),
         None => shell(options, json),
     }
 }
@@ -169,10 +173,14 @@ fn words(matches: &ArgMatches) -> Vec<OsString> {
         .collect()
 }
 
-fn subcommand(name: &str, matches: &ArgMatches, given: WorldOptions) -> Result<Task, Failure> {
+fn subcommand(
+    name: &str,
+    matches: &ArgMatches,
+    world_options: WorldOptions,
+) -> Result<Action, Failure> {
     let words = words(matches);
     if let Some((tool, ..)) = TOOLS.into_iter().find(|(_, word, _)| *word == name) {
-        return Ok(Task::Tool(tool, given, words));
+        return Ok(Action::Tool(tool, world_options, words));
     }
     let own = Subcommand::find(name).expect("clap knows only the tools and these subcommands");
     let init = InitOptions {
@@ -182,11 +190,11 @@ fn subcommand(name: &str, matches: &ArgMatches, given: WorldOptions) -> Result<T
         cluster_id: read(matches, "cluster-id", cluster_id)?,
     };
     let [json, csv, aws] = ["json", "csv", "aws"].map(|name| has(matches, name));
-    Ok(Task::Command(
+    Ok(Action::Command(
         own,
-        Request {
-            given,
-            words,
+        CommandArgs {
+            world_options,
+            operands: words,
             json,
             csv,
             aws,
@@ -240,7 +248,7 @@ fn topic(words: &[OsString]) -> Result<Topic, Failure> {
     let known = command_words()
         .into_iter()
         .chain(TOPICS.map(|(name, _)| name));
-    found.ok_or_else(|| lookup::unknown("help topic", &word, known.collect()))
+    found.ok_or_else(|| lookup::unknown_error("help topic", &word, known.collect()))
 }
 
 /// Returns what `-h` or `--help` asks for, by the arguments before it.
@@ -264,11 +272,11 @@ fn named_subcommand(args: &[OsString]) -> Option<Subcommand> {
 }
 
 /// Checks the options of the shell.
-fn shell(options: Options, json: bool) -> Result<Task, Failure> {
-    let Options {
+fn shell(options: ShellOptions, json: bool) -> Result<Action, Failure> {
+    let ShellOptions {
         lesson,
         drill,
-        given,
+        world_options,
     } = &options;
     let has_lesson = lesson.is_some() || drill.is_some();
     let conflicts = [
@@ -281,24 +289,27 @@ fn shell(options: Options, json: bool) -> Result<Task, Failure> {
             "--lesson and --drill can't be used together.",
         ),
         (
-            has_lesson && given.preset.is_some(),
+            has_lesson && world_options.preset.is_some(),
             "--preset and --sandbox can't be used with --lesson or --drill.",
         ),
         (
-            has_lesson && given.flavour.is_some(),
+            has_lesson && world_options.flavour.is_some(),
             "--host can't be used with --lesson or --drill. Each lesson or drill sets its own operating system.",
         ),
     ];
     match conflicts.into_iter().find(|(holds, _)| *holds) {
         Some((_, why)) => Err(Failure::Usage(why.to_owned())),
-        None => Ok(Task::Shell(options)),
+        None => Ok(Action::Shell(options)),
     }
 }
 
 /// Returns the options that say which world is meant. They override those `before` the subcommand.
-fn given(matches: &ArgMatches, before: WorldOptions) -> Result<WorldOptions, Failure> {
+fn parse_world_options(
+    matches: &ArgMatches,
+    before: WorldOptions,
+) -> Result<WorldOptions, Failure> {
     let seed = |text: &str| {
-        environment::number(text).map_err(|why| Failure::Usage(format!("--seed: {why}")))
+        environment::parse_seed(text).map_err(|why| Failure::Usage(format!("--seed: {why}")))
     };
     let preset =
         read(matches, "preset", lookup::preset)?.or(read(matches, "sandbox", lookup::preset)?);
@@ -341,7 +352,7 @@ fn text(word: &str) -> Result<Option<Shell>, Failure> {
         .into_iter()
         .find(|(name, _)| *name == word)
         .map(|(_, shell)| shell);
-    found.ok_or_else(|| lookup::unknown("format", word, TEXTS.map(|(name, _)| name).to_vec()))
+    found.ok_or_else(|| lookup::unknown_error("format", word, TEXTS.map(|(name, _)| name).to_vec()))
 }
 
 /// Words an error of clap. Its own words are those of CloudHSM CLI, and the simulator must not sound like the tool.
@@ -368,7 +379,7 @@ fn refusal(error: &clap::Error, args: &[OsString]) -> Failure {
         None => lookup::suggestion(option, &command_words()),
     };
     let usage = own
-        .map(|own| format!("\nUsage: {}", own.form()))
+        .map(|own| format!("\nUsage: {}", own.synopsis()))
         .unwrap_or_default();
     Failure::Usage(format!("{why}.{suggestion}{usage}"))
 }
@@ -379,19 +390,19 @@ mod tests {
 
     use super::*;
 
-    fn parsed(args: &[&str]) -> Result<Task, Failure> {
+    fn parsed(args: &[&str]) -> Result<Action, Failure> {
         parse(args.iter().map(OsString::from))
     }
 
     #[test]
     fn options_are_parsed_in_any_order_and_a_tool_gets_the_remaining_arguments() {
-        let Ok(Task::Shell(options)) =
+        let Ok(Action::Shell(options)) =
             parsed(&["--state=x", "--host", "windows", "--sandbox", "single"])
         else {
             panic!("not understood")
         };
         assert_eq!(
-            (options.given.preset, options.given.flavour),
+            (options.world_options.preset, options.world_options.flavour),
             (Some(Preset::Single), Some(Flavour::Windows))
         );
         for (args, tool, rest) in [
@@ -432,7 +443,7 @@ mod tests {
                 &["-a", "10.0.0.1"],
             ),
         ] {
-            let Ok(Task::Tool(found, given, arguments)) = parsed(args) else {
+            let Ok(Action::Tool(found, world_options, arguments)) = parsed(args) else {
                 panic!("{args:?}")
             };
             assert_eq!(
@@ -440,7 +451,7 @@ mod tests {
                 (tool, &*rest.iter().map(OsString::from).collect::<Vec<_>>())
             );
             assert_eq!(
-                (given.strict, given.seed),
+                (world_options.strict, world_options.seed),
                 (args[0] == "--strict", (args[0] == "--strict").then_some(7))
             );
         }
@@ -452,20 +463,23 @@ mod tests {
             &["--state", "w", "fault", "10.0.2.9", "slow", "--json"][..],
             &["fault", "10.0.2.9", "slow", "--json", "--state=w"],
         ] {
-            let Ok(Task::Command(Subcommand::Fault, request)) = parsed(args) else {
+            let Ok(Action::Command(Subcommand::Fault, command_args)) = parsed(args) else {
                 panic!("{args:?}")
             };
             assert_eq!(
-                (request.given.state, request.json),
+                (command_args.world_options.state, command_args.json),
                 (Some("w".into()), true)
             );
-            assert_eq!(request.words, ["10.0.2.9", "slow"]);
+            assert_eq!(command_args.operands, ["10.0.2.9", "slow"]);
         }
         for command in Subcommand::ALL {
             let Err(failure) = parsed(&[command.name(), "w", "--xml"]) else {
                 panic!("{command:?}")
             };
-            assert!(failure.to_string().contains(command.form()), "{failure}");
+            assert!(
+                failure.to_string().contains(command.synopsis()),
+                "{failure}"
+            );
         }
     }
 

@@ -27,7 +27,7 @@ pub(crate) fn preset() -> Result<Option<Preset>, Failure> {
     let found = lookup::preset(&id.to_string_lossy());
     found
         .map(Some)
-        .map_err(|failure| Failure::Usage(format!("HSM_DOJO_PRESET: {}", failure.words())))
+        .map_err(|failure| Failure::Usage(format!("HSM_DOJO_PRESET: {}", failure.message())))
 }
 
 /// Returns the seed of a new world.
@@ -35,7 +35,7 @@ pub(crate) fn seed() -> Result<Option<u64>, Failure> {
     let Some(text) = variable("HSM_DOJO_SEED") else {
         return Ok(None);
     };
-    number(&text.to_string_lossy())
+    parse_seed(&text.to_string_lossy())
         .map(Some)
         .map_err(|why| Failure::Usage(format!("HSM_DOJO_SEED: {why}")))
 }
@@ -46,7 +46,7 @@ pub(crate) fn strict() -> Option<bool> {
 }
 
 /// Returns the variables that the tools read, with the salt of the world that they run in.
-pub(crate) fn of_tools(salt: &Salt) -> Environment {
+pub(crate) fn tool_variables(salt: &Salt) -> Environment {
     let mut variables = Environment::default();
     for (name, value) in env::vars_os() {
         variables.set(&name.to_string_lossy(), &value.to_string_lossy(), salt);
@@ -82,7 +82,7 @@ pub(crate) fn aws_arguments(arguments: Vec<String>) -> Vec<String> {
 ///
 /// # Errors
 /// What is wrong with it.
-pub(crate) fn number(text: &str) -> Result<u64, String> {
+pub(crate) fn parse_seed(text: &str) -> Result<u64, String> {
     text.parse()
         .map_err(|_| format!("{text:?} isn't a whole number from 0 to {}.", u64::MAX))
 }
@@ -111,7 +111,7 @@ pub(crate) fn pace(real_time: bool) -> Result<Option<Pace>, Failure> {
                 greater than 0, such as 1."
                 ))
             };
-            Pace::find(&text).map(Some).ok_or_else(wrong)
+            Pace::parse(&text).map(Some).ok_or_else(wrong)
         }
     }
 }

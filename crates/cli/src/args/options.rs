@@ -18,7 +18,7 @@ use crate::{failure::Failure, world::lookup};
 
 /// What the program is to do.
 #[derive(Debug)]
-pub(crate) enum Task {
+pub(crate) enum Action {
     /// Print a usage text.
     Help(Topic),
     /// Print the version.
@@ -30,9 +30,9 @@ pub(crate) enum Task {
     /// Run a tool of the real machine with these arguments.
     Tool(Tool, WorldOptions, Vec<OsString>),
     /// Run a subcommand on a state file.
-    Command(Subcommand, Request),
+    Command(Subcommand, CommandArgs),
     /// Open the host shell.
-    Shell(Options),
+    Shell(ShellOptions),
 }
 
 /// What a help page is about.
@@ -86,7 +86,7 @@ pub(crate) fn tool_summary(tool: Tool) -> &'static str {
 }
 
 /// Returns the names of the links that `install` makes. One for `aws` hides the real program, so it is made on request.
-pub(crate) fn links(with_aws: bool) -> Vec<&'static str> {
+pub(crate) fn link_names(with_aws: bool) -> Vec<&'static str> {
     TOOLS
         .into_iter()
         .filter(|(tool, ..)| with_aws || *tool != Tool::Aws)
@@ -169,13 +169,13 @@ const LISTS: Takers = Takers::Only(&[
 pub(crate) const FLAGS: [Flag; 20] = [
     flag(
         "lesson",
-        Value::Word("ID", lookup::lessons),
+        Value::Word("ID", lookup::lesson_ids),
         SHELL,
         "Start a lesson. Lessons begin on a simulated local computer instead of the client instance",
     ),
     flag(
         "drill",
-        Value::OptionalWord("LEVEL", lookup::levels),
+        Value::OptionalWord("LEVEL", lookup::level_names),
         SHELL,
         "Troubleshoot a broken cluster. LEVEL is easy (default), medium, hard, coverage, or quorum. You get a \
          different drill each time. To repeat a specific drill, pass its level and number to --lesson, as in --lesson \
@@ -183,19 +183,19 @@ pub(crate) const FLAGS: [Flag; 20] = [
     ),
     flag(
         "preset",
-        Value::Word("PRESET", lookup::presets),
+        Value::Word("PRESET", lookup::preset_ids),
         Takers::Every,
         "Start from a preset scenario (default: activation)",
     ),
     flag(
         "sandbox",
-        Value::Word("PRESET", lookup::presets),
+        Value::Word("PRESET", lookup::preset_ids),
         SHELL,
         "Same as --preset",
     ),
     flag(
         "host",
-        Value::Word("HOST", lookup::flavours),
+        Value::Word("HOST", lookup::flavour_ids),
         Takers::Every,
         "Set the operating system for a new environment. HOST is linux (default) or windows",
     ),
@@ -321,10 +321,10 @@ pub(crate) struct WorldOptions {
 
 /// The arguments of a subcommand.
 #[derive(Debug, Default, PartialEq, Eq)]
-pub(crate) struct Request {
-    pub given: WorldOptions,
+pub(crate) struct CommandArgs {
+    pub world_options: WorldOptions,
     /// The arguments that are not options.
-    pub words: Vec<OsString>,
+    pub operands: Vec<OsString>,
     pub json: bool,
     pub csv: bool,
     /// `install` makes a link for `aws`.
@@ -344,13 +344,13 @@ pub(crate) struct InitOptions {
 
 /// How the host shell opens.
 #[derive(Debug, Default)]
-pub(crate) struct Options {
+pub(crate) struct ShellOptions {
     /// Lesson or drill.
     pub lesson: Option<Exercise>,
     /// A drill of this level, with a number that follows from the seed.
     pub drill: Option<Level>,
     /// Which world.
-    pub given: WorldOptions,
+    pub world_options: WorldOptions,
 }
 
 impl Flag {
@@ -419,7 +419,7 @@ impl Subcommand {
     }
 
     /// Returns how it is called.
-    pub fn form(self) -> &'static str {
+    pub fn synopsis(self) -> &'static str {
         match self {
             Self::Audit => "hsm-dojo audit FILE [ADDRESS] [--json]",
             Self::Fault => "hsm-dojo fault FILE [ADDRESS CHANGE | add] [--json]",
@@ -434,7 +434,7 @@ impl Subcommand {
     }
 
     /// Returns what it does.
-    pub fn what(self) -> &'static str {
+    pub fn summary(self) -> &'static str {
         match self {
             Self::Audit => "Print the HSM audit logs",
             Self::Fault => "List, inject, or clear HSM faults",
@@ -449,8 +449,8 @@ impl Subcommand {
     }
 
     /// Returns an error about the arguments, with the right form.
-    pub fn usage(self, why: &str) -> Failure {
-        Failure::Usage(format!("{why}.\nUsage: {}", self.form()))
+    pub fn usage_error(self, why: &str) -> Failure {
+        Failure::Usage(format!("{why}.\nUsage: {}", self.synopsis()))
     }
 }
 

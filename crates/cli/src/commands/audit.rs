@@ -14,7 +14,7 @@ use dojo_lab::{
 use serde::Serialize;
 
 use crate::{
-    args::options::{Request, Subcommand},
+    args::options::{CommandArgs, Subcommand},
     failure::Failure,
     terminal::screen::Screen,
     world::{lookup, target::Target},
@@ -45,8 +45,11 @@ struct Record {
 }
 
 /// Runs `hsm-dojo audit` and returns the exit status.
-pub(crate) fn run(request: Request) -> Result<i32, Failure> {
-    let (json, target) = (request.json, Target::new(Subcommand::Audit, request)?);
+pub(crate) fn run(command_args: CommandArgs) -> Result<i32, Failure> {
+    let (json, target) = (
+        command_args.json,
+        Target::new(Subcommand::Audit, command_args)?,
+    );
     let world = target.world()?;
     let log = log(&world, target.address()?)?;
     let printed = if json {
@@ -60,7 +63,7 @@ pub(crate) fn run(request: Request) -> Result<i32, Failure> {
 /// Returns the records of all HSMs, sorted by time, or those of the HSM at an address.
 fn log<'a>(world: &'a World, address: Option<&str>) -> Result<Vec<AuditRow<'a>>, Failure> {
     let hsm = address
-        .map(|address| lookup::hsm(world, address))
+        .map(|address| lookup::hsm_index(world, address))
         .transpose()?;
     Ok(view::audit(
         world,

@@ -10,7 +10,7 @@ use dojo_cluster::{
 use x509_cert::{Certificate, der::Decode};
 
 use crate::{
-    args::options::{Request, Subcommand},
+    args::options::{CommandArgs, Subcommand},
     failure::Failure,
     interactive::local_file::LocalFile,
     terminal::screen::Screen,
@@ -20,10 +20,10 @@ use crate::{
 const NO_CERTIFICATE: &str = "doesn't contain a complete PEM certificate";
 
 /// Runs `hsm-dojo certificate` and returns the exit status.
-pub(crate) fn run(request: Request) -> Result<i32, Failure> {
-    let target = Target::new(Subcommand::Certificate, request)?;
-    if let Some(word) = target.words.first() {
-        return Err(Subcommand::Certificate.usage(&format!("unexpected argument {word:?}")));
+pub(crate) fn run(command_args: CommandArgs) -> Result<i32, Failure> {
+    let target = Target::new(Subcommand::Certificate, command_args)?;
+    if let Some(word) = target.operands.first() {
+        return Err(Subcommand::Certificate.usage_error(&format!("unexpected argument {word:?}")));
     }
     let cluster = target.world()?.cluster;
     if !cluster.state().is_claimed() {

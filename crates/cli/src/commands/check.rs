@@ -13,11 +13,11 @@ use strum::VariantNames;
 
 use self::words::Word;
 use crate::{
-    args::options::{Request, Subcommand},
+    args::options::{CommandArgs, Subcommand},
     failure::Failure,
     terminal::{
         screen,
-        screen::{LISTING, Screen},
+        screen::{CODE_INDENT, Screen},
     },
     world::{lookup, target::Target},
 };
@@ -119,14 +119,14 @@ struct Condition {
 }
 
 /// Runs `hsm-dojo check` and returns the exit status.
-pub(crate) fn run(request: Request) -> Result<i32, Failure> {
-    let target = Target::new(Subcommand::Check, request)?;
-    if target.words.is_empty() {
-        return Err(Subcommand::Check.usage("missing a condition to check"));
+pub(crate) fn run(command_args: CommandArgs) -> Result<i32, Failure> {
+    let target = Target::new(Subcommand::Check, command_args)?;
+    if target.operands.is_empty() {
+        return Err(Subcommand::Check.usage_error("missing a condition to check"));
     }
     let (world, mut report) = (target.world()?, String::new());
-    screen::say(&describe_unsupported(&world.unsupported));
-    for words in &target.words {
+    screen::print_notice(&describe_unsupported(&world.unsupported));
+    for words in &target.operands {
         let wrong = |why| Failure::Usage(format!("{words:?}: {why}"));
         let condition = Condition::parse(words, &world).map_err(wrong)?;
         if let Some(name) = condition.unknown_user(&world) {
@@ -163,10 +163,10 @@ fn describe_unsupported(calls: &UnsupportedCalls) -> String {
         } else {
             format!(" ({} times)", call.count)
         };
-        text += &format!("{LISTING}{}{times}\n", call.summary);
+        text += &format!("{CODE_INDENT}{}{times}\n", call.summary);
     }
     if calls.unlisted() > 0 {
-        text += &format!("{LISTING}and {} more\n", calls.unlisted());
+        text += &format!("{CODE_INDENT}and {} more\n", calls.unlisted());
     }
     text
 }
@@ -219,7 +219,8 @@ impl Condition {
             .filter_map(|(form, _)| form.split(' ').next())
             .collect();
         let index = names.iter().position(|known| *known == name);
-        let form = FORMS[index.ok_or_else(|| lookup::not_among("condition", name, &names))?].0;
+        let form =
+            FORMS[index.ok_or_else(|| lookup::unknown_message("condition", name, &names))?].0;
         let in_lessons = if name == "state" {
             "cluster-state"
         } else {
@@ -285,18 +286,18 @@ impl Condition {
                     }
                 }
                 ("type", word) if !TYPES.contains(&word) => {
-                    return Err(lookup::not_among("type", word, &TYPES));
+                    return Err(lookup::unknown_message("type", word, &TYPES));
                 }
                 ("on", "all" | "everywhere") => *value = "everywhere".into(),
                 ("on", "any" | "somewhere") => *value = "somewhere".into(),
                 ("on", address) => {
-                    _ = lookup::hsm(world, address).map_err(|failure| failure.words())?
+                    _ = lookup::hsm_index(world, address).map_err(|failure| failure.message())?
                 }
                 ("is", state) if name == "state" && !STATES.contains(&state) => {
-                    return Err(lookup::not_among("state", state, &STATES));
+                    return Err(lookup::unknown_message("state", state, &STATES));
                 }
                 ("service", service) if !["3", "4"].contains(&service) => {
-                    return Err(lookup::not_among("service", service, &["3", "4"]));
+                    return Err(lookup::unknown_message("service", service, &["3", "4"]));
                 }
                 _ => {}
             }

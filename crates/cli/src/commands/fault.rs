@@ -14,10 +14,10 @@ use dojo_lab::{
 use serde::Serialize;
 
 use crate::{
-    args::options::{Request, Subcommand},
+    args::options::{CommandArgs, Subcommand},
     failure::Failure,
     terminal::{screen, screen::Screen},
-    world::{exchange::Exchange, lookup, settings::Settings, target::Target},
+    world::{handle::WorldHandle, lookup, settings::Settings, target::Target},
 };
 
 /// The arguments after an address, and what each does to the HSM there.
@@ -47,20 +47,23 @@ pub(crate) const CHANGES: &[(&str, &str)] = &[
 ];
 
 /// Runs `hsm-dojo fault` and returns the exit status.
-pub(crate) fn run(request: Request) -> Result<i32, Failure> {
-    let (json, target) = (request.json, Target::new(Subcommand::Fault, request)?);
+pub(crate) fn run(command_args: CommandArgs) -> Result<i32, Failure> {
+    let (json, target) = (
+        command_args.json,
+        Target::new(Subcommand::Fault, command_args)?,
+    );
     // A change may be one quoted argument.
-    let words = target.words.join(" ");
+    let words = target.operands.join(" ");
     let input = parse(&words.split_whitespace().collect::<Vec<_>>()).map_err(Failure::Usage)?;
     let world = target.world()?;
     match input {
         Some(_) if json => {
-            return Err(Subcommand::Fault.usage(
+            return Err(Subcommand::Fault.usage_error(
                 "--json applies only when listing HSMs, not when \
             changing one",
             ));
         }
-        Some(input) => screen::say(&format!("{}.", change(target.settings, input)?)),
+        Some(input) => screen::print_notice(&format!("{}.", change(target.settings, input)?)),
         None if json => Screen::new().print(&data(&world))?,
         None => Screen::new().print(&(list(&world).join("\n") + "\n"))?,
     }
@@ -69,8 +72,8 @@ pub(crate) fn run(request: Request) -> Result<i32, Failure> {
 
 /// Changes the world in a state file, and returns what was done.
 fn change(settings: Settings, input: Input) -> Result<String, Failure> {
-    let (mut exchange, mut lab) = Exchange::open(settings, Flavour::default())?;
-    exchange.change(&mut lab, |lab| {
+    let (mut handle, mut lab) = WorldHandle::open(settings, Flavour::default())?;
+    handle.update(&mut lab, |lab| {
         let mut world = lab.world().clone();
         let done = apply(&mut world, input)?;
         lab.set_world(world);
@@ -82,7 +85,7 @@ fn change(settings: Settings, input: Input) -> Result<String, Failure> {
 fn apply(world: &mut World, input: Input) -> Result<String, Failure> {
     let outcome = match input {
         Input::Fault { address, change } => {
-            lookup::hsm(world, &address)?;
+            lookup::hsm_index(world, &address)?;
             world.change_hsm(&address, change)
         }
         _ => world.add_hsm(),

@@ -7,34 +7,34 @@ use dojo_store::{Origin, SharedWorld, State, StateError, StateFile, paths::absol
 
 use super::certificate;
 use crate::{
-    args::options::{Request, Subcommand, links},
+    args::options::{CommandArgs, Subcommand, link_names},
     failure::Failure,
     terminal::screen,
     world::{
-        client_folder::{ClientFolder, TRUST_ANCHOR, files_of},
+        client_folder::{ClientFolder, TRUST_ANCHOR, etc_files},
         installation::Installation,
-        settings::{Settings, described},
+        settings::{Settings, describe_state},
     },
 };
 
 /// Runs `hsm-dojo init` and returns the exit status. A state file that exists stays, unless it is to be replaced.
-pub(crate) fn init(request: Request) -> Result<i32, Failure> {
-    let Request {
-        mut given,
-        words,
+pub(crate) fn init(command_args: CommandArgs) -> Result<i32, Failure> {
+    let CommandArgs {
+        mut world_options,
+        operands,
         init,
         ..
-    } = request;
-    let mut words = words.into_iter();
-    if given.state.is_none() {
-        given.state = words.next().map(PathBuf::from);
+    } = command_args;
+    let mut operands = operands.into_iter();
+    if world_options.state.is_none() {
+        world_options.state = operands.next().map(PathBuf::from);
     }
-    if let Some(word) = words.next() {
-        return Err(Subcommand::Init.usage(&format!("unexpected argument {word:?}")));
+    if let Some(word) = operands.next() {
+        return Err(Subcommand::Init.usage_error(&format!("unexpected argument {word:?}")));
     }
-    let settings = Settings::new(given, None)?;
+    let settings = Settings::new(world_options, None)?;
     let Some(path) = &settings.state else {
-        return Err(Subcommand::Init.usage(
+        return Err(Subcommand::Init.usage_error(
             "missing the name of the state \
         file to create",
         ));
@@ -46,7 +46,7 @@ pub(crate) fn init(request: Request) -> Result<i32, Failure> {
             .preset
             .is_some_and(|preset| preset.empty_in().is_some())
     {
-        return Err(Subcommand::Init.usage(
+        return Err(Subcommand::Init.usage_error(
             "--unconfigured, --trust-anchor, and --cluster-id require a preset that has a cluster",
         ));
     }
@@ -68,14 +68,14 @@ pub(crate) fn init(request: Request) -> Result<i32, Failure> {
         lock.read()?
     };
     if let Some(state) = before.as_ref().filter(|_| !init.force) {
-        return Err(file.error(StateError::Taken(described(state))).into());
+        return Err(file.error(StateError::Taken(describe_state(state))).into());
     }
     let mut state = State::World(Box::new(SharedWorld::new(origin.world(), Some(origin))));
     if let Some(folder) =
         ClientFolder::find(file.path(), before.as_ref(), None).filter(|_| before.is_some())
     {
-        let folder = folder.furnish_again(state.world())?;
-        folder.be_named_by(file.path(), &mut state, false);
+        let folder = folder.repopulate(state.world())?;
+        folder.link_from(file.path(), &mut state, false);
         name_foreign(&folder);
     }
     lock.replace(&state)?;
@@ -83,29 +83,32 @@ pub(crate) fn init(request: Request) -> Result<i32, Failure> {
         "" => "The environment doesn't have a cluster yet".to_owned(),
         id => format!("The cluster ID is {id}"),
     };
-    screen::say(&format!(
+    screen::print_notice(&format!(
         "Created {} in {}. {cluster}.",
-        described(&state),
+        describe_state(&state),
         path.display()
     ));
     Ok(0)
 }
 
 /// Runs `hsm-dojo install` and returns the exit status.
-pub(crate) fn install(request: Request) -> Result<i32, Failure> {
-    let Request {
-        given, words, aws, ..
-    } = request;
-    let [folder] = words.as_slice() else {
-        return Err(Subcommand::Install.usage(
+pub(crate) fn install(command_args: CommandArgs) -> Result<i32, Failure> {
+    let CommandArgs {
+        world_options,
+        operands,
+        aws,
+        ..
+    } = command_args;
+    let [folder] = operands.as_slice() else {
+        return Err(Subcommand::Install.usage_error(
             "specify exactly one directory \
         to install into",
         ));
     };
     let folder = PathBuf::from(folder);
-    let settings = Settings::new(given, None)?;
+    let settings = Settings::new(world_options, None)?;
     let Some(path) = &settings.state else {
-        return Err(Subcommand::Install.usage("missing a state file"));
+        return Err(Subcommand::Install.usage_error("missing a state file"));
     };
     let file = StateFile::open(path)?.recent_records_only();
     let state = file.read()?;
@@ -114,10 +117,10 @@ pub(crate) fn install(request: Request) -> Result<i32, Failure> {
     }
     let path = absolute(path);
     let installation = settings
-        .installation(path.clone())
-        .link(&folder, &links(aws))?;
-    let names = links(aws).join(", ");
-    screen::say(&format!(
+        .to_installation(path.clone())
+        .link(&folder, &link_names(aws))?;
+    let names = link_names(aws).join(", ");
+    screen::print_notice(&format!(
         "Installed {names} in {}. These tools use the state file \
         {}.",
         folder.display(),
@@ -126,14 +129,14 @@ pub(crate) fn install(request: Request) -> Result<i32, Failure> {
     match client_folder(installation, &settings, &file, state.as_ref()) {
         Ok(None) => {}
         Ok(Some(client)) => {
-            screen::say(&format!(
+            screen::print_notice(&format!(
                 "The tools' configuration files and certificates are in {}.",
                 client.path().display()
             ));
             name_foreign(&client);
         }
         // The tools work without a folder, too.
-        Err(failure) => screen::say(&format!(
+        Err(failure) => screen::print_notice(&format!(
             "{failure} The tools will use the configuration files stored in the \
             lab instead."
         )),
@@ -142,9 +145,9 @@ pub(crate) fn install(request: Request) -> Result<i32, Failure> {
 }
 
 fn name_foreign(folder: &ClientFolder) {
-    if !folder.foreign().is_empty() {
-        let names = folder.foreign().join(", ");
-        screen::say(&format!(
+    if !folder.preexisting().is_empty() {
+        let names = folder.preexisting().join(", ");
+        screen::print_notice(&format!(
             "The tools will read these existing files but never overwrite them: {names}."
         ));
     }
@@ -165,18 +168,18 @@ fn client_folder(
         return Ok(None);
     }
     // The folder counts, so one that belongs to this world stays as it is.
-    let own = ClientFolder::of(installation.clone(), file.path())
-        .filter(|own| own.is_named_by(file.path(), state));
+    let own = ClientFolder::for_state_file(installation.clone(), file.path())
+        .filter(|own| own.is_linked_from(file.path(), state));
     let folder = match (own, state) {
         // The lab has copies of the files that are gone, so the new ones come from its beginning.
         (Some(own), Some(State::World(shared))) => {
-            own.fill_in(&shared.origin.as_ref().map_or(world, Origin::world))?
+            own.replace_missing(&shared.origin.as_ref().map_or(world, Origin::world))?
         }
         _ => {
             // Without a world, the certificate comes with the first tool. One that is there then is that of a script.
-            let mut files = files_of(&world);
+            let mut files = etc_files(&world);
             files.retain(|name, _| state.is_some() || name != TRUST_ANCHOR);
-            ClientFolder::furnish(installation, &files)?
+            ClientFolder::populate(installation, &files)?
         }
     };
     // Where the state file cannot be written now, the first tool that works on it does this.
@@ -184,7 +187,7 @@ fn client_folder(
         .filter(|state| matches!(state, State::World(_)))
         .and_then(|_| file.lock().ok())
         && let Some(mut state) = lock.read()?
-        && folder.be_named_by(file.path(), &mut state, false)
+        && folder.link_from(file.path(), &mut state, false)
     {
         lock.save(&state)?;
     }

@@ -6,9 +6,9 @@ use dojo_base::text::{undirected, visible};
 use dojo_cluster::assets::Certificates;
 use dojo_lab::{authoring, authoring::Trial, course, view};
 
-use super::handed_file;
+use super::input_file;
 use crate::{
-    args::options::{Request, Subcommand},
+    args::options::{CommandArgs, Subcommand},
     failure::Failure,
     terminal::{screen, screen::Screen},
 };
@@ -31,10 +31,10 @@ pub(crate) const FORMS: &[(&str, &str)] = &[
 const HAS_FLAWS: i32 = 1;
 
 /// Runs `hsm-dojo lesson` and returns the exit status.
-pub(crate) fn run(Request { words, .. }: Request) -> Result<i32, Failure> {
-    let (what, rest) = words
+pub(crate) fn run(CommandArgs { operands, .. }: CommandArgs) -> Result<i32, Failure> {
+    let (what, rest) = operands
         .split_first()
-        .ok_or_else(|| Subcommand::Lesson.usage("'lesson' requires a subcommand"))?;
+        .ok_or_else(|| Subcommand::Lesson.usage_error("'lesson' requires a subcommand"))?;
     let text = match (what.to_str(), rest) {
         (Some("check"), [_, ..]) => {
             let passed: Vec<_> = rest
@@ -54,7 +54,7 @@ pub(crate) fn run(Request { words, .. }: Request) -> Result<i32, Failure> {
             .map(|id| answers(&id.to_string_lossy()))
             .collect::<Result<_, _>>()?,
         _ => {
-            return Err(Subcommand::Lesson.usage(&format!(
+            return Err(Subcommand::Lesson.usage_error(&format!(
                 "unknown subcommand or wrong arguments for {what:?}"
             )));
         }
@@ -66,11 +66,11 @@ pub(crate) fn run(Request { words, .. }: Request) -> Result<i32, Failure> {
 fn check(path: &Path) -> Result<bool, Failure> {
     let file = visible(&path.display().to_string()).into_owned();
     let print = |text: &str| Screen::new().print(&format!("{}\n", undirected(text)));
-    let versions = match handed_file::read(path).map(|text| authoring::load_all(&file, &text)) {
+    let versions = match input_file::read(path).map(|text| authoring::load_all(&file, &text)) {
         Ok(Ok(versions)) => versions,
         Ok(Err(error)) => return print(&error.to_string()).map(|()| false),
         Err(why) => {
-            screen::say(&format!("Couldn't check {file}: {why}."));
+            screen::print_notice(&format!("Couldn't check {file}: {why}."));
             return Ok(false);
         }
     };
@@ -99,7 +99,7 @@ fn check(path: &Path) -> Result<bool, Failure> {
 
 fn answers(id: &str) -> Result<String, Failure> {
     let Some(drill) = course::built_in(id).filter(|lesson| !lesson.findings.is_empty()) else {
-        let levels = crate::world::lookup::levels().join(", ");
+        let levels = crate::world::lookup::level_names().join(", ");
         return Err(Failure::Usage(format!(
             "unknown drill {id:?}. Use drill-LEVEL-NUMBER, where LEVEL is one of {levels}."
         )));

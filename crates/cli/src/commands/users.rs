@@ -10,7 +10,7 @@ use dojo_lab::host::World;
 use serde::Serialize;
 
 use crate::{
-    args::options::{Request, Subcommand},
+    args::options::{CommandArgs, Subcommand},
     failure::Failure,
     terminal::screen::Screen,
     world::{lookup, target::Target},
@@ -84,12 +84,15 @@ impl<'a> Row<'a> {
 }
 
 /// Runs `hsm-dojo users` and returns the exit status.
-pub(crate) fn run(request: Request) -> Result<i32, Failure> {
-    let (json, target) = (request.json, Target::new(Subcommand::Users, request)?);
+pub(crate) fn run(command_args: CommandArgs) -> Result<i32, Failure> {
+    let (json, target) = (
+        command_args.json,
+        Target::new(Subcommand::Users, command_args)?,
+    );
     let world = target.world()?;
     let hsm = target
         .address()?
-        .map(|address| lookup::hsm(&world, address))
+        .map(|address| lookup::hsm_index(&world, address))
         .transpose()?;
     Screen::new().print(&printed(&world, hsm, json)).map(|()| 0)
 }

@@ -12,9 +12,9 @@ use dojo_lab::{
 };
 use serde_json::json;
 
-use super::handed_file;
+use super::input_file;
 use crate::{
-    args::options::{Request, Subcommand},
+    args::options::{CommandArgs, Subcommand},
     failure::Failure,
     terminal::{screen, screen::Screen},
 };
@@ -26,24 +26,24 @@ const WRONG: i32 = 1;
 const UNCHECKED: i32 = 3;
 
 /// Runs `hsm-dojo verify` and returns the exit status.
-pub(crate) fn run(request: Request) -> Result<i32, Failure> {
-    if request.words.is_empty() || request.json && request.csv {
-        let why = if request.words.is_empty() {
+pub(crate) fn run(command_args: CommandArgs) -> Result<i32, Failure> {
+    if command_args.operands.is_empty() || command_args.json && command_args.csv {
+        let why = if command_args.operands.is_empty() {
             "'verify' requires a result file"
         } else {
             "--json and --csv can't be used together"
         };
-        return Err(Subcommand::Verify.usage(why));
+        return Err(Subcommand::Verify.usage_error(why));
     }
     let mut all = Vec::new();
-    for path in request.words.iter().map(Path::new) {
+    for path in command_args.operands.iter().map(Path::new) {
         let file = path.display().to_string();
-        match handed_file::read(path).and_then(|text| ResultFile::read(&text)) {
+        match input_file::read(path).and_then(|text| ResultFile::read(&text)) {
             Ok(opened) => all.push(results::check_now(file, opened, dojo_jobs::run)),
-            Err(why) => screen::say(&shown(&format!("Couldn't verify {file}: {why}."))),
+            Err(why) => screen::print_notice(&shown(&format!("Couldn't verify {file}: {why}."))),
         }
     }
-    let text = match (request.json, request.csv) {
+    let text = match (command_args.json, command_args.csv) {
         (true, _) => all.iter().map(|checked| as_json(checked) + "\n").collect(),
         (_, true) => results::csv(&all),
         _ => all
@@ -55,7 +55,7 @@ pub(crate) fn run(request: Request) -> Result<i32, Failure> {
     };
     Screen::new().print(&text)?;
     Ok(match () {
-        () if all.len() < request.words.len()
+        () if all.len() < command_args.operands.len()
             || all.iter().any(|checked| checked.verdict.is_wrong()) =>
         {
             WRONG

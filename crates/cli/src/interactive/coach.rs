@@ -35,7 +35,7 @@ impl Coach {
         }
         let mut lines = sheet(lab, at, width);
         lines.push(String::new());
-        lines.extend(prose::wrapped(COLON_COMMANDS, "", width));
+        lines.extend(prose::wrap(COLON_COMMANDS, "", width));
         self.catch_up(lab);
         lines.push(String::new());
         lines.extend(self.next_step(lab, at, width));
@@ -153,7 +153,7 @@ pub(crate) fn step(lab: &Lab, at: TerminalId, width: usize) -> Vec<String> {
     };
     let mut lines = vec![format!("{position}: {}{}", step.title, optional(step))];
     if let Some(why) = &step.irreversible {
-        lines.extend(prose::wrapped(why, "! ", width));
+        lines.extend(prose::wrap(why, "! ", width));
         lines.push(String::new());
     }
     lines.extend(prose::lines(&lab.step_text(step, at), width));
@@ -171,7 +171,7 @@ pub(crate) fn missing(lab: &Lab, at: TerminalId, width: usize, asks: bool) -> Ve
     let sentences = lab.missing(at, asks);
     let items = sentences
         .iter()
-        .flat_map(|said| prose::wrapped(&prose::plain(said), "- ", width));
+        .flat_map(|said| prose::wrap(&prose::plain(said), "- ", width));
     let items: Vec<_> = items.collect();
     let head = (!items.is_empty()).then(|| view::MISSING.to_owned());
     head.into_iter().chain(items).collect()
@@ -212,7 +212,7 @@ fn finish(lab: &Lab, lesson: &Lesson, width: usize) -> Vec<String> {
             lesson
                 .findings
                 .iter()
-                .flat_map(|said| prose::wrapped(&prose::plain(said), "- ", width)),
+                .flat_map(|said| prose::wrap(&prose::plain(said), "- ", width)),
         );
     }
     lines.extend(summary(lab, width));
@@ -229,11 +229,11 @@ fn summary(lab: &Lab, width: usize) -> Vec<String> {
         .iter()
         .map(|(name, value)| format!("{name}: {value}."))
         .collect();
-    let mut lines = prose::wrapped(&facts.join(" "), "", width);
+    let mut lines = prose::wrap(&facts.join(" "), "", width);
     lines.extend(
         summary
             .lessons()
-            .flat_map(|lesson| prose::wrapped(&lesson, "- ", width)),
+            .flat_map(|lesson| prose::wrap(&lesson, "- ", width)),
     );
     lines
 }

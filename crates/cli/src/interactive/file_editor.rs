@@ -4,7 +4,7 @@ use std::{fs, path::Path, process::Command};
 
 use dojo_lab::lab::Editing;
 
-use crate::{args::environment, terminal::screen::say};
+use crate::{args::environment, terminal::screen::print_notice};
 
 /// Lets the learner edit a text. Returns what was saved; `None` where nothing was.
 pub(crate) fn edit(editing: &Editing) -> Option<String> {
@@ -33,7 +33,7 @@ pub(crate) fn edit(editing: &Editing) -> Option<String> {
         )
     })();
     outcome.unwrap_or_else(|error| {
-        say(&format!(
+        print_notice(&format!(
             "The editor failed: {error}. {} wasn't changed.",
             editing.path
         ));

@@ -138,9 +138,9 @@ pub(crate) fn locate(path: &str, folder: Option<&ClientFolder>) -> Option<PathBu
 
 /// Returns true if the lab answers for a path: this machine has no such file, or the lab has a copy of it.
 pub(crate) fn is_in_lab(path: &str, folder: Option<&ClientFolder>, world: &World) -> bool {
-    let is_shared =
-        folder.is_some() && path.strip_prefix(ETC).is_some_and(client_folder::is_shared);
-    is_shared && world.instance.bytes(path).is_some() || locate(path, folder).is_none()
+    let is_synced =
+        folder.is_some() && path.strip_prefix(ETC).is_some_and(client_folder::is_synced);
+    is_synced && world.instance.bytes(path).is_some() || locate(path, folder).is_none()
 }
 
 /// Writes a file of this machine, and says why where that fails.
@@ -148,7 +148,7 @@ pub(crate) fn write(path: &str, bytes: &[u8]) -> Result<Vec<u8>, FileFailure> {
     fs::write(path, bytes)
         .map(|()| Vec::new())
         .map_err(|error| {
-            screen::say(&format!("Can't write to {path} on this computer: {error}."));
+            screen::print_notice(&format!("Can't write to {path} on this computer: {error}."));
             FileFailure
         })
 }

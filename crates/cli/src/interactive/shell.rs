@@ -20,7 +20,7 @@ use dojo_store::{FileLock, State, StateError, StateFile};
 
 use super::{audit_view, coach, coach::Coach, file_editor};
 use crate::{
-    args::{environment, options::Options},
+    args::{environment, options::ShellOptions},
     commands::fault,
     failure::Failure,
     terminal::{
@@ -30,10 +30,10 @@ use crate::{
         screen::{Screen, Waiting},
     },
     world::{
-        exchange::Exchange,
-        lab_clock::{LabClock, Pace, passed, run_until_idle},
+        handle::WorldHandle,
+        lab_clock::{LabClock, Pace, micros_elapsed, run_until_idle},
         lookup,
-        settings::{Settings, described},
+        settings::{Settings, describe_state},
     },
 };
 
@@ -73,19 +73,19 @@ pub(crate) const COMMANDS: &[(&str, &str)] = &[
 ];
 
 /// Runs the host shell and returns its exit status.
-pub(crate) fn run(options: Options) -> Result<i32, Failure> {
-    let Options {
+pub(crate) fn run(options: ShellOptions) -> Result<i32, Failure> {
+    let ShellOptions {
         mut lesson,
         drill,
-        given,
+        world_options,
     } = options;
     let settings = match lesson.is_some() || drill.is_some() {
-        true => Settings::of_lesson(given)?,
-        false => Settings::new(given, None)?,
+        true => Settings::for_lesson(world_options)?,
+        false => Settings::new(world_options, None)?,
     };
     if let Some(level) = drill {
         lesson = Some(lookup::lesson(
-            &DrillId::random(level, settings.seed()).to_string(),
+            &DrillId::random(level, settings.seed_or_random()).to_string(),
         )?);
     }
     let file = settings
@@ -129,10 +129,10 @@ pub(crate) fn run(options: Options) -> Result<i32, Failure> {
 /// Runs a shell in a world that other processes share.
 fn share(settings: Settings) -> Result<i32, Failure> {
     let pace = settings.pace;
-    let (exchange, lab) = Exchange::open(settings, Flavour::default())?;
+    let (handle, lab) = WorldHandle::open(settings, Flavour::default())?;
     Terminal::new(
         lab,
-        Storage::World(Box::new(exchange.with_old_records())),
+        Storage::World(Box::new(handle.with_old_records())),
         pace,
     )?
     .run()
@@ -146,7 +146,9 @@ fn check_lesson(file: &StateFile, state: &State, lesson: Option<Exercise>) -> Re
     };
     match lesson.is_none_or(|lesson| saved == Some(&*lesson.id())) {
         true => Ok(()),
-        false => Err(file.error(StateError::OtherLab(described(state))).into()),
+        false => Err(file
+            .error(StateError::OtherLab(describe_state(state)))
+            .into()),
     }
 }
 
@@ -155,7 +157,7 @@ fn new(settings: &Settings, lesson: Option<Exercise>) -> Result<Lab, Failure> {
     let Some(exercise) = lesson else {
         return Ok(Lab::new(settings.origin(Flavour::default()).start(), None));
     };
-    let start = Start::lesson(exercise, settings.seed()).ok_or_else(|| {
+    let start = Start::lesson(exercise, settings.seed_or_random()).ok_or_else(|| {
         Failure::Usage(format!(
             "the lesson {} requires a different version of HSM \
             Dojo.",
@@ -166,7 +168,7 @@ fn new(settings: &Settings, lesson: Option<Exercise>) -> Result<Lab, Failure> {
         fixed_clock: settings.seed.is_some(),
         ..start
     }
-    .on(crate::world::lab_clock::today());
+    .on(crate::world::lab_clock::unix_now());
     let lesson = built_in(&start);
     Ok(Lab::new(start, lesson))
 }
@@ -189,7 +191,7 @@ enum Storage<'a> {
         strict: bool,
     },
     /// A world that other processes share. The terminal is not kept.
-    World(Box<Exchange>),
+    World(Box<WorldHandle>),
 }
 
 /// The terminals of a lab, used one at a time by a person or through a pipe.
@@ -219,16 +221,16 @@ impl<'a> Terminal<'a> {
                 strict,
                 ..
             } => (*fixed_clock, *strict),
-            Storage::World(exchange) => {
-                let client = exchange.client();
-                exchange.change(&mut lab, |lab| {
+            Storage::World(handle) => {
+                let client = handle.client();
+                handle.update(&mut lab, |lab| {
                     lab.open_shell_of(FIRST_TERMINAL, client);
                     Ok(())
                 })?;
-                (exchange.has_fixed_clock(), exchange.is_strict())
+                (handle.has_fixed_clock(), handle.is_strict())
             }
         };
-        let clock = LabClock::at(lab.world().clock, fixed_clock, pace);
+        let clock = LabClock::new(lab.world().clock, fixed_clock, pace);
         let lab = Rc::new(RefCell::new(lab));
         let (keyboard, screen) = (Keyboard::open()?, Screen::new().strict(strict));
         let editor = match keyboard.is_terminal() && screen.is_terminal() {
@@ -251,14 +253,14 @@ impl<'a> Terminal<'a> {
 
     fn run(&mut self) -> Result<i32, Failure> {
         let outcome = self.run_until_exit();
-        if let Storage::World(exchange) = &mut self.storage {
-            exchange.leave(&mut self.lab.borrow_mut())?;
+        if let Storage::World(handle) = &mut self.storage {
+            handle.close_sessions(&mut self.lab.borrow_mut())?;
         }
         outcome
     }
 
     fn run_until_exit(&mut self) -> Result<i32, Failure> {
-        let effects = self.exchange(|lab| {
+        let effects = self.update_lab(|lab| {
             let notice = lab.take_mask_notice().map(Effect::Notice);
             notice
                 .into_iter()
@@ -279,7 +281,7 @@ impl<'a> Terminal<'a> {
                     self.apply_at(self.clock.now().max(*due), Input::Tick)?
                 }
                 (None, _) => self.apply(Input::Tick)?,
-                (Some(KeyboardInput::Ended(status)), _) => return Ok(status),
+                (Some(KeyboardInput::Terminated(status)), _) => return Ok(status),
                 (Some(KeyboardInput::Line(line)), Waiting::Prompt(prompt)) => {
                     self.handle_line(line, prompt)?
                 }
@@ -296,7 +298,9 @@ impl<'a> Terminal<'a> {
     fn edit(&mut self, editing: Editing) -> Result<Vec<Effect>, Failure> {
         let unsaved = self.unsaved.take();
         let saved = if !self.keyboard.is_terminal() || !self.screen.is_terminal() {
-            screen::say("Can't open an editor without a terminal. The file wasn't changed.");
+            screen::print_notice(
+                "Can't open an editor without a terminal. The file wasn't changed.",
+            );
             None
         } else if unsaved.is_some() && !self.wants_to_edit_again()? {
             None
@@ -306,7 +310,7 @@ impl<'a> Terminal<'a> {
                 draft: None,
                 ..editing
             };
-            self.keyboard.lend(|| file_editor::edit(&editing))
+            self.keyboard.hand_over(|| file_editor::edit(&editing))
         };
         self.unsaved.clone_from(&saved);
         let effects = self.apply(Input::File(
@@ -319,7 +323,7 @@ impl<'a> Terminal<'a> {
     }
 
     fn wants_to_edit_again(&mut self) -> Result<bool, Failure> {
-        let answer = self.keyboard.ask(
+        let answer = self.keyboard.read_line(
             &mut self.screen,
             &Prompt::answer(
                 "Reopen the editor with your unsaved \
@@ -332,8 +336,8 @@ impl<'a> Terminal<'a> {
     /// Lets real time pass until a lab time. Returns the signal that ends the wait.
     fn pause_until(&mut self, due: LabTime) -> Option<KeyboardInput> {
         match due.micros().saturating_sub(self.clock.now().micros()) {
-            0 => self.keyboard.signal(),
-            left => self.keyboard.pause(self.clock.pace().real(left)),
+            0 => self.keyboard.take_signal(),
+            left => self.keyboard.sleep(self.clock.pace().real_duration(left)),
         }
     }
 
@@ -351,9 +355,9 @@ impl<'a> Terminal<'a> {
     }
 
     fn ask(&mut self, prompt: &Prompt) -> Result<KeyboardInput, Failure> {
-        if let Some(line) = self.keyboard.pasted() {
+        if let Some(line) = self.keyboard.next_pasted_line() {
             // The terminal driver has not echoed a pasted line. A hidden entry is not echoed, nor is its line ending.
-            self.screen.prompt(&prompt.text)?;
+            self.screen.print_prompt(&prompt.text)?;
             if prompt.echoes() {
                 self.screen.print(&format!("{}\n", visible(&line)))?;
             }
@@ -369,7 +373,7 @@ impl<'a> Terminal<'a> {
         {
             return editor.read_key(&mut self.keyboard, &mut self.screen, &prompt.text);
         }
-        let answer = self.keyboard.ask(&mut self.screen, prompt)?;
+        let answer = self.keyboard.read_line(&mut self.screen, prompt)?;
         if answer == KeyboardInput::Interrupt && self.keyboard.is_terminal() {
             // The terminal driver has printed ^C without a line ending.
             self.screen.print("\n")?;
@@ -387,7 +391,7 @@ impl<'a> Terminal<'a> {
         };
         let mut lines = text.lines().map(str::to_owned);
         let first = lines.next().unwrap_or_default();
-        self.keyboard.paste(lines);
+        self.keyboard.queue_pasted_lines(lines);
         Ok(KeyboardInput::Line(first))
     }
 
@@ -404,11 +408,11 @@ impl<'a> Terminal<'a> {
         let (command, arguments) = line.trim().split_once(' ').unwrap_or((line.trim(), ""));
         match command {
             ":audit" if self.lab().conceals("audit") => {
-                return Ok(self.say(vec![view::CONCEALED.to_owned()]));
+                return Ok(self.print_and_resume(vec![view::CONCEALED.to_owned()]));
             }
             ":audit" => {
                 let lines = audit_view::lines(self.lab().world(), arguments);
-                return Ok(self.say(lines));
+                return Ok(self.print_and_resume(lines));
             }
             ":fault" => return self.fault(arguments),
             _ => {}
@@ -422,20 +426,20 @@ impl<'a> Terminal<'a> {
             }
             ":connect" => self.apply(Input::Connect),
             ":skip" => self.skip(),
-            ":step" => Ok(self.say(coach::step(&self.lab(), self.at, width))),
-            ":steps" => Ok(self.say(coach::steps(&self.lab()))),
+            ":step" => Ok(self.print_and_resume(coach::step(&self.lab(), self.at, width))),
+            ":steps" => Ok(self.print_and_resume(coach::steps(&self.lab()))),
             ":done" if self.lab().waits_for_word(self.at) => self.apply(Input::Check),
             ":done" => {
                 self.apply(Input::Check)?;
-                Ok(self.say(coach::missing(&self.lab(), self.at, width, true)))
+                Ok(self.print_and_resume(coach::missing(&self.lab(), self.at, width, true)))
             }
-            ":sheet" => Ok(self.say(coach::sheet(&self.lab(), self.at, width))),
+            ":sheet" => Ok(self.print_and_resume(coach::sheet(&self.lab(), self.at, width))),
             ":hint" => {
                 let lines = self.coach.hint(&self.lab.borrow(), self.at, width);
-                say_all(&lines);
+                print_notices(&lines);
                 self.apply(Input::Hint)
             }
-            ":help" => Ok(self.say(
+            ":help" => Ok(self.print_and_resume(
                 COMMANDS
                     .iter()
                     .map(|(word, what)| format!("{word:<10} {what}"))
@@ -449,7 +453,7 @@ impl<'a> Terminal<'a> {
         let parsed = fault::shell_input(&self.lab(), arguments);
         match parsed {
             Ok(input) => self.apply(input),
-            Err(lines) => Ok(self.say(lines)),
+            Err(lines) => Ok(self.print_and_resume(lines)),
         }
     }
 
@@ -461,8 +465,8 @@ impl<'a> Terminal<'a> {
     }
 
     /// Prints messages and returns to the same prompt.
-    fn say(&self, lines: Vec<String>) -> Vec<Effect> {
-        say_all(&lines);
+    fn print_and_resume(&self, lines: Vec<String>) -> Vec<Effect> {
+        print_notices(&lines);
         self.lab().resume(self.at)
     }
 
@@ -471,24 +475,24 @@ impl<'a> Terminal<'a> {
         if let Storage::World(_) = &self.storage {
             let words = "To open a second shell in this environment, run hsm-dojo with the same state file in \
                 another terminal window.";
-            return Ok(self.say(vec![words.to_owned()]));
+            return Ok(self.print_and_resume(vec![words.to_owned()]));
         }
         let other = self.lab().terminals().find(|other| *other != self.at);
         let other = other.unwrap_or_else(|| self.lab.borrow_mut().open_shell());
-        self.go_to(other);
+        self.set_terminal(other);
         let name = if other == FIRST_TERMINAL {
             "first"
         } else {
             "second"
         };
-        screen::say(&format!("Switched to the {name} terminal."));
-        self.exchange(|lab| lab.resume(other))
+        screen::print_notice(&format!("Switched to the {name} terminal."));
+        self.update_lab(|lab| lab.resume(other))
     }
 
-    fn go_to(&mut self, terminal: TerminalId) {
+    fn set_terminal(&mut self, terminal: TerminalId) {
         self.at = terminal;
         if let Some(editor) = &mut self.editor {
-            editor.go_to(terminal);
+            editor.set_terminal(terminal);
         }
     }
 
@@ -503,8 +507,8 @@ impl<'a> Terminal<'a> {
             return Ok(effects);
         }
         effects.retain(|effect| !matches!(effect, Effect::Exit(_) | Effect::Prompt(_)));
-        self.go_to(FIRST_TERMINAL);
-        effects.extend(self.exchange(|lab| {
+        self.set_terminal(FIRST_TERMINAL);
+        effects.extend(self.update_lab(|lab| {
             lab.close_shell(at);
             lab.resume(FIRST_TERMINAL)
         })?);
@@ -518,11 +522,11 @@ impl<'a> Terminal<'a> {
             .map(|step| (step.optional, step.id.clone(), step.title.clone()));
         match step {
             Some((true, id, _)) => self.apply(Input::Skip(id)),
-            Some((false, _, title)) => Ok(self.say(vec![format!(
+            Some((false, _, title)) => Ok(self.print_and_resume(vec![format!(
                 "You can't skip '{title}' because it's a \
                 required step."
             )])),
-            None => Ok(self.say(coach::steps(&self.lab()))),
+            None => Ok(self.print_and_resume(coach::steps(&self.lab()))),
         }
     }
 
@@ -533,24 +537,24 @@ impl<'a> Terminal<'a> {
 
     fn apply_at(&mut self, now: LabTime, input: Input) -> Result<Vec<Effect>, Failure> {
         let at = self.at;
-        let effects = self.exchange(|lab| lab.apply(now, at, input))?;
+        let effects = self.update_lab(|lab| lab.apply(now, at, input))?;
         self.stay_at_open_terminal(effects)
     }
 
     /// Starts over. A world that others share begins again as its file says.
     fn reset(&mut self) -> Result<Vec<Effect>, Failure> {
-        let Storage::World(exchange) = &self.storage else {
+        let Storage::World(handle) = &self.storage else {
             return self.change_state(Input::Reset);
         };
-        let (client, now) = (exchange.client(), self.clock.now());
-        let Some(origin) = exchange.origin.clone() else {
-            return Ok(self.say(vec![
+        let (client, now) = (handle.client(), self.clock.now());
+        let Some(origin) = handle.origin.clone() else {
+            return Ok(self.print_and_resume(vec![
                 "Can't start over because this state file doesn't record the environment's \
                 initial settings. To replace the environment, run 'hsm-dojo init --force'."
                     .to_owned(),
             ]));
         };
-        self.exchange(|lab| {
+        self.update_lab(|lab| {
             let mut effects = lab.apply(now, FIRST_TERMINAL, Input::Reset);
             lab.set_world(origin.world());
             lab.open_shell_of(FIRST_TERMINAL, client);
@@ -561,7 +565,7 @@ impl<'a> Terminal<'a> {
     }
 
     /// Changes the lab, runs its program to its next prompt, and saves the lab.
-    fn exchange(
+    fn update_lab(
         &mut self,
         act: impl FnOnce(&mut Lab) -> Vec<Effect>,
     ) -> Result<Vec<Effect>, Failure> {
@@ -571,10 +575,10 @@ impl<'a> Terminal<'a> {
             let before = lab.world().clock.max(now);
             let effects = act(lab);
             let effects = run_until_idle(lab, at, effects, pace);
-            (effects, passed(lab, before))
+            (effects, micros_elapsed(lab, before))
         };
         let (effects, passed) = match &mut self.storage {
-            Storage::World(exchange) => exchange.change(&mut lab, |lab| Ok(act(lab)))?,
+            Storage::World(handle) => handle.update(&mut lab, |lab| Ok(act(lab)))?,
             Storage::Lab { lock, .. } => {
                 let outcome = act(&mut lab);
                 lock.as_ref()
@@ -583,13 +587,13 @@ impl<'a> Terminal<'a> {
             }
         };
         // The time that the servers have taken passes before their answers are shown.
-        self.signal = self.keyboard.pause(pace.real(passed));
+        self.signal = self.keyboard.sleep(pace.real_duration(passed));
         self.clock.set(lab.world().clock);
         Ok(effects)
     }
 
     fn open_lesson(&mut self) {
-        say_all(
+        print_notices(
             &self
                 .coach
                 .opening(&self.lab.borrow(), self.at, screen::prose_width()),
@@ -605,12 +609,12 @@ impl<'a> Terminal<'a> {
             screen,
             ..
         } = self;
-        let waiting = screen.effects(effects, |effect| {
+        let waiting = screen.print_effects(effects, |effect| {
             if let Effect::Coach(id) = effect {
-                say_all(&coach::note(&lab.borrow(), *at, id, width));
+                print_notices(&coach::note(&lab.borrow(), *at, id, width));
             }
         })?;
-        say_all(&coach.after_input(&lab.borrow(), *at, width));
+        print_notices(&coach.after_input(&lab.borrow(), *at, width));
         if let Some(Effect::Edit(editing)) = effects.last() {
             let effects = self.edit(editing.clone())?;
             return self.print(&effects);
@@ -619,6 +623,6 @@ impl<'a> Terminal<'a> {
     }
 }
 
-fn say_all(lines: &[String]) {
-    screen::say(&lines.join("\n"));
+fn print_notices(lines: &[String]) {
+    screen::print_notice(&lines.join("\n"));
 }

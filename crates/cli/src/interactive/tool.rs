@@ -21,8 +21,8 @@ use crate::{
     },
     world::{
         client_folder::ClientFolder,
-        exchange::Exchange,
-        lab_clock::{LabClock, Pace, passed, run_until_idle, today},
+        handle::WorldHandle,
+        lab_clock::{LabClock, Pace, micros_elapsed, run_until_idle, unix_now},
         settings::Settings,
     },
 };
@@ -36,7 +36,7 @@ pub(crate) fn run(tool: Tool, settings: Settings, args: &[String]) -> Result<i32
     let mut process = Process::new(tool, settings, args)?;
     let mut keyboard = Keyboard::open()?;
     process.signal = keyboard.signal_flag();
-    let config = ConfigFile::read(tool, args, process.lab.world(), process.exchange.folder());
+    let config = ConfigFile::read(tool, args, process.lab.world(), process.handle.folder());
     let effects = process.start(tool, args, config.as_ref())?;
     let outcome = run_until_exit(&mut process, &mut keyboard, effects);
     if outcome.is_err() {
@@ -58,13 +58,13 @@ fn run_until_exit(
 ) -> Result<i32, Failure> {
     let mut signal = None;
     loop {
-        let waiting = process.screen.effects(&effects, |_| {})?;
+        let waiting = process.screen.print_effects(&effects, |_| {})?;
         let mut now = process.clock.now();
         let answer = match (signal.take(), waiting) {
             (_, Waiting::Exit(status)) => return Ok(status),
             (Some(signal), _) => Some(signal),
             (None, Waiting::Prompt(prompt)) => {
-                let answer = keyboard.ask(&mut process.screen, &prompt)?;
+                let answer = keyboard.read_line(&mut process.screen, &prompt)?;
                 now = process.clock.now();
                 Some(answer)
             }
@@ -72,8 +72,8 @@ fn run_until_exit(
                 let left = due.micros().saturating_sub(now.micros());
                 now = now.max(due);
                 keyboard
-                    .signal()
-                    .or_else(|| keyboard.pause(process.clock.pace().real(left)))
+                    .take_signal()
+                    .or_else(|| keyboard.sleep(process.clock.pace().real_duration(left)))
             }
         };
         let (input, status) = match answer {
@@ -86,12 +86,12 @@ fn run_until_exit(
             Some(KeyboardInput::Line(line)) => (Input::Line(line), None),
             Some(KeyboardInput::EndOfInput) => (Input::EndOfInput, None),
             Some(KeyboardInput::Interrupt) => (Input::Interrupt, None),
-            Some(KeyboardInput::Ended(status)) => (Input::Interrupt, Some(status)),
+            Some(KeyboardInput::Terminated(status)) => (Input::Interrupt, Some(status)),
         };
         let interrupted = matches!(input, Input::Interrupt);
         effects = process.apply(now, input)?;
         // The time that the servers have taken passes before their answers are shown.
-        signal = keyboard.pause(process.real_time_passed());
+        signal = keyboard.sleep(process.real_time_passed());
         process.clock.set(process.lab.world().clock);
         if interrupted && keyboard.is_terminal() {
             // The terminal driver has printed ^C without a line ending.
@@ -107,7 +107,7 @@ fn run_until_exit(
 struct Process {
     tool: Tool,
     lab: Lab,
-    exchange: Exchange,
+    handle: WorldHandle,
     clock: LabClock,
     /// Lab time that the last input has taken.
     passed: u64,
@@ -121,26 +121,22 @@ impl Process {
     fn new(tool: Tool, settings: Settings, args: &[String]) -> Result<Self, Failure> {
         let screen = Screen::new()
             .strict(settings.strict)
-            .for_data(![Tool::Cmu, Tool::Kmu].contains(&tool));
+            .machine_readable(![Tool::Cmu, Tool::Kmu].contains(&tool));
         let config = args
             .first()
             .filter(|_| tool != Tool::Aws)
             .map_or("", String::as_str);
-        let (mut exchange, mut lab) = Exchange::open(settings, flavour_of(config))?;
+        let (mut handle, mut lab) = WorldHandle::open(settings, flavour_of(config))?;
         if tool == Tool::Aws && aws_cli::may_read_backups(args) {
-            exchange = exchange.with_backup_contents();
+            handle = handle.with_backup_contents();
         }
         lab.set_certificates(Rc::new(Certificates::built_in()));
-        lab.set_real_time(today());
-        let clock = LabClock::at(
-            lab.world().clock,
-            exchange.has_fixed_clock(),
-            exchange.pace(),
-        );
+        lab.set_real_time(unix_now());
+        let clock = LabClock::new(lab.world().clock, handle.has_fixed_clock(), handle.pace());
         Ok(Self {
             tool,
             lab,
-            exchange,
+            handle,
             clock,
             passed: 0,
             screen,
@@ -157,15 +153,15 @@ impl Process {
         config: Option<&ConfigFile>,
     ) -> Result<Vec<Effect>, Failure> {
         let hosts = config.map(ConfigFile::local_hosts).unwrap_or_default();
-        let (client, pace) = (self.exchange.client(), self.exchange.pace());
-        self.exchange.adopt(&mut self.lab, &hosts);
-        let folder = self.exchange.folder().cloned();
-        let effects = self.exchange.change(&mut self.lab, |lab| {
-            let variables = environment::of_tools(&lab.world().salt);
+        let (client, pace) = (self.handle.client(), self.handle.pace());
+        self.handle.adopt_addresses(&mut self.lab, &hosts);
+        let folder = self.handle.folder().cloned();
+        let effects = self.handle.update(&mut self.lab, |lab| {
+            let variables = environment::tool_variables(&lab.world().salt);
             let effects = lab.open_tool(FIRST_TERMINAL, client, tool, args, variables);
             Ok(run_in_lab(lab, effects, config, folder.as_ref(), pace))
         })?;
-        let mut effects = self.exchange_files(effects, config)?;
+        let mut effects = self.serve_file_requests(effects, config)?;
         // CMU starts without a certificate, too.
         let (has_failed, world) = (
             matches!(effects.last(), Some(Effect::Exit(1))),
@@ -180,28 +176,24 @@ impl Process {
         {
             effects.insert(effects.len().saturating_sub(1), Effect::Notice(words));
         }
-        self.clock = LabClock::at(
-            self.lab.world().clock,
-            self.exchange.has_fixed_clock(),
-            pace,
-        );
+        self.clock = LabClock::new(self.lab.world().clock, self.handle.has_fixed_clock(), pace);
         Ok(effects)
     }
 
     fn apply(&mut self, now: LabTime, input: Input) -> Result<Vec<Effect>, Failure> {
         self.passed = 0;
         let effects = self.step(now, input)?;
-        self.exchange_files(effects, None)
+        self.serve_file_requests(effects, None)
     }
 
     /// Runs the tool to its next prompt, or to the next file of this machine.
     fn step(&mut self, now: LabTime, input: Input) -> Result<Vec<Effect>, Failure> {
-        let (pace, folder) = (self.clock.pace(), self.exchange.folder().cloned());
-        let (effects, passed) = self.exchange.change(&mut self.lab, |lab| {
+        let (pace, folder) = (self.clock.pace(), self.handle.folder().cloned());
+        let (effects, passed) = self.handle.update(&mut self.lab, |lab| {
             let before = lab.world().clock.max(now);
             let effects = lab.apply(now, FIRST_TERMINAL, input);
             let effects = run_in_lab(lab, effects, None, folder.as_ref(), pace);
-            Ok((effects, passed(lab, before)))
+            Ok((effects, micros_elapsed(lab, before)))
         })?;
         self.passed += passed;
         Ok(effects)
@@ -210,7 +202,7 @@ impl Process {
     /// Runs the tool to its next prompt. Reads and writes the files of this machine that it asks for, while the
     /// world is not locked: a file may be a pipe whose other end nobody has opened. The configuration may be one, too.
     /// It can be read only once, so the first request for its path gets the bytes of `config`.
-    fn exchange_files(
+    fn serve_file_requests(
         &mut self,
         mut effects: Vec<Effect>,
         mut config: Option<&ConfigFile>,
@@ -223,7 +215,7 @@ impl Process {
                         Some(config) => config.file.or_in_lab(self.lab.world(), &path),
                         None => {
                             let file = LocalFile::read(
-                                local_file::locate(&path, self.exchange.folder()).as_deref(),
+                                local_file::locate(&path, self.handle.folder()).as_deref(),
                             );
                             if let Some(message) = file.size_error(&path) {
                                 // The AWS CLI would go on to say that the file doesn't exist.
@@ -257,7 +249,7 @@ impl Process {
 
     /// Hashes a real file, or the lab's file if there's no real one. Returns `None` if a signal arrives first.
     fn digest(&self, path: &str, hash: Hash) -> Option<Result<Vec<u8>, FileFailure>> {
-        let Some(found) = local_file::locate(path, self.exchange.folder()) else {
+        let Some(found) = local_file::locate(path, self.handle.folder()) else {
             return Some(
                 LocalFile::Missing
                     .or_in_lab(self.lab.world(), path)
@@ -271,7 +263,7 @@ impl Process {
 
     /// Returns the real time of the lab time that the last input has taken.
     fn real_time_passed(&self) -> Duration {
-        self.clock.pace().real(self.passed)
+        self.clock.pace().real_duration(self.passed)
     }
 }
 

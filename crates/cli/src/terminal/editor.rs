@@ -68,7 +68,7 @@ impl LineEditor {
     }
 
     /// Completes words as another terminal of the lab does.
-    pub fn go_to(&mut self, terminal: TerminalId) {
+    pub fn set_terminal(&mut self, terminal: TerminalId) {
         self.terminal = terminal;
     }
 
@@ -106,7 +106,7 @@ impl LineEditor {
         prompt: &str,
     ) -> Result<KeyboardInput, Failure> {
         keyboard.read_keys();
-        screen.prompt(prompt)?;
+        screen.print_prompt(prompt)?;
         let answer = letter(keyboard);
         screen.print(ERASE_ROW)?;
         keyboard.heed_control_keys();
@@ -116,10 +116,12 @@ impl LineEditor {
         if !matches!(&*first, "/" | ":") {
             return Ok(KeyboardInput::Line(first));
         }
-        Ok(match keyboard.ask(screen, &Prompt::answer(&*first))? {
-            KeyboardInput::Line(rest) => KeyboardInput::Line(first + &rest),
-            other => other,
-        })
+        Ok(
+            match keyboard.read_line(screen, &Prompt::answer(&*first))? {
+                KeyboardInput::Line(rest) => KeyboardInput::Line(first + &rest),
+                other => other,
+            },
+        )
     }
 
     fn edit(
@@ -171,7 +173,7 @@ impl LineEditor {
                 Key::OversizedPaste => {
                     drawing.finish("\n")?;
                     let limit = key::PASTE_BYTES_MAX >> 20;
-                    crate::terminal::screen::say(&format!(
+                    crate::terminal::screen::print_notice(&format!(
                         "That paste is larger than the limit of {limit} MiB, so it was discarded."
                     ));
                     drawing.at = Position::default();

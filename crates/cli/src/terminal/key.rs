@@ -245,10 +245,13 @@ mod tests {
 
     #[test]
     fn a_paste_is_taken_whole_or_not_at_all() {
-        let pasted =
+        let paste_of_length =
             |length| keys(&[b"\x1b[200~", &*vec![b'x'; length], PASTE_END, b"\r"].concat());
-        assert!(pasted(PASTE_BYTES_MAX) == [Key::Paste("x".repeat(PASTE_BYTES_MAX)), Key::Enter]);
-        assert!(pasted(PASTE_BYTES_MAX + 1) == [Key::OversizedPaste, Key::Enter]);
+        assert!(
+            paste_of_length(PASTE_BYTES_MAX)
+                == [Key::Paste("x".repeat(PASTE_BYTES_MAX)), Key::Enter]
+        );
+        assert!(paste_of_length(PASTE_BYTES_MAX + 1) == [Key::OversizedPaste, Key::Enter]);
     }
 
     #[test]

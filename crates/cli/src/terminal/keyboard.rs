@@ -71,7 +71,7 @@ pub(crate) enum KeyboardInput {
     /// Ctrl-C.
     Interrupt,
     /// A signal asks the program to end with this status.
-    Ended(i32),
+    Terminated(i32),
 }
 
 /// State shared with the thread that receives signals.
@@ -275,11 +275,11 @@ impl Keyboard {
     }
 
     /// Leaves the terminal to another program until that has ended.
-    pub fn lend<T>(&mut self, run: impl FnOnce() -> T) -> T {
+    pub fn hand_over<T>(&mut self, run: impl FnOnce() -> T) -> T {
         self.read_lines();
         let result = run();
         // A key that has ended the other program was not meant for this one.
-        while self.signal().is_some() {}
+        while self.take_signal().is_some() {}
         result
     }
 
@@ -291,7 +291,7 @@ impl Keyboard {
     /// Waits for the next byte of a key; why there is none, if input has ended or a signal has come.
     pub fn key_byte(&mut self) -> Result<u8, KeyboardInput> {
         loop {
-            if let Some(answer) = self.signal() {
+            if let Some(answer) = self.take_signal() {
                 return Err(answer);
             }
             if let Some(byte) = self.keys.pop_front() {
@@ -318,12 +318,12 @@ impl Keyboard {
     }
 
     /// Queues the remaining lines of a paste before the lines typed next.
-    pub fn paste(&mut self, lines: impl Iterator<Item = String>) {
+    pub fn queue_pasted_lines(&mut self, lines: impl Iterator<Item = String>) {
         self.lines.extend(lines);
     }
 
     /// Returns the next pasted line. The terminal driver delivers typed lines one by one, so queued lines were pasted.
-    pub fn pasted(&mut self) -> Option<String> {
+    pub fn next_pasted_line(&mut self) -> Option<String> {
         if self.is_terminal {
             self.lines.pop_front()
         } else {
@@ -336,7 +336,7 @@ impl Keyboard {
     }
 
     /// Returns the signal received since the last call.
-    pub fn signal(&mut self) -> Option<KeyboardInput> {
+    pub fn take_signal(&mut self) -> Option<KeyboardInput> {
         if !self.shared.pending.load(SeqCst) {
             return None;
         }
@@ -348,7 +348,7 @@ impl Keyboard {
             .map_or(SIGTERM, |()| i32::from(byte[0]));
         self.shared.pending.store(false, SeqCst);
         if signal != SIGINT {
-            return Some(KeyboardInput::Ended(128 + signal));
+            return Some(KeyboardInput::Terminated(128 + signal));
         }
         if self.is_terminal {
             // The terminal driver has discarded what was typed.
@@ -363,7 +363,11 @@ impl Keyboard {
     ///
     /// If a line can't be passed on whole, a person is prompted again. A script fails instead, because its next line
     /// would otherwise answer the wrong prompt.
-    pub fn ask(&mut self, screen: &mut Screen, prompt: &Prompt) -> Result<KeyboardInput, Failure> {
+    pub fn read_line(
+        &mut self,
+        screen: &mut Screen,
+        prompt: &Prompt,
+    ) -> Result<KeyboardInput, Failure> {
         loop {
             let answer = self.ask_once(screen, prompt)?;
             let KeyboardInput::Line(line) = &answer else {
@@ -386,7 +390,7 @@ impl Keyboard {
             if line.len() < DRIVER_BYTES_MAX {
                 return Ok(answer);
             }
-            screen::say(&format!(
+            screen::print_notice(&format!(
                 "That line reached the terminal's limit of {DRIVER_BYTES_MAX} bytes, so it wasn't run."
             ));
         }
@@ -430,7 +434,7 @@ impl Keyboard {
             }
         }
         if echoes {
-            screen.prompt(&text(&self.partial))?;
+            screen.print_prompt(&text(&self.partial))?;
             screen.print(end.unwrap_or_default())?;
         }
         let Some(end) = end else { return Ok(None) };
@@ -443,7 +447,7 @@ impl Keyboard {
     }
 
     /// Lets real time pass. Returns the signal that ends it.
-    pub fn pause(&mut self, time: Duration) -> Option<KeyboardInput> {
+    pub fn sleep(&mut self, time: Duration) -> Option<KeyboardInput> {
         if time.is_zero() {
             return None;
         }
@@ -455,7 +459,7 @@ impl Keyboard {
             if left.is_zero() {
                 return None;
             }
-            if let Some(answer) = self.signal() {
+            if let Some(answer) = self.take_signal() {
                 return Some(answer);
             }
             // A time that is too long for the system is waited for in parts.
@@ -467,7 +471,7 @@ impl Keyboard {
     /// Waits for a line or a signal.
     fn read(&mut self) -> KeyboardInput {
         loop {
-            if let Some(answer) = self.signal() {
+            if let Some(answer) = self.take_signal() {
                 return answer;
             }
             if let Some(line) = self.lines.pop_front() {

@@ -2,7 +2,7 @@
 
 use dojo_lab::course::{Block, Document, Inline};
 
-use super::screen::LISTING;
+use super::screen::CODE_INDENT;
 
 /// Formats a document in lines of at most `width` characters. Longer words and code are not broken.
 pub(crate) fn lines(document: &Document, width: usize) -> Vec<String> {
@@ -12,14 +12,14 @@ pub(crate) fn lines(document: &Document, width: usize) -> Vec<String> {
             lines.push(String::new());
         }
         match block {
-            Block::Paragraph(inlines) => lines.extend(wrapped(&plain(inlines), "", width)),
+            Block::Paragraph(inlines) => lines.extend(wrap(&plain(inlines), "", width)),
             Block::Points(items) => lines.extend(
                 items
                     .iter()
-                    .flat_map(|item| wrapped(&plain(item), "- ", width)),
+                    .flat_map(|item| wrap(&plain(item), "- ", width)),
             ),
             Block::Listing(code) => {
-                lines.extend(code.lines().map(|line| format!("{LISTING}{line}")))
+                lines.extend(code.lines().map(|line| format!("{CODE_INDENT}{line}")))
             }
         }
     }
@@ -36,7 +36,7 @@ pub(crate) fn plain(inlines: &[Inline]) -> String {
 }
 
 /// Wraps text at spaces. The first line begins with `bullet`; the other lines are indented by its length.
-pub(crate) fn wrapped(text: &str, bullet: &str, width: usize) -> Vec<String> {
+pub(crate) fn wrap(text: &str, bullet: &str, width: usize) -> Vec<String> {
     let mut lines = vec![bullet.to_owned()];
     let mut length = bullet.len();
     for word in text.split_whitespace() {

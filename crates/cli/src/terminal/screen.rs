@@ -20,7 +20,7 @@ use crate::failure::Failure;
 /// Mark at the start of each message line of the simulator.
 const MARK: &str = "hsm-dojo: ";
 /// Start of each line of a listing in a message. Such a line is not broken, so that a copy of it is one line, too.
-pub(crate) const LISTING: &str = "    ";
+pub(crate) const CODE_INDENT: &str = "    ";
 /// Moves the cursor home and erases screen and scrollback, as `clear` does.
 const CLEAR: &str = "\x1b[H\x1b[2J\x1b[3J";
 /// Maximum length of lines of prose, also on wider terminals.
@@ -45,7 +45,7 @@ pub(crate) struct Screen {
     /// What is not simulated ends the run.
     strict: bool,
     /// The tool prints JSON. Where that does not go to a terminal, it asks for hidden entries on standard error.
-    for_data: bool,
+    machine_readable: bool,
     /// The last prompt was on standard error. So is the line break behind the entry.
     has_asked_apart: bool,
 }
@@ -57,7 +57,7 @@ impl Screen {
         Self {
             is_terminal,
             strict: false,
-            for_data: false,
+            machine_readable: false,
             has_asked_apart: false,
         }
     }
@@ -68,8 +68,11 @@ impl Screen {
     }
 
     /// Keeps the prompts of hidden entries out of output that another program reads.
-    pub fn for_data(self, for_data: bool) -> Self {
-        Self { for_data, ..self }
+    pub fn machine_readable(self, machine_readable: bool) -> Self {
+        Self {
+            machine_readable,
+            ..self
+        }
     }
 
     /// True if standard output is a terminal.
@@ -113,22 +116,22 @@ impl Screen {
     }
 
     /// Prints a prompt with control characters made visible, because it may contain names from an untrusted state file.
-    pub fn prompt(&mut self, text: &str) -> Result<(), Failure> {
+    pub fn print_prompt(&mut self, text: &str) -> Result<(), Failure> {
         self.print(&visible(text))
     }
 
     /// Prints the prompt of a program.
     pub fn ask(&mut self, prompt: &Prompt) -> Result<(), Failure> {
-        self.has_asked_apart = self.for_data && !self.is_terminal && !prompt.echoes();
+        self.has_asked_apart = self.machine_readable && !self.is_terminal && !prompt.echoes();
         if self.has_asked_apart {
             error(&visible(&prompt.text));
             return Ok(());
         }
-        self.prompt(&prompt.text)
+        self.print_prompt(&prompt.text)
     }
 
     /// Prints effects up to the one that says what the program waits for. Effects that print nothing go to `other`.
-    pub fn effects(
+    pub fn print_effects(
         &mut self,
         effects: &[Effect],
         mut other: impl FnMut(&Effect),
@@ -140,7 +143,7 @@ impl Screen {
                 Effect::NotSimulated(words) if self.strict => {
                     return Err(Failure::NotSimulated(words.clone()));
                 }
-                Effect::Notice(words) | Effect::NotSimulated(words) => say(words),
+                Effect::Notice(words) | Effect::NotSimulated(words) => print_notice(words),
                 Effect::Clear => self.clear()?,
                 Effect::Prompt(prompt) => return Ok(Waiting::Prompt(prompt.clone())),
                 Effect::Exit(status) => return Ok(Waiting::Exit(*status)),
@@ -175,7 +178,7 @@ fn error(text: &str) {
 
 /// Prints a message of the simulator. On a terminal its lines are broken to fit. A message that cannot be written is
 /// dropped.
-pub(crate) fn say(text: &str) {
+pub(crate) fn print_notice(text: &str) {
     let errors = io::stderr();
     let width = if errors.is_terminal() {
         room(columns(&errors))
@@ -183,7 +186,7 @@ pub(crate) fn say(text: &str) {
         usize::MAX
     };
     let width_of = |line: &str| {
-        if line.starts_with(LISTING) {
+        if line.starts_with(CODE_INDENT) {
             usize::MAX
         } else {
             width

@@ -20,7 +20,7 @@ use dojo_store::{
 };
 use sha2::{Digest, Sha256};
 
-use super::installation::{Etc, Installation, failure};
+use super::installation::{Etc, Installation, path_error};
 use crate::{commands::certificate::without_private_keys, failure::Failure};
 
 /// The folder on a real client instance, and in the lab.
@@ -43,7 +43,7 @@ pub(crate) struct ClientFolder {
 }
 
 /// Returns true for a file that the lab has a copy of. Private keys and the files of other programs stay out of it.
-pub(crate) fn is_shared(name: &str) -> bool {
+pub(crate) fn is_synced(name: &str) -> bool {
     [
         "cloudhsm-cli.cfg",
         "cloudhsm_client.cfg",
@@ -57,7 +57,7 @@ pub(crate) fn is_shared(name: &str) -> bool {
 fn is_own(etc: &Etc, name: &str, folder: &Path) -> bool {
     match etc.made.get(name) {
         // Scripts are meant to edit these.
-        Some(_) if is_shared(name) => true,
+        Some(_) if is_synced(name) => true,
         Some(made) => fs::read(folder.join(name)).is_ok_and(|bytes| digest(&bytes) == *made),
         // If it stayed, the next script would pass without its first step.
         None => name == TRUST_ANCHOR && etc.foreign.is_empty(),
@@ -88,7 +88,7 @@ impl ClientFolder {
         state: Option<&State>,
         started: Option<&Installation>,
     ) -> Option<Self> {
-        let of = |installation| Self::of(installation, file);
+        let of = |installation| Self::for_state_file(installation, file);
         let standard = || Installation::read(Path::new(STANDARD)).ok().and_then(of);
         started
             .cloned()
@@ -98,7 +98,7 @@ impl ClientFolder {
     }
 
     /// Returns the folder of an installation, if that is for this state file.
-    pub fn of(installation: Installation, file: &Path) -> Option<Self> {
+    pub fn for_state_file(installation: Installation, file: &Path) -> Option<Self> {
         let etc = installation.etc.clone()?;
         let folder = Self { installation, etc };
         (is_same(folder.installation.state.as_deref()?, file) && folder.path().is_dir())
@@ -106,7 +106,7 @@ impl ClientFolder {
     }
 
     /// Gives an installation a folder with the files of a world. Only files that `install` has made are replaced.
-    pub fn furnish(mut installation: Installation, wanted: &Files) -> Result<Self, Failure> {
+    pub fn populate(mut installation: Installation, wanted: &Files) -> Result<Self, Failure> {
         let is_bin = folder_of(&absolute(&installation.file)).ends_with("bin");
         let earlier = installation.etc.take();
         let etc = Etc {
@@ -119,7 +119,7 @@ impl ClientFolder {
         let there = folder
             .names()
             .into_iter()
-            .filter(|name| is_shared(name) || wanted.contains_key(name));
+            .filter(|name| is_synced(name) || wanted.contains_key(name));
         let (own, foreign): (Vec<_>, _) =
             there.partition(|name| earlier.as_ref().is_some_and(|etc| is_own(etc, name, &path)));
         let new: Vec<_> = wanted
@@ -143,13 +143,13 @@ impl ClientFolder {
     }
 
     /// The same for a world that takes the place of the one that has had this folder.
-    pub fn furnish_again(self, world: &World) -> Result<Self, Failure> {
-        Self::furnish(self.installation, &files_of(world))
+    pub fn repopulate(self, world: &World) -> Result<Self, Failure> {
+        Self::populate(self.installation, &etc_files(world))
     }
 
     /// Puts the files of a world in the place of those that were there before the installation and are gone.
-    pub fn fill_in(mut self, world: &World) -> Result<Self, Failure> {
-        let (there, wanted) = (self.names(), files_of(world));
+    pub fn replace_missing(mut self, world: &World) -> Result<Self, Failure> {
+        let (there, wanted) = (self.names(), etc_files(world));
         let (kept, gone) = self
             .etc
             .foreign
@@ -171,21 +171,21 @@ impl ClientFolder {
     }
 
     /// Returns the names of the files that were there before the installation.
-    pub fn foreign(&self) -> &[String] {
+    pub fn preexisting(&self) -> &[String] {
         &self.etc.foreign
     }
 
     /// Returns true if a state names this folder's installation.
-    pub fn is_named_by(&self, file: &Path, state: Option<&State>) -> bool {
+    pub fn is_linked_from(&self, file: &Path, state: Option<&State>) -> bool {
         named_by(file, state).is_some_and(|named| is_same(&named.file, &self.installation.file))
     }
 
     /// Lets a state name this folder's installation, so that the shell finds it. With `keeps`, another one that it
     /// names stays. Returns true if the state has changed.
-    pub fn be_named_by(&self, file: &Path, state: &mut State, keeps: bool) -> bool {
+    pub fn link_from(&self, file: &Path, state: &mut State, keeps: bool) -> bool {
         let has_one = keeps
             && named_by(file, Some(state))
-                .and_then(|named| Self::of(named, file))
+                .and_then(|named| Self::for_state_file(named, file))
                 .is_some();
         let path = reference(file, &self.installation.file, &self.installation.project());
         match state {
@@ -198,11 +198,11 @@ impl ClientFolder {
 
     /// Prepares the folder for a world that `install` has not seen: a file that is still as `install` has left it
     /// becomes that of the world.
-    pub fn follow(&self, world: &World) -> Result<(), Failure> {
+    pub fn refresh_untouched(&self, world: &World) -> Result<(), Failure> {
         if world.instance.flavour != Flavour::Linux {
             return Ok(());
         }
-        let (there, wanted) = (self.read(), shared_files_of(world));
+        let (there, wanted) = (self.read(), synced_files(world));
         for name in there.keys().chain(wanted.keys()) {
             if self.is_untouched(name, &there) && there.get(name) != wanted.get(name) {
                 self.write(name, wanted.get(name))?;
@@ -230,7 +230,7 @@ impl ClientFolder {
         if world.instance.flavour != Flavour::Linux {
             return;
         }
-        let (there, before, now) = (self.read(), shared_files_of(world), world.clock);
+        let (there, before, now) = (self.read(), synced_files(world), world.clock);
         let imported: Files = there
             .iter()
             .map(|(name, bytes)| (name.clone(), without_private_keys(bytes)))
@@ -253,7 +253,7 @@ impl ClientFolder {
 
     /// Writes the files that have changed in the lab since it had those `before`.
     pub fn export(&self, before: &Files, world: &World) -> Result<(), Failure> {
-        let after = shared_files_of(world);
+        let after = synced_files(world);
         let names = after
             .keys()
             .chain(before.keys().filter(|name| !after.contains_key(*name)));
@@ -274,7 +274,7 @@ impl ClientFolder {
         {
             let why = "can't overwrite this file because 'hsm-dojo install' didn't create it. Nothing was \
                 changed. Move the file and install again, or install into a different directory";
-            return Err(failure(&self.path().join(name), why));
+            return Err(path_error(&self.path().join(name), why));
         }
         changed
             .into_iter()
@@ -289,7 +289,7 @@ impl ClientFolder {
                 "this file is larger than the limit of {} KiB. Nothing was changed",
                 FILE_MAX >> 10
             );
-            return Err(failure(&path, &why));
+            return Err(path_error(&path, &why));
         }
         Ok(())
     }
@@ -315,7 +315,7 @@ impl ClientFolder {
         };
         self.names()
             .into_iter()
-            .filter(|name| is_shared(name))
+            .filter(|name| is_synced(name))
             .filter_map(file)
             .collect()
     }
@@ -337,7 +337,7 @@ impl ClientFolder {
 }
 
 /// Returns the files in the lab's own folder.
-pub(crate) fn files_of(world: &World) -> Files {
+pub(crate) fn etc_files(world: &World) -> Files {
     let machine = &world.instance;
     if machine.flavour != Flavour::Linux {
         return Files::new();
@@ -353,10 +353,10 @@ pub(crate) fn files_of(world: &World) -> Files {
 }
 
 /// Returns those of them that the folder has, too.
-pub(crate) fn shared_files_of(world: &World) -> Files {
-    files_of(world)
+pub(crate) fn synced_files(world: &World) -> Files {
+    etc_files(world)
         .into_iter()
-        .filter(|(name, _)| is_shared(name))
+        .filter(|(name, _)| is_synced(name))
         .collect()
 }
 
@@ -365,5 +365,5 @@ fn digest(bytes: &[u8]) -> String {
 }
 
 fn unwritable(path: &Path, error: &io::Error) -> Failure {
-    failure(path, &format!("can't write to this path: {error}"))
+    path_error(path, &format!("can't write to this path: {error}"))
 }

@@ -81,7 +81,7 @@ struct Saved {
 impl Installation {
     /// Returns how long waiting takes, if the file says it.
     pub fn pace(&self) -> Option<Pace> {
-        self.speed.as_deref().and_then(Pace::find)
+        self.speed.as_deref().and_then(Pace::parse)
     }
 
     /// Finds the file beside the link through which the program was started under this name.
@@ -102,10 +102,12 @@ impl Installation {
 
     /// Reads the file.
     pub fn read(path: &Path) -> Result<Self, Failure> {
-        let text = fs::read_to_string(path).map_err(|error| failure(path, &error.to_string()))?;
-        let saved: Saved = saved::read(&text).map_err(|error| failure(path, &error.to_string()))?;
+        let text =
+            fs::read_to_string(path).map_err(|error| path_error(path, &error.to_string()))?;
+        let saved: Saved =
+            saved::read(&text).map_err(|error| path_error(path, &error.to_string()))?;
         if saved.program != PROGRAM || saved.kind != KIND || saved.format > FORMAT {
-            return Err(failure(
+            return Err(path_error(
                 path,
                 "this settings file isn't in a format that this version of HSM Dojo recognizes",
             ));
@@ -126,9 +128,9 @@ impl Installation {
             .as_deref()
             .filter(|state| state.to_str().is_none())
         {
-            return Err(failure(state, NOT_UTF_8));
+            return Err(path_error(state, NOT_UTF_8));
         }
-        let system = |path: &Path, error: io::Error| failure(path, &error.to_string());
+        let system = |path: &Path, error: io::Error| path_error(path, &error.to_string());
         let program = env::current_exe()
             .and_then(fs::canonicalize)
             .map_err(|error| system(folder, error))?;
@@ -173,7 +175,7 @@ impl Installation {
             .as_deref()
             .filter(|state| state.to_str().is_none())
         {
-            return Err(failure(state, NOT_UTF_8));
+            return Err(path_error(state, NOT_UTF_8));
         }
         let text = saved::write(&Saved {
             program,
@@ -182,7 +184,7 @@ impl Installation {
             settings,
         });
         place(&self.file, |new| fs::write(new, text + "\n"))
-            .map_err(|error| failure(&self.file, &error.to_string()))
+            .map_err(|error| path_error(&self.file, &error.to_string()))
     }
 
     /// Returns the folder that has the folder of the links.
@@ -204,7 +206,7 @@ fn check_free(links: &[PathBuf], file: &Path, program: &Path) -> Result<(), Fail
     let foreign = links.iter().find(is_foreign).map(PathBuf::as_path);
     let taken = fs::symlink_metadata(file).is_ok() && !is_installed;
     match foreign.or(taken.then_some(file)) {
-        Some(path) => Err(failure(
+        Some(path) => Err(path_error(
             path,
             "can't overwrite this file because 'hsm-dojo install' didn't create it. Install \
                 into a different directory",
@@ -213,7 +215,7 @@ fn check_free(links: &[PathBuf], file: &Path, program: &Path) -> Result<(), Fail
     }
 }
 
-pub(crate) fn failure(path: &Path, why: &str) -> Failure {
+pub(crate) fn path_error(path: &Path, why: &str) -> Failure {
     Failure::Installation {
         path: path.to_owned(),
         why: why.to_owned(),

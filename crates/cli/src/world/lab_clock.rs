@@ -23,13 +23,13 @@ impl Pace {
     pub const REAL_TIME: Self = Self::Speed(1.0);
 
     /// Parses a speed: a number above 0.
-    pub fn find(word: &str) -> Option<Self> {
+    pub fn parse(word: &str) -> Option<Self> {
         let speed: f64 = word.parse().ok()?;
         (speed.is_finite() && speed > 0.0).then_some(Self::Speed(speed))
     }
 
     /// Returns the real time for some lab time.
-    pub fn real(self, micros: u64) -> Duration {
+    pub fn real_duration(self, micros: u64) -> Duration {
         match self {
             Self::Skip => Duration::ZERO,
             // Longer than any wait in a lab.
@@ -41,7 +41,7 @@ impl Pace {
 }
 
 /// Returns the real Unix time in seconds.
-pub(crate) fn today() -> u64 {
+pub(crate) fn unix_now() -> u64 {
     UNIX_EPOCH.elapsed().unwrap_or_default().as_secs()
 }
 
@@ -68,7 +68,7 @@ pub(crate) struct LabClock {
 
 impl LabClock {
     /// Creates a clock that shows `lab` now.
-    pub fn at(lab: LabTime, fixed: bool, pace: Pace) -> Self {
+    pub fn new(lab: LabTime, fixed: bool, pace: Pace) -> Self {
         Self {
             lab,
             real: (!fixed).then(Instant::now),
@@ -93,7 +93,7 @@ impl LabClock {
 
     /// Sets the clock to the time of the lab, which jumps when waiting is skipped and after an undo.
     pub fn set(&mut self, lab: LabTime) {
-        *self = Self::at(lab, self.real.is_none(), self.pace);
+        *self = Self::new(lab, self.real.is_none(), self.pace);
     }
 }
 
@@ -117,7 +117,7 @@ pub(crate) fn run_until_idle(
 }
 
 /// Returns the lab time, in microseconds, that has passed in a lab since a time.
-pub(crate) fn passed(lab: &Lab, since: LabTime) -> u64 {
+pub(crate) fn micros_elapsed(lab: &Lab, since: LabTime) -> u64 {
     lab.world().clock.micros().saturating_sub(since.micros())
 }
 
@@ -128,15 +128,21 @@ mod tests {
     #[test]
     fn a_speed_is_a_number_above_zero() {
         assert_eq!(
-            (Pace::find("1"), Pace::find("0.5")),
+            (Pace::parse("1"), Pace::parse("0.5")),
             (Some(Pace::REAL_TIME), Some(Pace::Speed(0.5)))
         );
         for word in ["", "0", "-1", "inf", "nan", "fast", "1e400"] {
-            assert_eq!(Pace::find(word), None, "{word}");
+            assert_eq!(Pace::parse(word), None, "{word}");
         }
-        assert_eq!(Pace::Speed(2.0).real(4_000_000), Duration::from_secs(2));
         assert_eq!(
-            (Pace::Skip.real(u64::MAX), Pace::Speed(1e-300).real(1 << 60)),
+            Pace::Speed(2.0).real_duration(4_000_000),
+            Duration::from_secs(2)
+        );
+        assert_eq!(
+            (
+                Pace::Skip.real_duration(u64::MAX),
+                Pace::Speed(1e-300).real_duration(1 << 60)
+            ),
             (Duration::ZERO, Duration::MAX)
         );
     }

@@ -10,46 +10,46 @@ use crate::failure::Failure;
 
 /// Finds a preset by its id.
 pub(crate) fn preset(id: &str) -> Result<Preset, Failure> {
-    Preset::find(id).ok_or_else(|| unknown("preset", id, presets()))
+    Preset::find(id).ok_or_else(|| unknown_error("preset", id, preset_ids()))
 }
 
 /// Finds a lesson or a drill by its id.
 pub(crate) fn lesson(id: &str) -> Result<Exercise, Failure> {
-    Exercise::find(id).ok_or_else(|| unknown("lesson", id, lessons()))
+    Exercise::find(id).ok_or_else(|| unknown_error("lesson", id, lesson_ids()))
 }
 
 /// Finds a level of drills by its word.
 pub(crate) fn level(word: &str) -> Result<Level, Failure> {
-    Level::find(word).ok_or_else(|| unknown("drill level", word, levels()))
+    Level::find(word).ok_or_else(|| unknown_error("drill level", word, level_names()))
 }
 
 /// Finds a flavour of machines by its id.
 pub(crate) fn flavour(id: &str) -> Result<Flavour, Failure> {
-    Flavour::find(id).ok_or_else(|| unknown("host", id, flavours()))
+    Flavour::find(id).ok_or_else(|| unknown_error("host", id, flavour_ids()))
 }
 
 /// Returns the id of every preset.
-pub(crate) fn presets() -> Vec<&'static str> {
+pub(crate) fn preset_ids() -> Vec<&'static str> {
     Preset::ALL.map(Preset::id).to_vec()
 }
 
 /// Returns the id of every lesson. Drills have more ids than a list can have.
-pub(crate) fn lessons() -> Vec<&'static str> {
+pub(crate) fn lesson_ids() -> Vec<&'static str> {
     course::catalogue().iter().map(|lesson| lesson.id).collect()
 }
 
 /// Returns the word of every level of drills.
-pub(crate) fn levels() -> Vec<&'static str> {
+pub(crate) fn level_names() -> Vec<&'static str> {
     Level::ALL.map(Level::word).to_vec()
 }
 
 /// Returns the id of every flavour of machines.
-pub(crate) fn flavours() -> Vec<&'static str> {
+pub(crate) fn flavour_ids() -> Vec<&'static str> {
     Flavour::ALL.map(Flavour::id).to_vec()
 }
 
 /// Finds the index of the HSM at an address.
-pub(crate) fn hsm(world: &World, address: &str) -> Result<usize, Failure> {
+pub(crate) fn hsm_index(world: &World, address: &str) -> Result<usize, Failure> {
     let known: Vec<_> = world
         .cluster
         .nodes()
@@ -78,12 +78,12 @@ pub(crate) fn available_hsms(addresses: &[&str]) -> String {
 }
 
 /// Returns the error about a name that there is not.
-pub(crate) fn unknown(what: &str, id: &str, known: Vec<&str>) -> Failure {
-    Failure::Usage(not_among(what, id, &known))
+pub(crate) fn unknown_error(what: &str, id: &str, known: Vec<&str>) -> Failure {
+    Failure::Usage(unknown_message(what, id, &known))
 }
 
 /// Returns the words of that error.
-pub(crate) fn not_among(what: &str, id: &str, known: &[&str]) -> String {
+pub(crate) fn unknown_message(what: &str, id: &str, known: &[&str]) -> String {
     format!(
         "unknown {what} {id:?}.{} Valid values: {}.",
         suggestion(id, known),

@@ -1,7 +1,7 @@
 //! Finding the world that a command is for, and keeping it in step with its state file and installation.
 
 pub(crate) mod client_folder;
-pub(crate) mod exchange;
+pub(crate) mod handle;
 pub(crate) mod installation;
 pub(crate) mod lab_clock;
 pub(crate) mod lookup;

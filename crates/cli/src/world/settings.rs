@@ -14,7 +14,7 @@ use dojo_store::{Origin, State, StateError, StateFile};
 
 use super::{
     installation::Installation,
-    lab_clock::{Pace, today},
+    lab_clock::{Pace, unix_now},
 };
 use crate::{
     args::{environment, options::WorldOptions},
@@ -39,53 +39,59 @@ pub(crate) struct Settings {
     /// What the options and the environment ask for, which must fit a world that exists.
     asked: (Option<Preset>, Option<u64>, Option<Flavour>),
     /// The options ask for a new world where there is none.
-    pub begins_world: bool,
+    pub creates_world: bool,
     /// The installation through which the program was started.
     pub installed: Option<Installation>,
 }
 
 impl Settings {
     /// Returns the settings from options and environment, and from the folder in which the program was installed.
-    pub fn new(given: WorldOptions, installation: Option<Installation>) -> Result<Self, Failure> {
+    pub fn new(
+        world_options: WorldOptions,
+        installation: Option<Installation>,
+    ) -> Result<Self, Failure> {
         let installed = installation.clone().unwrap_or_default();
         let asked = (
-            given.preset.or(environment::preset()?),
-            given.seed.or(environment::seed()?),
-            given.flavour,
+            world_options.preset.or(environment::preset()?),
+            world_options.seed.or(environment::seed()?),
+            world_options.flavour,
         );
         Ok(Self {
             preset: asked.0.or(installed.preset),
             seed: asked.1.or(installed.seed),
-            strict: given.strict || environment::strict().unwrap_or(installed.strict),
-            pace: environment::pace(given.real_time)?
+            strict: world_options.strict || environment::strict().unwrap_or(installed.strict),
+            pace: environment::pace(world_options.real_time)?
                 .or(installed.pace())
                 .unwrap_or(Pace::Skip),
             flavour: asked.2.or(installed.host),
             asked,
-            begins_world: given.preset.is_some() || given.seed.is_some(),
-            state: given.state.or_else(environment::state).or(installed.state),
+            creates_world: world_options.preset.is_some() || world_options.seed.is_some(),
+            state: world_options
+                .state
+                .or_else(environment::state)
+                .or(installed.state),
             installed: installation,
         })
     }
 
     /// Returns the settings of a lesson. A lesson names its own world, and its file is that of the options.
-    pub fn of_lesson(given: WorldOptions) -> Result<Self, Failure> {
-        let seed = given.seed.or(environment::seed()?);
+    pub fn for_lesson(world_options: WorldOptions) -> Result<Self, Failure> {
+        let seed = world_options.seed.or(environment::seed()?);
         Ok(Self {
-            state: given.state,
+            state: world_options.state,
             preset: None,
             seed,
-            strict: given.strict || environment::strict().unwrap_or(false),
-            pace: environment::pace(given.real_time)?.unwrap_or(Pace::Skip),
+            strict: world_options.strict || environment::strict().unwrap_or(false),
+            pace: environment::pace(world_options.real_time)?.unwrap_or(Pace::Skip),
             flavour: None,
             asked: (None, seed, None),
-            begins_world: false,
+            creates_world: false,
             installed: None,
         })
     }
 
     /// Returns what an installation for this state file has to say.
-    pub fn installation(&self, state: PathBuf) -> Installation {
+    pub fn to_installation(&self, state: PathBuf) -> Installation {
         let speed = match self.pace {
             Pace::Skip => None,
             Pace::Speed(speed) => Some(speed.to_string()),
@@ -109,7 +115,7 @@ impl Settings {
     }
 
     /// Returns the seed of a new world: an unpredictable one if none was given.
-    pub fn seed(&self) -> u64 {
+    pub fn seed_or_random(&self) -> u64 {
         self.seed
             .unwrap_or_else(|| RandomState::new().hash_one(process::id()))
     }
@@ -119,11 +125,11 @@ impl Settings {
         let origin = Origin {
             preset: self.preset.unwrap_or_default(),
             flavour: self.flavour.unwrap_or(flavour),
-            seed: self.seed(),
+            seed: self.seed_or_random(),
             fixed_clock: self.seed.is_some(),
             ..Origin::default()
         };
-        Origin::of_lab(&origin.start().on(today()))
+        Origin::of_lab(&origin.start().on(unix_now()))
     }
 
     /// Checks that a saved state began as the options and the environment say, as far as the file tells.
@@ -136,13 +142,15 @@ impl Settings {
         });
         match flavour && began {
             true => Ok(()),
-            false => Err(file.error(StateError::OtherLab(described(state))).into()),
+            false => Err(file
+                .error(StateError::OtherLab(describe_state(state)))
+                .into()),
         }
     }
 }
 
 /// Describes how a saved state began.
-pub(crate) fn described(state: &State) -> String {
+pub(crate) fn describe_state(state: &State) -> String {
     let sandbox = |what: &str, origin: &Origin| {
         format!(
             "{what} (preset {}, host {}, seed {})",

@@ -5,7 +5,7 @@ use dojo_store::{StateError, StateFile};
 
 use super::{client_folder::ClientFolder, settings::Settings};
 use crate::{
-    args::options::{Request, Subcommand},
+    args::options::{CommandArgs, Subcommand},
     failure::Failure,
 };
 
@@ -16,45 +16,49 @@ pub(crate) struct Target {
     file: StateFile,
     pub settings: Settings,
     /// The arguments behind the state file.
-    pub words: Vec<String>,
+    pub operands: Vec<String>,
 }
 
 impl Target {
     /// Returns the state file that a request names: the one of `--state`, else its first word, else that of the
     /// environment.
-    pub fn new(command: Subcommand, request: Request) -> Result<Self, Failure> {
-        let Request {
-            mut given, words, ..
-        } = request;
-        let mut words = words.into_iter();
-        if given.state.is_none() {
-            given.state = words.next().map(Into::into);
+    pub fn new(command: Subcommand, command_args: CommandArgs) -> Result<Self, Failure> {
+        let CommandArgs {
+            mut world_options,
+            operands,
+            ..
+        } = command_args;
+        let mut operands = operands.into_iter();
+        if world_options.state.is_none() {
+            world_options.state = operands.next().map(Into::into);
         }
-        let settings = Settings::new(given, None)?;
-        let missing = || command.usage("missing a state file");
+        let settings = Settings::new(world_options, None)?;
+        let missing = || command.usage_error("missing a state file");
         let file = StateFile::open(settings.state.as_deref().ok_or_else(missing)?)?;
         let file = if command == Subcommand::Audit {
             file
         } else {
             file.recent_records_only()
         };
-        let words = words
+        let operands = operands
             .map(|word| word.to_string_lossy().into_owned())
             .collect();
         Ok(Self {
             command,
             file,
             settings,
-            words,
+            operands,
         })
     }
 
     /// Returns the only word, an address, if there is one.
     pub fn address(&self) -> Result<Option<&str>, Failure> {
-        match self.words.as_slice() {
+        match self.operands.as_slice() {
             [] => Ok(None),
             [address] => Ok(Some(address)),
-            [_, word, ..] => Err(self.command.usage(&format!("unexpected argument {word:?}"))),
+            [_, word, ..] => Err(self
+                .command
+                .usage_error(&format!("unexpected argument {word:?}"))),
         }
     }
 
@@ -71,7 +75,7 @@ impl Target {
                 self.settings.check(&self.file, &state)?;
                 let mut world = state.world().clone();
                 match ClientFolder::find(self.file.path(), Some(&state), None) {
-                    Some(folder) if folder.is_named_by(self.file.path(), Some(&state)) => {
+                    Some(folder) if folder.is_linked_from(self.file.path(), Some(&state)) => {
                         folder.import(&mut world)
                     }
                     Some(folder) => folder.import_changes(&mut world),
@@ -83,7 +87,7 @@ impl Target {
                 }
                 Ok(world)
             }
-            None if self.settings.begins_world => {
+            None if self.settings.creates_world => {
                 Ok(self.settings.origin(Flavour::default()).world())
             }
             None => Err(self.file.error(StateError::Missing).into()),

@@ -7,7 +7,7 @@ use super::{
     page::{Block, Page},
 };
 use crate::{
-    args::options::{Flag, Subcommand, TOOLS, links, tool_summary},
+    args::options::{Flag, Subcommand, TOOLS, link_names, tool_summary},
     commands::{check, fault, lesson},
 };
 
@@ -18,7 +18,7 @@ pub(super) fn subcommand(command: Subcommand) -> Page {
         flag.is_for(Some(command)) && (creates || !flag.is_for_tools() || flag.name == "state")
     };
     command_page(
-        command.form(),
+        command.synopsis(),
         description(command),
         option_table(is_shown),
         example(command),
@@ -65,7 +65,7 @@ pub(super) fn description(command: Subcommand) -> Page {
                 "Create links to hsm-dojo in DIR so that scripts can run the simulated tools by their real names: {}. \
                  The options you specify are saved in DIR/hsm-dojo.json, so the tools work without environment \
                  variables, even under 'env -i' or sudo.",
-                links(false).join(", ")
+                link_names(false).join(", ")
             )),
             Block::text(
                 "This command also creates a directory named 'etc' that takes the place of /opt/cloudhsm/etc. If DIR \

@@ -57,7 +57,7 @@ pub(crate) fn man_page() -> String {
 
 fn overview() -> Page {
     let tools = TOOLS.map(|(tool, word, _)| (word, tool_summary(tool)));
-    let commands = Subcommand::ALL.map(|command| (command.name(), command.what()));
+    let commands = Subcommand::ALL.map(|command| (command.name(), command.summary()));
     let options = COMMON_OPTIONS
         .iter()
         .filter_map(|name| FLAGS.iter().find(|flag| flag.name == *name));
@@ -92,7 +92,7 @@ fn overview() -> Page {
 fn manual() -> Vec<(String, Page)> {
     let forms = topics::SHELL_FORMS.map(str::to_owned).into_iter();
     let forms = forms.chain(TOOLS.map(|(_, word, _)| commands::tool_form(word)));
-    let forms = forms.chain(Subcommand::ALL.map(|command| command.form().to_owned()));
+    let forms = forms.chain(Subcommand::ALL.map(|command| command.synopsis().to_owned()));
     let synopsis = vec![Block::code(
         forms.chain(["hsm-dojo help [COMMAND | TOPIC]".to_owned()]),
     )];

@@ -44,7 +44,7 @@ pub(super) fn text(page: &[Block]) -> String {
                 lines.push(format!("{heading}:"));
                 continue;
             }
-            Block::Text(text) => lines.extend(prose::wrapped(text, "", WIDTH)),
+            Block::Text(text) => lines.extend(prose::wrap(text, "", WIDTH)),
             Block::Table(rows) => {
                 let width = rows
                     .iter()
@@ -52,7 +52,7 @@ pub(super) fn text(page: &[Block]) -> String {
                     .max()
                     .unwrap_or_default();
                 for (term, description) in rows {
-                    lines.extend(prose::wrapped(
+                    lines.extend(prose::wrap(
                         description,
                         &format!("  {term:width$}  "),
                         WIDTH,

@@ -9,7 +9,7 @@ use dojo_lab::{
 use dojo_store::{Origin, ProcessSlot, SharedWorld, State, StateError, StateFile};
 
 use super::{
-    client_folder::{ClientFolder, shared_files_of},
+    client_folder::{ClientFolder, synced_files},
     lab_clock::{Pace, micros_since_change},
     settings::Settings,
 };
@@ -17,7 +17,7 @@ use crate::failure::Failure;
 
 /// The world of this process, in a state file if there is one.
 #[derive(Debug)]
-pub(crate) struct Exchange {
+pub(crate) struct WorldHandle {
     file: Option<StateFile>,
     settings: Settings,
     /// How the world began, as far as it is known.
@@ -32,7 +32,7 @@ pub(crate) struct Exchange {
     open: bool,
 }
 
-impl Exchange {
+impl WorldHandle {
     /// Opens the state file of the settings. Returns it with a lab that has its world, or in which that begins.
     /// `flavour` is that of its machines where the settings name none.
     pub fn open(settings: Settings, flavour: Flavour) -> Result<(Self, Lab), Failure> {
@@ -68,9 +68,9 @@ impl Exchange {
             folder = ClientFolder::find(file.path(), state.as_ref(), settings.installed.as_ref());
             if let Some(folder) = folder
                 .as_ref()
-                .filter(|folder| !folder.is_named_by(file.path(), state.as_ref()))
+                .filter(|folder| !folder.is_linked_from(file.path(), state.as_ref()))
             {
-                folder.follow(lab.world())?;
+                folder.refresh_untouched(lab.world())?;
             }
         }
         drop(lock);
@@ -98,7 +98,7 @@ impl Exchange {
     }
 
     /// Gives a world that does not exist yet the addresses of a configuration.
-    pub fn adopt(&mut self, lab: &mut Lab, hosts: &[String]) {
+    pub fn adopt_addresses(&mut self, lab: &mut Lab, hosts: &[String]) {
         if let Some(origin) = self
             .origin
             .as_mut()
@@ -133,7 +133,7 @@ impl Exchange {
     }
 
     /// Changes the world as other processes have left it. Nothing is saved if `act` fails.
-    pub fn change<T>(
+    pub fn update<T>(
         &mut self,
         lab: &mut Lab,
         act: impl FnOnce(&mut Lab) -> Result<T, Failure>,
@@ -161,7 +161,7 @@ impl Exchange {
         let mut world = state.world().clone();
         if let Some(folder) = &self.folder {
             folder.import(&mut world);
-            is_changed |= !opened && folder.be_named_by(file.path(), &mut state, true);
+            is_changed |= !opened && folder.link_from(file.path(), &mut state, true);
         }
         // Only a shell has a history. A tool couldn't even compare the worlds, since it doesn't load backups.
         let has_history = lab.undo_labels().chain(lab.redo_labels()).next().is_some();
@@ -178,7 +178,7 @@ impl Exchange {
             world.clock = world.clock.plus_micros(micros_since_change(file.path()));
             world.settle();
         }
-        let before = shared_files_of(&world);
+        let before = synced_files(&world);
         // Also where both are equal: the file knows its audit records by where they are in memory.
         lab.set_world(world);
         // An earlier process with the number of this one has ended.
@@ -203,10 +203,10 @@ impl Exchange {
     }
 
     /// Ends the device sessions of this process, which ends.
-    pub fn leave(&mut self, lab: &mut Lab) -> Result<(), Failure> {
+    pub fn close_sessions(&mut self, lab: &mut Lab) -> Result<(), Failure> {
         let client = self.client();
         match lab.world().cluster.clients().contains(&client) {
-            true => self.change(lab, |lab| {
+            true => self.update(lab, |lab| {
                 lab.drop_lost_clients(|other| other != client);
                 Ok(())
             }),
@@ -234,7 +234,7 @@ impl Exchange {
     }
 
     /// True if the world outlives this process.
-    pub fn is_kept(&self) -> bool {
+    pub fn is_persistent(&self) -> bool {
         self.file.is_some()
     }
 }
