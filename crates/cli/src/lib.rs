@@ -1,14 +1,24 @@
-//! The `hsm-dojo` command: the emulated shell in a real terminal, and each tool on its own, as scripts start it.
+//! The `hsm-dojo` command, which runs the simulator in a real terminal.
 //!
-//! This crate prints effects and reads input. It knows none of the simulator's rules or the tools' output, and its own
-//! messages go to standard error with a prefix. [`run`] parses the command line and hands over to `commands` or
-//! `interactive`.
+//! It can open the emulated shell, run a single simulated tool the way a script would, or run a
+//! subcommand such as `check`. [`run`] picks one based on the arguments and on the name that the
+//! program was invoked with, so a link named `cloudhsm-cli` behaves like CloudHSM CLI.
+//!
+//! - `args` parses the command line and the environment variables, and builds the help.
+//! - `commands` has the subcommands that run once and exit.
+//! - `interactive` has the input loops for the shell and the standalone tools.
+//! - `terminal` reads input and prints output.
+//! - `world` finds the world that a command works on and keeps it in sync with its state file.
+//!
+//! This crate is only a front end: it passes input to the lab and carries out the effects. The
+//! simulator's rules and the tools' output live in other crates. HSM Dojo's own messages go to
+//! standard error with an `hsm-dojo:` prefix, so they can't be mistaken for a tool's output.
 
 #![allow(
     clippy::disallowed_macros,
     clippy::disallowed_methods,
     clippy::disallowed_types,
-    reason = "front end"
+    reason = "the simulator must be deterministic, but a front end needs real files and clocks"
 )]
 
 mod args;
@@ -41,12 +51,14 @@ use crate::{
     world::{handle::WorldHandle, installation::Installation, settings::Settings},
 };
 
-/// Runs the program and returns its exit status.
+/// Runs `hsm-dojo` with this process's arguments, prints any error, and returns the exit status.
 pub fn run() -> ExitCode {
     let mut args = env::args_os();
     let name = args.next().unwrap_or_default();
-    // Without a handler this signal would end the program in the middle of a write. With one, the write fails.
+    // By default, exceeding the file size limit kills the process in the middle of a write. With a
+    // handler installed, the write returns an error instead.
     let _ = signal_hook::flag::register(signal_hook::consts::SIGXFSZ, Arc::default());
+
     match start(&name, args) {
         Ok(status) => ExitCode::from(u8::try_from(status).unwrap_or(1)),
         Err(failure) => {
@@ -59,30 +71,27 @@ pub fn run() -> ExitCode {
 }
 
 fn start(name: &OsStr, args: impl Iterator<Item = OsString>) -> Result<i32, Failure> {
-    match Name::of(name) {
-        Name::Dojo => {}
-        Name::Tool(tool) => {
-            let settings = Settings::new(
-                WorldOptions::default(),
-                Installation::find(Path::new(name))?,
-            )?;
-            return run_tool(tool, settings, &args.collect::<Vec<_>>());
+    match Invocation::from_name(name) {
+        Invocation::Dojo => {}
+        Invocation::Tool(tool) => {
+            return run_tool(tool, link_settings(name)?, &args.collect::<Vec<_>>());
         }
-        Name::Other(other) => {
-            if let Err(failure) = record_unsupported_link(name, &other) {
+        Invocation::Unsupported(tool) => {
+            if let Err(failure) = record_unsupported_link(name, &tool) {
                 screen::print_notice(&failure.to_string());
             }
             return Err(Failure::NotSimulated(format!(
-                "{other} is a link to hsm-dojo, but HSM Dojo doesn't simulate that tool, so nothing was run. \
-                 Simulated tools: {}.",
-                TOOLS.map(|(.., name)| name).join(", ")
+                "{tool} is a link to hsm-dojo, but HSM Dojo doesn't simulate that tool, so nothing \
+                 was run. Simulated tools: {}.",
+                TOOLS.map(|entry| entry.program).join(", ")
             )));
         }
     }
+
     match command_line::parse(args)? {
         Action::Help(topic) => print(&help::help(topic)),
         Action::Version => print(&format!("hsm-dojo {}\n", env!("CARGO_PKG_VERSION"))),
-        Action::List(json) => print(&if json { list::json() } else { list::text() }),
+        Action::List { json } => print(&if json { list::json() } else { list::text() }),
         Action::Generate(None) => Screen::new().print(&help::man_page()).map(|()| 0),
         Action::Generate(Some(shell)) => Screen::new()
             .print(&command_line::completions(shell))
@@ -95,12 +104,15 @@ fn start(name: &OsStr, args: impl Iterator<Item = OsString>) -> Result<i32, Fail
     }
 }
 
-/// Records in the state file, if there is one, that a script ran a tool that isn't simulated.
+/// Loads the settings for a tool that was started through the link at `path`.
+fn link_settings(path: &OsStr) -> Result<Settings, Failure> {
+    let installation = Installation::find(Path::new(path))?;
+    Settings::new(WorldOptions::default(), installation)
+}
+
+/// Logs a call to an unsupported tool in the world, so that `hsm-dojo check` can report it.
 fn record_unsupported_link(path: &OsStr, tool: &str) -> Result<(), Failure> {
-    let settings = Settings::new(
-        WorldOptions::default(),
-        Installation::find(Path::new(path))?,
-    )?;
+    let settings = link_settings(path)?;
     let (mut handle, mut lab) = WorldHandle::open(settings, Flavour::default())?;
     handle.update(&mut lab, |lab| {
         let mut world = lab.world().clone();
@@ -111,7 +123,7 @@ fn record_unsupported_link(path: &OsStr, tool: &str) -> Result<(), Failure> {
 }
 
 fn run_tool(tool: Tool, settings: Settings, args: &[OsString]) -> Result<i32, Failure> {
-    // The error names the position and not the argument, which may be a password.
+    // The error gives the argument's position instead of its value, which could be a password.
     let decode = |(index, arg): (usize, &OsString)| {
         let invalid = || Failure::Usage(format!("Argument {} isn't valid UTF-8.", index + 1));
         arg.to_str().map(str::to_owned).ok_or_else(invalid)
@@ -121,6 +133,7 @@ fn run_tool(tool: Tool, settings: Settings, args: &[OsString]) -> Result<i32, Fa
         .enumerate()
         .map(decode)
         .collect::<Result<Vec<_>, _>>()?;
+
     match tool {
         Tool::Aws => tool::run(tool, settings, &environment::aws_arguments(args)),
         Tool::Cmu | Tool::Cli | Tool::Kmu => tool::run(tool, settings, &args),
@@ -146,37 +159,35 @@ fn print(text: &str) -> Result<i32, Failure> {
     Screen::new().print_wrapped(text).map(|()| 0)
 }
 
-/// What the name under which the program was started asks for.
+/// What to run, based on the name that the program was invoked with (`argv[0]`).
 #[derive(Debug, PartialEq)]
-enum Name {
-    /// HSM Dojo itself.
+enum Invocation {
+    /// `hsm-dojo` itself.
     Dojo,
-    /// A tool that it stands in for.
+    /// A link named after a simulated tool.
     Tool(Tool),
-    /// Another program, under this name.
-    Other(String),
+    /// A link with any other name, such as `pkpspeed`.
+    Unsupported(String),
 }
 
-impl Name {
-    fn of(name: &OsStr) -> Self {
-        let file = Path::new(name)
-            .file_name()
-            .unwrap_or_default()
-            .to_string_lossy()
-            .into_owned();
-        let lower = file.to_ascii_lowercase();
-        let own = env::current_exe().and_then(fs::canonicalize).ok();
-        let stem = lower.strip_suffix(".exe").unwrap_or(&lower);
-        if let Some((tool, ..)) = TOOLS.into_iter().find(|(.., name)| *name == stem) {
-            return Self::Tool(tool);
+impl Invocation {
+    fn from_name(name: &OsStr) -> Self {
+        let file_name = Path::new(name).file_name();
+        let display_name = file_name.unwrap_or_default().to_string_lossy();
+        let lowercase = display_name.to_ascii_lowercase();
+        let executable = env::current_exe().and_then(fs::canonicalize).ok();
+        let stem = lowercase.strip_suffix(".exe").unwrap_or(&lowercase);
+
+        if let Some(entry) = TOOLS.into_iter().find(|entry| entry.program == stem) {
+            return Self::Tool(entry.tool);
         }
-        match stem {
-            // A copy of the program may have any name.
-            _ if own.is_some_and(|own| own.file_name() == Path::new(name).file_name()) => {
-                Self::Dojo
-            }
-            _ if stem.is_empty() || stem.starts_with("hsm-dojo") => Self::Dojo,
-            _ => Self::Other(file),
+
+        // Unlike a link, the executable itself can have any name.
+        let is_executable = executable.is_some_and(|path| path.file_name() == file_name);
+        if is_executable || stem.is_empty() || stem.starts_with("hsm-dojo") {
+            Self::Dojo
+        } else {
+            Self::Unsupported(display_name.into_owned())
         }
     }
 }
@@ -186,32 +197,35 @@ mod tests {
     use crate::*;
 
     #[test]
-    fn the_name_of_the_file_selects_the_tool() {
-        let named = |name: &str| Name::of(OsStr::new(name));
+    fn program_name_selects_the_tool() {
+        let named = |name: &str| Invocation::from_name(OsStr::new(name));
         for name in [
             "cloudhsm_mgmt_util",
             "/opt/cloudhsm/bin/cloudhsm_mgmt_util",
             "./cloudhsm_mgmt_util.exe",
         ] {
-            assert_eq!(named(name), Name::Tool(Tool::Cmu), "{name}");
+            assert_eq!(named(name), Invocation::Tool(Tool::Cmu), "{name}");
         }
-        assert_eq!(named("./bin/configure"), Name::Tool(Tool::Configure));
-        assert_eq!(named("cloudhsm-cli.exe"), Name::Tool(Tool::Cli));
-        assert_eq!(named("./bin/configure-cli"), Name::Tool(Tool::ConfigureCli));
+        assert_eq!(named("./bin/configure"), Invocation::Tool(Tool::Configure));
+        assert_eq!(named("cloudhsm-cli.exe"), Invocation::Tool(Tool::Cli));
+        assert_eq!(
+            named("./bin/configure-cli"),
+            Invocation::Tool(Tool::ConfigureCli)
+        );
         for name in [
             "",
             "hsm-dojo",
             "/opt/cloudhsm_mgmt_util/hsm-dojo",
             "hsm-dojo-0.1",
         ] {
-            assert_eq!(named(name), Name::Dojo, "{name}");
+            assert_eq!(named(name), Invocation::Dojo, "{name}");
         }
         for name in [
             "/opt/cloudhsm/bin/pkpspeed",
             "cloudhsm_mgmt_util.cfg",
             "configure2",
         ] {
-            assert!(matches!(named(name), Name::Other(_)), "{name}");
+            assert!(matches!(named(name), Invocation::Unsupported(_)), "{name}");
         }
     }
 }

@@ -1,4 +1,5 @@
-//! The command line as clap knows it, from the table of options: its parser, and its completions for shells.
+//! Parses the command line and generates shell completions, using a clap definition that's built
+//! from [`FLAGS`].
 
 use std::ffi::{OsStr, OsString};
 
@@ -13,62 +14,66 @@ use clap_complete::Shell;
 use super::{
     environment,
     options::{
-        Action, CommandArgs, FLAGS, Flag, InitOptions, ShellOptions, Subcommand, TEXTS, TOOLS,
-        TOPICS, Topic, Value, WorldOptions, tool_summary,
+        Action, CommandArgs, FLAGS, Flag, GENERATE_FORMATS, InitOptions, ShellOptions, Subcommand,
+        TOOLS, TOPICS, Topic, Value, WorldOptions, generate_format_names, tool_summary,
     },
 };
 use crate::{failure::Failure, world::lookup};
 
 const PROGRAM: &str = "hsm-dojo";
 
-/// The subcommand that prints the help of another one.
+/// The name of both the `help` subcommand and the `--help` option.
 const HELP: &str = "help";
 
-/// Id of the arguments that are no options.
-const WORDS: &str = "files";
+/// The clap ID of the positional arguments.
+const OPERANDS: &str = "files";
 
-/// Returns the whole command line, with what `argument` makes of each option.
-fn program(argument: fn(&Flag) -> Arg) -> clap::Command {
-    let command = |name: &'static str, has: &dyn Fn(&Flag) -> bool| {
-        let command =
-            clap::Command::new(name).args(FLAGS.iter().filter(|flag| has(flag)).map(argument));
-        command
+/// Builds the clap definition of the whole command line, converting each option with `to_arg`.
+fn definition(to_arg: fn(&Flag) -> Arg) -> clap::Command {
+    let command = |name: &'static str, accepts: &dyn Fn(&Flag) -> bool| {
+        clap::Command::new(name)
+            .args(FLAGS.iter().filter(|flag| accepts(flag)).map(to_arg))
             .args_override_self(true)
             .disable_help_flag(true)
             .disable_help_subcommand(true)
             .disable_version_flag(true)
     };
-    let words = || {
-        Arg::new(WORDS)
+    let operands = || {
+        Arg::new(OPERANDS)
             .num_args(0..)
             .action(ArgAction::Append)
             .value_parser(value_parser!(OsString))
             .value_hint(ValueHint::AnyPath)
     };
-    let own = Subcommand::ALL.map(|own| {
-        command(own.name(), &|flag| flag.is_for(Some(own)))
-            .about(own.summary())
-            .arg(words())
+
+    let subcommands = Subcommand::ALL.map(|subcommand| {
+        command(subcommand.name(), &|flag| flag.applies_to(Some(subcommand)))
+            .about(subcommand.summary())
+            .arg(operands())
     });
-    // From the first word that is no option of the simulator, everything is for the tool.
-    let for_tool = || words().trailing_var_arg(true).allow_hyphen_values(true);
-    let tools = TOOLS.map(|(tool, word, _)| {
-        command(word, &Flag::is_for_tools)
-            .about(tool_summary(tool))
-            .arg(for_tool())
+    // The tool gets everything from the first argument that isn't an `hsm-dojo` option.
+    let tools = TOOLS.map(|entry| {
+        command(entry.subcommand, &Flag::applies_to_tools)
+            .about(tool_summary(entry.tool))
+            .arg(operands().trailing_var_arg(true).allow_hyphen_values(true))
     });
     let help = command(HELP, &|flag| flag.name == HELP)
         .about("Show help for a command or topic")
-        .arg(words());
-    let program = command(PROGRAM, &|flag| flag.is_for(None)).version(env!("CARGO_PKG_VERSION"));
-    program.subcommands(own).subcommands(tools).subcommand(help)
+        .arg(operands());
+
+    command(PROGRAM, &|flag| flag.applies_to(None))
+        .version(env!("CARGO_PKG_VERSION"))
+        .subcommands(subcommands)
+        .subcommands(tools)
+        .subcommand(help)
 }
 
-/// Returns an option that takes any value. `lookup` checks it, because the ids of drills are in no list.
-fn argument(flag: &Flag) -> Arg {
+/// Converts an option to a clap argument that accepts any value. Values are validated later by
+/// [`lookup`], because there are too many drill IDs to list.
+fn clap_arg(flag: &Flag) -> Arg {
     let arg = Arg::new(flag.name)
         .long(flag.name)
-        .short(flag.letter())
+        .short(flag.short())
         .help(flag.summary());
     let with_value = |arg: Arg, name| {
         arg.value_name(name)
@@ -81,250 +86,250 @@ fn argument(flag: &Flag) -> Arg {
         Value::None => arg.action(ArgAction::SetTrue),
         Value::Number => with_value(arg, "NUMBER"),
         Value::File => with_value(arg, "FILE").value_hint(ValueHint::FilePath),
-        Value::Word(name, _) if flag.name == "sandbox" => {
+        Value::Choice(name, _) if flag.name == "sandbox" => {
             with_value(arg, name).overrides_with("preset")
         }
-        Value::Word(name, _) | Value::Text(name) => with_value(arg, name),
-        Value::OptionalWord(name, words) => with_value(arg, name)
+        Value::Choice(name, _) | Value::Text(name) => with_value(arg, name),
+        Value::OptionalChoice(name, choices) => with_value(arg, name)
             .num_args(0..=1)
             .require_equals(true)
-            .default_missing_value(words()[0]),
+            .default_missing_value(choices()[0]),
     }
 }
 
-/// Returns the completions for a shell.
+/// Generates the completion script for `shell`.
 pub(crate) fn completions(shell: Shell) -> String {
-    let with_words = |flag: &Flag| match flag.value {
-        Value::Word(_, words) | Value::OptionalWord(_, words) => {
-            argument(flag).value_parser(PossibleValuesParser::new(words()))
+    let with_choices = |flag: &Flag| match flag.value {
+        Value::Choice(_, choices) | Value::OptionalChoice(_, choices) => {
+            clap_arg(flag).value_parser(PossibleValuesParser::new(choices()))
         }
-        _ => argument(flag),
+        _ => clap_arg(flag),
     };
     let mut script = Vec::new();
-    clap_complete::generate(shell, &mut program(with_words), PROGRAM, &mut script);
+    clap_complete::generate(shell, &mut definition(with_choices), PROGRAM, &mut script);
     String::from_utf8_lossy(&script).into_owned()
 }
 
-/// Parses and checks the arguments after the name of the program.
+/// Parses and validates the arguments that follow the program name.
 pub(crate) fn parse(args: impl Iterator<Item = OsString>) -> Result<Action, Failure> {
     let mut args: Vec<_> = [PROGRAM.into()].into_iter().chain(args).collect();
-    // A subcommand may stand behind `--`, where clap looks for none.
-    let is_before_subcommand = |end: &usize| {
-        program(argument)
-            .try_get_matches_from(&args[..*end])
-            .is_ok_and(|before| before.subcommand().is_none())
-    };
-    let is_before_word = |end: &usize| {
-        args.get(end + 1)
-            .is_some_and(|next| !next.to_string_lossy().starts_with('-'))
-    };
-    if let Some(end) = args
-        .iter()
-        .position(|arg| arg == "--")
-        .filter(is_before_word)
-        .filter(is_before_subcommand)
-    {
-        args.remove(end);
-    }
-    let matches = match program(argument).try_get_matches_from(&args) {
+    remove_separator_before_subcommand(&mut args);
+
+    let matches = match definition(clap_arg).try_get_matches_from(&args) {
         Ok(matches) => matches,
         Err(error) if error.kind() == ErrorKind::DisplayHelp => {
-            return Ok(Action::Help(asked_topic(&args)));
+            return Ok(Action::Help(help_flag_topic(&args)));
         }
         Err(error) if error.kind() == ErrorKind::DisplayVersion => return Ok(Action::Version),
-        Err(error) => return Err(refusal(&error, &args)),
+        Err(error) => return Err(translate_error(&error, &args)),
     };
-    if let Some(shell) = read(&matches, "generate", text)? {
+    if let Some(shell) = parse_value(&matches, "generate", parse_generate_format)? {
         return Ok(Action::Generate(shell));
     }
-    let (lesson, drill) = (
-        read(&matches, "lesson", lookup::lesson)?,
-        read(&matches, "drill", lookup::level)?,
-    );
-    let options = ShellOptions {
-        lesson,
-        drill,
-        world_options: parse_world_options(&matches, WorldOptions::default())?,
-    };
-    let (list, json) = (has(&matches, "list"), has(&matches, "json"));
+
+    let lesson = parse_value(&matches, "lesson", lookup::lesson)?;
+    let drill = parse_value(&matches, "drill", lookup::level)?;
+    let world_options = parse_world_options(&matches, WorldOptions::default())?;
+    let list = is_set(&matches, "list");
+    let json = is_set(&matches, "json");
+
     match matches.subcommand() {
         Some((name, _)) if lesson.is_some() || drill.is_some() || list || json => {
             Err(Failure::Usage(format!(
                 "--lesson, --drill, --list, and --json can't be used before '{name}'."
             )))
         }
-        Some((HELP, matches)) => topic(&words(matches)).map(Action::Help),
-        Some((name, matches)) => subcommand(
-            name,
-            matches,
-            parse_world_options(matches, options.world_options)?,
-        ),
-        None if list => Ok(Action::List(json)),
-        None => shell(options, json),
+        Some((HELP, matches)) => parse_topic(&operands(matches)).map(Action::Help),
+        Some((name, matches)) => {
+            parse_subcommand(name, matches, parse_world_options(matches, world_options)?)
+        }
+        None if list => Ok(Action::List { json }),
+        None => {
+            let options = ShellOptions {
+                lesson,
+                drill,
+                world_options,
+            };
+            check_shell_options(&options, json)?;
+            Ok(Action::Shell(options))
+        }
     }
 }
 
-fn words(matches: &ArgMatches) -> Vec<OsString> {
+/// Removes a `--` that comes before the subcommand, since clap doesn't look for one after it.
+fn remove_separator_before_subcommand(args: &mut Vec<OsString>) {
+    let Some(index) = args.iter().position(|arg| arg == "--") else {
+        return;
+    };
+    let precedes_operand = args
+        .get(index + 1)
+        .is_some_and(|next| !next.to_string_lossy().starts_with('-'));
+    if precedes_operand
+        && let Ok(leading) = definition(clap_arg).try_get_matches_from(&args[..index])
+        && leading.subcommand().is_none()
+    {
+        args.remove(index);
+    }
+}
+
+fn operands(matches: &ArgMatches) -> Vec<OsString> {
     matches
-        .get_many::<OsString>(WORDS)
+        .get_many::<OsString>(OPERANDS)
         .into_iter()
         .flatten()
         .cloned()
         .collect()
 }
 
-fn subcommand(
+fn parse_subcommand(
     name: &str,
     matches: &ArgMatches,
     world_options: WorldOptions,
 ) -> Result<Action, Failure> {
-    let words = words(matches);
-    if let Some((tool, ..)) = TOOLS.into_iter().find(|(_, word, _)| *word == name) {
-        return Ok(Action::Tool(tool, world_options, words));
+    let operands = operands(matches);
+    if let Some(entry) = TOOLS.into_iter().find(|entry| entry.subcommand == name) {
+        return Ok(Action::Tool(entry.tool, world_options, operands));
     }
-    let own = Subcommand::find(name).expect("clap knows only the tools and these subcommands");
+
+    let command = Subcommand::from_name(name).expect("clap should only accept known subcommands");
     let init = InitOptions {
-        force: has(matches, "force"),
-        unconfigured: has(matches, "unconfigured"),
-        trust_anchor: value(matches, "trust-anchor").map(Into::into),
-        cluster_id: read(matches, "cluster-id", cluster_id)?,
+        force: is_set(matches, "force"),
+        unconfigured: is_set(matches, "unconfigured"),
+        trust_anchor: raw_value(matches, "trust-anchor").map(Into::into),
+        cluster_id: parse_value(matches, "cluster-id", parse_cluster_id)?,
     };
-    let [json, csv, aws] = ["json", "csv", "aws"].map(|name| has(matches, name));
-    Ok(Action::Command(
-        own,
-        CommandArgs {
-            world_options,
-            operands: words,
-            json,
-            csv,
-            aws,
-            init,
-        },
-    ))
+    let command_args = CommandArgs {
+        world_options,
+        operands,
+        json: is_set(matches, "json"),
+        csv: is_set(matches, "csv"),
+        aws: is_set(matches, "aws"),
+        init,
+    };
+    Ok(Action::Command(command, command_args))
 }
 
-/// Checks the id of a cluster (`docs/reference/hsm-model.md` 1).
-fn cluster_id(id: &str) -> Result<String, Failure> {
-    let is_letter = |letter: char| letter.is_ascii_alphanumeric();
-    match id
-        .strip_prefix("cluster-")
-        .is_some_and(|rest| (11..=16).contains(&rest.len()) && rest.chars().all(is_letter))
-    {
-        true => Ok(id.to_owned()),
-        false => Err(Failure::Usage(format!(
-            "--cluster-id: {id:?} isn't a valid cluster ID. Use 'cluster-' \
-            followed by 11 to 16 letters or digits."
-        ))),
+/// Validates the format of a cluster ID (`docs/reference/hsm-model.md` 1).
+fn parse_cluster_id(id: &str) -> Result<String, Failure> {
+    let is_valid = id.strip_prefix("cluster-").is_some_and(|suffix| {
+        (11..=16).contains(&suffix.len()) && suffix.chars().all(|c| c.is_ascii_alphanumeric())
+    });
+    if !is_valid {
+        return Err(Failure::Usage(format!(
+            "--cluster-id: {id:?} isn't a valid cluster ID. Use 'cluster-' followed by 11 to 16 \
+             letters or digits."
+        )));
     }
+    Ok(id.to_owned())
 }
 
-/// Returns the words that select a subcommand.
-fn command_words() -> Vec<&'static str> {
+/// Returns the name of every subcommand, including the tools and `help`.
+fn command_names() -> Vec<&'static str> {
     Subcommand::ALL
         .map(Subcommand::name)
         .into_iter()
-        .chain(TOOLS.map(|(_, word, _)| word))
+        .chain(TOOLS.map(|entry| entry.subcommand))
         .chain([HELP])
         .collect()
 }
 
-/// Finds the page that the arguments of `help` ask for.
-fn topic(words: &[OsString]) -> Result<Topic, Failure> {
-    let word = words
+/// Finds the page for `hsm-dojo help [NAME]`. A tool can be specified by either of its names.
+fn parse_topic(operands: &[OsString]) -> Result<Topic, Failure> {
+    let name = operands
         .first()
-        .map_or(HELP.into(), |word| word.to_string_lossy());
-    let tool = TOOLS
+        .map_or(HELP.into(), |name| name.to_string_lossy());
+    if name == HELP {
+        return Ok(Topic::Overview);
+    }
+    if let Some(command) = Subcommand::from_name(&name) {
+        return Ok(Topic::Command(command));
+    }
+    if let Some(entry) = TOOLS
         .into_iter()
-        .find(|(_, own, real)| [*own, *real].contains(&&*word))
-        .map(|(tool, ..)| Topic::Tool(tool));
-    let named = TOPICS
+        .find(|entry| entry.subcommand == name || entry.program == name)
+    {
+        return Ok(Topic::Tool(entry.tool));
+    }
+    if let Some((_, topic)) = TOPICS
         .into_iter()
-        .chain([(HELP, Topic::Overview)])
-        .find(|(name, _)| *name == word);
-    let found = Subcommand::find(&word)
-        .map(Topic::Command)
-        .or(tool)
-        .or(named.map(|(_, topic)| topic));
-    let known = command_words()
-        .into_iter()
-        .chain(TOPICS.map(|(name, _)| name));
-    found.ok_or_else(|| lookup::unknown_error("help topic", &word, known.collect()))
+        .find(|(topic_name, _)| *topic_name == name)
+    {
+        return Ok(topic);
+    }
+
+    let mut valid = command_names();
+    valid.extend(TOPICS.map(|(name, _)| name));
+    Err(lookup::unknown_error("help topic", &name, valid))
 }
 
-/// Returns what `-h` or `--help` asks for, by the arguments before it.
-fn asked_topic(args: &[OsString]) -> Topic {
-    let at = args
+/// Returns the page for `-h` or `--help`, which depends on the subcommand that comes before it.
+fn help_flag_topic(args: &[OsString]) -> Topic {
+    let index = args
         .iter()
         .position(|arg| arg == "--help" || arg == "-h")
         .unwrap_or(args.len());
-    named_subcommand(&args[..at]).map_or(Topic::Overview, Topic::Command)
+    find_subcommand(&args[..index]).map_or(Topic::Overview, Topic::Command)
 }
 
-/// Returns the subcommand in arguments that may be wrong.
-fn named_subcommand(args: &[OsString]) -> Option<Subcommand> {
-    Subcommand::find(
-        program(argument)
-            .ignore_errors(true)
-            .try_get_matches_from(args)
-            .ok()?
-            .subcommand_name()?,
-    )
+/// Finds the subcommand in a command line, even if other arguments are invalid.
+fn find_subcommand(args: &[OsString]) -> Option<Subcommand> {
+    let matches = definition(clap_arg)
+        .ignore_errors(true)
+        .try_get_matches_from(args)
+        .ok()?;
+    Subcommand::from_name(matches.subcommand_name()?)
 }
 
-/// Checks the options of the shell.
-fn shell(options: ShellOptions, json: bool) -> Result<Action, Failure> {
+/// Rejects combinations of options that don't make sense for the shell.
+fn check_shell_options(options: &ShellOptions, json: bool) -> Result<(), Failure> {
     let ShellOptions {
         lesson,
         drill,
         world_options,
-    } = &options;
+    } = options;
     let has_lesson = lesson.is_some() || drill.is_some();
-    let conflicts = [
-        (
-            json,
-            "--json works only with --list and the 'audit', 'fault', 'users', and 'verify' commands.",
-        ),
-        (
-            lesson.is_some() && drill.is_some(),
-            "--lesson and --drill can't be used together.",
-        ),
-        (
-            has_lesson && world_options.preset.is_some(),
-            "--preset and --sandbox can't be used with --lesson or --drill.",
-        ),
-        (
-            has_lesson && world_options.flavour.is_some(),
-            "--host can't be used with --lesson or --drill. Each lesson or drill sets its own operating system.",
-        ),
-    ];
-    match conflicts.into_iter().find(|(holds, _)| *holds) {
-        Some((_, why)) => Err(Failure::Usage(why.to_owned())),
-        None => Ok(Action::Shell(options)),
-    }
+
+    let message = if json {
+        "--json works only with --list and the 'audit', 'fault', 'users', and 'verify' commands."
+    } else if lesson.is_some() && drill.is_some() {
+        "--lesson and --drill can't be used together."
+    } else if has_lesson && world_options.preset.is_some() {
+        "--preset and --sandbox can't be used with --lesson or --drill."
+    } else if has_lesson && world_options.flavour.is_some() {
+        "--host can't be used with --lesson or --drill. Each lesson or drill sets its own \
+         operating system."
+    } else {
+        return Ok(());
+    };
+    Err(Failure::Usage(message.to_owned()))
 }
 
-/// Returns the options that say which world is meant. They override those `before` the subcommand.
+/// Parses the simulation options. `defaults` has the ones that came before the subcommand.
 fn parse_world_options(
     matches: &ArgMatches,
-    before: WorldOptions,
+    defaults: WorldOptions,
 ) -> Result<WorldOptions, Failure> {
-    let seed = |text: &str| {
-        environment::parse_seed(text).map_err(|why| Failure::Usage(format!("--seed: {why}")))
-    };
-    let preset =
-        read(matches, "preset", lookup::preset)?.or(read(matches, "sandbox", lookup::preset)?);
+    let preset = parse_value(matches, "preset", lookup::preset)?;
+    let sandbox = parse_value(matches, "sandbox", lookup::preset)?;
+    let seed = parse_value(matches, "seed", |text| {
+        environment::parse_seed(text).map_err(|reason| Failure::Usage(format!("--seed: {reason}")))
+    })?;
+    let flavour = parse_value(matches, "host", lookup::flavour)?;
+
     Ok(WorldOptions {
-        state: value(matches, "state").map(Into::into).or(before.state),
-        preset: preset.or(before.preset),
-        seed: read(matches, "seed", seed)?.or(before.seed),
-        flavour: read(matches, "host", lookup::flavour)?.or(before.flavour),
-        strict: has(matches, "strict") || before.strict,
-        real_time: has(matches, "real-time") || before.real_time,
+        state: raw_value(matches, "state")
+            .map(Into::into)
+            .or(defaults.state),
+        preset: preset.or(sandbox).or(defaults.preset),
+        seed: seed.or(defaults.seed),
+        flavour: flavour.or(defaults.flavour),
+        strict: is_set(matches, "strict") || defaults.strict,
+        real_time: is_set(matches, "real-time") || defaults.real_time,
     })
 }
 
-/// Returns the value of an option; `None` also for one that this subcommand does not have.
-fn value<'a>(matches: &'a ArgMatches, name: &str) -> Option<&'a OsStr> {
+/// Returns an option's value, or `None` if it's absent or the subcommand doesn't accept it.
+fn raw_value<'a>(matches: &'a ArgMatches, name: &str) -> Option<&'a OsStr> {
     matches
         .try_get_one::<OsString>(name)
         .ok()
@@ -332,56 +337,59 @@ fn value<'a>(matches: &'a ArgMatches, name: &str) -> Option<&'a OsStr> {
         .map(OsString::as_os_str)
 }
 
-fn read<T>(
+fn parse_value<T>(
     matches: &ArgMatches,
     name: &str,
-    find: impl Fn(&str) -> Result<T, Failure>,
+    parse: impl Fn(&str) -> Result<T, Failure>,
 ) -> Result<Option<T>, Failure> {
-    value(matches, name)
-        .map(|value| find(&value.to_string_lossy()))
+    raw_value(matches, name)
+        .map(|value| parse(&value.to_string_lossy()))
         .transpose()
 }
 
-fn has(matches: &ArgMatches, name: &str) -> bool {
+fn is_set(matches: &ArgMatches, name: &str) -> bool {
     matches!(matches.try_get_one(name), Ok(Some(true)))
 }
 
-/// Finds what `--generate` is to print.
-fn text(word: &str) -> Result<Option<Shell>, Failure> {
-    let found = TEXTS
+/// Parses the value of `--generate` into a shell, or `None` for the man page.
+fn parse_generate_format(format: &str) -> Result<Option<Shell>, Failure> {
+    GENERATE_FORMATS
         .into_iter()
-        .find(|(name, _)| *name == word)
-        .map(|(_, shell)| shell);
-    found.ok_or_else(|| lookup::unknown_error("format", word, TEXTS.map(|(name, _)| name).to_vec()))
+        .find(|(name, _)| *name == format)
+        .map(|(_, shell)| shell)
+        .ok_or_else(|| lookup::unknown_error("format", format, generate_format_names()))
 }
 
-/// Words an error of clap. Its own words are those of CloudHSM CLI, and the simulator must not sound like the tool.
-fn refusal(error: &clap::Error, args: &[OsString]) -> Failure {
-    let named = error
+/// Rewords a clap error. CloudHSM CLI also uses clap, so the default wording would make HSM Dojo's
+/// errors look like the tool's.
+fn translate_error(error: &clap::Error, args: &[OsString]) -> Failure {
+    let argument = error
         .get(ContextKind::InvalidArg)
-        .or(error.get(ContextKind::InvalidSubcommand));
-    let word = named.map(ToString::to_string).unwrap_or_default();
-    let option = word.split(' ').next().unwrap_or_default();
-    let why = match error.kind() {
+        .or(error.get(ContextKind::InvalidSubcommand))
+        .map(ToString::to_string)
+        .unwrap_or_default();
+    let option = argument.split(' ').next().unwrap_or_default();
+    let reason = match error.kind() {
         ErrorKind::InvalidValue => format!("option '{option}' requires a value"),
         ErrorKind::TooManyValues => format!("option '{option}' doesn't take a value"),
-        _ if word.starts_with('-') => format!("invalid option '{word}'"),
-        _ => format!("unexpected argument {word:?}"),
+        _ if argument.starts_with('-') => format!("invalid option '{argument}'"),
+        _ => format!("unexpected argument {argument:?}"),
     };
-    let own = named_subcommand(args);
+
+    let command = find_subcommand(args);
     let options: Vec<_> = FLAGS
         .iter()
-        .filter(|flag| flag.is_for(own))
+        .filter(|flag| flag.applies_to(command))
         .map(|flag| flag.name)
         .collect();
     let suggestion = match option.strip_prefix("--") {
         Some(name) => lookup::suggestion(name, &options).replace("mean ", "mean --"),
-        None => lookup::suggestion(option, &command_words()),
+        None => lookup::suggestion(option, &command_names()),
     };
-    let usage = own
-        .map(|own| format!("\nUsage: {}", own.synopsis()))
+    let usage = command
+        .map(|command| format!("\nUsage: {}", command.synopsis()))
         .unwrap_or_default();
-    Failure::Usage(format!("{why}.{suggestion}{usage}"))
+    Failure::Usage(format!("{reason}.{suggestion}{usage}"))
 }
 
 #[cfg(test)]
@@ -395,16 +403,15 @@ mod tests {
     }
 
     #[test]
-    fn options_are_parsed_in_any_order_and_a_tool_gets_the_remaining_arguments() {
+    fn accepts_options_in_any_order_and_passes_the_rest_to_the_tool() {
         let Ok(Action::Shell(options)) =
             parsed(&["--state=x", "--host", "windows", "--sandbox", "single"])
         else {
-            panic!("not understood")
+            panic!("expected the shell options to parse")
         };
-        assert_eq!(
-            (options.world_options.preset, options.world_options.flavour),
-            (Some(Preset::Single), Some(Flavour::Windows))
-        );
+        assert_eq!(options.world_options.preset, Some(Preset::Single));
+        assert_eq!(options.world_options.flavour, Some(Flavour::Windows));
+
         for (args, tool, rest) in [
             (&["cmu", "--help", "x"][..], Tool::Cmu, &["--help", "x"][..]),
             (
@@ -443,22 +450,20 @@ mod tests {
                 &["-a", "10.0.0.1"],
             ),
         ] {
-            let Ok(Action::Tool(found, world_options, arguments)) = parsed(args) else {
+            let Ok(Action::Tool(parsed_tool, world_options, tool_args)) = parsed(args) else {
                 panic!("{args:?}")
             };
-            assert_eq!(
-                (found, arguments.as_slice()),
-                (tool, &*rest.iter().map(OsString::from).collect::<Vec<_>>())
-            );
-            assert_eq!(
-                (world_options.strict, world_options.seed),
-                (args[0] == "--strict", (args[0] == "--strict").then_some(7))
-            );
+            assert_eq!(parsed_tool, tool);
+            assert_eq!(tool_args, rest);
+
+            let is_strict = args[0] == "--strict";
+            assert_eq!(world_options.strict, is_strict);
+            assert_eq!(world_options.seed, is_strict.then_some(7));
         }
     }
 
     #[test]
-    fn a_subcommand_takes_the_options_of_its_world_on_both_sides() {
+    fn accepts_world_options_before_or_after_the_subcommand() {
         for args in [
             &["--state", "w", "fault", "10.0.2.9", "slow", "--json"][..],
             &["fault", "10.0.2.9", "slow", "--json", "--state=w"],
@@ -466,12 +471,11 @@ mod tests {
             let Ok(Action::Command(Subcommand::Fault, command_args)) = parsed(args) else {
                 panic!("{args:?}")
             };
-            assert_eq!(
-                (command_args.world_options.state, command_args.json),
-                (Some("w".into()), true)
-            );
+            assert_eq!(command_args.world_options.state, Some("w".into()));
+            assert!(command_args.json);
             assert_eq!(command_args.operands, ["10.0.2.9", "slow"]);
         }
+
         for command in Subcommand::ALL {
             let Err(failure) = parsed(&[command.name(), "w", "--xml"]) else {
                 panic!("{command:?}")
@@ -484,13 +488,13 @@ mod tests {
     }
 
     #[test]
-    fn every_option_of_the_table_is_parsed_where_it_belongs() {
+    fn subcommands_accept_exactly_their_own_options() {
         for flag in &FLAGS {
             let option = match flag.value {
                 Value::None => format!("--{}", flag.name),
                 Value::Number | Value::File | Value::Text(_) => format!("--{}=1", flag.name),
-                Value::Word(_, words) | Value::OptionalWord(_, words) => {
-                    format!("--{}={}", flag.name, words()[0])
+                Value::Choice(_, choices) | Value::OptionalChoice(_, choices) => {
+                    format!("--{}={}", flag.name, choices()[0])
                 }
             };
             for command in [None].into_iter().chain(Subcommand::ALL.map(Some)) {
@@ -499,16 +503,16 @@ mod tests {
                     .into_iter()
                     .chain([option.as_str()])
                     .collect();
-                let unknown = parsed(&args)
+                let is_rejected = parsed(&args)
                     .is_err_and(|failure| failure.to_string().contains("invalid option"));
-                assert_eq!(unknown, !flag.is_for(command), "{args:?}");
+                assert_eq!(is_rejected, !flag.applies_to(command), "{args:?}");
             }
         }
     }
 
     #[test]
-    fn an_error_names_the_wrong_argument_and_the_valid_ones() {
-        for (args, words) in [
+    fn errors_name_the_invalid_argument_and_the_valid_values() {
+        for (args, expected) in [
             (&["--sandbox", "x"][..], "activation, single, three-hsms"),
             (&["--preset", "x"], "activation, single, three-hsms"),
             (&["--lesson", "x"], "activate-linux, activate-windows"),
@@ -544,8 +548,9 @@ mod tests {
             let Err(failure) = parsed(args) else {
                 panic!("{args:?} was accepted")
             };
+            assert_eq!(failure.status(), 2, "{args:?}: {failure}");
             assert!(
-                failure.status() == 2 && failure.to_string().contains(words),
+                failure.to_string().contains(expected),
                 "{args:?}: {failure}"
             );
         }

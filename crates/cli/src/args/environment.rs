@@ -1,4 +1,7 @@
-//! The environment variables of the program and of the tools. An empty one counts as not set.
+//! Reads the environment variables that `hsm-dojo` and the simulated tools use.
+//!
+//! An empty variable is treated as unset. A test scans this file's string literals for variable
+//! names and checks that each one is documented in the help.
 
 use std::{
     env,
@@ -14,38 +17,37 @@ use crate::{
     world::{lab_clock::Pace, lookup},
 };
 
-/// Returns the state file.
+/// Returns the path of the state file from `HSM_DOJO_STATE`.
 pub(crate) fn state() -> Option<PathBuf> {
     variable("HSM_DOJO_STATE").map(PathBuf::from)
 }
 
-/// Returns the preset of a new world.
+/// Returns the preset for a new world from `HSM_DOJO_PRESET`.
 pub(crate) fn preset() -> Result<Option<Preset>, Failure> {
     let Some(id) = variable("HSM_DOJO_PRESET") else {
         return Ok(None);
     };
-    let found = lookup::preset(&id.to_string_lossy());
-    found
+    lookup::preset(&id.to_string_lossy())
         .map(Some)
         .map_err(|failure| Failure::Usage(format!("HSM_DOJO_PRESET: {}", failure.message())))
 }
 
-/// Returns the seed of a new world.
+/// Returns the seed for a new world from `HSM_DOJO_SEED`.
 pub(crate) fn seed() -> Result<Option<u64>, Failure> {
     let Some(text) = variable("HSM_DOJO_SEED") else {
         return Ok(None);
     };
     parse_seed(&text.to_string_lossy())
         .map(Some)
-        .map_err(|why| Failure::Usage(format!("HSM_DOJO_SEED: {why}")))
+        .map_err(|reason| Failure::Usage(format!("HSM_DOJO_SEED: {reason}")))
 }
 
-/// Returns whether the first command that is not simulated ends the run. `0` is no.
+/// Returns whether `HSM_DOJO_STRICT` turns on strict mode. Any value other than `0` does.
 pub(crate) fn strict() -> Option<bool> {
     variable("HSM_DOJO_STRICT").map(|value| value != "0")
 }
 
-/// Returns the variables that the tools read, with the salt of the world that they run in.
+/// Collects the variables that the simulated tools read. `salt` is the world's password salt.
 pub(crate) fn tool_variables(salt: &Salt) -> Environment {
     let mut variables = Environment::default();
     for (name, value) in env::vars_os() {
@@ -54,7 +56,9 @@ pub(crate) fn tool_variables(salt: &Salt) -> Environment {
     variables
 }
 
-/// Returns the arguments of `aws` with the variables that it reads. Keys and `~/.aws` may be real, and are not read.
+/// Encodes the AWS CLI's environment variables and the home directory into its arguments.
+///
+/// Access keys and the files in `~/.aws` are never read, because they could be real credentials.
 pub(crate) fn aws_arguments(arguments: Vec<String>) -> Vec<String> {
     let names = [
         "AWS_PROFILE",
@@ -78,16 +82,13 @@ pub(crate) fn aws_arguments(arguments: Vec<String>) -> Vec<String> {
         .collect()
 }
 
-/// Parses a seed.
-///
-/// # Errors
-/// What is wrong with it.
+/// Parses a seed. The error message doesn't say which option or variable the text came from.
 pub(crate) fn parse_seed(text: &str) -> Result<u64, String> {
     text.parse()
         .map_err(|_| format!("{text:?} isn't a whole number from 0 to {}.", u64::MAX))
 }
 
-/// Finds a program as a shell does: in the folders of `PATH`, unless its name has a folder.
+/// Finds a program the way a shell does, by searching `PATH` unless the name includes a directory.
 pub(crate) fn find_program(name: &Path) -> Option<PathBuf> {
     if name.components().count() > 1 || name.is_absolute() {
         return Some(name.to_owned());
@@ -98,33 +99,32 @@ pub(crate) fn find_program(name: &Path) -> Option<PathBuf> {
         .find(|path| path.is_file())
 }
 
-/// Returns how long waiting takes: as long as in the lab with `--real-time`, or else as `HSM_DOJO_SPEED` says.
+/// Returns the pace selected by `--real-time` or, failing that, by `HSM_DOJO_SPEED`.
 pub(crate) fn pace(real_time: bool) -> Result<Option<Pace>, Failure> {
-    match variable("HSM_DOJO_SPEED") {
-        _ if real_time => Ok(Some(Pace::REAL_TIME)),
-        None => Ok(None),
-        Some(text) => {
-            let text = text.to_string_lossy();
-            let wrong = || {
-                Failure::Usage(format!(
-                    "HSM_DOJO_SPEED: {text:?} isn't a valid speed. Use a number \
-                greater than 0, such as 1."
-                ))
-            };
-            Pace::parse(&text).map(Some).ok_or_else(wrong)
-        }
+    if real_time {
+        return Ok(Some(Pace::REAL_TIME));
     }
+    let Some(speed) = variable("HSM_DOJO_SPEED") else {
+        return Ok(None);
+    };
+
+    let speed = speed.to_string_lossy();
+    Pace::parse(&speed).map(Some).ok_or_else(|| {
+        Failure::Usage(format!(
+            "HSM_DOJO_SPEED: {speed:?} isn't a valid speed. Use a number greater than 0, such as 1."
+        ))
+    })
 }
 
-/// Returns the command that starts the editor of the user.
+/// Returns the shell command for the user's text editor: `$VISUAL`, `$EDITOR`, or `vi`.
 pub(crate) fn editor() -> String {
-    let chosen = variable("VISUAL").or_else(|| variable("EDITOR"));
-    chosen
+    variable("VISUAL")
+        .or_else(|| variable("EDITOR"))
         .and_then(|editor| editor.into_string().ok())
         .unwrap_or_else(|| "vi".to_owned())
 }
 
-/// Returns false for a terminal that has no cursor to move.
+/// Returns `false` if `TERM` names a terminal that doesn't support the line editor's escape codes.
 pub(crate) fn can_edit_lines() -> bool {
     variable("TERM").is_none_or(|terminal| {
         !["dumb", "cons25", "emacs"]

@@ -1,4 +1,8 @@
-//! The command line and environment variables: their tables, the parser, and the help that's derived from them.
+//! Command-line options, environment variables, and help.
+//!
+//! [`options`] defines the options and subcommands in tables. [`command_line`] builds the parser
+//! and the shell completions from those tables, and [`help`] builds the help pages and the man
+//! page. [`environment`] reads the environment variables.
 
 pub(crate) mod command_line;
 pub(crate) mod environment;

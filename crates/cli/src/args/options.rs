@@ -1,9 +1,9 @@
-//! The options and subcommands of the program.
+//! The tables of options and subcommands, and the types that a command line is parsed into.
 //!
-//! [`FLAGS`] has every option. The parser refuses any other, and the help, the man page and the completions show these.
+//! [`FLAGS`] drives the parser, the help, the man page, and the shell completions.
 //!
-//! [`WorldOptions`] may stand before or after the name of a subcommand.
-//! What follows them at the name of a tool, such as `cmu`, belongs to that tool.
+//! The options in [`WorldOptions`] can come before or after the subcommand. For a tool such as
+//! `cmu`, everything from the first other argument on is passed to the tool.
 
 use std::{ffi::OsString, path::PathBuf};
 
@@ -16,40 +16,37 @@ use dojo_lab::{
 
 use crate::{failure::Failure, world::lookup};
 
-/// What the program is to do.
+/// A parsed command line.
 #[derive(Debug)]
 pub(crate) enum Action {
-    /// Print a usage text.
     Help(Topic),
-    /// Print the version.
     Version,
-    /// Print the lessons and presets, as JSON if true.
-    List(bool),
-    /// Print the completions for a shell, or else the man page.
+    /// Print the available lessons and presets.
+    List {
+        json: bool,
+    },
+    /// Print the completion script for a shell, or the man page if there's no shell.
     Generate(Option<Shell>),
-    /// Run a tool of the real machine with these arguments.
+    /// Run a simulated tool with these arguments.
     Tool(Tool, WorldOptions, Vec<OsString>),
-    /// Run a subcommand on a state file.
     Command(Subcommand, CommandArgs),
-    /// Open the host shell.
+    /// Open the emulated shell.
     Shell(ShellOptions),
 }
 
-/// What a help page is about.
+/// The subject of a help page.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub(crate) enum Topic {
     /// The commands and the most common options, on one screen.
     Overview,
-    /// A subcommand on a state file.
     Command(Subcommand),
-    /// A tool.
     Tool(Tool),
     Shell,
     Options,
     Environment,
     ExitStatus,
     Files,
-    /// Every other page, as in the man page.
+    /// The whole manual, with the same content as the man page.
     All,
 }
 
@@ -63,14 +60,34 @@ pub(crate) const TOPICS: [(&str, Topic); 6] = [
     ("all", Topic::All),
 ];
 
-/// The tools of the real machine that this program stands in for: each with its subcommand and with its real name.
-pub(crate) const TOOLS: [(Tool, &str, &str); 6] = [
-    (Tool::Cmu, "cmu", cmu::PROGRAM),
-    (Tool::Configure, "configure", "configure"),
-    (Tool::Cli, "cli", cloudhsm_cli::PROGRAM),
-    (Tool::ConfigureCli, "configure-cli", "configure-cli"),
-    (Tool::Kmu, "kmu", kmu::PROGRAM),
-    (Tool::Aws, "aws", aws_cli::PROGRAM),
+/// A simulated tool and the two names that run it.
+#[derive(Clone, Copy)]
+pub(crate) struct ToolEntry {
+    pub tool: Tool,
+    /// The name that follows `hsm-dojo`, such as `cmu`.
+    pub subcommand: &'static str,
+    /// The real program's name, such as `cloudhsm_mgmt_util`. A link with this name runs the tool.
+    pub program: &'static str,
+}
+
+impl ToolEntry {
+    const fn new(tool: Tool, subcommand: &'static str, program: &'static str) -> Self {
+        Self {
+            tool,
+            subcommand,
+            program,
+        }
+    }
+}
+
+/// The simulated tools, in the order that the help lists them.
+pub(crate) const TOOLS: [ToolEntry; 6] = [
+    ToolEntry::new(Tool::Cmu, "cmu", cmu::PROGRAM),
+    ToolEntry::new(Tool::Configure, "configure", "configure"),
+    ToolEntry::new(Tool::Cli, "cli", cloudhsm_cli::PROGRAM),
+    ToolEntry::new(Tool::ConfigureCli, "configure-cli", "configure-cli"),
+    ToolEntry::new(Tool::Kmu, "kmu", kmu::PROGRAM),
+    ToolEntry::new(Tool::Aws, "aws", aws_cli::PROGRAM),
 ];
 
 /// Returns the one-line description of a tool's subcommand.
@@ -85,17 +102,18 @@ pub(crate) fn tool_summary(tool: Tool) -> &'static str {
     }
 }
 
-/// Returns the names of the links that `install` makes. One for `aws` hides the real program, so it is made on request.
+/// Returns the names of the links that `install` creates. The `aws` link is opt-in because it can
+/// shadow the real AWS CLI.
 pub(crate) fn link_names(with_aws: bool) -> Vec<&'static str> {
     TOOLS
         .into_iter()
-        .filter(|(tool, ..)| with_aws || *tool != Tool::Aws)
-        .map(|(.., name)| name)
+        .filter(|entry| with_aws || entry.tool != Tool::Aws)
+        .map(|entry| entry.program)
         .collect()
 }
 
-/// What `--generate` prints: the man page, or the completions for a shell.
-pub(crate) const TEXTS: [(&str, Option<Shell>); 5] = [
+/// The values of `--generate`, each with the shell that it prints completions for.
+pub(crate) const GENERATE_FORMATS: [(&str, Option<Shell>); 5] = [
     ("man", None),
     ("bash", Some(Shell::Bash)),
     ("zsh", Some(Shell::Zsh)),
@@ -103,48 +121,48 @@ pub(crate) const TEXTS: [(&str, Option<Shell>); 5] = [
     ("powershell", Some(Shell::PowerShell)),
 ];
 
-/// An option.
+/// The definition of a command-line option.
 pub(crate) struct Flag {
-    /// What follows `--`.
+    /// The long name, without the leading `--`.
     pub name: &'static str,
     /// The description, without a final period. Its first sentence has to work alone as a summary.
-    pub what: &'static str,
+    pub description: &'static str,
     pub value: Value,
-    takers: Takers,
+    scope: Scope,
 }
 
-/// The value of an option.
+/// The kind of value that an option takes.
 pub(crate) enum Value {
     None,
     Number,
     File,
-    /// Any word, which the help calls by this name.
+    /// Free-form text. The field is its placeholder in the help, such as `ID`.
     Text(&'static str),
-    /// One of these words, which the help calls by this name.
-    Word(&'static str, fn() -> Vec<&'static str>),
-    /// The same, or nothing for the first of them. The word follows `=`.
-    OptionalWord(&'static str, fn() -> Vec<&'static str>),
+    /// A value from a list. The fields are its placeholder and a function that returns the list.
+    Choice(&'static str, fn() -> Vec<&'static str>),
+    /// A value from a list that defaults to the first entry. It must be written as `--name=value`.
+    OptionalChoice(&'static str, fn() -> Vec<&'static str>),
 }
 
-/// The subcommands that take an option.
-enum Takers {
-    /// All that have a world, the tools too.
-    Every,
-    /// These; `None` is the program without a subcommand.
+/// The subcommands that accept an option.
+enum Scope {
+    /// Everything that works on a world, including the shell and the tools.
+    Simulation,
+    /// Only these subcommands, where `None` means `hsm-dojo` without a subcommand.
     Only(&'static [Option<Subcommand>]),
 }
 
-const fn flag(name: &'static str, value: Value, takers: Takers, what: &'static str) -> Flag {
+const fn flag(name: &'static str, value: Value, scope: Scope, description: &'static str) -> Flag {
     Flag {
         name,
-        what,
+        description,
         value,
-        takers,
+        scope,
     }
 }
 
-const SHELL: Takers = Takers::Only(&[None]);
-const NO_TOOL: Takers = Takers::Only(&[
+const TOP_LEVEL: Scope = Scope::Only(&[None]);
+const ALL_EXCEPT_TOOLS: Scope = Scope::Only(&[
     None,
     Some(Subcommand::Init),
     Some(Subcommand::Install),
@@ -156,8 +174,8 @@ const NO_TOOL: Takers = Takers::Only(&[
     Some(Subcommand::Verify),
     Some(Subcommand::Lesson),
 ]);
-const INIT: Takers = Takers::Only(&[Some(Subcommand::Init)]);
-const LISTS: Takers = Takers::Only(&[
+const INIT: Scope = Scope::Only(&[Some(Subcommand::Init)]);
+const JSON_COMMANDS: Scope = Scope::Only(&[
     None,
     Some(Subcommand::Audit),
     Some(Subcommand::Users),
@@ -165,64 +183,65 @@ const LISTS: Takers = Takers::Only(&[
     Some(Subcommand::Verify),
 ]);
 
-/// Every option.
+/// All of the command-line options, in the order that the help lists them.
 pub(crate) const FLAGS: [Flag; 20] = [
     flag(
         "lesson",
-        Value::Word("ID", lookup::lesson_ids),
-        SHELL,
-        "Start a lesson. Lessons begin on a simulated local computer instead of the client instance",
+        Value::Choice("ID", lookup::lesson_ids),
+        TOP_LEVEL,
+        "Start a lesson. Lessons begin on a simulated local computer instead of the client \
+         instance",
     ),
     flag(
         "drill",
-        Value::OptionalWord("LEVEL", lookup::level_names),
-        SHELL,
-        "Troubleshoot a broken cluster. LEVEL is easy (default), medium, hard, coverage, or quorum. You get a \
-         different drill each time. To repeat a specific drill, pass its level and number to --lesson, as in --lesson \
-         drill-medium-4711",
+        Value::OptionalChoice("LEVEL", lookup::level_names),
+        TOP_LEVEL,
+        "Troubleshoot a broken cluster. LEVEL is easy (default), medium, hard, coverage, or \
+         quorum. You get a different drill each time. To repeat a specific drill, pass its level \
+         and number to --lesson, as in --lesson drill-medium-4711",
     ),
     flag(
         "preset",
-        Value::Word("PRESET", lookup::preset_ids),
-        Takers::Every,
+        Value::Choice("PRESET", lookup::preset_ids),
+        Scope::Simulation,
         "Start from a preset scenario (default: activation)",
     ),
     flag(
         "sandbox",
-        Value::Word("PRESET", lookup::preset_ids),
-        SHELL,
+        Value::Choice("PRESET", lookup::preset_ids),
+        TOP_LEVEL,
         "Same as --preset",
     ),
     flag(
         "host",
-        Value::Word("HOST", lookup::flavour_ids),
-        Takers::Every,
+        Value::Choice("HOST", lookup::flavour_ids),
+        Scope::Simulation,
         "Set the operating system for a new environment. HOST is linux (default) or windows",
     ),
     flag(
         "seed",
         Value::Number,
-        Takers::Every,
-        "Make a new environment reproducible. Environments with the same seed get the same random values. Setting a \
-         seed also stops the simulated clock from advancing between commands",
+        Scope::Simulation,
+        "Make a new environment reproducible. Environments with the same seed get the same random \
+         values. Setting a seed also stops the simulated clock from advancing between commands",
     ),
     flag(
         "state",
         Value::File,
-        Takers::Every,
-        "Keep the simulator's state in FILE between runs. HSM Dojo loads the state from this file and saves it after \
-         every command",
+        Scope::Simulation,
+        "Keep the simulator's state in FILE between runs. HSM Dojo loads the state from this file \
+         and saves it after every command",
     ),
     flag(
         "real-time",
         Value::None,
-        Takers::Every,
+        Scope::Simulation,
         "Wait for slow or unreachable HSMs in real time. By default, these delays are skipped",
     ),
     flag(
         "strict",
         Value::None,
-        Takers::Every,
+        Scope::Simulation,
         "Exit with status 69 at the first command that isn't simulated",
     ),
     flag(
@@ -252,117 +271,112 @@ pub(crate) const FLAGS: [Flag; 20] = [
     flag(
         "aws",
         Value::None,
-        Takers::Only(&[Some(Subcommand::Install)]),
-        "Also create a link named 'aws'. This link overrides the real AWS CLI if it comes first in your PATH",
+        Scope::Only(&[Some(Subcommand::Install)]),
+        "Also create a link named 'aws'. This link overrides the real AWS CLI if it comes first in \
+         your PATH",
     ),
     flag(
         "list",
         Value::None,
-        SHELL,
+        TOP_LEVEL,
         "List the available lessons and presets",
     ),
-    flag("json", Value::None, LISTS, "Print one JSON object per line"),
+    flag(
+        "json",
+        Value::None,
+        JSON_COMMANDS,
+        "Print one JSON object per line",
+    ),
     flag(
         "csv",
         Value::None,
-        Takers::Only(&[Some(Subcommand::Verify)]),
-        "Print the results as CSV, with one row \
-         for each attempt at a lesson or drill",
+        Scope::Only(&[Some(Subcommand::Verify)]),
+        "Print the results as CSV, with one row for each attempt at a lesson or drill",
     ),
     flag(
         "generate",
-        Value::Word("FORMAT", texts),
-        SHELL,
-        "Print the man page or a shell completion script. FORMAT is man, bash, zsh, fish, or powershell",
+        Value::Choice("FORMAT", generate_format_names),
+        TOP_LEVEL,
+        "Print the man page or a shell completion script. FORMAT is man, bash, zsh, fish, or \
+         powershell",
     ),
-    flag("help", Value::None, NO_TOOL, "Show help"),
-    flag("version", Value::None, SHELL, "Show the version"),
+    flag("help", Value::None, ALL_EXCEPT_TOOLS, "Show help"),
+    flag("version", Value::None, TOP_LEVEL, "Show the version"),
 ];
 
-/// A subcommand that is no tool.
+/// One of HSM Dojo's own subcommands, as opposed to a simulated tool. [`Self::summary`] describes
+/// each one.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub(crate) enum Subcommand {
-    /// Print audit logs.
     Audit,
-    /// List or change the conditions of HSMs.
     Fault,
-    /// Print the users of the HSMs.
     Users,
-    /// Begin a world.
     Init,
-    /// Make links in a folder.
     Install,
-    /// Test facts.
     Check,
-    /// Print the trust anchor.
     Certificate,
-    /// Replay results.
     Verify,
-    /// Test a lesson of one's own.
     Lesson,
 }
 
-/// The options that say which world a command is for.
+/// The options that select a world and control the simulation.
 #[derive(Clone, Debug, Default, PartialEq, Eq)]
 pub(crate) struct WorldOptions {
-    /// State file.
+    /// The path of the state file (`--state`).
     pub state: Option<PathBuf>,
-    /// Preset of a new world.
     pub preset: Option<Preset>,
-    /// Seed of a new world.
     pub seed: Option<u64>,
-    /// Flavour of the machines of a new world.
+    /// The operating system for a new world (`--host`).
     pub flavour: Option<Flavour>,
-    /// End at the first command that is not simulated.
+    /// Whether to exit at the first command that isn't simulated.
     pub strict: bool,
-    /// Waiting takes as long as in the lab.
+    /// Whether to wait for simulated delays instead of skipping them.
     pub real_time: bool,
 }
 
-/// The arguments of a subcommand.
+/// The parsed arguments of a [`Subcommand`]. Options that it doesn't accept keep their defaults.
 #[derive(Debug, Default, PartialEq, Eq)]
 pub(crate) struct CommandArgs {
     pub world_options: WorldOptions,
-    /// The arguments that are not options.
+    /// The positional arguments.
     pub operands: Vec<OsString>,
     pub json: bool,
     pub csv: bool,
-    /// `install` makes a link for `aws`.
+    /// Whether `install` also creates a link named `aws`.
     pub aws: bool,
     pub init: InitOptions,
 }
 
-/// The options that only `init` has.
+/// The options that are specific to `hsm-dojo init`.
 #[derive(Debug, Default, PartialEq, Eq)]
 pub(crate) struct InitOptions {
-    /// Replace a world that exists.
+    /// Whether to overwrite an existing state file.
     pub force: bool,
     pub unconfigured: bool,
     pub trust_anchor: Option<PathBuf>,
     pub cluster_id: Option<String>,
 }
 
-/// How the host shell opens.
+/// The options for `hsm-dojo` without a subcommand, which opens the emulated shell.
 #[derive(Debug, Default)]
 pub(crate) struct ShellOptions {
-    /// Lesson or drill.
+    /// The lesson or specific drill to start (`--lesson`).
     pub lesson: Option<Exercise>,
-    /// A drill of this level, with a number that follows from the seed.
+    /// The level of a drill to start (`--drill`). The drill's number is derived from the seed.
     pub drill: Option<Level>,
-    /// Which world.
     pub world_options: WorldOptions,
 }
 
 impl Flag {
     /// Returns the first sentence of the description, for the overview and for shell completions.
     pub fn summary(&self) -> &'static str {
-        self.what
+        self.description
             .split_once(". ")
-            .map_or(self.what, |(first, _)| first)
+            .map_or(self.description, |(first, _)| first)
     }
 
-    /// Returns the letter that stands for it.
-    pub fn letter(&self) -> Option<char> {
+    /// Returns the one-letter form, such as `h` for `-h`.
+    pub fn short(&self) -> Option<char> {
         match self.name {
             "help" => Some('h'),
             "version" => Some('V'),
@@ -370,22 +384,22 @@ impl Flag {
         }
     }
 
-    /// Returns true if this subcommand takes it; `None` is the program without a subcommand.
-    pub fn is_for(&self, command: Option<Subcommand>) -> bool {
-        match self.takers {
-            Takers::Every => !matches!(command, Some(Subcommand::Verify | Subcommand::Lesson)),
-            Takers::Only(commands) => commands.contains(&command),
+    /// Returns `true` if `command` accepts this option. Pass `None` for `hsm-dojo` on its own.
+    pub fn applies_to(&self, command: Option<Subcommand>) -> bool {
+        match self.scope {
+            Scope::Simulation => !matches!(command, Some(Subcommand::Verify | Subcommand::Lesson)),
+            Scope::Only(commands) => commands.contains(&command),
         }
     }
 
-    /// Returns true if it may stand before the arguments of a tool.
-    pub fn is_for_tools(&self) -> bool {
-        matches!(self.takers, Takers::Every)
+    /// Returns `true` if this option can come before a simulated tool's own arguments.
+    pub fn applies_to_tools(&self) -> bool {
+        matches!(self.scope, Scope::Simulation)
     }
 }
 
 impl Subcommand {
-    /// Every subcommand.
+    /// All of the subcommands, in the order that the help lists them.
     pub const ALL: [Self; 9] = [
         Self::Init,
         Self::Install,
@@ -398,12 +412,11 @@ impl Subcommand {
         Self::Lesson,
     ];
 
-    /// Finds a subcommand by its word.
-    pub fn find(word: &str) -> Option<Self> {
-        Self::ALL.into_iter().find(|own| own.name() == word)
+    pub fn from_name(name: &str) -> Option<Self> {
+        Self::ALL.into_iter().find(|command| command.name() == name)
     }
 
-    /// Returns the word that selects it.
+    /// Returns the name that's typed on the command line.
     pub fn name(self) -> &'static str {
         match self {
             Self::Audit => "audit",
@@ -418,7 +431,7 @@ impl Subcommand {
         }
     }
 
-    /// Returns how it is called.
+    /// Returns the usage line for the help and for error messages.
     pub fn synopsis(self) -> &'static str {
         match self {
             Self::Audit => "hsm-dojo audit FILE [ADDRESS] [--json]",
@@ -433,7 +446,7 @@ impl Subcommand {
         }
     }
 
-    /// Returns what it does.
+    /// Returns the one-line description for the overview and for shell completions.
     pub fn summary(self) -> &'static str {
         match self {
             Self::Audit => "Print the HSM audit logs",
@@ -448,13 +461,12 @@ impl Subcommand {
         }
     }
 
-    /// Returns an error about the arguments, with the right form.
-    pub fn usage_error(self, why: &str) -> Failure {
-        Failure::Usage(format!("{why}.\nUsage: {}", self.synopsis()))
+    /// Builds an error that shows `reason`, followed by a period and this subcommand's synopsis.
+    pub fn usage_error(self, reason: &str) -> Failure {
+        Failure::Usage(format!("{reason}.\nUsage: {}", self.synopsis()))
     }
 }
 
-/// Returns the name of every text of `--generate`.
-fn texts() -> Vec<&'static str> {
-    TEXTS.map(|(name, _)| name).to_vec()
+pub(super) fn generate_format_names() -> Vec<&'static str> {
+    GENERATE_FORMATS.map(|(name, _)| name).to_vec()
 }

@@ -7,15 +7,16 @@ use super::{
     page::{Block, Page},
 };
 use crate::{
-    args::options::{Flag, Subcommand, TOOLS, link_names, tool_summary},
+    args::options::{Flag, Subcommand, TOOLS, ToolEntry, link_names, tool_summary},
     commands::{check, fault, lesson},
 };
 
 pub(super) fn subcommand(command: Subcommand) -> Page {
     // Most commands accept the options for a new environment, but they only matter to these two.
-    let creates = matches!(command, Subcommand::Init | Subcommand::Install);
+    let creates_world = matches!(command, Subcommand::Init | Subcommand::Install);
     let is_shown = |flag: &Flag| {
-        flag.is_for(Some(command)) && (creates || !flag.is_for_tools() || flag.name == "state")
+        flag.applies_to(Some(command))
+            && (creates_world || !flag.applies_to_tools() || flag.name == "state")
     };
     command_page(
         command.synopsis(),
@@ -26,17 +27,16 @@ pub(super) fn subcommand(command: Subcommand) -> Page {
 }
 
 pub(super) fn tool(tool: Tool) -> Page {
-    let (word, _) = names(tool);
     command_page(
-        &tool_form(word),
+        &tool_synopsis(tool_entry(tool).subcommand),
         tool_description(tool),
-        option_table(Flag::is_for_tools),
+        option_table(Flag::applies_to_tools),
         tool_example(tool),
     )
 }
 
-fn command_page(form: &str, description: Page, options: Block, example: &str) -> Page {
-    let mut page = vec![Block::Heading("Usage"), Block::code([form])];
+fn command_page(synopsis: &str, description: Page, options: Block, example: &str) -> Page {
+    let mut page = vec![Block::Heading("Usage"), Block::code([synopsis])];
     page.extend(description);
     page.extend([
         Block::Heading("Options"),
@@ -51,84 +51,91 @@ pub(super) fn description(command: Subcommand) -> Page {
     match command {
         Subcommand::Init => vec![
             Block::text(
-                "Create a simulated environment and save it in the state file FILE. The simulated tools, the shell, \
-                 and other hsm-dojo commands can all use this file, even at the same time.",
+                "Create a simulated environment and save it in the state file FILE. The simulated \
+                 tools, the shell, and other hsm-dojo commands can all use this file, even at the \
+                 same time.",
             ),
             Block::text(
-                "If a later command uses this state file and also specifies --preset, --seed, or --host (or the \
-                 equivalent environment variables), those values must match the values that the file was created \
-                 with.",
+                "If a later command uses this state file and also specifies --preset, --seed, or \
+                 --host (or the equivalent environment variables), those values must match the \
+                 values that the file was created with.",
             ),
         ],
         Subcommand::Install => vec![
             Block::text(format!(
-                "Create links to hsm-dojo in DIR so that scripts can run the simulated tools by their real names: {}. \
-                 The options you specify are saved in DIR/hsm-dojo.json, so the tools work without environment \
-                 variables, even under 'env -i' or sudo.",
+                "Create links to hsm-dojo in DIR so that scripts can run the simulated tools by \
+                 their real names: {}. The options you specify are saved in DIR/hsm-dojo.json, so \
+                 the tools work without environment variables, even under 'env -i' or sudo.",
                 link_names(false).join(", ")
             )),
             Block::text(
-                "This command also creates a directory named 'etc' that takes the place of /opt/cloudhsm/etc. If DIR \
-                 is named 'bin', then 'etc' is created next to DIR. Otherwise, 'etc' is created inside DIR. Your \
-                 scripts can edit the configuration files in 'etc'. The command never overwrites a file that it \
-                 didn't create.",
+                "This command also creates a directory named 'etc' that takes the place of \
+                 /opt/cloudhsm/etc. If DIR is named 'bin', then 'etc' is created next to DIR. \
+                 Otherwise, 'etc' is created inside DIR. Your scripts can edit the configuration \
+                 files in 'etc'. The command never overwrites a file that it didn't create.",
             ),
         ],
         Subcommand::Certificate => vec![Block::text(
-            "Print the cluster's trust anchor in PEM format. The trust anchor is the CA certificate that a client \
-             uses to verify the cluster. The client expects it in a file named customerCA.crt.",
+            "Print the cluster's trust anchor in PEM format. The trust anchor is the CA \
+             certificate that a client uses to verify the cluster. The client expects it in a file \
+             named customerCA.crt.",
         )],
         Subcommand::Check => vec![
             Block::text(
-                "Check whether the environment saved in the state file FILE meets one or more conditions. If any \
-                 conditions are false, the command prints them and exits with status 1. If you previously ran \
-                 commands in this environment that HSM Dojo couldn't simulate, they're listed on standard error, \
-                 whether or not the check passes.",
+                "Check whether the environment saved in the state file FILE meets one or more \
+                 conditions. If any conditions are false, the command prints them and exits with \
+                 status 1. If you previously ran commands in this environment that HSM Dojo \
+                 couldn't simulate, they're listed on standard error, whether or not the check \
+                 passes.",
             ),
             Block::text(
-                "Pass each condition as a single argument, and quote any value that contains spaces or commas, as in \
-                 'key label=\"card data\"'. Use 'on WHERE' to choose which HSMs must meet a condition: 'all' (the \
-                 default), 'any', or the IP address of one HSM. To negate a condition, start it with 'not'. The \
-                 condition must then be false on every HSM, unless you specify an IP address. For example, 'not user \
-                 bob' passes only if no HSM has a user named bob.",
+                "Pass each condition as a single argument, and quote any value that contains \
+                 spaces or commas, as in 'key label=\"card data\"'. Use 'on WHERE' to choose which \
+                 HSMs must meet a condition: 'all' (the default), 'any', or the IP address of one \
+                 HSM. To negate a condition, start it with 'not'. The condition must then be false \
+                 on every HSM, unless you specify an IP address. For example, 'not user bob' \
+                 passes only if no HSM has a user named bob.",
             ),
             Block::Heading("Conditions"),
             Block::table(check::FORMS.iter().copied()),
         ],
         Subcommand::Audit => vec![Block::text(
-            "Print the audit records of every HSM in the state file FILE, in chronological order. To print only one \
-             HSM's log, specify its IP address as ADDRESS. Records appear in the format used by Amazon CloudWatch \
-             Logs unless you specify --json.",
+            "Print the audit records of every HSM in the state file FILE, in chronological order. \
+             To print only one HSM's log, specify its IP address as ADDRESS. Records appear in the \
+             format used by Amazon CloudWatch Logs unless you specify --json.",
         )],
         Subcommand::Users => vec![Block::text(
-            "List the users on every HSM in the state file FILE, along with their failed login attempts, lockouts, \
-             and active sessions. To list the users on only one HSM, specify its IP address as ADDRESS.",
+            "List the users on every HSM in the state file FILE, along with their failed login \
+             attempts, lockouts, and active sessions. To list the users on only one HSM, specify \
+             its IP address as ADDRESS.",
         )],
         Subcommand::Fault => vec![
             Block::text(
-                "List the HSMs in the state file FILE and any simulated faults they have. To inject a fault or make \
-                 another change to an HSM, specify its IP address as ADDRESS, followed by one of the changes below. \
-                 Use 'add' to create a new HSM from a backup of the first HSM.",
+                "List the HSMs in the state file FILE and any simulated faults they have. To \
+                 inject a fault or make another change to an HSM, specify its IP address as \
+                 ADDRESS, followed by one of the changes below. Use 'add' to create a new HSM from \
+                 a backup of the first HSM.",
             ),
             Block::text(
-                "To set several faults at once, separate them with semicolons and quote the list. You can't combine \
-                 'login', 'logout', or 'remove' with other changes. To limit a 'drops' or 'fails' fault to one \
-                 command, such as createUser, specify COMMAND. To limit it further to operations on one user, also \
-                 specify USER.",
+                "To set several faults at once, separate them with semicolons and quote the list. \
+                 You can't combine 'login', 'logout', or 'remove' with other changes. To limit a \
+                 'drops' or 'fails' fault to one command, such as createUser, specify COMMAND. To \
+                 limit it further to operations on one user, also specify USER.",
             ),
             Block::Heading("Changes"),
             Block::table(fault::CHANGES.iter().copied()),
         ],
         Subcommand::Verify => vec![Block::text(
-            "Verify result files that learners saved with 'Save result' in the web app. For each attempt at a lesson \
-             or drill, the command replays the learner's recorded input and confirms that it produces the result \
-             stated in the file. If a file was edited, the output shows which part was changed. Verification can't \
-             tell you who typed the commands or whether they had help.",
+            "Verify result files that learners saved with 'Save result' in the web app. For each \
+             attempt at a lesson or drill, the command replays the learner's recorded input and \
+             confirms that it produces the result stated in the file. If a file was edited, the \
+             output shows which part was changed. Verification can't tell you who typed the \
+             commands or whether they had help.",
         )],
         Subcommand::Lesson => vec![
             Block::text(
-                "Write and test custom lessons, or get the answers to a drill. Errors in a lesson are reported by \
-                 file, line, and field.",
+                "Write and test custom lessons, or get the answers to a drill. Errors in a lesson \
+                 are reported by file, line, and field.",
             ),
             Block::Heading("Subcommands"),
             Block::table(lesson::FORMS.iter().copied()),
@@ -152,48 +159,51 @@ pub(super) fn example(command: Subcommand) -> &'static str {
     }
 }
 
-pub(super) fn tool_form(word: &str) -> String {
-    format!("hsm-dojo {word} [OPTIONS] ARGUMENTS")
+pub(super) fn tool_synopsis(subcommand: &str) -> String {
+    format!("hsm-dojo {subcommand} [OPTIONS] ARGUMENTS")
 }
 
 pub(super) fn tool_description(tool: Tool) -> Page {
-    let (_, program) = names(tool);
+    let program = tool_entry(tool).program;
     let introduction = format!(
-        "{}. For ARGUMENTS, use the same arguments that you'd pass to the real tool, and put them after any hsm-dojo \
-         options. You can also run this tool by its real name, {program}, if you create a link with that name (see \
-         'hsm-dojo help install').",
+        "{}. For ARGUMENTS, use the same arguments that you'd pass to the real tool, and put them \
+         after any hsm-dojo options. You can also run this tool by its real name, {program}, if \
+         you create a link with that name (see 'hsm-dojo help install').",
         tool_summary(tool)
     );
     let details: &[&str] = match tool {
         Tool::Cmu => &[
-            "Use CMU interactively, through a pipe, or from a script. CMU takes the path to a configuration file as \
-             its argument, usually /opt/cloudhsm/etc/cloudhsm_mgmt_util.cfg. The 'configure' tool generates this file.",
+            "Use CMU interactively, through a pipe, or from a script. CMU takes the path to a \
+             configuration file as its argument, usually /opt/cloudhsm/etc/cloudhsm_mgmt_util.cfg. \
+             The 'configure' tool generates this file.",
             CONFIG_LOOKUP,
         ],
         Tool::Cli => &[
-            "Run 'hsm-dojo cli interactive' to start an interactive session, or pass a single command, as in \
-             'hsm-dojo cli user list'. If a single command requires a login, set the CLOUDHSM_ROLE and CLOUDHSM_PIN \
-             environment variables. The configuration file is /opt/cloudhsm/etc/cloudhsm-cli.cfg. The 'configure-cli' \
-             tool generates this file.",
+            "Run 'hsm-dojo cli interactive' to start an interactive session, or pass a single \
+             command, as in 'hsm-dojo cli user list'. If a single command requires a login, set \
+             the CLOUDHSM_ROLE and CLOUDHSM_PIN environment variables. The configuration file is \
+             /opt/cloudhsm/etc/cloudhsm-cli.cfg. The 'configure-cli' tool generates this file.",
             CONFIG_LOOKUP,
         ],
         Tool::Configure => &["This tool generates the simulated CMU configuration file, \
             /opt/cloudhsm/etc/cloudhsm_mgmt_util.cfg."],
         Tool::ConfigureCli => &[
             "This tool generates the simulated CloudHSM CLI configuration file, \
-            /opt/cloudhsm/etc/cloudhsm-cli.cfg.",
+             /opt/cloudhsm/etc/cloudhsm-cli.cfg.",
         ],
         Tool::Kmu => &[
-            "KMU is the key management tool that preceded CloudHSM CLI. To start with sample keys, use \
-             the 'keys' preset.",
+            "KMU is the key management tool that preceded CloudHSM CLI. To start with sample keys, \
+             use the 'keys' preset.",
         ],
         Tool::Aws => &[
-            "HSM Dojo simulates the cloudhsmv2 commands, plus the ec2, kms, and sts commands used in the AWS guides. \
-             To start without a cluster, use the 'empty-account' preset. If you check the status of an operation \
-             that's still in progress, HSM Dojo advances the simulated clock so that you don't have to wait.",
-            "The simulated AWS CLI reads the AWS_REGION, AWS_DEFAULT_REGION, and AWS_DEFAULT_OUTPUT environment \
-             variables. It also uses AWS_PROFILE if the specified profile exists in the state file. It never reads \
-             your access keys or the files in ~/.aws.",
+            "HSM Dojo simulates the cloudhsmv2 commands, plus the ec2, kms, and sts commands used \
+             in the AWS guides. To start without a cluster, use the 'empty-account' preset. If you \
+             check the status of an operation that's still in progress, HSM Dojo advances the \
+             simulated clock so that you don't have to wait.",
+            "The simulated AWS CLI reads the AWS_REGION, AWS_DEFAULT_REGION, and \
+             AWS_DEFAULT_OUTPUT environment variables. It also uses AWS_PROFILE if the specified \
+             profile exists in the state file. It never reads your access keys or the files in \
+             ~/.aws.",
         ],
     };
     [introduction.as_str()]
@@ -204,11 +214,12 @@ pub(super) fn tool_description(tool: Tool) -> Page {
         .collect()
 }
 
-const CONFIG_LOOKUP: &str = "HSM Dojo looks for the configuration file first in the 'etc' directory created by \
-     'hsm-dojo install', then in your computer's real file system, and finally in the simulated file system. If \
-     you start a new environment with a configuration file from your computer, HSM Dojo creates the HSMs at the \
-     IP addresses listed in that file. An existing environment keeps its HSMs, so if the file lists an IP \
-     address that has no HSM, the connection to that address times out.";
+const CONFIG_LOOKUP: &str = "HSM Dojo looks for the configuration file first in the 'etc' \
+    directory created by 'hsm-dojo install', then in your computer's real file system, and finally \
+    in the simulated file system. If you start a new environment with a configuration file from \
+    your computer, HSM Dojo creates the HSMs at the IP addresses listed in that file. An existing \
+    environment keeps its HSMs, so if the file lists an IP address that has no HSM, the connection \
+    to that address times out.";
 
 pub(super) fn tool_example(tool: Tool) -> &'static str {
     match tool {
@@ -221,11 +232,9 @@ pub(super) fn tool_example(tool: Tool) -> &'static str {
     }
 }
 
-/// Returns a tool's subcommand and the name of the real program.
-fn names(tool: Tool) -> (&'static str, &'static str) {
-    let (_, word, program) = TOOLS
+fn tool_entry(tool: Tool) -> ToolEntry {
+    TOOLS
         .into_iter()
-        .find(|(other, ..)| *other == tool)
-        .expect("every tool is in the table");
-    (word, program)
+        .find(|entry| entry.tool == tool)
+        .expect("every tool is in the table")
 }

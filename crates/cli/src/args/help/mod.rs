@@ -1,4 +1,5 @@
-//! The help pages and the man page. Both are built from the same tables as the parser, so they can't drift apart.
+//! The help pages and the man page. Both are built from the same tables as the parser, so they
+//! can't drift apart.
 
 mod commands;
 mod page;
@@ -42,7 +43,7 @@ pub(crate) fn help(topic: Topic) -> String {
 /// Formats the whole manual as roff.
 pub(crate) fn man_page() -> String {
     let version = page::escape(env!("CARGO_PKG_VERSION"));
-    let head = format!(
+    let header = format!(
         ".TH HSM\\-DOJO 1 \"\" \"HSM Dojo {version}\" \"\"\n.SH NAME\nhsm\\-dojo \\- {SUMMARY}\n"
     );
     let section = |(title, page): (String, Page)| {
@@ -52,16 +53,17 @@ pub(crate) fn man_page() -> String {
             page::roff(&page)
         )
     };
-    head + &manual().into_iter().map(section).collect::<String>()
+    header + &manual().into_iter().map(section).collect::<String>()
 }
 
 fn overview() -> Page {
-    let tools = TOOLS.map(|(tool, word, _)| (word, tool_summary(tool)));
+    let tools = TOOLS.map(|entry| (entry.subcommand, tool_summary(entry.tool)));
     let commands = Subcommand::ALL.map(|command| (command.name(), command.summary()));
     let options = COMMON_OPTIONS
         .iter()
         .filter_map(|name| FLAGS.iter().find(|flag| flag.name == *name));
     let topics = TOPICS.map(|(name, _)| name).join(", ");
+
     vec![
         Block::text(format!("HSM Dojo is {SUMMARY}.")),
         Block::Heading("Usage"),
@@ -80,49 +82,45 @@ fn overview() -> Page {
         Block::Heading("Commands"),
         Block::table(commands),
         Block::Heading("Common options"),
-        Block::table(options.map(|flag| (flag_form(flag), flag.summary()))),
+        Block::table(options.map(|flag| (flag_synopsis(flag), flag.summary()))),
         Block::text(format!(
-            "Run 'hsm-dojo help COMMAND' for details and an example, or 'hsm-dojo help TOPIC' for one of these \
-             topics: {topics}."
+            "Run 'hsm-dojo help COMMAND' for details and an example, or 'hsm-dojo help TOPIC' for \
+             one of these topics: {topics}."
         )),
     ]
 }
 
 /// Returns the sections of the man page and of `hsm-dojo help all`, with their titles.
 fn manual() -> Vec<(String, Page)> {
-    let forms = topics::SHELL_FORMS.map(str::to_owned).into_iter();
-    let forms = forms.chain(TOOLS.map(|(_, word, _)| commands::tool_form(word)));
-    let forms = forms.chain(Subcommand::ALL.map(|command| command.synopsis().to_owned()));
-    let synopsis = vec![Block::code(
-        forms.chain(["hsm-dojo help [COMMAND | TOPIC]".to_owned()]),
-    )];
+    let synopses = topics::SHELL_SYNOPSES
+        .map(str::to_owned)
+        .into_iter()
+        .chain(TOOLS.map(|entry| commands::tool_synopsis(entry.subcommand)))
+        .chain(Subcommand::ALL.map(|command| command.synopsis().to_owned()))
+        .chain(["hsm-dojo help [COMMAND | TOPIC]".to_owned()]);
+    let examples = topics::SHELL_EXAMPLES
+        .into_iter()
+        .chain(TOOLS.map(|entry| commands::tool_example(entry.tool)))
+        .chain(Subcommand::ALL.map(commands::example));
+
     let mut sections = vec![
-        ("Synopsis".to_owned(), synopsis),
+        ("Synopsis".to_owned(), vec![Block::code(synopses)]),
         ("Description".to_owned(), topics::shell_description()),
         ("Options".to_owned(), topics::options()),
     ];
-    sections.extend(
-        TOOLS.map(|(tool, word, _)| (format!("hsm-dojo {word}"), commands::tool_description(tool))),
-    );
-    sections.extend(Subcommand::ALL.map(|command| {
-        (
-            format!("hsm-dojo {}", command.name()),
-            commands::description(command),
-        )
-    }));
-    let examples = topics::SHELL_EXAMPLES
-        .into_iter()
-        .chain(TOOLS.map(|(tool, ..)| commands::tool_example(tool)));
+    for entry in TOOLS {
+        let title = format!("hsm-dojo {}", entry.subcommand);
+        sections.push((title, commands::tool_description(entry.tool)));
+    }
+    for command in Subcommand::ALL {
+        let title = format!("hsm-dojo {}", command.name());
+        sections.push((title, commands::description(command)));
+    }
     sections.extend([
         ("Environment".to_owned(), topics::environment()),
         ("Exit status".to_owned(), topics::exit_status()),
         ("Files".to_owned(), topics::files()),
-        (
-            "Examples".to_owned(),
-            vec![Block::code(
-                examples.chain(Subcommand::ALL.map(commands::example)),
-            )],
-        ),
+        ("Examples".to_owned(), vec![Block::code(examples)]),
     ]);
     sections
 }
@@ -133,24 +131,24 @@ fn option_table(filter: impl Fn(&Flag) -> bool) -> Block {
         FLAGS
             .iter()
             .filter(|flag| filter(flag))
-            .map(|flag| (flag_form(flag), flag.what)),
+            .map(|flag| (flag_synopsis(flag), flag.description)),
     )
 }
 
 /// Formats an option with its short form and its value, such as `--state FILE`.
-fn flag_form(flag: &Flag) -> String {
-    let letter = flag
-        .letter()
-        .map(|letter| format!("-{letter}, "))
+fn flag_synopsis(flag: &Flag) -> String {
+    let short = flag
+        .short()
+        .map(|short| format!("-{short}, "))
         .unwrap_or_default();
     let value = match flag.value {
         Value::None => String::new(),
         Value::Number => " NUMBER".to_owned(),
         Value::File => " FILE".to_owned(),
-        Value::Word(name, _) | Value::Text(name) => format!(" {name}"),
-        Value::OptionalWord(name, _) => format!("[={name}]"),
+        Value::Choice(name, _) | Value::Text(name) => format!(" {name}"),
+        Value::OptionalChoice(name, _) => format!("[={name}]"),
     };
-    format!("{letter}--{}{value}", flag.name)
+    format!("{short}--{}{value}", flag.name)
 }
 
 #[cfg(test)]
@@ -164,12 +162,12 @@ mod tests {
     #[test]
     fn the_overview_lists_every_command_and_common_option() {
         let overview = help(Topic::Overview);
-        for word in TOOLS
-            .map(|(_, word, _)| word)
+        for name in TOOLS
+            .map(|entry| entry.subcommand)
             .into_iter()
             .chain(Subcommand::ALL.map(Subcommand::name))
         {
-            assert!(overview.contains(&format!("\n  {word} ")), "{word}");
+            assert!(overview.contains(&format!("\n  {name} ")), "{name}");
         }
         for name in COMMON_OPTIONS {
             assert!(overview.contains(&format!(" --{name}")), "{name}");
@@ -186,7 +184,7 @@ mod tests {
                 .collect::<Vec<_>>()
         };
         for (topic, terms) in [
-            (Topic::Options, FLAGS.iter().map(flag_form).collect()),
+            (Topic::Options, FLAGS.iter().map(flag_synopsis).collect()),
             (Topic::Shell, terms(shell::COMMANDS)),
             (Topic::Command(Subcommand::Check), terms(check::FORMS)),
             (Topic::Command(Subcommand::Fault), terms(fault::CHANGES)),

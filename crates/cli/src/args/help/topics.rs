@@ -10,7 +10,7 @@ use crate::{
 };
 
 /// The ways to run `hsm-dojo` without a subcommand.
-pub(super) const SHELL_FORMS: [&str; 4] = [
+pub(super) const SHELL_SYNOPSES: [&str; 4] = [
     "hsm-dojo [--preset PRESET] [--state FILE] [OPTIONS]",
     "hsm-dojo --lesson ID [--state FILE]",
     "hsm-dojo --drill[=LEVEL] [--state FILE]",
@@ -24,7 +24,7 @@ pub(super) const SHELL_EXAMPLES: [&str; 3] = [
 ];
 
 pub(super) fn shell() -> Page {
-    let mut page = vec![Block::Heading("Usage"), Block::code(SHELL_FORMS)];
+    let mut page = vec![Block::Heading("Usage"), Block::code(SHELL_SYNOPSES)];
     page.extend(shell_description());
     page.extend([Block::Heading("Examples"), Block::code(SHELL_EXAMPLES)]);
     page
@@ -33,13 +33,14 @@ pub(super) fn shell() -> Page {
 pub(super) fn shell_description() -> Page {
     vec![
         Block::text(format!(
-            "HSM Dojo is {SUMMARY}. If you run hsm-dojo without a command, it opens a shell on a simulated CloudHSM \
-             client instance. The shell starts in the 'activation' scenario unless you choose another scenario with \
-             --preset. Use --lesson to take a lesson, or --drill to troubleshoot a broken cluster."
+            "HSM Dojo is {SUMMARY}. If you run hsm-dojo without a command, it opens a shell on a \
+             simulated CloudHSM client instance. The shell starts in the 'activation' scenario \
+             unless you choose another scenario with --preset. Use --lesson to take a lesson, or \
+             --drill to troubleshoot a broken cluster."
         )),
         Block::text(
-            "Use made-up passwords only. Never enter a real password in HSM Dojo, and never reuse a practice \
-             password on a real system.",
+            "Use made-up passwords only. Never enter a real password in HSM Dojo, and never reuse \
+             a practice password on a real system.",
         ),
         Block::Heading("Simulator commands (available at any command prompt)"),
         Block::table(shell::COMMANDS.iter().copied()),
@@ -47,19 +48,21 @@ pub(super) fn shell_description() -> Page {
 }
 
 pub(super) fn options() -> Page {
-    let is_general = |flag: &Flag| flag.is_for(None) && !flag.is_for_tools();
+    let is_general = |flag: &Flag| flag.applies_to(None) && !flag.applies_to_tools();
     let mut page = vec![
         Block::Heading("General options"),
         option_table(is_general),
         Block::text(
-            "--json works with --list and with the 'audit', 'fault', 'users', and 'verify' commands.",
+            "--json works with --list and with the 'audit', 'fault', 'users', and 'verify' \
+             commands.",
         ),
         Block::Heading("Simulation options"),
-        option_table(Flag::is_for_tools),
+        option_table(Flag::applies_to_tools),
         Block::text(
-            "The simulation options work with the shell and with every command except 'verify' and 'lesson'. When you \
-             run a simulated tool, put these options before the tool's own arguments. Any command that takes a state \
-             file as an argument also accepts --state FILE instead.",
+            "The simulation options work with the shell and with every command except 'verify' and \
+             'lesson'. When you run a simulated tool, put these options before the tool's own \
+             arguments. Any command that takes a state file as an argument also accepts --state \
+             FILE instead.",
         ),
     ];
     for (heading, command) in [
@@ -69,7 +72,7 @@ pub(super) fn options() -> Page {
     ] {
         page.extend([
             Block::Heading(heading),
-            option_table(|flag| flag.is_for(Some(command)) && !flag.is_for(None)),
+            option_table(|flag| flag.applies_to(Some(command)) && !flag.applies_to(None)),
         ]);
     }
     page
@@ -78,8 +81,9 @@ pub(super) fn options() -> Page {
 pub(super) fn environment() -> Page {
     vec![
         Block::text(
-            "Command-line options override environment variables, which override the settings in hsm-dojo.json. An \
-             empty variable is treated as unset. Lessons and drills ignore HSM_DOJO_STATE and HSM_DOJO_PRESET.",
+            "Command-line options override environment variables, which override the settings in \
+             hsm-dojo.json. An empty variable is treated as unset. Lessons and drills ignore \
+             HSM_DOJO_STATE and HSM_DOJO_PRESET.",
         ),
         Block::Heading("Simulator variables"),
         Block::table([
@@ -95,12 +99,13 @@ pub(super) fn environment() -> Page {
             ),
             (
                 "HSM_DOJO_SPEED",
-                "Wait for simulated delays instead of skipping them. The value sets the speed: 1 is the same as \
-                 --real-time, and 10 is ten times as fast",
+                "Wait for simulated delays instead of skipping them. The value sets the speed: 1 \
+                 is the same as --real-time, and 10 is ten times as fast",
             ),
             (
                 "VISUAL, EDITOR",
-                "The text editor that opens when you edit a file in the simulated shell (default: vi)",
+                "The text editor that opens when you edit a file in the simulated shell (default: \
+                 vi)",
             ),
         ]),
         Block::Heading("Tool variables"),
@@ -129,35 +134,36 @@ pub(super) fn environment() -> Page {
 pub(super) fn exit_status() -> Page {
     vec![
         Block::text(
-            "The simulated tools and shell use the same exit statuses as the real ones. HSM Dojo also has these exit \
-             statuses of its own:",
+            "The simulated tools and shell use the same exit statuses as the real ones. HSM Dojo \
+             also has these exit statuses of its own:",
         ),
         Block::table([
             (
                 "1",
-                "One of the following occurred: HSM Dojo couldn't use the state file or the terminal, the input \
-                 exceeded a size limit, 'check' found a false condition, a result file failed verification, or a \
-                 lesson file has errors",
+                "One of the following occurred: HSM Dojo couldn't use the state file or the \
+                 terminal, the input exceeded a size limit, 'check' found a false condition, a \
+                 result file failed verification, or a lesson file has errors",
             ),
             ("2", "An argument or environment variable is invalid"),
             (
                 "3",
-                "The 'verify' command found no problems, but it couldn't fully check one of the result files \
-                 because this version of HSM Dojo can't replay it",
+                "The 'verify' command found no problems, but it couldn't fully check one of the \
+                 result files because this version of HSM Dojo can't replay it",
             ),
             (
                 "69",
-                "You used --strict and ran a command that HSM Dojo doesn't simulate, or you ran hsm-dojo through a \
-                 link named after a tool that it doesn't simulate",
+                "You used --strict and ran a command that HSM Dojo doesn't simulate, or you ran \
+                 hsm-dojo through a link named after a tool that it doesn't simulate",
             ),
             (
                 "128+N",
-                "The process was terminated by signal N. Status 141 means that the output pipe was closed",
+                "The process was terminated by signal N. Status 141 means that the output pipe was \
+                 closed",
             ),
         ]),
         Block::text(
-            "The tools write their output to standard output and their errors to standard error. HSM Dojo's own \
-             messages also go to standard error, prefixed with 'hsm-dojo:'.",
+            "The tools write their output to standard output and their errors to standard error. \
+             HSM Dojo's own messages also go to standard error, prefixed with 'hsm-dojo:'.",
         ),
     ]
 }
@@ -165,8 +171,9 @@ pub(super) fn exit_status() -> Page {
 pub(super) fn files() -> Page {
     vec![
         Block::text(
-            "In the following list, FILE is the state file you specify, DIR is the directory you pass to 'hsm-dojo \
-             install', and 'etc' is the configuration directory that 'hsm-dojo install' creates.",
+            "In the following list, FILE is the state file you specify, DIR is the directory you \
+             pass to 'hsm-dojo install', and 'etc' is the configuration directory that 'hsm-dojo \
+             install' creates.",
         ),
         Block::table([
             ("FILE", "The saved environment"),
