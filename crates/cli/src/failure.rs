@@ -4,32 +4,33 @@ use std::{fmt, io, path::PathBuf};
 
 use dojo_store::{FileError, StateError};
 
-/// Exit status for what is not simulated: `EX_UNAVAILABLE` of `sysexits.h`, which no simulated tool has.
+/// Exit status for a command that isn't simulated. This is `EX_UNAVAILABLE` from `sysexits.h`,
+/// which none of the simulated tools use.
 pub(crate) const NOT_SIMULATED: u8 = 69;
-/// Exit status after the reader of the output has gone: that of a program killed by SIGPIPE.
+/// Exit status when the output pipe is closed, as a shell would report for `SIGPIPE`.
 const BROKEN_PIPE: u8 = 141;
 
-/// Error that ends the program.
+/// A fatal error. [`run`](crate::run) prints it and exits with its [`status`](Self::status).
 #[derive(Debug)]
 pub(crate) enum Failure {
-    /// Invalid arguments or environment; the text says what is wrong and what is valid.
+    /// An argument or environment variable is invalid. The message explains what's expected.
     Usage(String),
-    /// A state file cannot be used.
+    /// The state file can't be read, locked, or saved, or it doesn't match the options.
     State(FileError),
-    /// The file or a link of an installation cannot be used.
+    /// A file or link that belongs to an installation can't be read or written.
     Installation {
-        /// Its path.
         path: PathBuf,
-        /// What is wrong with it.
-        why: String,
+        /// The explanation that's printed after the path, without a final period.
+        reason: String,
     },
-    /// Strict mode: something of the real tools is not simulated. The text says what.
+    /// A command isn't simulated and `--strict` is set, or a link names an unsupported tool.
     NotSimulated(String),
-    /// Input was rejected, for example because it's over a size limit. The text names the input and the cause.
+    /// Input was rejected, for example because it's over a size limit. The message names the input
+    /// and the cause.
     Input(String),
-    /// Standard input or signals cannot be used.
+    /// Signal handling for the terminal couldn't be set up.
     Terminal(io::Error),
-    /// Standard output cannot be written.
+    /// Writing to standard output failed.
     Output(io::Error),
 }
 
@@ -43,7 +44,7 @@ impl From<FileError> for Failure {
 }
 
 impl Failure {
-    /// Returns the exit status of the program.
+    /// Returns the exit status, as documented in `hsm-dojo help exit-status`.
     pub fn status(&self) -> u8 {
         match self {
             Self::Usage(_) => 2,
@@ -61,16 +62,16 @@ impl Failure {
         }
     }
 
-    /// Returns the message without the advice to read the help.
+    /// Returns the message without the pointer to `--help`, for use inside another message.
     pub fn message(&self) -> String {
-        if let Self::Usage(words) = self {
-            words.clone()
+        if let Self::Usage(message) = self {
+            message.clone()
         } else {
             self.to_string()
         }
     }
 
-    /// True if the reader of the output has gone, so that no message is needed.
+    /// Returns `true` if the output pipe was closed, in which case the program exits silently.
     pub fn is_broken_pipe(&self) -> bool {
         self.status() == BROKEN_PIPE
     }
@@ -79,12 +80,12 @@ impl Failure {
 impl fmt::Display for Failure {
     fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
         match self {
-            Self::Usage(words) => {
-                write!(f, "{words}\nFor more information, run 'hsm-dojo --help'.")
+            Self::Usage(message) => {
+                write!(f, "{message}\nFor more information, run 'hsm-dojo --help'.")
             }
             Self::State(error) => error.fmt(f),
-            Self::Installation { path, why } => write!(f, "{}: {why}.", path.display()),
-            Self::NotSimulated(words) | Self::Input(words) => f.write_str(words),
+            Self::Installation { path, reason } => write!(f, "{}: {reason}.", path.display()),
+            Self::NotSimulated(message) | Self::Input(message) => f.write_str(message),
             Self::Terminal(error) => write!(f, "can't use the terminal: {error}."),
             Self::Output(error) => write!(f, "can't write to standard output: {error}."),
         }

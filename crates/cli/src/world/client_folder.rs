@@ -1,7 +1,8 @@
-//! The client folder of an installation: real files that stand for `/opt/cloudhsm/etc`.
+//! An installation's configuration directory, whose real files stand in for `/opt/cloudhsm/etc`.
 //!
-//! The folder counts. Before each change of its world, the lab gets the folder's configurations and certificates. What
-//! the change has made of them is written back. So scripts, the tools and the emulated shell see the same files.
+//! The real directory is the source of truth. Its configuration files and certificates are copied
+//! into the lab before each update, and any changes are written back afterward. That way, scripts,
+//! the simulated tools, and the emulated shell all see the same files.
 
 use std::{
     collections::BTreeMap,
@@ -20,281 +21,329 @@ use dojo_store::{
 };
 use sha2::{Digest, Sha256};
 
-use super::installation::{Etc, Installation, path_error};
+use super::installation::{EtcManifest, Installation, path_error};
 use crate::{commands::certificate::without_private_keys, failure::Failure};
 
-/// The folder on a real client instance, and in the lab.
+/// The path of the configuration directory on a client instance, whether real or simulated.
 pub(crate) const ETC: &str = "/opt/cloudhsm/etc/";
 
-/// The installation whose client folder is at that very path, as in the image.
-const STANDARD: &str = "/opt/cloudhsm/bin/hsm-dojo.json";
+/// The settings file of an installation at the real tools' location, as in the container image.
+const STANDARD_INSTALLATION: &str = "/opt/cloudhsm/bin/hsm-dojo.json";
 
-/// The name of the trust anchor, which a script brings.
+/// The name of the CA certificate file, which a setup script normally provides.
 pub(crate) const TRUST_ANCHOR: &str = "customerCA.crt";
 
-/// Files by their names.
+/// File contents, keyed by file name.
 pub(crate) type Files = BTreeMap<String, Vec<u8>>;
 
-/// The client folder of a world.
+/// A real directory that's kept in sync with the simulated instance's `/opt/cloudhsm/etc`.
 #[derive(Clone, Debug)]
 pub(crate) struct ClientFolder {
     installation: Installation,
-    etc: Etc,
+    manifest: EtcManifest,
 }
 
-/// Returns true for a file that the lab has a copy of. Private keys and the files of other programs stay out of it.
+/// Returns `true` if a file with this name is copied into the lab. Private keys and other programs'
+/// files aren't.
 pub(crate) fn is_synced(name: &str) -> bool {
-    [
+    const CONFIG_FILES: [&str; 3] = [
         "cloudhsm-cli.cfg",
         "cloudhsm_client.cfg",
         "cloudhsm_mgmt_util.cfg",
-    ]
-    .contains(&name)
-        || name.ends_with(".crt") && !name.contains('/')
+    ];
+    CONFIG_FILES.contains(&name) || (name.ends_with(".crt") && !name.contains('/'))
 }
 
-/// Returns true for a file in a folder that a new world may replace.
-fn is_own(etc: &Etc, name: &str, folder: &Path) -> bool {
-    match etc.made.get(name) {
-        // Scripts are meant to edit these.
+/// Returns `true` if a file can be overwritten or deleted when the directory is repopulated.
+fn is_replaceable(manifest: &EtcManifest, name: &str, folder: &Path) -> bool {
+    match manifest.created.get(name) {
+        // Scripts are expected to edit these files, so changes don't protect them.
         Some(_) if is_synced(name) => true,
-        Some(made) => fs::read(folder.join(name)).is_ok_and(|bytes| digest(&bytes) == *made),
-        // If it stayed, the next script would pass without its first step.
-        None => name == TRUST_ANCHOR && etc.foreign.is_empty(),
+        Some(original) => {
+            fs::read(folder.join(name)).is_ok_and(|bytes| digest(&bytes) == *original)
+        }
+        // A leftover certificate would let the next script pass without installing its own.
+        None => name == TRUST_ANCHOR && manifest.preexisting.is_empty(),
     }
 }
 
-/// Returns the installation that a state names.
-fn named_by(file: &Path, state: Option<&State>) -> Option<Installation> {
+/// Reads the installation that `state` links to, if any. `file` is the state file's path.
+fn linked_installation(file: &Path, state: Option<&State>) -> Option<Installation> {
     let Some(State::World(shared)) = state else {
         return None;
     };
     Installation::read(&folder_of(file).join(shared.installation.as_ref()?)).ok()
 }
 
-/// Returns true if `install` has made the file at this path of a real client instance.
+/// Returns `true` if `install` created a file with this name in the real `/opt/cloudhsm/etc`.
 pub(crate) fn is_installed_at_real_path(name: &str) -> bool {
-    let etc = Installation::read(Path::new(STANDARD))
+    Installation::read(Path::new(STANDARD_INSTALLATION))
         .ok()
-        .and_then(|standard| standard.etc);
-    etc.is_some_and(|etc| etc.made.contains_key(name))
+        .and_then(|installation| installation.etc)
+        .is_some_and(|manifest| manifest.created.contains_key(name))
 }
 
 impl ClientFolder {
-    /// Finds the folder of the world in a state file: that of the installation through which the program was started,
-    /// else of the one that the state names, else of the standard one. Each counts only if it is for this state file.
+    /// Finds the configuration directory for the state file at `file`.
+    ///
+    /// This tries the installation that the program was `started_from`, then the one that `state`
+    /// links to, and then the one in `/opt/cloudhsm/bin`. Installations that use a different state
+    /// file are skipped.
     pub fn find(
         file: &Path,
         state: Option<&State>,
-        started: Option<&Installation>,
+        started_from: Option<&Installation>,
     ) -> Option<Self> {
-        let of = |installation| Self::for_state_file(installation, file);
-        let standard = || Installation::read(Path::new(STANDARD)).ok().and_then(of);
-        started
+        let open = |installation| Self::for_state_file(installation, file);
+        started_from
             .cloned()
-            .and_then(of)
-            .or_else(|| named_by(file, state).and_then(of))
-            .or_else(standard)
+            .and_then(open)
+            .or_else(|| open(linked_installation(file, state)?))
+            .or_else(|| open(Installation::read(Path::new(STANDARD_INSTALLATION)).ok()?))
     }
 
-    /// Returns the folder of an installation, if that is for this state file.
+    /// Returns an installation's configuration directory, provided that the directory exists and
+    /// the installation uses the state file at `file`.
     pub fn for_state_file(installation: Installation, file: &Path) -> Option<Self> {
-        let etc = installation.etc.clone()?;
-        let folder = Self { installation, etc };
-        (is_same(folder.installation.state.as_deref()?, file) && folder.path().is_dir())
-            .then_some(folder)
+        let manifest = installation.etc.clone()?;
+        let folder = Self {
+            installation,
+            manifest,
+        };
+        let uses_file = is_same(folder.installation.state.as_deref()?, file);
+        (uses_file && folder.path().is_dir()).then_some(folder)
     }
 
-    /// Gives an installation a folder with the files of a world. Only files that `install` has made are replaced.
-    pub fn populate(mut installation: Installation, wanted: &Files) -> Result<Self, Failure> {
-        let is_bin = folder_of(&absolute(&installation.file)).ends_with("bin");
-        let earlier = installation.etc.take();
-        let etc = Etc {
-            folder: PathBuf::from(if is_bin { "../etc" } else { "etc" }),
-            ..Etc::default()
+    /// Creates an installation's configuration directory and writes `files` to it. Files from an
+    /// earlier installation are replaced or deleted, but the user's own files are left alone.
+    pub fn populate(mut installation: Installation, files: &Files) -> Result<Self, Failure> {
+        let is_in_bin = folder_of(&absolute(&installation.file)).ends_with("bin");
+        let previous = installation.etc.take();
+        let manifest = EtcManifest {
+            folder: PathBuf::from(if is_in_bin { "../etc" } else { "etc" }),
+            ..EtcManifest::default()
         };
-        let mut folder = Self { installation, etc };
+        let mut folder = Self {
+            installation,
+            manifest,
+        };
         let path = folder.path();
-        fs::create_dir_all(&path).map_err(|error| unwritable(&path, &error))?;
-        let there = folder
-            .names()
+        fs::create_dir_all(&path).map_err(|error| write_error(&path, &error))?;
+
+        let (replaceable, preexisting): (Vec<_>, _) = folder
+            .file_names()
             .into_iter()
-            .filter(|name| is_synced(name) || wanted.contains_key(name));
-        let (own, foreign): (Vec<_>, _) =
-            there.partition(|name| earlier.as_ref().is_some_and(|etc| is_own(etc, name, &path)));
-        let new: Vec<_> = wanted
+            .filter(|name| is_synced(name) || files.contains_key(name))
+            .partition(|name| {
+                previous
+                    .as_ref()
+                    .is_some_and(|manifest| is_replaceable(manifest, name, &path))
+            });
+        let to_write: Vec<_> = files
             .iter()
-            .filter(|(name, _)| !foreign.contains(name))
+            .filter(|(name, _)| !preexisting.contains(name))
             .collect();
-        folder.etc.made = new
+        folder.manifest.created = to_write
             .iter()
             .map(|(name, bytes)| ((*name).clone(), digest(bytes)))
             .collect();
-        folder.etc.foreign = foreign;
-        // This comes first, so that no file changes where the installation cannot.
-        folder.installation.etc = Some(folder.etc.clone());
+        folder.manifest.preexisting = preexisting;
+
+        // Save the manifest first, so that no files change if it can't be saved.
+        folder.installation.etc = Some(folder.manifest.clone());
         folder.installation.save()?;
-        own.iter()
-            .filter(|name| !wanted.contains_key(*name))
-            .try_for_each(|name| folder.write(name, None))?;
-        new.into_iter()
-            .try_for_each(|(name, bytes)| folder.write(name, Some(bytes)))?;
+
+        for name in &replaceable {
+            if !files.contains_key(name) {
+                folder.write(name, None)?;
+            }
+        }
+        for (name, bytes) in to_write {
+            folder.write(name, Some(bytes))?;
+        }
         Ok(folder)
     }
 
-    /// The same for a world that takes the place of the one that has had this folder.
+    /// Resets the directory for a new world that replaces the old one, as `init --force` does.
     pub fn repopulate(self, world: &World) -> Result<Self, Failure> {
         Self::populate(self.installation, &etc_files(world))
     }
 
-    /// Puts the files of a world in the place of those that were there before the installation and are gone.
+    /// Writes `world`'s version of each preexisting file that the user has since removed.
     pub fn replace_missing(mut self, world: &World) -> Result<Self, Failure> {
-        let (there, wanted) = (self.names(), etc_files(world));
-        let (kept, gone) = self
-            .etc
-            .foreign
+        let on_disk = self.file_names();
+        let files = etc_files(world);
+        let (remaining, removed) = self
+            .manifest
+            .preexisting
             .drain(..)
-            .partition::<Vec<_>, _>(|name| there.contains(name));
-        self.etc.foreign = kept;
-        for (name, bytes) in gone.iter().filter_map(|name| wanted.get_key_value(name)) {
+            .partition::<Vec<_>, _>(|name| on_disk.contains(name));
+        self.manifest.preexisting = remaining;
+
+        for (name, bytes) in removed.iter().filter_map(|name| files.get_key_value(name)) {
             self.write(name, Some(bytes))?;
-            self.etc.made.insert(name.clone(), digest(bytes));
+            self.manifest.created.insert(name.clone(), digest(bytes));
         }
-        self.installation.etc = Some(self.etc.clone());
+        self.installation.etc = Some(self.manifest.clone());
         self.installation.save()?;
         Ok(self)
     }
 
-    /// Returns where the folder is.
+    /// Returns the directory's absolute path.
     pub fn path(&self) -> PathBuf {
-        absolute(&folder_of(&self.installation.file).join(&self.etc.folder))
+        absolute(&folder_of(&self.installation.file).join(&self.manifest.folder))
     }
 
-    /// Returns the names of the files that were there before the installation.
+    /// Returns the names of the files that were there before `install` ran.
     pub fn preexisting(&self) -> &[String] {
-        &self.etc.foreign
+        &self.manifest.preexisting
     }
 
-    /// Returns true if a state names this folder's installation.
+    /// Returns `true` if `state`, which was read from `file`, links to this installation.
     pub fn is_linked_from(&self, file: &Path, state: Option<&State>) -> bool {
-        named_by(file, state).is_some_and(|named| is_same(&named.file, &self.installation.file))
+        linked_installation(file, state)
+            .is_some_and(|linked| is_same(&linked.file, &self.installation.file))
     }
 
-    /// Lets a state name this folder's installation, so that the shell finds it. With `keeps`, another one that it
-    /// names stays. Returns true if the state has changed.
-    pub fn link_from(&self, file: &Path, state: &mut State, keeps: bool) -> bool {
-        let has_one = keeps
-            && named_by(file, Some(state))
-                .and_then(|named| Self::for_state_file(named, file))
+    /// Records this installation in `state`, so that the shell can find the directory. With
+    /// `keep_existing`, a valid link to another installation is left as is.
+    ///
+    /// Returns `true` if `state` changed.
+    pub fn link_from(&self, file: &Path, state: &mut State, keep_existing: bool) -> bool {
+        let keeps_link = keep_existing
+            && linked_installation(file, Some(state))
+                .and_then(|linked| Self::for_state_file(linked, file))
                 .is_some();
-        let path = reference(file, &self.installation.file, &self.installation.project());
+        let path = reference(
+            file,
+            &self.installation.file,
+            &self.installation.project_root(),
+        );
         match state {
-            State::World(shared) if !has_one && path.to_str().is_some() => {
+            State::World(shared) if !keeps_link && path.to_str().is_some() => {
                 shared.installation.replace(path.clone()) != Some(path)
             }
             _ => false,
         }
     }
 
-    /// Prepares the folder for a world that `install` has not seen: a file that is still as `install` has left it
-    /// becomes that of the world.
+    /// Updates the directory for a world that was created after `install` ran. Each file that the
+    /// user hasn't touched is replaced with the world's version.
     pub fn refresh_untouched(&self, world: &World) -> Result<(), Failure> {
         if world.instance.flavour != Flavour::Linux {
             return Ok(());
         }
-        let (there, wanted) = (self.read(), synced_files(world));
-        for name in there.keys().chain(wanted.keys()) {
-            if self.is_untouched(name, &there) && there.get(name) != wanted.get(name) {
-                self.write(name, wanted.get(name))?;
+
+        let on_disk = self.read();
+        let in_lab = synced_files(world);
+        for name in on_disk.keys().chain(in_lab.keys()) {
+            if self.is_untouched(name, &on_disk) && on_disk.get(name) != in_lab.get(name) {
+                self.write(name, in_lab.get(name))?;
             }
         }
         Ok(())
     }
 
-    fn is_untouched(&self, name: &String, there: &Files) -> bool {
-        there.get(name).map(|bytes| digest(bytes)).as_ref() == self.etc.made.get(name)
-            && !self.etc.foreign.contains(name)
+    /// Returns `true` if a file is as `install` left it, which includes still being absent.
+    fn is_untouched(&self, name: &String, on_disk: &Files) -> bool {
+        let current = on_disk.get(name).map(|bytes| digest(bytes));
+        current.as_ref() == self.manifest.created.get(name)
+            && !self.manifest.preexisting.contains(name)
     }
 
-    /// Gives the lab the files of the folder. One that cannot be read, or is too large, is missing there.
+    /// Copies the directory's files into `world`, without any private keys. A file that's too large
+    /// or can't be read is treated as missing.
     pub fn import(&self, world: &mut World) {
         self.import_where(world, |_, _| true);
     }
 
-    /// Gives the lab what it would have after [`Self::follow`] and [`Self::import`], and writes nothing.
+    /// Imports only the files that the user has changed. This affects `world` in the same way as
+    /// [`Self::refresh_untouched`] followed by [`Self::import`], but doesn't write to disk.
     pub fn import_changes(&self, world: &mut World) {
-        self.import_where(world, |name, there| !self.is_untouched(name, there));
+        self.import_where(world, |name, on_disk| !self.is_untouched(name, on_disk));
     }
 
-    fn import_where(&self, world: &mut World, counts: impl Fn(&String, &Files) -> bool) {
+    fn import_where(&self, world: &mut World, should_import: impl Fn(&String, &Files) -> bool) {
         if world.instance.flavour != Flavour::Linux {
             return;
         }
-        let (there, before, now) = (self.read(), synced_files(world), world.clock);
-        let imported: Files = there
+
+        let on_disk = self.read();
+        let in_lab = synced_files(world);
+        let now = world.clock;
+        let imported: Files = on_disk
             .iter()
             .map(|(name, bytes)| (name.clone(), without_private_keys(bytes)))
             .collect();
+
         let files = &mut world.instance.files;
-        for name in before
-            .keys()
-            .chain(there.keys())
-            .filter(|name| before.get(*name) != imported.get(*name) && counts(name, &there))
-        {
+        for name in in_lab.keys().chain(on_disk.keys()) {
+            if in_lab.get(name) == imported.get(name) || !should_import(name, &on_disk) {
+                continue;
+            }
             let path = files.style().path(&format!("{ETC}{name}"));
-            if imported
+            let was_written = imported
                 .get(name)
-                .is_none_or(|bytes| files.write(&path, bytes.clone(), "root", now).is_err())
-            {
+                .is_some_and(|bytes| files.write(&path, bytes.clone(), "root", now).is_ok());
+            if !was_written {
                 _ = files.remove(&path);
             }
         }
     }
 
-    /// Writes the files that have changed in the lab since it had those `before`.
+    /// Writes back the files that differ between `world` and the `before` snapshot.
+    ///
+    /// Fails without writing anything if that would overwrite an oversized file or one of the
+    /// user's own files.
     pub fn export(&self, before: &Files, world: &World) -> Result<(), Failure> {
         let after = synced_files(world);
-        let names = after
+        let changed: Vec<_> = after
             .keys()
-            .chain(before.keys().filter(|name| !after.contains_key(*name)));
-        let changed: Vec<_> = names
+            .chain(before.keys().filter(|name| !after.contains_key(*name)))
             .filter(|name| before.get(*name) != after.get(*name))
             .collect();
-        // The lab never saw an oversized file, so writing its own version would discard the real one's contents.
-        changed.iter().try_for_each(|name| self.check_size(name))?;
-        // Where a real client is, a file that has come later is its own, too.
-        let has_come = |name| {
-            !self.etc.foreign.is_empty()
-                && !self.etc.made.contains_key(name)
-                && before.contains_key(name)
-        };
-        if let Some(name) = changed
-            .iter()
-            .find(|name| self.etc.foreign.contains(name) || has_come(**name))
-        {
-            let why = "can't overwrite this file because 'hsm-dojo install' didn't create it. Nothing was \
-                changed. Move the file and install again, or install into a different directory";
-            return Err(path_error(&self.path().join(name), why));
+
+        // The lab never saw an oversized file, so writing its own version would discard the real
+        // one's contents.
+        for name in &changed {
+            self.check_size(name)?;
         }
-        changed
-            .into_iter()
-            .try_for_each(|name| self.write(name, after.get(name)))
+
+        // Preexisting files suggest that a real client uses this directory. In that case, files
+        // that were added after `install` ran are protected too.
+        let may_have_real_client = !self.manifest.preexisting.is_empty();
+        for &name in &changed {
+            let was_added_later =
+                !self.manifest.created.contains_key(name) && before.contains_key(name);
+            if self.manifest.preexisting.contains(name) || (may_have_real_client && was_added_later)
+            {
+                let reason = "can't overwrite this file because 'hsm-dojo install' didn't create \
+                    it. Nothing was changed. Move the file and install again, or install into a \
+                    different directory";
+                return Err(path_error(&self.path().join(name), reason));
+            }
+        }
+
+        for name in changed {
+            self.write(name, after.get(name))?;
+        }
+        Ok(())
     }
 
     /// Fails if a file in the directory is too large for the lab to import.
     pub fn check_size(&self, name: &str) -> Result<(), Failure> {
         let path = self.path().join(name);
         if fs::metadata(&path).is_ok_and(|metadata| metadata.len() > FILE_MAX as u64) {
-            let why = format!(
+            let reason = format!(
                 "this file is larger than the limit of {} KiB. Nothing was changed",
                 FILE_MAX >> 10
             );
-            return Err(path_error(&path, &why));
+            return Err(path_error(&path, &reason));
         }
         Ok(())
     }
 
-    fn names(&self) -> Vec<String> {
+    fn file_names(&self) -> Vec<String> {
         let entries = fs::read_dir(self.path()).into_iter().flatten().flatten();
         let mut names: Vec<_> = entries
             .filter_map(|entry| entry.file_name().into_string().ok())
@@ -303,56 +352,59 @@ impl ClientFolder {
         names
     }
 
+    /// Reads the synced files from disk, skipping any that are oversized or unreadable.
     fn read(&self) -> Files {
         let folder = self.path();
-        let file = |name: String| {
+        let mut files = Files::new();
+        for name in self.file_names().into_iter().filter(|name| is_synced(name)) {
             let path = folder.join(&name);
-            // A pipe would never end.
-            fs::metadata(&path)
-                .ok()
-                .filter(|metadata| metadata.is_file() && metadata.len() <= FILE_MAX as u64)?;
-            Some((name, fs::read(path).ok()?))
-        };
-        self.names()
-            .into_iter()
-            .filter(|name| is_synced(name))
-            .filter_map(file)
-            .collect()
+            // Only read regular files, because reading a pipe could block forever.
+            let can_import = fs::metadata(&path)
+                .is_ok_and(|metadata| metadata.is_file() && metadata.len() <= FILE_MAX as u64);
+            if can_import && let Ok(bytes) = fs::read(path) {
+                files.insert(name, bytes);
+            }
+        }
+        files
     }
 
-    /// Replaces or removes a file. A new one has the rights and the owner of the old one.
+    /// Atomically replaces a file, keeping its owner and permissions. Deletes the file if `bytes`
+    /// is `None`.
     fn write(&self, name: &str, bytes: Option<&Vec<u8>>) -> Result<(), Failure> {
         let path = self.path().join(name);
-        let make = |bytes, new: &Path| {
-            fs::write(new, bytes)?;
-            fs::metadata(&path).map_or(Ok(()), |old| copy_ownership(&fs::File::open(new)?, &old))
-        };
-        let written = match bytes {
-            Some(bytes) => place(&path, |new| make(bytes, new)),
+        let result = match bytes {
+            Some(bytes) => place(&path, |temporary| {
+                fs::write(temporary, bytes)?;
+                if let Ok(old) = fs::metadata(&path) {
+                    copy_ownership(&fs::File::open(temporary)?, &old)?;
+                }
+                Ok(())
+            }),
             None if path.exists() => fs::remove_file(&path),
             None => Ok(()),
         };
-        written.map_err(|error| unwritable(&path, &error))
+        result.map_err(|error| write_error(&path, &error))
     }
 }
 
-/// Returns the files in the lab's own folder.
+/// Returns the files in the simulated instance's `/opt/cloudhsm/etc`. A Windows instance has none.
 pub(crate) fn etc_files(world: &World) -> Files {
     let machine = &world.instance;
     if machine.flavour != Flavour::Linux {
         return Files::new();
     }
-    let entries = machine
+
+    machine
         .files
         .list(&machine.files.style().path(ETC), "root")
-        .unwrap_or_default();
-    let files = entries.into_iter().filter(|entry| !entry.is_folder());
-    files
+        .unwrap_or_default()
+        .into_iter()
+        .filter(|entry| !entry.is_folder())
         .map(|entry| (entry.name.clone(), entry.contents.bytes().to_vec()))
         .collect()
 }
 
-/// Returns those of them that the folder has, too.
+/// Returns the subset of [`etc_files`] that's kept in sync with the real directory.
 pub(crate) fn synced_files(world: &World) -> Files {
     etc_files(world)
         .into_iter()
@@ -364,6 +416,6 @@ fn digest(bytes: &[u8]) -> String {
     to_hex(&Sha256::digest(bytes))
 }
 
-fn unwritable(path: &Path, error: &io::Error) -> Failure {
+fn write_error(path: &Path, error: &io::Error) -> Failure {
     path_error(path, &format!("can't write to this path: {error}"))
 }

@@ -1,5 +1,7 @@
-//! Changes of a world that separate processes share. For each change the world is locked, loaded, changed, saved and
-//! unlocked; it is not locked while this process waits for input.
+//! Updates a world that several processes can share through a state file.
+//!
+//! Each update locks the file, loads the world, changes it, saves it, and unlocks the file. The
+//! lock is never held while the process waits for input.
 
 use dojo_cluster::hsm::Client;
 use dojo_lab::{
@@ -15,27 +17,30 @@ use super::{
 };
 use crate::failure::Failure;
 
-/// The world of this process, in a state file if there is one.
+/// Keeps a lab's world in sync with a state file. Without a state file, updates only affect the lab
+/// in memory.
 #[derive(Debug)]
 pub(crate) struct WorldHandle {
     file: Option<StateFile>,
     settings: Settings,
-    /// How the world began, as far as it is known.
+    /// The settings that the world was created with, or `None` if the file doesn't record them.
     pub origin: Option<Origin>,
-    /// This process, as the others know it.
-    presence: Option<ProcessSlot>,
-    /// The real files of its client, if it has any.
+    /// Holds the lock that tells other processes that this one is still running.
+    slot: Option<ProcessSlot>,
+    /// The configuration directory, if the state file belongs to an installation.
     folder: Option<ClientFolder>,
-    /// There was no world to load.
+    /// Whether there was no saved world when this handle was opened.
     is_new: bool,
-    /// True after the first change.
-    open: bool,
+    /// Whether [`Self::update`] has been called.
+    has_updated: bool,
 }
 
 impl WorldHandle {
-    /// Opens the state file of the settings. Returns it with a lab that has its world, or in which that begins.
-    /// `flavour` is that of its machines where the settings name none.
-    pub fn open(settings: Settings, flavour: Flavour) -> Result<(Self, Lab), Failure> {
+    /// Opens the state file in `settings`, and returns a lab with the saved world or a new one.
+    ///
+    /// A new world uses `default_flavour` unless the settings specify an operating system. It isn't
+    /// saved until the first [`Self::update`].
+    pub fn open(settings: Settings, default_flavour: Flavour) -> Result<(Self, Lab), Failure> {
         let file = settings
             .state
             .as_deref()
@@ -43,80 +48,78 @@ impl WorldHandle {
             .transpose()?
             .map(StateFile::recent_records_only);
         let lock = file.as_ref().map(StateFile::lock).transpose()?;
-        let presence = lock.as_ref().map(|lock| lock.enter()).transpose()?;
+        let slot = lock.as_ref().map(|lock| lock.enter()).transpose()?;
         let state = lock.as_ref().map(|lock| lock.read()).transpose()?.flatten();
-        let origin = settings.origin(flavour);
-        // The largest preset takes longer to make than a command.
+
+        let origin = settings.origin(default_flavour);
+        // A saved world replaces the preset anyway, and building the largest preset takes longer
+        // than running a command.
         let preset = if state.is_some() {
             Preset::default()
         } else {
             origin.preset
         };
-        let mut lab = Lab::new(
-            Start {
-                preset,
-                ..origin.start()
-            },
-            None,
-        );
+        let start = Start {
+            preset,
+            ..origin.start()
+        };
+        let mut lab = Lab::new(start, None);
+
         let mut folder = None;
         if let Some(file) = &file {
             if let Some(state) = &state {
                 settings.check(file, state)?;
                 lab.set_world(state.world().clone());
             }
-            folder = ClientFolder::find(file.path(), state.as_ref(), settings.installed.as_ref());
-            if let Some(folder) = folder
-                .as_ref()
-                .filter(|folder| !folder.is_linked_from(file.path(), state.as_ref()))
+            folder =
+                ClientFolder::find(file.path(), state.as_ref(), settings.installation.as_ref());
+            if let Some(folder) = &folder
+                && !folder.is_linked_from(file.path(), state.as_ref())
             {
                 folder.refresh_untouched(lab.world())?;
             }
         }
         drop(lock);
-        let (is_new, origin) = (
-            state.is_none(),
-            state.map_or(Some(origin), |state| state.origin()),
-        );
-        Ok((
-            Self {
-                file,
-                settings,
-                origin,
-                presence,
-                folder,
-                is_new,
-                open: false,
-            },
-            lab,
-        ))
+
+        let is_new = state.is_none();
+        let origin = state.map_or(Some(origin), |state| state.origin());
+        let handle = Self {
+            file,
+            settings,
+            origin,
+            slot,
+            folder,
+            is_new,
+            has_updated: false,
+        };
+        Ok((handle, lab))
     }
 
-    /// Returns the real files of the client, if the world has any.
+    /// Returns the configuration directory, if the state file belongs to an installation.
     pub fn folder(&self) -> Option<&ClientFolder> {
         self.folder.as_ref()
     }
 
-    /// Gives a world that does not exist yet the addresses of a configuration.
+    /// Rebuilds a new world so that it has HSMs at the IP addresses from a configuration file. Has
+    /// no effect on a world that was loaded from the state file.
     pub fn adopt_addresses(&mut self, lab: &mut Lab, hosts: &[String]) {
-        if let Some(origin) = self
-            .origin
-            .as_mut()
-            .filter(|_| self.is_new && !hosts.is_empty())
+        if self.is_new
+            && !hosts.is_empty()
+            && let Some(origin) = &mut self.origin
         {
             origin.adopt(hosts);
             lab.set_world(origin.world());
         }
     }
 
-    /// Returns the client that holds the device sessions of this process.
+    /// Returns the client that owns this process's HSM sessions.
     pub fn client(&self) -> Client {
-        self.presence
+        self.slot
             .as_ref()
-            .map_or(Client(FIRST_TERMINAL), |presence| presence.client)
+            .map_or(Client(FIRST_TERMINAL), |slot| slot.client)
     }
 
-    /// Reads all audit records of the world, not only the recent ones.
+    /// Makes later updates load the full audit logs instead of only the recent records.
     pub fn with_old_records(self) -> Self {
         Self {
             file: self.file.map(StateFile::with_old_records),
@@ -124,7 +127,7 @@ impl WorldHandle {
         }
     }
 
-    /// Reads the contents of the world's backups, which only a command that restores one needs.
+    /// Makes later updates load the contents of backups, which are only needed to restore one.
     pub fn with_backup_contents(self) -> Self {
         Self {
             file: self.file.map(StateFile::with_backup_contents),
@@ -132,44 +135,51 @@ impl WorldHandle {
         }
     }
 
-    /// Changes the world as other processes have left it. Nothing is saved if `act` fails.
+    /// Loads the latest world into `lab`, calls `change`, and saves the result, all while holding
+    /// the state file's lock. Nothing is saved if `change` fails.
     pub fn update<T>(
         &mut self,
         lab: &mut Lab,
-        act: impl FnOnce(&mut Lab) -> Result<T, Failure>,
+        change: impl FnOnce(&mut Lab) -> Result<T, Failure>,
     ) -> Result<T, Failure> {
-        let client = self.client();
-        let opened = std::mem::replace(&mut self.open, true);
+        let own_client = self.client();
+        let is_first_update = !self.has_updated;
+        self.has_updated = true;
         let Some(file) = &self.file else {
-            return act(lab);
+            return change(lab);
         };
+
         let lock = file.lock()?;
-        let (mut state, mut is_changed) = match lock.read()? {
+        let (mut state, mut needs_save) = match lock.read()? {
             Some(state) => (state, false),
-            // This process may have only the newest audit records, and whoever removed the world wants a new one.
-            None if opened || !self.is_new => return Err(file.error(StateError::Removed).into()),
-            None => (
-                State::World(Box::new(SharedWorld::new(
-                    lab.world().clone(),
-                    self.origin.clone(),
-                ))),
-                true,
-            ),
+            None if is_first_update && self.is_new => {
+                let shared = SharedWorld::new(lab.world().clone(), self.origin.clone());
+                (State::World(Box::new(shared)), true)
+            }
+            // Don't recreate a deleted file. This process may have only the recent audit records,
+            // and whoever deleted the file wants a fresh start.
+            None => return Err(file.error(StateError::Removed).into()),
         };
         self.settings.check(file, &state)?;
         self.origin = state.origin();
+
         let mut world = state.world().clone();
         if let Some(folder) = &self.folder {
             folder.import(&mut world);
-            is_changed |= !opened && folder.link_from(file.path(), &mut state, true);
+            if is_first_update {
+                needs_save |= folder.link_from(file.path(), &mut state, true);
+            }
         }
-        // Only a shell has a history. A tool couldn't even compare the worlds, since it doesn't load backups.
+
+        // Undo must not revert another process's changes. Only the shell has an undo history, and a
+        // standalone tool couldn't compare the worlds anyway, since it doesn't load backups.
         let has_history = lab.undo_labels().chain(lab.redo_labels()).next().is_some();
         if has_history && world != *lab.world() {
             lab.forget_history();
         }
-        // A script may sleep between two processes while the service works.
-        if !opened
+
+        // A script may sleep between commands to wait for an AWS operation, so count that time.
+        if is_first_update
             && !self.has_fixed_clock()
             && world
                 .account()
@@ -178,43 +188,48 @@ impl WorldHandle {
             world.clock = world.clock.plus_micros(micros_since_change(file.path()));
             world.settle();
         }
-        let before = synced_files(&world);
-        // Also where both are equal: the file knows its audit records by where they are in memory.
+
+        let files_before = synced_files(&world);
+        // Replace the world even if it's equal, because the state file recognizes the audit records
+        // that it has already saved by their addresses in memory.
         lab.set_world(world);
-        // An earlier process with the number of this one has ended.
-        lab.drop_lost_clients(|other| {
-            if other == client {
-                opened
+        // Client numbers are reused. On the first update, any sessions under this process's number
+        // were left by an earlier process.
+        lab.drop_lost_clients(|client| {
+            if client == own_client {
+                !is_first_update
             } else {
-                file.is_present(&state, other)
+                file.is_present(&state, client)
             }
         });
-        let outcome = act(lab);
+
+        let result = change(lab);
         file.ensure_intact()?;
-        let outcome = outcome?;
-        self.folder
-            .iter()
-            .try_for_each(|folder| folder.export(&before, lab.world()))?;
-        if is_changed || state.world() != lab.world() {
+        let output = result?;
+
+        if let Some(folder) = &self.folder {
+            folder.export(&files_before, lab.world())?;
+        }
+        if needs_save || state.world() != lab.world() {
             state.set_world(lab.world().clone());
             lock.save(&state)?;
         }
-        Ok(outcome)
+        Ok(output)
     }
 
-    /// Ends the device sessions of this process, which ends.
+    /// Closes any HSM sessions that this process still has open. Call this before exiting.
     pub fn close_sessions(&mut self, lab: &mut Lab) -> Result<(), Failure> {
-        let client = self.client();
-        match lab.world().cluster.clients().contains(&client) {
-            true => self.update(lab, |lab| {
-                lab.drop_lost_clients(|other| other != client);
-                Ok(())
-            }),
-            false => Ok(()),
+        let own_client = self.client();
+        if !lab.world().cluster.clients().contains(&own_client) {
+            return Ok(());
         }
+        self.update(lab, |lab| {
+            lab.drop_lost_clients(|client| client != own_client);
+            Ok(())
+        })
     }
 
-    /// True if lab time does not follow real time.
+    /// Returns `true` if the simulated clock stands still between commands, as with `--seed`.
     pub fn has_fixed_clock(&self) -> bool {
         self.settings.seed.is_some()
             || self
@@ -223,17 +238,16 @@ impl WorldHandle {
                 .is_some_and(|origin| origin.fixed_clock)
     }
 
-    /// Returns how long waiting takes.
     pub fn pace(&self) -> Pace {
         self.settings.pace
     }
 
-    /// True if the first command that is not simulated ends the run.
+    /// Returns `true` if the program should exit at the first command that isn't simulated.
     pub fn is_strict(&self) -> bool {
         self.settings.strict
     }
 
-    /// True if the world outlives this process.
+    /// Returns `true` if the world is saved in a state file.
     pub fn is_persistent(&self) -> bool {
         self.file.is_some()
     }

@@ -1,6 +1,8 @@
-//! `hsm-dojo install`: links under the names of the real programs, and beside them a file that names their world.
+//! The links and the settings file that `hsm-dojo install` creates.
 //!
-//! A program that was started through such a link finds the file without any environment variable.
+//! Each link is named after a real tool and points to `hsm-dojo`. A tool that's started through a
+//! link finds its state file in the settings file next to the link, so it doesn't need any
+//! environment variables.
 
 use std::{
     collections::BTreeMap,
@@ -17,61 +19,61 @@ use serde::{Deserialize, Serialize};
 use super::lab_clock::Pace;
 use crate::{args::environment, failure::Failure};
 
-/// Name of the file beside the links.
-pub(crate) const FILE: &str = "hsm-dojo.json";
-/// Value of the field `program` in the file.
-const PROGRAM: &str = "hsm-dojo";
-/// Value of the field `kind` in the file.
-const KIND: &str = "installation";
-/// Format version of the file.
-const FORMAT: u32 = 1;
-const NOT_UTF_8: &str = "'hsm-dojo install' requires a state file path that's valid UTF-8";
-/// Maximum number of links that lead to a program.
-const HOPS: usize = 40;
+/// The name of the settings file, which is in the same directory as the links.
+pub(crate) const SETTINGS_FILE: &str = "hsm-dojo.json";
 
-/// What the file beside the links says.
+// These values identify a settings file and its format version.
+const PROGRAM: &str = "hsm-dojo";
+const KIND: &str = "installation";
+const FORMAT: u32 = 1;
+
+const NOT_UTF_8: &str = "'hsm-dojo install' requires a state file path that's valid UTF-8";
+
+/// How many symbolic links to follow when looking for the settings file.
+const MAX_LINK_DEPTH: usize = 40;
+
+/// The settings that `hsm-dojo install` saves for the tools that it links.
 #[derive(Clone, Debug, Default, Serialize, Deserialize)]
 pub(crate) struct Installation {
-    /// State file. A relative path starts at the folder of this file.
+    /// The path of the state file. When saved, it can be relative to the settings file's directory.
     pub state: Option<PathBuf>,
-    /// Preset of a new world.
     #[serde(default, skip_serializing_if = "Option::is_none")]
     pub preset: Option<Preset>,
-    /// Seed of a new world.
     #[serde(default, skip_serializing_if = "Option::is_none")]
     pub seed: Option<u64>,
-    /// Flavour of the machines of a new world.
+    /// The operating system for a new world.
     #[serde(default, skip_serializing_if = "Option::is_none")]
     pub host: Option<Flavour>,
-    /// End at the first command that is not simulated.
+    /// Whether to exit at the first command that isn't simulated.
     #[serde(default)]
     pub strict: bool,
-    /// How many times lab time goes faster than real time, as `HSM_DOJO_SPEED`. Without it waiting is skipped.
+    /// The clock speed, in the same format as `HSM_DOJO_SPEED`. If absent, delays are skipped.
     #[serde(default, skip_serializing_if = "Option::is_none")]
     pub speed: Option<String>,
-    /// The folder that stands for `/opt/cloudhsm/etc`, if there is one.
+    /// The directory that stands in for `/opt/cloudhsm/etc`, if there is one.
     #[serde(default, skip_serializing_if = "Option::is_none")]
-    pub etc: Option<Etc>,
-    /// Where this file is.
+    pub etc: Option<EtcManifest>,
+    /// The path of the settings file itself.
     #[serde(skip)]
     pub file: PathBuf,
 }
 
-/// What an installation knows of its client folder.
+/// The location of an installation's configuration directory, and who created each file in it.
 #[derive(Clone, Debug, Default, Serialize, Deserialize)]
-pub(crate) struct Etc {
-    /// A relative path starts at the folder of the installation's file.
+pub(crate) struct EtcManifest {
+    /// The directory's path, which can be relative to the settings file's directory.
     pub folder: PathBuf,
-    /// The names of the files that `install` has made, with the digests of what it wrote.
-    pub made: BTreeMap<String, String>,
-    /// The names of the files that were there before. They are never replaced.
-    #[serde(default, skip_serializing_if = "Vec::is_empty")]
-    pub foreign: Vec<String>,
+    /// The files that `install` created, each with the SHA-256 digest of its original contents.
+    #[serde(rename = "made")]
+    pub created: BTreeMap<String, String>,
+    /// The files that were there before `install` ran. They're never overwritten.
+    #[serde(rename = "foreign", default, skip_serializing_if = "Vec::is_empty")]
+    pub preexisting: Vec<String>,
 }
 
-/// The saved form.
+/// The top-level JSON object in the settings file.
 #[derive(Serialize, Deserialize)]
-struct Saved {
+struct SettingsFile {
     program: String,
     kind: String,
     format: u32,
@@ -79,17 +81,18 @@ struct Saved {
 }
 
 impl Installation {
-    /// Returns how long waiting takes, if the file says it.
+    /// Parses the saved speed. Returns `None` if it's absent or invalid.
     pub fn pace(&self) -> Option<Pace> {
         self.speed.as_deref().and_then(Pace::parse)
     }
 
-    /// Finds the file beside the link through which the program was started under this name.
+    /// Finds the installation that the program was started from. `name` is `argv[0]`, which can
+    /// reach the installed link through `PATH` and through other links.
     pub fn find(name: &Path) -> Result<Option<Self>, Failure> {
         let mut next = environment::find_program(name);
-        for _ in 0..HOPS {
+        for _ in 0..MAX_LINK_DEPTH {
             let Some(link) = next else { return Ok(None) };
-            let file = folder_of(&link).join(FILE);
+            let file = folder_of(&link).join(SETTINGS_FILE);
             if file.is_file() {
                 return Self::read(&file).map(Some);
             }
@@ -100,11 +103,11 @@ impl Installation {
         Ok(None)
     }
 
-    /// Reads the file.
+    /// Reads a settings file and resolves its state file path. Fails if the format is too new.
     pub fn read(path: &Path) -> Result<Self, Failure> {
         let text =
             fs::read_to_string(path).map_err(|error| path_error(path, &error.to_string()))?;
-        let saved: Saved =
+        let saved: SettingsFile =
             saved::read(&text).map_err(|error| path_error(path, &error.to_string()))?;
         if saved.program != PROGRAM || saved.kind != KIND || saved.format > FORMAT {
             return Err(path_error(
@@ -112,6 +115,7 @@ impl Installation {
                 "this settings file isn't in a format that this version of HSM Dojo recognizes",
             ));
         }
+
         let settings = saved.settings;
         Ok(Self {
             state: settings.state.map(|state| folder_of(path).join(state)),
@@ -120,104 +124,95 @@ impl Installation {
         })
     }
 
-    /// Makes the links to this program in a folder, and the file beside them. Nothing is replaced but an earlier
-    /// installation.
+    /// Creates the settings file and a link to this executable for each of `names` in `folder`.
+    ///
+    /// Fails without changing anything if that would overwrite a file that an earlier installation
+    /// didn't create.
     pub fn link(self, folder: &Path, names: &[&str]) -> Result<Self, Failure> {
-        if let Some(state) = self
-            .state
-            .as_deref()
-            .filter(|state| state.to_str().is_none())
-        {
-            return Err(path_error(state, NOT_UTF_8));
-        }
-        let system = |path: &Path, error: io::Error| path_error(path, &error.to_string());
-        let program = env::current_exe()
+        self.check_state_path()?;
+        let io_error = |path: &Path, error: io::Error| path_error(path, &error.to_string());
+        let executable = env::current_exe()
             .and_then(fs::canonicalize)
-            .map_err(|error| system(folder, error))?;
-        let (links, file) = (
-            names
-                .iter()
-                .map(|name| folder.join(name))
-                .collect::<Vec<_>>(),
-            folder.join(FILE),
-        );
-        check_free(&links, &file, &program)?;
-        fs::create_dir_all(folder).map_err(|error| system(folder, error))?;
-        let earlier = Self::read(&file).ok().and_then(|earlier| earlier.etc);
-        let installed = Self {
-            file,
-            etc: earlier,
-            ..self
-        };
-        installed.save()?;
+            .map_err(|error| io_error(folder, error))?;
+        let links: Vec<_> = names.iter().map(|name| folder.join(name)).collect();
+        let file = folder.join(SETTINGS_FILE);
+        check_can_overwrite(&links, &file, &executable)?;
+
+        fs::create_dir_all(folder).map_err(|error| io_error(folder, error))?;
+        let etc = Self::read(&file).ok().and_then(|previous| previous.etc);
+        let installation = Self { file, etc, ..self };
+        installation.save()?;
+
         for link in &links {
-            place(link, |new| symlink(&program, new)).map_err(|error| system(link, error))?;
+            place(link, |temporary| symlink(&executable, temporary))
+                .map_err(|error| io_error(link, error))?;
         }
-        Ok(installed)
+        Ok(installation)
     }
 
-    /// Writes the file.
+    /// Atomically writes the settings file.
     pub fn save(&self) -> Result<(), Failure> {
         let state = self
             .state
             .as_ref()
-            .map(|state| reference(&self.file, state, &self.project()));
-        let (program, kind, settings) = (
-            PROGRAM.to_owned(),
-            KIND.to_owned(),
-            Self {
-                state,
-                ..self.clone()
-            },
-        );
-        if let Some(state) = settings
-            .state
-            .as_deref()
-            .filter(|state| state.to_str().is_none())
-        {
-            return Err(path_error(state, NOT_UTF_8));
-        }
-        let text = saved::write(&Saved {
-            program,
-            kind,
+            .map(|state| reference(&self.file, state, &self.project_root()));
+        let settings = Self {
+            state,
+            ..self.clone()
+        };
+        settings.check_state_path()?;
+
+        let text = saved::write(&SettingsFile {
+            program: PROGRAM.to_owned(),
+            kind: KIND.to_owned(),
             format: FORMAT,
             settings,
         });
-        place(&self.file, |new| fs::write(new, text + "\n"))
+        place(&self.file, |temporary| fs::write(temporary, text + "\n"))
             .map_err(|error| path_error(&self.file, &error.to_string()))
     }
 
-    /// Returns the folder that has the folder of the links.
-    pub fn project(&self) -> PathBuf {
+    /// Returns the parent of the directory that has the links. Paths inside it are saved as
+    /// relative paths, so that a copy of the whole project is independent of the original.
+    pub fn project_root(&self) -> PathBuf {
         folder_of(folder_of(&absolute(&self.file))).to_owned()
     }
-}
 
-/// Refuses to replace what is not of an earlier installation. The links beside its file are its own, whatever name the
-/// program had then.
-fn check_free(links: &[PathBuf], file: &Path, program: &Path) -> Result<(), Failure> {
-    let is_installed = Installation::read(file).is_ok();
-    let is_foreign = |link: &&PathBuf| {
-        let target = fs::read_link(link).ok();
-        let is_own =
-            target.is_some_and(|target| is_installed || target.file_name() == program.file_name());
-        fs::symlink_metadata(link).is_ok() && !is_own
-    };
-    let foreign = links.iter().find(is_foreign).map(PathBuf::as_path);
-    let taken = fs::symlink_metadata(file).is_ok() && !is_installed;
-    match foreign.or(taken.then_some(file)) {
-        Some(path) => Err(path_error(
-            path,
-            "can't overwrite this file because 'hsm-dojo install' didn't create it. Install \
-                into a different directory",
-        )),
-        None => Ok(()),
+    /// Fails if the state file's path isn't UTF-8, since it couldn't be saved as JSON.
+    fn check_state_path(&self) -> Result<(), Failure> {
+        match &self.state {
+            Some(state) if state.to_str().is_none() => Err(path_error(state, NOT_UTF_8)),
+            _ => Ok(()),
+        }
     }
 }
 
-pub(crate) fn path_error(path: &Path, why: &str) -> Failure {
+/// Fails if one of `links` or the settings `file` exists but wasn't created by `install`.
+///
+/// If there's a valid settings file, any link can be replaced, because the executable may have had
+/// a different name when it was installed.
+fn check_can_overwrite(links: &[PathBuf], file: &Path, executable: &Path) -> Result<(), Failure> {
+    const REASON: &str = "can't overwrite this file because 'hsm-dojo install' didn't create it. \
+        Install into a different directory";
+
+    let is_installed = Installation::read(file).is_ok();
+    for link in links {
+        let is_ours = fs::read_link(link)
+            .is_ok_and(|target| is_installed || target.file_name() == executable.file_name());
+        if fs::symlink_metadata(link).is_ok() && !is_ours {
+            return Err(path_error(link, REASON));
+        }
+    }
+    if fs::symlink_metadata(file).is_ok() && !is_installed {
+        return Err(path_error(file, REASON));
+    }
+    Ok(())
+}
+
+/// Builds a [`Failure::Installation`]. `reason` shouldn't end with a period.
+pub(crate) fn path_error(path: &Path, reason: &str) -> Failure {
     Failure::Installation {
         path: path.to_owned(),
-        why: why.to_owned(),
+        reason: reason.to_owned(),
     }
 }

@@ -1,5 +1,7 @@
-//! Lab time in a terminal. It advances with real time from the time of the lab; a fixed clock does not. Waiting is
-//! skipped, or takes its time.
+//! Converts between simulated time and real time.
+//!
+//! The simulated clock normally keeps running between commands, but a fixed clock (`--seed`)
+//! doesn't. [`Pace`] determines whether simulated delays are skipped or waited out.
 
 use std::{
     path::Path,
@@ -9,30 +11,29 @@ use std::{
 use dojo_base::clock::LabTime;
 use dojo_lab::lab::{Effect, Input, Lab, TerminalId};
 
-/// How long it really takes to wait in the lab.
+/// How simulated delays map to real time.
 #[derive(Clone, Copy, Debug, PartialEq)]
 pub(crate) enum Pace {
-    /// No time, so that a script never waits for a simulated network.
+    /// Delays are skipped, so a script never has to wait for the simulated network.
     Skip,
-    /// Lab time goes this many times faster than real time.
+    /// Simulated time runs this many times as fast as real time.
     Speed(f64),
 }
 
 impl Pace {
-    /// As long as in the lab.
     pub const REAL_TIME: Self = Self::Speed(1.0);
 
-    /// Parses a speed: a number above 0.
-    pub fn parse(word: &str) -> Option<Self> {
-        let speed: f64 = word.parse().ok()?;
+    /// Parses a speed, which must be a finite number greater than 0.
+    pub fn parse(text: &str) -> Option<Self> {
+        let speed: f64 = text.parse().ok()?;
         (speed.is_finite() && speed > 0.0).then_some(Self::Speed(speed))
     }
 
-    /// Returns the real time for some lab time.
+    /// Returns how long to really wait for `micros` microseconds of simulated time. Saturates at
+    /// [`Duration::MAX`].
     pub fn real_duration(self, micros: u64) -> Duration {
         match self {
             Self::Skip => Duration::ZERO,
-            // Longer than any wait in a lab.
             Self::Speed(speed) => {
                 Duration::try_from_secs_f64(micros as f64 / 1e6 / speed).unwrap_or(Duration::MAX)
             }
@@ -45,7 +46,7 @@ pub(crate) fn unix_now() -> u64 {
     UNIX_EPOCH.elapsed().unwrap_or_default().as_secs()
 }
 
-/// Returns the real time since a file was written, in microseconds.
+/// Returns the real time since `file` was last modified, or 0 if that can't be determined.
 pub(crate) fn micros_since_change(file: &Path) -> u64 {
     let elapsed = file
         .metadata()
@@ -57,66 +58,68 @@ pub(crate) fn micros_since_change(file: &Path) -> u64 {
     })
 }
 
-/// Relates lab time to real time.
+/// Supplies the simulated timestamp for each input, based on how much real time has passed.
 #[derive(Debug)]
 pub(crate) struct LabClock {
-    lab: LabTime,
-    /// `None` for a fixed clock.
-    real: Option<Instant>,
+    /// The simulated time when the clock was last set.
+    base: LabTime,
+    /// The real time when the clock was last set, or `None` for a fixed clock.
+    set_at: Option<Instant>,
     pace: Pace,
 }
 
 impl LabClock {
-    /// Creates a clock that shows `lab` now.
-    pub fn new(lab: LabTime, fixed: bool, pace: Pace) -> Self {
+    /// Starts a clock at `time`. A `fixed` clock changes only when [`Self::set`] is called.
+    pub fn new(time: LabTime, fixed: bool, pace: Pace) -> Self {
         Self {
-            lab,
-            real: (!fixed).then(Instant::now),
+            base: time,
+            set_at: (!fixed).then(Instant::now),
             pace,
         }
     }
 
-    /// Returns how long waiting takes.
     pub fn pace(&self) -> Pace {
         self.pace
     }
 
-    /// Returns the current lab time.
     pub fn now(&self) -> LabTime {
-        let real = self.real.map_or(Duration::ZERO, |real| real.elapsed());
+        let elapsed = self
+            .set_at
+            .map_or(Duration::ZERO, |set_at| set_at.elapsed());
         let micros = match self.pace {
-            Pace::Skip => u64::try_from(real.as_micros()).unwrap_or(u64::MAX),
-            Pace::Speed(speed) => (real.as_secs_f64() * speed * 1e6) as u64,
+            Pace::Skip => u64::try_from(elapsed.as_micros()).unwrap_or(u64::MAX),
+            Pace::Speed(speed) => (elapsed.as_secs_f64() * speed * 1e6) as u64,
         };
-        self.lab.plus_micros(micros)
+        self.base.plus_micros(micros)
     }
 
-    /// Sets the clock to the time of the lab, which jumps when waiting is skipped and after an undo.
-    pub fn set(&mut self, lab: LabTime) {
-        *self = Self::new(lab, self.real.is_none(), self.pace);
+    /// Resynchronizes with the lab's time, which jumps after a skipped delay or an undo.
+    pub fn set(&mut self, time: LabTime) {
+        *self = Self::new(time, self.set_at.is_none(), self.pace);
     }
 }
 
-/// Runs the busy program of a terminal until it waits for input or has ended, or for a time that is not skipped. One
-/// that only wants its next turn lets the keyboard be heard before.
+/// Fast-forwards through a program's timers if `pace` is [`Pace::Skip`], appending to `effects`.
+///
+/// This stops at a timer that's already due. Such a timer means that the program is just yielding,
+/// and the caller needs the chance to check for Ctrl-C.
 pub(crate) fn run_until_idle(
     lab: &mut Lab,
-    at: TerminalId,
+    terminal: TerminalId,
     mut effects: Vec<Effect>,
     pace: Pace,
 ) -> Vec<Effect> {
-    while let (Pace::Skip, Some(Effect::WakeAt(due))) = (pace, effects.last()) {
-        let due = *due;
-        if due <= lab.world().clock {
-            break;
-        }
+    while pace == Pace::Skip
+        && let Some(&Effect::WakeAt(due)) = effects.last()
+        && due > lab.world().clock
+    {
         effects.pop();
-        effects.extend(lab.apply(due, at, Input::Tick));
+        effects.extend(lab.apply(due, terminal, Input::Tick));
     }
     effects
 }
 
-/// Returns the lab time, in microseconds, that has passed in a lab since a time.
+/// Returns how far the lab's clock has advanced past `since`, or 0 if it hasn't.
 pub(crate) fn micros_elapsed(lab: &Lab, since: LabTime) -> u64 {
     lab.world().clock.micros().saturating_sub(since.micros())
 }
@@ -126,24 +129,18 @@ mod tests {
     use super::*;
 
     #[test]
-    fn a_speed_is_a_number_above_zero() {
-        assert_eq!(
-            (Pace::parse("1"), Pace::parse("0.5")),
-            (Some(Pace::REAL_TIME), Some(Pace::Speed(0.5)))
-        );
-        for word in ["", "0", "-1", "inf", "nan", "fast", "1e400"] {
-            assert_eq!(Pace::parse(word), None, "{word}");
+    fn speed_must_be_a_positive_number() {
+        assert_eq!(Pace::parse("1"), Some(Pace::REAL_TIME));
+        assert_eq!(Pace::parse("0.5"), Some(Pace::Speed(0.5)));
+        for text in ["", "0", "-1", "inf", "nan", "fast", "1e400"] {
+            assert_eq!(Pace::parse(text), None, "{text}");
         }
+
         assert_eq!(
             Pace::Speed(2.0).real_duration(4_000_000),
             Duration::from_secs(2)
         );
-        assert_eq!(
-            (
-                Pace::Skip.real_duration(u64::MAX),
-                Pace::Speed(1e-300).real_duration(1 << 60)
-            ),
-            (Duration::ZERO, Duration::MAX)
-        );
+        assert_eq!(Pace::Skip.real_duration(u64::MAX), Duration::ZERO);
+        assert_eq!(Pace::Speed(1e-300).real_duration(1 << 60), Duration::MAX);
     }
 }

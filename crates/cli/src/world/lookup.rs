@@ -1,4 +1,5 @@
-//! Finds presets, lessons, flavours and HSMs by name. An error lists the valid names.
+//! Looks up presets, lessons, operating systems, and HSMs by the names that users type. Each error
+//! lists the valid values.
 
 use dojo_lab::{
     course,
@@ -8,64 +9,59 @@ use dojo_lab::{
 
 use crate::failure::Failure;
 
-/// Finds a preset by its id.
+/// The Jaro-Winkler similarity that a valid value must exceed to be suggested for a typo.
+const SUGGESTION_THRESHOLD: f64 = 0.85;
+
 pub(crate) fn preset(id: &str) -> Result<Preset, Failure> {
     Preset::find(id).ok_or_else(|| unknown_error("preset", id, preset_ids()))
 }
 
-/// Finds a lesson or a drill by its id.
+/// Finds a lesson or a drill by an ID such as `activate-linux` or `drill-medium-4711`.
 pub(crate) fn lesson(id: &str) -> Result<Exercise, Failure> {
     Exercise::find(id).ok_or_else(|| unknown_error("lesson", id, lesson_ids()))
 }
 
-/// Finds a level of drills by its word.
-pub(crate) fn level(word: &str) -> Result<Level, Failure> {
-    Level::find(word).ok_or_else(|| unknown_error("drill level", word, level_names()))
+pub(crate) fn level(name: &str) -> Result<Level, Failure> {
+    Level::find(name).ok_or_else(|| unknown_error("drill level", name, level_names()))
 }
 
-/// Finds a flavour of machines by its id.
+/// Finds the operating system for a `--host` value.
 pub(crate) fn flavour(id: &str) -> Result<Flavour, Failure> {
     Flavour::find(id).ok_or_else(|| unknown_error("host", id, flavour_ids()))
 }
 
-/// Returns the id of every preset.
 pub(crate) fn preset_ids() -> Vec<&'static str> {
     Preset::ALL.map(Preset::id).to_vec()
 }
 
-/// Returns the id of every lesson. Drills have more ids than a list can have.
+/// Returns the IDs of the lessons in the catalog. There are too many drills to include.
 pub(crate) fn lesson_ids() -> Vec<&'static str> {
     course::catalogue().iter().map(|lesson| lesson.id).collect()
 }
 
-/// Returns the word of every level of drills.
 pub(crate) fn level_names() -> Vec<&'static str> {
     Level::ALL.map(Level::word).to_vec()
 }
 
-/// Returns the id of every flavour of machines.
 pub(crate) fn flavour_ids() -> Vec<&'static str> {
     Flavour::ALL.map(Flavour::id).to_vec()
 }
 
-/// Finds the index of the HSM at an address.
+/// Returns the position in the cluster of the HSM that has this IP address.
 pub(crate) fn hsm_index(world: &World, address: &str) -> Result<usize, Failure> {
-    let known: Vec<_> = world
+    let addresses: Vec<_> = world
         .cluster
         .nodes()
         .iter()
         .map(|node| node.eni_ip.as_str())
         .collect();
-    let missing = || {
-        Failure::Usage(format!(
-            "there's no HSM at {address}. {}",
-            available_hsms(&known)
-        ))
-    };
-    known
+    addresses
         .iter()
-        .position(|other| *other == address)
-        .ok_or_else(missing)
+        .position(|candidate| *candidate == address)
+        .ok_or_else(|| {
+            let available = available_hsms(&addresses);
+            Failure::Usage(format!("there's no HSM at {address}. {available}"))
+        })
 }
 
 /// Lists the IP addresses of a cluster's HSMs in a sentence.
@@ -77,31 +73,31 @@ pub(crate) fn available_hsms(addresses: &[&str]) -> String {
     }
 }
 
-/// Returns the error about a name that there is not.
-pub(crate) fn unknown_error(what: &str, id: &str, known: Vec<&str>) -> Failure {
-    Failure::Usage(unknown_message(what, id, &known))
+/// Wraps [`unknown_message`] in a usage error.
+pub(crate) fn unknown_error(kind: &str, value: &str, valid: Vec<&str>) -> Failure {
+    Failure::Usage(unknown_message(kind, value, &valid))
 }
 
-/// Returns the words of that error.
-pub(crate) fn unknown_message(what: &str, id: &str, known: &[&str]) -> String {
+/// Explains that `value` isn't one of the `valid` values. `kind` is a noun such as "preset".
+pub(crate) fn unknown_message(kind: &str, value: &str, valid: &[&str]) -> String {
     format!(
-        "unknown {what} {id:?}.{} Valid values: {}.",
-        suggestion(id, known),
-        known.join(", ")
+        "unknown {kind} {value:?}.{} Valid values: {}.",
+        suggestion(value, valid),
+        valid.join(", ")
     )
 }
 
-/// Returns a question that names the known word which is most like a wrong one; nothing if none is like it.
-pub(crate) fn suggestion(wrong: &str, known: &[&str]) -> String {
-    let rated = known.iter().map(|word| {
-        (
-            strsim::jaro_winkler(&wrong.to_lowercase(), &word.to_lowercase()),
-            word,
-        )
-    });
-    let best = rated
-        .filter(|(similarity, word)| *similarity > 0.85 && **word != wrong)
-        .max_by(|one, other| one.0.total_cmp(&other.0));
-    best.map(|(_, word)| format!(" Did you mean {word}?"))
+/// Returns a "Did you mean" sentence with a leading space, or an empty string if no valid value is
+/// close enough to `typo`.
+pub(crate) fn suggestion(typo: &str, valid: &[&str]) -> String {
+    valid
+        .iter()
+        .map(|value| {
+            let similarity = strsim::jaro_winkler(&typo.to_lowercase(), &value.to_lowercase());
+            (similarity, value)
+        })
+        .filter(|(similarity, value)| *similarity > SUGGESTION_THRESHOLD && **value != typo)
+        .max_by(|(a, _), (b, _)| a.total_cmp(b))
+        .map(|(_, value)| format!(" Did you mean {value}?"))
         .unwrap_or_default()
 }

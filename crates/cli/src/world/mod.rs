@@ -1,4 +1,13 @@
-//! Finding the world that a command is for, and keeping it in step with its state file and installation.
+//! Finds the world that a command works on, and keeps it in sync with files on disk.
+//!
+//! [`Settings`](settings::Settings) decides which state file to use and how to create a new world.
+//! Commands read the world through a [`Target`](target::Target), and change it through a
+//! [`WorldHandle`](handle::WorldHandle), which locks the state file for each update so that several
+//! processes can share it.
+//!
+//! `hsm-dojo install` creates an [`Installation`](installation::Installation), which connects a
+//! directory of links to a state file. Its [`ClientFolder`](client_folder::ClientFolder) holds the
+//! tools' configuration as real files that scripts can edit.
 
 pub(crate) mod client_folder;
 pub(crate) mod handle;

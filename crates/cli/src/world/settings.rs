@@ -1,4 +1,5 @@
-//! Which world a command is for: the options, then the environment, then the file of an installation.
+//! Combines command-line options, environment variables, and an installation's settings file, in
+//! that order of precedence.
 
 use std::{
     hash::{BuildHasher, RandomState},
@@ -21,110 +22,109 @@ use crate::{
     failure::Failure,
 };
 
-/// Which world a command is for, and how it begins if it does not exist.
+/// The resolved settings for one run: which state file to use, and how to create a world if there
+/// isn't one yet.
 #[derive(Debug)]
 pub(crate) struct Settings {
-    /// State file.
+    /// The path of the state file, or `None` to keep the world in memory.
     pub state: Option<PathBuf>,
-    /// Preset of a new world.
     pub preset: Option<Preset>,
-    /// Seed of a new world, if one was given.
+    /// The seed, if the user chose one. Choosing a seed also fixes the simulated clock.
     pub seed: Option<u64>,
-    /// End at the first command that is not simulated.
+    /// Whether to exit at the first command that isn't simulated.
     pub strict: bool,
-    /// How long waiting takes.
     pub pace: Pace,
-    /// Flavour of the machines of a new world, if one was given.
     flavour: Option<Flavour>,
-    /// What the options and the environment ask for, which must fit a world that exists.
-    asked: (Option<Preset>, Option<u64>, Option<Flavour>),
-    /// The options ask for a new world where there is none.
+    requested: Requested,
+    /// Whether `--preset` or `--seed` was specified, which lets a subcommand use a new world
+    /// instead of failing if nothing is saved yet.
     pub creates_world: bool,
-    /// The installation through which the program was started.
-    pub installed: Option<Installation>,
+    /// The installation whose link started the program, if any.
+    pub installation: Option<Installation>,
+}
+
+/// The values from options and environment variables, which an existing world has to match. An
+/// installation's values aren't included, since they only apply to a new world.
+#[derive(Clone, Copy, Debug, Default)]
+struct Requested {
+    preset: Option<Preset>,
+    seed: Option<u64>,
+    flavour: Option<Flavour>,
 }
 
 impl Settings {
-    /// Returns the settings from options and environment, and from the folder in which the program was installed.
-    pub fn new(
-        world_options: WorldOptions,
-        installation: Option<Installation>,
-    ) -> Result<Self, Failure> {
-        let installed = installation.clone().unwrap_or_default();
-        let asked = (
-            world_options.preset.or(environment::preset()?),
-            world_options.seed.or(environment::seed()?),
-            world_options.flavour,
-        );
+    /// Resolves the settings. Fails if an environment variable is invalid.
+    pub fn new(options: WorldOptions, installation: Option<Installation>) -> Result<Self, Failure> {
+        let defaults = installation.clone().unwrap_or_default();
+        let requested = Requested {
+            preset: options.preset.or(environment::preset()?),
+            seed: options.seed.or(environment::seed()?),
+            flavour: options.flavour,
+        };
         Ok(Self {
-            preset: asked.0.or(installed.preset),
-            seed: asked.1.or(installed.seed),
-            strict: world_options.strict || environment::strict().unwrap_or(installed.strict),
-            pace: environment::pace(world_options.real_time)?
-                .or(installed.pace())
+            preset: requested.preset.or(defaults.preset),
+            seed: requested.seed.or(defaults.seed),
+            strict: options.strict || environment::strict().unwrap_or(defaults.strict),
+            pace: environment::pace(options.real_time)?
+                .or(defaults.pace())
                 .unwrap_or(Pace::Skip),
-            flavour: asked.2.or(installed.host),
-            asked,
-            creates_world: world_options.preset.is_some() || world_options.seed.is_some(),
-            state: world_options
-                .state
-                .or_else(environment::state)
-                .or(installed.state),
-            installed: installation,
+            flavour: requested.flavour.or(defaults.host),
+            requested,
+            creates_world: options.preset.is_some() || options.seed.is_some(),
+            state: options.state.or_else(environment::state).or(defaults.state),
+            installation,
         })
     }
 
-    /// Returns the settings of a lesson. A lesson names its own world, and its file is that of the options.
-    pub fn for_lesson(world_options: WorldOptions) -> Result<Self, Failure> {
-        let seed = world_options.seed.or(environment::seed()?);
+    /// Resolves the settings for a lesson or drill, which defines its own world. `HSM_DOJO_STATE`
+    /// and `HSM_DOJO_PRESET` are ignored.
+    pub fn for_lesson(options: WorldOptions) -> Result<Self, Failure> {
+        let seed = options.seed.or(environment::seed()?);
         Ok(Self {
-            state: world_options.state,
+            state: options.state,
             preset: None,
             seed,
-            strict: world_options.strict || environment::strict().unwrap_or(false),
-            pace: environment::pace(world_options.real_time)?.unwrap_or(Pace::Skip),
+            strict: options.strict || environment::strict().unwrap_or(false),
+            pace: environment::pace(options.real_time)?.unwrap_or(Pace::Skip),
             flavour: None,
-            asked: (None, seed, None),
+            requested: Requested {
+                seed,
+                ..Requested::default()
+            },
             creates_world: false,
-            installed: None,
+            installation: None,
         })
     }
 
-    /// Returns what an installation for this state file has to say.
+    /// Returns an installation that applies these settings to the state file at `state`.
     pub fn to_installation(&self, state: PathBuf) -> Installation {
         let speed = match self.pace {
             Pace::Skip => None,
             Pace::Speed(speed) => Some(speed.to_string()),
         };
-        let Self {
-            preset,
-            seed,
-            flavour: host,
-            strict,
-            ..
-        } = *self;
         Installation {
             state: Some(state),
-            preset,
-            seed,
-            host,
-            strict,
+            preset: self.preset,
+            seed: self.seed,
+            host: self.flavour,
+            strict: self.strict,
             speed,
             ..Installation::default()
         }
     }
 
-    /// Returns the seed of a new world: an unpredictable one if none was given.
+    /// Returns the user's seed if there is one, or else a different random seed on each call.
     pub fn seed_or_random(&self) -> u64 {
         self.seed
             .unwrap_or_else(|| RandomState::new().hash_one(process::id()))
     }
 
-    /// Returns how a new world begins. `flavour` is that of its machines where the options name none.
-    pub fn origin(&self, flavour: Flavour) -> Origin {
+    /// Returns the parameters for creating a new world. `default_flavour` applies unless the
+    /// settings specify an operating system.
+    pub fn origin(&self, default_flavour: Flavour) -> Origin {
         let origin = Origin {
             preset: self.preset.unwrap_or_default(),
-            flavour: self.flavour.unwrap_or(flavour),
+            flavour: self.flavour.unwrap_or(default_flavour),
             seed: self.seed_or_random(),
             fixed_clock: self.seed.is_some(),
             ..Origin::default()
@@ -132,28 +132,36 @@ impl Settings {
         Origin::of_lab(&origin.start().on(unix_now()))
     }
 
-    /// Checks that a saved state began as the options and the environment say, as far as the file tells.
+    /// Fails if the user requested a preset, seed, or operating system that `state` wasn't created
+    /// with. The preset and seed are only checked if the file records them.
     pub fn check(&self, file: &StateFile, state: &State) -> Result<(), Failure> {
-        let (preset, seed, flavour) = self.asked;
-        let flavour = flavour.is_none_or(|flavour| state.world().instance.flavour == flavour);
-        let began = state.origin().is_none_or(|origin| {
+        let Requested {
+            preset,
+            seed,
+            flavour,
+        } = self.requested;
+        let flavour_matches =
+            flavour.is_none_or(|flavour| state.world().instance.flavour == flavour);
+        let origin_matches = state.origin().is_none_or(|origin| {
             preset.is_none_or(|preset| origin.preset == preset)
                 && seed.is_none_or(|seed| origin.seed == seed)
         });
-        match flavour && began {
-            true => Ok(()),
-            false => Err(file
+
+        if flavour_matches && origin_matches {
+            Ok(())
+        } else {
+            Err(file
                 .error(StateError::OtherLab(describe_state(state)))
-                .into()),
+                .into())
         }
     }
 }
 
-/// Describes how a saved state began.
+/// Describes a state file's contents in a noun phrase, such as "the lesson activate-linux".
 pub(crate) fn describe_state(state: &State) -> String {
-    let sandbox = |what: &str, origin: &Origin| {
+    let with_origin = |noun: &str, origin: &Origin| {
         format!(
-            "{what} (preset {}, host {}, seed {})",
+            "{noun} (preset {}, host {}, seed {})",
             origin.preset.id(),
             origin.flavour.id(),
             origin.seed
@@ -164,10 +172,10 @@ pub(crate) fn describe_state(state: &State) -> String {
             Start {
                 lesson: Some(id), ..
             } => format!("the lesson {id}"),
-            start => sandbox("a sandbox", &Origin::of_lab(start)),
+            start => with_origin("a sandbox", &Origin::of_lab(start)),
         },
         State::World(shared) => match &shared.origin {
-            Some(origin) => sandbox("an environment", origin),
+            Some(origin) => with_origin("an environment", origin),
             None => format!(
                 "an environment (host {})",
                 shared.world.instance.flavour.id()

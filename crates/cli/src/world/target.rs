@@ -1,4 +1,4 @@
-//! The state file that a subcommand names, and the words behind it.
+//! Read-only access to the state file that a subcommand such as `audit` or `check` inspects.
 
 use dojo_lab::host::{Flavour, World};
 use dojo_store::{StateError, StateFile};
@@ -9,19 +9,19 @@ use crate::{
     failure::Failure,
 };
 
-/// A state file, and the arguments that are not options.
+/// The state file that a subcommand inspects, along with the subcommand's remaining arguments.
 #[derive(Debug)]
 pub(crate) struct Target {
     command: Subcommand,
     file: StateFile,
     pub settings: Settings,
-    /// The arguments behind the state file.
+    /// The positional arguments, not including the state file.
     pub operands: Vec<String>,
 }
 
 impl Target {
-    /// Returns the state file that a request names: the one of `--state`, else its first word, else that of the
-    /// environment.
+    /// Opens the state file specified by `--state`, the first positional argument, or
+    /// `HSM_DOJO_STATE`, in that order of precedence.
     pub fn new(command: Subcommand, command_args: CommandArgs) -> Result<Self, Failure> {
         let CommandArgs {
             mut world_options,
@@ -32,16 +32,18 @@ impl Target {
         if world_options.state.is_none() {
             world_options.state = operands.next().map(Into::into);
         }
+
         let settings = Settings::new(world_options, None)?;
-        let missing = || command.usage_error("missing a state file");
-        let file = StateFile::open(settings.state.as_deref().ok_or_else(missing)?)?;
-        let file = if command == Subcommand::Audit {
-            file
-        } else {
-            file.recent_records_only()
+        let Some(path) = &settings.state else {
+            return Err(command.usage_error("missing a state file"));
         };
+        let mut file = StateFile::open(path)?;
+        if command != Subcommand::Audit {
+            file = file.recent_records_only();
+        }
+
         let operands = operands
-            .map(|word| word.to_string_lossy().into_owned())
+            .map(|operand| operand.to_string_lossy().into_owned())
             .collect();
         Ok(Self {
             command,
@@ -51,46 +53,49 @@ impl Target {
         })
     }
 
-    /// Returns the only word, an address, if there is one.
+    /// Returns the optional `ADDRESS` argument. Fails if other arguments follow it.
     pub fn address(&self) -> Result<Option<&str>, Failure> {
         match self.operands.as_slice() {
             [] => Ok(None),
             [address] => Ok(Some(address)),
-            [_, word, ..] => Err(self
+            [_, extra, ..] => Err(self
                 .command
-                .usage_error(&format!("unexpected argument {word:?}"))),
+                .usage_error(&format!("unexpected argument {extra:?}"))),
         }
     }
 
-    /// Fails if the keys that were used since [`Target::world`] turned out to be damaged.
+    /// Fails if any keys that were accessed since [`Target::world`] turned out to be damaged.
     pub fn ensure_intact(&self) -> Result<(), Failure> {
         Ok(self.file.ensure_intact()?)
     }
 
-    /// Reads the world. A world that the options begin is not saved. A caller that looks at keys must call
-    /// [`Target::ensure_intact`] before it prints anything.
+    /// Reads the world. If nothing is saved yet and `--preset` or `--seed` was specified, returns a
+    /// new world without saving it.
+    ///
+    /// A caller that looks at keys must call [`Target::ensure_intact`] before it prints anything.
     pub fn world(&self) -> Result<World, Failure> {
-        match self.file.read()? {
-            Some(state) => {
-                self.settings.check(&self.file, &state)?;
-                let mut world = state.world().clone();
-                match ClientFolder::find(self.file.path(), Some(&state), None) {
-                    Some(folder) if folder.is_linked_from(self.file.path(), Some(&state)) => {
-                        folder.import(&mut world)
-                    }
-                    Some(folder) => folder.import_changes(&mut world),
-                    None => {}
-                }
-                if self.command != Subcommand::Audit {
-                    // The log gets its records of these when the next command saves the world.
-                    world.drop_lost_clients(|client| self.file.is_present(&state, client));
-                }
-                Ok(world)
+        let Some(state) = self.file.read()? else {
+            if self.settings.creates_world {
+                return Ok(self.settings.origin(Flavour::default()).world());
             }
-            None if self.settings.creates_world => {
-                Ok(self.settings.origin(Flavour::default()).world())
+            return Err(self.file.error(StateError::Missing).into());
+        };
+        self.settings.check(&self.file, &state)?;
+
+        let mut world = state.world().clone();
+        if let Some(folder) = ClientFolder::find(self.file.path(), Some(&state), None) {
+            if folder.is_linked_from(self.file.path(), Some(&state)) {
+                folder.import(&mut world);
+            } else {
+                folder.import_changes(&mut world);
             }
-            None => Err(self.file.error(StateError::Missing).into()),
         }
+
+        // Closing sessions adds audit records. `audit` shouldn't show those until a later command
+        // has saved them.
+        if self.command != Subcommand::Audit {
+            world.drop_lost_clients(|client| self.file.is_present(&state, client));
+        }
+        Ok(world)
     }
 }
