@@ -1,9 +1,9 @@
-//! The line editor of the host shell, with history and completion.
+//! The line editor for the emulated shell, with history and tab completion.
 //!
-//! It redraws the line with escape codes, so only the shell uses it, and only on a terminal. Keys come from the
-//! keyboard, where what is typed ahead of the next prompt stays, whichever program asks next.
+//! It redraws the line with escape codes, so it's only used on a terminal. It reads one key at a
+//! time from the [`Keyboard`], which keeps any type-ahead for whichever program prompts next.
 
-use std::{cell::RefCell, fmt::Write, rc::Rc};
+use std::{cell::RefCell, fmt::Write, mem, rc::Rc};
 
 use dojo_lab::{
     lab::{FIRST_TERMINAL, Lab, Prompt, TerminalId},
@@ -14,50 +14,52 @@ use super::{
     key,
     key::Key,
     keyboard::{Keyboard, KeyboardInput},
-    line::{Line, Position, position_after, shown},
-    screen::Screen,
+    line::{Line, Position, escape, position_after},
+    screen::{self, Screen},
 };
 use crate::failure::Failure;
 
-/// Asks the terminal to mark pasted text, and to stop that.
-const MARK_PASTES: [&str; 2] = ["\x1b[?2004h", "\x1b[?2004l"];
+const ENABLE_BRACKETED_PASTE: &str = "\x1b[?2004h";
+const DISABLE_BRACKETED_PASTE: &str = "\x1b[?2004l";
+
 /// Moves the cursor home and erases the screen.
 const CLEAR: &str = "\x1b[H\x1b[2J";
 
-/// Moves the cursor to the start of its row, and erases the row.
+/// Moves the cursor to the start of its row and erases the row.
 const ERASE_ROW: &str = "\r\x1b[K";
 
-/// Moves the cursor from the last column of a row, where it stays until the next character, to the next row. The
-/// terminal still knows both rows as one line, for whoever copies it.
+/// Moves the cursor to the next row after the last column has been filled. Unlike a newline, this
+/// is a soft wrap, so the rows are still copied as one line.
 const WRAP: &str = " \r";
 
-/// Line editor with an in-memory history.
+/// A line editor whose history is kept in memory.
 pub(crate) struct LineEditor {
     lab: Rc<RefCell<Lab>>,
-    /// The terminal whose programs complete words.
+    /// The simulated terminal that provides completions.
     terminal: TerminalId,
     history: History,
-    /// The text that was cut last.
+    /// The most recently cut text, which Ctrl-Y inserts.
     cut: String,
 }
 
-/// A line with its prompt on the screen.
-struct Drawing<'a> {
+/// The line that's being edited, and the state of its display.
+struct LineView<'a> {
     screen: &'a mut Screen,
     prompt: &'a str,
     line: Line,
-    /// Position of the cursor, relative to the start of the prompt.
-    at: Position,
-    /// The line has changed since it was drawn.
-    changed: bool,
+    /// Where the terminal's cursor is, relative to the start of the prompt.
+    cursor: Position,
+    needs_redraw: bool,
 }
 
 impl LineEditor {
-    /// Creates an editor that completes words with the commands and files of this lab.
+    /// Creates an editor that gets its completions and initial history from `lab`.
     pub fn new(lab: Rc<RefCell<Lab>>) -> Self {
         let mut history = History::default();
         if let Some(session) = lab.borrow().session(FIRST_TERMINAL) {
-            session.history().for_each(|(_, line)| history.submit(line));
+            for (_, line) in session.history() {
+                history.submit(line);
+            }
         }
         Self {
             lab,
@@ -67,134 +69,134 @@ impl LineEditor {
         }
     }
 
-    /// Completes words as another terminal of the lab does.
+    /// Selects the simulated terminal that provides completions.
     pub fn set_terminal(&mut self, terminal: TerminalId) {
         self.terminal = terminal;
     }
 
-    /// Prints a prompt and reads a line. Pasted text may contain several lines.
+    /// Prints a prompt and reads a line. The result can contain newlines if text was pasted.
     pub fn read(
         &mut self,
         keyboard: &mut Keyboard,
         screen: &mut Screen,
         prompt: &str,
     ) -> Result<KeyboardInput, Failure> {
-        keyboard.read_keys();
-        screen.print(MARK_PASTES[0])?;
-        let mut drawing = Drawing {
+        keyboard.enter_key_mode();
+        screen.print(ENABLE_BRACKETED_PASTE)?;
+        let mut view = LineView {
             screen,
             prompt,
             line: Line::default(),
-            at: Position::default(),
-            changed: true,
+            cursor: Position::default(),
+            needs_redraw: true,
         };
-        let answer = self.edit(keyboard, &mut drawing);
-        screen.print(MARK_PASTES[1])?;
-        keyboard.heed_control_keys();
-        if let Ok(KeyboardInput::Line(line)) = &answer {
+        let input = self.edit(keyboard, &mut view);
+        screen.print(DISABLE_BRACKETED_PASTE)?;
+        keyboard.restore_control_keys();
+        if let Ok(KeyboardInput::Line(line)) = &input {
             self.history.submit(line);
         }
-        answer
+        input
     }
 
-    /// Prints a prompt, reads one key, and removes the prompt. Returns the letter that stands for the key, or the line
-    /// that `/` or `:` begins.
+    /// Reads a single key for a pager, then erases the prompt. If the key is `/` or `:`, this also
+    /// reads the rest of the line.
     pub fn read_key(
         &self,
         keyboard: &mut Keyboard,
         screen: &mut Screen,
         prompt: &str,
     ) -> Result<KeyboardInput, Failure> {
-        keyboard.read_keys();
+        keyboard.enter_key_mode();
         screen.print_prompt(prompt)?;
-        let answer = letter(keyboard);
+        let input = read_pager_key(keyboard);
         screen.print(ERASE_ROW)?;
-        keyboard.heed_control_keys();
-        let KeyboardInput::Line(first) = answer else {
-            return Ok(answer);
+        keyboard.restore_control_keys();
+
+        let KeyboardInput::Line(first) = input else {
+            return Ok(input);
         };
         if !matches!(&*first, "/" | ":") {
             return Ok(KeyboardInput::Line(first));
         }
-        Ok(
-            match keyboard.read_line(screen, &Prompt::answer(&*first))? {
-                KeyboardInput::Line(rest) => KeyboardInput::Line(first + &rest),
-                other => other,
-            },
-        )
+        match keyboard.read_line(screen, &Prompt::answer(&*first))? {
+            KeyboardInput::Line(rest) => Ok(KeyboardInput::Line(first + &rest)),
+            other => Ok(other),
+        }
     }
 
     fn edit(
         &mut self,
         keyboard: &mut Keyboard,
-        drawing: &mut Drawing,
+        view: &mut LineView,
     ) -> Result<KeyboardInput, Failure> {
-        drawing.draw()?;
+        view.draw()?;
         loop {
             if !keyboard.has_keys() {
-                drawing.draw()?;
+                view.draw()?;
             }
+
             let mut pressed = match key::read(keyboard) {
                 Ok(key) => key,
-                Err(answer) => return Ok(answer),
+                Err(input) => return Ok(input),
             };
             if pressed == Key::Search {
-                pressed = match self.search(keyboard, drawing)? {
+                pressed = match self.search(keyboard, view)? {
                     Ok(key) => key,
-                    Err(answer) => return Ok(answer),
+                    Err(input) => return Ok(input),
                 };
             }
+
             match pressed {
                 Key::Enter => {
-                    drawing.finish("\n")?;
-                    return Ok(KeyboardInput::Line(
-                        std::mem::take(&mut drawing.line).text().to_owned(),
-                    ));
+                    view.finish("\n")?;
+                    let line = mem::take(&mut view.line);
+                    return Ok(KeyboardInput::Line(line.text().to_owned()));
                 }
                 Key::Interrupt => {
-                    drawing.finish("^C\n")?;
+                    view.finish("^C\n")?;
                     return Ok(KeyboardInput::Interrupt);
                 }
-                Key::EndOfInput if drawing.line.text().is_empty() => {
-                    drawing.finish("")?;
+                Key::EndOfInput if view.line.text().is_empty() => {
+                    view.finish("")?;
                     return Ok(KeyboardInput::EndOfInput);
                 }
                 Key::Suspend => {
-                    drawing.finish("\n")?;
-                    drawing.screen.print(MARK_PASTES[1])?;
+                    view.finish("\n")?;
+                    view.screen.print(DISABLE_BRACKETED_PASTE)?;
                     keyboard.suspend();
-                    drawing.screen.print(MARK_PASTES[0])?;
-                    drawing.at = Position::default();
+                    view.screen.print(ENABLE_BRACKETED_PASTE)?;
+                    view.cursor = Position::default();
                 }
                 Key::Clear => {
-                    drawing.screen.print(CLEAR)?;
-                    drawing.at = Position::default();
+                    view.screen.print(CLEAR)?;
+                    view.cursor = Position::default();
                 }
                 Key::OversizedPaste => {
-                    drawing.finish("\n")?;
+                    view.finish("\n")?;
                     let limit = key::PASTE_BYTES_MAX >> 20;
-                    crate::terminal::screen::print_notice(&format!(
+                    screen::print_notice(&format!(
                         "That paste is larger than the limit of {limit} MiB, so it was discarded."
                     ));
-                    drawing.at = Position::default();
+                    view.cursor = Position::default();
                 }
-                Key::Complete => self.complete(drawing)?,
-                Key::Character(character) if drawing.can_append(character) => {
-                    drawing.append(character)?;
+                Key::Complete => self.complete(view)?,
+                Key::Character(character) if view.can_append(character) => {
+                    view.append(character)?;
                     continue;
                 }
-                key => self.change(&mut drawing.line, key),
+                key => self.apply_key(&mut view.line, key),
             }
-            drawing.changed = true;
+            view.needs_redraw = true;
         }
     }
 
-    /// Changes the line as a key asks for.
-    fn change(&mut self, line: &mut Line, key: Key) {
+    /// Handles the keys that only change the line's text or move its cursor.
+    fn apply_key(&mut self, line: &mut Line, key: Key) {
         match key {
             Key::Character(character) => line.insert(character.encode_utf8(&mut [0; 4])),
             Key::Paste(text) => line.insert(&text),
-            Key::InsertCut => line.insert(&self.cut),
+            Key::Yank => line.insert(&self.cut),
             Key::Backspace => line.backspace(),
             Key::Delete | Key::EndOfInput => line.delete(),
             Key::Left => line.left(),
@@ -207,12 +209,12 @@ impl LineEditor {
             Key::CutToEnd => self.cut = line.cut_to_end(),
             Key::CutWordBefore => self.cut = line.cut_word_before(),
             Key::CutWordAfter => self.cut = line.cut_word_after(),
-            Key::Older => {
+            Key::HistoryPrevious => {
                 if let Some(older) = self.history.older(line.text()) {
                     *line = Line::new(older);
                 }
             }
-            Key::Newer => {
+            Key::HistoryNext => {
                 if let Some(newer) = self.history.newer() {
                     *line = Line::new(newer);
                 }
@@ -221,60 +223,73 @@ impl LineEditor {
         }
     }
 
-    /// Completes the word before the cursor as far as all candidates agree. Lists them if that adds nothing.
-    fn complete(&self, drawing: &mut Drawing) -> Result<(), Failure> {
-        let before = drawing.line.before();
+    /// Extends the word before the cursor to the longest prefix that all completions share. If that
+    /// doesn't add anything, lists the completions instead.
+    fn complete(&self, view: &mut LineView) -> Result<(), Failure> {
+        let before = view.line.before_cursor();
         let start = before.rfind([' ', '"']).map_or(0, |index| index + 1);
-        let words = self
+        let candidates = self
             .lab
             .try_borrow()
             .map_or_else(|_| Vec::new(), |lab| lab.complete(self.terminal, before));
-        let Some(common) = common_start(&words) else {
+        let Some(prefix) = common_prefix(&candidates) else {
             return Ok(());
         };
-        if words.len() > 1 && common.len() <= before.len() - start {
-            drawing.list(&words)
+
+        if candidates.len() > 1 && prefix.len() <= before.len() - start {
+            view.list_completions(&candidates)
         } else {
-            let common = common.to_owned();
-            drawing.line.replace_from(start, &common);
+            view.line.replace_from(start, prefix);
             Ok(())
         }
     }
 
-    /// Searches earlier lines for what is typed. Returns the key that ends the search, which is for the line found.
+    /// Runs a reverse history search (Ctrl-R) and puts the match on the line.
+    ///
+    /// Returns the key that ended the search, which the caller still has to handle. The inner error
+    /// is a signal or the end of input.
     fn search(
         &self,
         keyboard: &mut Keyboard,
-        drawing: &mut Drawing,
+        view: &mut LineView,
     ) -> Result<Result<Key, KeyboardInput>, Failure> {
-        let (mut text, mut skip) = (String::new(), 0);
+        let mut query = String::new();
+        let mut skip = 0;
         loop {
-            let found = if text.is_empty() {
+            let found = if query.is_empty() {
                 None
             } else {
-                self.history.find(&text, skip)
+                self.history.find(&query, skip)
             };
-            drawing.draw_text(
-                &format!("(reverse-i-search)`{text}': {}", found.unwrap_or_default()),
+            view.draw_text(
+                &format!("(reverse-i-search)`{query}': {}", found.unwrap_or_default()),
                 None,
             )?;
+
             let key = match key::read(keyboard) {
                 Ok(key) => key,
-                Err(answer) => return Ok(Err(answer)),
+                Err(input) => return Ok(Err(input)),
             };
             match key {
-                Key::Character(character) => (text, skip) = (format!("{text}{character}"), 0),
-                Key::Backspace => {
-                    text.pop();
+                Key::Character(character) => {
+                    query.push(character);
                     skip = 0;
                 }
-                Key::Search => skip += usize::from(self.history.find(&text, skip + 1).is_some()),
+                Key::Backspace => {
+                    query.pop();
+                    skip = 0;
+                }
+                Key::Search => {
+                    if self.history.find(&query, skip + 1).is_some() {
+                        skip += 1;
+                    }
+                }
                 Key::Cancel => return Ok(Ok(Key::Cancel)),
                 key => {
                     if let Some(found) = found {
-                        drawing.line = Line::new(found.to_owned());
+                        view.line = Line::new(found.to_owned());
                     }
-                    drawing.changed = true;
+                    view.needs_redraw = true;
                     return Ok(Ok(key));
                 }
             }
@@ -282,111 +297,120 @@ impl LineEditor {
     }
 }
 
-impl Drawing<'_> {
-    /// Draws the line if it has changed.
+impl LineView<'_> {
+    /// Redraws the prompt and the line if they've changed.
     fn draw(&mut self) -> Result<(), Failure> {
-        if std::mem::take(&mut self.changed) {
-            let before = format!("{}{}", self.prompt, shown(self.line.before()));
-            let text = format!("{}{}", self.prompt, shown(self.line.text()));
-            self.draw_text(
-                &text,
-                Some(&before)
-                    .filter(|_| !self.line.is_at_end())
-                    .map(String::as_str),
-            )?;
+        if !self.needs_redraw {
+            return Ok(());
         }
-        Ok(())
+        self.needs_redraw = false;
+
+        let text = format!("{}{}", self.prompt, escape(self.line.text()));
+        if self.line.is_at_end() {
+            self.draw_text(&text, None)
+        } else {
+            let before_cursor = format!("{}{}", self.prompt, escape(self.line.before_cursor()));
+            self.draw_text(&text, Some(&before_cursor))
+        }
     }
 
-    /// Replaces what is drawn by a text. The cursor goes behind its start `before`, or else to its end.
-    fn draw_text(&mut self, text: &str, before: Option<&str>) -> Result<(), Failure> {
+    /// Replaces the prompt and the line on the screen with `text`. The cursor ends up after the
+    /// prefix `before_cursor`, or at the end if that's `None`.
+    fn draw_text(&mut self, text: &str, before_cursor: Option<&str>) -> Result<(), Failure> {
         let columns = self.screen.columns();
         let end = position_after(text, columns);
-        let mut codes = String::new();
-        if self.at.row > 0 {
-            let _ = write!(codes, "\x1b[{}A", self.at.row);
+
+        // Move to the start of the prompt, erase everything from there on, and print the text.
+        let mut output = String::new();
+        if self.cursor.row > 0 {
+            let _ = write!(output, "\x1b[{}A", self.cursor.row);
         }
-        codes += "\r\x1b[J";
-        codes += text;
+        output += "\r\x1b[J";
+        output += text;
         if end.column == 0 && end.row > 0 && !text.ends_with('\n') {
-            codes += WRAP;
+            output += WRAP;
         }
-        self.at = end;
-        if let Some(before) = before {
-            let cursor = position_after(before, columns);
-            self.at = cursor;
-            codes.push('\r');
+        self.cursor = end;
+
+        if let Some(before_cursor) = before_cursor {
+            let cursor = position_after(before_cursor, columns);
+            self.cursor = cursor;
+            output.push('\r');
             if end.row > cursor.row {
-                let _ = write!(codes, "\x1b[{}A", end.row - cursor.row);
+                let _ = write!(output, "\x1b[{}A", end.row - cursor.row);
             }
             if cursor.column > 0 {
-                let _ = write!(codes, "\x1b[{}C", cursor.column);
+                let _ = write!(output, "\x1b[{}C", cursor.column);
             }
         }
-        self.screen.print(&codes)
+        self.screen.print(&output)
     }
 
-    /// True if a character comes to the end of a line that is drawn, and is one column wide.
+    /// Returns `true` if `character` can simply be echoed: it's one column wide, the cursor is at
+    /// the end of the line, and the display is up to date.
     fn can_append(&self, character: char) -> bool {
-        !self.changed && self.line.is_at_end() && (character.is_ascii_graphic() || character == ' ')
+        !self.needs_redraw
+            && self.line.is_at_end()
+            && (character.is_ascii_graphic() || character == ' ')
     }
 
-    /// Adds a character to the end of the line. Nothing else is drawn again.
+    /// Adds a character to the end of the line and echoes it, without a full redraw.
     fn append(&mut self, character: char) -> Result<(), Failure> {
         let mut text = character.to_string();
         self.line.insert(&text);
-        self.at.column += 1;
-        if self.at.column >= self.screen.columns() {
-            self.at = Position {
-                row: self.at.row + 1,
-                column: 0,
-            };
+        self.cursor.column += 1;
+        if self.cursor.column >= self.screen.columns() {
+            self.cursor = self.cursor.next_row();
             text += WRAP;
         }
         self.screen.print(&text)
     }
 
-    /// Draws the whole line, with the cursor and this text behind it.
-    fn finish(&mut self, text: &str) -> Result<(), Failure> {
-        self.changed |= !self.line.is_at_end();
+    /// Moves the cursor to the end of the line, updates the display, and prints `suffix`.
+    fn finish(&mut self, suffix: &str) -> Result<(), Failure> {
+        self.needs_redraw |= !self.line.is_at_end();
         self.line.end();
         self.draw()?;
-        self.screen.print(text)
+        self.screen.print(suffix)
     }
 
-    /// Lists words below the line, as many in a row as the screen allows.
-    fn list(&mut self, words: &[String]) -> Result<(), Failure> {
+    /// Prints completions below the line, fitting as many as possible on each row.
+    fn list_completions(&mut self, candidates: &[String]) -> Result<(), Failure> {
+        const GAP: &str = "  ";
+
         let columns = self.screen.columns();
-        let mut rows = vec![String::new()];
-        for word in words {
-            let full = rows
-                .last()
-                .is_some_and(|row| !row.is_empty() && row.len() + 2 + word.len() >= columns);
-            if full {
-                rows.push(String::new());
+        let mut rows = Vec::new();
+        let mut row = String::new();
+        for candidate in candidates {
+            if !row.is_empty() && row.len() + GAP.len() + candidate.len() >= columns {
+                rows.push(mem::take(&mut row));
             }
-            if let Some(row) = rows.last_mut() {
-                *row += if row.is_empty() { "" } else { "  " };
-                *row += &shown(word);
+            if !row.is_empty() {
+                row += GAP;
             }
+            row += &escape(candidate);
         }
-        let line = std::mem::take(&mut self.line);
+        rows.push(row);
+
+        // Finish a copy of the line, so that the original keeps its cursor position.
+        let line = mem::take(&mut self.line);
         self.line = Line::new(line.text().to_owned());
         self.finish(&format!("\n{}\n", rows.join("\n")))?;
         self.line = line;
-        self.at = Position::default();
+        self.cursor = Position::default();
         Ok(())
     }
 }
 
-/// Waits for a key that means something where text is shown page by page, and returns the letter that does the same.
-fn letter(keyboard: &mut Keyboard) -> KeyboardInput {
+/// Waits for a key that a pager understands. Navigation keys are translated to the equivalent
+/// character, such as `j` for the down arrow.
+fn read_pager_key(keyboard: &mut Keyboard) -> KeyboardInput {
     loop {
-        let letter = match key::read(keyboard) {
+        let command = match key::read(keyboard) {
             Ok(Key::Character(character)) => return KeyboardInput::Line(character.to_string()),
             Ok(Key::Enter) => "",
-            Ok(Key::Newer) => "j",
-            Ok(Key::Older) => "k",
+            Ok(Key::HistoryNext) => "j",
+            Ok(Key::HistoryPrevious) => "k",
             Ok(Key::PageDown) => " ",
             Ok(Key::PageUp) => "b",
             Ok(Key::Home) => "g",
@@ -398,24 +422,22 @@ fn letter(keyboard: &mut Keyboard) -> KeyboardInput {
                 continue;
             }
             Ok(_) => continue,
-            Err(answer) => return answer,
+            Err(input) => return input,
         };
-        return KeyboardInput::Line(letter.to_owned());
+        return KeyboardInput::Line(command.to_owned());
     }
 }
 
-/// Returns what all words begin with; `None` if there is no word.
-fn common_start(words: &[String]) -> Option<&str> {
+/// Returns the longest prefix that all of the words share, or `None` if there are no words.
+fn common_prefix(words: &[String]) -> Option<&str> {
     let (first, others) = words.split_first()?;
-    let is_common = |length: &usize| {
-        others
-            .iter()
-            .all(|other| other.starts_with(&first[..*length]))
-    };
-    let lengths = first
+    let length = first
         .char_indices()
-        .map(|(offset, character)| offset + character.len_utf8());
-    Some(&first[..lengths.take_while(is_common).last().unwrap_or(0)])
+        .map(|(offset, character)| offset + character.len_utf8())
+        .take_while(|&length| others.iter().all(|word| word.starts_with(&first[..length])))
+        .last()
+        .unwrap_or(0);
+    Some(&first[..length])
 }
 
 #[cfg(test)]
@@ -423,15 +445,15 @@ mod tests {
     use super::*;
 
     #[test]
-    fn words_are_completed_as_far_as_they_agree() {
-        for (words, start) in [
+    fn finds_the_longest_common_prefix() {
+        for (words, expected) in [
             (&[][..], None),
             (&["cat"], Some("cat")),
             (&["configure", "cocoa"], Some("co")),
             (&["a", "b"], Some("")),
         ] {
             let words: Vec<String> = words.iter().map(|word: &&str| (*word).to_owned()).collect();
-            assert_eq!(common_start(&words), start, "{words:?}");
+            assert_eq!(common_prefix(&words), expected, "{words:?}");
         }
     }
 }

@@ -1,16 +1,16 @@
-//! The keys of a terminal, decoded from the bytes that it sends.
+//! Decodes the bytes that a terminal sends into key presses.
 
 use super::keyboard::{Keyboard, KeyboardInput};
 
-/// Where the bytes of keys come from.
-pub(crate) trait Bytes {
-    /// Returns the next byte, or why there is none.
+/// A stream of terminal input. Tests implement this to decode keys without a terminal.
+pub(crate) trait ByteSource {
+    /// Waits for the next byte. The error is the signal or end of input that came first.
     fn next(&mut self) -> Result<u8, KeyboardInput>;
-    /// Takes a byte back. It belongs to the next key.
+    /// Unreads a byte that turned out to belong to the next key.
     fn put_back(&mut self, byte: u8);
 }
 
-impl Bytes for Keyboard {
+impl ByteSource for Keyboard {
     fn next(&mut self) -> Result<u8, KeyboardInput> {
         self.key_byte()
     }
@@ -22,14 +22,14 @@ impl Bytes for Keyboard {
 
 /// The largest paste that's accepted, in bytes.
 pub(crate) const PASTE_BYTES_MAX: usize = 4 << 20;
-/// End of a paste that the terminal marks.
+/// The sequence that ends a bracketed paste.
 const PASTE_END: &[u8] = b"\x1b[201~";
 
-/// A key, named by what the line editor does with it.
+/// A key press, named after its function in the line editor. The bindings follow Readline's.
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub(crate) enum Key {
     Character(char),
-    /// Pasted text, which may hold several lines.
+    /// Pasted text, which can contain several lines.
     Paste(String),
     /// A paste over [`PASTE_BYTES_MAX`], which is discarded as a whole.
     OversizedPaste,
@@ -45,30 +45,35 @@ pub(crate) enum Key {
     End,
     PageUp,
     PageDown,
-    Older,
-    Newer,
+    /// Up or Ctrl-P.
+    HistoryPrevious,
+    /// Down or Ctrl-N.
+    HistoryNext,
     CutToStart,
     CutToEnd,
     CutWordBefore,
     CutWordAfter,
-    InsertCut,
+    /// Ctrl-Y, which inserts the text that was cut most recently.
+    Yank,
     Clear,
     Search,
+    /// Ctrl-G, which abandons a history search.
     Cancel,
     Suspend,
     Interrupt,
-    /// Ctrl-D: the end of input on an empty line.
+    /// Ctrl-D, which ends input on an empty line and otherwise deletes a character.
     EndOfInput,
     Unknown,
 }
 
-/// Reads a key, or returns why there is none.
-pub(crate) fn read(bytes: &mut impl Bytes) -> Result<Key, KeyboardInput> {
+/// Waits for a complete key press. The error is the signal or end of input that came first.
+pub(crate) fn read(bytes: &mut impl ByteSource) -> Result<Key, KeyboardInput> {
     Ok(match bytes.next()? {
         b'\n' | b'\r' => Key::Enter,
         b'\t' => Key::Complete,
         0x08 | 0x7f => Key::Backspace,
-        0x1b => return escape(bytes),
+        0x1b => return read_escape_sequence(bytes),
+        // Adding `@` converts a control character to its letter, such as 0x01 (Ctrl-A) to `A`.
         byte @ 0x01..=0x1f => match byte + b'@' {
             b'A' => Key::Home,
             b'B' => Key::Left,
@@ -79,31 +84,31 @@ pub(crate) fn read(bytes: &mut impl Bytes) -> Result<Key, KeyboardInput> {
             b'G' => Key::Cancel,
             b'K' => Key::CutToEnd,
             b'L' => Key::Clear,
-            b'N' => Key::Newer,
-            b'P' => Key::Older,
+            b'N' => Key::HistoryNext,
+            b'P' => Key::HistoryPrevious,
             b'R' => Key::Search,
             b'U' => Key::CutToStart,
             b'W' => Key::CutWordBefore,
-            b'Y' => Key::InsertCut,
+            b'Y' => Key::Yank,
             b'Z' => Key::Suspend,
             _ => Key::Unknown,
         },
-        first => Key::Character(character(first, bytes)?),
+        first => Key::Character(read_character(first, bytes)?),
     })
 }
 
-/// Reads the rest of a key that begins with escape.
-fn escape(bytes: &mut impl Bytes) -> Result<Key, KeyboardInput> {
+/// Reads the rest of a key after its leading `ESC` byte.
+fn read_escape_sequence(bytes: &mut impl ByteSource) -> Result<Key, KeyboardInput> {
     Ok(match bytes.next()? {
-        b'[' => return control_sequence(bytes),
-        b'O' => arrow(bytes.next()?, false),
+        b'[' => return read_control_sequence(bytes),
+        b'O' => cursor_key(bytes.next()?, false),
         b'b' => Key::WordLeft,
         b'd' => Key::CutWordAfter,
         b'f' => Key::WordRight,
         0x08 | 0x7f => Key::CutWordBefore,
         byte => {
             if byte.is_ascii_control() {
-                // The escape key alone, and then another key, such as Enter.
+                // The user pressed Esc on its own, followed by another key such as Enter.
                 bytes.put_back(byte);
             }
             Key::Unknown
@@ -111,9 +116,10 @@ fn escape(bytes: &mut impl Bytes) -> Result<Key, KeyboardInput> {
     })
 }
 
-fn control_sequence(bytes: &mut impl Bytes) -> Result<Key, KeyboardInput> {
+/// Reads the rest of a control sequence after its leading `ESC [`.
+fn read_control_sequence(bytes: &mut impl ByteSource) -> Result<Key, KeyboardInput> {
     let mut parameters = Vec::new();
-    let last = loop {
+    let final_byte = loop {
         match bytes.next()? {
             byte @ 0x40..=0x7e => break byte,
             byte @ 0x20..=0x3f => parameters.push(byte),
@@ -123,8 +129,9 @@ fn control_sequence(bytes: &mut impl Bytes) -> Result<Key, KeyboardInput> {
             }
         }
     };
-    Ok(match (parameters.as_slice(), last) {
-        (b"200", b'~') => paste(bytes)?,
+
+    Ok(match (parameters.as_slice(), final_byte) {
+        (b"200", b'~') => read_paste(bytes)?,
         (b"1" | b"7", b'~') => Key::Home,
         (b"4" | b"8", b'~') => Key::End,
         (b"3", b'~') => Key::Delete,
@@ -132,17 +139,17 @@ fn control_sequence(bytes: &mut impl Bytes) -> Result<Key, KeyboardInput> {
         (b"6", b'~') => Key::PageDown,
         (_, b'~') => Key::Unknown,
         // A modifier, such as Ctrl or Alt, is the second parameter.
-        (parameters, last) => arrow(last, parameters.contains(&b';')),
+        (parameters, final_byte) => cursor_key(final_byte, parameters.contains(&b';')),
     })
 }
 
-fn arrow(last: u8, modified: bool) -> Key {
-    match last {
-        b'A' => Key::Older,
-        b'B' => Key::Newer,
-        b'C' if modified => Key::WordRight,
+fn cursor_key(final_byte: u8, has_modifier: bool) -> Key {
+    match final_byte {
+        b'A' => Key::HistoryPrevious,
+        b'B' => Key::HistoryNext,
+        b'C' if has_modifier => Key::WordRight,
         b'C' => Key::Right,
-        b'D' if modified => Key::WordLeft,
+        b'D' if has_modifier => Key::WordLeft,
         b'D' => Key::Left,
         b'F' => Key::End,
         b'H' => Key::Home,
@@ -150,13 +157,13 @@ fn arrow(last: u8, modified: bool) -> Key {
     }
 }
 
-/// Reads pasted text up to its end mark. Line breaks become `\n`.
-fn paste(bytes: &mut impl Bytes) -> Result<Key, KeyboardInput> {
+/// Reads the rest of a bracketed paste, normalizing line endings to `\n`.
+fn read_paste(bytes: &mut impl ByteSource) -> Result<Key, KeyboardInput> {
     let mut text = Vec::new();
     let mut is_oversized = false;
     while !text.ends_with(PASTE_END) {
         if text.len() == PASTE_BYTES_MAX + PASTE_END.len() {
-            // Read on to the end mark, so that the rest isn't taken for typed keys.
+            // Keep reading to the end marker, so that the rest isn't mistaken for typed keys.
             is_oversized = true;
             text.drain(..PASTE_BYTES_MAX);
         }
@@ -165,6 +172,7 @@ fn paste(bytes: &mut impl Bytes) -> Result<Key, KeyboardInput> {
     if is_oversized {
         return Ok(Key::OversizedPaste);
     }
+
     text.truncate(text.len() - PASTE_END.len());
     Ok(Key::Paste(
         String::from_utf8_lossy(&text)
@@ -173,14 +181,16 @@ fn paste(bytes: &mut impl Bytes) -> Result<Key, KeyboardInput> {
     ))
 }
 
-/// Reads the rest of a character. Bytes that are no UTF-8 become U+FFFD, and what follows them is another key.
-fn character(first: u8, bytes: &mut impl Bytes) -> Result<char, KeyboardInput> {
+/// Reads the rest of a UTF-8 character. An invalid sequence becomes U+FFFD, and the byte that cut
+/// it short is left for the next key.
+fn read_character(first: u8, bytes: &mut impl ByteSource) -> Result<char, KeyboardInput> {
     let length = match first {
         0xc2..=0xdf => 2,
         0xe0..=0xef => 3,
         0xf0..=0xf4 => 4,
         _ => 1,
     };
+
     let mut text = vec![first];
     while text.len() < length {
         match bytes.next()? {
@@ -191,6 +201,7 @@ fn character(first: u8, bytes: &mut impl Bytes) -> Result<char, KeyboardInput> {
             }
         }
     }
+
     Ok(str::from_utf8(&text)
         .ok()
         .and_then(|text| text.chars().next())
@@ -203,7 +214,7 @@ mod tests {
 
     use super::*;
 
-    impl Bytes for VecDeque<u8> {
+    impl ByteSource for VecDeque<u8> {
         fn next(&mut self) -> Result<u8, KeyboardInput> {
             self.pop_front().ok_or(KeyboardInput::EndOfInput)
         }
@@ -219,7 +230,7 @@ mod tests {
     }
 
     #[test]
-    fn keys_are_decoded_from_their_bytes() {
+    fn decodes_characters_and_escape_sequences() {
         assert_eq!(
             keys(b"a\r\x7f\x12"),
             [Key::Character('a'), Key::Enter, Key::Backspace, Key::Search]
@@ -230,7 +241,12 @@ mod tests {
         );
         assert_eq!(
             keys(b"\x1b[A\x1bOB\x1b[3~\x1b[1;5D"),
-            [Key::Older, Key::Newer, Key::Delete, Key::WordLeft]
+            [
+                Key::HistoryPrevious,
+                Key::HistoryNext,
+                Key::Delete,
+                Key::WordLeft
+            ]
         );
         assert_eq!(
             keys(b"\x1b[99~\x1b[I\x1bz\x1d"),
@@ -244,7 +260,7 @@ mod tests {
     }
 
     #[test]
-    fn a_paste_is_taken_whole_or_not_at_all() {
+    fn discards_an_oversized_paste_entirely() {
         let paste_of_length =
             |length| keys(&[b"\x1b[200~", &*vec![b'x'; length], PASTE_END, b"\r"].concat());
         assert!(
@@ -255,17 +271,24 @@ mod tests {
     }
 
     #[test]
-    fn what_is_cut_off_takes_no_other_key_with_it() {
-        let broken = Key::Character(char::REPLACEMENT_CHARACTER);
+    fn incomplete_sequence_does_not_swallow_the_next_key() {
+        let replacement = Key::Character(char::REPLACEMENT_CHARACTER);
         assert_eq!(
             keys(b"\xff\xc3("),
-            [broken.clone(), broken.clone(), Key::Character('(')]
+            [
+                replacement.clone(),
+                replacement.clone(),
+                Key::Character('(')
+            ]
         );
         for start in [&b"\xc3"[..], b"\xe2\x82", b"\xf0"] {
-            assert_eq!(keys(&[start, b"\r"].concat()), [broken.clone(), Key::Enter]);
+            assert_eq!(
+                keys(&[start, b"\r"].concat()),
+                [replacement.clone(), Key::Enter]
+            );
             assert_eq!(
                 keys(&[start, b"\x03"].concat()),
-                [broken.clone(), Key::Interrupt]
+                [replacement.clone(), Key::Interrupt]
             );
         }
         for start in [&b"\x1b"[..], b"\x1b[", b"\x1b[1;"] {
@@ -274,6 +297,6 @@ mod tests {
                 [Key::Unknown, Key::Interrupt, Key::Enter]
             );
         }
-        assert_eq!(keys(b"\x1b\x1b[A"), [Key::Unknown, Key::Older]);
+        assert_eq!(keys(b"\x1b\x1b[A"), [Key::Unknown, Key::HistoryPrevious]);
     }
 }

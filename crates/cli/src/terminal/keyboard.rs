@@ -1,20 +1,22 @@
-//! Input: lines from the terminal driver or a pipe, and signals.
+//! Reads standard input and handles signals.
 //!
-//! Bytes are read unchanged: nothing is redrawn, coloured or completed here. The terminal driver echoes and edits
-//! lines, except while the line editor reads keys. Echo is off during hidden entries. Both are undone before the
-//! program ends or stops for any reason, and done again when it continues.
+//! The terminal is normally in *line mode*, where its driver echoes and edits each line. The line
+//! editor switches it to *key mode* to get each key as it's pressed, and password prompts turn off
+//! echo. The original settings are restored whenever the process exits or is suspended, and the
+//! changes are reapplied when it resumes.
 //!
-//! Nothing that is typed ahead is lost. The line editor reads no more than its line, and the terminal keeps delivering
-//! keys until it is known who asks next: a program that this one simulates gets what waits, and after the end of this
-//! program the shell that started it does.
+//! Type-ahead is never lost. The line editor doesn't read past the end of its line, and the
+//! terminal stays in key mode until the next prompt. Pending input then goes to the next simulated
+//! program, or to the parent shell if `hsm-dojo` has exited.
 //!
-//! This is the only reader of standard input. A thread receives the signals, except for a SIGHUP that was ignored when
-//! the program started.
+//! Nothing else in the program reads standard input. Signals are received on a background thread,
+//! which forwards them over a socket so that one `poll` call can wait for both input and signals.
 
 use std::{
     collections::VecDeque,
     fs,
     io::{self, IsTerminal, Read, Write},
+    mem,
     os::{fd::AsRawFd, unix::net::UnixStream},
     panic, process,
     sync::{
@@ -42,48 +44,52 @@ use signal_hook::{
 use super::{screen, screen::Screen};
 use crate::failure::Failure;
 
-/// The most bytes of a line that are buffered. A line that reaches this is far over [`LINE_MAX`], so it's rejected.
+/// The most bytes of a line that are buffered. A line that reaches this is far over [`LINE_MAX`],
+/// so it's rejected.
 const LINE_BYTES_MAX: usize = 4 << 20;
 
-/// The most bytes of a line that Linux's terminal driver delivers. It silently drops the rest.
+/// The longest line that Linux's terminal driver delivers, in bytes. It silently drops the rest.
 const DRIVER_BYTES_MAX: usize = 4095;
 
-/// Number of bytes that are read at once where all of them are for this program.
-const BYTES: usize = 1 << 16;
+/// How many bytes to read at a time when it's safe to read ahead.
+const READ_SIZE: usize = 1 << 16;
 
-/// Keys that the terminal driver handles itself.
+/// A process that's terminated by a signal exits with this status plus the signal's number.
+const SIGNAL_STATUS_BASE: i32 = 128;
+
+// Control characters that the terminal driver handles in line mode.
 const CTRL_C: u8 = 0x03;
 const CTRL_D: u8 = 0x04;
 const CTRL_U: u8 = 0x15;
 const BACKSPACE: u8 = 0x08;
 const DELETE: u8 = 0x7f;
 
-/// The signals that are handled, except for a SIGHUP that is ignored when the program starts.
+/// The signals to handle. [`handled_signals`] leaves out `SIGHUP` if it's being ignored.
 const SIGNALS: [i32; 6] = [SIGHUP, SIGINT, SIGQUIT, SIGTERM, SIGTSTP, SIGCONT];
 
-/// Input from outside.
+/// The result of waiting for input.
 #[derive(Debug, PartialEq, Eq)]
 pub(crate) enum KeyboardInput {
     /// A line without its line ending.
     Line(String),
     /// Ctrl-D, or the end of a pipe.
     EndOfInput,
-    /// Ctrl-C.
+    /// Ctrl-C, or `SIGINT` from another source.
     Interrupt,
-    /// A signal asks the program to end with this status.
+    /// A signal such as `SIGTERM` arrived, and the program should exit with this status.
     Terminated(i32),
 }
 
-/// State shared with the thread that receives signals.
+/// State that's shared with the signal thread and the panic hook.
 #[derive(Debug, Default)]
 struct Shared {
-    /// A signal was received and not handled yet.
+    /// Whether a signal is waiting for the main thread to handle it.
     pending: AtomicBool,
-    /// Settings of the terminal driver while they are changed.
-    settings: Mutex<Option<Settings>>,
+    /// `None` while the terminal has its original settings.
+    settings: Mutex<Option<TerminalSettings>>,
 }
 
-/// Tells long-running work whether a signal is waiting for [`Keyboard::signal`].
+/// Tells long-running work whether a signal is waiting for [`Keyboard::take_signal`].
 #[derive(Debug, Default)]
 pub(crate) struct SignalFlag(Arc<Shared>);
 
@@ -93,17 +99,16 @@ impl SignalFlag {
     }
 }
 
-/// Settings of the terminal driver.
+/// The terminal driver's settings before and after a temporary change.
 #[derive(Debug)]
-struct Settings {
-    /// Those that the program was started with.
+struct TerminalSettings {
     original: Termios,
-    /// Those of the present prompt.
+    /// The settings that the current prompt needs.
     changed: Termios,
 }
 
 impl Shared {
-    fn settings(&self) -> MutexGuard<'_, Option<Settings>> {
+    fn settings(&self) -> MutexGuard<'_, Option<TerminalSettings>> {
         self.settings.lock().unwrap_or_else(PoisonError::into_inner)
     }
 
@@ -113,120 +118,136 @@ impl Shared {
         }
     }
 
-    /// Handles a signal, or passes it on. Ends the program at once if the previous signal was not handled, because
-    /// output is blocked.
-    fn receive(&self, signal: i32, outbox: &mut UnixStream) {
+    /// Handles job control signals, and forwards all others to the main thread.
+    ///
+    /// If the previous signal is still pending, the main thread is probably blocked on output, so
+    /// this exits immediately.
+    fn handle_signal(&self, signal: i32, sender: &mut UnixStream) {
         match signal {
-            SIGTSTP => return self.suspend(),
-            SIGCONT => return self.resume(),
-            _ => {}
+            SIGTSTP => self.suspend(),
+            SIGCONT => self.apply_settings(),
+            _ => {
+                let was_pending = self.pending.swap(true, SeqCst);
+                if was_pending {
+                    self.restore();
+                    process::exit(SIGNAL_STATUS_BASE + signal);
+                }
+                let _ = sender.write_all(&[u8::try_from(signal).unwrap_or_default()]);
+            }
         }
-        if self.pending.swap(true, SeqCst) {
-            self.restore();
-            process::exit(128 + signal);
-        }
-        let _ = outbox.write_all(&[u8::try_from(signal).unwrap_or_default()]);
     }
 
-    /// Stops the program, as Ctrl-Z does, with the original settings of the terminal driver.
+    /// Suspends the process for Ctrl-Z, restoring the terminal's original settings until it
+    /// resumes.
     fn suspend(&self) {
-        // Without a shell that started it as a job, nothing stops it. What is typed meanwhile must not be echoed.
+        // The process can't be suspended unless a shell started it as a job. Return early so that
+        // echo isn't turned back on, even briefly.
         if getsid(None) == Ok(getpgrp()) {
             return;
         }
+
         if let Some(settings) = &*self.settings() {
             let _ = tcsetattr(io::stdin(), OptionalActions::Now, &settings.original);
         }
-        // As Ctrl-Z, and other than SIGSTOP, this signal does not stop a program that no shell could continue.
+        // Use `SIGTTIN` rather than `SIGSTOP` because, like Ctrl-Z, it has no effect if there's no
+        // shell left to resume the process.
         let _ = low_level::raise(SIGTTIN);
-        self.resume();
+        self.apply_settings();
     }
 
-    /// Sets the terminal driver for the present prompt again. A shell has changed it since.
-    fn resume(&self) {
+    /// Applies the settings that the current prompt needs. This has to be repeated after the
+    /// process resumes, because the parent shell resets them.
+    fn apply_settings(&self) {
         if let Some(settings) = &*self.settings() {
             let _ = tcsetattr(io::stdin(), OptionalActions::Now, &settings.changed);
         }
     }
 }
 
-/// Restores the settings of the terminal driver on drop.
+/// Restores the terminal's original settings when dropped.
 #[derive(Debug)]
-pub(crate) struct Restore(Arc<Shared>);
+pub(crate) struct RestoreGuard(Arc<Shared>);
 
-impl Drop for Restore {
+impl Drop for RestoreGuard {
     fn drop(&mut self) {
         self.0.restore();
     }
 }
 
-/// Standard input.
+/// Standard input, which can be a terminal or a pipe, together with the process's signals.
 #[derive(Debug)]
 pub(crate) struct Keyboard {
     shared: Arc<Shared>,
-    inbox: UnixStream,
+    /// Receives each signal's number as one byte from the signal thread.
+    signal_receiver: UnixStream,
     is_terminal: bool,
+    /// Complete lines that haven't been returned yet.
     lines: VecDeque<String>,
-    /// Start of a line whose end was not read yet.
+    /// The start of a line whose ending hasn't been read yet.
     partial: Vec<u8>,
-    /// What was typed while the terminal delivered keys. The terminal driver has not echoed it.
+    /// Input that was typed in key mode, so the terminal driver hasn't echoed it.
     keys: VecDeque<u8>,
-    /// While the terminal delivers keys.
-    key_mode: Option<Restore>,
+    /// `Some` while the terminal is in key mode. Dropping the guard returns it to line mode.
+    key_mode: Option<RestoreGuard>,
 }
 
 impl Keyboard {
-    /// Opens standard input and starts receiving signals.
+    /// Starts the signal thread and installs a panic hook that restores the terminal's settings.
     pub fn open() -> Result<Self, Failure> {
         let shared = Arc::new(Shared::default());
-        let (inbox, mut outbox) = UnixStream::pair().map_err(Failure::Terminal)?;
+        let (signal_receiver, mut sender) = UnixStream::pair().map_err(Failure::Terminal)?;
         let mut signals = Signals::new(handled_signals()).map_err(Failure::Terminal)?;
-        let receiver = Arc::clone(&shared);
+        let thread_shared = Arc::clone(&shared);
         thread::spawn(move || {
-            signals
-                .forever()
-                .for_each(|signal| receiver.receive(signal, &mut outbox))
+            for signal in signals.forever() {
+                thread_shared.handle_signal(signal, &mut sender);
+            }
         });
-        let (report, panicking) = (panic::take_hook(), Arc::clone(&shared));
-        // The release build ends at once after this, and drops nothing.
-        panic::set_hook(Box::new(move |panic| {
-            panicking.restore();
-            report(panic);
+
+        // Release builds abort on panic without running destructors, so a guard isn't enough.
+        let previous_hook = panic::take_hook();
+        let hook_shared = Arc::clone(&shared);
+        panic::set_hook(Box::new(move |info| {
+            hook_shared.restore();
+            previous_hook(info);
         }));
-        let (lines, partial, keys) = (VecDeque::new(), Vec::new(), VecDeque::new());
+
         Ok(Self {
             shared,
-            inbox,
+            signal_receiver,
             is_terminal: io::stdin().is_terminal(),
-            lines,
-            partial,
-            keys,
+            lines: VecDeque::new(),
+            partial: Vec::new(),
+            keys: VecDeque::new(),
             key_mode: None,
         })
     }
 
-    /// True if standard input is a terminal, whose driver echoes what is typed.
+    /// Returns `true` if standard input is a terminal rather than a pipe or a file.
     pub fn is_terminal(&self) -> bool {
         self.is_terminal
     }
 
-    /// Switches echo off until the result is dropped. This must happen before the prompt is printed, so that no part of
-    /// the answer is echoed.
-    fn hide(&self) -> Restore {
-        self.change(|settings| settings.local_modes -= LocalModes::ECHO | LocalModes::ECHONL)
+    /// Turns off echo until the guard is dropped. Call this before printing the prompt, so that no
+    /// part of the answer is echoed.
+    fn disable_echo(&self) -> RestoreGuard {
+        self.change_settings(|settings| {
+            settings.local_modes -= LocalModes::ECHO | LocalModes::ECHONL;
+        })
     }
 
-    /// Makes the terminal driver deliver keys instead of lines until something else is asked for.
-    pub fn read_keys(&mut self) {
+    /// Switches to key mode, in which even Ctrl-C arrives as an ordinary key. The terminal stays in
+    /// key mode until something needs line mode.
+    pub fn enter_key_mode(&mut self) {
         if self.key_mode.is_some() {
-            return self.adjust(|settings| deliver_control_keys(&mut settings.changed));
+            self.adjust_settings(|settings| deliver_control_keys(&mut settings.changed));
+            return;
         }
-        let partial = std::mem::take(&mut self.partial);
-        partial
-            .into_iter()
-            .rev()
-            .for_each(|byte| self.keys.push_front(byte));
-        self.key_mode = Some(self.change(|settings| {
+
+        for byte in mem::take(&mut self.partial).into_iter().rev() {
+            self.keys.push_front(byte);
+        }
+        self.key_mode = Some(self.change_settings(|settings| {
             settings.local_modes -= LocalModes::ECHO | LocalModes::ICANON | LocalModes::IEXTEN;
             settings.special_codes[SpecialCodeIndex::VMIN] = 1;
             settings.special_codes[SpecialCodeIndex::VTIME] = 0;
@@ -234,81 +255,88 @@ impl Keyboard {
         }));
     }
 
-    /// Lets Ctrl-C and Ctrl-S stop what the program prints, while the terminal still delivers the other keys.
-    pub fn heed_control_keys(&self) {
-        self.adjust(|Settings { original, changed }| {
+    /// Lets the terminal driver handle Ctrl-C and Ctrl-S again without leaving key mode, so that
+    /// the user can interrupt or pause a command's output.
+    pub fn restore_control_keys(&self) {
+        self.adjust_settings(|TerminalSettings { original, changed }| {
             changed.local_modes |= original.local_modes & LocalModes::ISIG;
             changed.input_modes |= original.input_modes & InputModes::IXON;
         });
     }
 
-    /// Makes the terminal driver deliver lines again. The keys that were typed ahead are read before.
-    fn read_lines(&mut self) {
+    /// Returns to line mode, after buffering any keys that were typed ahead.
+    fn enter_line_mode(&mut self) {
         if self.key_mode.is_some() {
-            while self.keys.len() < LINE_BYTES_MAX && is_ready() && self.fill_keys(BYTES) {}
+            while self.keys.len() < LINE_BYTES_MAX && stdin_is_ready() {
+                if !self.fill_keys(READ_SIZE) {
+                    break;
+                }
+            }
             self.key_mode = None;
         }
     }
 
-    /// Changes the settings of the terminal driver until the result is dropped. What was typed ahead is kept.
-    fn change(&self, change: impl FnOnce(&mut Termios)) -> Restore {
+    /// Changes the terminal's settings until the guard is dropped, without discarding type-ahead.
+    fn change_settings(&self, change: impl FnOnce(&mut Termios)) -> RestoreGuard {
         if let Ok(original) = tcgetattr(io::stdin()) {
             let mut changed = original.clone();
             change(&mut changed);
-            *self.shared.settings() = Some(Settings { original, changed });
-            self.shared.resume();
+            *self.shared.settings() = Some(TerminalSettings { original, changed });
+            self.shared.apply_settings();
         }
-        Restore(Arc::clone(&self.shared))
+        RestoreGuard(Arc::clone(&self.shared))
     }
 
-    /// Changes the settings of the present prompt, if the terminal driver has changed ones.
-    fn adjust(&self, change: impl FnOnce(&mut Settings)) {
+    /// Modifies a change that's already in effect. Does nothing if there isn't one.
+    fn adjust_settings(&self, change: impl FnOnce(&mut TerminalSettings)) {
         if let Some(settings) = &mut *self.shared.settings() {
             change(settings);
         }
-        self.shared.resume();
+        self.shared.apply_settings();
     }
 
-    /// Stops the program, as Ctrl-Z does where the terminal driver handles it. Returns when it continues.
+    /// Suspends the process as Ctrl-Z would in line mode, and returns when it resumes.
     pub fn suspend(&self) {
         self.shared.suspend();
     }
 
-    /// Leaves the terminal to another program until that has ended.
+    /// Gives up the terminal while `run` runs another program, such as a text editor.
     pub fn hand_over<T>(&mut self, run: impl FnOnce() -> T) -> T {
-        self.read_lines();
+        self.enter_line_mode();
         let result = run();
-        // A key that has ended the other program was not meant for this one.
+        // Discard signals such as Ctrl-C, which were meant for the other program.
         while self.take_signal().is_some() {}
         result
     }
 
-    /// Returns true if keys were typed ahead.
+    /// Returns `true` if there's input that can be read without blocking.
     pub fn has_keys(&self) -> bool {
-        !self.keys.is_empty() || is_ready()
+        !self.keys.is_empty() || stdin_is_ready()
     }
 
-    /// Waits for the next byte of a key; why there is none, if input has ended or a signal has come.
+    /// Waits for the next byte in key mode. The error is the signal or end of input that came
+    /// first.
     pub fn key_byte(&mut self) -> Result<u8, KeyboardInput> {
         loop {
-            if let Some(answer) = self.take_signal() {
-                return Err(answer);
+            if let Some(input) = self.take_signal() {
+                return Err(input);
             }
             if let Some(byte) = self.keys.pop_front() {
                 return Ok(byte);
             }
-            // What follows the line may be for the shell that started this program.
+            // Read one byte at a time, since anything after this line may be for the parent shell.
             if self.wait() && !self.fill_keys(1) {
                 return Err(KeyboardInput::EndOfInput);
             }
         }
     }
 
-    /// Takes a byte back that [`Self::key_byte`] has returned.
+    /// Unreads a byte, so that [`Self::key_byte`] returns it next.
     pub fn put_back(&mut self, byte: u8) {
         self.keys.push_front(byte);
     }
 
+    /// Buffers up to `bytes_max` bytes as keys. Returns `false` at the end of input or on an error.
     fn fill_keys(&mut self, bytes_max: usize) -> bool {
         let Some(bytes) = read_available(bytes_max) else {
             return false;
@@ -317,12 +345,13 @@ impl Keyboard {
         true
     }
 
-    /// Queues the remaining lines of a paste before the lines typed next.
+    /// Queues the remaining lines of a multiline paste, ahead of anything that's typed later.
     pub fn queue_pasted_lines(&mut self, lines: impl Iterator<Item = String>) {
         self.lines.extend(lines);
     }
 
-    /// Returns the next pasted line. The terminal driver delivers typed lines one by one, so queued lines were pasted.
+    /// Returns the next line of a multiline paste. A terminal delivers typed lines one at a time,
+    /// so any queued lines must have been pasted. Always returns `None` for a pipe.
     pub fn next_pasted_line(&mut self) -> Option<String> {
         if self.is_terminal {
             self.lines.pop_front()
@@ -335,23 +364,26 @@ impl Keyboard {
         SignalFlag(Arc::clone(&self.shared))
     }
 
-    /// Returns the signal received since the last call.
+    /// Takes the pending signal, if there is one. On a terminal, Ctrl-C also discards type-ahead.
     pub fn take_signal(&mut self) -> Option<KeyboardInput> {
         if !self.shared.pending.load(SeqCst) {
             return None;
         }
+
+        // The signal thread writes the byte right after it sets the flag, so this only fails if the
+        // thread has died.
         let mut byte = [0];
-        // The thread writes the byte right after it has set the flag. If the byte cannot be read, the thread is gone.
         let signal = self
-            .inbox
+            .signal_receiver
             .read_exact(&mut byte)
             .map_or(SIGTERM, |()| i32::from(byte[0]));
         self.shared.pending.store(false, SeqCst);
+
         if signal != SIGINT {
-            return Some(KeyboardInput::Terminated(128 + signal));
+            return Some(KeyboardInput::Terminated(SIGNAL_STATUS_BASE + signal));
         }
         if self.is_terminal {
-            // The terminal driver has discarded what was typed.
+            // The terminal driver has flushed its input queue, so do the same here.
             self.partial.clear();
             self.lines.clear();
             self.keys.clear();
@@ -359,23 +391,24 @@ impl Keyboard {
         Some(KeyboardInput::Interrupt)
     }
 
-    /// Prints a prompt and waits for a line or a signal. Echo is off during a hidden entry.
+    /// Prints a prompt and waits for a line or a signal. Echo is off if the prompt is for a secret.
     ///
-    /// If a line can't be passed on whole, a person is prompted again. A script fails instead, because its next line
-    /// would otherwise answer the wrong prompt.
+    /// If a line can't be passed on intact, a person is prompted again. A script fails instead,
+    /// because its next line would otherwise answer the wrong prompt.
     pub fn read_line(
         &mut self,
         screen: &mut Screen,
         prompt: &Prompt,
     ) -> Result<KeyboardInput, Failure> {
         loop {
-            let answer = self.ask_once(screen, prompt)?;
-            let KeyboardInput::Line(line) = &answer else {
-                return Ok(answer);
+            let input = self.read_line_once(screen, prompt)?;
+            let KeyboardInput::Line(line) = &input else {
+                return Ok(input);
             };
+
             if !self.is_terminal {
                 let message = match LineError::of(line) {
-                    None => return Ok(answer),
+                    None => return Ok(input),
                     Some(LineError::TooLong(_)) => {
                         format!("is longer than the limit of {LINE_MAX} characters")
                     }
@@ -387,28 +420,36 @@ impl Keyboard {
                     "A line on standard input {message}, so it wasn't run."
                 )));
             }
+
             if line.len() < DRIVER_BYTES_MAX {
-                return Ok(answer);
+                return Ok(input);
             }
             screen::print_notice(&format!(
-                "That line reached the terminal's limit of {DRIVER_BYTES_MAX} bytes, so it wasn't run."
+                "That line reached the terminal's limit of {DRIVER_BYTES_MAX} bytes, so it wasn't \
+                 run."
             ));
         }
     }
 
-    fn ask_once(&mut self, screen: &mut Screen, prompt: &Prompt) -> Result<KeyboardInput, Failure> {
-        self.read_lines();
-        let _hidden = (!prompt.echoes()).then(|| self.hide());
-        screen.ask(prompt)?;
-        match self.typed_ahead(screen, prompt.echoes())? {
-            Some(answer) => Ok(answer),
+    fn read_line_once(
+        &mut self,
+        screen: &mut Screen,
+        prompt: &Prompt,
+    ) -> Result<KeyboardInput, Failure> {
+        self.enter_line_mode();
+        let _echo_guard = (!prompt.echoes()).then(|| self.disable_echo());
+        screen.print_program_prompt(prompt)?;
+        match self.replay_type_ahead(screen, prompt.echoes())? {
+            Some(input) => Ok(input),
             None => Ok(self.read()),
         }
     }
 
-    /// Takes an answer from the keys that were typed ahead, as the terminal driver would have: it edits the line and
-    /// echoes it. What is no whole line yet is the start of the answer.
-    fn typed_ahead(
+    /// Edits and echoes the keys that were typed ahead, as the terminal driver would have done.
+    ///
+    /// Returns `None` if they don't complete a line, in which case they become the start of the
+    /// next line that's read.
+    fn replay_type_ahead(
         &mut self,
         screen: &mut Screen,
         echoes: bool,
@@ -416,83 +457,98 @@ impl Keyboard {
         if self.keys.is_empty() {
             return Ok(None);
         }
-        let mut end = None;
-        while end.is_none()
+
+        let mut terminator = None;
+        while terminator.is_none()
             && let Some(byte) = self.keys.pop_front()
         {
             match byte {
-                b'\n' | b'\r' => end = Some("\n"),
-                CTRL_C => end = Some("^C"),
-                CTRL_D => end = Some(""),
+                b'\n' | b'\r' | CTRL_C | CTRL_D => terminator = Some(byte),
                 CTRL_U => self.partial.clear(),
                 BACKSPACE | DELETE => {
-                    let mut line = text(&self.partial);
+                    let mut line = decode(&self.partial);
                     line.pop();
                     self.partial = line.into_bytes();
                 }
                 byte => self.append(&[byte]),
             }
         }
+
         if echoes {
-            screen.print_prompt(&text(&self.partial))?;
-            screen.print(end.unwrap_or_default())?;
+            screen.print_prompt(&decode(&self.partial))?;
+            screen.print(match terminator {
+                None | Some(CTRL_D) => "",
+                Some(CTRL_C) => "^C",
+                Some(_) => "\n",
+            })?;
         }
-        let Some(end) = end else { return Ok(None) };
-        let line = text(&std::mem::take(&mut self.partial));
-        Ok(Some(match end {
-            "^C" => KeyboardInput::Interrupt,
-            "" if line.is_empty() => KeyboardInput::EndOfInput,
+
+        let Some(terminator) = terminator else {
+            return Ok(None);
+        };
+        let line = decode(&mem::take(&mut self.partial));
+        Ok(Some(match terminator {
+            CTRL_C => KeyboardInput::Interrupt,
+            CTRL_D if line.is_empty() => KeyboardInput::EndOfInput,
             _ => KeyboardInput::Line(line),
         }))
     }
 
-    /// Lets real time pass. Returns the signal that ends it.
-    pub fn sleep(&mut self, time: Duration) -> Option<KeyboardInput> {
-        if time.is_zero() {
+    /// Sleeps for `duration`, or returns early with the signal that interrupted the sleep.
+    pub fn sleep(&mut self, duration: Duration) -> Option<KeyboardInput> {
+        if duration.is_zero() {
             return None;
         }
-        // Ctrl-C is a signal again.
-        self.read_lines();
-        let end = Instant::now().checked_add(time);
+
+        // In line mode, Ctrl-C raises a signal.
+        self.enter_line_mode();
+        let deadline = Instant::now().checked_add(duration);
         loop {
-            let left = end.map_or(time, |end| end.saturating_duration_since(Instant::now()));
-            if left.is_zero() {
+            let remaining = deadline.map_or(duration, |deadline| {
+                deadline.saturating_duration_since(Instant::now())
+            });
+            if remaining.is_zero() {
                 return None;
             }
-            if let Some(answer) = self.take_signal() {
-                return Some(answer);
+            if let Some(input) = self.take_signal() {
+                return Some(input);
             }
-            // A time that is too long for the system is waited for in parts.
-            let part = left.clamp(Duration::from_millis(1), Duration::from_secs(3_600));
-            let _ = poll(&mut [readable(&self.inbox)], Some(part));
+            // `poll` limits the length of a timeout, so split a long wait into hours.
+            let timeout = remaining.clamp(Duration::from_millis(1), Duration::from_secs(3_600));
+            let _ = poll(&mut [readable(&self.signal_receiver)], Some(timeout));
         }
     }
 
     /// Waits for a line or a signal.
     fn read(&mut self) -> KeyboardInput {
         loop {
-            if let Some(answer) = self.take_signal() {
-                return answer;
+            if let Some(input) = self.take_signal() {
+                return input;
             }
             if let Some(line) = self.lines.pop_front() {
                 return KeyboardInput::Line(line);
             }
-            // A stream without line breaks may never end, so don't wait for the rest of a line that's too long anyway.
+
+            // A stream without line breaks may never end, so don't wait for the rest of a line
+            // that's too long anyway.
             let is_overlong = !self.is_terminal && self.partial.len() == LINE_BYTES_MAX;
-            if is_overlong || self.wait() && !self.fill() {
-                return match std::mem::take(&mut self.partial) {
-                    last if last.is_empty() => KeyboardInput::EndOfInput,
-                    last => KeyboardInput::Line(text(&last)),
+            if is_overlong || (self.wait() && !self.fill_lines()) {
+                let rest = mem::take(&mut self.partial);
+                return if rest.is_empty() {
+                    KeyboardInput::EndOfInput
+                } else {
+                    KeyboardInput::Line(decode(&rest))
                 };
             }
         }
     }
 
-    /// Waits for input or a signal; true if standard input is ready.
+    /// Blocks until there's input or a signal. Returns `true` if the caller should read standard
+    /// input, or `false` if it should check for a signal first.
     fn wait(&self) -> bool {
-        let mut both = [readable(&io::stdin()), readable(&self.inbox)];
-        match poll(&mut both, None) {
-            Ok(_) => both[1].revents == 0,
+        let mut fds = [readable(&io::stdin()), readable(&self.signal_receiver)];
+        match poll(&mut fds, None) {
+            Ok(_) => fds[1].revents == 0,
             Err(filedescriptor::Error::Poll(error) | filedescriptor::Error::Io(error)) => {
                 error.kind() != io::ErrorKind::Interrupted
             }
@@ -500,59 +556,66 @@ impl Keyboard {
         }
     }
 
-    /// Reads available input and splits it into lines; false at the end of input and on errors.
-    fn fill(&mut self) -> bool {
-        let Some(bytes) = read_available(BYTES) else {
+    /// Buffers the available input as lines. Returns `false` at the end of input or on an error.
+    fn fill_lines(&mut self) -> bool {
+        let Some(bytes) = read_available(READ_SIZE) else {
             return false;
         };
-        let mut parts = bytes.split(|byte| *byte == b'\n');
-        let mut part = parts.next().unwrap_or_default();
-        for next in parts {
-            self.append(part);
-            let line = std::mem::take(&mut self.partial);
+
+        let mut segments = bytes.split(|byte| *byte == b'\n');
+        self.append(segments.next().unwrap_or_default());
+        // Each remaining segment follows a newline, which completes the buffered line.
+        for segment in segments {
+            let line = mem::take(&mut self.partial);
             self.lines
-                .push_back(text(line.strip_suffix(b"\r").unwrap_or(&line)));
-            part = next;
+                .push_back(decode(line.strip_suffix(b"\r").unwrap_or(&line)));
+            self.append(segment);
         }
-        self.append(part);
         true
     }
 
-    fn append(&mut self, part: &[u8]) {
-        let room = LINE_BYTES_MAX
+    /// Adds to the incomplete line, dropping anything beyond [`LINE_BYTES_MAX`].
+    fn append(&mut self, bytes: &[u8]) {
+        let count = LINE_BYTES_MAX
             .saturating_sub(self.partial.len())
-            .min(part.len());
-        self.partial.extend_from_slice(&part[..room]);
+            .min(bytes.len());
+        self.partial.extend_from_slice(&bytes[..count]);
     }
 }
 
-/// Makes the terminal driver deliver also the keys that it otherwise handles itself, such as Ctrl-C and Ctrl-S.
+/// Makes the terminal driver pass keys such as Ctrl-C and Ctrl-S through instead of acting on them.
 fn deliver_control_keys(settings: &mut Termios) {
     settings.local_modes -= LocalModes::ISIG;
     settings.input_modes -= InputModes::IXON;
 }
 
-/// Returns the signals to handle. SIGHUP stays ignored if it is, as `nohup` wants it. Only Linux tells that. Others are
-/// handled in any case: a script that runs in the background ignores Ctrl-C, but the terminal that it opens does not.
+/// Returns the signals to handle.
+///
+/// If `SIGHUP` was ignored at startup, as it is under `nohup`, it stays ignored. This can only be
+/// detected on Linux. Other signals are handled even if they were ignored: a background script
+/// ignores `SIGINT`, but Ctrl-C should still work in a terminal that the script opens.
 fn handled_signals() -> Vec<i32> {
     let status = fs::read_to_string("/proc/self/status").unwrap_or_default();
-    let ignored = status.lines().find_map(|line| line.strip_prefix("SigIgn:"));
-    let ignored = ignored
+    let ignored_mask = status
+        .lines()
+        .find_map(|line| line.strip_prefix("SigIgn:"))
         .and_then(|mask| u64::from_str_radix(mask.trim(), 16).ok())
         .unwrap_or(0);
-    let stays = |signal: i32| signal == SIGHUP && ignored >> (signal - 1) & 1 == 1;
-    SIGNALS
-        .into_iter()
-        .filter(|signal| !stays(*signal))
-        .collect()
+    let ignores_hangup = ignored_mask & (1 << (SIGHUP - 1)) != 0;
+
+    let mut signals = SIGNALS.to_vec();
+    if ignores_hangup {
+        signals.retain(|signal| *signal != SIGHUP);
+    }
+    signals
 }
 
-/// Returns true if standard input can be read without waiting.
-fn is_ready() -> bool {
+/// Returns `true` if standard input can be read without blocking.
+fn stdin_is_ready() -> bool {
     poll(&mut [readable(&io::stdin())], Some(Duration::ZERO)).is_ok_and(|count| count > 0)
 }
 
-/// Returns the request to wait until something can be read.
+/// Builds a `poll` entry that waits for `stream` to become readable.
 fn readable(stream: &impl AsRawFd) -> pollfd {
     pollfd {
         fd: stream.as_raw_fd(),
@@ -561,7 +624,8 @@ fn readable(stream: &impl AsRawFd) -> pollfd {
     }
 }
 
-/// Reads available input; `None` at its end and on errors.
+/// Reads from standard input once, without buffering. Returns `None` at the end of input or on an
+/// error, and an empty vector if a signal interrupted the read.
 fn read_available(bytes_max: usize) -> Option<Vec<u8>> {
     let mut bytes = vec![0; bytes_max];
     match rustix::io::read(io::stdin(), &mut bytes) {
@@ -574,6 +638,6 @@ fn read_available(bytes_max: usize) -> Option<Vec<u8>> {
     }
 }
 
-fn text(bytes: &[u8]) -> String {
+fn decode(bytes: &[u8]) -> String {
     String::from_utf8_lossy(bytes).into_owned()
 }

@@ -1,13 +1,13 @@
-//! A line in the editor: its text, the cursor, and where both are on the screen.
+//! The line editor's text buffer, and how its contents are laid out on the screen.
 
 use dojo_base::text::{undirected, visible};
 use unicode_width::UnicodeWidthChar;
 
-/// A line that is being written.
+/// An editable line of text with a cursor. Words are separated by whitespace.
 #[derive(Debug, Default)]
 pub(crate) struct Line {
     text: String,
-    /// Offset of the cursor in bytes.
+    /// The cursor's byte offset, which is always on a character boundary.
     cursor: usize,
 }
 
@@ -16,6 +16,16 @@ pub(crate) struct Line {
 pub(crate) struct Position {
     pub row: usize,
     pub column: usize,
+}
+
+impl Position {
+    /// Returns the start of the row below this position.
+    pub fn next_row(self) -> Self {
+        Self {
+            row: self.row + 1,
+            column: 0,
+        }
+    }
 }
 
 impl Line {
@@ -31,11 +41,11 @@ impl Line {
         &self.text
     }
 
-    pub fn before(&self) -> &str {
+    pub fn before_cursor(&self) -> &str {
         &self.text[..self.cursor]
     }
 
-    fn after(&self) -> &str {
+    fn after_cursor(&self) -> &str {
         &self.text[self.cursor..]
     }
 
@@ -48,7 +58,7 @@ impl Line {
         self.cursor += text.len();
     }
 
-    /// Replaces the text between an offset and the cursor.
+    /// Replaces the text between the byte offset `start` and the cursor.
     pub fn replace_from(&mut self, start: usize, text: &str) {
         self.text.replace_range(start..self.cursor, text);
         self.cursor = start + text.len();
@@ -110,37 +120,38 @@ impl Line {
     }
 
     fn left_of_cursor(&self) -> usize {
-        self.before()
+        self.before_cursor()
             .chars()
             .next_back()
             .map_or(0, |last| self.cursor - last.len_utf8())
     }
 
     fn right_of_cursor(&self) -> usize {
-        self.after()
+        self.after_cursor()
             .chars()
             .next()
             .map_or(self.cursor, |first| self.cursor + first.len_utf8())
     }
 
     fn word_start(&self) -> usize {
-        let words = self.before().trim_end();
-        let blank = words
+        self.before_cursor()
+            .trim_end()
             .char_indices()
-            .rfind(|(_, character)| character.is_whitespace());
-        blank.map_or(0, |(at, character)| at + character.len_utf8())
+            .rfind(|(_, character)| character.is_whitespace())
+            .map_or(0, |(offset, character)| offset + character.len_utf8())
     }
 
     fn word_end(&self) -> usize {
-        let after = self.after();
-        let blanks = after.len() - after.trim_start().len();
-        let word = after[blanks..].find(char::is_whitespace);
-        word.map_or(self.text.len(), |length| self.cursor + blanks + length)
+        let after_cursor = self.after_cursor();
+        let spaces = after_cursor.len() - after_cursor.trim_start().len();
+        after_cursor[spaces..]
+            .find(char::is_whitespace)
+            .map_or(self.text.len(), |length| self.cursor + spaces + length)
     }
 }
 
-/// Returns text as the editor shows it: control characters are visible, line breaks stay.
-pub(crate) fn shown(text: &str) -> String {
+/// Escapes control and bidirectional formatting characters for display, but keeps newlines.
+pub(crate) fn escape(text: &str) -> String {
     undirected(text)
         .split('\n')
         .map(visible)
@@ -148,33 +159,26 @@ pub(crate) fn shown(text: &str) -> String {
         .join("\n")
 }
 
-/// Returns the position after text that begins at the first column of a screen of this width.
+/// Returns where the cursor ends up after printing `text` on a screen that's `columns` wide,
+/// starting from the first column.
 pub(crate) fn position_after(text: &str, columns: usize) -> Position {
-    let mut at = Position::default();
+    let mut position = Position::default();
     for character in text.chars() {
         if character == '\n' {
-            at = Position {
-                row: at.row + 1,
-                column: 0,
-            };
+            position = position.next_row();
             continue;
         }
         let width = character.width().unwrap_or(0);
-        if at.column + width > columns {
-            at = Position {
-                row: at.row + 1,
-                column: 0,
-            };
+        if position.column + width > columns {
+            position = position.next_row();
         }
-        at.column += width;
+        position.column += width;
     }
-    if at.column >= columns {
-        Position {
-            row: at.row + 1,
-            column: 0,
-        }
+
+    if position.column >= columns {
+        position.next_row()
     } else {
-        at
+        position
     }
 }
 
@@ -183,18 +187,22 @@ mod tests {
     use super::*;
 
     #[test]
-    fn characters_and_words_are_edited_at_the_cursor() {
+    fn edits_characters_and_words_at_the_cursor() {
         let mut line = Line::new("cat é漢 two  three".to_owned());
         assert_eq!(line.cut_word_before(), "three");
         assert_eq!(line.text(), "cat é漢 two  ");
         line.word_left();
-        assert_eq!(line.before(), "cat é漢 ");
+        assert_eq!(line.before_cursor(), "cat é漢 ");
         line.left();
         line.backspace();
-        assert_eq!((line.before(), line.text()), ("cat é", "cat é two  "));
+        assert_eq!(line.before_cursor(), "cat é");
+        assert_eq!(line.text(), "cat é two  ");
+
         line.delete();
         line.right();
-        assert_eq!((line.before(), line.text()), ("cat ét", "cat étwo  "));
+        assert_eq!(line.before_cursor(), "cat ét");
+        assert_eq!(line.text(), "cat étwo  ");
+
         line.home();
         line.word_right();
         assert_eq!(line.cut_to_end(), " étwo  ");
@@ -202,28 +210,30 @@ mod tests {
         line.replace_from(4, "abc");
         assert_eq!(line.text(), "cat abc");
         assert_eq!(line.cut_to_start(), "cat abc");
+
         line.backspace();
         line.delete();
         line.right();
         assert_eq!(line.cut_word_after(), "");
-        assert!(line.text().is_empty() && line.is_at_end());
+        assert!(line.text().is_empty());
+        assert!(line.is_at_end());
     }
 
     #[test]
-    fn words_end_at_blanks_of_any_width() {
-        for blank in [" ", "\t", "\u{a0}", "\u{3000}"] {
-            let mut line = Line::new(format!("cat{blank}two{blank}"));
+    fn any_unicode_whitespace_separates_words() {
+        for space in [" ", "\t", "\u{a0}", "\u{3000}"] {
+            let mut line = Line::new(format!("cat{space}two{space}"));
             line.word_left();
-            assert_eq!(line.before(), format!("cat{blank}"));
+            assert_eq!(line.before_cursor(), format!("cat{space}"));
             line.end();
-            assert_eq!(line.cut_word_before(), format!("two{blank}"));
+            assert_eq!(line.cut_word_before(), format!("two{space}"));
             line.home();
             assert_eq!(line.cut_word_after(), "cat");
         }
     }
 
     #[test]
-    fn positions_follow_the_width_of_the_screen() {
+    fn positions_wrap_at_the_screen_width() {
         for (text, row, column) in [
             ("", 0, 0),
             ("abc", 0, 3),

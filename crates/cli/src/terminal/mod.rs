@@ -1,4 +1,9 @@
-//! The real terminal: reading keys, editing a line, and printing.
+//! Input and output on the real terminal.
+//!
+//! [`Keyboard`](keyboard::Keyboard) owns standard input, signals, and the terminal's settings, and
+//! [`Screen`](screen::Screen) prints a program's effects. Both also work with pipes. At a shell
+//! prompt on a terminal, [`LineEditor`](editor::LineEditor) builds on them to provide history and
+//! tab completion.
 
 pub(crate) mod editor;
 pub(crate) mod key;

@@ -1,10 +1,10 @@
-//! Formats lesson text for a terminal: prose is wrapped at spaces, code is not.
+//! Formats lesson text for a terminal. Prose is word-wrapped, and code blocks are left as is.
 
 use dojo_lab::course::{Block, Document, Inline};
 
 use super::screen::CODE_INDENT;
 
-/// Formats a document in lines of at most `width` characters. Longer words and code are not broken.
+/// Formats a document as lines of up to `width` characters. Code and long words can exceed that.
 pub(crate) fn lines(document: &Document, width: usize) -> Vec<String> {
     let mut lines: Vec<String> = Vec::new();
     for block in &document.0 {
@@ -19,14 +19,14 @@ pub(crate) fn lines(document: &Document, width: usize) -> Vec<String> {
                     .flat_map(|item| wrap(&plain(item), "- ", width)),
             ),
             Block::Listing(code) => {
-                lines.extend(code.lines().map(|line| format!("{CODE_INDENT}{line}")))
+                lines.extend(code.lines().map(|line| format!("{CODE_INDENT}{line}")));
             }
         }
     }
     lines
 }
 
-/// Returns a sentence without its marks. Code is between backticks.
+/// Converts formatted text to plain text. Emphasis is dropped, and code is put in backticks.
 pub(crate) fn plain(inlines: &[Inline]) -> String {
     let text = |inline: &Inline| match inline {
         Inline::Words(text) | Inline::Strong(text) | Inline::Emphasis(text) => text.clone(),
@@ -35,25 +35,31 @@ pub(crate) fn plain(inlines: &[Inline]) -> String {
     inlines.iter().map(text).collect()
 }
 
-/// Wraps text at spaces. The first line begins with `bullet`; the other lines are indented by its length.
+/// Word-wraps text with a hanging indent. The first line starts with `bullet`, and the others are
+/// indented to match. Always returns at least one line.
 pub(crate) fn wrap(text: &str, bullet: &str, width: usize) -> Vec<String> {
-    let mut lines = vec![bullet.to_owned()];
-    let mut length = bullet.len();
+    let indent = bullet.len();
+    let mut lines = Vec::new();
+    let mut line = bullet.to_owned();
+    let mut line_width = indent;
+
     for word in text.split_whitespace() {
-        let wide = word.chars().count();
-        if length + usize::from(length > bullet.len()) + wide > width && length > bullet.len() {
-            lines.push(" ".repeat(bullet.len()));
-            length = bullet.len();
-        }
-        if let Some(line) = lines.last_mut() {
-            if length > bullet.len() {
+        let word_width = word.chars().count();
+        if line_width > indent {
+            if line_width + 1 + word_width > width {
+                lines.push(line);
+                line = " ".repeat(indent);
+                line_width = indent;
+            } else {
                 line.push(' ');
-                length += 1;
+                line_width += 1;
             }
-            line.push_str(word);
-            length += wide;
         }
+        line.push_str(word);
+        line_width += word_width;
     }
+
+    lines.push(line);
     lines
 }
 
@@ -62,7 +68,7 @@ mod tests {
     use super::*;
 
     #[test]
-    fn paragraphs_and_lists_are_wrapped_and_code_is_not() {
+    fn wraps_paragraphs_and_lists_but_not_code() {
         let words = |text: &str| Inline::Words(text.to_owned());
         let document = Document(vec![
             Block::Paragraph(vec![

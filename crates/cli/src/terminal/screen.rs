@@ -1,10 +1,12 @@
-//! Output. The tools print to standard output, and their errors to standard error. Messages of the simulator go to
-//! standard error with a mark.
+//! Prints the output of simulated programs, and HSM Dojo's own notices.
 //!
-//! The only escape code that is written clears the screen.
+//! A program's output and errors go to standard output and standard error, as the real program's
+//! would. Notices go to standard error with a prefix. Output is never colored, and the only escape
+//! code that this module adds is the one that clears the screen.
 
 use std::{
     io::{self, IsTerminal, Write},
+    mem,
     os::fd::AsFd,
 };
 
@@ -17,57 +19,58 @@ use dojo_lab::lab::{Effect, Prompt};
 use super::wrap;
 use crate::failure::Failure;
 
-/// Mark at the start of each message line of the simulator.
-const MARK: &str = "hsm-dojo: ";
-/// Start of each line of a listing in a message. Such a line is not broken, so that a copy of it is one line, too.
+/// The prefix on each line of a notice.
+const NOTICE_PREFIX: &str = "hsm-dojo: ";
+/// Marks a line of a notice as code. Code isn't wrapped, so it can be copied and pasted.
 pub(crate) const CODE_INDENT: &str = "    ";
-/// Moves the cursor home and erases screen and scrollback, as `clear` does.
+/// Moves the cursor home and erases the screen and the scrollback, as `clear` does.
 const CLEAR: &str = "\x1b[H\x1b[2J\x1b[3J";
-/// Maximum length of lines of prose, also on wider terminals.
-const WIDTH_MAX: usize = 100;
-/// Width if there is no terminal, or one without a known size.
-const WIDTH_DEFAULT: usize = 80;
+/// The most columns that lesson text fills, even on a wider terminal.
+const MAX_WIDTH: usize = 100;
+/// The fewest columns that lesson text is wrapped to, not counting the notice prefix.
+const MIN_PROSE_WIDTH: usize = 20;
+/// The width to assume if there's no terminal or its size is unknown.
+const DEFAULT_WIDTH: usize = 80;
 
-/// What the program waits for after its effects are printed.
+/// What a program is waiting for once its effects have been printed.
 pub(crate) enum Waiting {
-    /// An answer to this prompt.
+    /// An answer to this prompt, which hasn't been printed yet.
     Prompt(Prompt),
-    /// Nothing: it has ended with this status.
+    /// Nothing, because the program exited with this status.
     Exit(i32),
-    /// This lab time.
+    /// A timer that's due at this simulated time.
     Time(LabTime),
 }
 
-/// Standard output.
+/// Standard output, along with the settings that control how effects are printed.
 #[derive(Debug)]
 pub(crate) struct Screen {
     is_terminal: bool,
-    /// What is not simulated ends the run.
     strict: bool,
-    /// The tool prints JSON. Where that does not go to a terminal, it asks for hidden entries on standard error.
     machine_readable: bool,
-    /// The last prompt was on standard error. So is the line break behind the entry.
-    has_asked_apart: bool,
+    /// Whether the last prompt went to standard error. If so, the newline that follows the answer
+    /// has to go there too.
+    prompted_on_stderr: bool,
 }
 
 impl Screen {
-    /// Creates the standard output of this process.
     pub fn new() -> Self {
         let is_terminal = io::stdout().is_terminal();
         Self {
             is_terminal,
             strict: false,
             machine_readable: false,
-            has_asked_apart: false,
+            prompted_on_stderr: false,
         }
     }
 
-    /// Ends the run at what is not simulated.
+    /// Sets whether [`Self::print_effects`] fails at a command that isn't simulated.
     pub fn strict(self, strict: bool) -> Self {
         Self { strict, ..self }
     }
 
-    /// Keeps the prompts of hidden entries out of output that another program reads.
+    /// Sets whether the output is meant to be parsed, like JSON. If so, password prompts go to
+    /// standard error unless standard output is a terminal.
     pub fn machine_readable(self, machine_readable: bool) -> Self {
         Self {
             machine_readable,
@@ -75,21 +78,20 @@ impl Screen {
         }
     }
 
-    /// True if standard output is a terminal.
     pub fn is_terminal(&self) -> bool {
         self.is_terminal
     }
 
-    /// Returns the number of columns.
+    /// Returns the terminal's width, or [`DEFAULT_WIDTH`] if it's unknown.
     pub fn columns(&self) -> usize {
         columns(io::stdout())
     }
 
-    /// Prints text and flushes it. Only on a terminal, characters that would change its direction become visible.
+    /// Prints and flushes text. On a terminal, bidirectional formatting characters are escaped.
     pub fn print(&mut self, text: &str) -> Result<(), Failure> {
         let text = match text.strip_prefix('\n') {
-            Some(rest) if std::mem::take(&mut self.has_asked_apart) => {
-                error("\n");
+            Some(rest) if mem::take(&mut self.prompted_on_stderr) => {
+                print_stderr("\n");
                 rest
             }
             _ => text,
@@ -99,13 +101,15 @@ impl Screen {
         } else {
             text.into()
         };
-        let mut out = io::stdout().lock();
-        out.write_all(text.as_bytes())
-            .and_then(|()| out.flush())
+
+        let mut stdout = io::stdout().lock();
+        stdout
+            .write_all(text.as_bytes())
+            .and_then(|()| stdout.flush())
             .map_err(Failure::Output)
     }
 
-    /// Prints text with its lines broken to fit a terminal.
+    /// Prints text, wrapping long lines if standard output is a terminal.
     pub fn print_wrapped(&mut self, text: &str) -> Result<(), Failure> {
         if !self.is_terminal {
             return self.print(text);
@@ -115,47 +119,50 @@ impl Screen {
         self.print(&rows.map(|row| row + "\n").collect::<String>())
     }
 
-    /// Prints a prompt with control characters made visible, because it may contain names from an untrusted state file.
+    /// Prints a prompt with control characters escaped, because it may contain names from an
+    /// untrusted state file.
     pub fn print_prompt(&mut self, text: &str) -> Result<(), Failure> {
         self.print(&visible(text))
     }
 
-    /// Prints the prompt of a program.
-    pub fn ask(&mut self, prompt: &Prompt) -> Result<(), Failure> {
-        self.has_asked_apart = self.machine_readable && !self.is_terminal && !prompt.echoes();
-        if self.has_asked_apart {
-            error(&visible(&prompt.text));
+    /// Prints a simulated program's prompt, keeping password prompts out of machine-readable
+    /// output.
+    pub fn print_program_prompt(&mut self, prompt: &Prompt) -> Result<(), Failure> {
+        self.prompted_on_stderr = self.machine_readable && !self.is_terminal && !prompt.echoes();
+        if self.prompted_on_stderr {
+            print_stderr(&visible(&prompt.text));
             return Ok(());
         }
         self.print_prompt(&prompt.text)
     }
 
-    /// Prints effects up to the one that says what the program waits for. Effects that print nothing go to `other`.
+    /// Prints effects until the program prompts, sets a timer, or exits. Effects that this type
+    /// doesn't handle, such as coach notes, are passed to `on_other`.
     pub fn print_effects(
         &mut self,
         effects: &[Effect],
-        mut other: impl FnMut(&Effect),
+        mut on_other: impl FnMut(&Effect),
     ) -> Result<Waiting, Failure> {
         for effect in effects {
             match effect {
                 Effect::Print(text) => self.print(&text.plain())?,
-                Effect::PrintError(text) => error(&text.plain()),
-                Effect::NotSimulated(words) if self.strict => {
-                    return Err(Failure::NotSimulated(words.clone()));
+                Effect::PrintError(text) => print_stderr(&text.plain()),
+                Effect::NotSimulated(message) if self.strict => {
+                    return Err(Failure::NotSimulated(message.clone()));
                 }
-                Effect::Notice(words) | Effect::NotSimulated(words) => print_notice(words),
+                Effect::Notice(message) | Effect::NotSimulated(message) => print_notice(message),
                 Effect::Clear => self.clear()?,
                 Effect::Prompt(prompt) => return Ok(Waiting::Prompt(prompt.clone())),
                 Effect::Exit(status) => return Ok(Waiting::Exit(*status)),
                 Effect::WakeAt(due) => return Ok(Waiting::Time(*due)),
-                effect => other(effect),
+                effect => on_other(effect),
             }
         }
-        // A program that neither waits nor has ended would never handle input.
+        // The program isn't waiting for anything, so it could never continue. Treat it as failed.
         Ok(Waiting::Exit(1))
     }
 
-    /// Clears the screen if it is a terminal.
+    /// Clears the screen if standard output is a terminal.
     fn clear(&mut self) -> Result<(), Failure> {
         if self.is_terminal {
             self.print(CLEAR)
@@ -165,64 +172,64 @@ impl Screen {
     }
 }
 
-/// Prints what a tool writes to standard error. What cannot be written is dropped.
-fn error(text: &str) {
-    let errors = io::stderr();
-    let text = if errors.is_terminal() {
+/// Prints a program's error output, ignoring write errors.
+fn print_stderr(text: &str) {
+    let stderr = io::stderr();
+    let text = if stderr.is_terminal() {
         undirected(text)
     } else {
         text.into()
     };
-    let _ = errors.lock().write_all(text.as_bytes());
+    let _ = stderr.lock().write_all(text.as_bytes());
 }
 
-/// Prints a message of the simulator. On a terminal its lines are broken to fit. A message that cannot be written is
-/// dropped.
+/// Prints one of HSM Dojo's own messages to standard error, with a prefix on each line.
+///
+/// Long lines are wrapped on a terminal. An empty message prints nothing, and write errors are
+/// ignored.
 pub(crate) fn print_notice(text: &str) {
-    let errors = io::stderr();
-    let width = if errors.is_terminal() {
-        room(columns(&errors))
+    let stderr = io::stderr();
+    let (text, max_width) = if stderr.is_terminal() {
+        (undirected(text), width_after_prefix(columns(&stderr)))
     } else {
-        usize::MAX
+        (text.into(), usize::MAX)
     };
-    let width_of = |line: &str| {
-        if line.starts_with(CODE_INDENT) {
+
+    let mut output = String::new();
+    for line in text.lines() {
+        let width = if line.starts_with(CODE_INDENT) {
             usize::MAX
         } else {
-            width
+            max_width
+        };
+        for row in wrap::rows(&visible(line), width) {
+            output += &with_prefix(&row);
+            output += "\n";
         }
-    };
-    let text = if errors.is_terminal() {
-        undirected(text)
-    } else {
-        text.into()
-    };
-    let rows = text
-        .lines()
-        .flat_map(|line| wrap::rows(&visible(line), width_of(line)));
-    let marked: String = rows.map(|row| marked(&row) + "\n").collect();
-    let _ = errors.lock().write_all(marked.as_bytes());
+    }
+    let _ = stderr.lock().write_all(output.as_bytes());
 }
 
-fn marked(row: &str) -> String {
-    format!("{MARK}{row}").trim_end().to_owned()
+fn with_prefix(row: &str) -> String {
+    format!("{NOTICE_PREFIX}{row}").trim_end().to_owned()
 }
 
-/// Returns the number of columns for prose after the mark.
+/// Returns the width to wrap lesson text to so that it fits in a notice.
 pub(crate) fn prose_width() -> usize {
-    room(columns(io::stderr()).min(WIDTH_MAX)).max(20)
+    width_after_prefix(columns(io::stderr()).min(MAX_WIDTH)).max(MIN_PROSE_WIDTH)
 }
 
-/// Returns what the mark leaves of a row. The last column stays empty, because some terminals move on after it.
-fn room(columns: usize) -> usize {
-    columns.saturating_sub(MARK.len() + 1)
+/// Returns how many columns are available for a notice's text. The last column is left empty,
+/// because some terminals wrap as soon as it's filled.
+fn width_after_prefix(columns: usize) -> usize {
+    columns.saturating_sub(NOTICE_PREFIX.len() + 1)
 }
 
-/// Returns the number of columns of a terminal.
+/// Returns a terminal's width, or [`DEFAULT_WIDTH`] if it's unknown.
 fn columns(terminal: impl AsFd) -> usize {
     let columns =
         rustix::termios::tcgetwinsize(terminal).map_or(0, |size| usize::from(size.ws_col));
-    if columns == 0 { WIDTH_DEFAULT } else { columns }
+    if columns == 0 { DEFAULT_WIDTH } else { columns }
 }
 
 #[cfg(test)]
@@ -230,8 +237,8 @@ mod tests {
     use super::*;
 
     #[test]
-    fn messages_are_marked() {
-        assert_eq!(marked("a "), "hsm-dojo: a");
-        assert_eq!(marked(""), "hsm-dojo:");
+    fn prefixes_notices_without_trailing_spaces() {
+        assert_eq!(with_prefix("a "), "hsm-dojo: a");
+        assert_eq!(with_prefix(""), "hsm-dojo:");
     }
 }

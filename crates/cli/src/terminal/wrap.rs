@@ -1,55 +1,55 @@
-//! Breaks lines that are too long for the terminal between words, and long paths at `/`.
+//! Wraps preformatted lines to fit the terminal, breaking between words or after a `/` in a path.
 
-/// Smallest room for text. A narrower terminal breaks the lines itself.
-const ROOM_MIN: usize = 20;
+/// The narrowest width to wrap to. A terminal that's narrower than this wraps the rows again.
+const MIN_WIDTH: usize = 20;
 
-/// Breaks a line into rows of at most `width` characters. Later rows are indented as the text of the first one: where a
-/// line has columns, below the last one that fits.
+/// Splits a line into rows of at most `width` characters. Continuation rows are indented so that
+/// they line up with a table's second column, if there is one.
 pub(crate) fn rows(line: &str, width: usize) -> Vec<String> {
-    let width = width.max(ROOM_MIN);
-    let hang = " ".repeat(hang(line).min(width / 2));
+    let width = width.max(MIN_WIDTH);
+    // Limit indentation so that there's always room for text.
+    let max_indent = width / 2;
+    let continuation = " ".repeat(hanging_indent(line).min(max_indent));
+
     let mut rows = Vec::new();
-    let text = line.trim_start_matches(' ');
-    // Where the indentation leaves no room for the text, it is shorter.
-    let mut rest = " ".repeat((line.len() - text.len()).min(width / 2)) + text;
-    while let Some((end, _)) = rest.char_indices().nth(width) {
-        let indent = rest.len() - rest.trim_start_matches(' ').len();
-        let at = break_before(&rest, indent, end);
-        let next = rest.split_off(at);
+    let mut rest = " ".repeat(leading_spaces(line).min(max_indent)) + line.trim_start_matches(' ');
+    while let Some((limit, _)) = rest.char_indices().nth(width) {
+        let offset = break_offset(&rest, leading_spaces(&rest), limit);
+        let next = rest.split_off(offset);
         rows.push(rest.trim_end_matches(' ').to_owned());
-        rest = format!("{hang}{}", next.trim_start_matches(' '));
+        rest = format!("{continuation}{}", next.trim_start_matches(' '));
     }
     rows.push(rest);
     rows
 }
 
-/// Returns where a row ends that may not reach beyond `end`: at a blank, else behind a slash, else there.
-fn break_before(row: &str, indent: usize, end: usize) -> usize {
-    let blank = row[indent..]
-        .bytes()
-        .enumerate()
-        .filter(|(_, byte)| *byte == b' ')
-        .map(|(at, _)| indent + at);
-    let slash = row[indent..end]
+/// Picks a byte offset to break at, no later than `limit`. It prefers the last space, then the end
+/// of the last slash, and finally `limit` itself.
+fn break_offset(row: &str, indent: usize, limit: usize) -> usize {
+    let space = row.as_bytes()[indent..=limit]
+        .iter()
+        .rposition(|byte| *byte == b' ')
+        .map(|offset| indent + offset);
+    let after_slash = row[indent..limit]
         .rfind('/')
-        .filter(|at| *at > 0)
-        .map(|at| indent + at + 1);
-    blank
-        .take_while(|at| *at <= end)
-        .last()
-        .or(slash)
-        .unwrap_or(end)
+        .filter(|offset| *offset > 0)
+        .map(|offset| indent + offset + 1);
+    space.or(after_slash).unwrap_or(limit)
 }
 
-/// Returns the indentation of later rows: that of the second column, or else a little more than that of the first row.
-fn hang(line: &str) -> usize {
-    let indent = line.len() - line.trim_start_matches(' ').len();
-    let column = line[indent..].find("  ").map(|gap| indent + gap);
-    match column {
-        Some(gap) => line.len() - line[gap..].trim_start_matches(' ').len(),
+/// Returns the indent for a line's continuation rows. A gap of two or more spaces marks the start
+/// of a table's second column.
+fn hanging_indent(line: &str) -> usize {
+    let indent = leading_spaces(line);
+    match line[indent..].find("  ").map(|offset| indent + offset) {
+        Some(gap) => gap + leading_spaces(&line[gap..]),
         None if indent > 0 => indent + 2,
         None => 0,
     }
+}
+
+fn leading_spaces(text: &str) -> usize {
+    text.len() - text.trim_start_matches(' ').len()
 }
 
 #[cfg(test)]
@@ -57,7 +57,7 @@ mod tests {
     use super::*;
 
     #[test]
-    fn lines_are_broken_between_words_and_paths_at_slashes() {
+    fn breaks_between_words_and_after_slashes() {
         for (line, expected) in [
             ("", &[""][..]),
             ("exactly twenty chars", &["exactly twenty chars"]),
