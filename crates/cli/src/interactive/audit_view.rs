@@ -1,4 +1,4 @@
-//! `:audit` in the host shell: one line for each audit record, or each record in full.
+//! The shell's `:audit` command, which prints audit records as one-line summaries or in full.
 
 use dojo_base::text::visible;
 use dojo_lab::{
@@ -7,11 +7,13 @@ use dojo_lab::{
     view::{AuditColumns, AuditFilter, AuditRow},
 };
 
-/// Argument that selects records in full.
+/// The argument that prints every field of each record.
 const FULL: &str = "full";
 
-/// Formats the matching records of all HSMs, newest last. `arguments` are a text to find in opcode, response or user
-/// name, after an optional `full`.
+/// Formats the matching records from all HSMs, oldest first.
+///
+/// `arguments` has the form `[full] [TEXT]`, where `TEXT` is searched for in each record's opcode,
+/// response, and username.
 pub(crate) fn lines(world: &World, arguments: &str) -> Vec<String> {
     let arguments = arguments.trim();
     let (full, find) = match arguments.split_once(' ').unwrap_or((arguments, "")) {
@@ -23,6 +25,7 @@ pub(crate) fn lines(world: &World, arguments: &str) -> Vec<String> {
         ..AuditFilter::default()
     };
     let (rows, _) = view::audit(world, &filter, usize::MAX);
+
     match rows.as_slice() {
         [] => vec!["No matching audit records.".to_owned()],
         rows if full => view::raw(world, rows)
@@ -31,13 +34,12 @@ pub(crate) fn lines(world: &World, arguments: &str) -> Vec<String> {
             .collect(),
         rows => rows
             .iter()
-            .map(|row| visible(&line(world, row)).into_owned())
+            .map(|row| visible(&summary_line(world, row)).into_owned())
             .collect(),
     }
 }
 
-/// Formats a record: time, address, sequence number, session handle, opcode, user, response.
-fn line(world: &World, row: &AuditRow) -> String {
+fn summary_line(world: &World, row: &AuditRow) -> String {
     let address = &world.cluster.nodes()[row.hsm].eni_ip;
     let AuditColumns {
         time,
@@ -45,7 +47,8 @@ fn line(world: &World, row: &AuditRow) -> String {
         about,
         response,
     } = row.columns();
-    let (session, opcode) = (row.event.session, row.event.opcode.name());
+    let session = row.event.session;
+    let opcode = row.event.opcode.name();
     let about = if about.is_empty() {
         about
     } else {
@@ -61,20 +64,23 @@ mod tests {
     use super::*;
 
     #[test]
-    fn records_are_listed_one_a_line_and_can_be_searched() {
+    fn lists_matching_records_one_per_line() {
         let world = Preset::ThreeHsms.world(Flavour::Linux, 1);
-        let found = |words: &str| lines(&world, words);
-        assert_eq!(found("").len(), 12);
+        let search = |arguments: &str| lines(&world, arguments);
+        assert_eq!(search("").len(), 12);
         assert_eq!(
-            found(" appliance")[0],
+            search(" appliance")[0],
             "14:02:11 10.0.2.9    0x2 0x1004001 CN_CREATE_APPLIANCE_USER app_user (AU) 0 SUCCESS"
         );
-        assert_eq!(found(" appliance").len(), 3);
-        assert_eq!(found("nothing of the kind"), ["No matching audit records."]);
+        assert_eq!(search(" appliance").len(), 3);
+        assert_eq!(
+            search("nothing of the kind"),
+            ["No matching audit records."]
+        );
     }
 
     #[test]
-    fn records_in_full_follow_the_id_of_their_hsm() {
+    fn full_records_start_with_the_hsm_id() {
         let world = Preset::ThreeHsms.world(Flavour::Linux, 1);
         let text = lines(&world, " full init_done").join("\n");
         for node in world.cluster.nodes() {

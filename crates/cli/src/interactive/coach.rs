@@ -1,261 +1,292 @@
-//! What a lesson says in a terminal: the current step, reached steps, hints and the coach's notes.
+//! Formats lesson guidance for the terminal: steps, progress, hints, and coach notes.
 //!
-//! It reads the lab and remembers only what was said already.
+//! Nothing here changes the lab or prints anything. Functions return lines for the shell to print,
+//! wrapped to `width` characters.
 
 use std::collections::BTreeSet;
 
 use dojo_lab::{
-    course::{Document, Hint, HintLadder, Hints, Lesson, Step, StepState},
+    course::{Document, Hint, HintLadder, Hints, Inline, Lesson, Step, StepState},
     lab::{Lab, PromptKind, TerminalId},
     view,
 };
 
 use crate::terminal::prose;
 
-/// Remembers what was said.
+/// Tracks what the learner has already been told, so that only changes are announced.
 #[derive(Debug, Default)]
 pub(crate) struct Coach {
-    /// Ids of the steps that were reached at the last update.
-    reached: BTreeSet<String>,
-    /// Id of the step that was shown last.
-    shown: Option<String>,
-    /// Hints shown for that step.
+    /// The IDs of the steps that were complete at the last update.
+    completed_steps: BTreeSet<String>,
+    /// The ID of the most recently announced step.
+    announced_step: Option<String>,
+    /// The hints that have been shown for the announced step.
     hints: HintLadder,
-    /// The lesson was complete at the last update.
-    complete: bool,
-    /// What was said last about what is missing of the current step.
-    missing: Vec<String>,
+    /// Whether the lesson was complete at the last update.
+    is_complete: bool,
+    /// The most recent report of what the current step is still missing.
+    last_missing: Vec<String>,
 }
 
 impl Coach {
-    /// Returns the lines for a terminal that opens: the lesson and its current step.
-    pub fn opening(&mut self, lab: &Lab, at: TerminalId, width: usize) -> Vec<String> {
+    /// Returns the lesson's introduction and current step, for when the shell starts. Returns
+    /// nothing in a sandbox.
+    pub fn introduction(&mut self, lab: &Lab, terminal: TerminalId, width: usize) -> Vec<String> {
         if lab.lesson().is_none() {
             return Vec::new();
         }
-        let mut lines = sheet(lab, at, width);
+
+        let mut lines = sheet(lab, terminal, width);
         lines.push(String::new());
-        lines.extend(prose::wrap(COLON_COMMANDS, "", width));
+        lines.extend(prose::wrap(COMMANDS_OVERVIEW, "", width));
         self.catch_up(lab);
         lines.push(String::new());
-        lines.extend(self.next_step(lab, at, width));
+        lines.extend(self.announce_step(lab, terminal, width));
         lines
     }
 
-    /// Returns the lines to say before the next prompt, below everything that an input has printed: what was reached,
-    /// and the step to do next where that has changed. Whatever else is to be said about the present step has its place
-    /// at the end.
-    pub fn after_input(&mut self, lab: &Lab, at: TerminalId, width: usize) -> Vec<String> {
+    /// Returns the updates to print between a command's output and the next prompt: newly completed
+    /// steps, then the next step if it changed, and finally what the current step is still missing.
+    pub fn after_input(&mut self, lab: &Lab, terminal: TerminalId, width: usize) -> Vec<String> {
         let Some(lesson) = lab.lesson() else {
             return Vec::new();
         };
-        let now = reached(lab);
-        let new = lesson
-            .steps
-            .iter()
-            .filter(|step| now.contains(&step.id) && !self.reached.contains(&step.id));
-        let mut lines: Vec<String> = new.flat_map(|step| done(lab, step, at, width)).collect();
-        let was_complete = self.complete;
-        self.catch_up(lab);
-        if self.complete && !was_complete {
-            lines.extend(finish(lab, lesson, width));
+
+        let mut lines = Vec::new();
+        let completed = completed_step_ids(lab);
+        for step in &lesson.steps {
+            if completed.contains(&step.id) && !self.completed_steps.contains(&step.id) {
+                lines.extend(step_completed(lab, step, terminal, width));
+            }
         }
-        if lab
-            .current_step()
-            .is_some_and(|step| self.shown.as_ref() != Some(&step.id))
+
+        let was_complete = self.is_complete;
+        self.catch_up(lab);
+        if self.is_complete && !was_complete {
+            lines.extend(lesson_completed(lab, lesson, width));
+        }
+
+        if let Some(step) = lab.current_step()
+            && self.announced_step.as_ref() != Some(&step.id)
         {
             lines.push(String::new());
-            lines.extend(self.next_step(lab, at, width));
+            lines.extend(self.announce_step(lab, terminal, width));
         }
-        // In the middle of a question everything is still open.
+
+        // If a command is still prompting for input, it's too early to say what's missing.
         if lab
-            .prompt(at)
+            .prompt(terminal)
             .is_some_and(|prompt| prompt.kind == PromptKind::Command)
         {
-            let missing = missing(lab, at, width, false);
-            if missing != self.missing {
+            let missing = missing(lab, terminal, width, false);
+            if missing != self.last_missing {
                 lines.extend(missing.iter().cloned());
-                self.missing = missing;
+                self.last_missing = missing;
             }
         }
         lines
     }
 
-    /// Takes over the progress of the lab without saying anything: an undo reaches nothing new.
+    /// Records the lab's progress without announcing it, for example after an undo or redo.
     pub fn catch_up(&mut self, lab: &Lab) {
-        self.reached = reached(lab);
-        self.complete = lab.is_complete();
+        self.completed_steps = completed_step_ids(lab);
+        self.is_complete = lab.is_complete();
     }
 
-    /// Returns the next hint for the current step; the last hint again if all are shown.
-    pub fn hint(&mut self, lab: &Lab, at: TerminalId, width: usize) -> Vec<String> {
+    /// Returns the current step's next hint, or repeats the last one if they've all been shown.
+    pub fn hint(&mut self, lab: &Lab, terminal: TerminalId, width: usize) -> Vec<String> {
         if lab.current_step().is_none() {
-            return vec![no_step(lab)];
+            return vec![no_step_message(lab)];
         }
-        let hints = lab.hints(at);
+        let hints = lab.hints(terminal);
         match self.hints.climb(&hints) {
-            Some(Hint::Situation(situation)) => titled(
+            Some(Hint::Situation(situation)) => with_title(
                 view::SITUATION.to_owned(),
-                &lab.filled(&situation.text, at),
+                &lab.filled(&situation.text, terminal),
                 width,
             ),
-            Some(Hint::Step { .. }) | None => self.last_hint(lab, at, &hints, width),
+            Some(Hint::Step { .. }) | None => self.last_hint(lab, terminal, &hints, width),
         }
     }
 
-    fn last_hint(&self, lab: &Lab, at: TerminalId, hints: &Hints, width: usize) -> Vec<String> {
+    fn last_hint(
+        &self,
+        lab: &Lab,
+        terminal: TerminalId,
+        hints: &Hints,
+        width: usize,
+    ) -> Vec<String> {
         let shown = self.hints.shown(hints);
         match shown.last() {
-            Some(hint) => titled(
+            Some(hint) => with_title(
                 format!("Hint {} of {}", shown.len(), hints.total()),
-                &lab.filled(hint, at),
+                &lab.filled(hint, terminal),
                 width,
             ),
             None => vec!["This step doesn't have any hints.".to_owned()],
         }
     }
 
-    /// Returns the current step in full, and begins with its hints.
-    fn next_step(&mut self, lab: &Lab, at: TerminalId, width: usize) -> Vec<String> {
-        self.shown = lab.current_step().map(|step| step.id.clone());
+    /// Returns the current step's instructions, and starts over with its first hint.
+    fn announce_step(&mut self, lab: &Lab, terminal: TerminalId, width: usize) -> Vec<String> {
+        self.announced_step = lab.current_step().map(|step| step.id.clone());
         self.hints = HintLadder::default();
-        step(lab, at, width)
+        step(lab, terminal, width)
     }
 }
 
-/// What a lesson says about the commands for the simulator when it opens.
-const COLON_COMMANDS: &str = "Simulator commands start with a colon and work at any command prompt. Use :connect to \
-    connect to the client instance, :hint to get a hint, :step to see the current step again, and :done to check your \
-    work. Use :terminal to switch between two terminals and :sheet to see this introduction again. Run :help for the \
-    full list.";
+/// An overview of the simulator commands, which follows every lesson's introduction.
+const COMMANDS_OVERVIEW: &str = "Simulator commands start with a colon and work at any command \
+    prompt. Use :connect to connect to the client instance, :hint to get a hint, :step to see the \
+    current step again, and :done to check your work. Use :terminal to switch between two \
+    terminals and :sheet to see this introduction again. Run :help for the full list.";
 
-/// Says that a step is done, with its text if the learner has not seen that.
-fn done(lab: &Lab, step: &Step, at: TerminalId, width: usize) -> Vec<String> {
+/// Announces a completed step. If the learner finished it before seeing its instructions, they're
+/// included too.
+fn step_completed(lab: &Lab, step: &Step, terminal: TerminalId, width: usize) -> Vec<String> {
     let mut lines = vec![format!("Done: {}", step.title)];
     if lab
         .steps_done_ahead()
         .iter()
         .any(|ahead| ahead.id == step.id)
     {
-        lines.extend(titled(
+        lines.extend(with_title(
             view::AHEAD.to_owned(),
-            &lab.filled(&step.text, at),
+            &lab.filled(&step.text, terminal),
             width,
         ));
     }
     lines
 }
 
-/// Returns the current step in full.
-pub(crate) fn step(lab: &Lab, at: TerminalId, width: usize) -> Vec<String> {
-    let (Some(step), Some(position)) = (lab.current_step(), view::step_position(lab)) else {
-        return vec![no_step(lab)];
+/// Formats the current step's title and instructions, with a warning if it's irreversible.
+pub(crate) fn step(lab: &Lab, terminal: TerminalId, width: usize) -> Vec<String> {
+    let Some((step, position)) = lab.current_step().zip(view::step_position(lab)) else {
+        return vec![no_step_message(lab)];
     };
-    let mut lines = vec![format!("{position}: {}{}", step.title, optional(step))];
-    if let Some(why) = &step.irreversible {
-        lines.extend(prose::wrap(why, "! ", width));
+
+    let mut lines = vec![format!(
+        "{position}: {}{}",
+        step.title,
+        optional_suffix(step)
+    )];
+    if let Some(warning) = &step.irreversible {
+        lines.extend(prose::wrap(warning, "! ", width));
         lines.push(String::new());
     }
-    lines.extend(prose::lines(&lab.step_text(step, at), width));
+    lines.extend(prose::lines(&lab.step_text(step, terminal), width));
     if step.by_word {
         lines.push("Run :done when you're finished.".to_owned());
     }
     lines
 }
 
-/// Returns why the current step is not reached; nothing before it was tried, unless the learner `asks`.
-pub(crate) fn missing(lab: &Lab, at: TerminalId, width: usize, asks: bool) -> Vec<String> {
-    if asks && lab.current_step().is_none() {
-        return vec![no_step(lab)];
+/// Lists what the current step is still missing. Returns nothing until the learner has attempted
+/// the step, unless the learner `requested` the list with `:done`.
+pub(crate) fn missing(
+    lab: &Lab,
+    terminal: TerminalId,
+    width: usize,
+    requested: bool,
+) -> Vec<String> {
+    if requested && lab.current_step().is_none() {
+        return vec![no_step_message(lab)];
     }
-    let sentences = lab.missing(at, asks);
-    let items = sentences
-        .iter()
-        .flat_map(|said| prose::wrap(&prose::plain(said), "- ", width));
-    let items: Vec<_> = items.collect();
-    let head = (!items.is_empty()).then(|| view::MISSING.to_owned());
-    head.into_iter().chain(items).collect()
-}
 
-/// Returns the introduction of a lesson, which is the handover sheet of a drill.
-pub(crate) fn sheet(lab: &Lab, at: TerminalId, width: usize) -> Vec<String> {
-    let Some(lesson) = lab.lesson() else {
-        return vec![no_step(lab)];
-    };
-    let mut lines = vec![lesson.title.clone(), String::new()];
-    lines.extend(prose::lines(&lab.filled(&lesson.text, at), width));
+    let sentences = lab.missing(terminal, requested);
+    if sentences.is_empty() {
+        return Vec::new();
+    }
+    let mut lines = vec![view::MISSING.to_owned()];
+    for sentence in &sentences {
+        lines.extend(bullet(sentence, width));
+    }
     lines
 }
 
-fn titled(title: String, text: &Document, width: usize) -> Vec<String> {
+/// Formats the lesson's title and introduction. In a drill, this includes the handoff sheet.
+pub(crate) fn sheet(lab: &Lab, terminal: TerminalId, width: usize) -> Vec<String> {
+    let Some(lesson) = lab.lesson() else {
+        return vec![no_step_message(lab)];
+    };
+    let mut lines = vec![lesson.title.clone(), String::new()];
+    lines.extend(prose::lines(&lab.filled(&lesson.text, terminal), width));
+    lines
+}
+
+fn with_title(title: String, text: &Document, width: usize) -> Vec<String> {
     let mut lines = vec![title];
     lines.extend(prose::lines(text, width));
     lines
 }
 
-fn optional(step: &Step) -> &'static str {
+fn bullet(sentence: &[Inline], width: usize) -> Vec<String> {
+    prose::wrap(&prose::plain(sentence), "- ", width)
+}
+
+fn optional_suffix(step: &Step) -> &'static str {
     if step.optional { " (optional)" } else { "" }
 }
 
-/// Returns the end of a lesson: the next lesson, what was wrong in a drill, and the summary.
-fn finish(lab: &Lab, lesson: &Lesson, width: usize) -> Vec<String> {
+/// Announces the end of a lesson, with the next lesson, a drill's findings, and a summary.
+fn lesson_completed(lab: &Lab, lesson: &Lesson, width: usize) -> Vec<String> {
     let mut lines = vec![format!("Lesson complete: {}", lesson.title)];
-    lines.extend(
-        lesson
-            .next
-            .as_ref()
-            .map(|next| format!("Next lesson: hsm-dojo --lesson {next}")),
-    );
+    if let Some(next) = &lesson.next {
+        lines.push(format!("Next lesson: hsm-dojo --lesson {next}"));
+    }
     if !lesson.findings.is_empty() {
         lines.push(format!("{}:", view::FINDINGS));
-        lines.extend(
-            lesson
-                .findings
-                .iter()
-                .flat_map(|said| prose::wrap(&prose::plain(said), "- ", width)),
-        );
+        for finding in &lesson.findings {
+            lines.extend(bullet(finding, width));
+        }
     }
     lines.extend(summary(lab, width));
     lines
 }
 
-/// Returns what the attempt took, and what its mistakes teach.
+/// Formats the attempt's statistics and the takeaways from the learner's mistakes.
 fn summary(lab: &Lab, width: usize) -> Vec<String> {
     let Some(summary) = view::summary(lab) else {
         return Vec::new();
     };
-    let facts: Vec<String> = summary
+
+    let statistics: Vec<String> = summary
         .facts
         .iter()
         .map(|(name, value)| format!("{name}: {value}."))
         .collect();
-    let mut lines = prose::wrap(&facts.join(" "), "", width);
-    lines.extend(
-        summary
-            .lessons()
-            .flat_map(|lesson| prose::wrap(&lesson, "- ", width)),
-    );
+    let mut lines = prose::wrap(&statistics.join(" "), "", width);
+    for takeaway in summary.lessons() {
+        lines.extend(prose::wrap(&takeaway, "- ", width));
+    }
     lines
 }
 
-/// Lists the steps with their states.
+/// Lists the lesson's steps and the status of each one.
 pub(crate) fn steps(lab: &Lab) -> Vec<String> {
-    let line = |(step, state): (&Step, StepState)| {
-        format!("{:>7}  {}{}", state.word(), step.title, optional(step))
-    };
-    match lab.lesson() {
-        Some(_) => lab.steps().into_iter().map(line).collect(),
-        None => vec![no_step(lab)],
+    if lab.lesson().is_none() {
+        return vec![no_step_message(lab)];
     }
+    lab.steps()
+        .into_iter()
+        .map(|(step, state)| {
+            format!(
+                "{:>7}  {}{}",
+                state.word(),
+                step.title,
+                optional_suffix(step)
+            )
+        })
+        .collect()
 }
 
-/// Returns the lines of a coach's note.
-pub(crate) fn note(lab: &Lab, at: TerminalId, id: &str, width: usize) -> Vec<String> {
+/// Formats a coach note. At a dead end, this adds a reminder about `:undo` and `:reset`.
+pub(crate) fn note(lab: &Lab, terminal: TerminalId, id: &str, width: usize) -> Vec<String> {
     let Some(note) = lab.lesson().and_then(|lesson| lesson.note(id)) else {
         return Vec::new();
     };
-    let mut lines = prose::lines(&lab.filled(&note.text, at), width);
-    if lab.is_dead_end(at) {
+    let mut lines = prose::lines(&lab.filled(&note.text, terminal), width);
+    if lab.is_dead_end(terminal) {
         lines.push(
             "At a command prompt, run :undo to undo your last command or :reset to start over."
                 .to_owned(),
@@ -264,22 +295,22 @@ pub(crate) fn note(lab: &Lab, at: TerminalId, id: &str, width: usize) -> Vec<Str
     lines
 }
 
-fn reached(lab: &Lab) -> BTreeSet<String> {
-    let done = lab
-        .steps()
+fn completed_step_ids(lab: &Lab) -> BTreeSet<String> {
+    lab.steps()
         .into_iter()
-        .filter(|(_, state)| *state == StepState::Done);
-    done.map(|(step, _)| step.id.clone()).collect()
+        .filter(|(_, state)| *state == StepState::Done)
+        .map(|(step, _)| step.id.clone())
+        .collect()
 }
 
-/// Says why there is no current step.
-fn no_step(lab: &Lab) -> String {
-    let words = match lab.lesson() {
+/// Explains why there's no current step.
+fn no_step_message(lab: &Lab) -> String {
+    let message = match lab.lesson() {
         Some(_) => "You've completed every step in this lesson.",
         None => {
-            "You're in the sandbox, which has no steps. To see the available lessons, exit and run 'hsm-dojo \
-            --list'."
+            "You're in the sandbox, which has no steps. To see the available lessons, exit and run \
+             'hsm-dojo --list'."
         }
     };
-    words.to_owned()
+    message.to_owned()
 }

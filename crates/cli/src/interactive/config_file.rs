@@ -1,5 +1,5 @@
-//! The configuration of a tool without a shell: where it is, which addresses it gives a new world, and why the tool
-//! could not start with it.
+//! Finds a standalone tool's configuration file, and explains problems with it that keep the tool
+//! from starting.
 
 use std::path::PathBuf;
 
@@ -13,23 +13,30 @@ use dojo_lab::host::{ClientFiles, ClientPaths, Tool, World};
 use super::local_file::{LocalFile, locate};
 use crate::{
     commands::certificate,
-    world::{client_folder::ClientFolder, lookup},
+    world::{
+        client_folder::{ClientFolder, ETC},
+        lookup,
+    },
 };
 
-/// The configuration file of a tool.
+/// The configuration file for CMU or CloudHSM CLI, which is read before the tool starts.
 #[derive(Debug)]
 pub(crate) struct ConfigFile {
     pub tool: Tool,
+    /// The path as the tool requests it.
     pub path: String,
-    /// Where this machine has it, which may be in the client folder.
-    pub found: PathBuf,
-    /// The file there.
+    /// Where the real file is, which may be in the configuration directory. If there's no real
+    /// file, this is the same as `path`.
+    pub real_path: PathBuf,
     pub file: LocalFile,
 }
 
 impl ConfigFile {
-    /// Reads the configuration that a tool asks for when it starts with these arguments. CMU is told its path.
-    /// CloudHSM CLI knows one for each system, here that of a world, unless it is told another one.
+    /// Reads the configuration file that `tool` will request, or returns `None` if it won't use
+    /// one.
+    ///
+    /// CMU takes the path as its only argument. CloudHSM CLI uses the default path for the world's
+    /// operating system unless `args` specifies another one.
     pub fn read(
         tool: Tool,
         args: &[String],
@@ -42,16 +49,17 @@ impl ConfigFile {
             _ => cloudhsm_cli::named_config(args)
                 .unwrap_or_else(|| world.instance.flavour.cli_config().to_owned()),
         };
-        let found = locate(&path, folder);
+
+        let real_path = locate(&path, folder);
         Some(Self {
             tool,
-            file: LocalFile::read(found.as_deref()),
-            found: found.unwrap_or_else(|| path.clone().into()),
+            file: LocalFile::read(real_path.as_deref()),
+            real_path: real_path.unwrap_or_else(|| path.clone().into()),
             path,
         })
     }
 
-    /// Returns the addresses that the file on this machine lists.
+    /// Returns the HSM IP addresses in the real file, or an empty list if there's no real file.
     pub fn local_hosts(&self) -> Vec<String> {
         self.file
             .text()
@@ -65,8 +73,7 @@ impl ConfigFile {
         }
     }
 
-    /// Returns what is wrong with the text of a configuration.
-    fn error(&self, text: &str) -> Option<String> {
+    fn parse_error(&self, text: &str) -> Option<String> {
         match self.tool {
             Tool::Cmu => cmu::config_error(text),
             _ => cloudhsm_cli::Config::read(text)
@@ -75,7 +82,7 @@ impl ConfigFile {
         }
     }
 
-    /// Says what is wrong with the certificate that the configuration names.
+    /// Explains what's wrong with the CA certificate that the configuration refers to, if anything.
     pub fn explain_trust_anchor(
         &self,
         world: &World,
@@ -87,97 +94,107 @@ impl ConfigFile {
             Tool::Cmu => cmu::configured_trust_anchors(&text),
             _ => vec![cloudhsm_cli::Config::read(&text).ok()?.servers().ok()?.1],
         };
+
         paths.iter().find_map(|path| {
-            let found = locate(path, folder);
-            // The tool has read a pipe already.
-            if found.as_ref().is_some_and(|found| !found.is_file()) {
+            let real_path = locate(path, folder);
+            // The tool has already consumed a pipe, so it can't be read again.
+            if real_path.as_ref().is_some_and(|path| !path.is_file()) {
                 return None;
             }
-            let file = LocalFile::read(found.as_deref())
+
+            let contents = LocalFile::read(real_path.as_deref())
                 .or_in_lab(world, path)
                 .ok();
             let in_folder = folder
-                .zip(path.strip_prefix(crate::world::client_folder::ETC))
+                .zip(path.strip_prefix(ETC))
                 .map(|(folder, name)| folder.path().join(name));
-            let shown = found.or(in_folder).unwrap_or_else(|| path.into());
-            certificate::explain(&shown, file.as_deref(), &world.cluster)
+            let display_path = real_path.or(in_folder).unwrap_or_else(|| path.into());
+            certificate::explain(&display_path, contents.as_deref(), &world.cluster)
         })
     }
 
-    /// Says why the tool did not start, if the configuration is the reason.
+    /// Explains why the tool failed to start, or returns `None` if there's nothing to add about its
+    /// configuration.
     pub fn explain(&self, world: &World) -> Option<String> {
-        let path = &self.path;
-        let found = self.found.display();
+        let real_path = self.real_path.display();
         if let LocalFile::Unreadable(error) = &self.file {
-            return Some(format!("Can't read {found} on this computer: {error}."));
+            return Some(format!("Can't read {real_path} on this computer: {error}."));
         }
-        let place = if matches!(self.file, LocalFile::Missing) {
+        let Ok(bytes) = self.file.or_in_lab(world, &self.path) else {
+            return Some(self.explain_missing(world));
+        };
+        if diagnose(&bytes, Expected::Text).is_some() {
+            // The lab has already printed a notice about this.
+            return None;
+        }
+
+        let location = if matches!(self.file, LocalFile::Missing) {
             "in the lab"
         } else {
             "on this computer"
         };
-        let Ok(bytes) = self.file.or_in_lab(world, path) else {
-            let usual = Some(world.instance.cmu_config())
-                .filter(|usual| self.tool == Tool::Cmu && usual != path);
-            let other = usual
-                .map(|usual| format!(" The lab's configuration file is {usual}."))
-                .unwrap_or_default();
-            return Some(format!(
-                "Can't find the configuration file {path} on this computer or in the lab.{other}"
-            ));
-        };
-        if diagnose(&bytes, Expected::Text).is_some() {
-            // The lab has said so.
-            return None;
-        }
         let text = String::from_utf8_lossy(&bytes);
-        if let Some(why) = self.error(&text) {
+        if let Some(reason) = self.parse_error(&text) {
             return Some(format!(
-                "The file {found} {place} isn't a valid configuration file: {why}."
+                "The file {real_path} {location} isn't a valid configuration file: {reason}."
             ));
         }
-        let hosts = self.hosts(&text);
-        let servers = cloudhsm_cli::Config::read(&text)
-            .ok()
-            .and_then(|config| config.servers().ok());
-        if servers.is_some_and(|(servers, _)| servers.iter().all(|server| server.port != SDK_PORT))
+
+        if let Ok(config) = cloudhsm_cli::Config::read(&text)
+            && let Ok((servers, _)) = config.servers()
+            && servers.iter().all(|server| server.port != SDK_PORT)
         {
-            let wanted = format!(
+            let requirement = format!(
                 "a cluster of type hsm1 or hsm2m that has an enabled server on port {SDK_PORT}"
             );
             return Some(format!(
-                "The configuration file {found} {place} must list {wanted}."
+                "The configuration file {real_path} {location} must list {requirement}."
             ));
         }
+
+        let hosts = self.hosts(&text);
+        let has_hsm = |host: &String| world.cluster.at(host).is_some();
+        let lists_an_hsm = hosts.iter().any(has_hsm);
         let port = if self.tool == Tool::Cmu {
             PORT
         } else {
             SDK_PORT
         };
-        if hosts.iter().any(|host| world.cluster.at(host).is_some()) && !world.cluster.admits(port)
-        {
+        if lists_an_hsm && !world.cluster.admits(port) {
             return Some(format!(
-                "The cluster's security group doesn't allow traffic from the client instance on port {port}. \
-                 Attach that security group to the instance, or add an inbound rule for the instance."
+                "The cluster's security group doesn't allow traffic from the client instance on \
+                 port {port}. Attach that security group to the instance, or add an inbound rule \
+                 for the instance."
             ));
         }
-        let (known, unknown): (Vec<_>, Vec<_>) = hosts
-            .iter()
-            .partition(|host| world.cluster.at(host).is_some());
-        // One server is enough for CloudHSM CLI: it finds the others through it.
-        let unknown = unknown
-            .first()
-            .filter(|_| self.tool == Tool::Cmu || known.is_empty())?;
-        let known: Vec<&str> = world
+
+        // CloudHSM CLI only needs one valid address, because it discovers the other HSMs from
+        // there.
+        if lists_an_hsm && self.tool != Tool::Cmu {
+            return None;
+        }
+        let unknown = hosts.iter().find(|host| !has_hsm(host))?;
+        let addresses: Vec<&str> = world
             .cluster
             .nodes()
             .iter()
             .map(|node| node.eni_ip.as_str())
             .collect();
-        let available = lookup::available_hsms(&known);
+        let available = lookup::available_hsms(&addresses);
         Some(format!(
-            "The configuration file {found} {place} lists {unknown}, but there's no HSM at that IP \
-             address. {available}"
+            "The configuration file {real_path} {location} lists {unknown}, but there's no HSM at \
+             that IP address. {available}"
         ))
+    }
+
+    fn explain_missing(&self, world: &World) -> String {
+        let path = &self.path;
+        let default_path = world.instance.cmu_config();
+        let hint = if self.tool == Tool::Cmu && default_path != path {
+            format!(" The lab's configuration file is {default_path}.")
+        } else {
+            String::new()
+        };
+        format!("Can't find the configuration file {path} on this computer or in the lab.{hint}")
     }
 }

@@ -1,5 +1,7 @@
-//! `configure` and `configure-cli` without a host shell: they write the configurations of the client, in the lab
-//! and in its real folder.
+//! Runs `configure` or `configure-cli` as a standalone tool.
+//!
+//! These tools write the client's configuration files in the lab. If the world has a real
+//! configuration directory, the changes are copied there too.
 
 use std::thread;
 
@@ -26,59 +28,73 @@ use crate::{
     },
 };
 
-const IN_THE_WAY: &str = "can't update this configuration file because HSM Dojo didn't create it. The simulated tools \
-     can read the file but won't overwrite it. Nothing was changed. Run 'hsm-dojo install' to give the lab its own \
-     configuration directory";
+const SHADOWED_BY_REAL_FILE: &str = "can't update this configuration file because HSM Dojo didn't \
+    create it. The simulated tools can read the file but won't overwrite it. Nothing was changed. \
+    Run 'hsm-dojo install' to give the lab its own configuration directory";
 
-/// Runs one of them with its arguments and returns its exit status.
+/// Runs `configure` or `configure-cli` and returns its exit status.
 pub(crate) fn run(tool: Tool, settings: Settings, args: &[String]) -> Result<i32, Failure> {
     let (mut handle, mut lab) = WorldHandle::open(settings, Flavour::default())?;
-    let (client, flavour) = (handle.client(), lab.world().instance.flavour);
-    let own = if tool == Tool::Configure {
+    let client = handle.client();
+    let flavour = lab.world().instance.flavour;
+    let config_path = if tool == Tool::Configure {
         flavour.cmu_config()
     } else {
         flavour.cli_config()
     };
-    // The tools would read that file, and not the one that is written.
-    let in_the_way = locate(own, None).filter(|_| handle.folder().is_none());
-    let only_asks = args
+    // Without a configuration directory, the other tools would read a real file at this path
+    // instead of the one that's about to be written.
+    let shadowing_file = if handle.folder().is_none() {
+        locate(config_path, None)
+    } else {
+        None
+    };
+    let is_help_or_version = args
         .iter()
         .any(|arg| ["-h", "--help", "help", "-V", "--version"].contains(&arg.as_str()));
-    let (effects, passed) = handle.update(&mut lab, |lab| {
+
+    let (effects, elapsed) = handle.update(&mut lab, |lab| {
         let before = lab.world().clock;
         let effects = lab.open_tool(FIRST_TERMINAL, client, tool, args, Environment::default());
-        // It waits for nothing but the answer of an HSM.
+        // These tools never prompt. They only wait for an HSM to respond.
         let effects = run_until_idle(lab, FIRST_TERMINAL, effects, Pace::Skip);
-        match &in_the_way {
-            Some(path) if !only_asks && effects.contains(&Effect::Exit(0)) => {
-                Err(path_error(path, IN_THE_WAY))
-            }
-            _ => Ok((effects, micros_elapsed(lab, before))),
+        if let Some(path) = &shadowing_file
+            && !is_help_or_version
+            && effects.contains(&Effect::Exit(0))
+        {
+            return Err(path_error(path, SHADOWED_BY_REAL_FILE));
         }
+        Ok((effects, micros_elapsed(lab, before)))
     })?;
-    thread::sleep(handle.pace().real_duration(passed));
-    let Waiting::Exit(status) = Screen::new()
-        .strict(handle.is_strict())
-        .print_effects(&effects, |_| {})?
-    else {
+    thread::sleep(handle.pace().real_duration(elapsed));
+
+    let mut screen = Screen::new().strict(handle.is_strict());
+    let Waiting::Exit(status) = screen.print_effects(&effects, |_| {})? else {
         return Ok(1);
     };
-    // `configure --cmu` asks an HSM, and says of a wrong certificate only that it cannot connect.
+
+    // `configure --cmu` contacts an HSM. If the CA certificate is wrong, the tool only reports that
+    // it can't connect, so explain the cause.
     if status != 0 && args.iter().any(|arg| arg == "--cmu") {
-        handle
-            .folder()
-            .map_or(Ok(()), |folder| folder.check_size(TRUST_ANCHOR))?;
-        let (path, world) = (flavour.customer_ca(), lab.world());
-        let shown = handle
-            .folder()
-            .map_or_else(|| path.into(), |folder| folder.path().join(TRUST_ANCHOR));
-        certificate::explain(&shown, world.instance.bytes(path), &world.cluster)
-            .inspect(|words| screen::print_notice(words));
+        let world = lab.world();
+        let path = flavour.customer_ca();
+        let display_path = match handle.folder() {
+            Some(folder) => {
+                folder.check_size(TRUST_ANCHOR)?;
+                folder.path().join(TRUST_ANCHOR)
+            }
+            None => path.into(),
+        };
+        let contents = world.instance.bytes(path);
+        if let Some(message) = certificate::explain(&display_path, contents, &world.cluster) {
+            screen::print_notice(&message);
+        }
     }
-    if status == 0 && !only_asks && !handle.is_persistent() {
+
+    if status == 0 && !is_help_or_version && !handle.is_persistent() {
         screen::print_notice(
-            "This configuration won't be saved because you didn't specify a state file. To keep it, use \
-            --state FILE or set HSM_DOJO_STATE.",
+            "This configuration won't be saved because you didn't specify a state file. To keep \
+             it, use --state FILE or set HSM_DOJO_STATE.",
         );
     }
     Ok(status)

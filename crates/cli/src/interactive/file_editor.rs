@@ -1,38 +1,19 @@
-//! Edits the text of a file of the lab with the editor of the real machine: `$VISUAL`, `$EDITOR` or `vi`.
+//! Opens a simulated file in the user's real text editor, by way of a temporary file.
 
-use std::{fs, path::Path, process::Command};
+use std::{
+    fs, io,
+    path::Path,
+    process::{Command, ExitStatus},
+};
 
 use dojo_lab::lab::Editing;
 
 use crate::{args::environment, terminal::screen::print_notice};
 
-/// Lets the learner edit a text. Returns what was saved; `None` where nothing was.
+/// Runs the editor and returns the new text, or `None` if the user didn't save any changes. An I/O
+/// error is printed as a notice and also returns `None`.
 pub(crate) fn edit(editing: &Editing) -> Option<String> {
-    let outcome = (|| {
-        let folder = tempfile::tempdir()?;
-        let name = editing
-            .path
-            .rsplit(['/', '\\'])
-            .next()
-            .filter(|name| !name.is_empty())
-            .unwrap_or("text");
-        let file = folder.path().join(name);
-        if !editing.text.is_empty() {
-            fs::write(&file, &editing.text)?;
-        }
-        let status = run(&file)?;
-        let is_saved = status.success() && file.exists();
-        let text = if is_saved {
-            fs::read_to_string(&file)?
-        } else {
-            editing.text.clone()
-        };
-        Ok::<_, std::io::Error>(
-            Some(text)
-                .filter(|text| is_saved && (editing.text.is_empty() || *text != editing.text)),
-        )
-    })();
-    outcome.unwrap_or_else(|error| {
+    try_edit(editing).unwrap_or_else(|error| {
         print_notice(&format!(
             "The editor failed: {error}. {} wasn't changed.",
             editing.path
@@ -41,8 +22,33 @@ pub(crate) fn edit(editing: &Editing) -> Option<String> {
     })
 }
 
-/// Runs the editor. It may be a command with options of its own.
-fn run(file: &Path) -> std::io::Result<std::process::ExitStatus> {
+fn try_edit(editing: &Editing) -> io::Result<Option<String>> {
+    let folder = tempfile::tempdir()?;
+    let name = editing
+        .path
+        .rsplit(['/', '\\'])
+        .next()
+        .filter(|name| !name.is_empty())
+        .unwrap_or("text");
+    let file = folder.path().join(name);
+    // If there's no text yet, let the editor create the file, so that its existence shows whether
+    // the user saved.
+    if !editing.text.is_empty() {
+        fs::write(&file, &editing.text)?;
+    }
+
+    let status = run_editor(&file)?;
+    if !status.success() || !file.exists() {
+        return Ok(None);
+    }
+
+    let text = fs::read_to_string(&file)?;
+    let was_saved = editing.text.is_empty() || text != editing.text;
+    Ok(was_saved.then_some(text))
+}
+
+/// Runs the editor through `sh`, because `$VISUAL` and `$EDITOR` can include options.
+fn run_editor(file: &Path) -> io::Result<ExitStatus> {
     let editor = environment::editor();
     Command::new("sh")
         .arg("-c")

@@ -1,4 +1,7 @@
-//! Files that a tool without a shell reads and writes: those of this machine. What it does not have is read in the lab.
+//! Reads and writes real files on behalf of a standalone tool.
+//!
+//! If a file that the tool reads doesn't exist on this computer, the simulated instance's file at
+//! the same path is used instead.
 
 use std::{
     borrow::Cow,
@@ -21,13 +24,14 @@ use crate::{
     },
 };
 
-/// The largest file that's read into memory. A larger one is rejected. Files that are only hashed have no limit.
+/// The largest file that's read into memory. A larger one is rejected. Files that are only hashed
+/// have no limit.
 const FILE_BYTES_MAX: u64 = 1 << 20;
 
 /// How much of a file is in memory at a time while it's hashed.
 const BUFFER_BYTES: usize = 64 << 10;
 
-/// A file of this machine, as far as it could be read.
+/// The result of reading a real file.
 #[derive(Debug)]
 pub(crate) enum LocalFile {
     Bytes(Vec<u8>),
@@ -36,7 +40,7 @@ pub(crate) enum LocalFile {
 }
 
 impl LocalFile {
-    /// Reads what [`locate`] has found.
+    /// Reads the file at a path from [`locate`], where `None` means that the file is missing.
     pub fn read(path: Option<&Path>) -> Self {
         let Some(path) = path else {
             return Self::Missing;
@@ -48,7 +52,8 @@ impl LocalFile {
         }
     }
 
-    /// Returns the error message for a file that's over the size limit, or `None` for any other file.
+    /// Returns the error message for a file that's over the size limit, or `None` for any other
+    /// file.
     pub fn size_error(&self, path: &str) -> Option<String> {
         match self {
             Self::Unreadable(error) if error.kind() == io::ErrorKind::FileTooLarge => {
@@ -58,7 +63,8 @@ impl LocalFile {
         }
     }
 
-    /// Returns the bytes of the file, or those of the lab's own file if this machine has none.
+    /// Returns the file's contents. If the real file is missing, this reads `path` from the
+    /// simulated instance instead.
     pub fn or_in_lab(&self, world: &World, path: &str) -> Result<Vec<u8>, FileFailure> {
         let machine = &world.instance;
         match self {
@@ -75,7 +81,7 @@ impl LocalFile {
         }
     }
 
-    /// Returns the text of the file, where this machine has it.
+    /// Returns the real file's contents as text, replacing any invalid UTF-8.
     pub fn text(&self) -> Option<Cow<'_, str>> {
         match self {
             Self::Bytes(bytes) => Some(String::from_utf8_lossy(bytes)),
@@ -98,8 +104,8 @@ fn read_whole(stream: impl Read) -> io::Result<Vec<u8>> {
     Ok(bytes)
 }
 
-/// Hashes a stream in constant memory. Returns `None` if `is_canceled` becomes true first, since a stream such as
-/// `/dev/zero` never ends.
+/// Hashes a stream in constant memory. Returns `None` if `is_canceled` becomes true first, since a
+/// stream such as `/dev/zero` never ends.
 pub(crate) fn digest(
     mut stream: impl Read,
     hash: Hash,
@@ -109,7 +115,8 @@ pub(crate) fn digest(
     let mut buffer = vec![0; BUFFER_BYTES];
     loop {
         let read = stream.read(&mut buffer);
-        // Checked after the read: Ctrl-C also ends the program that writes to a pipe, and that isn't the real end.
+        // Check after the read. Ctrl-C also kills the program that's writing to a pipe, which would
+        // look like the end of the file.
         if is_canceled() {
             return Ok(None);
         }
@@ -122,38 +129,52 @@ pub(crate) fn digest(
     }
 }
 
-/// Returns where this machine has the file that a tool asks for; `None` where it has none. The file is not opened,
-/// because it may be a pipe.
+/// Returns the real path for a file that a tool requests, or `None` if there's no real file.
+///
+/// A path in `/opt/cloudhsm/etc` is looked up in the configuration directory first. The file isn't
+/// opened, because it could be a pipe.
 pub(crate) fn locate(path: &str, folder: Option<&ClientFolder>) -> Option<PathBuf> {
-    let is_there = |path: &PathBuf| !fs::metadata(path).is_err_and(|error| is_missing(&error));
-    let name = path.strip_prefix(ETC);
-    let in_folder = folder
-        .zip(name)
-        .map(|(folder, name)| folder.path().join(name))
-        .filter(is_there);
-    // A file that `install` has made there belongs to another world, or it would be in the folder of this one.
-    let is_meant = |_: &PathBuf| !name.is_some_and(client_folder::is_installed_at_real_path);
-    in_folder.or_else(|| Some(PathBuf::from(path)).filter(is_there).filter(is_meant))
+    let etc_name = path.strip_prefix(ETC);
+    if let Some(folder) = folder
+        && let Some(name) = etc_name
+    {
+        let in_folder = folder.path().join(name);
+        if may_exist(&in_folder) {
+            return Some(in_folder);
+        }
+    }
+
+    // If `install` created the file at the real path, it belongs to another world. Otherwise, it
+    // would have been found in this world's configuration directory.
+    let is_usable = may_exist(Path::new(path))
+        && !etc_name.is_some_and(client_folder::is_installed_at_real_path);
+    is_usable.then(|| PathBuf::from(path))
 }
 
-/// Returns true if the lab answers for a path: this machine has no such file, or the lab has a copy of it.
+/// Returns `true` if `path` should be read from the simulated instance, either because the lab has
+/// a synced copy or because there's no real file.
 pub(crate) fn is_in_lab(path: &str, folder: Option<&ClientFolder>, world: &World) -> bool {
     let is_synced =
         folder.is_some() && path.strip_prefix(ETC).is_some_and(client_folder::is_synced);
-    is_synced && world.instance.bytes(path).is_some() || locate(path, folder).is_none()
+    (is_synced && world.instance.bytes(path).is_some()) || locate(path, folder).is_none()
 }
 
-/// Writes a file of this machine, and says why where that fails.
+/// Writes a real file, and prints a notice if that fails. On success, returns the empty response
+/// that the tool expects.
 pub(crate) fn write(path: &str, bytes: &[u8]) -> Result<Vec<u8>, FileFailure> {
-    fs::write(path, bytes)
-        .map(|()| Vec::new())
-        .map_err(|error| {
-            screen::print_notice(&format!("Can't write to {path} on this computer: {error}."));
-            FileFailure
-        })
+    if let Err(error) = fs::write(path, bytes) {
+        screen::print_notice(&format!("Can't write to {path} on this computer: {error}."));
+        return Err(FileFailure);
+    }
+    Ok(Vec::new())
 }
 
-/// Returns true for the error of a file that is not there.
+/// Like [`Path::exists`], but also returns `true` for errors such as "permission denied", so that
+/// they're reported when the file is read.
+fn may_exist(path: &Path) -> bool {
+    !fs::metadata(path).is_err_and(|error| is_missing(&error))
+}
+
 fn is_missing(error: &io::Error) -> bool {
     matches!(
         error.kind(),
@@ -168,7 +189,7 @@ mod tests {
     use super::*;
 
     #[test]
-    fn a_file_at_the_limit_is_read_whole_and_a_larger_one_is_rejected() {
+    fn reads_a_file_at_the_limit_and_rejects_a_larger_one() {
         let bytes = read_whole(io::repeat(7).take(FILE_BYTES_MAX)).unwrap();
         assert_eq!(bytes.len() as u64, FILE_BYTES_MAX);
         for length in [FILE_BYTES_MAX + 1, u64::MAX] {
@@ -178,7 +199,7 @@ mod tests {
     }
 
     #[test]
-    fn a_stream_is_hashed_one_buffer_at_a_time() {
+    fn hashes_a_stream_one_buffer_at_a_time() {
         let bytes = vec![7; 40 * BUFFER_BYTES + 1];
         let reads = Cell::new(0);
         let count_read = || {

@@ -1,4 +1,10 @@
-//! Running the emulated shell, or a single tool without a shell, on the real terminal.
+//! Runs the emulated shell or a standalone tool on the real terminal.
+//!
+//! [`shell`] gives the user a shell on a simulated machine, with lesson guidance from [`coach`].
+//! Everything in the shell uses the simulated file system.
+//!
+//! [`tool`] and [`configure`] run a single tool without a shell, so that scripts can call it like
+//! the real program. A standalone tool works with the user's real files through [`local_file`].
 
 pub(crate) mod audit_view;
 pub(crate) mod coach;

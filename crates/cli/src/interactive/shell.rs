@@ -1,6 +1,7 @@
-//! The host shell: a person works on the machines of a lab. Command prompts also accept commands for the simulator.
+//! Runs the emulated shell, and handles simulator commands such as `:hint` at any command prompt.
 //!
-//! Lines of the shell have a line editor; the terminal driver reads the input of CMU and `ssh`, as on a real machine.
+//! Shell prompts use the line editor. Prompts from programs such as CMU and `ssh` use the terminal
+//! driver's basic line editing, as they do on a real machine.
 
 use std::{
     cell::{Ref, RefCell},
@@ -31,13 +32,13 @@ use crate::{
     },
     world::{
         handle::WorldHandle,
-        lab_clock::{LabClock, Pace, micros_elapsed, run_until_idle},
+        lab_clock::{LabClock, Pace, micros_elapsed, run_until_idle, unix_now},
         lookup,
         settings::{Settings, describe_state},
     },
 };
 
-/// The commands for the simulator, and what each does.
+/// The simulator commands and their descriptions, for `:help` and the help pages.
 pub(crate) const COMMANDS: &[(&str, &str)] = &[
     (":help", "List the simulator commands"),
     (":step", "Show the current step again"),
@@ -48,8 +49,8 @@ pub(crate) const COMMANDS: &[(&str, &str)] = &[
     ),
     (
         ":sheet",
-        "Show the introduction again. In a drill, this includes the handoff sheet that describes what the \
-         cluster should look like",
+        "Show the introduction again. In a drill, this includes the handoff sheet that describes \
+         what the cluster should look like",
     ),
     (":hint", "Get a hint. Run it again for a more specific hint"),
     (":skip", "Skip the current step if it's optional"),
@@ -60,34 +61,36 @@ pub(crate) const COMMANDS: &[(&str, &str)] = &[
     ),
     (
         ":audit",
-        "Show the HSM audit logs. Use ':audit TEXT' to show only the records with TEXT in the opcode, \
-         response, or username, or ':audit full' to show every field of each record",
+        "Show the HSM audit logs. Use ':audit TEXT' to show only the records with TEXT in the \
+         opcode, response, or username, or ':audit full' to show every field of each record",
     ),
     (":undo", "Undo the last command"),
     (":redo", "Redo the last command you undid"),
     (
         ":fault",
-        "List the HSMs, inject a fault (:fault ADDRESS CHANGE), or add an HSM (:fault add). See 'hsm-dojo help fault'",
+        "List the HSMs, inject a fault (:fault ADDRESS CHANGE), or add an HSM (:fault add). See \
+         'hsm-dojo help fault'",
     ),
     (":reset", "Start over (you can reverse this with :undo)"),
 ];
 
-/// Runs the host shell and returns its exit status.
+/// Runs the emulated shell until it exits, and returns its exit status.
 pub(crate) fn run(options: ShellOptions) -> Result<i32, Failure> {
     let ShellOptions {
         mut lesson,
         drill,
         world_options,
     } = options;
-    let settings = match lesson.is_some() || drill.is_some() {
-        true => Settings::for_lesson(world_options)?,
-        false => Settings::new(world_options, None)?,
+    let settings = if lesson.is_some() || drill.is_some() {
+        Settings::for_lesson(world_options)?
+    } else {
+        Settings::new(world_options, None)?
     };
     if let Some(level) = drill {
-        lesson = Some(lookup::lesson(
-            &DrillId::random(level, settings.seed_or_random()).to_string(),
-        )?);
+        let id = DrillId::random(level, settings.seed_or_random());
+        lesson = Some(lookup::lesson(&id.to_string())?);
     }
+
     let file = settings
         .state
         .as_deref()
@@ -100,81 +103,70 @@ pub(crate) fn run(options: ShellOptions) -> Result<i32, Failure> {
         check_lesson(file, state, lesson)?;
         settings.check(file, state)?;
     }
+
     let lab = match state {
         Some(State::Lab(lab)) => {
-            let lesson = built_in(lab.start());
+            let lesson = load_lesson(lab.start());
             lab.open(lesson)
         }
-        // Only a lesson needs a lab of its own. Anything else is a world that other processes can share.
-        None if lesson.is_some() || file.is_none() => new(&settings, lesson)?,
+        // Only a lesson saves its whole lab. Any other state file holds a world that can be shared.
+        None if lesson.is_some() || file.is_none() => new_lab(&settings, lesson)?,
         _ => {
             drop(lock);
-            return share(settings);
+            return run_in_shared_world(settings);
         }
     };
-    let (strict, pace) = (settings.strict, settings.pace);
-    let fixed_clock = settings.seed.is_some() || lab.start().fixed_clock;
-    Terminal::new(
-        lab,
-        Storage::Lab {
-            lock,
-            fixed_clock,
-            strict,
-        },
-        pace,
-    )?
-    .run()
+
+    let storage = Storage::Lab {
+        lock,
+        fixed_clock: settings.seed.is_some() || lab.start().fixed_clock,
+        strict: settings.strict,
+    };
+    Shell::new(lab, storage, settings.pace)?.run()
 }
 
-/// Runs a shell in a world that other processes share.
-fn share(settings: Settings) -> Result<i32, Failure> {
+fn run_in_shared_world(settings: Settings) -> Result<i32, Failure> {
     let pace = settings.pace;
     let (handle, lab) = WorldHandle::open(settings, Flavour::default())?;
-    Terminal::new(
-        lab,
-        Storage::World(Box::new(handle.with_old_records())),
-        pace,
-    )?
-    .run()
+    let storage = Storage::World(Box::new(handle.with_old_records()));
+    Shell::new(lab, storage, pace)?.run()
 }
 
-/// Checks that a saved state has the lesson that the options ask for, if they ask for one.
+/// Fails if the user requested a lesson but the state file holds something else.
 fn check_lesson(file: &StateFile, state: &State, lesson: Option<Exercise>) -> Result<(), Failure> {
-    let saved = match state {
+    let saved_id = match state {
         State::Lab(lab) => lab.start().lesson.as_deref(),
         State::World(_) => None,
     };
-    match lesson.is_none_or(|lesson| saved == Some(&*lesson.id())) {
-        true => Ok(()),
-        false => Err(file
+    if lesson.is_none_or(|lesson| saved_id == Some(&*lesson.id())) {
+        Ok(())
+    } else {
+        Err(file
             .error(StateError::OtherLab(describe_state(state)))
-            .into()),
+            .into())
     }
 }
 
-/// Returns a new lab.
-fn new(settings: &Settings, lesson: Option<Exercise>) -> Result<Lab, Failure> {
+/// Creates a lab for a lesson or drill, or a sandbox if `lesson` is `None`.
+fn new_lab(settings: &Settings, lesson: Option<Exercise>) -> Result<Lab, Failure> {
     let Some(exercise) = lesson else {
         return Ok(Lab::new(settings.origin(Flavour::default()).start(), None));
     };
-    let start = Start::lesson(exercise, settings.seed_or_random()).ok_or_else(|| {
-        Failure::Usage(format!(
-            "the lesson {} requires a different version of HSM \
-            Dojo.",
+    let Some(mut start) = Start::lesson(exercise, settings.seed_or_random()) else {
+        return Err(Failure::Usage(format!(
+            "the lesson {} requires a different version of HSM Dojo.",
             exercise.id()
-        ))
-    })?;
-    let start = Start {
-        fixed_clock: settings.seed.is_some(),
-        ..start
-    }
-    .on(crate::world::lab_clock::unix_now());
-    let lesson = built_in(&start);
+        )));
+    };
+
+    start.fixed_clock = settings.seed.is_some();
+    let start = start.on(unix_now());
+    let lesson = load_lesson(&start);
     Ok(Lab::new(start, lesson))
 }
 
-/// Returns the lesson of a lab.
-fn built_in(start: &Start) -> Option<Rc<Lesson>> {
+/// Loads the built-in lesson that `start` refers to, if any.
+fn load_lesson(start: &Start) -> Option<Rc<Lesson>> {
     start
         .lesson
         .as_deref()
@@ -182,37 +174,38 @@ fn built_in(start: &Start) -> Option<Rc<Lesson>> {
         .map(Rc::new)
 }
 
-/// Where the lab is kept.
+/// How the lab is saved after each input.
 enum Storage<'a> {
-    /// In a file of its own, which is locked as long as the shell runs, or nowhere.
+    /// The whole lab is saved, and its file stays locked until the shell exits. If `lock` is
+    /// `None`, there's no state file and nothing is saved.
     Lab {
         lock: Option<FileLock<'a>>,
         fixed_clock: bool,
         strict: bool,
     },
-    /// A world that other processes share. The terminal is not kept.
+    /// Only the world is saved, so other processes can share it. The shell session isn't saved.
     World(Box<WorldHandle>),
 }
 
-/// The terminals of a lab, used one at a time by a person or through a pipe.
-struct Terminal<'a> {
+/// Connects standard input and output to one of the lab's terminals at a time.
+struct Shell<'a> {
     lab: Rc<RefCell<Lab>>,
-    /// The one that is used now.
-    at: TerminalId,
+    /// The simulated terminal that receives input. `:terminal` switches it.
+    terminal: TerminalId,
     keyboard: Keyboard,
     screen: Screen,
-    /// Only if input and output are terminals.
+    /// `None` unless both input and output use a terminal that supports line editing.
     editor: Option<LineEditor>,
     coach: Coach,
     clock: LabClock,
-    /// A signal that has come while time passed.
-    signal: Option<KeyboardInput>,
-    /// The text of a file that was edited and perhaps not saved.
-    unsaved: Option<String>,
+    /// A signal that arrived during a simulated delay and hasn't been handled yet.
+    pending_signal: Option<KeyboardInput>,
+    /// Text from the external editor that the lab failed to save, kept so that the user can retry.
+    unsaved_text: Option<String>,
     storage: Storage<'a>,
 }
 
-impl<'a> Terminal<'a> {
+impl<'a> Shell<'a> {
     fn new(mut lab: Lab, mut storage: Storage<'a>, pace: Pace) -> Result<Self, Failure> {
         lab.set_certificates(Rc::new(Certificates::built_in()));
         let (fixed_clock, strict) = match &mut storage {
@@ -230,23 +223,25 @@ impl<'a> Terminal<'a> {
                 (handle.has_fixed_clock(), handle.is_strict())
             }
         };
+
         let clock = LabClock::new(lab.world().clock, fixed_clock, pace);
         let lab = Rc::new(RefCell::new(lab));
-        let (keyboard, screen) = (Keyboard::open()?, Screen::new().strict(strict));
-        let editor = match keyboard.is_terminal() && screen.is_terminal() {
-            true if environment::can_edit_lines() => Some(LineEditor::new(Rc::clone(&lab))),
-            _ => None,
-        };
+        let keyboard = Keyboard::open()?;
+        let screen = Screen::new().strict(strict);
+        let can_edit =
+            keyboard.is_terminal() && screen.is_terminal() && environment::can_edit_lines();
+        let editor = can_edit.then(|| LineEditor::new(Rc::clone(&lab)));
+
         Ok(Self {
             lab,
-            at: FIRST_TERMINAL,
+            terminal: FIRST_TERMINAL,
             keyboard,
             screen,
             editor,
             coach: Coach::default(),
             clock,
-            signal: None,
-            unsaved: None,
+            pending_signal: None,
+            unsaved_text: None,
             storage,
         })
     }
@@ -267,16 +262,17 @@ impl<'a> Terminal<'a> {
                 .chain(lab.resume(FIRST_TERMINAL))
                 .collect()
         })?;
-        self.open_lesson();
-        let mut printed = self.print(&effects)?;
+        self.print_introduction();
+
+        let mut waiting = self.print(&effects)?;
         loop {
-            let answer = match (self.signal.take(), &printed) {
+            let input = match (self.pending_signal.take(), &waiting) {
                 (_, Waiting::Exit(status)) => return Ok(*status),
                 (Some(signal), _) => Some(signal),
-                (None, Waiting::Prompt(prompt)) => Some(self.ask(prompt)?),
-                (None, Waiting::Time(due)) => self.pause_until(*due),
+                (None, Waiting::Prompt(prompt)) => Some(self.read_input(prompt)?),
+                (None, Waiting::Time(due)) => self.sleep_until(*due),
             };
-            let effects = match (answer, &printed) {
+            let effects = match (input, &waiting) {
                 (None, Waiting::Time(due)) => {
                     self.apply_at(self.clock.now().max(*due), Input::Tick)?
                 }
@@ -290,19 +286,20 @@ impl<'a> Terminal<'a> {
                 }
                 (Some(KeyboardInput::Interrupt), _) => self.apply(Input::Interrupt)?,
             };
-            printed = self.print(&effects)?;
+            waiting = self.print(&effects)?;
         }
     }
 
-    /// Edits a file in the editor of this machine. A text that could not be saved can be edited again.
-    fn edit(&mut self, editing: Editing) -> Result<Vec<Effect>, Failure> {
-        let unsaved = self.unsaved.take();
-        let saved = if !self.keyboard.is_terminal() || !self.screen.is_terminal() {
+    /// Opens a simulated file in the user's real editor, and passes the result to the lab. If the
+    /// previous attempt couldn't be saved, offers to reopen that text.
+    fn edit_file(&mut self, editing: Editing) -> Result<Vec<Effect>, Failure> {
+        let unsaved = self.unsaved_text.take();
+        let edited = if !self.keyboard.is_terminal() || !self.screen.is_terminal() {
             screen::print_notice(
                 "Can't open an editor without a terminal. The file wasn't changed.",
             );
             None
-        } else if unsaved.is_some() && !self.wants_to_edit_again()? {
+        } else if unsaved.is_some() && !self.confirm_reopen_editor()? {
             None
         } else {
             let editing = Editing {
@@ -312,32 +309,30 @@ impl<'a> Terminal<'a> {
             };
             self.keyboard.hand_over(|| file_editor::edit(&editing))
         };
-        self.unsaved.clone_from(&saved);
-        let effects = self.apply(Input::File(
-            saved.map(String::into_bytes).ok_or(FileFailure),
-        ))?;
+
+        self.unsaved_text.clone_from(&edited);
+        let contents = edited.map(String::into_bytes).ok_or(FileFailure);
+        let effects = self.apply(Input::File(contents))?;
+        // The lab requests another edit if it couldn't save the file.
         if !matches!(effects.last(), Some(Effect::Edit(_))) {
-            self.unsaved = None;
+            self.unsaved_text = None;
         }
         Ok(effects)
     }
 
-    fn wants_to_edit_again(&mut self) -> Result<bool, Failure> {
-        let answer = self.keyboard.read_line(
-            &mut self.screen,
-            &Prompt::answer(
-                "Reopen the editor with your unsaved \
-            changes (y/n)? ",
-            ),
-        )?;
+    fn confirm_reopen_editor(&mut self) -> Result<bool, Failure> {
+        let prompt = Prompt::answer("Reopen the editor with your unsaved changes (y/n)? ");
+        let answer = self.keyboard.read_line(&mut self.screen, &prompt)?;
         Ok(matches!(answer, KeyboardInput::Line(line) if line.trim().starts_with('y')))
     }
 
-    /// Lets real time pass until a lab time. Returns the signal that ends the wait.
-    fn pause_until(&mut self, due: LabTime) -> Option<KeyboardInput> {
+    /// Sleeps until the simulated time `due`, or returns the signal that interrupted the sleep.
+    fn sleep_until(&mut self, due: LabTime) -> Option<KeyboardInput> {
         match due.micros().saturating_sub(self.clock.now().micros()) {
             0 => self.keyboard.take_signal(),
-            left => self.keyboard.sleep(self.clock.pace().real_duration(left)),
+            remaining => self
+                .keyboard
+                .sleep(self.clock.pace().real_duration(remaining)),
         }
     }
 
@@ -345,43 +340,46 @@ impl<'a> Terminal<'a> {
         self.lab.borrow()
     }
 
-    /// True at a shell prompt, where the line editor is used.
+    /// Returns `true` if `prompt` comes from the shell itself rather than from a program in it.
     fn is_at_shell(&self, prompt: &Prompt) -> bool {
         let lab = self.lab();
         prompt.kind == PromptKind::Command
             && lab
-                .session(self.at)
+                .session(self.terminal)
                 .is_some_and(|session| session.is_at_shell())
     }
 
-    fn ask(&mut self, prompt: &Prompt) -> Result<KeyboardInput, Failure> {
+    /// Prints a prompt and gets the answer from a pending paste, the line editor, or the keyboard.
+    fn read_input(&mut self, prompt: &Prompt) -> Result<KeyboardInput, Failure> {
         if let Some(line) = self.keyboard.next_pasted_line() {
-            // The terminal driver has not echoed a pasted line. A hidden entry is not echoed, nor is its line ending.
+            // The terminal driver didn't echo this line, so echo it here unless it's a secret.
             self.screen.print_prompt(&prompt.text)?;
             if prompt.echoes() {
                 self.screen.print(&format!("{}\n", visible(&line)))?;
             }
             return Ok(KeyboardInput::Line(line));
         }
+
         if self.editor.is_some() && self.is_at_shell(prompt) {
-            return self.read_edited(prompt);
+            return self.read_with_editor(prompt);
         }
-        if let Some(editor) = self
-            .editor
-            .as_ref()
-            .filter(|_| prompt.kind == PromptKind::Key)
+        if prompt.kind == PromptKind::Key
+            && let Some(editor) = &self.editor
         {
             return editor.read_key(&mut self.keyboard, &mut self.screen, &prompt.text);
         }
+
         let answer = self.keyboard.read_line(&mut self.screen, prompt)?;
         if answer == KeyboardInput::Interrupt && self.keyboard.is_terminal() {
-            // The terminal driver has printed ^C without a line ending.
+            // The terminal driver echoed `^C` without a newline.
             self.screen.print("\n")?;
         }
         Ok(answer)
     }
 
-    fn read_edited(&mut self, prompt: &Prompt) -> Result<KeyboardInput, Failure> {
+    /// Reads a line with the line editor. If several lines were pasted, the rest are queued for the
+    /// next prompts.
+    fn read_with_editor(&mut self, prompt: &Prompt) -> Result<KeyboardInput, Failure> {
         let Some(editor) = &mut self.editor else {
             return Ok(KeyboardInput::EndOfInput);
         };
@@ -389,21 +387,24 @@ impl<'a> Terminal<'a> {
         let KeyboardInput::Line(text) = answer else {
             return Ok(answer);
         };
+
         let mut lines = text.lines().map(str::to_owned);
         let first = lines.next().unwrap_or_default();
         self.keyboard.queue_pasted_lines(lines);
         Ok(KeyboardInput::Line(first))
     }
 
-    /// Runs a command for the simulator, or passes any other line to the lab.
+    /// Runs a simulator command, or passes any other line to the lab.
     fn handle_line(&mut self, line: String, prompt: &Prompt) -> Result<Vec<Effect>, Failure> {
-        // A tool may ask for a file that is made in the other terminal.
+        // `:terminal` works at any visible prompt, because a tool may be waiting for a file that
+        // has to be created in the other terminal.
         if line.trim() == ":terminal" && prompt.echoes() {
-            return self.go_to_other_terminal();
+            return self.switch_terminal();
         }
         if prompt.kind != PromptKind::Command {
             return self.apply(Input::Line(line));
         }
+
         let width = screen::prose_width();
         let (command, arguments) = line.trim().split_once(' ').unwrap_or((line.trim(), ""));
         match command {
@@ -417,34 +418,37 @@ impl<'a> Terminal<'a> {
             ":fault" => return self.fault(arguments),
             _ => {}
         }
+
+        // The remaining commands don't take arguments.
         match line.trim() {
-            ":undo" => self.change_state(Input::Undo),
-            ":redo" => self.change_state(Input::Redo),
+            ":undo" => self.restore_state(Input::Undo),
+            ":redo" => self.restore_state(Input::Redo),
             ":reset" => {
                 self.coach = Coach::default();
                 self.reset()
             }
             ":connect" => self.apply(Input::Connect),
             ":skip" => self.skip(),
-            ":step" => Ok(self.print_and_resume(coach::step(&self.lab(), self.at, width))),
+            ":step" => Ok(self.print_and_resume(coach::step(&self.lab(), self.terminal, width))),
             ":steps" => Ok(self.print_and_resume(coach::steps(&self.lab()))),
-            ":done" if self.lab().waits_for_word(self.at) => self.apply(Input::Check),
+            ":done" if self.lab().waits_for_word(self.terminal) => self.apply(Input::Check),
             ":done" => {
                 self.apply(Input::Check)?;
-                Ok(self.print_and_resume(coach::missing(&self.lab(), self.at, width, true)))
+                Ok(self.print_and_resume(coach::missing(&self.lab(), self.terminal, width, true)))
             }
-            ":sheet" => Ok(self.print_and_resume(coach::sheet(&self.lab(), self.at, width))),
+            ":sheet" => Ok(self.print_and_resume(coach::sheet(&self.lab(), self.terminal, width))),
             ":hint" => {
-                let lines = self.coach.hint(&self.lab.borrow(), self.at, width);
+                let lines = self.coach.hint(&self.lab.borrow(), self.terminal, width);
                 print_notices(&lines);
                 self.apply(Input::Hint)
             }
-            ":help" => Ok(self.print_and_resume(
-                COMMANDS
+            ":help" => {
+                let lines = COMMANDS
                     .iter()
-                    .map(|(word, what)| format!("{word:<10} {what}"))
-                    .collect(),
-            )),
+                    .map(|(name, description)| format!("{name:<10} {description}"))
+                    .collect();
+                Ok(self.print_and_resume(lines))
+            }
             _ => self.apply(Input::Line(line)),
         }
     }
@@ -457,29 +461,32 @@ impl<'a> Terminal<'a> {
         }
     }
 
-    /// Undoes, redoes or starts over. No step of the new state counts as newly reached.
-    fn change_state(&mut self, input: Input) -> Result<Vec<Effect>, Failure> {
+    /// Applies an undo, redo, or reset, without announcing steps that the new state has completed.
+    fn restore_state(&mut self, input: Input) -> Result<Vec<Effect>, Failure> {
         let effects = self.apply(input)?;
         self.coach.catch_up(&self.lab.borrow());
         Ok(effects)
     }
 
-    /// Prints messages and returns to the same prompt.
+    /// Prints a notice, and returns the effects that show the current prompt again.
     fn print_and_resume(&self, lines: Vec<String>) -> Vec<Effect> {
         print_notices(&lines);
-        self.lab().resume(self.at)
+        self.lab().resume(self.terminal)
     }
 
-    /// Goes to the other terminal of the lab. The second one is opened when it is not there.
-    fn go_to_other_terminal(&mut self) -> Result<Vec<Effect>, Failure> {
+    /// Switches between the lab's two terminals, opening the second one if necessary.
+    fn switch_terminal(&mut self) -> Result<Vec<Effect>, Failure> {
         if let Storage::World(_) = &self.storage {
-            let words = "To open a second shell in this environment, run hsm-dojo with the same state file in \
-                another terminal window.";
-            return Ok(self.print_and_resume(vec![words.to_owned()]));
+            let message = "To open a second shell in this environment, run hsm-dojo with the same \
+                state file in another terminal window.";
+            return Ok(self.print_and_resume(vec![message.to_owned()]));
         }
-        let other = self.lab().terminals().find(|other| *other != self.at);
-        let other = other.unwrap_or_else(|| self.lab.borrow_mut().open_shell());
+
+        // Keep this a separate statement, so that the borrow ends before `borrow_mut` is called.
+        let existing = self.lab().terminals().find(|id| *id != self.terminal);
+        let other = existing.unwrap_or_else(|| self.lab.borrow_mut().open_shell());
         self.set_terminal(other);
+
         let name = if other == FIRST_TERMINAL {
             "first"
         } else {
@@ -490,70 +497,73 @@ impl<'a> Terminal<'a> {
     }
 
     fn set_terminal(&mut self, terminal: TerminalId) {
-        self.at = terminal;
+        self.terminal = terminal;
         if let Some(editor) = &mut self.editor {
             editor.set_terminal(terminal);
         }
     }
 
-    /// Returns to the first terminal when the shell of another one has ended, or an undo has closed it.
-    fn stay_at_open_terminal(&mut self, mut effects: Vec<Effect>) -> Result<Vec<Effect>, Failure> {
-        let at = self.at;
-        let has_ended = effects
+    /// Switches back to the first terminal if the second one has exited or was closed by an undo.
+    fn leave_closed_terminal(&mut self, mut effects: Vec<Effect>) -> Result<Vec<Effect>, Failure> {
+        let terminal = self.terminal;
+        let is_closed = effects
             .iter()
             .any(|effect| matches!(effect, Effect::Exit(_)))
-            || self.lab().session(at).is_none();
-        if at == FIRST_TERMINAL || !has_ended {
+            || self.lab().session(terminal).is_none();
+        if terminal == FIRST_TERMINAL || !is_closed {
             return Ok(effects);
         }
+
         effects.retain(|effect| !matches!(effect, Effect::Exit(_) | Effect::Prompt(_)));
         self.set_terminal(FIRST_TERMINAL);
         effects.extend(self.update_lab(|lab| {
-            lab.close_shell(at);
+            lab.close_shell(terminal);
             lab.resume(FIRST_TERMINAL)
         })?);
         Ok(effects)
     }
 
     fn skip(&mut self) -> Result<Vec<Effect>, Failure> {
-        let step = self
-            .lab()
-            .current_step()
-            .map(|step| (step.optional, step.id.clone(), step.title.clone()));
+        let step = self.lab().current_step().cloned();
         match step {
-            Some((true, id, _)) => self.apply(Input::Skip(id)),
-            Some((false, _, title)) => Ok(self.print_and_resume(vec![format!(
-                "You can't skip '{title}' because it's a \
-                required step."
-            )])),
+            Some(step) if step.optional => self.apply(Input::Skip(step.id)),
+            Some(step) => {
+                let message = format!(
+                    "You can't skip '{}' because it's a required step.",
+                    step.title
+                );
+                Ok(self.print_and_resume(vec![message]))
+            }
             None => Ok(self.print_and_resume(coach::steps(&self.lab()))),
         }
     }
 
-    /// Applies an input. The result is saved before it is printed.
+    /// Applies an input at the current time. The lab is saved before any of its output is printed.
     fn apply(&mut self, input: Input) -> Result<Vec<Effect>, Failure> {
         self.apply_at(self.clock.now(), input)
     }
 
     fn apply_at(&mut self, now: LabTime, input: Input) -> Result<Vec<Effect>, Failure> {
-        let at = self.at;
-        let effects = self.update_lab(|lab| lab.apply(now, at, input))?;
-        self.stay_at_open_terminal(effects)
+        let terminal = self.terminal;
+        let effects = self.update_lab(|lab| lab.apply(now, terminal, input))?;
+        self.leave_closed_terminal(effects)
     }
 
-    /// Starts over. A world that others share begins again as its file says.
+    /// Starts over. A shared world is rebuilt from the initial settings in its state file.
     fn reset(&mut self) -> Result<Vec<Effect>, Failure> {
         let Storage::World(handle) = &self.storage else {
-            return self.change_state(Input::Reset);
+            return self.restore_state(Input::Reset);
         };
-        let (client, now) = (handle.client(), self.clock.now());
+        let client = handle.client();
+        let now = self.clock.now();
         let Some(origin) = handle.origin.clone() else {
             return Ok(self.print_and_resume(vec![
-                "Can't start over because this state file doesn't record the environment's \
-                initial settings. To replace the environment, run 'hsm-dojo init --force'."
+                "Can't start over because this state file doesn't record the environment's initial \
+                 settings. To replace the environment, run 'hsm-dojo init --force'."
                     .to_owned(),
             ]));
         };
+
         self.update_lab(|lab| {
             let mut effects = lab.apply(now, FIRST_TERMINAL, Input::Reset);
             lab.set_world(origin.world());
@@ -564,59 +574,64 @@ impl<'a> Terminal<'a> {
         })
     }
 
-    /// Changes the lab, runs its program to its next prompt, and saves the lab.
+    /// Calls `change` on the lab, skips any delays that the pace allows, and saves the result.
     fn update_lab(
         &mut self,
-        act: impl FnOnce(&mut Lab) -> Vec<Effect>,
+        change: impl FnOnce(&mut Lab) -> Vec<Effect>,
     ) -> Result<Vec<Effect>, Failure> {
         let mut lab = self.lab.borrow_mut();
-        let (at, now, pace) = (self.at, self.clock.now(), self.clock.pace());
-        let act = |lab: &mut Lab| {
+        let terminal = self.terminal;
+        let now = self.clock.now();
+        let pace = self.clock.pace();
+        let run = |lab: &mut Lab| {
             let before = lab.world().clock.max(now);
-            let effects = act(lab);
-            let effects = run_until_idle(lab, at, effects, pace);
+            let effects = change(lab);
+            let effects = run_until_idle(lab, terminal, effects, pace);
             (effects, micros_elapsed(lab, before))
         };
-        let (effects, passed) = match &mut self.storage {
-            Storage::World(handle) => handle.update(&mut lab, |lab| Ok(act(lab)))?,
+
+        let (effects, elapsed) = match &mut self.storage {
+            Storage::World(handle) => handle.update(&mut lab, |lab| Ok(run(lab)))?,
             Storage::Lab { lock, .. } => {
-                let outcome = act(&mut lab);
-                lock.as_ref()
-                    .map_or(Ok(()), |lock| lock.save_lab(&lab.save()))?;
+                let outcome = run(&mut lab);
+                if let Some(lock) = lock {
+                    lock.save_lab(&lab.save())?;
+                }
                 outcome
             }
         };
-        // The time that the servers have taken passes before their answers are shown.
-        self.signal = self.keyboard.sleep(pace.real_duration(passed));
+
+        // Wait out the time that the HSMs took before showing their responses.
+        self.pending_signal = self.keyboard.sleep(pace.real_duration(elapsed));
         self.clock.set(lab.world().clock);
         Ok(effects)
     }
 
-    fn open_lesson(&mut self) {
+    fn print_introduction(&mut self) {
+        let width = screen::prose_width();
         print_notices(
             &self
                 .coach
-                .opening(&self.lab.borrow(), self.at, screen::prose_width()),
+                .introduction(&self.lab.borrow(), self.terminal, width),
         );
     }
 
+    /// Prints effects and lesson progress, and opens the text editor if the lab requests it.
     fn print(&mut self, effects: &[Effect]) -> Result<Waiting, Failure> {
         let width = screen::prose_width();
-        let Self {
-            lab,
-            at,
-            coach,
-            screen,
-            ..
-        } = self;
-        let waiting = screen.print_effects(effects, |effect| {
+        let waiting = self.screen.print_effects(effects, |effect| {
             if let Effect::Coach(id) = effect {
-                print_notices(&coach::note(&lab.borrow(), *at, id, width));
+                print_notices(&coach::note(&self.lab.borrow(), self.terminal, id, width));
             }
         })?;
-        print_notices(&coach.after_input(&lab.borrow(), *at, width));
+        print_notices(
+            &self
+                .coach
+                .after_input(&self.lab.borrow(), self.terminal, width),
+        );
+
         if let Some(Effect::Edit(editing)) = effects.last() {
-            let effects = self.edit(editing.clone())?;
+            let effects = self.edit_file(editing.clone())?;
             return self.print(&effects);
         }
         Ok(waiting)

@@ -1,6 +1,7 @@
-//! A tool that asks for commands, without a host shell, as scripts for the real one expect it.
+//! Runs CMU, CloudHSM CLI, KMU, or the AWS CLI as a standalone tool.
 //!
-//! With a state file separate processes share a world. Notices of the simulator go to standard error.
+//! There's no emulated shell, so scripts can drive the tool just like the real program. Separate
+//! processes share a world if they use the same state file.
 
 use std::{fs::File, rc::Rc, time::Duration};
 
@@ -27,30 +28,33 @@ use crate::{
     },
 };
 
-/// Invalid bytes are replaced when a line is decoded, so a label or a path in it would no longer be the one meant.
+/// The error for piped input that isn't UTF-8. Decoding replaces invalid bytes, which would
+/// silently change a label or a path.
 const NOT_UTF_8: &str =
     "A line on standard input isn't valid UTF-8, so it wasn't run. Convert the input to UTF-8.";
 
-/// Runs a tool with its arguments and returns its exit status.
+/// Runs a tool until it exits, and returns its exit status.
 pub(crate) fn run(tool: Tool, settings: Settings, args: &[String]) -> Result<i32, Failure> {
     let mut process = Process::new(tool, settings, args)?;
     let mut keyboard = Keyboard::open()?;
     process.signal = keyboard.signal_flag();
     let config = ConfigFile::read(tool, args, process.lab.world(), process.handle.folder());
     let effects = process.start(tool, args, config.as_ref())?;
+
     let outcome = run_until_exit(&mut process, &mut keyboard, effects);
     if outcome.is_err() {
-        // The user has gone, or the run ends at what is not simulated: close the open sessions of the tool.
+        // The tool didn't exit normally, so interrupt it to close its HSM sessions.
         let _ = process.apply(process.clock.now(), Input::Interrupt);
     }
     match outcome {
-        // An interactive tool exits with 0 even if a command failed, which would hide the lost input from a script.
+        // An interactive tool exits with 0 even if a command failed, which would hide the lost
+        // input from a script.
         Ok(0) if process.has_oversized_file && !keyboard.is_terminal() => Ok(1),
         outcome => outcome,
     }
 }
 
-/// Prints effects and passes answers on until the tool has ended.
+/// Alternates between printing the tool's effects and passing it input, until it exits.
 fn run_until_exit(
     process: &mut Process,
     keyboard: &mut Keyboard,
@@ -69,14 +73,15 @@ fn run_until_exit(
                 Some(answer)
             }
             (None, Waiting::Time(due)) => {
-                let left = due.micros().saturating_sub(now.micros());
+                let remaining = due.micros().saturating_sub(now.micros());
                 now = now.max(due);
                 keyboard
                     .take_signal()
-                    .or_else(|| keyboard.sleep(process.clock.pace().real_duration(left)))
+                    .or_else(|| keyboard.sleep(process.clock.pace().real_duration(remaining)))
             }
         };
-        let (input, status) = match answer {
+
+        let (input, exit_status) = match answer {
             None => (Input::Tick, None),
             Some(KeyboardInput::Line(line))
                 if line.contains(char::REPLACEMENT_CHARACTER) && !keyboard.is_terminal() =>
@@ -90,30 +95,32 @@ fn run_until_exit(
         };
         let interrupted = matches!(input, Input::Interrupt);
         effects = process.apply(now, input)?;
-        // The time that the servers have taken passes before their answers are shown.
-        signal = keyboard.sleep(process.real_time_passed());
+
+        // Wait out the time that the HSMs took before showing their responses.
+        signal = keyboard.sleep(process.real_time_elapsed());
         process.clock.set(process.lab.world().clock);
+
         if interrupted && keyboard.is_terminal() {
-            // The terminal driver has printed ^C without a line ending.
+            // The terminal driver echoed `^C` without a newline.
             process.screen.print("\n")?;
         }
-        if let Some(status) = status {
+        if let Some(status) = exit_status {
             return Ok(status);
         }
     }
 }
 
-/// The tool with its world, which other processes may share.
+/// A running standalone tool and the lab that it runs in.
 struct Process {
     tool: Tool,
     lab: Lab,
     handle: WorldHandle,
     clock: LabClock,
-    /// Lab time that the last input has taken.
-    passed: u64,
+    /// How much simulated time the most recent input took.
+    elapsed_micros: u64,
     screen: Screen,
     signal: SignalFlag,
-    /// The tool asked for a file that's over the size limit.
+    /// Whether the tool has requested a file that's over the size limit.
     has_oversized_file: bool,
 }
 
@@ -122,30 +129,34 @@ impl Process {
         let screen = Screen::new()
             .strict(settings.strict)
             .machine_readable(![Tool::Cmu, Tool::Kmu].contains(&tool));
-        let config = args
-            .first()
-            .filter(|_| tool != Tool::Aws)
-            .map_or("", String::as_str);
-        let (mut handle, mut lab) = WorldHandle::open(settings, flavour_of(config))?;
+
+        // CMU's first argument is its configuration file, whose path hints at the operating system.
+        let flavour = match args.first() {
+            Some(path) if tool != Tool::Aws => guess_flavour(path),
+            _ => Flavour::Linux,
+        };
+        let (mut handle, mut lab) = WorldHandle::open(settings, flavour)?;
         if tool == Tool::Aws && aws_cli::may_read_backups(args) {
             handle = handle.with_backup_contents();
         }
         lab.set_certificates(Rc::new(Certificates::built_in()));
         lab.set_real_time(unix_now());
+
         let clock = LabClock::new(lab.world().clock, handle.has_fixed_clock(), handle.pace());
         Ok(Self {
             tool,
             lab,
             handle,
             clock,
-            passed: 0,
+            elapsed_micros: 0,
             screen,
             signal: SignalFlag::default(),
             has_oversized_file: false,
         })
     }
 
-    /// Starts the tool, in the shared world if there is one. A new world takes the addresses of the configuration.
+    /// Starts the tool and runs it until it prompts, waits, or exits. If the world is new, its HSMs
+    /// are created at the IP addresses in `config`.
     fn start(
         &mut self,
         tool: Tool,
@@ -153,8 +164,10 @@ impl Process {
         config: Option<&ConfigFile>,
     ) -> Result<Vec<Effect>, Failure> {
         let hosts = config.map(ConfigFile::local_hosts).unwrap_or_default();
-        let (client, pace) = (self.handle.client(), self.handle.pace());
+        let client = self.handle.client();
+        let pace = self.handle.pace();
         self.handle.adopt_addresses(&mut self.lab, &hosts);
+
         let folder = self.handle.folder().cloned();
         let effects = self.handle.update(&mut self.lab, |lab| {
             let variables = environment::tool_variables(&lab.world().salt);
@@ -162,46 +175,53 @@ impl Process {
             Ok(run_in_lab(lab, effects, config, folder.as_ref(), pace))
         })?;
         let mut effects = self.serve_file_requests(effects, config)?;
-        // CMU starts without a certificate, too.
-        let (has_failed, world) = (
-            matches!(effects.last(), Some(Effect::Exit(1))),
-            self.lab.world(),
-        );
-        let cause = config
-            .filter(|_| has_failed)
-            .and_then(|config| config.explain(world));
-        let certificate = config.filter(|_| has_failed || tool == Tool::Cmu);
-        if let Some(words) =
-            cause.or_else(|| certificate?.explain_trust_anchor(world, folder.as_ref()))
-        {
-            effects.insert(effects.len().saturating_sub(1), Effect::Notice(words));
+
+        if let Some(config) = config {
+            let world = self.lab.world();
+            let has_failed = matches!(effects.last(), Some(Effect::Exit(1)));
+            let mut explanation = None;
+            if has_failed {
+                explanation = config.explain(world);
+            }
+            // CMU starts even without a valid CA certificate, so check that either way.
+            if explanation.is_none() && (has_failed || tool == Tool::Cmu) {
+                explanation = config.explain_trust_anchor(world, folder.as_ref());
+            }
+            if let Some(message) = explanation {
+                // Insert the notice before the final prompt or exit.
+                effects.insert(effects.len().saturating_sub(1), Effect::Notice(message));
+            }
         }
+
         self.clock = LabClock::new(self.lab.world().clock, self.handle.has_fixed_clock(), pace);
         Ok(effects)
     }
 
     fn apply(&mut self, now: LabTime, input: Input) -> Result<Vec<Effect>, Failure> {
-        self.passed = 0;
+        self.elapsed_micros = 0;
         let effects = self.step(now, input)?;
         self.serve_file_requests(effects, None)
     }
 
-    /// Runs the tool to its next prompt, or to the next file of this machine.
+    /// Applies one input with the world locked, stopping early if the tool needs a real file.
     fn step(&mut self, now: LabTime, input: Input) -> Result<Vec<Effect>, Failure> {
-        let (pace, folder) = (self.clock.pace(), self.handle.folder().cloned());
-        let (effects, passed) = self.handle.update(&mut self.lab, |lab| {
+        let pace = self.clock.pace();
+        let folder = self.handle.folder().cloned();
+        let (effects, elapsed) = self.handle.update(&mut self.lab, |lab| {
             let before = lab.world().clock.max(now);
             let effects = lab.apply(now, FIRST_TERMINAL, input);
             let effects = run_in_lab(lab, effects, None, folder.as_ref(), pace);
             Ok((effects, micros_elapsed(lab, before)))
         })?;
-        self.passed += passed;
+        self.elapsed_micros += elapsed;
         Ok(effects)
     }
 
-    /// Runs the tool to its next prompt. Reads and writes the files of this machine that it asks for, while the
-    /// world is not locked: a file may be a pipe whose other end nobody has opened. The configuration may be one, too.
-    /// It can be read only once, so the first request for its path gets the bytes of `config`.
+    /// Reads and writes the real files that the tool requests, until it prompts, waits, or exits.
+    ///
+    /// The world isn't locked during file access, because a file could be a pipe that blocks until
+    /// its other end is opened. The configuration file could also be a pipe, which can only be read
+    /// once, so the first request for it is served from `config`.
     fn serve_file_requests(
         &mut self,
         mut effects: Vec<Effect>,
@@ -209,24 +229,13 @@ impl Process {
     ) -> Result<Vec<Effect>, Failure> {
         loop {
             let now = self.lab.world().clock;
-            let file = match effects.pop() {
+            let response = match effects.pop() {
                 Some(Effect::ReadFile(path)) => {
-                    match config.take_if(|config| config.path == path) {
-                        Some(config) => config.file.or_in_lab(self.lab.world(), &path),
-                        None => {
-                            let file = LocalFile::read(
-                                local_file::locate(&path, self.handle.folder()).as_deref(),
-                            );
-                            if let Some(message) = file.size_error(&path) {
-                                // The AWS CLI would go on to say that the file doesn't exist.
-                                if self.tool == Tool::Aws {
-                                    return Err(Failure::Input(message));
-                                }
-                                self.has_oversized_file = true;
-                                effects.push(Effect::Notice(message));
-                            }
-                            file.or_in_lab(self.lab.world(), &path)
-                        }
+                    if let Some(config) = config.take_if(|config| config.path == path) {
+                        config.file.or_in_lab(self.lab.world(), &path)
+                    } else {
+                        self.read_local_file(&path, &mut effects)?
+                            .or_in_lab(self.lab.world(), &path)
                     }
                 }
                 Some(Effect::DigestFile { path, hash }) => {
@@ -243,32 +252,50 @@ impl Process {
                     return Ok(effects);
                 }
             };
-            effects.extend(self.step(now, Input::File(file))?);
+            effects.extend(self.step(now, Input::File(response))?);
         }
     }
 
-    /// Hashes a real file, or the lab's file if there's no real one. Returns `None` if a signal arrives first.
-    fn digest(&self, path: &str, hash: Hash) -> Option<Result<Vec<u8>, FileFailure>> {
-        let Some(found) = local_file::locate(path, self.handle.folder()) else {
-            return Some(
-                LocalFile::Missing
-                    .or_in_lab(self.lab.world(), path)
-                    .map(|bytes| hash.digest(&bytes)),
-            );
-        };
-        let digest = File::open(found)
-            .and_then(|file| local_file::digest(file, hash, || self.signal.is_set()));
-        digest.map_err(|_| FileFailure).transpose()
+    /// Reads a real file. An oversized file adds a notice to `effects`, or is a fatal error for the
+    /// AWS CLI.
+    fn read_local_file(
+        &mut self,
+        path: &str,
+        effects: &mut Vec<Effect>,
+    ) -> Result<LocalFile, Failure> {
+        let file = LocalFile::read(local_file::locate(path, self.handle.folder()).as_deref());
+        if let Some(message) = file.size_error(path) {
+            // The AWS CLI would otherwise report that the file doesn't exist.
+            if self.tool == Tool::Aws {
+                return Err(Failure::Input(message));
+            }
+            self.has_oversized_file = true;
+            effects.push(Effect::Notice(message));
+        }
+        Ok(file)
     }
 
-    /// Returns the real time of the lab time that the last input has taken.
-    fn real_time_passed(&self) -> Duration {
-        self.clock.pace().real_duration(self.passed)
+    /// Hashes a real file, or the lab's file if there's no real one. Returns `None` if a signal
+    /// arrives first.
+    fn digest(&self, path: &str, hash: Hash) -> Option<Result<Vec<u8>, FileFailure>> {
+        let Some(real_path) = local_file::locate(path, self.handle.folder()) else {
+            let contents = LocalFile::Missing.or_in_lab(self.lab.world(), path);
+            return Some(contents.map(|bytes| hash.digest(&bytes)));
+        };
+        File::open(real_path)
+            .and_then(|file| local_file::digest(file, hash, || self.signal.is_set()))
+            .map_err(|_| FileFailure)
+            .transpose()
+    }
+
+    /// Returns how long the most recent input should take in real time.
+    fn real_time_elapsed(&self) -> Duration {
+        self.clock.pace().real_duration(self.elapsed_micros)
     }
 }
 
-/// Runs the tool to its next prompt, or to the next file that this machine has. Any other file is the lab's own. The
-/// configuration has been read already.
+/// Runs the tool for as long as it only reads files from the simulated instance, which doesn't
+/// require unlocking the world. `config` is the configuration file, if it has already been read.
 fn run_in_lab(
     lab: &mut Lab,
     effects: Vec<Effect>,
@@ -276,10 +303,11 @@ fn run_in_lab(
     folder: Option<&ClientFolder>,
     pace: Pace,
 ) -> Vec<Effect> {
-    let is_in_lab = |path: &str, world: &World| match config.filter(|config| config.path == path) {
-        Some(config) => matches!(config.file, LocalFile::Missing),
-        None => local_file::is_in_lab(path, folder, world),
+    let is_in_lab = |path: &str, world: &World| match config {
+        Some(config) if config.path == path => matches!(config.file, LocalFile::Missing),
+        _ => local_file::is_in_lab(path, folder, world),
     };
+
     let mut effects = run_until_idle(lab, FIRST_TERMINAL, effects, pace);
     while let Some(Effect::ReadFile(path)) = effects.last()
         && is_in_lab(path, lab.world())
@@ -287,14 +315,14 @@ fn run_in_lab(
         let file = LocalFile::Missing.or_in_lab(lab.world(), path);
         effects.pop();
         let now = lab.world().clock;
-        let more = lab.apply(now, FIRST_TERMINAL, Input::File(file));
-        effects.extend(run_until_idle(lab, FIRST_TERMINAL, more, pace));
+        let new_effects = lab.apply(now, FIRST_TERMINAL, Input::File(file));
+        effects.extend(run_until_idle(lab, FIRST_TERMINAL, new_effects, pace));
     }
     effects
 }
 
-/// Returns Windows for a path with a drive or a backslash.
-fn flavour_of(path: &str) -> Flavour {
+/// Guesses the operating system from a path. A drive letter or a backslash means Windows.
+fn guess_flavour(path: &str) -> Flavour {
     let has_drive = matches!(path.as_bytes(), [letter, b':', ..] if letter.is_ascii_alphabetic());
     if has_drive || path.contains('\\') {
         Flavour::Windows
@@ -313,34 +341,32 @@ mod tests {
     use super::*;
     use crate::args::options::WorldOptions;
 
-    /// Runs `user list` of CloudHSM CLI with this file as its configuration on this machine, in a new world that
-    /// `change` has changed. Returns what was printed, with notices, and the process.
-    fn list_users(file: LocalFile, change: impl FnOnce(&mut Lab)) -> (String, Process) {
+    /// Runs CloudHSM CLI's `user list` in a new world, with `file` as the real configuration file.
+    /// Returns the output, including notices, and the process.
+    fn list_users(file: LocalFile, set_up: impl FnOnce(&mut Lab)) -> (String, Process) {
         let args = ["user", "list"].map(str::to_owned);
-        let settings = Settings::new(
-            WorldOptions {
-                seed: Some(1),
-                ..WorldOptions::default()
-            },
-            None,
-        )
-        .unwrap();
+        let options = WorldOptions {
+            seed: Some(1),
+            ..WorldOptions::default()
+        };
+        let settings = Settings::new(options, None).unwrap();
         let mut process = Process::new(Tool::Cli, settings, &args).unwrap();
-        change(&mut process.lab);
+        set_up(&mut process.lab);
+
         let path = Flavour::Linux.cli_config().to_owned();
         let config = ConfigFile {
             tool: Tool::Cli,
-            found: PathBuf::from(&path),
+            real_path: PathBuf::from(&path),
             path,
             file,
         };
         let effects = process.start(Tool::Cli, &args, Some(&config)).unwrap();
-        let shown = effects.into_iter().filter_map(|effect| match effect {
+        let output = effects.into_iter().filter_map(|effect| match effect {
             Effect::Print(text) | Effect::PrintError(text) => Some(text.plain()),
-            Effect::Notice(words) => Some(words),
+            Effect::Notice(message) => Some(message),
             _ => None,
         });
-        (shown.collect(), process)
+        (output.collect(), process)
     }
 
     fn file(text: &str) -> LocalFile {
@@ -348,11 +374,11 @@ mod tests {
     }
 
     #[test]
-    fn a_configuration_of_this_machine_gives_a_new_world_its_addresses() {
+    fn new_world_uses_the_addresses_in_a_real_config_file() {
         for hosts in [&["192.0.2.7"][..], &["192.0.2.7", "192.0.2.8"]] {
             let config = Config::new("/opt/cloudhsm/etc/customerCA.crt", "", hosts).text();
-            let (shown, process) = list_users(file(&config), |_| {});
-            assert!(shown.contains("\"error_code\": 0"), "{shown}");
+            let (output, process) = list_users(file(&config), |_| {});
+            assert!(output.contains("\"error_code\": 0"), "{output}");
             let nodes = process.lab.world().cluster.nodes();
             assert_eq!(
                 nodes.iter().map(|node| &*node.eni_ip).collect::<Vec<_>>(),
@@ -362,58 +388,61 @@ mod tests {
     }
 
     #[test]
-    fn a_trust_anchor_of_this_machine_is_read_there() {
+    fn reads_the_trust_anchor_from_the_real_file_system() {
         let folder = tempfile::tempdir().unwrap();
         let path = folder.path().join("chainCA.crt");
         let path = path.to_str().unwrap();
         let config = Config::new(path, "", &["10.0.1.12"]).text();
         let bytes = |name| assets::installed(name).unwrap().as_bytes().to_vec();
+
         let missing = format!(
-            "Could not read configuration-referenced file hsm_ca_file at location {path}: No such file or directory\n"
+            "Could not read configuration-referenced file hsm_ca_file at location {path}: No such \
+             file or directory\n"
         );
-        assert!(
-            list_users(file(&config), |_| {})
-                .0
-                .starts_with(&format!("{missing}{path} is missing"))
-        );
+        let (output, _) = list_users(file(&config), |_| {});
+        assert!(output.starts_with(&format!("{missing}{path} is missing")));
+
         fs::write(path, bytes(assets::CLIENT_CRT)).unwrap();
-        let foreign =
+        let untrusted =
             format!("Failed to initialize hsm1 context\n{path} contains a certificate for ");
-        assert!(list_users(file(&config), |_| {}).0.starts_with(&foreign));
+        let (output, _) = list_users(file(&config), |_| {});
+        assert!(output.starts_with(&untrusted));
+
         fs::write(path, bytes(assets::CUSTOMER_CA)).unwrap();
-        assert!(
-            list_users(file(&config), |_| {})
-                .0
-                .contains("unactivated-admin")
-        );
+        let (output, _) = list_users(file(&config), |_| {});
+        assert!(output.contains("unactivated-admin"));
     }
 
     #[test]
-    fn a_configuration_that_is_broken_foreign_or_missing_is_explained() {
+    fn explains_an_invalid_unreadable_or_missing_config_file() {
         let path = Flavour::Linux.cli_config();
         let unreadable = format!("Could not read configuration file at location {path}\n");
         for text in ["servers: none", r#"{"servers": []}"#] {
-            let (shown, _) = list_users(file(text), |_| {});
-            let why = format!(
+            let (output, _) = list_users(file(text), |_| {});
+            let expected = format!(
                 "{unreadable}The file {path} on this computer isn't a valid configuration file: "
             );
-            assert!(shown.starts_with(&why), "{text}: {shown}");
+            assert!(output.starts_with(&expected), "{text}: {output}");
         }
-        let (shown, _) = list_users(file(""), |_| {});
-        assert!(shown.contains(&format!("{path} is empty.")), "{shown}");
+
+        let (output, _) = list_users(file(""), |_| {});
+        assert!(output.contains(&format!("{path} is empty.")), "{output}");
+
         let as_installed = Config::new("", "", &["%%HSM_IP_ADDRESS%%"]).text();
-        let (shown, _) = list_users(file(&as_installed), |_| {});
+        let (output, _) = list_users(file(&as_installed), |_| {});
         assert_eq!(
-            shown,
+            output,
             "Config key hostname has invalid value %%HSM_IP_ADDRESS%%\n"
         );
+
         let denied = LocalFile::Unreadable(std::io::ErrorKind::PermissionDenied.into());
-        let (shown, _) = list_users(denied, |_| {});
+        let (output, _) = list_users(denied, |_| {});
         assert_eq!(
-            shown,
+            output,
             format!("{unreadable}Can't read {path} on this computer: permission denied.")
         );
-        let (shown, _) = list_users(LocalFile::Missing, |lab| {
+
+        let (output, _) = list_users(LocalFile::Missing, |lab| {
             let mut world = lab.world().clone();
             world
                 .instance
@@ -422,18 +451,18 @@ mod tests {
                 .unwrap();
             lab.set_world(world);
         });
-        let nowhere =
+        let not_found =
             format!("Can't find the configuration file {path} on this computer or in the lab.");
-        assert_eq!(shown, unreadable + &nowhere);
+        assert_eq!(output, unreadable + &not_found);
     }
 
     #[test]
-    fn windows_paths_are_recognised() {
+    fn recognizes_windows_paths() {
         for path in [r"C:\ProgramData\x.cfg", "c:/x", r"..\x.cfg"] {
-            assert_eq!(flavour_of(path), Flavour::Windows, "{path}");
+            assert_eq!(guess_flavour(path), Flavour::Windows, "{path}");
         }
         for path in ["", "/opt/x.cfg", "x.cfg", "é:"] {
-            assert_eq!(flavour_of(path), Flavour::Linux, "{path}");
+            assert_eq!(guess_flavour(path), Flavour::Linux, "{path}");
         }
     }
 }
