@@ -1,4 +1,4 @@
-//! `hsm-dojo audit`: prints the audit logs in a state file, as the log service delivers them or as JSON
+//! `hsm-dojo audit`: prints the HSM audit logs as JSON, or in the format used by CloudWatch Logs
 //! (`docs/reference/hsm-model.md` 10).
 
 use dojo_base::{saved, text::visible};
@@ -20,7 +20,7 @@ use crate::{
     world::{lookup, target::Target},
 };
 
-/// One record as JSON. Fields that a record lacks are left out.
+/// One line of `--json` output. Fields that don't apply to a record are omitted.
 #[derive(Serialize)]
 struct Record {
     hsm: String,
@@ -44,52 +44,47 @@ struct Record {
     public_key_handle: Option<u32>,
 }
 
-/// Runs `hsm-dojo audit` and returns the exit status.
 pub(crate) fn run(command_args: CommandArgs) -> Result<i32, Failure> {
-    let (json, target) = (
-        command_args.json,
-        Target::new(Subcommand::Audit, command_args)?,
-    );
+    let json = command_args.json;
+    let target = Target::new(Subcommand::Audit, command_args)?;
     let world = target.world()?;
-    let log = log(&world, target.address()?)?;
-    let printed = if json {
-        data(&world, &log)
+    let rows = select_rows(&world, target.address()?)?;
+
+    let output = if json {
+        format_json(&world, &rows)
     } else {
-        raw(&world, &log)
+        format_text(&world, &rows)
     };
-    Screen::new().print(&printed).map(|()| 0)
+    Screen::new().print(&output).map(|()| 0)
 }
 
-/// Returns the records of all HSMs, sorted by time, or those of the HSM at an address.
-fn log<'a>(world: &'a World, address: Option<&str>) -> Result<Vec<AuditRow<'a>>, Failure> {
+/// Returns the records in chronological order, from every HSM or only from the one at `address`.
+fn select_rows<'a>(world: &'a World, address: Option<&str>) -> Result<Vec<AuditRow<'a>>, Failure> {
     let hsm = address
         .map(|address| lookup::hsm_index(world, address))
         .transpose()?;
-    Ok(view::audit(
-        world,
-        &AuditFilter {
-            hsm,
-            ..AuditFilter::default()
-        },
-        usize::MAX,
-    )
-    .0)
+    let filter = AuditFilter {
+        hsm,
+        ..AuditFilter::default()
+    };
+    let (rows, _) = view::audit(world, &filter, usize::MAX);
+    Ok(rows)
 }
 
-/// Formats records as the log service delivers them. Control characters in user names are made visible.
-fn raw(world: &World, log: &[AuditRow]) -> String {
-    let shown = |line: &str| line.split('\t').map(visible).collect::<Vec<_>>().join("\t") + "\n";
-    view::raw(world, log)
+/// Formats records as they appear in CloudWatch Logs. Control characters other than tabs are
+/// escaped, since they can appear in usernames.
+fn format_text(world: &World, rows: &[AuditRow]) -> String {
+    view::raw(world, rows)
         .trim_end()
         .lines()
-        .map(shown)
+        .map(|line| line.split('\t').map(visible).collect::<Vec<_>>().join("\t") + "\n")
         .collect()
 }
 
-/// Formats records as JSON, one object on each line.
-fn data(world: &World, log: &[AuditRow]) -> String {
+/// Formats records as JSON, with one object per line.
+fn format_json(world: &World, rows: &[AuditRow]) -> String {
     let mut text = String::new();
-    for AuditRow { hsm, event } in log {
+    for AuditRow { hsm, event } in rows {
         let AuditEvent {
             at,
             sequence,

@@ -1,4 +1,5 @@
-//! The trust anchor of a world: `hsm-dojo certificate`, the file of `--trust-anchor`, and what is said of a wrong one.
+//! `hsm-dojo certificate`, and other code that handles the cluster's trust anchor (its CA
+//! certificate): loading `--trust-anchor` and explaining why a certificate was rejected.
 
 use std::path::Path;
 
@@ -19,53 +20,62 @@ use crate::{
 
 const NO_CERTIFICATE: &str = "doesn't contain a complete PEM certificate";
 
-/// Runs `hsm-dojo certificate` and returns the exit status.
+/// Runs `hsm-dojo certificate`, which prints the cluster's trust anchor in PEM format.
 pub(crate) fn run(command_args: CommandArgs) -> Result<i32, Failure> {
     let target = Target::new(Subcommand::Certificate, command_args)?;
-    if let Some(word) = target.operands.first() {
-        return Err(Subcommand::Certificate.usage_error(&format!("unexpected argument {word:?}")));
+    if let Some(extra) = target.operands.first() {
+        return Err(Subcommand::Certificate.usage_error(&format!("unexpected argument {extra:?}")));
     }
+
     let cluster = target.world()?.cluster;
     if !cluster.state().is_claimed() {
-        return Err(Failure::Usage(
-            "There's no trust anchor to print because this environment doesn't have an initialized cluster.".to_owned(),
-        ));
+        let message = "There's no trust anchor to print because this environment doesn't have an \
+            initialized cluster.";
+        return Err(Failure::Usage(message.to_owned()));
     }
     Screen::new().print(cluster.trust_anchor()).map(|()| 0)
 }
 
-/// Removes the private keys from PEM text, so that a key kept next to a certificate doesn't end up in the state file.
-/// A file with nothing else keeps an empty key block, so that a notice can still say what it is.
+/// Removes private keys from PEM text, so that a key that's stored with a certificate doesn't end
+/// up in the state file.
+///
+/// If the file has nothing but keys, this returns an empty key block, so that a notice can still
+/// explain that the file is a key rather than a certificate.
 pub(crate) fn without_private_keys(bytes: &[u8]) -> Vec<u8> {
     let is_marker = |line: &[u8], start: &[u8]| {
         line.trim_ascii_end().ends_with(b"PRIVATE KEY-----")
             && line.windows(start.len()).any(|part| part == start)
     };
-    let mut kept = Vec::new();
+
+    let mut output = Vec::new();
     let mut has_key = false;
     let mut is_in_key = false;
     for line in bytes.split_inclusive(|byte| *byte == b'\n') {
         is_in_key |= is_marker(line, b"-----BEGIN ");
         has_key |= is_in_key;
         if !is_in_key {
-            kept.extend(line);
+            output.extend(line);
         }
         is_in_key &= !is_marker(line, b"-----END ");
     }
-    if has_key && kept.trim_ascii().is_empty() {
+
+    if has_key && output.trim_ascii().is_empty() {
         return pem::encode(&pem::Pem::new("PRIVATE KEY", [])).into_bytes();
     }
-    kept
+    output
 }
 
-/// Returns the certificates in a file, in PEM. Anything else in it, such as a private key, is left out.
+/// Reads the `--trust-anchor` file and returns its certificates in PEM format. Anything else in the
+/// file, such as a private key, is dropped.
 pub(crate) fn read(path: &Path) -> Result<String, Failure> {
-    let wrong = |why: &str| Failure::Usage(format!("--trust-anchor: {} {why}.", path.display()));
+    let invalid =
+        |reason: &str| Failure::Usage(format!("--trust-anchor: {} {reason}.", path.display()));
     let bytes = match LocalFile::read(Some(path)) {
         LocalFile::Bytes(bytes) => bytes,
-        LocalFile::Missing => return Err(wrong("doesn't exist")),
-        LocalFile::Unreadable(error) => return Err(wrong(&format!("can't be read: {error}"))),
+        LocalFile::Missing => return Err(invalid("doesn't exist")),
+        LocalFile::Unreadable(error) => return Err(invalid(&format!("can't be read: {error}"))),
     };
+
     let blocks = pem::parse_many(&bytes).unwrap_or_default();
     let certificates: Vec<_> = blocks
         .into_iter()
@@ -78,23 +88,30 @@ pub(crate) fn read(path: &Path) -> Result<String, Failure> {
     if subject(&text).is_some() {
         return Ok(text);
     }
+
     Err(match diagnose(&bytes, Expected::Certificate) {
         Some(diagnosis) => {
             Failure::Usage(format!("--trust-anchor: {} {diagnosis}", path.display()))
         }
-        None => wrong(NO_CERTIFICATE),
+        None => invalid(NO_CERTIFICATE),
     })
 }
 
-/// Says what is wrong with the file that a tool takes for the trust anchor, and which certificate the lab has.
-pub(crate) fn explain(path: &Path, file: Option<&[u8]>, cluster: &Cluster) -> Option<String> {
-    let (path, hsm) = (path.display(), cluster.nodes().first()?.hsm());
-    let own = subject(cluster.trust_anchor()).unwrap_or_default();
+/// Explains why the cluster doesn't trust the CA certificate at `path`, and how to fix that.
+/// `contents` is `None` if the file can't be read.
+///
+/// Returns `None` if the certificate is correct or the cluster has no HSMs.
+pub(crate) fn explain(path: &Path, contents: Option<&[u8]>, cluster: &Cluster) -> Option<String> {
+    let path = path.display();
+    let hsm = cluster.nodes().first()?.hsm();
+    let trusted_subject = subject(cluster.trust_anchor()).unwrap_or_default();
     let advice = format!(
-        "The simulated cluster trusts only its own CA certificate (subject: {own}). Run 'hsm-dojo certificate' to \
-         print that certificate, or 'hsm-dojo init --trust-anchor' to create a cluster that trusts your own CA."
+        "The simulated cluster trusts only its own CA certificate (subject: {trusted_subject}). \
+         Run 'hsm-dojo certificate' to print that certificate, or 'hsm-dojo init --trust-anchor' \
+         to create a cluster that trusts your own CA."
     );
-    let cause = match file.map(|bytes| (bytes, hsm.verify_trust_anchor(bytes))) {
+
+    let cause = match contents.map(|bytes| (bytes, hsm.verify_trust_anchor(bytes))) {
         None => format!("{path} is missing or can't be read"),
         Some((_, Verdict::Right)) => return None,
         // The tool has already explained what's wrong with the format.
@@ -106,12 +123,13 @@ pub(crate) fn explain(path: &Path, file: Option<&[u8]>, cluster: &Cluster) -> Op
         Some((bytes, _)) => match subject(&String::from_utf8_lossy(bytes)) {
             Some(subject) if pem::parse_many(bytes).is_ok_and(|blocks| blocks.len() > 1) => {
                 format!(
-                    "{path} contains several certificates, but only the first one (subject: {subject}) is used"
+                    "{path} contains several certificates, but only the first one (subject: \
+                     {subject}) is used"
                 )
             }
-            Some(subject) if subject == own => format!(
-                "The certificate in {path} has the same subject as the cluster's CA certificate, but it's a different \
-                 certificate"
+            Some(subject) if subject == trusted_subject => format!(
+                "The certificate in {path} has the same subject as the cluster's CA certificate, \
+                 but it's a different certificate"
             ),
             Some(subject) => format!("{path} contains a certificate for {subject}"),
             None => format!("{path} {NO_CERTIFICATE}"),
@@ -120,13 +138,8 @@ pub(crate) fn explain(path: &Path, file: Option<&[u8]>, cluster: &Cluster) -> Op
     Some(format!("{cause}. {advice}"))
 }
 
-/// Returns the subject of the first certificate in a text.
+/// Returns the subject of the first certificate in PEM text, or `None` if it's missing or invalid.
 fn subject(text: &str) -> Option<String> {
-    Some(
-        Certificate::from_der(&first_certificate(text)?)
-            .ok()?
-            .tbs_certificate()
-            .subject()
-            .to_string(),
-    )
+    let certificate = Certificate::from_der(&first_certificate(text)?).ok()?;
+    Some(certificate.tbs_certificate().subject().to_string())
 }

@@ -1,4 +1,6 @@
-//! `hsm-dojo check`: tests a world with the facts of lessons, written as words.
+//! `hsm-dojo check`: tests whether a saved world meets conditions such as `user admin on all`.
+//!
+//! Each condition is parsed into the same [`Fact`] type that lesson goals use.
 
 mod words;
 
@@ -22,7 +24,7 @@ use crate::{
     world::{lookup, target::Target},
 };
 
-/// The facts that need no terminal, as they are written, with what each means.
+/// The syntax and description of each condition. Facts that depend on a terminal aren't available.
 pub(crate) const FORMS: &[(&str, &str)] = &[
     (
         "state STATE",
@@ -30,8 +32,7 @@ pub(crate) const FORMS: &[(&str, &str)] = &[
     ),
     (
         "user NAME [type TYPE] [on WHERE]",
-        "A user named NAME exists. TYPE can be admin, crypto-user, PRECO, CO, \
-         PCO, CU, or AU",
+        "A user named NAME exists. TYPE can be admin, crypto-user, PRECO, CO, PCO, CU, or AU",
     ),
     (
         "no-other-users NAME...",
@@ -52,24 +53,24 @@ pub(crate) const FORMS: &[(&str, &str)] = &[
     ),
     (
         "servers-agree WHAT [name NAME]",
-        "The HSMs are in sync. WHAT selects what to compare: 'users', 'ids' (user \
-         IDs), or 'passwords'. Specify NAME to compare only that user",
+        "The HSMs are in sync. WHAT selects what to compare: 'users', 'ids' (user IDs), or \
+         'passwords'. Specify NAME to compare only that user",
     ),
     (
         "key-registered NAME for USE [on WHERE]",
-        "The user has registered a public key. USE is 'quorum' for quorum \
-         authentication or 'login' for two-factor authentication",
+        "The user has registered a public key. USE is 'quorum' for quorum authentication or \
+         'login' for two-factor authentication",
     ),
     (
         "key NAME=VALUE,... [on WHERE]",
-        "A key matches every NAME=VALUE pair. NAME is a key attribute (such as \
-         'label'), 'owner', 'shared' (a user the key is shared with), or 'quorum' (the number of approvals \
-         needed to use the key)",
+        "A key matches every NAME=VALUE pair. NAME is a key attribute (such as 'label'), 'owner', \
+         'shared' (a user the key is shared with), or 'quorum' (the number of approvals needed to \
+         use the key)",
     ),
     (
         "m-value SERVICE is NUMBER [on WHERE]",
-        "The quorum minimum value for SERVICE is NUMBER approvals. SERVICE is 3 for user management or 4 for quorum \
-         settings",
+        "The quorum minimum value for SERVICE is NUMBER approvals. SERVICE is 3 for user \
+         management or 4 for quorum settings",
     ),
     (
         "enough-approvers",
@@ -87,8 +88,8 @@ pub(crate) const FORMS: &[(&str, &str)] = &[
     ),
     (
         "cli-configured",
-        "The CloudHSM CLI configuration lists one of the cluster's HSMs and points to the cluster's CA certificate, \
-         which must be a .crt file in the 'etc' directory",
+        "The CloudHSM CLI configuration lists one of the cluster's HSMs and points to the \
+         cluster's CA certificate, which must be a .crt file in the 'etc' directory",
     ),
     (
         "certificate-right",
@@ -102,49 +103,58 @@ pub(crate) const FORMS: &[(&str, &str)] = &[
 
 const STATES: [&str; 3] = ["UNINITIALIZED", "INITIALIZED", "ACTIVE"];
 
-const TYPES: [&str; 7] = ["admin", "crypto-user", "PRECO", "CO", "PCO", "CU", "AU"];
+const USER_TYPES: [&str; 7] = ["admin", "crypto-user", "PRECO", "CO", "PCO", "CU", "AU"];
 
-/// Exit status where a fact does not hold.
-const DOES_NOT_HOLD: i32 = 1;
+/// The quorum services: 3 is user management, and 4 is quorum settings.
+const SERVICES: [&str; 2] = ["3", "4"];
 
+/// Exit status if any condition isn't met.
+const EXIT_FAILED: i32 = 1;
+
+/// A fact's field names and values, as [`Fact::read`] expects them.
 type Fields = Vec<(String, String)>;
 
 /// A condition from the command line.
 struct Condition {
-    /// It's true if any of these is. There are several when the condition allows more than one user type.
+    /// Alternatives, any one of which satisfies the condition. There's one for each user type that
+    /// the condition allows.
     facts: Vec<Fact>,
-    /// The `NAME=VALUE` pairs of a `key` condition. Unlike those in a lesson, their values can contain spaces.
+    /// The `NAME=VALUE` pairs of a `key` condition. Unlike in a lesson, values can contain spaces.
     key_conditions: Vec<String>,
     is_negated: bool,
 }
 
-/// Runs `hsm-dojo check` and returns the exit status.
+/// Runs `hsm-dojo check`, printing a line for each condition that isn't met.
 pub(crate) fn run(command_args: CommandArgs) -> Result<i32, Failure> {
     let target = Target::new(Subcommand::Check, command_args)?;
     if target.operands.is_empty() {
         return Err(Subcommand::Check.usage_error("missing a condition to check"));
     }
-    let (world, mut report) = (target.world()?, String::new());
+
+    let world = target.world()?;
     screen::print_notice(&describe_unsupported(&world.unsupported));
-    for words in &target.operands {
-        let wrong = |why| Failure::Usage(format!("{words:?}: {why}"));
-        let condition = Condition::parse(words, &world).map_err(wrong)?;
+
+    let mut report = String::new();
+    for text in &target.operands {
+        let condition = Condition::parse(text, &world)
+            .map_err(|reason| Failure::Usage(format!("{text:?}: {reason}")))?;
         if let Some(name) = condition.unknown_user(&world) {
             report += &format!(
                 "check failed: {} (no HSM has a user named {name})\n",
-                visible(words)
+                visible(text)
             );
-        } else if !condition.holds(&world) {
+        } else if !condition.is_met(&world) {
             report += &format!(
                 "check failed: {}{}\n",
-                visible(words),
-                condition.exceptions(&world)
+                visible(text),
+                condition.describe_failing_hsms(&world)
             );
         }
     }
+
     target.ensure_intact()?;
     Screen::new().print(&report)?;
-    Ok(if report.is_empty() { 0 } else { DOES_NOT_HOLD })
+    Ok(if report.is_empty() { 0 } else { EXIT_FAILED })
 }
 
 /// Lists the calls that weren't simulated. Returns an empty string if there were none.
@@ -172,136 +182,72 @@ fn describe_unsupported(calls: &UnsupportedCalls) -> String {
 }
 
 impl Condition {
-    /// Reads a fact. Passwords and labels can contain quotes themselves, so quotes are removed only if the fact makes
-    /// no sense with them, or if it's about a key and no key has that label with the quotes.
-    fn parse(fact: &str, world: &World) -> Result<Self, String> {
-        let unquoted = words::unquoted(fact).and_then(|words| Self::from_words(&words, world));
-        match Self::from_words(&words::literal(fact), world) {
+    /// Parses a condition.
+    ///
+    /// Passwords and labels can contain quotes, so quotes are taken literally at first. They're
+    /// removed only if that fails to parse, or if no key has a label that includes them.
+    fn parse(text: &str, world: &World) -> Result<Self, String> {
+        let unquoted = words::unquoted(text).and_then(|words| Self::from_words(&words, world));
+        let Ok(literal) = Self::from_words(&words::literal(text), world) else {
+            return unquoted;
+        };
+
+        if literal.key_conditions.is_empty() || literal.names_existing_label(world) {
             Ok(literal)
-                if literal.key_conditions.is_empty() || literal.names_existing_label(world) =>
-            {
-                Ok(literal)
-            }
-            Ok(literal) => Ok(unquoted.unwrap_or(literal)),
-            Err(_) => unquoted,
+        } else {
+            Ok(unquoted.unwrap_or(literal))
         }
     }
 
     fn names_existing_label(&self, world: &World) -> bool {
-        let mut labels = self
-            .key_conditions
+        let nodes = world.cluster.nodes();
+        self.key_conditions
             .iter()
-            .filter(|condition| condition.starts_with("label="));
-        labels.any(|label| {
-            world
-                .cluster
-                .nodes()
-                .iter()
-                .any(|node| keys::has_key_with(node.hsm(), &[label]))
-        })
+            .filter(|condition| condition.starts_with("label="))
+            .any(|label| {
+                nodes
+                    .iter()
+                    .any(|node| keys::has_key_with(node.hsm(), &[label]))
+            })
     }
 
-    /// Reads `[not] NAME [VALUE] [FIELD VALUE]...`. The value behind the name is that of the first field.
-    fn from_words(written: &[Word], world: &World) -> Result<Self, String> {
-        let texts: Vec<_> = written.iter().map(Word::text).collect();
-        let words: Vec<_> = texts.iter().map(String::as_str).collect();
-        let (is_negated, words) = words
-            .strip_prefix(&["not"])
-            .map_or((false, &words[..]), |rest| (true, rest));
-        let (name, mut rest) = words.split_first().ok_or("the condition is empty.")?;
-        let name = if *name == "cluster-state" {
-            "state"
-        } else {
-            name
+    /// Parses words of the form `[not] NAME [VALUE] [FIELD VALUE]...`.
+    fn from_words(words: &[Word], world: &World) -> Result<Self, String> {
+        let owned_texts: Vec<_> = words.iter().map(Word::text).collect();
+        let texts = as_strs(&owned_texts);
+        let (is_negated, texts) = match texts.as_slice() {
+            ["not", rest @ ..] => (true, rest),
+            all => (false, all),
         };
-        let names: Vec<_> = FORMS
-            .iter()
-            .filter_map(|(form, _)| form.split(' ').next())
-            .collect();
-        let index = names.iter().position(|known| *known == name);
-        let form =
-            FORMS[index.ok_or_else(|| lookup::unknown_message("condition", name, &names))?].0;
-        let in_lessons = if name == "state" {
-            "cluster-state"
-        } else {
-            name
-        };
-        let kind = FACTS
-            .iter()
-            .find(|kind| kind.name == in_lessons)
-            .expect("a test reads each form");
-        let mut fields = Fields::new();
-        match (kind.fields, rest) {
-            (["names"], [_, ..]) => {
-                fields.push(("names".into(), std::mem::take(&mut rest).join(" ")))
-            }
-            ([first, ..], [value, others @ ..]) if others.len() % 2 == 0 && *first != "on" => {
-                fields.push(((*first).into(), (*value).into()));
-                rest = others;
-            }
-            _ => {}
-        }
-        for pair in rest.chunks(2) {
-            match pair {
-                [field, value]
-                    if kind.fields.contains(field) && field_of(&fields, field).is_none() =>
-                {
-                    fields.push(((*field).into(), (*value).into()));
-                }
-                _ => {
-                    return Err(format!(
-                        "expected '{form}'. Quote each condition so that it's a single argument. If a value \
-                         contains spaces, put a second pair of quotes around the value."
-                    ));
-                }
-            }
-        }
-        if kind.fields.contains(&"on") && field_of(&fields, "on").is_none() {
-            fields.push(("on".into(), "all".into()));
-        }
-        // An unquoted `on` among the names is more likely a misplaced `on WHERE` than a user.
-        let is_name = |name: &str| {
-            let is_written = |word: &Word| word.text() == name && (word.is_quoted || name != "on");
-            is_user_name(name) && written.iter().any(is_written)
-        };
+        let (name, arguments) = texts.split_first().ok_or("the condition is empty.")?;
+        let (form, kind) = find_form(name)?;
+        let mut fields = parse_fields(kind, form, arguments)?;
+
         let mut key_conditions = Vec::new();
         for (field, value) in &mut fields {
             match (field.as_str(), value.as_str()) {
-                ("with", text) => {
-                    let word = written.iter().find(|word| word.text() == text);
-                    key_conditions = word.map(|word| word.items.clone()).unwrap_or_default();
-                    keys::check_conditions(&as_strs(&key_conditions)).map_err(|why| {
-                        format!(
-                            "{why}. If a value contains spaces or commas, put quotes around it."
-                        )
-                    })?;
+                ("with", text) => key_conditions = parse_key_conditions(text, words)?,
+                ("name" | "names", names) => check_user_names(names, words, form)?,
+                ("type", user_type) if !USER_TYPES.contains(&user_type) => {
+                    return Err(lookup::unknown_message("type", user_type, &USER_TYPES));
                 }
-                // Without this, `not user bob` would hold for a user who is left on one HSM.
+                // Otherwise, `not user bob` would pass while one HSM still has that user.
                 ("on", "all" | "everywhere") if is_negated => *value = "somewhere".into(),
-                ("name" | "names", names) => {
-                    if let Some(wrong) = names.split(' ').find(|name| !is_name(name)) {
-                        return Err(format!(
-                            "{wrong:?} isn't a valid username. Expected '{form}'."
-                        ));
-                    }
-                }
-                ("type", word) if !TYPES.contains(&word) => {
-                    return Err(lookup::unknown_message("type", word, &TYPES));
-                }
                 ("on", "all" | "everywhere") => *value = "everywhere".into(),
                 ("on", "any" | "somewhere") => *value = "somewhere".into(),
                 ("on", address) => {
-                    _ = lookup::hsm_index(world, address).map_err(|failure| failure.message())?
+                    lookup::hsm_index(world, address).map_err(|failure| failure.message())?;
                 }
-                ("is", state) if name == "state" && !STATES.contains(&state) => {
+                ("is", state) if kind.name == "cluster-state" && !STATES.contains(&state) => {
                     return Err(lookup::unknown_message("state", state, &STATES));
                 }
-                ("service", service) if !["3", "4"].contains(&service) => {
-                    return Err(lookup::unknown_message("service", service, &["3", "4"]));
+                ("service", service) if !SERVICES.contains(&service) => {
+                    return Err(lookup::unknown_message("service", service, &SERVICES));
                 }
                 _ => {}
             }
         }
+
         Ok(Self {
             facts: read_facts(kind, &fields)?,
             key_conditions,
@@ -309,38 +255,38 @@ impl Condition {
         })
     }
 
-    fn holds(&self, world: &World) -> bool {
-        self.holds_on(None, world)
+    fn is_met(&self, world: &World) -> bool {
+        self.is_met_on(None, world)
     }
 
-    /// Evaluates the condition, on the given HSMs instead of its own if there are any.
-    fn holds_on(&self, hsms: Option<&Quantifier>, world: &World) -> bool {
-        let holds = |fact: &Fact| match (fact, hsms) {
+    /// Evaluates the condition. If `hsms` is provided, it overrides the condition's `on` clause.
+    fn is_met_on(&self, hsms: Option<&Quantifier>, world: &World) -> bool {
+        let scene = Scene {
+            world,
+            session: None,
+        };
+        let is_true = |fact: &Fact| match (fact, hsms) {
             (Fact::KeyWith { on, .. }, _) => {
                 let conditions = as_strs(&self.key_conditions);
-                let nodes = world.cluster.nodes().iter();
-                let verdicts = nodes.map(|node| {
-                    (
-                        node.eni_ip.as_str(),
-                        keys::has_key_with(node.hsm(), &conditions),
-                    )
-                });
-                hsms.unwrap_or(on).is_met(&verdicts.collect::<Vec<_>>())
+                let results: Vec<_> = world
+                    .cluster
+                    .nodes()
+                    .iter()
+                    .map(|node| {
+                        let has_key = keys::has_key_with(node.hsm(), &conditions);
+                        (node.eni_ip.as_str(), has_key)
+                    })
+                    .collect();
+                hsms.unwrap_or(on).is_met(&results)
             }
-            (_, Some(hsms)) => fact.clone().with_on(hsms.clone()).holds(&Scene {
-                world,
-                session: None,
-            }),
-            (_, None) => fact.holds(&Scene {
-                world,
-                session: None,
-            }),
+            (_, Some(hsms)) => fact.clone().with_on(hsms.clone()).holds(&scene),
+            (_, None) => fact.holds(&scene),
         };
-        self.facts.iter().any(holds) != self.is_negated
+        self.facts.iter().any(is_true) != self.is_negated
     }
 
-    /// Returns the user that the condition is about, if no HSM has that user. That's probably a typo, so the condition
-    /// fails even when it's negated.
+    /// Returns the user that the condition is about, if no HSM has that user. That's probably a
+    /// typo, so the condition fails even when it's negated.
     fn unknown_user(&self, world: &World) -> Option<&str> {
         let (Fact::PasswordIs { name, .. }
         | Fact::LockedOut { name, .. }
@@ -352,6 +298,7 @@ impl Condition {
         else {
             return None;
         };
+
         let mut users = world
             .cluster
             .nodes()
@@ -360,29 +307,119 @@ impl Condition {
         (!users.any(|user| user.name().eq_ignore_ascii_case(name))).then_some(name)
     }
 
-    /// Names the HSMs on which the condition fails, unless it fails on all of them.
-    fn exceptions(&self, world: &World) -> String {
-        let addresses = world
-            .cluster
-            .nodes()
+    /// Returns a suffix that lists the HSMs on which the condition fails. It's empty if that's all
+    /// of them, or if the condition is about one specific HSM.
+    fn describe_failing_hsms(&self, world: &World) -> String {
+        let nodes = world.cluster.nodes();
+        let failing: Vec<_> = nodes
             .iter()
-            .map(|node| node.eni_ip.as_str());
-        let fails =
-            |address: &&str| !self.holds_on(Some(&Quantifier::At((*address).to_owned())), world);
-        let failing: Vec<_> = addresses.filter(fails).collect();
+            .map(|node| node.eni_ip.as_str())
+            .filter(|&address| !self.is_met_on(Some(&Quantifier::At(address.to_owned())), world))
+            .collect();
+
         let on = self.facts.first().and_then(Fact::on);
-        let is_about_all = matches!(on, Some(Quantifier::Everywhere | Quantifier::Somewhere));
-        match is_about_all && (1..world.cluster.nodes().len()).contains(&failing.len()) {
-            true => format!(" (fails on {})", visible(&failing.join(", "))),
-            false => String::new(),
+        let is_cluster_wide = matches!(on, Some(Quantifier::Everywhere | Quantifier::Somewhere));
+        if is_cluster_wide && !failing.is_empty() && failing.len() < nodes.len() {
+            format!(" (fails on {})", visible(&failing.join(", ")))
+        } else {
+            String::new()
         }
     }
 }
 
-/// Reads one fact for each user type that the fields allow.
+/// Returns a condition's syntax from [`FORMS`] and the kind of fact that it's parsed into.
+fn find_form(name: &str) -> Result<(&'static str, &'static FactKind), String> {
+    // Lessons call the `state` condition `cluster-state`. Both names are accepted here.
+    let (condition_name, fact_name) = match name {
+        "state" | "cluster-state" => ("state", "cluster-state"),
+        _ => (name, name),
+    };
+
+    let names: Vec<_> = FORMS
+        .iter()
+        .filter_map(|(form, _)| form.split(' ').next())
+        .collect();
+    let Some(index) = names.iter().position(|name| *name == condition_name) else {
+        return Err(lookup::unknown_message("condition", condition_name, &names));
+    };
+    let (form, _) = FORMS[index];
+    let kind = FACTS
+        .iter()
+        .find(|kind| kind.name == fact_name)
+        .expect("every condition in FORMS should have a matching fact");
+    Ok((form, kind))
+}
+
+/// Parses arguments of the form `[VALUE] [FIELD VALUE]...`. A leading value belongs to the fact's
+/// first field, and `on` defaults to `all`.
+fn parse_fields(kind: &FactKind, form: &str, arguments: &[&str]) -> Result<Fields, String> {
+    let mut fields = Fields::new();
+    let pairs = match (kind.fields, arguments) {
+        (["names"], [_, ..]) => {
+            fields.push(("names".into(), arguments.join(" ")));
+            &[]
+        }
+        ([first, ..], [value, rest @ ..]) if rest.len() % 2 == 0 && *first != "on" => {
+            fields.push(((*first).into(), (*value).into()));
+            rest
+        }
+        _ => arguments,
+    };
+
+    for pair in pairs.chunks(2) {
+        if let [field, value] = pair
+            && kind.fields.contains(field)
+            && field_value(&fields, field).is_none()
+        {
+            fields.push(((*field).into(), (*value).into()));
+        } else {
+            return Err(format!(
+                "expected '{form}'. Quote each condition so that it's a single argument. If a \
+                 value contains spaces, put a second pair of quotes around the value."
+            ));
+        }
+    }
+
+    if kind.fields.contains(&"on") && field_value(&fields, "on").is_none() {
+        fields.push(("on".into(), "all".into()));
+    }
+    Ok(fields)
+}
+
+/// Returns the `NAME=VALUE` pairs in `text`. They're taken from the matching entry in `words`,
+/// which distinguishes quoted commas from separators.
+fn parse_key_conditions(text: &str, words: &[Word]) -> Result<Vec<String>, String> {
+    let conditions = words
+        .iter()
+        .find(|word| word.text() == text)
+        .map(|word| word.items.clone())
+        .unwrap_or_default();
+    keys::check_conditions(&as_strs(&conditions)).map_err(|reason| {
+        format!("{reason}. If a value contains spaces or commas, put quotes around it.")
+    })?;
+    Ok(conditions)
+}
+
+/// Fails unless each of the space-separated `names` is a valid username and a word of its own.
+fn check_user_names(names: &str, words: &[Word], form: &str) -> Result<(), String> {
+    for name in names.split(' ') {
+        // An unquoted `on` among the names is more likely a misplaced `on WHERE` than a user.
+        let is_own_word = words
+            .iter()
+            .any(|word| word.text() == name && (word.is_quoted || name != "on"));
+        if !is_user_name(name) || !is_own_word {
+            return Err(format!(
+                "{name:?} isn't a valid username. Expected '{form}'."
+            ));
+        }
+    }
+    Ok(())
+}
+
+/// Builds one fact for each user type that the fields allow.
 fn read_facts(kind: &FactKind, fields: &Fields) -> Result<Vec<Fact>, String> {
-    let read = |fields: &Fields| Fact::read(kind.name, fields).map_err(|why| why + ".");
-    let types = match field_of(fields, "type") {
+    let read = |fields: &Fields| Fact::read(kind.name, fields).map_err(|reason| reason + ".");
+    let types = match field_value(fields, "type") {
         None if kind.fields.contains(&"type") => UserKind::VARIANTS,
         Some("admin") => &["CO", "PCO"],
         Some("crypto-user") => &["CU"],
@@ -390,7 +427,7 @@ fn read_facts(kind: &FactKind, fields: &Fields) -> Result<Vec<Fact>, String> {
     };
     types
         .iter()
-        .map(|user_type| read(&with(fields, "type", user_type)))
+        .map(|user_type| read(&with_field(fields, "type", user_type)))
         .collect()
 }
 
@@ -398,15 +435,15 @@ fn as_strs(texts: &[String]) -> Vec<&str> {
     texts.iter().map(String::as_str).collect()
 }
 
-fn field_of<'a>(fields: &'a Fields, name: &str) -> Option<&'a str> {
+fn field_value<'a>(fields: &'a Fields, name: &str) -> Option<&'a str> {
     fields
         .iter()
         .find(|(field, _)| field == name)
         .map(|(_, value)| value.as_str())
 }
 
-/// Returns the fields with another value for one of them.
-fn with(fields: &Fields, name: &str, value: &str) -> Fields {
+/// Returns a copy of `fields` in which `name` is set to `value`.
+fn with_field(fields: &Fields, name: &str, value: &str) -> Fields {
     let others = fields.iter().filter(|(field, _)| field != name).cloned();
     others
         .chain([(name.to_owned(), value.to_owned())])

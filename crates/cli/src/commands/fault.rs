@@ -1,4 +1,4 @@
-//! `hsm-dojo fault` and `:fault` in the host shell: list and change the conditions of the HSMs.
+//! `hsm-dojo fault` and the shell's `:fault` command, which list, inject, and clear HSM faults.
 
 use dojo_base::{saved, text::visible};
 use dojo_cluster::{
@@ -20,20 +20,20 @@ use crate::{
     world::{handle::WorldHandle, lookup, settings::Settings, target::Target},
 };
 
-/// The arguments after an address, and what each does to the HSM there.
+/// The changes that can follow an HSM's IP address, with their descriptions for the help.
 pub(crate) const CHANGES: &[(&str, &str)] = &[
     ("healthy", "Clear all of the HSM's faults"),
     ("slow", "Delay the HSM's responses"),
     ("unreachable", "Stop the HSM from responding"),
     (
         "drops [done] [COMMAND [USER]]",
-        "Drop the connection during the HSM's next operation. If you add 'done', the HSM completes the operation \
-         before the connection drops",
+        "Drop the connection during the HSM's next operation. If you add 'done', the HSM completes \
+         the operation before the connection drops",
     ),
     (
         "fails [COMMAND [USER]] TIMES ERROR",
-        "Make the HSM reject operations. TIMES is the number of operations to \
-         reject, and ERROR is the ID or code of the error to return, such as 'user-exists'",
+        "Make the HSM reject operations. TIMES is the number of operations to reject, and ERROR is \
+         the ID or code of the error to return, such as 'user-exists'",
     ),
     (
         "login TYPE NAME",
@@ -46,42 +46,43 @@ pub(crate) const CHANGES: &[(&str, &str)] = &[
     ("remove", "Remove the HSM from the cluster"),
 ];
 
-/// Runs `hsm-dojo fault` and returns the exit status.
+/// Runs `hsm-dojo fault`, which lists the HSMs unless the arguments specify a change.
 pub(crate) fn run(command_args: CommandArgs) -> Result<i32, Failure> {
-    let (json, target) = (
-        command_args.json,
-        Target::new(Subcommand::Fault, command_args)?,
-    );
-    // A change may be one quoted argument.
-    let words = target.operands.join(" ");
-    let input = parse(&words.split_whitespace().collect::<Vec<_>>()).map_err(Failure::Usage)?;
+    let json = command_args.json;
+    let target = Target::new(Subcommand::Fault, command_args)?;
+    // Join the arguments and split them again, since a change can be quoted as a single argument.
+    let line = target.operands.join(" ");
+    let input = parse(&line.split_whitespace().collect::<Vec<_>>()).map_err(Failure::Usage)?;
     let world = target.world()?;
+
     match input {
         Some(_) if json => {
-            return Err(Subcommand::Fault.usage_error(
-                "--json applies only when listing HSMs, not when \
-            changing one",
-            ));
+            return Err(Subcommand::Fault
+                .usage_error("--json applies only when listing HSMs, not when changing one"));
         }
-        Some(input) => screen::print_notice(&format!("{}.", change(target.settings, input)?)),
-        None if json => Screen::new().print(&data(&world))?,
+        Some(input) => {
+            let message = apply_and_save(target.settings, input)?;
+            screen::print_notice(&format!("{message}."));
+        }
+        None if json => Screen::new().print(&list_json(&world))?,
         None => Screen::new().print(&(list(&world).join("\n") + "\n"))?,
     }
     Ok(0)
 }
 
-/// Changes the world in a state file, and returns what was done.
-fn change(settings: Settings, input: Input) -> Result<String, Failure> {
+/// Applies a change to the world in the state file, and returns the confirmation message.
+fn apply_and_save(settings: Settings, input: Input) -> Result<String, Failure> {
     let (mut handle, mut lab) = WorldHandle::open(settings, Flavour::default())?;
     handle.update(&mut lab, |lab| {
         let mut world = lab.world().clone();
-        let done = apply(&mut world, input)?;
+        let message = apply(&mut world, input)?;
         lab.set_world(world);
-        Ok(done)
+        Ok(message)
     })
 }
 
-/// Changes a world. Returns the state that was asked for as a sentence, also where it is not new.
+/// Applies a change and describes the resulting state. It isn't an error if the HSM was already in
+/// that state.
 fn apply(world: &mut World, input: Input) -> Result<String, Failure> {
     let outcome = match input {
         Input::Fault { address, change } => {
@@ -91,36 +92,37 @@ fn apply(world: &mut World, input: Input) -> Result<String, Failure> {
         _ => world.add_hsm(),
     };
     match outcome {
-        Ok(done)
+        Ok(message)
         | Err(Unchanged {
             is_so_already: true,
-            why: done,
-        }) => Ok(done),
-        Err(Unchanged { why, .. }) => Err(Failure::Usage(format!("nothing was changed: {why}."))),
+            why: message,
+        }) => Ok(message),
+        Err(Unchanged { why: reason, .. }) => {
+            Err(Failure::Usage(format!("nothing was changed: {reason}.")))
+        }
     }
 }
 
-/// An HSM as JSON.
+/// One line of `--json` output, which describes an HSM.
 #[derive(Serialize)]
 struct Row<'a> {
     address: &'a str,
     hsm: &'a str,
-    /// The conditions, in the words that set them.
+    /// The HSM's faults, in the same syntax that sets them.
     conditions: Vec<String>,
-    /// The user who is logged in elsewhere.
     #[serde(skip_serializing_if = "Option::is_none")]
-    elsewhere: Option<Elsewhere<'a>>,
+    elsewhere: Option<OtherLogin<'a>>,
 }
 
-/// A user who is logged in elsewhere.
+/// The user who's logged in from another simulated session, as set by `login TYPE NAME`.
 #[derive(Serialize)]
-struct Elsewhere<'a> {
+struct OtherLogin<'a> {
     #[serde(rename = "type")]
     user_type: &'static str,
     name: &'a str,
 }
 
-/// Returns the faults of an HSM in the words that set them.
+/// Formats an HSM's faults in the same syntax that sets them. An HSM without faults is `healthy`.
 fn conditions(node: &Node) -> Vec<String> {
     match node.faults().list() {
         [] => vec![Fault::Healthy.words()],
@@ -128,58 +130,53 @@ fn conditions(node: &Node) -> Vec<String> {
     }
 }
 
-/// Lists each HSM as JSON, one object on each line.
-fn data(world: &World) -> String {
-    let row = |node: &Node| {
-        let elsewhere = node.hsm().logged_in_elsewhere();
+/// Formats the HSMs as JSON, with one object per line.
+fn list_json(world: &World) -> String {
+    let mut output = String::new();
+    for node in world.cluster.nodes() {
         let row = Row {
             address: &node.eni_ip,
             hsm: node.hsm().id(),
             conditions: conditions(node),
-            elsewhere: elsewhere.map(|user| Elsewhere {
+            elsewhere: node.hsm().logged_in_elsewhere().map(|user| OtherLogin {
                 user_type: user_type_word(user.user_type()),
                 name: user.name(),
             }),
         };
-        saved::write(&row) + "\n"
-    };
-    world.cluster.nodes().iter().map(row).collect()
+        output += &saved::write(&row);
+        output += "\n";
+    }
+    output
 }
 
-/// Lists each HSM with its condition and with the user who is logged in elsewhere.
+/// Returns a line for each HSM that shows its faults and any user who's logged in elsewhere.
 pub(crate) fn list(world: &World) -> Vec<String> {
     let nodes = world.cluster.nodes();
-    let width = nodes
-        .iter()
-        .map(|node| node.eni_ip.len())
-        .max()
-        .unwrap_or_default();
-    let mut lines: Vec<_> = nodes
-        .iter()
-        .map(|node| format!("{:width$}  {}", node.eni_ip, node.faults()))
-        .collect();
-    for (node, line) in nodes.iter().zip(&mut lines) {
+    let Some(width) = nodes.iter().map(|node| node.eni_ip.len()).max() else {
+        return vec!["This cluster has no HSMs.".to_owned()];
+    };
+
+    let mut lines = Vec::new();
+    for node in nodes {
+        let mut line = format!("{:width$}  {}", node.eni_ip, node.faults());
         if let Some(user) = node.hsm().logged_in_elsewhere() {
-            *line += &format!(
+            line += &format!(
                 ", {} {} logged in elsewhere",
                 user_type_word(user.user_type()),
                 user.name()
             );
         }
-    }
-    if nodes.is_empty() {
-        lines.push("This cluster has no HSMs.".to_owned());
+        lines.push(visible(&line).into_owned());
     }
     lines
-        .iter()
-        .map(|line| visible(line).into_owned())
-        .collect()
 }
 
-/// Parses a change of an HSM. No arguments (`None`) ask for the list of HSMs.
+/// Parses `add` or `ADDRESS CHANGE` into an input for the lab. Returns `None` if there are no
+/// arguments, which means that the HSMs should be listed.
 ///
 /// # Errors
-/// A message that names the wrong argument and the valid ones.
+///
+/// Returns a message that identifies the invalid argument and lists the valid ones.
 pub(crate) fn parse(words: &[&str]) -> Result<Option<Input>, String> {
     let change = match words {
         [] => return Ok(None),
@@ -191,13 +188,12 @@ pub(crate) fn parse(words: &[&str]) -> Result<Option<Input>, String> {
         [_, "logout"] => NodeChange::LogOut,
         [_, "remove"] => NodeChange::Remove,
         [_, faults @ ..] => {
-            let faults = faults.join(" ");
-            NodeChange::Faults(
-                faults
-                    .split(';')
-                    .map(|fault| parse_fault(fault.trim(), words))
-                    .collect::<Result<_, _>>()?,
-            )
+            let faults = faults
+                .join(" ")
+                .split(';')
+                .map(|fault| parse_fault(fault.trim(), words))
+                .collect::<Result<_, _>>()?;
+            NodeChange::Faults(faults)
         }
     };
     Ok(Some(Input::Fault {
@@ -206,36 +202,52 @@ pub(crate) fn parse(words: &[&str]) -> Result<Option<Input>, String> {
     }))
 }
 
-/// Describes the valid arguments.
-fn forms() -> String {
-    let changes: Vec<_> = CHANGES.iter().map(|(words, _)| *words).collect();
+fn usage_hint() -> String {
+    let changes: Vec<_> = CHANGES.iter().map(|(syntax, _)| *syntax).collect();
     format!(
         "Specify either 'add' or an HSM's IP address followed by one of these changes: {}",
         changes.join(", ")
     )
 }
 
-/// Parses one fault of a line. An error names the first wrong word, or the line.
-fn parse_fault(fault: &str, words: &[&str]) -> Result<Fault, String> {
-    Fault::find(fault).ok_or_else(|| match fault.split(' ').collect::<Vec<_>>().as_slice() {
-        ["fails", .., times, _] if Fault::times(times).is_none() => {
-            format!(
-                "{times:?} isn't a valid count. Specify how many operations should fail (1 or more), as in \
-                 'fails createUser 1 user-exists'."
-            )
-        }
+/// Parses one fault from a semicolon-separated list. The error identifies the invalid argument if
+/// possible, and otherwise quotes the whole command from `all_words`.
+fn parse_fault(text: &str, all_words: &[&str]) -> Result<Fault, String> {
+    if let Some(fault) = Fault::find(text) {
+        return Ok(fault);
+    }
+
+    let words: Vec<_> = text.split(' ').collect();
+    let message = match words.as_slice() {
+        ["fails", .., times, _] if Fault::times(times).is_none() => format!(
+            "{times:?} isn't a valid count. Specify how many operations should fail (1 or more), \
+             as in 'fails createUser 1 user-exists'."
+        ),
         ["fails", .., _, error] if HsmError::named(error).is_none() => {
-            let named = |error: &HsmError| Some(format!("{} ({})", error.id(), error.code()?));
-            let known: Vec<_> = HsmError::ALL.iter().filter_map(named).collect();
-            format!("unknown error {error:?}. Use one of these IDs or codes: {}.", known.join(", "))
+            let valid: Vec<_> = HsmError::ALL
+                .iter()
+                .filter_map(|error| Some(format!("{} ({})", error.id(), error.code()?)))
+                .collect();
+            format!(
+                "unknown error {error:?}. Use one of these IDs or codes: {}.",
+                valid.join(", ")
+            )
         }
         ["fails", command, .., _, _] | ["drops", "done", command, ..] | ["drops", command, ..]
             if !COMMANDS.contains(command) =>
         {
-            format!("a fault can't target the command {command:?}. Supported commands: {}.", COMMANDS.join(", "))
+            format!(
+                "a fault can't target the command {command:?}. Supported commands: {}.",
+                COMMANDS.join(", ")
+            )
         }
-        _ => format!("unrecognized fault {:?}. {}.", words.join(" "), forms()),
-    })
+        _ => format!(
+            "unrecognized fault {:?}. {}.",
+            all_words.join(" "),
+            usage_hint()
+        ),
+    };
+    Err(message)
 }
 
 fn parse_user_type(word: &str) -> Result<UserType, String> {
@@ -246,12 +258,14 @@ fn parse_user_type(word: &str) -> Result<UserType, String> {
 /// Parses the arguments of `:fault` into an input for the lab.
 ///
 /// # Errors
-/// The lines to print instead: the list of HSMs, or what is wrong.
-pub(crate) fn shell_input(lab: &Lab, words: &str) -> Result<Input, Vec<String>> {
-    match parse(&words.split_whitespace().collect::<Vec<_>>()) {
+///
+/// If there's nothing to apply, returns the lines to print instead: the list of HSMs if there are
+/// no arguments, or a message if the arguments are invalid.
+pub(crate) fn shell_input(lab: &Lab, arguments: &str) -> Result<Input, Vec<String>> {
+    match parse(&arguments.split_whitespace().collect::<Vec<_>>()) {
         Ok(Some(input)) => Ok(input),
         Ok(None) => Err(list(lab.world())),
-        Err(why) => Err(vec![why]),
+        Err(message) => Err(vec![message]),
     }
 }
 
@@ -262,7 +276,7 @@ mod tests {
     use super::*;
 
     #[test]
-    fn every_listed_change_is_parsed() {
+    fn parses_every_documented_change() {
         for (form, _) in CHANGES {
             let mut example = (*form).to_owned();
             for (word, value) in [
@@ -286,14 +300,16 @@ mod tests {
                 assert_eq!(address, "10.0.2.9");
             }
         }
+
         let Ok(Some(Input::Fault { change, .. })) = parse(&["x", "fails", "3", "user-missing"])
         else {
-            panic!()
+            panic!("expected a fault")
         };
         assert_eq!(
             change,
             NodeChange::Faults(vec![Fault::fails(3, HsmError::NoSuchUser)])
         );
+
         let several = [
             "x",
             "slow;",
@@ -304,18 +320,18 @@ mod tests {
             "RET_MXN_AUTH_FAILED",
         ];
         let Ok(Some(Input::Fault { change, .. })) = parse(&several) else {
-            panic!()
+            panic!("expected a list of faults")
         };
         let planned = Fault::find("fails createUser bob 1 quorum-missing").unwrap();
         assert_eq!(change, NodeChange::Faults(vec![Fault::Slow, planned]));
-        assert!(
-            matches!(parse(&["add"]), Ok(Some(Input::AddHsm))) && matches!(parse(&[]), Ok(None))
-        );
+
+        assert!(matches!(parse(&["add"]), Ok(Some(Input::AddHsm))));
+        assert!(matches!(parse(&[]), Ok(None)));
     }
 
     #[test]
-    fn an_error_names_the_valid_arguments() {
-        for (words, says) in [
+    fn errors_list_the_valid_arguments() {
+        for (words, expected) in [
             (&["10.0.2.9"][..], "healthy, slow, unreachable"),
             (
                 &["10.0.2.9", "Slow"],
@@ -363,13 +379,13 @@ mod tests {
             (&["10.0.2.9", "slow;"], "\"10.0.2.9 slow;\""),
             (&["10.0.2.9", "login", "co", "admin"], "CO, CU, PCO"),
         ] {
-            let why = parse(words).unwrap_err();
-            assert!(why.contains(says), "{words:?}: {why}");
+            let message = parse(words).unwrap_err();
+            assert!(message.contains(expected), "{words:?}: {message}");
         }
     }
 
     #[test]
-    fn hsms_are_listed_with_their_conditions() {
+    fn lists_hsms_with_their_faults() {
         let mut world = Preset::ThreeHsms.world(Flavour::Linux, 1);
         for line in [
             "10.0.3.11 drops done",
@@ -391,6 +407,7 @@ mod tests {
                 "10.0.1.12  slow, CO admin logged in elsewhere",
             ]
         );
+
         for address in ["10.0.2.9", "10.0.3.11", "10.0.1.12"] {
             world.change_hsm(address, NodeChange::Remove).unwrap();
         }

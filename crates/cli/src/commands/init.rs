@@ -1,4 +1,5 @@
-//! `hsm-dojo init` and `hsm-dojo install`: begin a world in a file, and make links and a client folder that lead to it.
+//! `hsm-dojo init`, which creates a state file, and `hsm-dojo install`, which creates links and a
+//! configuration directory for the tools that use it.
 
 use std::path::PathBuf;
 
@@ -17,7 +18,7 @@ use crate::{
     },
 };
 
-/// Runs `hsm-dojo init` and returns the exit status. A state file that exists stays, unless it is to be replaced.
+/// Runs `hsm-dojo init`. An existing state file is only overwritten with `--force`.
 pub(crate) fn init(command_args: CommandArgs) -> Result<i32, Failure> {
     let CommandArgs {
         mut world_options,
@@ -29,19 +30,17 @@ pub(crate) fn init(command_args: CommandArgs) -> Result<i32, Failure> {
     if world_options.state.is_none() {
         world_options.state = operands.next().map(PathBuf::from);
     }
-    if let Some(word) = operands.next() {
-        return Err(Subcommand::Init.usage_error(&format!("unexpected argument {word:?}")));
+    if let Some(extra) = operands.next() {
+        return Err(Subcommand::Init.usage_error(&format!("unexpected argument {extra:?}")));
     }
+
     let settings = Settings::new(world_options, None)?;
     let Some(path) = &settings.state else {
-        return Err(Subcommand::Init.usage_error(
-            "missing the name of the state \
-        file to create",
-        ));
+        return Err(Subcommand::Init.usage_error("missing the name of the state file to create"));
     };
-    let is_about_cluster =
+    let needs_cluster =
         init.unconfigured || init.trust_anchor.is_some() || init.cluster_id.is_some();
-    if is_about_cluster
+    if needs_cluster
         && settings
             .preset
             .is_some_and(|preset| preset.empty_in().is_some())
@@ -60,25 +59,32 @@ pub(crate) fn init(command_args: CommandArgs) -> Result<i32, Failure> {
         cluster_id: init.cluster_id,
         ..settings.origin(Flavour::default())
     };
+
     let file = StateFile::open(path)?.recent_records_only();
     let lock = file.lock()?;
-    let before = if init.force {
+    let previous = if init.force {
         lock.read().unwrap_or_default()
     } else {
         lock.read()?
     };
-    if let Some(state) = before.as_ref().filter(|_| !init.force) {
-        return Err(file.error(StateError::Taken(describe_state(state))).into());
+    if !init.force
+        && let Some(previous) = &previous
+    {
+        return Err(file
+            .error(StateError::Taken(describe_state(previous)))
+            .into());
     }
+
     let mut state = State::World(Box::new(SharedWorld::new(origin.world(), Some(origin))));
-    if let Some(folder) =
-        ClientFolder::find(file.path(), before.as_ref(), None).filter(|_| before.is_some())
+    if let Some(previous) = &previous
+        && let Some(folder) = ClientFolder::find(file.path(), Some(previous), None)
     {
         let folder = folder.repopulate(state.world())?;
         folder.link_from(file.path(), &mut state, false);
-        name_foreign(&folder);
+        report_preexisting_files(&folder);
     }
     lock.replace(&state)?;
+
     let cluster = match state.world().cluster.id() {
         "" => "The environment doesn't have a cluster yet".to_owned(),
         id => format!("The cluster ID is {id}"),
@@ -91,7 +97,7 @@ pub(crate) fn init(command_args: CommandArgs) -> Result<i32, Failure> {
     Ok(0)
 }
 
-/// Runs `hsm-dojo install` and returns the exit status.
+/// Runs `hsm-dojo install`. The state file doesn't have to exist yet.
 pub(crate) fn install(command_args: CommandArgs) -> Result<i32, Failure> {
     let CommandArgs {
         world_options,
@@ -100,51 +106,51 @@ pub(crate) fn install(command_args: CommandArgs) -> Result<i32, Failure> {
         ..
     } = command_args;
     let [folder] = operands.as_slice() else {
-        return Err(Subcommand::Install.usage_error(
-            "specify exactly one directory \
-        to install into",
-        ));
+        return Err(
+            Subcommand::Install.usage_error("specify exactly one directory to install into")
+        );
     };
     let folder = PathBuf::from(folder);
     let settings = Settings::new(world_options, None)?;
     let Some(path) = &settings.state else {
         return Err(Subcommand::Install.usage_error("missing a state file"));
     };
+
     let file = StateFile::open(path)?.recent_records_only();
     let state = file.read()?;
     if let Some(state) = &state {
         settings.check(&file, state)?;
     }
+
     let path = absolute(path);
     let installation = settings
         .to_installation(path.clone())
         .link(&folder, &link_names(aws))?;
     let names = link_names(aws).join(", ");
     screen::print_notice(&format!(
-        "Installed {names} in {}. These tools use the state file \
-        {}.",
+        "Installed {names} in {}. These tools use the state file {}.",
         folder.display(),
         path.display()
     ));
-    match client_folder(installation, &settings, &file, state.as_ref()) {
+
+    match set_up_client_folder(installation, &settings, &file, state.as_ref()) {
         Ok(None) => {}
         Ok(Some(client)) => {
             screen::print_notice(&format!(
                 "The tools' configuration files and certificates are in {}.",
                 client.path().display()
             ));
-            name_foreign(&client);
+            report_preexisting_files(&client);
         }
-        // The tools work without a folder, too.
+        // This isn't fatal, because the tools also work without a configuration directory.
         Err(failure) => screen::print_notice(&format!(
-            "{failure} The tools will use the configuration files stored in the \
-            lab instead."
+            "{failure} The tools will use the configuration files stored in the lab instead."
         )),
     }
     Ok(0)
 }
 
-fn name_foreign(folder: &ClientFolder) {
+fn report_preexisting_files(folder: &ClientFolder) {
     if !folder.preexisting().is_empty() {
         let names = folder.preexisting().join(", ");
         screen::print_notice(&format!(
@@ -153,8 +159,9 @@ fn name_foreign(folder: &ClientFolder) {
     }
 }
 
-/// Gives an installation its client folder. A world on Windows has none.
-fn client_folder(
+/// Creates or updates an installation's configuration directory. Returns `None` for a Windows
+/// world, which doesn't use one.
+fn set_up_client_folder(
     installation: Installation,
     settings: &Settings,
     file: &StateFile,
@@ -167,25 +174,30 @@ fn client_folder(
     if world.instance.flavour != Flavour::Linux {
         return Ok(None);
     }
-    // The folder counts, so one that belongs to this world stays as it is.
-    let own = ClientFolder::for_state_file(installation.clone(), file.path())
-        .filter(|own| own.is_linked_from(file.path(), state));
-    let folder = match (own, state) {
-        // The lab has copies of the files that are gone, so the new ones come from its beginning.
-        (Some(own), Some(State::World(shared))) => {
-            own.replace_missing(&shared.origin.as_ref().map_or(world, Origin::world))?
+
+    // The directory is the source of truth, so don't reset one that already belongs to this world.
+    let existing = ClientFolder::for_state_file(installation.clone(), file.path())
+        .filter(|folder| folder.is_linked_from(file.path(), state));
+    let folder = if let Some(existing) = existing
+        && let Some(State::World(shared)) = state
+    {
+        // The current world still has copies of any files that the user removed, so take their
+        // replacements from the world as it was first created.
+        let initial_world = shared.origin.as_ref().map_or(world, Origin::world);
+        existing.replace_missing(&initial_world)?
+    } else {
+        let mut files = etc_files(&world);
+        // If there's no world yet, the first tool that runs writes the CA certificate, unless a
+        // script has provided its own by then.
+        if state.is_none() {
+            files.remove(TRUST_ANCHOR);
         }
-        _ => {
-            // Without a world, the certificate comes with the first tool. One that is there then is that of a script.
-            let mut files = etc_files(&world);
-            files.retain(|name, _| state.is_some() || name != TRUST_ANCHOR);
-            ClientFolder::populate(installation, &files)?
-        }
+        ClientFolder::populate(installation, &files)?
     };
-    // Where the state file cannot be written now, the first tool that works on it does this.
-    if let Some(lock) = state
-        .filter(|state| matches!(state, State::World(_)))
-        .and_then(|_| file.lock().ok())
+
+    // If the state file can't be locked now, the first tool that uses it adds the link instead.
+    if matches!(state, Some(State::World(_)))
+        && let Ok(lock) = file.lock()
         && let Some(mut state) = lock.read()?
         && folder.link_from(file.path(), &mut state, false)
     {

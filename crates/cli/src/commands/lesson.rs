@@ -1,4 +1,5 @@
-//! `hsm-dojo lesson`: tests a lesson of one's own, and prints what its author needs.
+//! `hsm-dojo lesson`: tests custom lessons, and prints the lesson template, the lesson schema, or a
+//! drill's answer key.
 
 use std::{path::Path, rc::Rc};
 
@@ -11,9 +12,10 @@ use crate::{
     args::options::{CommandArgs, Subcommand},
     failure::Failure,
     terminal::{screen, screen::Screen},
+    world::lookup,
 };
 
-/// What follows `hsm-dojo lesson`, with what each does.
+/// The subcommands of `hsm-dojo lesson` and their descriptions, for the help.
 pub(crate) const FORMS: &[(&str, &str)] = &[
     ("check FILE...", "Validate lesson files and run their tests"),
     ("template", "Print a starter lesson"),
@@ -27,53 +29,58 @@ pub(crate) const FORMS: &[(&str, &str)] = &[
     ),
 ];
 
-/// Exit status where a lesson has an error, or a test of it fails.
-const HAS_FLAWS: i32 = 1;
+/// Exit status if a lesson is invalid or fails one of its tests.
+const EXIT_FAILED: i32 = 1;
 
-/// Runs `hsm-dojo lesson` and returns the exit status.
-pub(crate) fn run(CommandArgs { operands, .. }: CommandArgs) -> Result<i32, Failure> {
-    let (what, rest) = operands
-        .split_first()
-        .ok_or_else(|| Subcommand::Lesson.usage_error("'lesson' requires a subcommand"))?;
-    let text = match (what.to_str(), rest) {
+pub(crate) fn run(command_args: CommandArgs) -> Result<i32, Failure> {
+    let Some((subcommand, operands)) = command_args.operands.split_first() else {
+        return Err(Subcommand::Lesson.usage_error("'lesson' requires a subcommand"));
+    };
+
+    let text = match (subcommand.to_str(), operands) {
         (Some("check"), [_, ..]) => {
-            let passed: Vec<_> = rest
-                .iter()
-                .map(|file| check(Path::new(file)))
-                .collect::<Result<_, _>>()?;
-            return Ok(if passed.contains(&false) {
-                HAS_FLAWS
-            } else {
-                0
-            });
+            let mut all_passed = true;
+            for file in operands {
+                all_passed &= check(Path::new(file))?;
+            }
+            return Ok(if all_passed { 0 } else { EXIT_FAILED });
         }
         (Some("template"), []) => authoring::TEMPLATE.to_owned(),
         (Some("schema"), []) => authoring::SCHEMA.to_owned(),
-        (Some("answers"), [_, ..]) => rest
+        (Some("answers"), [_, ..]) => operands
             .iter()
-            .map(|id| answers(&id.to_string_lossy()))
+            .map(|id| answer_key(&id.to_string_lossy()))
             .collect::<Result<_, _>>()?,
         _ => {
             return Err(Subcommand::Lesson.usage_error(&format!(
-                "unknown subcommand or wrong arguments for {what:?}"
+                "unknown subcommand or wrong arguments for {subcommand:?}"
             )));
         }
     };
     Screen::new().print(&text).map(|()| 0)
 }
 
-/// Prints the flaws of a lesson as a compiler does. Returns true if it has none.
+/// Validates a lesson file and runs its tests, printing any problems in the style of a compiler.
+/// Returns `true` if there were none.
 fn check(path: &Path) -> Result<bool, Failure> {
     let file = visible(&path.display().to_string()).into_owned();
     let print = |text: &str| Screen::new().print(&format!("{}\n", undirected(text)));
-    let versions = match input_file::read(path).map(|text| authoring::load_all(&file, &text)) {
-        Ok(Ok(versions)) => versions,
-        Ok(Err(error)) => return print(&error.to_string()).map(|()| false),
-        Err(why) => {
-            screen::print_notice(&format!("Couldn't check {file}: {why}."));
+
+    let text = match input_file::read(path) {
+        Ok(text) => text,
+        Err(reason) => {
+            screen::print_notice(&format!("Couldn't check {file}: {reason}."));
             return Ok(false);
         }
     };
+    let versions = match authoring::load_all(&file, &text) {
+        Ok(versions) => versions,
+        Err(error) => {
+            print(&error.to_string())?;
+            return Ok(false);
+        }
+    };
+
     let mut passed = true;
     for version in &versions {
         let host = if versions.len() > 1 {
@@ -81,33 +88,29 @@ fn check(path: &Path) -> Result<bool, Failure> {
         } else {
             String::new()
         };
-        let trial = Trial::new(
-            version,
-            Some(Rc::new(Certificates::built_in())),
-            Some(dojo_jobs::run),
-        )
-        .all();
-        trial
-            .flaws
-            .iter()
-            .try_for_each(|flaw| print(&format!("{file}:{flaw}")))?;
-        print(&format!("{file}{host}: {}", trial.summary()))?;
-        passed &= trial.flaws.is_empty();
+        let certificates = Rc::new(Certificates::built_in());
+        let report = Trial::new(version, Some(certificates), Some(dojo_jobs::run)).all();
+        for problem in &report.flaws {
+            print(&format!("{file}:{problem}"))?;
+        }
+        print(&format!("{file}{host}: {}", report.summary()))?;
+        passed &= report.flaws.is_empty();
     }
     Ok(passed)
 }
 
-fn answers(id: &str) -> Result<String, Failure> {
+fn answer_key(id: &str) -> Result<String, Failure> {
     let Some(drill) = course::built_in(id).filter(|lesson| !lesson.findings.is_empty()) else {
-        let levels = crate::world::lookup::level_names().join(", ");
+        let levels = lookup::level_names().join(", ");
         return Err(Failure::Usage(format!(
             "unknown drill {id:?}. Use drill-LEVEL-NUMBER, where LEVEL is one of {levels}."
         )));
     };
+
     let findings: String = drill
         .findings
         .iter()
-        .map(|said| format!("  {}\n", view::plain_sentence(said)))
+        .map(|finding| format!("  {}\n", view::plain_sentence(finding)))
         .collect();
     Ok(format!("{id}: {}\n{findings}", drill.title))
 }

@@ -1,34 +1,43 @@
 //! `hsm-dojo --list`: prints the lessons and presets.
 
 use dojo_base::saved;
-use dojo_lab::{course, course::Entry, host::Preset};
+use dojo_lab::{course, host::Preset};
 use serde::Serialize;
 
-/// Returns the list of lessons and presets.
+/// The minimum width of the ID column.
+const MIN_ID_WIDTH: usize = 12;
+
+/// Formats the lessons and presets as two aligned tables.
 pub(crate) fn text() -> String {
     let width = course::catalogue()
         .iter()
         .map(|lesson| lesson.id.len())
         .max()
         .unwrap_or_default()
-        .max(12);
-    let lesson = |lesson: &Entry| {
-        format!(
-            "  {:width$}  {} ({} min)\n",
-            lesson.id, lesson.title, lesson.minutes
-        )
-    };
-    let lessons: String = course::catalogue().iter().map(lesson).collect();
-    let preset = |preset: Preset| format!("  {:width$}  {}\n", preset.id(), preset.summary());
-    let presets: String = Preset::ALL.into_iter().map(preset).collect();
+        .max(MIN_ID_WIDTH);
+
+    let lessons: String = course::catalogue()
+        .iter()
+        .map(|lesson| {
+            format!(
+                "  {:width$}  {} ({} min)\n",
+                lesson.id, lesson.title, lesson.minutes
+            )
+        })
+        .collect();
+    let presets: String = Preset::ALL
+        .into_iter()
+        .map(|preset| format!("  {:width$}  {}\n", preset.id(), preset.summary()))
+        .collect();
     format!(
-        "Lessons (--lesson ID):\n{lessons}\nSandbox presets for CloudHSM CLI and CMU (--preset PRESET):\n{presets}"
+        "Lessons (--lesson ID):\n{lessons}\nSandbox presets for CloudHSM CLI and CMU (--preset \
+         PRESET):\n{presets}"
     )
 }
 
-/// A lesson or a preset as JSON.
+/// One line of `--list --json` output, which describes a lesson or a preset.
 #[derive(Serialize)]
-struct Listed<'a> {
+struct Row<'a> {
     kind: &'a str,
     id: &'a str,
     title: &'a str,
@@ -36,27 +45,22 @@ struct Listed<'a> {
     minutes: Option<u32>,
 }
 
-/// Returns the list of lessons and presets as JSON, one object on each line.
+/// Formats the lessons and presets as JSON, with one object per line.
 pub(crate) fn json() -> String {
-    let lesson = |entry: &Entry| {
-        saved::write(&Listed {
-            kind: "lesson",
-            id: entry.id,
-            title: entry.title,
-            minutes: Some(entry.minutes),
-        })
-    };
-    let preset = |preset: Preset| {
-        saved::write(&Listed {
-            kind: "preset",
-            id: preset.id(),
-            title: preset.summary(),
-            minutes: None,
-        })
-    };
-    let lines = course::catalogue()
-        .iter()
-        .map(lesson)
-        .chain(Preset::ALL.into_iter().map(preset));
-    lines.map(|line| line + "\n").collect()
+    let lessons = course::catalogue().iter().map(|lesson| Row {
+        kind: "lesson",
+        id: lesson.id,
+        title: lesson.title,
+        minutes: Some(lesson.minutes),
+    });
+    let presets = Preset::ALL.into_iter().map(|preset| Row {
+        kind: "preset",
+        id: preset.id(),
+        title: preset.summary(),
+        minutes: None,
+    });
+    lessons
+        .chain(presets)
+        .map(|row| saved::write(&row) + "\n")
+        .collect()
 }

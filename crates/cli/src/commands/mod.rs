@@ -1,4 +1,8 @@
-//! The subcommands that run once and exit, one module each.
+//! The subcommands that run once and exit.
+//!
+//! Each entry point takes the parsed [`CommandArgs`](crate::args::options::CommandArgs) and returns
+//! an exit status. A negative result, such as a failed check, is a nonzero status rather than a
+//! [`Failure`](crate::failure::Failure).
 
 pub(crate) mod audit;
 pub(crate) mod certificate;

@@ -1,4 +1,4 @@
-//! `hsm-dojo users`: prints the users of the HSMs in a state file, as lines or as JSON.
+//! `hsm-dojo users`: lists the users on each HSM, as text or JSON.
 
 use dojo_base::{saved, text::visible};
 use dojo_cluster::{
@@ -16,7 +16,7 @@ use crate::{
     world::{lookup, target::Target},
 };
 
-/// A user of one HSM.
+/// One line of output, which describes a user on one HSM. The field names are the JSON keys.
 #[derive(Serialize)]
 struct Row<'a> {
     address: &'a str,
@@ -29,17 +29,23 @@ struct Row<'a> {
     locked: bool,
     quorum_key: bool,
     two_factor: bool,
-    /// Number of sessions in which the user is logged in, without the one from elsewhere.
+    /// How many sessions the user is logged in to, not counting the one in `elsewhere`.
     sessions: usize,
+    /// Whether `hsm-dojo fault` has logged the user in from another simulated session.
     elsewhere: bool,
 }
 
 impl<'a> Row<'a> {
     fn new(node: &'a Node, user: &'a User) -> Self {
         let hsm = node.hsm();
-        let is_login = |(client, other): &(Client, Option<&User>)| {
-            *client != Client::ELSEWHERE && other.is_some_and(|other| other.id() == user.id())
-        };
+        let is_this_user = |candidate: &User| candidate.id() == user.id();
+        let sessions = hsm
+            .sessions()
+            .filter(|(client, login)| {
+                *client != Client::ELSEWHERE && login.is_some_and(is_this_user)
+            })
+            .count();
+
         Self {
             address: &node.eni_ip,
             hsm: hsm.id(),
@@ -50,15 +56,13 @@ impl<'a> Row<'a> {
             locked: hsm.is_locked(user),
             quorum_key: user.has_quorum_key(),
             two_factor: user.has_two_factor(),
-            sessions: hsm.sessions().filter(is_login).count(),
-            elsewhere: hsm
-                .logged_in_elsewhere()
-                .is_some_and(|other| other.id() == user.id()),
+            sessions,
+            elsewhere: hsm.logged_in_elsewhere().is_some_and(is_this_user),
         }
     }
 
-    /// Returns the line of a user.
-    fn line(&self) -> String {
+    /// Formats the row as a line of text, including the newline.
+    fn to_text(&self) -> String {
         let Self {
             address,
             id,
@@ -68,6 +72,7 @@ impl<'a> Row<'a> {
             ..
         } = self;
         let mut line = format!("{address:<15}  {id:>5}  {user_type:<5}  {name}");
+
         let notes = [
             (*login_failures > 0).then(|| format!("failed logins: {login_failures}")),
             self.locked.then(|| "locked out".to_owned()),
@@ -83,38 +88,37 @@ impl<'a> Row<'a> {
     }
 }
 
-/// Runs `hsm-dojo users` and returns the exit status.
 pub(crate) fn run(command_args: CommandArgs) -> Result<i32, Failure> {
-    let (json, target) = (
-        command_args.json,
-        Target::new(Subcommand::Users, command_args)?,
-    );
+    let json = command_args.json;
+    let target = Target::new(Subcommand::Users, command_args)?;
     let world = target.world()?;
     let hsm = target
         .address()?
         .map(|address| lookup::hsm_index(&world, address))
         .transpose()?;
-    Screen::new().print(&printed(&world, hsm, json)).map(|()| 0)
+    Screen::new()
+        .print(&format_users(&world, hsm, json))
+        .map(|()| 0)
 }
 
-/// Returns the users of all HSMs, or of the one with this index: a line for each user of each HSM.
-fn printed(world: &World, hsm: Option<usize>, json: bool) -> String {
-    let nodes = world
-        .cluster
-        .nodes()
-        .iter()
-        .enumerate()
-        .filter(|(index, _)| hsm.is_none_or(|hsm| hsm == *index));
-    let rows =
-        nodes.flat_map(|(_, node)| node.hsm().users().iter().map(|user| Row::new(node, user)));
-    rows.map(|row| {
-        if json {
-            saved::write(&row) + "\n"
-        } else {
-            row.line()
+/// Formats one line per user on each HSM, or only on the HSM at index `only_hsm`.
+fn format_users(world: &World, only_hsm: Option<usize>, json: bool) -> String {
+    let mut output = String::new();
+    for (index, node) in world.cluster.nodes().iter().enumerate() {
+        if only_hsm.is_some_and(|only_hsm| only_hsm != index) {
+            continue;
         }
-    })
-    .collect()
+        for user in node.hsm().users() {
+            let row = Row::new(node, user);
+            if json {
+                output += &saved::write(&row);
+                output += "\n";
+            } else {
+                output += &row.to_text();
+            }
+        }
+    }
+    output
 }
 
 #[cfg(test)]
@@ -124,27 +128,27 @@ mod tests {
     use super::*;
 
     #[test]
-    fn a_user_is_a_line_for_each_hsm() {
+    fn prints_one_line_per_user_per_hsm() {
         let mut world = Preset::ThreeHsms.world(Flavour::Linux, 1);
         let login = NodeChange::LogIn {
             user_type: dojo_cluster::hsm::UserType::Co,
             name: "admin".to_owned(),
         };
         world.change_hsm("10.0.3.11", login).unwrap();
-        assert_eq!(printed(&world, None, false).lines().count(), 6);
+
+        assert_eq!(format_users(&world, None, false).lines().count(), 6);
         assert_eq!(
-            printed(&world, Some(1), false),
-            "10.0.3.11            1  CO     admin, logged in elsewhere\n10.0.3.11            2  AU     app_user\n"
+            format_users(&world, Some(1), false),
+            "10.0.3.11            1  CO     admin, logged in elsewhere\n10.0.3.11            2  \
+             AU     app_user\n"
         );
-        let json = printed(&world, Some(1), true);
+
+        let json = format_users(&world, Some(1), true);
         let first: serde_json::Value = serde_json::from_str(json.lines().next().unwrap()).unwrap();
-        assert_eq!(
-            (&first["type"], &first["name"], &first["elsewhere"]),
-            (&"CO".into(), &"admin".into(), &true.into())
-        );
-        assert_eq!(
-            (&first["sessions"], &first["locked"]),
-            (&0.into(), &false.into())
-        );
+        assert_eq!(first["type"], "CO");
+        assert_eq!(first["name"], "admin");
+        assert_eq!(first["elsewhere"], true);
+        assert_eq!(first["sessions"], 0);
+        assert_eq!(first["locked"], false);
     }
 }

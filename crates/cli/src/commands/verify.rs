@@ -1,4 +1,4 @@
-//! `hsm-dojo verify`: replays results, and says whether their claims follow.
+//! `hsm-dojo verify`: replays result files to confirm the outcomes that they report.
 
 use std::path::Path;
 
@@ -19,68 +19,77 @@ use crate::{
     terminal::{screen, screen::Screen},
 };
 
-/// Exit status where a file cannot be read, was edited, or does not follow.
-const WRONG: i32 = 1;
+/// Exit status if any file is unreadable, was edited, or failed verification.
+const EXIT_FAILED: i32 = 1;
 
-/// Exit status where none is wrong, and one cannot be checked here.
-const UNCHECKED: i32 = 3;
+/// Exit status if no file failed, but this version of HSM Dojo couldn't replay one of them.
+const EXIT_UNVERIFIED: i32 = 3;
 
-/// Runs `hsm-dojo verify` and returns the exit status.
+/// Runs `hsm-dojo verify`. An unreadable file is reported, and the others are still verified.
 pub(crate) fn run(command_args: CommandArgs) -> Result<i32, Failure> {
-    if command_args.operands.is_empty() || command_args.json && command_args.csv {
-        let why = if command_args.operands.is_empty() {
-            "'verify' requires a result file"
-        } else {
-            "--json and --csv can't be used together"
-        };
-        return Err(Subcommand::Verify.usage_error(why));
+    let CommandArgs {
+        operands,
+        json,
+        csv,
+        ..
+    } = command_args;
+    if operands.is_empty() {
+        return Err(Subcommand::Verify.usage_error("'verify' requires a result file"));
     }
-    let mut all = Vec::new();
-    for path in command_args.operands.iter().map(Path::new) {
+    if json && csv {
+        return Err(Subcommand::Verify.usage_error("--json and --csv can't be used together"));
+    }
+
+    let mut reports = Vec::new();
+    for path in operands.iter().map(Path::new) {
         let file = path.display().to_string();
         match input_file::read(path).and_then(|text| ResultFile::read(&text)) {
-            Ok(opened) => all.push(results::check_now(file, opened, dojo_jobs::run)),
-            Err(why) => screen::print_notice(&shown(&format!("Couldn't verify {file}: {why}."))),
+            Ok(result) => reports.push(results::check_now(file, result, dojo_jobs::run)),
+            Err(reason) => {
+                screen::print_notice(&escape(&format!("Couldn't verify {file}: {reason}.")));
+            }
         }
     }
-    let text = match (command_args.json, command_args.csv) {
-        (true, _) => all.iter().map(|checked| as_json(checked) + "\n").collect(),
-        (_, true) => results::csv(&all),
-        _ => all
+
+    let output = if json {
+        reports
             .iter()
-            .flat_map(lines)
-            .chain(class_lines(&all))
-            .map(|line| shown(&line) + "\n")
-            .collect(),
+            .map(|report| to_json(report) + "\n")
+            .collect()
+    } else if csv {
+        results::csv(&reports)
+    } else {
+        reports
+            .iter()
+            .flat_map(report_lines)
+            .chain(class_lines(&reports))
+            .map(|line| escape(&line) + "\n")
+            .collect()
     };
-    Screen::new().print(&text)?;
-    Ok(match () {
-        () if all.len() < command_args.operands.len()
-            || all.iter().any(|checked| checked.verdict.is_wrong()) =>
-        {
-            WRONG
-        }
-        () if all
-            .iter()
-            .any(|checked| !matches!(checked.verdict, Verdict::Follows(_))) =>
-        {
-            UNCHECKED
-        }
-        () => 0,
-    })
+    Screen::new().print(&output)?;
+
+    let has_unreadable_file = reports.len() < operands.len();
+    if has_unreadable_file || reports.iter().any(|report| report.verdict.is_wrong()) {
+        return Ok(EXIT_FAILED);
+    }
+    let all_verified = reports
+        .iter()
+        .all(|report| matches!(report.verdict, Verdict::Follows(_)));
+    Ok(if all_verified { 0 } else { EXIT_UNVERIFIED })
 }
 
-fn shown(line: &str) -> String {
+/// Escapes control and bidirectional formatting characters, since result files are untrusted.
+fn escape(line: &str) -> String {
     undirected(&visible(line)).into_owned()
 }
 
-fn lines(
-    Checked {
+/// Formats one file's verdict, followed by a line for each attempt.
+fn report_lines(report: &Checked) -> Vec<String> {
+    let Checked {
         file,
         result,
         verdict,
-    }: &Checked,
-) -> Vec<String> {
+    } = report;
     let mut lines = vec![
         format!("{file}: {verdict}"),
         format!(
@@ -88,56 +97,66 @@ fn lines(
             result.name, result.title, result.exercise, result.date
         ),
     ];
-    for (index, entry) in result.attempts.iter().enumerate() {
-        let exam = entry
+
+    for (index, attempt) in result.attempts.iter().enumerate() {
+        let exam = attempt
             .start
             .exam
-            .map(|minutes| format!(", {minutes}-minute exam"));
+            .map(|minutes| format!(", {minutes}-minute exam"))
+            .unwrap_or_default();
         let counts = if result.counting() == Some(index) && result.attempts.len() > 1 {
             " (this attempt counts)"
         } else {
             ""
         };
-        let (exam, claim) = (exam.unwrap_or_default(), &entry.claim);
         lines.push(format!(
             "  attempt {}{exam}{counts}: {}; {}",
             index + 1,
-            claim.words(),
-            claim.counts()
+            attempt.claim.words(),
+            attempt.claim.counts()
         ));
     }
     lines
 }
 
-/// Returns what several results have in common.
-fn class_lines(all: &[Checked]) -> Vec<String> {
+/// Formats the summary for the whole class: the most common mistakes, followed by any remarks.
+fn class_lines(reports: &[Checked]) -> Vec<String> {
     let Class {
         mistakes, remarks, ..
-    } = Class::of(all);
+    } = Class::of(reports);
     let mut lines = Vec::new();
     if !mistakes.is_empty() {
         lines.extend([String::new(), "Mistakes, most common first:".to_owned()]);
-        lines.extend(
-            mistakes
-                .iter()
-                .map(|common| format!("  {} ({})", common.text, common.people.join(", "))),
-        );
+        for mistake in &mistakes {
+            lines.push(format!(
+                "  {} ({})",
+                mistake.text,
+                mistake.people.join(", ")
+            ));
+        }
     }
-    lines.extend(remarks.first().map(|_| String::new()));
-    lines.extend(remarks);
+    if !remarks.is_empty() {
+        lines.push(String::new());
+        lines.extend(remarks);
+    }
     lines
 }
 
-fn as_json(
-    Checked {
+fn to_json(report: &Checked) -> String {
+    let Checked {
         file,
         result,
         verdict,
-    }: &Checked,
-) -> String {
-    let attempts = result.attempts.iter().enumerate().map(|(index, entry)| {
+    } = report;
+    let attempts = result.attempts.iter().enumerate().map(|(index, attempt)| {
         let counts = result.counting() == Some(index);
-        json!({ "began": entry.began, "ended": entry.ended, "exam": entry.start.exam, "counts": counts, "claim": entry.claim })
+        json!({
+            "began": attempt.began,
+            "ended": attempt.ended,
+            "exam": attempt.start.exam,
+            "counts": counts,
+            "claim": attempt.claim,
+        })
     });
     saved::write(&json!({
         "file": file,

@@ -1,9 +1,11 @@
-//! Splits a fact into words. A value in quotes can contain spaces, commas and other quotes.
+//! Splits a condition into words. A quoted value can contain spaces, commas, and other quotes.
 
-/// One word of a fact.
+const QUOTES: [char; 2] = ['"', '\''];
+
+/// One whitespace-separated word of a condition.
 #[derive(Debug, Default, PartialEq, Eq)]
 pub(super) struct Word {
-    /// The parts between its unquoted commas.
+    /// The word's text, split at unquoted commas.
     pub items: Vec<String>,
     pub is_quoted: bool,
 }
@@ -14,32 +16,33 @@ impl Word {
     }
 }
 
-/// Splits a fact, treating quotes as ordinary characters.
-pub(super) fn literal(fact: &str) -> Vec<Word> {
+/// Splits a condition, treating quotes as ordinary characters.
+pub(super) fn literal(condition: &str) -> Vec<Word> {
     let word = |text: &str| Word {
         items: text.split(',').map(str::to_owned).collect(),
         is_quoted: false,
     };
-    fact.split_whitespace().map(word).collect()
+    condition.split_whitespace().map(word).collect()
 }
 
-/// Splits a fact and removes the quotes around its values. A quote is special only at the start of a word or after the
-/// `=` of `NAME=VALUE`, so `label=bob's` needs no escape.
-pub(super) fn unquoted(fact: &str) -> Result<Vec<Word>, String> {
+/// Splits a condition and removes the quotes around its values. A quote is special only at the
+/// start of a word or after the `=` of `NAME=VALUE`, so `label=bob's` doesn't need escaping.
+pub(super) fn unquoted(condition: &str) -> Result<Vec<Word>, String> {
     let is_separator = |c: char| c == ',' || c.is_whitespace();
     let mut words = Vec::new();
     let mut word = Word::default();
-    let mut rest = fact.trim_start();
+    let mut rest = condition.trim_start();
     while !rest.is_empty() || !word.items.is_empty() {
         let (plain, after_plain) = rest.split_at(rest.find(is_separator).unwrap_or(rest.len()));
         let value_start = if plain.starts_with(QUOTES) {
             0
         } else {
-            plain.find('=').map_or(0, |at| at + 1)
+            plain.find('=').map_or(0, |index| index + 1)
         };
         let (name, value) = rest.split_at(value_start);
+
         if value.starts_with(QUOTES) {
-            let (value, after_value) = quoted(value)?;
+            let (value, after_value) = parse_quoted(value)?;
             if after_value.starts_with(|c| !is_separator(c)) {
                 return Err("a closing quote must be followed by a space or a comma.".to_owned());
             }
@@ -50,6 +53,7 @@ pub(super) fn unquoted(fact: &str) -> Result<Vec<Word>, String> {
             word.items.push(plain.to_owned());
             rest = after_plain;
         }
+
         if let Some(after_comma) = rest.strip_prefix(',') {
             rest = after_comma;
         } else {
@@ -60,11 +64,9 @@ pub(super) fn unquoted(fact: &str) -> Result<Vec<Word>, String> {
     Ok(words)
 }
 
-const QUOTES: [char; 2] = ['"', '\''];
-
-/// Reads the quoted value at the start of `text`, and returns it with the text that follows. As in a shell, `\"` and
-/// `\\` are escapes between double quotes, and nothing is between single quotes.
-fn quoted(text: &str) -> Result<(String, &str), String> {
+/// Parses the quoted value at the start of `text`, and returns it with the text that follows. As in
+/// a shell, `\"` and `\\` are escapes inside double quotes, and single quotes have no escapes.
+fn parse_quoted(text: &str) -> Result<(String, &str), String> {
     let mut characters = text.chars();
     let quote = characters.next();
     let mut value = String::new();
@@ -100,8 +102,8 @@ mod tests {
     }
 
     #[test]
-    fn a_fact_without_quoted_values_reads_the_same_both_ways() {
-        for fact in [
+    fn condition_without_quoted_values_splits_the_same_both_ways() {
+        for condition in [
             "",
             " user  bob ",
             "key label=bob's,sign=true",
@@ -109,7 +111,7 @@ mod tests {
             "a, b,,c,",
             "key label=",
         ] {
-            assert_eq!(unquoted(fact), Ok(literal(fact)), "{fact}");
+            assert_eq!(unquoted(condition), Ok(literal(condition)), "{condition}");
         }
     }
 }
