@@ -1,8 +1,7 @@
 //! The types that a lesson file deserializes into, before it's validated.
 //!
 //! The doc comments on the types that derive `JsonSchema` become the descriptions in
-//! `static/lesson.schema.json`, so they're written for lesson authors. Changing one, even its line
-//! breaks, changes the schema.
+//! `static/lesson.schema.json`, so they're written for lesson authors.
 
 use std::{collections::BTreeMap, fmt, ops::Deref};
 
@@ -109,7 +108,7 @@ pub(super) struct RawShared {
     pub keys: Vec<RawKey>,
 }
 
-/// A key pair of an officer, made for the lessons.
+/// A crypto officer's sample key pair, which lessons can refer to by name.
 #[derive(Deserialize)]
 #[cfg_attr(feature = "schema", derive(schemars::JsonSchema))]
 #[serde(deny_unknown_fields)]

@@ -3,7 +3,10 @@
 
 use std::borrow::Cow;
 
-use schemars::{JsonSchema, Schema, SchemaGenerator, generate::SchemaSettings, json_schema};
+use schemars::{
+    JsonSchema, Schema, SchemaGenerator, generate::SchemaSettings, json_schema,
+    transform::RecursiveTransform,
+};
 
 use super::{
     hosts::{FIXED_FIELDS, HOSTS},
@@ -167,6 +170,7 @@ const GOAL_FIELDS: &[(&str, &str)] = &[
 /// Generates the JSON Schema for lesson files. It uses draft 7, which TOML editors support.
 pub fn schema() -> Schema {
     let mut schema = SchemaSettings::draft07()
+        .with_transform(RecursiveTransform(unwrap_description))
         .into_generator()
         .into_root_schema_for::<RawLesson>();
     for entry in [
@@ -340,4 +344,13 @@ fn goal_variant(key: &str, value: &Schema, fields: &[&str]) -> Schema {
         "required": [key],
         "additionalProperties": false,
     })
+}
+
+/// Joins the lines of a description, so that rewrapping a doc comment doesn't change the schema.
+fn unwrap_description(schema: &mut Schema) {
+    if let Some(value) = schema.get_mut("description")
+        && let Some(description) = value.as_str()
+    {
+        *value = description.replace('\n', " ").into();
+    }
 }

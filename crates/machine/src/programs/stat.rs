@@ -46,7 +46,8 @@ impl SimpleProgram for Stat {
                 Ok(entry) => match shown(&format, file, entry, context) {
                     Ok(text) => context.print(&text),
                     Err(letter) => {
-                        return context.report_unsupported(&format!("the %{letter} format in stat"));
+                        return context
+                            .report_unsupported(&format!("the %{letter} format in stat"));
                     }
                 },
                 Err(error) => {

@@ -18,7 +18,7 @@ pub trait ClientFiles {
     fn configured_hosts(&self) -> Vec<String>;
 
     /// Returns the servers and the trust anchor path from CloudHSM CLI's configuration file, or
-    /// `None` if the file is missing or invalid.
+    /// `None` if the file doesn't exist or can't be parsed.
     fn cli_configuration(&self) -> Option<(Vec<Server>, String)>;
 
     /// Returns the path of the daemon's configuration file, `cloudhsm_client.cfg`.
