@@ -1,4 +1,4 @@
-//! Base64, as several programs write and read it.
+//! Base64 encoding and decoding that behaves like the `base64` command.
 
 use base64::{
     Engine, alphabet,
@@ -6,39 +6,54 @@ use base64::{
     prelude::BASE64_STANDARD,
 };
 
-/// Decodes a group of up to four letters without its padding. The real programs ignore bits that are left over.
-const GROUP: GeneralPurpose = GeneralPurpose::new(
+/// Decodes one group of up to four characters, without padding. Like the real programs, it ignores
+/// leftover bits.
+const GROUP_DECODER: GeneralPurpose = GeneralPurpose::new(
     &alphabet::STANDARD,
     NO_PAD.with_decode_allow_trailing_bits(true),
 );
 
-/// Returns bytes in base64. Lines have this width, and end with a line break; without a width it is one text.
+/// Encodes `bytes` as newline-terminated lines of `width` characters. If `width` is 0, the output
+/// has no newlines at all.
 pub fn encode(bytes: &[u8], width: usize) -> Vec<u8> {
-    let letters = BASE64_STANDARD.encode(bytes).into_bytes();
+    let encoded = BASE64_STANDARD.encode(bytes).into_bytes();
     if width == 0 {
-        letters
+        encoded
     } else {
-        letters
+        encoded
             .chunks(width)
             .flat_map(|line| [line, b"\n"].concat())
             .collect()
     }
 }
 
-/// Returns the bytes up to the first mistake, and whether there is none. More may follow behind a padding.
-pub fn decode(letters: &[u8], ignores_others: bool) -> (Vec<u8>, bool) {
-    let is_digit = |letter: &u8| letter.is_ascii_alphanumeric() || b"+/".contains(letter);
-    let is_read =
-        |letter: &u8| *letter != b'\n' && (!ignores_others || *letter == b'=' || is_digit(letter));
-    let letters: Vec<u8> = letters.iter().copied().filter(is_read).collect();
-    let mut bytes = Vec::new();
-    for group in letters.chunks(4) {
-        let (digits, padding) =
-            group.split_at(group.iter().take_while(|letter| is_digit(letter)).count());
-        bytes.extend(GROUP.decode(digits).unwrap_or_default());
-        if group.len() < 4 || digits.len() < 2 || padding.iter().any(|letter| *letter != b'=') {
-            return (bytes, false);
+/// Decodes `input` up to the first error. Returns the bytes and whether all the input was valid.
+///
+/// Newlines are always skipped, and `ignore_garbage` also skips other characters that aren't
+/// Base64. More data may follow a padded group.
+pub fn decode(input: &[u8], ignore_garbage: bool) -> (Vec<u8>, bool) {
+    let encoded: Vec<u8> = input
+        .iter()
+        .copied()
+        .filter(|byte| *byte != b'\n')
+        .filter(|byte| !ignore_garbage || *byte == b'=' || is_base64_digit(*byte))
+        .collect();
+
+    let mut decoded = Vec::new();
+    for group in encoded.chunks(4) {
+        let digit_count = group
+            .iter()
+            .take_while(|byte| is_base64_digit(**byte))
+            .count();
+        let (digits, padding) = group.split_at(digit_count);
+        decoded.extend(GROUP_DECODER.decode(digits).unwrap_or_default());
+        if group.len() < 4 || digits.len() < 2 || padding.iter().any(|byte| *byte != b'=') {
+            return (decoded, false);
         }
     }
-    (bytes, true)
+    (decoded, true)
+}
+
+fn is_base64_digit(byte: u8) -> bool {
+    byte.is_ascii_alphanumeric() || b"+/".contains(&byte)
 }

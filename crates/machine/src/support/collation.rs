@@ -1,40 +1,42 @@
-//! The order of texts in an English locale, as the C library of Amazon Linux 2 has it: letters and digits decide, then
-//! capitals, and only then everything else.
+//! String ordering in an English locale, as implemented by Amazon Linux 2's C library.
+//!
+//! Strings are compared by their letters and digits first, then by case, and only then by their
+//! other characters.
 
 use crate::kernel::context::ProgramContext;
 
-/// The place of a text in that order.
+/// A sort key that orders strings as an English locale does. The fields are compared in order.
 #[derive(Clone, Debug, PartialEq, Eq, PartialOrd, Ord)]
 pub struct CollationKey {
-    letters: String,
-    capitals: Vec<bool>,
+    /// The string in lowercase, keeping only its letters, digits, and non-ASCII characters.
+    folded: String,
+    /// Whether each character in `folded` was originally uppercase.
+    is_uppercase: Vec<bool>,
     text: String,
 }
 
-/// Returns the place of a text.
+/// Returns the key for sorting `text` in an English locale.
 pub fn place(text: &str) -> CollationKey {
-    let letters = || {
-        text.chars()
-            .filter(|letter| letter.is_ascii_alphanumeric() || !letter.is_ascii())
-    };
+    let significant = text
+        .chars()
+        .filter(|c| c.is_ascii_alphanumeric() || !c.is_ascii());
     CollationKey {
-        letters: letters()
-            .map(|letter| letter.to_ascii_lowercase())
+        folded: significant
+            .clone()
+            .map(|c| c.to_ascii_lowercase())
             .collect(),
-        capitals: letters()
-            .map(|letter| letter.is_ascii_uppercase())
-            .collect(),
+        is_uppercase: significant.map(|c| c.is_ascii_uppercase()).collect(),
         text: text.to_owned(),
     }
 }
 
-/// Returns true if a program orders texts by their bytes, because its variables say so.
+/// Returns `true` if the environment selects the C or POSIX locale, which sorts by byte value.
 pub fn is_by_bytes(context: &ProgramContext) -> bool {
-    let locale = ["LC_ALL", "LC_COLLATE", "LANG"]
+    ["LC_ALL", "LC_COLLATE", "LANG"]
         .iter()
-        .filter_map(|name| context.variable(name));
-    let locale = locale.into_iter().find(|locale| !locale.is_empty());
-    locale.is_some_and(|locale| locale == "POSIX" || locale.split('.').next() == Some("C"))
+        .filter_map(|name| context.variable(name))
+        .find(|locale| !locale.is_empty())
+        .is_some_and(|locale| locale == "POSIX" || locale.split('.').next() == Some("C"))
 }
 
 #[cfg(test)]
@@ -42,7 +44,7 @@ mod tests {
     use super::place;
 
     #[test]
-    fn letters_come_before_capitals_and_these_before_the_rest() {
+    fn sorts_by_letters_then_case_then_punctuation() {
         let mut texts = ["b", "A", "a-c", "a", "ab", "Ab", "a b", "_a", "1", "é"];
         texts.sort_by_key(|text| place(text));
         assert_eq!(

@@ -1,140 +1,161 @@
-//! Conversions such as `%-5s` and `%03d`, as `printf` and other programs have them.
+//! `printf`-style conversion specifications, such as `%-5s` and `%03d`.
 
 use super::decimal::{self, Decimal};
 
 /// The largest supported width or precision.
 const WIDTH_MAX: usize = 4096;
 
-/// Names a conversion that [`Conversion::is_too_wide`] in a "not simulated" notice.
+/// The number of decimal places that `%f` prints by default.
+const DEFAULT_PRECISION: usize = 6;
+
+/// How a "not simulated" notice describes a format that fails [`Conversion::is_too_wide`].
 pub const TOO_WIDE: &str = "formats with a width or precision over 4096";
 
-/// What follows a `%`.
+/// A parsed conversion specification: `%[flags][width][.precision]specifier`.
 #[derive(Clone, Debug, Default, PartialEq, Eq)]
 pub struct Conversion {
-    /// Characters of `-+ 0#` and `'`.
+    /// Any of `-`, `+`, space, `0`, `#`, and `'`.
     flags: String,
-    /// Characters that the value takes at least.
+    /// The minimum field width, in characters.
     pub width: usize,
-    /// What follows the point.
+    /// The number after the `.`, or `None` if it's omitted or negative.
     pub precision: Option<usize>,
-    /// The kind of the value: `s`, `d` and so on.
+    /// The conversion character, such as `s` or `d`. It's `\0` if the format ends before one.
     pub letter: char,
 }
 
 impl Conversion {
-    /// Reads what follows a `%`, and returns the rest of the text. `star` gives the numbers that are written as `*`.
-    /// The letter is `\0` where the text ends before it.
-    pub fn read<'a>(text: &'a str, mut star: impl FnMut() -> i64) -> (Self, &'a str) {
-        let end = text
-            .find(|character| !"-+ 0#'".contains(character))
-            .unwrap_or(text.len());
-        let (mut flags, mut rest) = (text[..end].to_owned(), &text[end..]);
-        let mut number = |rest: &mut &'a str| {
-            if let Some(after) = rest.strip_prefix('*') {
-                *rest = after;
-                return star();
-            }
-            let end = rest
-                .find(|digit: char| !digit.is_ascii_digit())
-                .unwrap_or(rest.len());
-            let (digits, after) = rest.split_at(end);
-            *rest = after;
-            digits
-                .parse()
-                .unwrap_or(if digits.is_empty() { 0 } else { i64::MAX })
-        };
-        let limited = |number: i64| {
-            usize::try_from(number.unsigned_abs())
-                .unwrap_or(usize::MAX)
-                .min(WIDTH_MAX + 1)
-        };
-        let width = number(&mut rest);
+    /// Parses the text that follows a `%`, and returns the conversion and the remaining text.
+    /// `next_argument` supplies any width or precision that's written as `*`.
+    pub fn read(text: &str, mut next_argument: impl FnMut() -> i64) -> (Self, &str) {
+        let flags_end = text.find(|c| !"-+ 0#'".contains(c)).unwrap_or(text.len());
+        let mut flags = text[..flags_end].to_owned();
+        let mut rest = &text[flags_end..];
+
+        let width = take_number(&mut rest, &mut next_argument);
         if width < 0 {
             flags.push('-');
         }
-        let precision = rest.strip_prefix('.').map(|after| {
-            rest = after;
-            number(&mut rest)
-        });
-        rest = rest.trim_start_matches(['h', 'l', 'j', 'z', 't', 'L']);
-        let letter = rest.chars().next();
-        let precision = precision.filter(|precision| *precision >= 0).map(limited);
+
+        let mut precision = None;
+        if let Some(after_dot) = rest.strip_prefix('.') {
+            rest = after_dot;
+            let number = take_number(&mut rest, &mut next_argument);
+            if number >= 0 {
+                precision = Some(clamp_width(number));
+            }
+        }
+
+        // Length modifiers are accepted but have no effect.
+        let mut chars = rest
+            .trim_start_matches(['h', 'l', 'j', 'z', 't', 'L'])
+            .chars();
         let conversion = Self {
             flags,
-            width: limited(width),
+            width: clamp_width(width),
             precision,
-            letter: letter.unwrap_or_default(),
+            letter: chars.next().unwrap_or_default(),
         };
-        (conversion, &rest[letter.map_or(0, char::len_utf8)..])
+        (conversion, chars.as_str())
     }
 
-    /// Returns true if the width or precision is over the limit. Callers must reject such a conversion, because its
-    /// output would be too short.
+    /// Returns `true` if the width or precision is over the limit. Callers must reject such a
+    /// conversion, because its output would be too short.
     pub fn is_too_wide(&self) -> bool {
         self.width.max(self.precision.unwrap_or(0)) > WIDTH_MAX
     }
 
-    /// Returns a text as `%s` has it.
+    /// Formats a string as `%s` does.
     pub fn text(&self, text: &str) -> String {
         let end = self
             .precision
             .and_then(|precision| text.char_indices().nth(precision))
-            .map_or(text.len(), |at| at.0);
-        self.filled("", &text[..end], false)
+            .map_or(text.len(), |(index, _)| index);
+        self.pad("", &text[..end], false)
     }
 
-    /// Returns an integer as `%d`, `%u`, `%x`, `%X` or `%o` has it.
+    /// Formats an integer as `%d`, `%i`, `%u`, `%x`, `%X`, or `%o` does.
     pub fn integer(&self, number: i64) -> String {
-        let has = |flag| self.flags.contains(flag);
-        let is_signed = matches!(self.letter, 'd' | 'i');
-        // The others take the bits of a negative number as they are.
+        // Unsigned conversions show a negative number in two's complement.
         let bits = number as u64;
-        let (mut sign, digits) = match self.letter {
-            'x' => (
-                if has('#') && bits != 0 { "0x" } else { "" },
-                format!("{bits:x}"),
-            ),
-            'X' => (
-                if has('#') && bits != 0 { "0X" } else { "" },
-                format!("{bits:X}"),
-            ),
-            'o' => (if has('#') { "0" } else { "" }, format!("{bits:o}")),
-            _ if is_signed => ("", number.unsigned_abs().to_string()),
-            _ => ("", bits.to_string()),
+        let digits = match self.letter {
+            'd' | 'i' => number.unsigned_abs().to_string(),
+            'x' => format!("{bits:x}"),
+            'X' => format!("{bits:X}"),
+            'o' => format!("{bits:o}"),
+            _ => bits.to_string(),
         };
-        if is_signed {
-            sign = self.sign(number < 0);
-        }
-        let digits = format!("{digits:0>width$}", width = self.precision.unwrap_or(1));
-        self.filled(sign, &digits, self.precision.is_none())
+
+        let is_alternate = self.flags.contains('#');
+        let prefix = match self.letter {
+            'd' | 'i' => self.sign(number < 0),
+            'x' if is_alternate && bits != 0 => "0x",
+            'X' if is_alternate && bits != 0 => "0X",
+            'o' if is_alternate => "0",
+            _ => "",
+        };
+
+        let padded = format!("{digits:0>width$}", width = self.precision.unwrap_or(1));
+        self.pad(prefix, &padded, self.precision.is_none())
     }
 
-    /// Returns a number as `%f` has it.
+    /// Formats a number as `%f` does.
     pub fn decimal(&self, number: Decimal) -> String {
-        let shown = decimal::show(number, self.precision.unwrap_or(6));
-        self.filled(self.sign(number < 0), shown.trim_start_matches('-'), true)
+        let text = decimal::format(number, self.precision.unwrap_or(DEFAULT_PRECISION));
+        self.pad(self.sign(number < 0), text.trim_start_matches('-'), true)
     }
 
     fn sign(&self, is_negative: bool) -> &'static str {
-        match () {
-            () if is_negative => "-",
-            () if self.flags.contains('+') => "+",
-            () if self.flags.contains(' ') => " ",
-            () => "",
+        if is_negative {
+            "-"
+        } else if self.flags.contains('+') {
+            "+"
+        } else if self.flags.contains(' ') {
+            " "
+        } else {
+            ""
         }
     }
 
-    /// Returns a value behind its sign, filled up to the width.
-    fn filled(&self, sign: &str, value: &str, takes_zeros: bool) -> String {
-        let missing = self
+    /// Joins a sign or radix prefix to a value and pads the result to the field width. The `0` flag
+    /// applies only if `allow_zeros` is set.
+    fn pad(&self, prefix: &str, value: &str, allow_zeros: bool) -> String {
+        let padding = self
             .width
-            .saturating_sub(sign.len() + value.chars().count());
-        match () {
-            () if self.flags.contains('-') => format!("{sign}{value}{}", " ".repeat(missing)),
-            () if self.flags.contains('0') && takes_zeros => {
-                format!("{sign}{}{value}", "0".repeat(missing))
-            }
-            () => format!("{}{sign}{value}", " ".repeat(missing)),
+            .saturating_sub(prefix.len() + value.chars().count());
+        if self.flags.contains('-') {
+            format!("{prefix}{value}{}", " ".repeat(padding))
+        } else if self.flags.contains('0') && allow_zeros {
+            format!("{prefix}{}{value}", "0".repeat(padding))
+        } else {
+            format!("{}{prefix}{value}", " ".repeat(padding))
         }
     }
+}
+
+/// Consumes a width or precision from the start of `rest`. Returns 0 if there isn't one.
+fn take_number(rest: &mut &str, next_argument: impl FnOnce() -> i64) -> i64 {
+    if let Some(after_star) = rest.strip_prefix('*') {
+        *rest = after_star;
+        return next_argument();
+    }
+
+    let end = rest
+        .find(|c: char| !c.is_ascii_digit())
+        .unwrap_or(rest.len());
+    let (digits, after_digits) = rest.split_at(end);
+    *rest = after_digits;
+    if digits.is_empty() {
+        0
+    } else {
+        digits.parse().unwrap_or(i64::MAX)
+    }
+}
+
+/// Returns a number's magnitude, capped just above [`WIDTH_MAX`] so that it's still detected as too
+/// wide.
+fn clamp_width(number: i64) -> usize {
+    usize::try_from(number.unsigned_abs())
+        .unwrap_or(usize::MAX)
+        .min(WIDTH_MAX + 1)
 }

@@ -1,85 +1,97 @@
-//! Numbers with fractions as programs read and print them, without floating point: code that formats it is large.
+//! Fixed-point decimal numbers.
+//!
+//! Programs use these instead of floats because the code that formats floats is large.
 
-/// Digits behind the point that a number keeps.
+/// The number of decimal places that a [`Decimal`] stores.
 const PLACES: usize = 15;
 
-/// A number in units of 10⁻¹⁵.
+/// A fixed-point number, in units of 10⁻¹⁵.
 pub type Decimal = i128;
 
-/// One.
+/// The number 1 as a [`Decimal`], which is also the factor for converting from integers.
 pub const ONE: Decimal = 10_i128.pow(PLACES as u32);
 
-/// Returns the number at the beginning of a text, and what follows it. Without digits it is 0.
+/// Parses the number at the start of `text`, after any whitespace, and returns it with the
+/// remaining text. The number is 0 if there are no digits, and it saturates on overflow.
 pub fn read(text: &[u8]) -> (Decimal, &[u8]) {
     let text = text.trim_ascii_start();
-    let (is_negative, text) = text
-        .strip_prefix(b"-")
-        .map_or((false, text), |text| (true, text));
-    let digits = |text: &[u8]| text.iter().take_while(|byte| byte.is_ascii_digit()).count();
-    let (whole, rest) = text.split_at(digits(text));
-    let (part, rest) = rest
-        .strip_prefix(b".")
-        .map_or((&[][..], rest), |after| after.split_at(digits(after)));
-    let padded = part.iter().chain(std::iter::repeat(&b'0')).take(PLACES);
-    let add = |number: Decimal, digit: &u8| {
-        number
-            .saturating_mul(10)
-            .saturating_add(Decimal::from(digit - b'0'))
+    let is_negative = text.starts_with(b"-");
+    let unsigned = text.strip_prefix(b"-").unwrap_or(text);
+
+    let (integer, rest) = split_digits(unsigned);
+    let (fraction, rest) = match rest.strip_prefix(b".") {
+        Some(after_dot) => split_digits(after_dot),
+        None => (&[][..], rest),
     };
-    let number = whole.iter().chain(padded).fold(0, add);
-    (if is_negative { -number } else { number }, rest)
+
+    let padded_fraction = fraction.iter().chain(std::iter::repeat(&b'0')).take(PLACES);
+    let mut magnitude: Decimal = 0;
+    for digit in integer.iter().chain(padded_fraction) {
+        magnitude = magnitude
+            .saturating_mul(10)
+            .saturating_add(Decimal::from(digit - b'0'));
+    }
+
+    let number = if is_negative { -magnitude } else { magnitude };
+    (number, rest)
 }
 
-/// Returns the whole text as a number; `None` where it is none.
+/// Splits `text` after its leading digits.
+fn split_digits(text: &[u8]) -> (&[u8], &[u8]) {
+    let digit_count = text.iter().take_while(|byte| byte.is_ascii_digit()).count();
+    text.split_at(digit_count)
+}
+
+/// Parses all of `text` as a number, or returns `None` if it isn't one.
 pub fn parse(text: &str) -> Option<Decimal> {
     let text = text.strip_prefix('+').unwrap_or(text);
     let (number, rest) = read(text.as_bytes());
-    (rest.is_empty() && text.bytes().any(|byte| byte.is_ascii_digit()) && !text.starts_with(' '))
-        .then_some(number)
+    let has_digits = text.bytes().any(|byte| byte.is_ascii_digit());
+    let is_valid = rest.is_empty() && has_digits && !text.starts_with(' ');
+    is_valid.then_some(number)
 }
 
-/// Returns a number with so many digits behind the point, the last one rounded.
-pub fn show(number: Decimal, places: usize) -> String {
-    let kept = places.min(PLACES);
-    let unit = 10_u128.pow((PLACES - kept) as u32);
-    let size = number.unsigned_abs();
-    let (mut shown, rest) = (size / unit, size % unit);
-    // A number in the middle goes to the even digit.
-    if rest * 2 > unit || rest * 2 == unit && shown % 2 == 1 {
-        shown += 1;
+/// Formats a number with exactly `places` decimal places, rounding ties to even.
+pub fn format(number: Decimal, places: usize) -> String {
+    let stored_places = places.min(PLACES);
+    let unit = 10_u128.pow((PLACES - stored_places) as u32);
+    let magnitude = number.unsigned_abs();
+
+    let mut rounded = magnitude / unit;
+    let remainder = magnitude % unit;
+    if remainder * 2 > unit || (remainder * 2 == unit && rounded % 2 == 1) {
+        rounded += 1;
     }
-    let digits = format!("{shown:0>width$}", width = kept + 1);
-    let (whole, part) = digits.split_at(digits.len() - kept);
+
+    let digits = format!("{rounded:0>width$}", width = stored_places + 1);
+    let (integer, fraction) = digits.split_at(digits.len() - stored_places);
     let sign = if number < 0 { "-" } else { "" };
     if places == 0 {
-        format!("{sign}{whole}")
+        format!("{sign}{integer}")
     } else {
-        format!("{sign}{whole}.{part:0<places$}")
+        format!("{sign}{integer}.{fraction:0<places$}")
     }
 }
 
 #[cfg(test)]
 mod tests {
-    use super::{ONE, parse, read, show};
+    use super::{ONE, format, parse, read};
 
     #[test]
-    fn numbers_are_read_and_shown() {
+    fn parses_and_formats_numbers() {
         assert_eq!(read(b" -1.5x"), (-ONE * 3 / 2, &b"x"[..]));
-        assert_eq!(
-            [parse("+3"), parse(".5"), parse("x"), parse(""), parse("1x")],
-            [Some(3 * ONE), Some(ONE / 2), None, None, None]
-        );
-        let shown = |text, places| show(parse(text).unwrap(), places);
-        assert_eq!(shown("3.14159", 2), "3.14");
-        assert_eq!(
-            [
-                shown("2.25", 1),
-                shown("2.35", 1),
-                shown("0.5", 0),
-                shown("-0.04", 1)
-            ],
-            ["2.2", "2.4", "0", "-0.0"]
-        );
-        assert_eq!(shown("7", 17), "7.00000000000000000");
+        assert_eq!(parse("+3"), Some(3 * ONE));
+        assert_eq!(parse(".5"), Some(ONE / 2));
+        assert_eq!(parse("x"), None);
+        assert_eq!(parse(""), None);
+        assert_eq!(parse("1x"), None);
+
+        let reformat = |text, places| format(parse(text).unwrap(), places);
+        assert_eq!(reformat("3.14159", 2), "3.14");
+        assert_eq!(reformat("2.25", 1), "2.2");
+        assert_eq!(reformat("2.35", 1), "2.4");
+        assert_eq!(reformat("0.5", 0), "0");
+        assert_eq!(reformat("-0.04", 1), "-0.0");
+        assert_eq!(reformat("7", 17), "7.00000000000000000");
     }
 }

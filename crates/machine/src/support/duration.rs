@@ -1,11 +1,14 @@
-//! Times as they are typed: `5`, `1.5m`.
+//! Durations in the format that `sleep` accepts, such as `5` and `1.5m`.
 
 use super::decimal::{self, Decimal};
 
-/// Returns a time as it is typed, such as `1.5m`, in seconds.
-pub fn seconds(time: &str) -> Option<Decimal> {
-    let number = time.trim_end_matches(['s', 'm', 'h', 'd']);
-    let unit = match &time[number.len()..] {
+/// The longest supported wait, which is one year.
+const MICROS_MAX: u64 = 365 * 86400 * 1_000_000;
+
+/// Parses a duration such as `1.5m` into seconds. A number without a suffix is in seconds.
+pub fn seconds(text: &str) -> Option<Decimal> {
+    let number = text.trim_end_matches(['s', 'm', 'h', 'd']);
+    let unit = match &text[number.len()..] {
         "" | "s" => 1,
         "m" => 60,
         "h" => 3600,
@@ -15,15 +18,15 @@ pub fn seconds(time: &str) -> Option<Decimal> {
     decimal::parse(number).map(|number| number.saturating_mul(unit))
 }
 
-/// Returns the microseconds of a time as it is typed.
-pub fn micros_of(time: &str) -> Option<u64> {
-    Some(in_micros(seconds(time)?))
+/// Parses a duration such as `1.5m` into microseconds, up to a maximum of one year.
+pub fn micros_of(text: &str) -> Option<u64> {
+    seconds(text).map(in_micros)
 }
 
-/// Returns seconds in microseconds. Nobody waits for longer than a year.
+/// Converts seconds to microseconds. A duration that's negative or over a year becomes one year.
 pub fn in_micros(seconds: Decimal) -> u64 {
-    const MICRO: Decimal = decimal::ONE / 1_000_000;
-    u64::try_from(seconds / MICRO)
+    const MICROSECOND: Decimal = decimal::ONE / 1_000_000;
+    u64::try_from(seconds / MICROSECOND)
         .unwrap_or(u64::MAX)
-        .min(365 * 86400 * 1_000_000)
+        .min(MICROS_MAX)
 }

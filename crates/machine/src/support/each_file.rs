@@ -1,4 +1,5 @@
-//! Programs that do something to each file that they are given, and may ask before they do it: `rm`, `mv`, `chmod`.
+//! The event loop for programs that act on each file operand and may prompt first, such as `rm`,
+//! `mv`, and `chmod`.
 
 use std::collections::VecDeque;
 
@@ -14,25 +15,26 @@ use crate::kernel::{
     streams::Source,
 };
 
-/// What a program does to each file. It is in the registry as [`EachFile`] of it.
+/// An operation that a program applies to each of its files. Register it as [`EachFile<Self>`].
 pub trait FileWork {
-    /// Its name, for messages.
+    /// The program name that prefixes error messages.
     const NAME: &'static str;
 
-    /// The reason that events name where it cannot do its work.
+    /// The reason code for the rejection event that's reported when a file fails.
     const REFUSAL: &'static str = "not-done";
 
-    /// Reads the arguments, and returns the files in their order.
+    /// Parses the arguments and returns the files to process, in order.
     ///
     /// # Errors
-    /// The exit status, after the program has said what is wrong.
+    /// Prints a message and returns the exit status if the arguments are invalid.
     fn start(
         &mut self,
         arguments: &[String],
         context: &mut ProgramContext,
     ) -> Result<Vec<String>, i32>;
 
-    /// Returns what it asks before it works on a file. `is_at_terminal` is true where somebody can answer.
+    /// Returns the confirmation prompt for `file`, or `None` to process it without prompting.
+    /// `is_at_terminal` is `true` if standard input is the terminal.
     fn question(
         &self,
         _file: &str,
@@ -42,27 +44,30 @@ pub trait FileWork {
         None
     }
 
-    /// Takes the answer to the question, and returns true if it may work on the file.
+    /// Returns `true` if the user's answer to the confirmation prompt means yes.
     fn may_work(&mut self, answer: &str) -> bool {
         answer.trim_start().starts_with(['y', 'Y'])
     }
 
-    /// Works on a file.
+    /// Applies the operation to one file.
     ///
     /// # Errors
-    /// What the program says then, after its name; nothing where it has said it before.
+    /// Returns the message to print after the program name, or an empty string if the failure has
+    /// already been reported.
     fn work(&mut self, file: &str, context: &mut ProgramContext) -> Result<(), String>;
 
-    /// Learns that there are no more files.
+    /// Called after the last file, unless the program was interrupted.
     fn finish(&mut self, _context: &mut ProgramContext) {}
 }
 
-/// Such a program with the files that are left.
+/// A program that applies a [`FileWork`] to each of its files in turn.
 #[derive(Clone, Debug, Default, PartialEq, Serialize, Deserialize)]
 pub struct EachFile<W> {
-    work: W,
+    #[serde(rename = "work")]
+    operation: W,
+    /// The files that haven't been processed yet.
     files: VecDeque<String>,
-    /// What it asks about the first of them.
+    /// The confirmation prompt for the first of `files`.
     question: String,
     status: i32,
 }
@@ -76,39 +81,45 @@ impl<W> Interactive for EachFile<W> {
 impl<W: FileWork> Run for EachFile<W> {
     fn handle(&mut self, event: Event, context: &mut ProgramContext) -> Outcome {
         match event {
-            Event::Started(arguments) => match self.work.start(&arguments, context) {
+            Event::Started(arguments) => match self.operation.start(&arguments, context) {
                 Ok(files) => self.files = files.into(),
                 Err(status) => return Outcome::Ended(status),
             },
             Event::Line(answer) => {
-                let may = self.work.may_work(&answer);
-                self.answered(may, context);
+                let confirmed = self.operation.may_work(&answer);
+                self.process_next(confirmed, context);
             }
-            Event::EndOfInput => self.answered(false, context),
+            Event::EndOfInput => self.process_next(false, context),
             _ => return Outcome::Ended(INTERRUPTED),
         }
+
         while let Some(file) = self.files.front() {
             let is_at_terminal = context.streams.input == Source::Terminal;
-            if let Some(question) = self.work.question(file, is_at_terminal, context) {
+            if let Some(question) = self.operation.question(file, is_at_terminal, context) {
                 self.question = question;
                 return Outcome::Running;
             }
-            self.answered(true, context);
+            self.process_next(true, context);
         }
-        self.work.finish(context);
+
+        self.operation.finish(context);
         Outcome::Ended(self.status)
     }
 }
 
 impl<W: FileWork> EachFile<W> {
-    /// Works on the next file, if it may.
-    fn answered(&mut self, may: bool, context: &mut ProgramContext) {
-        let Some(file) = self.files.pop_front().filter(|_| may) else {
+    /// Removes the next file from the queue, and applies the operation to it if `confirmed` is set.
+    fn process_next(&mut self, confirmed: bool, context: &mut ProgramContext) {
+        let Some(file) = self.files.pop_front() else {
             return;
         };
-        if let Err(complaint) = self.work.work(&file, context) {
-            if !complaint.is_empty() {
-                context.error_line(&format!("{}: {complaint}", W::NAME));
+        if !confirmed {
+            return;
+        }
+
+        if let Err(message) = self.operation.work(&file, context) {
+            if !message.is_empty() {
+                context.error_line(&format!("{}: {message}", W::NAME));
                 context.refuse(W::NAME, W::REFUSAL);
             }
             self.status = 1;
@@ -116,29 +127,28 @@ impl<W: FileWork> EachFile<W> {
     }
 }
 
-/// Says that an operand is missing. Returns the exit status.
-pub fn missing_operand(program: &str, what: &str, context: &mut ProgramContext) -> i32 {
+/// Prints GNU's "missing operand" error and returns the exit status. `operand` describes what's
+/// missing, such as `file operand`.
+pub fn missing_operand(program: &str, operand: &str, context: &mut ProgramContext) -> i32 {
     context.error_line(&format!(
-        "{program}: missing {what}\nTry '{program} --help' for more information."
+        "{program}: missing {operand}\nTry '{program} --help' for more information."
     ));
     1
 }
 
-/// Returns files as they are written, each folder with everything in it behind it.
+/// Expands operands for a recursive operation, so that each directory is followed by everything
+/// under it. The added paths start with the operand as it was typed.
 pub fn with_contents(files: Vec<String>, context: &ProgramContext) -> Vec<String> {
-    let mut all = Vec::new();
+    let mut expanded = Vec::new();
     for file in files {
-        let (path, above) = (
-            context.resolve(&file),
-            file.trim_end_matches('/').to_owned(),
-        );
-        let inside = context.files().below(&path);
-        all.push(file);
-        all.extend(
-            inside
-                .iter()
-                .map(|inner| format!("{above}/{}", inner.parts()[path.parts().len()..].join("/"))),
-        );
+        let path = context.resolve(&file);
+        let prefix = file.trim_end_matches('/').to_owned();
+        expanded.push(file);
+
+        for descendant in context.files().below(&path) {
+            let relative = descendant.parts()[path.parts().len()..].join("/");
+            expanded.push(format!("{prefix}/{relative}"));
+        }
     }
-    all
+    expanded
 }

@@ -1,15 +1,17 @@
-//! Texts in files of Windows, which may begin with a mark that names their encoding. PowerShell writes UTF-16, which
-//! other programs cannot read (`docs/reference/host.md` 14.4).
+//! Windows text encodings, which a file identifies with a byte order mark (BOM).
+//!
+//! PowerShell writes UTF-16, which other programs can't read (`docs/reference/host.md` 14.4).
 
-/// The mark of UTF-16.
-const UTF_16: &[u8] = &[0xff, 0xfe];
+/// The byte order mark for little-endian UTF-16.
+const UTF_16_BOM: &[u8] = &[0xff, 0xfe];
 
-/// The mark of UTF-8.
+/// The byte order mark that starts some UTF-8 files on Windows.
 pub const UTF_8: &[u8] = &[0xef, 0xbb, 0xbf];
 
-/// Returns the text in a file, as Windows itself reads it.
+/// Decodes a file as UTF-16 if it has that BOM, and as UTF-8 otherwise. Invalid data becomes
+/// U+FFFD.
 pub fn decode(bytes: &[u8]) -> String {
-    match bytes.strip_prefix(UTF_16) {
+    match bytes.strip_prefix(UTF_16_BOM) {
         Some(pairs) => {
             let units: Vec<u16> = pairs
                 .chunks_exact(2)
@@ -21,10 +23,10 @@ pub fn decode(bytes: &[u8]) -> String {
     }
 }
 
-/// Returns a text in UTF-16, with its mark where it `begins` a file.
-pub fn utf_16(text: &str, begins: bool) -> Vec<u8> {
-    let mark = if begins { UTF_16 } else { &[] };
-    mark.iter()
+/// Encodes `text` as little-endian UTF-16. Set `with_bom` for text that starts a file.
+pub fn utf_16(text: &str, with_bom: bool) -> Vec<u8> {
+    let bom = if with_bom { UTF_16_BOM } else { &[] };
+    bom.iter()
         .copied()
         .chain(text.encode_utf16().flat_map(u16::to_le_bytes))
         .collect()
@@ -35,7 +37,7 @@ mod tests {
     use super::{decode, utf_16};
 
     #[test]
-    fn texts_come_back() {
+    fn decodes_according_to_the_byte_order_mark() {
         assert_eq!(decode(&utf_16("é\n", true)), "é\n");
         assert_eq!(decode(b"\xef\xbb\xbfa"), "a");
         assert_eq!(decode(b"\xff\xfea"), "");

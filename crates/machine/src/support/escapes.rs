@@ -1,78 +1,95 @@
-//! Escapes with a backslash, as `echo -e`, `printf` and `$'…'` have them.
+//! Backslash escapes, as used by `echo -e`, `printf`, and `$'…'`.
 
-/// Who reads the escapes. They differ in `\101`, `\c` and `\"`.
+/// A set of escape rules. The sets differ in how they treat `\101`, `\c`, and `\"`.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub enum Reader {
-    /// `echo -e`: a code in octal digits begins with a zero.
+    /// The rules for `echo -e`, where an octal escape must start with `\0`.
     Echo,
-    /// An argument of `printf %b`.
+    /// The rules for an argument to `printf %b`, where an octal escape's leading zero is optional.
     Argument,
-    /// The format of `printf`, and `$'…'`: quotes may be escaped, and nothing ends the text.
+    /// The rules for a `printf` format or `$'…'`, where quotes can be escaped and `\c` has no
+    /// special meaning.
     Code,
 }
 
-/// Returns a text with its escapes replaced, and false if `\c` has ended it.
-pub fn unescape(text: &str, reader: Reader) -> (Vec<u8>, bool) {
-    let (mut shown, mut rest) = (Vec::with_capacity(text.len()), text);
-    while let Some(at) = rest.find('\\') {
-        shown.extend(rest[..at].bytes());
-        rest = &rest[at + 1..];
-        let Some(letter) = rest.chars().next() else {
-            shown.push(b'\\');
-            break;
+/// Expands the escapes in `text`. Also returns `false` if `\c` stopped the output early.
+pub fn unescape(text: &str, dialect: Reader) -> (Vec<u8>, bool) {
+    let mut output = Vec::with_capacity(text.len());
+    let mut rest = text;
+    while let Some((literal, escape)) = rest.split_once('\\') {
+        output.extend(literal.bytes());
+
+        let mut chars = escape.chars();
+        let Some(kind) = chars.next() else {
+            output.push(b'\\');
+            return (output, true);
         };
-        let after = &rest[letter.len_utf8()..];
-        let code = match letter {
-            'c' if reader != Reader::Code => return (shown, false),
-            'x' => code(after, 16, 2),
-            'u' => code(after, 16, 4),
-            'U' => code(after, 16, 8),
-            '0' if reader != Reader::Code => code(after, 8, 3).or(Some((0, after))),
-            '0'..='7' if reader != Reader::Echo => code(rest, 8, 3),
+        rest = chars.as_str();
+
+        if kind == 'c' && dialect != Reader::Code {
+            return (output, false);
+        }
+        if let Some(byte) = simple_escape(kind, dialect) {
+            output.push(byte);
+            continue;
+        }
+
+        let numeric = match kind {
+            'x' => parse_digits(rest, 16, 2),
+            'u' => parse_digits(rest, 16, 4),
+            'U' => parse_digits(rest, 16, 8),
+            '0' if dialect != Reader::Code => parse_digits(rest, 8, 3).or(Some((0, rest))),
+            '0'..='7' if dialect != Reader::Echo => parse_digits(escape, 8, 3),
             _ => None,
         };
-        let byte = match letter {
-            'a' => 7,
-            'b' => 8,
-            'e' | 'E' => 27,
-            'f' => 12,
-            'n' => b'\n',
-            'r' => b'\r',
-            't' => b'\t',
-            'v' => 11,
-            '\\' => b'\\',
-            '\'' | '"' if reader == Reader::Code => letter as u8,
-            _ => {
-                rest = code.map_or(after, |(_, after)| after);
-                match code {
-                    Some((code, _)) if matches!(letter, 'u' | 'U') => {
-                        let character = char::from_u32(code).unwrap_or(char::REPLACEMENT_CHARACTER);
-                        shown.extend(character.encode_utf8(&mut [0; 4]).bytes());
-                    }
-                    Some((code, _)) => shown.push(code as u8),
-                    None => shown.extend(format!("\\{letter}").bytes()),
-                }
-                continue;
-            }
+        let Some((value, after_digits)) = numeric else {
+            // An unrecognized escape is left as is.
+            output.extend(format!("\\{kind}").bytes());
+            continue;
         };
-        shown.push(byte);
-        rest = after;
+
+        if matches!(kind, 'u' | 'U') {
+            let character = char::from_u32(value).unwrap_or(char::REPLACEMENT_CHARACTER);
+            output.extend(character.encode_utf8(&mut [0; 4]).bytes());
+        } else {
+            output.push(value as u8);
+        }
+        rest = after_digits;
     }
-    shown.extend(rest.bytes());
-    (shown, true)
+
+    output.extend(rest.bytes());
+    (output, true)
 }
 
-/// Reads a code of up to so many digits, and returns what follows it.
-fn code(text: &str, radix: u32, digits: usize) -> Option<(u32, &str)> {
+/// Returns the byte for a single-character escape such as `\n`.
+fn simple_escape(kind: char, dialect: Reader) -> Option<u8> {
+    let byte = match kind {
+        'a' => b'\x07',
+        'b' => b'\x08',
+        'e' | 'E' => b'\x1b',
+        'f' => b'\x0c',
+        'n' => b'\n',
+        'r' => b'\r',
+        't' => b'\t',
+        'v' => b'\x0b',
+        '\\' => b'\\',
+        '\'' | '"' if dialect == Reader::Code => kind as u8,
+        _ => return None,
+    };
+    Some(byte)
+}
+
+/// Parses up to `max_digits` leading digits, and returns their value and the remaining text.
+/// Returns `None` if there are no digits.
+fn parse_digits(text: &str, radix: u32, max_digits: usize) -> Option<(u32, &str)> {
     let length = text
         .chars()
-        .take(digits)
-        .take_while(|digit| digit.is_digit(radix))
+        .take(max_digits)
+        .take_while(|c| c.is_digit(radix))
         .count();
-    Some((
-        u32::from_str_radix(&text[..length], radix).ok()?,
-        &text[length..],
-    ))
+    let (digits, rest) = text.split_at(length);
+    let value = u32::from_str_radix(digits, radix).ok()?;
+    Some((value, rest))
 }
 
 #[cfg(test)]
@@ -80,8 +97,8 @@ mod tests {
     use super::{Reader, unescape};
 
     #[test]
-    fn escapes_are_those_of_their_reader() {
-        for (reader, written, shown) in [
+    fn expands_escapes_according_to_the_dialect() {
+        for (dialect, input, expected) in [
             (Reader::Echo, r"a\tb\n", "a\tb\n"),
             (Reader::Echo, r"\x41\x4g\xg", "A\u{4}g\\xg"),
             (Reader::Echo, r"\0101\0\101", "A\0\\101"),
@@ -92,9 +109,9 @@ mod tests {
             (Reader::Code, r#"\0101\101\"\c"#, "\u{8}1A\"\\c"),
         ] {
             assert_eq!(
-                unescape(written, reader),
-                (shown.as_bytes().to_vec(), true),
-                "{written}"
+                unescape(input, dialect),
+                (expected.as_bytes().to_vec(), true),
+                "{input}"
             );
         }
         assert_eq!(unescape(r"a\cb", Reader::Echo), (b"a".to_vec(), false));

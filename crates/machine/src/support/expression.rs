@@ -1,126 +1,131 @@
-//! Regular expressions of POSIX, as `grep`, `sed` and `awk` have them, in the syntax of the crate `regex-lite`.
+//! Translates the POSIX regular expressions that `grep`, `sed`, and `awk` use into `regex-lite`
+//! syntax.
 
 use std::{cmp::Reverse, iter::Peekable, str::Chars};
 
 use regex_lite::{Regex, RegexBuilder, escape};
 
-/// Memory for a compiled expression. It also bounds how long a search can take.
+/// The memory limit for a compiled regex, in bytes. It also limits how long a search can take.
 const SIZE_MAX: usize = 100_000;
 
-/// Largest number in `{…}`.
+/// The largest repetition count allowed in `{…}`.
 const REPEAT_MAX: u32 = 32767;
 
-/// How an expression is written.
+/// The syntax that a pattern is written in.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub enum Syntax {
-    /// `\(a\|b\)\+`.
+    /// POSIX basic syntax (BRE), such as `\(a\|b\)\+`.
     Basic,
-    /// `(a|b)+`.
+    /// POSIX extended syntax (ERE), such as `(a|b)+`.
     Extended,
-    /// Every character stands for itself.
+    /// A literal string with no special characters, as with `grep -F`.
     Fixed,
 }
 
-/// Why there is no expression.
+/// The reason that a pattern can't be translated or compiled.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub enum Wrong {
-    /// It has a mistake, in the words of GNU.
+    /// The pattern is malformed or too large. The message matches GNU's.
     Invalid(&'static str),
-    /// It refers to an earlier group.
+    /// The pattern uses a backreference, which `regex-lite` doesn't support.
     Unsupported,
 }
 
-/// Returns an expression in the syntax of the crate.
+/// Translates a pattern into `regex-lite` syntax.
 ///
 /// # Errors
-/// [`Wrong`].
-pub fn translate(written: &str, syntax: Syntax) -> Result<String, Wrong> {
+/// Fails if the pattern is malformed or uses a backreference.
+pub fn translate(pattern: &str, syntax: Syntax) -> Result<String, Wrong> {
     if syntax == Syntax::Fixed {
-        return Ok(escape(written));
+        return Ok(escape(pattern));
     }
-    let mut translation = Translation {
-        rest: written.chars().peekable(),
+
+    let mut translator = Translator {
+        rest: pattern.chars().peekable(),
         extended: syntax == Syntax::Extended,
         groups: vec![Vec::new()],
     };
-    translation.begin_alternative();
-    while let Some(character) = translation.rest.next() {
-        translation.take(character)?;
+    translator.start_alternative();
+    while let Some(character) = translator.rest.next() {
+        translator.translate_token(character)?;
     }
-    match translation.groups.pop() {
-        Some(alternatives) if translation.groups.is_empty() => Ok(any_of(alternatives)),
+
+    match translator.groups.pop() {
+        Some(alternatives) if translator.groups.is_empty() => Ok(any_of(alternatives)),
         _ => Err(Wrong::Invalid(r"Unmatched ( or \(")),
     }
 }
 
-/// Returns an expression that matches what any of these matches. The crate takes the first one that matches, and POSIX
-/// the longest one, so the longer ones come first where no group would get another number by that.
+/// Joins translated patterns into an alternation.
+///
+/// `regex-lite` picks the first alternative that matches, but POSIX picks the longest. To
+/// approximate that, longer patterns go first unless reordering them could renumber a group.
 pub fn any_of(mut alternatives: Vec<String>) -> String {
-    if !alternatives
-        .iter()
-        .any(|alternative| alternative.contains('('))
-    {
-        alternatives.sort_by_key(|alternative| Reverse(alternative.len()));
+    let has_groups = alternatives.iter().any(|pattern| pattern.contains('('));
+    if !has_groups {
+        alternatives.sort_by_key(|pattern| Reverse(pattern.len()));
     }
     alternatives.join("|")
 }
 
-/// Compiles an expression in the syntax of the crate.
+/// Compiles a pattern that's already in `regex-lite` syntax.
 ///
 /// # Errors
-/// [`Wrong::Invalid`] for one that is too large.
-pub fn compile(expression: &str, ignores_case: bool) -> Result<Regex, Wrong> {
-    let mut builder = RegexBuilder::new(expression);
-    let built = builder
-        .case_insensitive(ignores_case)
+/// Fails if the pattern is too large.
+pub fn compile(pattern: &str, ignore_case: bool) -> Result<Regex, Wrong> {
+    RegexBuilder::new(pattern)
+        .case_insensitive(ignore_case)
         .size_limit(SIZE_MAX)
-        .build();
-    built.map_err(|_| Wrong::Invalid("Regular expression too big"))
+        .build()
+        .map_err(|_| Wrong::Invalid("Regular expression too big"))
 }
 
-struct Translation<'a> {
+struct Translator<'a> {
     rest: Peekable<Chars<'a>>,
     extended: bool,
-    /// The alternatives of each open group. The first ones belong to no group.
+    /// The translated alternatives of each open group, starting with the top level of the pattern.
     groups: Vec<Vec<String>>,
 }
 
-impl Translation<'_> {
-    /// Returns the alternative that is translated now.
-    fn text(&mut self) -> &mut String {
+impl Translator<'_> {
+    /// Returns the translation so far of the current alternative.
+    fn output(&mut self) -> &mut String {
         self.groups
             .last_mut()
             .and_then(|group| group.last_mut())
-            .expect("every group has an alternative")
+            .expect("every group should have an alternative")
     }
 
-    fn begin_alternative(&mut self) {
+    fn start_alternative(&mut self) {
         self.groups
             .last_mut()
-            .expect("there is always a group")
+            .expect("the top-level group should still be open")
             .push(String::new());
     }
 
-    fn take(&mut self, character: char) -> Result<(), Wrong> {
-        let is_escaped = character == '\\';
-        let character = match is_escaped {
-            true => self
-                .rest
+    /// Translates the token that starts with `first`, consuming any other characters in it.
+    fn translate_token(&mut self, first: char) -> Result<(), Wrong> {
+        let is_escaped = first == '\\';
+        let character = if is_escaped {
+            self.rest
                 .next()
-                .ok_or(Wrong::Invalid("Trailing backslash"))?,
-            false => character,
+                .ok_or(Wrong::Invalid("Trailing backslash"))?
+        } else {
+            first
         };
+
         match character {
+            // These are operators when escaped in basic syntax, and when bare in extended syntax.
             '(' | ')' | '{' | '|' | '+' | '?' if is_escaped != self.extended => {
                 self.operator(character)
             }
-            _ if is_escaped => self.escaped(character),
+            character if is_escaped => self.escaped(character),
             '*' => self.operator(character),
             '[' => self.bracket(),
-            '^' if !self.extended && !self.text().is_empty() => self.literal('^'),
+            '^' if !self.extended && !self.output().is_empty() => self.literal('^'),
             '$' if !self.extended && !self.is_at_end() => self.literal('$'),
             '.' | '^' | '$' => {
-                self.text().push(character);
+                self.output().push(character);
                 Ok(())
             }
             other => self.literal(other),
@@ -128,11 +133,12 @@ impl Translation<'_> {
     }
 
     fn literal(&mut self, character: char) -> Result<(), Wrong> {
-        *self.text() += &escape(character.encode_utf8(&mut [0; 4]));
+        *self.output() += &escape(character.encode_utf8(&mut [0; 4]));
         Ok(())
     }
 
-    /// Returns true where an alternative of a basic expression ends.
+    /// Returns `true` at the end of an alternative, which is where `$` is an anchor in basic
+    /// syntax.
     fn is_at_end(&self) -> bool {
         let rest: String = self.rest.clone().take(2).collect();
         ["", r"\)", r"\|"].contains(&&*rest)
@@ -141,94 +147,108 @@ impl Translation<'_> {
     fn escaped(&mut self, character: char) -> Result<(), Wrong> {
         match character {
             '1'..='9' => return Err(Wrong::Unsupported),
-            'w' | 'W' | 's' | 'S' | 'b' | 'B' | '<' | '>' => self.text().extend(['\\', character]),
-            '`' => *self.text() += r"\A",
-            '\'' => *self.text() += r"\z",
+            'w' | 'W' | 's' | 'S' | 'b' | 'B' | '<' | '>' => {
+                self.output().extend(['\\', character]);
+            }
+            '`' => *self.output() += r"\A",
+            '\'' => *self.output() += r"\z",
             other => return self.literal(other),
         }
         Ok(())
     }
 
     fn operator(&mut self, operator: char) -> Result<(), Wrong> {
+        let is_at_start = matches!(self.output().as_str(), "" | "^");
         match operator {
             '(' => {
                 self.groups.push(Vec::new());
-                self.begin_alternative();
+                self.start_alternative();
             }
             ')' if self.groups.len() > 1 => {
                 let group = any_of(self.groups.pop().unwrap_or_default());
-                *self.text() += &format!("({group})");
+                *self.output() += &format!("({group})");
             }
             ')' if self.extended => return self.literal(')'),
             ')' => return Err(Wrong::Invalid(r"Unmatched ) or \)")),
-            '|' => self.begin_alternative(),
-            // There is nothing to repeat at the start.
-            _ if ["", "^"].contains(&&**self.text()) => match self.extended {
-                true if operator == '{' => return self.literal('{'),
-                true => {}
-                false => return self.literal(operator),
-            },
+            '|' => self.start_alternative(),
+            // A repetition operator with nothing to repeat is a literal, except that extended
+            // syntax ignores `*`, `+`, and `?`.
+            '*' | '+' | '?' | '{' if is_at_start => {
+                if !self.extended || operator == '{' {
+                    return self.literal(operator);
+                }
+            }
             '{' => return self.interval(),
-            // A `?` after another operator would have a meaning of its own.
-            '?' => *self.text() += "{0,1}",
-            other => self.text().push(other),
+            // In `regex-lite`, a `?` after another repetition operator would make it lazy.
+            '?' => *self.output() += "{0,1}",
+            other => self.output().push(other),
         }
         Ok(())
     }
 
-    /// Reads `{2}`, `{2,}`, `{,3}` or `{2,3}`, after the brace.
+    /// Translates an interval such as `{2}`, `{2,}`, `{,3}`, or `{2,3}`, starting after the `{`.
     fn interval(&mut self) -> Result<(), Wrong> {
-        let end = if self.extended { "}" } else { r"\}" };
+        let terminator = if self.extended { "}" } else { r"\}" };
         let rest: String = self.rest.clone().collect();
-        let Some((numbers, _)) = rest.split_once(end) else {
-            return if self.extended {
-                self.literal('{')
-            } else {
-                Err(Wrong::Invalid(r"Unmatched \{"))
-            };
+        let Some((bounds, _)) = rest.split_once(terminator) else {
+            return self.malformed_interval(r"Unmatched \{");
         };
-        let (least, most) = numbers.split_once(',').unwrap_or((numbers, numbers));
-        let is_number = |digits: &str| digits.bytes().all(|digit| digit.is_ascii_digit());
-        if numbers.is_empty() || !is_number(least) || !is_number(most) {
-            return match self.extended {
-                true => self.literal('{'),
-                false => Err(Wrong::Invalid(r"Invalid content of \{\}")),
-            };
+
+        let (min_digits, max_digits) = bounds.split_once(',').unwrap_or((bounds, bounds));
+        let is_numeric = |text: &str| text.bytes().all(|byte| byte.is_ascii_digit());
+        if bounds.is_empty() || !is_numeric(min_digits) || !is_numeric(max_digits) {
+            return self.malformed_interval(r"Invalid content of \{\}");
         }
-        let number = |digits: &str, default| {
+
+        let parse_bound = |digits: &str, default| {
             if digits.is_empty() {
                 default
             } else {
                 digits.parse().unwrap_or(u32::MAX)
             }
         };
-        let (first, last) = (number(least, 0), number(most, REPEAT_MAX));
-        if first > last {
+        let min = parse_bound(min_digits, 0);
+        let max = parse_bound(max_digits, REPEAT_MAX);
+        if min > max {
             return Err(Wrong::Invalid(r"Invalid content of \{\}"));
         }
-        if last > REPEAT_MAX {
+        if max > REPEAT_MAX {
             return Err(Wrong::Invalid("Regular expression too big"));
         }
-        let most = if most.is_empty() {
+
+        let upper_bound = if max_digits.is_empty() {
             String::new()
         } else {
-            last.to_string()
+            max.to_string()
         };
-        *self.text() += &format!("{{{first},{most}}}");
-        self.rest.nth(numbers.len() + end.len() - 1);
+        *self.output() += &format!("{{{min},{upper_bound}}}");
+        self.rest.nth(bounds.len() + terminator.len() - 1);
         Ok(())
     }
 
-    /// Reads `[…]`, after the bracket.
+    /// Handles a `{` that doesn't start a valid interval. It's a literal in extended syntax and an
+    /// error in basic syntax.
+    fn malformed_interval(&mut self, message: &'static str) -> Result<(), Wrong> {
+        if self.extended {
+            self.literal('{')
+        } else {
+            Err(Wrong::Invalid(message))
+        }
+    }
+
+    /// Translates a bracket expression, starting after the `[`.
     fn bracket(&mut self) -> Result<(), Wrong> {
         const UNMATCHED: Wrong = Wrong::Invalid("Unmatched [ or [^");
+
         let mut set = String::from("[");
         if self.rest.next_if_eq(&'^').is_some() {
             set.push('^');
         }
+
         let start = set.len();
         loop {
             let first = self.rest.next().ok_or(UNMATCHED)?;
+            // A `]` is a literal if it's the first character in the set.
             if first == ']' && set.len() > start {
                 break;
             }
@@ -239,6 +259,8 @@ impl Translation<'_> {
                 continue;
             }
             set += &escape(first.encode_utf8(&mut [0; 4]));
+
+            // A `-` forms a range unless it's the last character in the set.
             let mut ahead = self.rest.clone();
             if ahead.next() != Some('-') || ahead.next().is_none_or(|next| next == ']') {
                 continue;
@@ -250,17 +272,20 @@ impl Translation<'_> {
             set.push('-');
             set += &escape(last.encode_utf8(&mut [0; 4]));
         }
-        *self.text() += &set;
-        self.text().push(']');
+
+        *self.output() += &set;
+        self.output().push(']');
         Ok(())
     }
 
-    /// Reads the name of a class such as `[:digit:]`, after the colon.
+    /// Translates a character class such as `[:digit:]`, starting after the `[:`. Returns `None` if
+    /// the class is unknown or unterminated.
     fn class(&mut self) -> Option<String> {
         const CLASSES: [&str; 12] = [
             "alnum", "alpha", "blank", "cntrl", "digit", "graph", "lower", "print", "punct",
             "space", "upper", "xdigit",
         ];
+
         let rest: String = self.rest.clone().collect();
         let (name, _) = rest
             .split_once(":]")
@@ -275,8 +300,8 @@ mod tests {
     use super::{Syntax::*, *};
 
     #[test]
-    fn expressions_mean_what_they_mean_in_grep() {
-        for (syntax, written, text, found) in [
+    fn translated_patterns_match_like_grep() {
+        for (syntax, pattern, text, expected) in [
             (Basic, r"a\+(b)", "xaa(b)", Some("aa(b)")),
             (Basic, r"\(a\|ab\)c*", "abcc", Some("abcc")),
             (Basic, "*a", "b*a", Some("*a")),
@@ -291,18 +316,18 @@ mod tests {
             (Extended, r"\<cat\>", "concat cat", Some("cat")),
             (Fixed, "a.*", "a.*", Some("a.*")),
         ] {
-            let regex = compile(&translate(written, syntax).unwrap(), false).unwrap();
+            let regex = compile(&translate(pattern, syntax).unwrap(), false).unwrap();
             assert_eq!(
                 regex.find(text).map(|found| found.as_str()),
-                found,
-                "{written}"
+                expected,
+                "{pattern}"
             );
         }
     }
 
     #[test]
-    fn mistakes_are_those_of_gnu() {
-        for (syntax, written, wrong) in [
+    fn invalid_patterns_produce_gnu_error_messages() {
+        for (syntax, pattern, message) in [
             (Extended, "(a", r"Unmatched ( or \("),
             (Basic, r"a\)", r"Unmatched ) or \)"),
             (Basic, r"a\{1", r"Unmatched \{"),
@@ -314,21 +339,20 @@ mod tests {
             (Basic, r"a\", "Trailing backslash"),
         ] {
             assert_eq!(
-                translate(written, syntax),
-                Err(Wrong::Invalid(wrong)),
-                "{written}"
+                translate(pattern, syntax),
+                Err(Wrong::Invalid(message)),
+                "{pattern}"
             );
         }
         assert_eq!(translate(r"\(a\)\1", Basic), Err(Wrong::Unsupported));
-        let deep = translate(&"(".repeat(1000), Extended);
-        assert_eq!(deep, Err(Wrong::Invalid(r"Unmatched ( or \(")));
-        let deep = translate(
-            &format!("{}{}", "(".repeat(1000), ")".repeat(1000)),
-            Extended,
-        )
-        .unwrap();
+
+        let unclosed = translate(&"(".repeat(1000), Extended);
+        assert_eq!(unclosed, Err(Wrong::Invalid(r"Unmatched ( or \(")));
+
+        let nested = format!("{}{}", "(".repeat(1000), ")".repeat(1000));
+        let translated = translate(&nested, Extended).unwrap();
         assert_eq!(
-            compile(&deep, false).err(),
+            compile(&translated, false).err(),
             Some(Wrong::Invalid("Regular expression too big"))
         );
     }

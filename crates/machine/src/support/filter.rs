@@ -1,4 +1,5 @@
-//! Programs that read files, or standard input where none is named, and write something else: `head`, `grep`, `sort`.
+//! The event loop for programs that read files or standard input, such as `head`, `grep`, and
+//! `sort`.
 
 use std::collections::VecDeque;
 
@@ -18,34 +19,34 @@ use crate::{
     },
 };
 
-/// What a filter wants after a piece of its input.
+/// What a [`Filter`] needs after it has processed some input.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub enum Wants {
-    /// The rest of this input.
+    /// Keep reading the current input.
     More,
-    /// The next input.
+    /// Skip the rest of the current input and go to the next one.
     Next,
-    /// Nothing.
+    /// Stop reading and finish.
     Nothing,
 }
 
-/// Bytes of input that a program can keep.
-const KEPT_MAX: usize = 16 << 20;
+/// The maximum size of a [`BufferedInput`], in bytes.
+const BUFFER_MAX: usize = 16 << 20;
 
-/// Input that a program needs as a whole.
+/// A size-limited buffer for input that a program can't process incrementally.
 #[derive(Clone, Debug, Default, PartialEq, Serialize, Deserialize)]
 pub struct BufferedInput {
-    /// The bytes.
     pub bytes: Bytes,
-    /// There was too much of it.
+    /// Whether the input was rejected, such as for exceeding the size limit.
     #[serde(default, skip_serializing_if = "std::ops::Not::not")]
     pub has_failed: bool,
 }
 
 impl BufferedInput {
-    /// Keeps more bytes; says that this is too much, and wants nothing more, where it is.
+    /// Appends `bytes`. If they don't fit, this prints an error, discards the buffer, and returns
+    /// [`Wants::Nothing`].
     pub fn add(&mut self, bytes: &[u8], program: &str, context: &mut ProgramContext) -> Wants {
-        if self.bytes.0.len() + bytes.len() > KEPT_MAX {
+        if self.bytes.0.len() + bytes.len() > BUFFER_MAX {
             context.error_line(&format!("{program}: memory exhausted"));
             *self = Self {
                 has_failed: true,
@@ -57,91 +58,100 @@ impl BufferedInput {
         Wants::More
     }
 
-    /// The same for a program that needs only `length` bytes behind the first `skipped` ones, if it has such a limit.
+    /// Appends `bytes` like [`BufferedInput::add`], but returns [`Wants::Next`] once the buffer has
+    /// `length` bytes after the first `offset`. A `length` of `None` means there's no limit.
     pub fn add_up_to(
         &mut self,
-        (skipped, length): (usize, Option<usize>),
+        (offset, length): (usize, Option<usize>),
         bytes: &[u8],
         program: &str,
         context: &mut ProgramContext,
     ) -> Wants {
-        match self.add(bytes, program, context) {
-            Wants::More
-                if length
-                    .is_some_and(|length| self.bytes.0.len() >= skipped.saturating_add(length)) =>
-            {
-                Wants::Next
-            }
-            wants => wants,
+        let wants = self.add(bytes, program, context);
+        let has_enough =
+            length.is_some_and(|length| self.bytes.0.len() >= offset.saturating_add(length));
+        if wants == Wants::More && has_enough {
+            Wants::Next
+        } else {
+            wants
         }
     }
 }
 
-/// A program that goes through its input piece by piece. It is in the registry as [`FilterProgram`] of it.
+/// A program that processes its input incrementally. Register it as [`FilterProgram<Self>`].
+///
+/// [`Filter::start`] is called first. Each input then gets a call to [`Filter::begin`], any number
+/// of calls to [`Filter::take`], and a call to [`Filter::end`]. [`Filter::finish`] is called last.
 pub trait Filter {
-    /// Its name, for messages.
+    /// The program name that prefixes error messages.
     const NAME: &'static str;
 
-    /// It takes whole lines. Otherwise it takes any piece, as soon as that is there.
+    /// Whether input is delivered in whole lines. If not, bytes are delivered as they arrive.
     const BY_LINES: bool = true;
 
-    /// A folder counts as an input in which nothing is: its beginning and its end are told, too.
+    /// Whether [`Filter::begin`] and [`Filter::end`] are called for a directory operand, as if it
+    /// were opened successfully and only reading it failed.
     const OPENS_FOLDERS: bool = false;
 
-    /// Reads the arguments, and returns the files to read in their order: `-` is standard input, and so is an empty
-    /// list.
+    /// Parses the arguments and returns the files to read, in order. Both `-` and an empty list
+    /// mean standard input.
     ///
     /// # Errors
-    /// The exit status, after the program has said what is wrong.
+    /// Prints a message and returns the exit status if the arguments are invalid.
     fn start(
         &mut self,
         arguments: &[String],
         context: &mut ProgramContext,
     ) -> Result<Vec<String>, i32>;
 
-    /// Returns true if the program decodes its input as UTF-8, so that other bytes don't survive in its output.
+    /// Returns `true` if the program decodes its input as UTF-8, so invalid bytes don't survive in
+    /// its output.
     fn decodes_input(&self) -> bool {
         false
     }
 
-    /// Learns that the next input begins: a file, or standard input (`None`).
+    /// Called at the start of each input. `file` is `None` for standard input.
     fn begin(&mut self, _file: Option<&str>, _context: &mut ProgramContext) {}
 
-    /// Returns true for an operand that is no file, but is meant for the program at this point of its input.
+    /// Handles an operand that isn't a file name, such as awk's `name=value`, when its turn comes.
+    /// Returns `false` if the operand should be read as a file.
     fn takes_operand(&mut self, _operand: &str) -> bool {
         false
     }
 
-    /// Takes the next bytes of an input: whole lines if it wants these, but for the end of an input without a line
-    /// break.
+    /// Processes more of the current input. If [`Filter::BY_LINES`] is set, `bytes` consists of
+    /// whole lines, although an input's last line may not have a newline.
     fn take(&mut self, bytes: &[u8], context: &mut ProgramContext) -> Wants;
 
-    /// Learns that an input has ended.
+    /// Called at the end of each input.
     fn end(&mut self, _context: &mut ProgramContext) {}
 
-    /// Learns that there is no more input. Returns the exit status, if nothing has failed before.
+    /// Called after all input has been processed. Returns the exit status, which is overridden if a
+    /// file couldn't be read.
     fn finish(&mut self, _context: &mut ProgramContext) -> i32 {
         0
     }
 
-    /// Returns what it says of a file that it cannot read, after its name, and the exit status. An empty text is not
-    /// said.
+    /// Returns the error message and exit status for a file that can't be read. The message is
+    /// printed after the program name, unless it's empty.
     fn complaint(&self, file: &str, error: FileError) -> (String, i32) {
         (format!("{file}: {}", wording::linux(error)), 1)
     }
 }
 
-/// A filter with the input that is left.
+/// A program that feeds files and standard input to a [`Filter`].
 #[derive(Clone, Debug, Default, PartialEq, Serialize, Deserialize)]
 pub struct FilterProgram<F> {
     pub filter: F,
-    /// The files that come after the present input.
+    /// The operands that come after the current input.
     files: VecDeque<String>,
-    /// The beginning of a line of standard input, whose end has not come yet.
-    rest: BufferedInput,
-    /// Exit status of a file that could not be read.
-    failure: i32,
-    /// Input that isn't UTF-8 has already been reported.
+    /// Bytes from standard input that are waiting for the rest of their line.
+    #[serde(rename = "rest")]
+    partial_line: BufferedInput,
+    /// The exit status for the last file that couldn't be read, or 0 if there wasn't one.
+    #[serde(rename = "failure")]
+    error_status: i32,
+    /// Whether the notice about invalid UTF-8 has already been shown.
     #[serde(default, skip_serializing_if = "std::ops::Not::not")]
     has_reported_encoding: bool,
 }
@@ -157,29 +167,24 @@ impl<F: Filter> Run for FilterProgram<F> {
                 Err(status) => return Outcome::Ended(status),
             },
             Event::Bytes(bytes) => {
-                if self.rest.add(&bytes, F::NAME, context) == Wants::Nothing {
+                if self.partial_line.add(&bytes, F::NAME, context) == Wants::Nothing {
                     return Outcome::Ended(1);
                 }
-                let rest = &mut self.rest.bytes.0;
-                let end = rest
-                    .iter()
-                    .rposition(|byte| *byte == b'\n')
-                    .map_or(0, |end| end + 1);
-                let after = rest.split_off(if F::BY_LINES { end } else { rest.len() });
-                let whole = std::mem::replace(rest, after);
-                if whole.is_empty() {
+                let ready = self.take_ready_input();
+                if ready.is_empty() {
                     return Outcome::Running;
                 }
-                match self.take(&whole, context) {
+
+                match self.feed(&ready, context) {
                     Wants::More => return Outcome::Running,
                     Wants::Next => self.filter.end(context),
                     Wants::Nothing => return self.finish(context),
                 }
-                self.rest = BufferedInput::default();
+                self.partial_line = BufferedInput::default();
             }
             Event::EndOfInput => {
-                let rest = std::mem::take(&mut self.rest).bytes.0;
-                if !rest.is_empty() && self.take(&rest, context) == Wants::Nothing {
+                let last_line = std::mem::take(&mut self.partial_line).bytes.0;
+                if !last_line.is_empty() && self.feed(&last_line, context) == Wants::Nothing {
                     return self.finish(context);
                 }
                 self.filter.end(context);
@@ -198,14 +203,28 @@ impl<F: Filter> Run for FilterProgram<F> {
 }
 
 impl<F: Filter> FilterProgram<F> {
-    fn take(&mut self, bytes: &[u8], context: &mut ProgramContext) -> Wants {
+    /// Removes and returns the buffered bytes that the filter can process now.
+    fn take_ready_input(&mut self) -> Vec<u8> {
+        let buffer = &mut self.partial_line.bytes.0;
+        let end = if F::BY_LINES {
+            let last_newline = buffer.iter().rposition(|byte| *byte == b'\n');
+            last_newline.map_or(0, |index| index + 1)
+        } else {
+            buffer.len()
+        };
+        let remainder = buffer.split_off(end);
+        std::mem::replace(buffer, remainder)
+    }
+
+    fn feed(&mut self, bytes: &[u8], context: &mut ProgramContext) -> Wants {
         if self.filter.decodes_input() && !self.has_reported_encoding {
             self.has_reported_encoding = context.report_invalid_utf_8(F::NAME, bytes);
         }
         self.filter.take(bytes, context)
     }
 
-    /// Goes through the files up to standard input, or to the end.
+    /// Processes the remaining operands until one has to be read as a stream, such as standard
+    /// input. If none does, the program finishes.
     fn read_files(&mut self, context: &mut ProgramContext) -> Outcome {
         while let Some(file) = self.files.pop_front() {
             if file == "-" {
@@ -220,26 +239,16 @@ impl<F: Filter> FilterProgram<F> {
                 self.filter.begin(Some(&file), context);
                 return Outcome::Running;
             }
+
             let bytes = match context.read(&file).map(<[u8]>::to_vec) {
                 Ok(bytes) => bytes,
                 Err(error) => {
-                    let is_open = F::OPENS_FOLDERS && error == FileError::IsAFolder;
-                    if is_open {
-                        self.filter.begin(Some(&file), context);
-                    }
-                    let (complaint, status) = self.filter.complaint(&file, error);
-                    if !complaint.is_empty() {
-                        context.error_line(&format!("{}: {complaint}", F::NAME));
-                    }
-                    self.failure = status;
-                    if is_open {
-                        self.filter.end(context);
-                    }
+                    self.report_read_error(&file, error, context);
                     continue;
                 }
             };
             self.filter.begin(Some(&file), context);
-            if !bytes.is_empty() && self.take(&bytes, context) == Wants::Nothing {
+            if !bytes.is_empty() && self.feed(&bytes, context) == Wants::Nothing {
                 return self.finish(context);
             }
             self.filter.end(context);
@@ -247,12 +256,29 @@ impl<F: Filter> FilterProgram<F> {
         self.finish(context)
     }
 
+    fn report_read_error(&mut self, file: &str, error: FileError, context: &mut ProgramContext) {
+        let was_opened = F::OPENS_FOLDERS && error == FileError::IsAFolder;
+        if was_opened {
+            self.filter.begin(Some(file), context);
+        }
+
+        let (message, status) = self.filter.complaint(file, error);
+        if !message.is_empty() {
+            context.error_line(&format!("{}: {message}", F::NAME));
+        }
+        self.error_status = status;
+
+        if was_opened {
+            self.filter.end(context);
+        }
+    }
+
     fn finish(&mut self, context: &mut ProgramContext) -> Outcome {
         let status = self.filter.finish(context);
-        Outcome::Ended(if self.failure == 0 {
-            status
+        if self.error_status == 0 {
+            Outcome::Ended(status)
         } else {
-            self.failure
-        })
+            Outcome::Ended(self.error_status)
+        }
     }
 }

@@ -1,34 +1,36 @@
-//! What `head` and `tail` have in common: how much of each input is meant, and the titles of several inputs.
+//! The options and `==> file <==` headers that `head` and `tail` share.
 
 use serde::{Deserialize, Serialize};
 
 use super::options::{Opt, Options, flag, parse, value};
 use crate::kernel::context::ProgramContext;
 
-/// How much of an input is meant, and from which end it counts.
+/// How much of each input `head` or `tail` prints, and whether it prints headers.
 #[derive(Clone, Debug, Default, PartialEq, Serialize, Deserialize)]
 pub struct HeadTailRange {
-    /// Bytes and not lines.
+    /// Whether `count` is in bytes (`-c`) instead of lines (`-n`).
     pub is_bytes: bool,
-    /// The number.
     pub count: usize,
-    /// The sign that was written before it: `-` or `+`.
+    /// The `-` or `+` before the count, which determines the end that it's measured from.
     pub sign: Option<char>,
-    /// Each input has a title.
-    has_titles: bool,
-    has_title_before: bool,
+    #[serde(rename = "has_titles")]
+    prints_headers: bool,
+    /// Whether a header has already been printed, so that the next one needs a blank line first.
+    #[serde(rename = "has_title_before")]
+    has_printed_header: bool,
 }
 
 impl HeadTailRange {
-    /// Reads the arguments of a program, which has some options of its own. Returns the rest of them, too.
+    /// Parses the shared options along with the program's `extra` ones, and returns the range and
+    /// all the parsed arguments. See [`parse`] for the format of `unsupported`.
     ///
     /// # Errors
-    /// The exit status, after the program has said what is wrong.
+    /// Prints a message and returns the exit status if the arguments are invalid.
     pub fn read(
         program: &str,
         arguments: &[String],
-        own: &[Opt],
-        others: &str,
+        extra: &[Opt],
+        unsupported: &str,
         context: &mut ProgramContext,
     ) -> Result<(Self, Options), i32> {
         let shared = [
@@ -37,77 +39,72 @@ impl HeadTailRange {
             flag('q', "quiet"),
             flag('v', "verbose"),
         ];
-        let known = [&shared, own].concat();
-        // The old form of the first argument: `-20`.
-        let old = arguments
+        let supported = [&shared, extra].concat();
+
+        // The first argument can be a line count in the obsolete form `-20`.
+        let obsolete_count = arguments
             .first()
             .and_then(|first| first.strip_prefix('-'))
             .filter(|digits| is_number(digits));
-        let (old, rest) = old.map_or((None, arguments), |digits| {
-            (Some(digits.to_owned()), &arguments[1..])
-        });
-        let options = parse(program, rest, &known, others, context)?;
-        let given = options
-            .given
-            .iter()
-            .rfind(|(letter, _)| matches!(letter, 'n' | 'c'));
-        let (letter, written) = given
-            .cloned()
-            .unwrap_or(('n', old.unwrap_or_else(|| "10".to_owned())));
-        let (sign, digits) = match written.chars().next() {
-            Some(sign @ ('-' | '+')) => (Some(sign), &written[1..]),
-            _ => (None, &*written),
+        let (default_count, arguments) = match obsolete_count {
+            Some(digits) => (digits, &arguments[1..]),
+            None => ("10", arguments),
         };
-        let Some(count) = count(digits) else {
-            let unit = if letter == 'c' { "bytes" } else { "lines" };
+        let options = parse(program, arguments, &supported, unsupported, context)?;
+
+        let (unit_option, count_text) = options.last_of("nc").unwrap_or(('n', default_count));
+        let is_bytes = unit_option == 'c';
+        let (sign, digits) = match count_text.chars().next() {
+            Some(sign @ ('-' | '+')) => (Some(sign), &count_text[1..]),
+            _ => (None, count_text),
+        };
+        let Some(count) = parse_count(digits) else {
+            let unit = if is_bytes { "bytes" } else { "lines" };
             context.error_line(&format!("{program}: {digits}: invalid number of {unit}"));
             return Err(1);
         };
-        let titled = options
-            .given
-            .iter()
-            .rfind(|(letter, _)| matches!(letter, 'q' | 'v'));
-        let has_titles = titled.map_or(options.operands.len() > 1, |(letter, _)| *letter == 'v');
-        Ok((
-            Self {
-                is_bytes: letter == 'c',
-                count,
-                sign,
-                has_titles,
-                has_title_before: false,
-            },
-            options,
-        ))
+
+        let prints_headers = match options.last_of("qv") {
+            Some((letter, _)) => letter == 'v',
+            None => options.operands.len() > 1,
+        };
+        let range = Self {
+            is_bytes,
+            count,
+            sign,
+            prints_headers,
+            has_printed_header: false,
+        };
+        Ok((range, options))
     }
 
-    /// Prints the title of an input, where there are titles.
+    /// Prints an input's `==> file <==` header if headers are enabled. `file` is `None` for
+    /// standard input.
     pub fn begin(&mut self, file: Option<&str>, context: &mut ProgramContext) {
-        if self.has_titles {
-            let space = if std::mem::replace(&mut self.has_title_before, true) {
-                "\n"
-            } else {
-                ""
-            };
-            context.line(&format!(
-                "{space}==> {} <==",
-                file.unwrap_or("standard input")
-            ));
+        if !self.prints_headers {
+            return;
         }
+        let separator = if self.has_printed_header { "\n" } else { "" };
+        let name = file.unwrap_or("standard input");
+        context.line(&format!("{separator}==> {name} <=="));
+        self.has_printed_header = true;
     }
 
-    /// Returns where the last lines or bytes begin.
+    /// Returns the offset at which the last `self.count` lines or bytes start.
     pub fn last(&self, bytes: &[u8]) -> usize {
         if self.is_bytes {
             return bytes.len().saturating_sub(self.count);
         }
-        let lines = bytes.split_inclusive(|byte| *byte == b'\n');
-        lines
+        let tail_len: usize = bytes
+            .split_inclusive(|byte| *byte == b'\n')
             .rev()
             .take(self.count)
-            .fold(bytes.len(), |start, line| start - line.len())
+            .map(<[u8]>::len)
+            .sum();
+        bytes.len() - tail_len
     }
 
-    /// Returns where the first `count` lines or bytes end.
+    /// Returns the offset at which the first `count` lines or bytes end.
     pub fn first(&self, count: usize, bytes: &[u8]) -> usize {
         if self.is_bytes {
             return bytes.len().min(count);
@@ -124,10 +121,10 @@ fn is_number(text: &str) -> bool {
     !text.is_empty() && text.bytes().all(|byte| byte.is_ascii_digit())
 }
 
-/// Reads a number with a unit: `20`, `2K`, `1MB`.
-fn count(written: &str) -> Option<usize> {
-    let digits = written.trim_end_matches(|letter: char| !letter.is_ascii_digit());
-    let unit = match &written[digits.len()..] {
+/// Parses a count with an optional size suffix, such as `20`, `2K`, or `1MB`.
+fn parse_count(text: &str) -> Option<usize> {
+    let digits = text.trim_end_matches(|c: char| !c.is_ascii_digit());
+    let multiplier = match &text[digits.len()..] {
         "" => 1,
         "b" => 512,
         "kB" | "KB" => 1000,
@@ -138,11 +135,11 @@ fn count(written: &str) -> Option<usize> {
         "G" | "GiB" => 1 << 30,
         _ => return None,
     };
-    // A number that is too large is as good as any that is larger than the input.
-    is_number(digits).then(|| {
-        digits
-            .parse::<usize>()
-            .unwrap_or(usize::MAX)
-            .saturating_mul(unit)
-    })
+    if !is_number(digits) {
+        return None;
+    }
+
+    // Saturating is safe because all counts larger than the input have the same effect.
+    let count = digits.parse().unwrap_or(usize::MAX);
+    Some(count.saturating_mul(multiplier))
 }

@@ -1,4 +1,9 @@
-//! What several programs share: options, filters, formats, and the messages of both systems.
+//! Helpers that several programs and shells share.
+//!
+//! Two modules provide the event loop for a whole class of programs: [`filter`] for those that read
+//! files or standard input, and [`each_file`] for those that act on each file operand. [`options`]
+//! parses GNU-style arguments, and [`wording`] has the operating systems' standard messages. The
+//! rest are small parsers, formatters, and file helpers.
 
 pub mod base64;
 pub mod collation;

@@ -1,275 +1,299 @@
-//! The options of programs on Linux, in the form of GNU: `-n 3`, `-n3`, `-ln`, `--lines=3`, in any order.
+//! GNU-style option parsing for Linux programs.
+//!
+//! The parser accepts `-n 3`, `-n3`, `-ln`, `--lines=3`, and unambiguous abbreviations of long
+//! options. Options and operands can appear in any order.
 
 use std::slice::Iter;
 
 use crate::kernel::context::ProgramContext;
 
-/// An option that a program has here.
+/// The definition of an option that a program supports.
 #[derive(Clone, Copy)]
 pub struct Opt {
-    /// Its letter.
+    /// The short option, which also identifies the option in [`Options`].
     pub letter: char,
-    /// Its long name; empty where it has none.
+    /// The long option without its dashes, or an empty string if there is none.
     pub name: &'static str,
-    /// Whether a value belongs to it.
-    pub takes: Takes,
-    /// The letter cannot be typed.
-    pub is_only_named: bool,
+    pub arity: Arity,
+    /// Whether `letter` is only an identifier and isn't accepted on the command line.
+    pub is_long_only: bool,
 }
 
 impl Opt {
-    const fn new(letter: char, name: &'static str, takes: Takes) -> Self {
+    const fn new(letter: char, name: &'static str, arity: Arity) -> Self {
         Self {
             letter,
             name,
-            takes,
-            is_only_named: false,
+            arity,
+            is_long_only: false,
         }
     }
 
-    /// Returns the option without its letter, which then only stands for it in the result.
+    /// Disables the short form. The letter still identifies the option in [`Options`].
     pub const fn only_named(mut self) -> Self {
-        self.is_only_named = true;
+        self.is_long_only = true;
         self
     }
 }
 
-/// Whether a value belongs to an option.
+/// Whether an option takes a value.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
-pub enum Takes {
-    /// It has none.
-    Nothing,
-    /// It needs one.
-    Value,
-    /// It may have one, directly after it: `-i.old`, `--color=auto`.
-    Perhaps,
+pub enum Arity {
+    Flag,
+    /// The value is either attached or in the next argument.
+    RequiredValue,
+    /// If there's a value, it must be attached, as in `-i.old` or `--color=auto`.
+    OptionalValue,
 }
 
-/// Returns an option without a value.
+/// Defines an option that doesn't take a value.
 pub const fn flag(letter: char, name: &'static str) -> Opt {
-    Opt::new(letter, name, Takes::Nothing)
+    Opt::new(letter, name, Arity::Flag)
 }
 
-/// Returns an option with a value.
+/// Defines an option that requires a value.
 pub const fn value(letter: char, name: &'static str) -> Opt {
-    Opt::new(letter, name, Takes::Value)
+    Opt::new(letter, name, Arity::RequiredValue)
 }
 
-/// Returns an option that may have a value.
+/// Defines an option that can have an attached value, as in `-i.old` or `--color=auto`.
 pub const fn perhaps(letter: char, name: &'static str) -> Opt {
-    Opt::new(letter, name, Takes::Perhaps)
+    Opt::new(letter, name, Arity::OptionalValue)
 }
 
-/// The arguments of a program, read.
+/// A program's parsed arguments.
 #[derive(Clone, Debug, Default, PartialEq, Eq)]
 pub struct Options {
-    /// The letters of the options in their order, with their values; an empty text where none belongs to it.
+    /// Each option's letter and value, in command-line order. An option without a value has an
+    /// empty string.
     pub given: Vec<(char, String)>,
-    /// Everything else, such as names of files.
+    /// The arguments that aren't options, such as file names.
     pub operands: Vec<String>,
 }
 
 impl Options {
-    /// Returns true if an option was given.
+    /// Returns `true` if the option appears at least once.
     pub fn has(&self, letter: char) -> bool {
         self.get(letter).is_some()
     }
 
-    /// Returns the last value of an option.
+    /// Returns an option's value. If the option is repeated, the last value wins.
     pub fn get(&self, letter: char) -> Option<&str> {
         self.given
             .iter()
-            .rfind(|(given, _)| *given == letter)
+            .rfind(|(option, _)| *option == letter)
             .map(|(_, value)| value.as_str())
+    }
+
+    /// Returns whichever option in `letters` appears last, along with its value. This is for
+    /// options that override each other.
+    pub fn last_of(&self, letters: &str) -> Option<(char, &str)> {
+        self.given
+            .iter()
+            .rfind(|(letter, _)| letters.contains(*letter))
+            .map(|(letter, value)| (*letter, value.as_str()))
     }
 }
 
-/// Reads the arguments of a program. `known` are the options that it has here; `others` the letters of those that only
-/// the real one has, and after a blank each of their long names.
+/// Parses a program's arguments.
+///
+/// `unsupported` lists the options that the real program has but that aren't simulated. It starts
+/// with all the short options as one word, followed by the long options, separated by spaces. An
+/// example is `"xy long-one long-two"`.
 ///
 /// # Errors
-/// The exit status 1, after the program has said what is wrong. A program with another status replaces it.
+/// Reports the problem and returns the exit status, which is 1 for a usage error and 127 for an
+/// option that isn't simulated.
 pub fn parse(
     program: &str,
     arguments: &[String],
-    known: &[Opt],
-    others: &str,
+    supported: &[Opt],
+    unsupported: &str,
     context: &mut ProgramContext,
 ) -> Result<Options, i32> {
-    read(program, arguments, known, others, false, context)
+    parse_arguments(arguments, supported, unsupported, false)
+        .map_err(|error| error.report(program, context))
 }
 
-/// Reads the options in front of a command that the program starts. The operands are that command with its own
-/// arguments.
-///
-/// # Errors
-/// As [`parse`].
+/// Like [`parse`], but stops at the first operand, for programs that run another command. The
+/// operands are that command and its arguments.
 pub fn parse_before_command(
     program: &str,
     arguments: &[String],
-    known: &[Opt],
-    others: &str,
+    supported: &[Opt],
+    unsupported: &str,
     context: &mut ProgramContext,
 ) -> Result<Options, i32> {
-    read(program, arguments, known, others, true, context)
+    parse_arguments(arguments, supported, unsupported, true)
+        .map_err(|error| error.report(program, context))
 }
 
-fn read(
-    program: &str,
+fn parse_arguments(
     arguments: &[String],
-    known: &[Opt],
-    others: &str,
-    is_before_command: bool,
-    context: &mut ProgramContext,
-) -> Result<Options, i32> {
+    supported: &[Opt],
+    unsupported: &str,
+    stop_at_operand: bool,
+) -> Result<Options, OptionError> {
     let mut options = Options::default();
     let mut rest = arguments.iter();
     while let Some(argument) = rest.next() {
-        let taken = match argument.strip_prefix("--") {
-            Some("") => {
-                options.operands.extend(rest.cloned());
+        if argument == "--" {
+            break;
+        }
+
+        if let Some(long) = argument.strip_prefix("--") {
+            options.parse_long(long, supported, unsupported, &mut rest)?;
+        } else if argument.starts_with('-') && argument != "-" {
+            options.parse_short(&argument[1..], supported, unsupported, &mut rest)?;
+        } else {
+            options.operands.push(argument.clone());
+            if stop_at_operand {
                 break;
-            }
-            Some(named) => options.take_named(named, known, others, &mut rest),
-            None if argument.starts_with('-') && argument != "-" => {
-                options.take_letters(&argument[1..], known, others, &mut rest)
-            }
-            None if is_before_command => {
-                options
-                    .operands
-                    .extend([argument].into_iter().chain(rest).cloned());
-                break;
-            }
-            None => {
-                options.operands.push(argument.clone());
-                continue;
-            }
-        };
-        match taken {
-            Ok(()) => {}
-            Err(Wrong::Missing(option)) => {
-                return Err(context.report_unsupported(&format!("{program} {option}")));
-            }
-            Err(Wrong::Usage(wrong)) => {
-                let usage = usage(program);
-                context.error_line(&format!(
-                    "{program}: {wrong}\n{usage}Try '{program} --help' for more information."
-                ));
-                context.refuse(program, "usage");
-                return Err(1);
             }
         }
     }
+    options.operands.extend(rest.cloned());
     Ok(options)
 }
 
-/// Why an option cannot be taken.
-enum Wrong {
-    /// Only the real program has it.
-    Missing(String),
-    /// In the words of GNU.
+enum OptionError {
+    /// The real program has this option, but it isn't simulated.
+    Unsupported(String),
+    /// The option is invalid. The message matches GNU's.
     Usage(String),
 }
 
+impl OptionError {
+    /// Shows the error to the user and returns the exit status.
+    fn report(self, program: &str, context: &mut ProgramContext) -> i32 {
+        match self {
+            Self::Unsupported(option) => context.report_unsupported(&format!("{program} {option}")),
+            Self::Usage(message) => {
+                let usage = usage(program);
+                context.error_line(&format!(
+                    "{program}: {message}\n{usage}Try '{program} --help' for more information."
+                ));
+                context.refuse(program, "usage");
+                1
+            }
+        }
+    }
+}
+
 impl Options {
-    /// Takes the options of an argument such as `-ln3`.
-    fn take_letters(
+    /// Parses a group of short options such as `-ln3`, without its dash.
+    fn parse_short(
         &mut self,
-        letters: &str,
-        known: &[Opt],
-        others: &str,
+        group: &str,
+        supported: &[Opt],
+        unsupported: &str,
         rest: &mut Iter<String>,
-    ) -> Result<(), Wrong> {
-        let mut letters = letters.chars();
+    ) -> Result<(), OptionError> {
+        let mut letters = group.chars();
         while let Some(letter) = letters.next() {
-            let option = known
+            let option = supported
                 .iter()
-                .find(|option| option.letter == letter && !option.is_only_named);
-            let value = match option.map(|option| option.takes) {
-                None if others
-                    .split(' ')
-                    .next()
-                    .is_some_and(|others| others.contains(letter)) =>
-                {
-                    return Err(Wrong::Missing(format!("-{letter}")));
+                .find(|option| option.letter == letter && !option.is_long_only);
+            let Some(option) = option else {
+                let unsupported_letters = unsupported.split(' ').next().unwrap_or_default();
+                if unsupported_letters.contains(letter) {
+                    return Err(OptionError::Unsupported(format!("-{letter}")));
                 }
-                None => return Err(Wrong::Usage(format!("invalid option -- '{letter}'"))),
-                Some(Takes::Nothing) => String::new(),
-                Some(Takes::Value) if letters.as_str().is_empty() => {
-                    let missing =
-                        || Wrong::Usage(format!("option requires an argument -- '{letter}'"));
-                    rest.next().ok_or_else(missing)?.clone()
-                }
-                Some(_) => std::mem::replace(&mut letters, "".chars())
-                    .as_str()
-                    .to_owned(),
+                return Err(OptionError::Usage(format!("invalid option -- '{letter}'")));
+            };
+
+            if option.arity == Arity::Flag {
+                self.given.push((letter, String::new()));
+                continue;
+            }
+
+            // An option that takes a value ends the group.
+            let attached = letters.as_str();
+            let value = if attached.is_empty() && option.arity == Arity::RequiredValue {
+                rest.next().cloned().ok_or_else(|| {
+                    OptionError::Usage(format!("option requires an argument -- '{letter}'"))
+                })?
+            } else {
+                attached.to_owned()
             };
             self.given.push((letter, value));
+            break;
         }
         Ok(())
     }
 
-    /// Takes an option such as `--lines=3`, whose name may be cut off where that is clear.
-    fn take_named(
+    /// Parses a long option such as `--lines=3`, without its dashes.
+    fn parse_long(
         &mut self,
-        written: &str,
-        known: &[Opt],
-        others: &str,
+        argument: &str,
+        supported: &[Opt],
+        unsupported: &str,
         rest: &mut Iter<String>,
-    ) -> Result<(), Wrong> {
-        let (name, value) = written
-            .split_once('=')
-            .map_or((written, None), |(name, value)| (name, Some(value)));
-        let others = others
-            .split(' ')
-            .skip(1)
-            .chain(["help", "version"])
-            .map(|name| (name, None));
-        let all = known
-            .iter()
-            .map(|option| (option.name, Some(option)))
-            .chain(others);
-        let mut fitting: Vec<(&str, Option<&Opt>)> =
-            all.filter(|(own, _)| own.starts_with(name)).collect();
-        fitting.sort_by_key(|(own, _)| *own != name);
-        let Some((full, found)) = fitting.first().copied() else {
-            return Err(Wrong::Usage(format!("unrecognized option '--{name}'")));
+    ) -> Result<(), OptionError> {
+        let (prefix, attached) = match argument.split_once('=') {
+            Some((prefix, value)) => (prefix, Some(value)),
+            None => (argument, None),
         };
-        let letter = |option: Option<&Opt>| option.map(|option| option.letter);
-        if full != name
-            && fitting
-                .iter()
-                .any(|(_, other)| letter(*other) != letter(found))
-        {
-            let names: String = fitting
-                .iter()
-                .map(|(own, _)| format!(" '--{own}'"))
-                .collect();
-            return Err(Wrong::Usage(format!(
-                "option '--{name}' is ambiguous; possibilities:{names}"
-            )));
-        }
-        let Some(option) = found else {
-            return Err(Wrong::Missing(format!("--{full}")));
-        };
-        let value = match (option.takes, value) {
-            (Takes::Nothing, Some(_)) => {
-                return Err(Wrong::Usage(format!(
-                    "option '--{full}' doesn't allow an argument"
+        let option = find_long(prefix, supported, unsupported)?;
+        let name = option.name;
+
+        let value = match (option.arity, attached) {
+            (Arity::Flag, Some(_)) => {
+                return Err(OptionError::Usage(format!(
+                    "option '--{name}' doesn't allow an argument"
                 )));
             }
-            (Takes::Value, None) => {
-                let missing = || Wrong::Usage(format!("option '--{full}' requires an argument"));
-                rest.next().ok_or_else(missing)?.clone()
-            }
-            (_, value) => value.unwrap_or_default().to_owned(),
+            (Arity::RequiredValue, None) => rest.next().cloned().ok_or_else(|| {
+                OptionError::Usage(format!("option '--{name}' requires an argument"))
+            })?,
+            _ => attached.unwrap_or_default().to_owned(),
         };
         self.given.push((option.letter, value));
         Ok(())
     }
 }
 
-/// Returns what a program says of its use before it names its help.
+/// Finds a long option by its full name or an unambiguous prefix.
+fn find_long<'a>(
+    prefix: &str,
+    supported: &'a [Opt],
+    unsupported: &str,
+) -> Result<&'a Opt, OptionError> {
+    let unsupported_names = unsupported.split(' ').skip(1).chain(["help", "version"]);
+    let mut candidates: Vec<(&str, Option<&Opt>)> = supported
+        .iter()
+        .map(|option| (option.name, Some(option)))
+        .chain(unsupported_names.map(|name| (name, None)))
+        .filter(|(name, _)| name.starts_with(prefix))
+        .collect();
+
+    // Move an exact match to the front.
+    candidates.sort_by_key(|(name, _)| *name != prefix);
+    let Some(&(name, option)) = candidates.first() else {
+        return Err(OptionError::Usage(format!(
+            "unrecognized option '--{prefix}'"
+        )));
+    };
+
+    // Long names that share a letter are aliases, so they don't make a prefix ambiguous.
+    let letter = option.map(|option| option.letter);
+    let are_aliases = candidates
+        .iter()
+        .all(|(_, candidate)| candidate.map(|option| option.letter) == letter);
+    if name != prefix && !are_aliases {
+        let names: String = candidates
+            .iter()
+            .map(|(name, _)| format!(" '--{name}'"))
+            .collect();
+        return Err(OptionError::Usage(format!(
+            "option '--{prefix}' is ambiguous; possibilities:{names}"
+        )));
+    }
+
+    option.ok_or_else(|| OptionError::Unsupported(format!("--{name}")))
+}
+
+/// Returns the usage line that a program prints before "Try '… --help'". Most don't print one.
 pub fn usage(program: &str) -> &'static str {
     match program {
         "grep" => "Usage: grep [OPTION]... PATTERN [FILE]...\n",

@@ -1,4 +1,4 @@
-//! Two inputs that are compared, for `cmp` and `diff`.
+//! The two inputs that `cmp` and `diff` compare.
 
 use dojo_base::event::ToolEvent;
 use serde::{Deserialize, Serialize};
@@ -6,78 +6,82 @@ use serde::{Deserialize, Serialize};
 use super::filter::{BufferedInput, Wants};
 use crate::kernel::context::ProgramContext;
 
-/// The inputs that were read so far, with the names that were typed.
+/// Buffers the two inputs of a comparison, along with their names as they were typed.
 #[derive(Clone, Debug, Default, PartialEq, Serialize, Deserialize)]
 pub struct Pair {
     inputs: Vec<(String, BufferedInput)>,
 }
 
 impl Pair {
-    /// Returns the two files of a program's arguments. A folder stands for the file of the same name in it.
+    /// Returns the two files to compare. If only one operand is a directory, it stands for the file
+    /// in that directory with the same name as the other operand.
     ///
     /// # Errors
-    /// What is wrong with the arguments, in the words of both programs.
+    /// Returns the message to print if there aren't exactly two operands.
     pub fn files(
         program: &str,
         operands: &[String],
         context: &ProgramContext,
     ) -> Result<Vec<String>, String> {
-        let [one, other] = operands else {
-            return Err(match operands {
-                [_, _, extra, ..] => format!("extra operand ‘{extra}’"),
-                _ => format!(
-                    "missing operand after ‘{}’",
-                    operands.last().map_or(program, String::as_str)
-                ),
-            });
+        let (left, right) = match operands {
+            [left, right] => (left, right),
+            [_, _, extra, ..] => return Err(format!("extra operand ‘{extra}’")),
+            _ => {
+                let last = operands.last().map_or(program, String::as_str);
+                return Err(format!("missing operand after ‘{last}’"));
+            }
         };
+
         let is_folder = |path: &str| {
             context
                 .files()
                 .enter(&context.resolve(path), "root")
                 .is_ok()
         };
-        let inside = |folder: &str, file: &str| {
+        let join_name = |folder: &str, file: &str| {
             let name = file.rsplit('/').next().unwrap_or_default();
             format!("{}/{name}", folder.trim_end_matches('/'))
         };
-        Ok(match (is_folder(one), is_folder(other)) {
-            (true, false) if other != "-" => vec![inside(one, other), other.clone()],
-            (false, true) if one != "-" => vec![one.clone(), inside(other, one)],
-            _ => vec![one.clone(), other.clone()],
+        Ok(match (is_folder(left), is_folder(right)) {
+            (true, false) if right != "-" => vec![join_name(left, right), right.clone()],
+            (false, true) if left != "-" => vec![left.clone(), join_name(right, left)],
+            _ => vec![left.clone(), right.clone()],
         })
     }
 
-    /// Begins the next input.
+    /// Starts buffering the next input. `file` is `None` for standard input.
     pub fn begin(&mut self, file: Option<&str>) {
         self.inputs
             .push((file.unwrap_or("-").to_owned(), BufferedInput::default()));
     }
 
-    /// Takes more of the present input.
+    /// Appends `bytes` to the current input.
     pub fn take(&mut self, bytes: &[u8], program: &str, context: &mut ProgramContext) -> Wants {
         match self.inputs.last_mut() {
-            Some((_, kept)) => kept.add(bytes, program, context),
+            Some((_, buffer)) => buffer.add(bytes, program, context),
             None => Wants::More,
         }
     }
 
-    /// Tells a lesson that both are equal, if they are two files with a public key.
+    /// Reports [`ToolEvent::PublicKeysEqual`] if the inputs are public keys with different file
+    /// names. Call this only after finding that their contents are identical.
     pub fn report_equal(&self, context: &mut ProgramContext) {
-        if self.both().is_some_and(|[(one, bytes), (other, _)]| {
-            one != other && bytes.starts_with(b"-----BEGIN PUBLIC KEY")
-        }) {
+        if let Some([(left_name, bytes), (right_name, _)]) = self.both()
+            && left_name != right_name
+            && bytes.starts_with(b"-----BEGIN PUBLIC KEY")
+        {
             context.console.report(ToolEvent::PublicKeysEqual);
         }
     }
 
-    /// Returns names and bytes of both; `None` where one is missing.
+    /// Returns the name and contents of each input, or `None` if either one couldn't be read.
     pub fn both(&self) -> Option<[(&str, &[u8]); 2]> {
-        match &self.inputs[..] {
-            [one, other] if !one.1.has_failed && !other.1.has_failed => {
-                Some([one, other].map(|(name, kept)| (name.as_str(), &kept.bytes.0[..])))
-            }
-            _ => None,
+        let [(left_name, left), (right_name, right)] = &self.inputs[..] else {
+            return None;
+        };
+        if left.has_failed || right.has_failed {
+            return None;
         }
+        Some([(left_name, &left.bytes.0), (right_name, &right.bytes.0)])
     }
 }

@@ -1,87 +1,107 @@
-//! The permission bits of files on Linux: how they are shown and changed.
+//! Formats Linux file modes and applies `chmod`-style changes to them.
 
-/// What a new file or folder does not allow others.
+/// The permissions that new files and directories don't get.
 const UMASK: u16 = 0o022;
 
-/// Returns the permission bits as `ls -l` shows them.
-pub fn shown(bits: u16) -> String {
-    let flag = |bit: u16, letter| if bits & (1 << bit) != 0 { letter } else { '-' };
-    let mut shown: Vec<char> = (0..9)
-        .rev()
-        .map(|bit| flag(bit, ['x', 'w', 'r'][usize::from(bit % 3)]))
-        .collect();
-    for (bit, at, letter) in [(0o4000, 2, 's'), (0o2000, 5, 's'), (0o1000, 8, 't')] {
-        if bits & bit != 0 {
-            shown[at] = if shown[at] == 'x' {
-                letter
+const SETUID: u16 = 0o4000;
+const SETGID: u16 = 0o2000;
+const STICKY: u16 = 0o1000;
+
+/// Every valid mode bit.
+const ALL_BITS: u16 = 0o7777;
+
+/// The operators in a symbolic mode, such as the `+` in `u+x`.
+const OPERATORS: [char; 3] = ['+', '-', '='];
+
+/// Formats a mode as `ls -l` does, such as `rwxr-xr-x`.
+pub fn shown(mode: u16) -> String {
+    let mut symbols = Vec::new();
+    for (index, symbol) in "rwxrwxrwx".chars().enumerate() {
+        let is_set = mode & (0o400 >> index) != 0;
+        symbols.push(if is_set { symbol } else { '-' });
+    }
+
+    // Each special bit shares a position with an execute bit, and is uppercase if that bit is off.
+    for (bit, index, symbol) in [(SETUID, 2, 's'), (SETGID, 5, 's'), (STICKY, 8, 't')] {
+        if mode & bit != 0 {
+            symbols[index] = if symbols[index] == 'x' {
+                symbol
             } else {
-                letter.to_ascii_uppercase()
+                symbol.to_ascii_uppercase()
             };
         }
     }
-    shown.into_iter().collect()
+    symbols.into_iter().collect()
 }
 
-/// Returns the bits of a file after a change such as `600` or `u+x,go-w`; `None` where that is none.
-pub fn changed(written: &str, before: u16, is_folder: bool) -> Option<u16> {
-    if written.starts_with(|c: char| c.is_ascii_digit()) {
-        return u16::from_str_radix(written, 8)
+/// Applies a `chmod` mode argument such as `600` or `u+x,go-w` to `mode`. Returns `None` if the
+/// argument is invalid.
+pub fn changed(argument: &str, mode: u16, is_folder: bool) -> Option<u16> {
+    if argument.starts_with(|c: char| c.is_ascii_digit()) {
+        return u16::from_str_radix(argument, 8)
             .ok()
-            .filter(|mode| *mode <= 0o7777);
+            .filter(|mode| *mode <= ALL_BITS);
     }
-    written.split(',').try_fold(before, |mode, change| {
-        changed_by_letters(change, mode, is_folder)
-    })
+    argument
+        .split(',')
+        .try_fold(mode, |mode, clause| apply_clause(clause, mode, is_folder))
 }
 
-/// Returns the bits after one change such as `go-w` or `u=rw`.
-fn changed_by_letters(written: &str, before: u16, is_folder: bool) -> Option<u16> {
-    let start = written.find(['+', '-', '='])?;
-    let (who, mut changes) = written.split_at(start);
-    let mut whose = 0;
-    for letter in who.chars() {
-        whose |= match letter {
-            'u' => 0o4700,
-            'g' => 0o2070,
-            'o' => 0o1007,
-            'a' => 0o7777,
-            _ => return None,
-        };
-    }
-    // Without anybody named, everybody is meant, but for what new files do not allow.
-    let whose = if who.is_empty() {
-        0o7777 & !UMASK
-    } else {
-        whose
-    };
-    let mut mode = before;
-    while let Some(sign) = changes.chars().next() {
-        let end = changes[1..]
-            .find(['+', '-', '='])
-            .map_or(changes.len(), |at| at + 1);
+/// Applies one clause of a symbolic mode, such as `go-w` or `u=rw`.
+fn apply_clause(clause: &str, mut mode: u16, is_folder: bool) -> Option<u16> {
+    let (who, mut actions) = clause.split_at(clause.find(OPERATORS)?);
+    let mask = affected_bits(who)?;
+
+    while let Some(operator) = actions.chars().next() {
+        let end = actions[1..]
+            .find(OPERATORS)
+            .map_or(actions.len(), |index| index + 1);
+
         let mut bits = 0;
-        for letter in changes[1..end].chars() {
-            bits |= match letter {
+        for permission in actions[1..end].chars() {
+            bits |= match permission {
                 'r' => 0o444,
                 'w' => 0o222,
                 'x' => 0o111,
                 'X' if is_folder || mode & 0o111 != 0 => 0o111,
                 'X' => 0,
-                's' => 0o6000,
-                't' => 0o1000,
-                // The rights that somebody has already.
-                'u' => (mode >> 6 & 7) * 0o111,
-                'g' => (mode >> 3 & 7) * 0o111,
-                'o' => (mode & 7) * 0o111,
+                's' => SETUID | SETGID,
+                't' => STICKY,
+                // These copy the permissions that the owner, group, or others already have.
+                'u' => ((mode >> 6) & 0o7) * 0o111,
+                'g' => ((mode >> 3) & 0o7) * 0o111,
+                'o' => (mode & 0o7) * 0o111,
                 _ => return None,
             };
         }
-        mode = match sign {
-            '+' => mode | bits & whose,
-            '-' => mode & !(bits & whose),
-            _ => mode & !(whose & 0o777) | bits & whose,
+        bits &= mask;
+
+        mode = match operator {
+            '+' => mode | bits,
+            '-' => mode & !bits,
+            _ => (mode & !(mask & 0o777)) | bits,
         };
-        changes = &changes[end..];
+        actions = &actions[end..];
     }
     Some(mode)
+}
+
+/// Returns the bits that a clause can change, given the letters before its operator. With no
+/// letters, that's every bit except those in the umask.
+fn affected_bits(who: &str) -> Option<u16> {
+    if who.is_empty() {
+        return Some(ALL_BITS & !UMASK);
+    }
+
+    let mut mask = 0;
+    for class in who.chars() {
+        mask |= match class {
+            'u' => SETUID | 0o700,
+            'g' => SETGID | 0o070,
+            'o' => STICKY | 0o007,
+            'a' => ALL_BITS,
+            _ => return None,
+        };
+    }
+    Some(mask)
 }

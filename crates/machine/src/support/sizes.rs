@@ -1,19 +1,26 @@
-//! Sizes of files, as programs of Linux show them to people.
+//! Human-readable file sizes.
 
-/// Returns a size as `ls -h` has it: rounded up, with a decimal below ten. Integers are enough for that; code that
-/// formats floats is large.
+const KIB: u64 = 1 << 10;
+const MIB: u64 = 1 << 20;
+
+/// Formats a size in bytes as `ls -h` does: rounded up, with one decimal place for values below 10.
+///
+/// This uses only integers because the code that formats floats is large.
 pub fn human(size: u64) -> String {
-    if size < 1024 {
+    if size < KIB {
         return size.to_string();
     }
-    let (unit, letter) = if size.div_ceil(1024) < 1024 {
-        (1024, 'K')
+
+    let (unit, suffix) = if size.div_ceil(KIB) < 1024 {
+        (KIB, 'K')
     } else {
-        (1_048_576, 'M')
+        (MIB, 'M')
     };
-    match size.saturating_mul(10).div_ceil(unit) {
-        tenths @ ..100 => format!("{}.{}{letter}", tenths / 10, tenths % 10),
-        _ => format!("{}{letter}", size.div_ceil(unit)),
+    let tenths = size.saturating_mul(10).div_ceil(unit);
+    if tenths < 100 {
+        format!("{}.{}{suffix}", tenths / 10, tenths % 10)
+    } else {
+        format!("{}{suffix}", size.div_ceil(unit))
     }
 }
 
@@ -22,8 +29,8 @@ mod tests {
     use super::human;
 
     #[test]
-    fn sizes_read_as_in_ls() {
-        for (size, shown) in [
+    fn formats_sizes_like_ls() {
+        for (size, expected) in [
             (0, "0"),
             (1023, "1023"),
             (1024, "1.0K"),
@@ -35,7 +42,7 @@ mod tests {
             (1_047_553, "1.0M"),
             (12_000_000, "12M"),
         ] {
-            assert_eq!(human(size), shown, "{size}");
+            assert_eq!(human(size), expected, "{size}");
         }
     }
 }

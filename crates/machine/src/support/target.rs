@@ -1,85 +1,97 @@
-//! Where `cp` and `mv` put files.
+//! The destination handling that `cp` and `mv` share.
 
 use serde::{Deserialize, Serialize};
 
 use super::{each_file::missing_operand, options::Options};
 use crate::kernel::context::ProgramContext;
 
-/// The last operand of `cp` and `mv`, or the folder that an option names.
+/// The destination of `cp` or `mv`, and what to do if a file already exists there.
 #[derive(Clone, Debug, Default, PartialEq, Serialize, Deserialize)]
 pub struct Target {
-    /// As it was typed.
-    written: String,
-    /// It is a folder, into which the files go.
+    /// The destination path as it was typed.
+    #[serde(rename = "written")]
+    path: String,
     is_folder: bool,
-    /// It asks before it replaces a file.
-    asks: bool,
-    /// It replaces no file.
+    /// Whether to prompt before overwriting a file (`-i`).
+    #[serde(rename = "asks")]
+    interactive: bool,
+    /// Whether to leave existing files alone (`-n`).
     pub keeps: bool,
 }
 
 impl Target {
-    /// Takes the last operand as the target, and returns the others.
+    /// Takes the destination from `-t` or the last operand, and returns the source operands.
+    ///
+    /// # Errors
+    /// Prints a message and returns the exit status if an operand is missing, or if the destination
+    /// has to be a directory and isn't one.
     pub fn start(
         &mut self,
         program: &str,
-        mut options: Options,
+        options: Options,
         context: &mut ProgramContext,
     ) -> Result<Vec<String>, i32> {
-        let last = options
-            .given
-            .iter()
-            .rfind(|(letter, _)| "fin".contains(*letter))
-            .map(|(letter, _)| *letter);
-        (self.asks, self.keeps) = (last == Some('i'), last == Some('n'));
-        let named = options.get('t').map(str::to_owned);
-        let is_named = named.is_some();
-        let files = &mut options.operands;
-        let Some(written) = named.or_else(|| files.pop()) else {
+        let overwrite_option = options.last_of("fin").map(|(letter, _)| letter);
+        self.interactive = overwrite_option == Some('i');
+        self.keeps = overwrite_option == Some('n');
+
+        let target_option = options.get('t').map(str::to_owned);
+        let has_target_option = target_option.is_some();
+        let mut sources = options.operands;
+        let Some(path) = target_option.or_else(|| sources.pop()) else {
             return Err(missing_operand(program, "file operand", context));
         };
-        if files.is_empty() {
-            let what = if is_named {
+        if sources.is_empty() {
+            let operand = if has_target_option {
                 "file operand".to_owned()
             } else {
-                format!("destination file operand after ‘{written}’")
+                format!("destination file operand after ‘{path}’")
             };
-            return Err(missing_operand(program, &what, context));
+            return Err(missing_operand(program, &operand, context));
         }
+
         self.is_folder = context
             .files()
-            .enter(&context.resolve(&written), "root")
+            .enter(&context.resolve(&path), "root")
             .is_ok();
-        if !self.is_folder && (files.len() > 1 || is_named) {
-            context.error_line(&format!("{program}: target ‘{written}’ is not a directory"));
+        if !self.is_folder && (sources.len() > 1 || has_target_option) {
+            context.error_line(&format!("{program}: target ‘{path}’ is not a directory"));
             return Err(1);
         }
-        self.written = written;
-        Ok(options.operands)
+
+        self.path = path;
+        Ok(sources)
     }
 
-    /// Returns where a file goes, as messages write it.
-    pub fn of(&self, file: &str) -> String {
-        let name = file
+    /// Returns the destination path for `source`, as it appears in messages.
+    pub fn of(&self, source: &str) -> String {
+        let name = source
             .trim_end_matches('/')
             .rsplit('/')
             .next()
             .unwrap_or_default();
-        match self.is_folder {
-            true if name.is_empty() || name == "." => self.written.clone(),
-            true if self.written.ends_with('/') => format!("{}{name}", self.written),
-            true => format!("{}/{name}", self.written),
-            false => self.written.clone(),
+        if !self.is_folder || name.is_empty() || name == "." {
+            self.path.clone()
+        } else if self.path.ends_with('/') {
+            format!("{}{name}", self.path)
+        } else {
+            format!("{}/{name}", self.path)
         }
     }
 
-    /// Returns what a program asks before it replaces a file.
-    pub fn question(&self, program: &str, file: &str, context: &ProgramContext) -> Option<String> {
-        let to = self.of(file);
-        let entry = context
+    /// Returns the overwrite prompt if `-i` is in effect and `source` would replace a file.
+    pub fn question(
+        &self,
+        program: &str,
+        source: &str,
+        context: &ProgramContext,
+    ) -> Option<String> {
+        let destination = self.of(source);
+        let existing = context
             .files()
-            .find(&context.resolve(&to), &context.user)
+            .find(&context.resolve(&destination), &context.user)
             .ok()?;
-        (self.asks && !entry.is_folder()).then(|| format!("{program}: overwrite ‘{to}’? "))
+        let needs_prompt = self.interactive && !existing.is_folder();
+        needs_prompt.then(|| format!("{program}: overwrite ‘{destination}’? "))
     }
 }

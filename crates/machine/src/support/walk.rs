@@ -1,52 +1,55 @@
-//! Goes through a folder and everything below it, for `find` and `grep -r`.
+//! Recursive directory traversal for `find` and `grep -r`.
 
 use crate::{files::FileError, kernel::context::ProgramContext};
 
-/// Something that was found.
+/// A file or directory that a traversal visited.
 pub struct Found {
-    /// Its path, with the written start in front.
+    /// The entry's path, which begins with the starting path as it was typed.
     pub written: String,
-    /// How many folders it is below the start.
+    /// The number of levels below the starting path, which has depth 0.
     pub depth: usize,
-    /// Why the folder could not be read, or the start not be found.
+    /// The error if this is a directory that can't be listed or a starting path that doesn't exist.
     pub failure: Option<FileError>,
 }
 
-/// Returns what is written and everything below it that the user may see, down to a depth. A folder comes before what
-/// is in it.
-pub fn below(written: &str, depth_max: usize, context: &ProgramContext) -> Vec<Found> {
-    let (files, user) = (context.files(), &context.user);
-    let mut found = Vec::new();
-    let mut open = vec![(written.to_owned(), context.resolve(written), 0)];
-    while let Some((written, path, depth)) = open.pop() {
-        let is_deep_enough = depth > 0 && depth >= depth_max;
-        let listed = if is_deep_enough {
-            Ok(Vec::new())
-        } else {
+/// Visits `start` and everything under it that the user can see, down to `max_depth`. Each
+/// directory comes before its contents.
+pub fn below(start: &str, max_depth: usize, context: &ProgramContext) -> Vec<Found> {
+    let files = context.files();
+    let user = &context.user;
+
+    let mut visited = Vec::new();
+    let mut stack = vec![(start.to_owned(), context.resolve(start), 0)];
+    while let Some((display_path, path, depth)) = stack.pop() {
+        // The starting path is listed even if `max_depth` is 0, so that its errors are reported.
+        let listing = if depth == 0 || depth < max_depth {
             files.list(&path, user)
+        } else {
+            Ok(Vec::new())
         };
-        let failure = match &listed {
+        let failure = match &listing {
+            Ok(_) => None,
+            // A regular file can't be listed, but that isn't an error.
             Err(FileError::NotAFolder) => files.find(&path, user).err(),
-            listed => listed.as_ref().err().copied(),
+            Err(error) => Some(*error),
         };
-        let divider = if written.ends_with('/') { "" } else { "/" };
-        let inside = listed
-            .unwrap_or_default()
-            .into_iter()
-            .rev()
-            .filter(|_| depth < depth_max);
-        for entry in inside {
-            open.push((
-                format!("{written}{divider}{}", entry.name),
-                path.join(&entry.name),
-                depth + 1,
-            ));
+
+        if depth < max_depth {
+            let separator = if display_path.ends_with('/') { "" } else { "/" };
+            for child in listing.unwrap_or_default().into_iter().rev() {
+                stack.push((
+                    format!("{display_path}{separator}{}", child.name),
+                    path.join(&child.name),
+                    depth + 1,
+                ));
+            }
         }
-        found.push(Found {
-            written,
+
+        visited.push(Found {
+            written: display_path,
             depth,
             failure,
         });
     }
-    found
+    visited
 }

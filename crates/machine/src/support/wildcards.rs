@@ -1,73 +1,82 @@
-//! Names of files with `*` and `?`, as Windows has them.
+//! Windows file name wildcards (`*` and `?`).
 
 use crate::{files::Entry, kernel::context::ProgramContext};
 
 impl ProgramContext<'_> {
-    /// Returns the files whose paths match, in order of their names: each with the folder as it was typed. Folders do
-    /// not match a pattern. A name without `*` and `?` matches itself, if there is such a file.
-    pub fn matching(&self, written: &str) -> Vec<String> {
-        let (above, name) =
-            written.split_at(written.rfind(['\\', '/', ':']).map_or(0, |index| index + 1));
+    /// Returns the paths of the files that match a Windows wildcard pattern, sorted by name.
+    /// Directories never match.
+    ///
+    /// Each path keeps the pattern's directory as it was typed. A pattern without wildcards is
+    /// returned unchanged if the file exists.
+    pub fn matching(&self, pattern: &str) -> Vec<String> {
+        let (parent, name) = split_file_name(pattern);
         if !name.contains(['*', '?']) {
-            let found = self.files().find(&self.resolve(written), &self.user);
-            return if found.is_ok_and(|entry| !entry.is_folder()) {
-                vec![written.to_owned()]
+            let entry = self.files().find(&self.resolve(pattern), &self.user);
+            return if entry.is_ok_and(|entry| !entry.is_folder()) {
+                vec![pattern.to_owned()]
             } else {
                 Vec::new()
             };
         }
-        self.entries_matching(written)
+
+        self.entries_matching(pattern)
             .iter()
             .filter(|entry| !entry.is_folder())
-            .map(|entry| format!("{above}{}", entry.name))
+            .map(|entry| format!("{parent}{}", entry.name))
             .collect()
     }
 
-    /// Returns the entries of a folder that match the last part of a path.
-    pub fn entries_matching(&self, written: &str) -> Vec<&Entry> {
-        let (above, pattern) =
-            written.split_at(written.rfind(['\\', '/', ':']).map_or(0, |index| index + 1));
-        let listed = self
-            .files()
-            .list(&self.resolve(above), &self.user)
-            .unwrap_or_default();
-        listed
+    /// Returns the files and directories that match a Windows wildcard pattern. Only the pattern's
+    /// last component can contain wildcards.
+    pub fn entries_matching(&self, pattern: &str) -> Vec<&Entry> {
+        let (parent, name) = split_file_name(pattern);
+        self.files()
+            .list(&self.resolve(parent), &self.user)
+            .unwrap_or_default()
             .into_iter()
-            .filter(|entry| matches(pattern, &entry.name))
+            .filter(|entry| matches(name, &entry.name))
             .collect()
     }
 }
 
-/// Returns true if a name matches a pattern, in any capitals.
+/// Splits a path just after its last separator or drive colon.
+fn split_file_name(path: &str) -> (&str, &str) {
+    let name_start = path.rfind(['\\', '/', ':']).map_or(0, |index| index + 1);
+    path.split_at(name_start)
+}
+
+/// Returns `true` if all of `name` matches a wildcard pattern, ignoring case.
 pub fn matches(pattern: &str, name: &str) -> bool {
-    // `*.*` also matches names without a dot.
+    // On Windows, `*.*` also matches names without a dot.
     let pattern = if pattern == "*.*" { "*" } else { pattern };
-    let (pattern, name): (Vec<char>, Vec<char>) = (
-        pattern.to_lowercase().chars().collect(),
-        name.to_lowercase().chars().collect(),
-    );
-    let (mut at, mut in_name, mut last_star) = (0, 0, None);
-    while in_name < name.len() {
-        match pattern.get(at) {
+    let pattern: Vec<char> = pattern.to_lowercase().chars().collect();
+    let name: Vec<char> = name.to_lowercase().chars().collect();
+
+    let mut pattern_index = 0;
+    let mut name_index = 0;
+    let mut last_star = None;
+    while name_index < name.len() {
+        match pattern.get(pattern_index) {
             Some('*') => {
-                last_star = Some((at, in_name));
-                at += 1;
+                last_star = Some((pattern_index, name_index));
+                pattern_index += 1;
             }
-            Some(letter) if *letter == '?' || *letter == name[in_name] => {
-                at += 1;
-                in_name += 1;
+            Some(c) if *c == '?' || *c == name[name_index] => {
+                pattern_index += 1;
+                name_index += 1;
             }
-            // The last `*` takes one letter more.
-            _ => match last_star {
-                Some((star, start)) => {
-                    last_star = Some((star, start + 1));
-                    (at, in_name) = (star + 1, start + 1);
-                }
-                None => return false,
-            },
+            _ => {
+                // Backtrack, letting the last `*` match one more character.
+                let Some((star_index, match_end)) = last_star else {
+                    return false;
+                };
+                pattern_index = star_index + 1;
+                name_index = match_end + 1;
+                last_star = Some((star_index, name_index));
+            }
         }
     }
-    pattern[at..].iter().all(|letter| *letter == '*')
+    pattern[pattern_index..].iter().all(|c| *c == '*')
 }
 
 #[cfg(test)]

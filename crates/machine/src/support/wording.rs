@@ -1,19 +1,22 @@
-//! The messages of both systems about files, which shells and programs share.
+//! The standard Linux and Windows error messages and date formats that shells and programs share.
 
 use dojo_base::clock::LabTime;
 
 use crate::files::FileError;
 
-/// Windows: a file is missing.
+/// The Windows message for a missing file.
 pub const NO_FILE: &str = "The system cannot find the file specified.";
-/// Windows: a folder is missing.
+
+/// The Windows message for a missing folder.
 pub const NO_PATH: &str = "The system cannot find the path specified.";
-/// Windows: the user has no right to it.
+
+/// The Windows message for insufficient permissions.
 pub const DENIED: &str = "Access is denied.";
-/// cmd: the arguments are not those that a command takes.
+
+/// The message that cmd prints when a command's arguments are invalid.
 pub const SYNTAX: &str = "The syntax of the command is incorrect.";
 
-/// Returns the message of Linux for an error.
+/// Returns the Linux `strerror` text for a file error.
 pub fn linux(error: FileError) -> &'static str {
     match error {
         FileError::Missing => "No such file or directory",
@@ -24,14 +27,15 @@ pub fn linux(error: FileError) -> &'static str {
     }
 }
 
-/// Returns what `head`, `tail` and the like say of a file that cannot be read.
+/// Returns the message that programs such as `head` and `tail` print for an unreadable file.
 pub fn unreadable(file: &str, error: FileError) -> String {
     match error {
         FileError::IsAFolder => format!("error reading ‘{file}’: {}", linux(error)),
         _ => format!("cannot open ‘{file}’ for reading: {}", linux(error)),
     }
 }
-/// Returns the message of Windows for an error.
+
+/// Returns the Windows message for a file error.
 pub fn windows(error: FileError) -> &'static str {
     match error {
         FileError::Missing => NO_FILE,
@@ -41,22 +45,22 @@ pub fn windows(error: FileError) -> &'static str {
     }
 }
 
-/// Returns a day as lists of files show it: `05/12/2023`.
+/// Formats a date as Windows directory listings do, such as `05/12/2023`.
 pub fn windows_day(at: LabTime) -> String {
     at.format("%m/%d/%Y")
 }
 
-/// Returns a time of day as lists of files show it: `02:02 PM`.
+/// Formats a time as Windows directory listings do, such as `02:02 PM`.
 pub fn windows_minute(at: LabTime) -> String {
     at.format("%I:%M %p")
 }
 
-/// Returns a date as cmd shows it: `Fri 05/12/2023`.
+/// Formats a date as cmd does, such as `Fri 05/12/2023`.
 pub fn windows_date(at: LabTime) -> String {
     at.format("%a %m/%d/%Y")
 }
 
-/// Returns a time of day as cmd shows it, with hundredths of a second: `14:02:11.50`, ` 9:02:11.50`.
+/// Formats a time as cmd does, such as `14:02:11.50`. A single-digit hour is padded with a space.
 pub fn windows_time(at: LabTime) -> String {
     format!(
         "{}.{:02}",
