@@ -1,39 +1,42 @@
-//! What users do to whole entries: create folders, move, remove, change owners and modes.
+//! Operations that change the directory tree, such as creating directories and renaming or
+//! removing entries, along with their permission and quota checks.
 
 use std::rc::Rc;
 
 use dojo_base::clock::LabTime;
 
-use super::{Contents, ENTRY_BYTES, Entry, FileError, Files, Path, QUOTA};
+use super::{Contents, ENTRY_OVERHEAD, EXECUTE, Entry, FileError, Files, Path, QUOTA, WRITE};
 
-/// The bit of a folder in which users may remove only what is theirs, such as `/tmp`.
+/// The mode bit that stops users from removing each other's files in a directory such as `/tmp`.
 const STICKY: u16 = 0o1000;
 
 impl Files {
-    /// Returns about how many bytes the files of users take of [`QUOTA`].
+    /// Returns the approximate number of bytes that count toward [`QUOTA`]. The contents of
+    /// programs and assets aren't included.
     pub fn used(&self) -> usize {
         let size = |entry: &Entry| match &entry.contents {
-            Contents::Bytes(bytes) => ENTRY_BYTES + bytes.len(),
-            _ => ENTRY_BYTES,
+            Contents::Bytes(bytes) => ENTRY_OVERHEAD + bytes.len(),
+            _ => ENTRY_OVERHEAD,
         };
         self.entries.values().map(size).sum()
     }
 
-    /// Checks that there is room for this many bytes more.
-    pub(super) fn check_room(&self, more: usize) -> Result<(), FileError> {
-        if more > 0 && self.used() + more > QUOTA {
+    /// Checks that `additional` more bytes fit within [`QUOTA`].
+    pub(super) fn check_quota(&self, additional: usize) -> Result<(), FileError> {
+        if additional > 0 && self.used() + additional > QUOTA {
             Err(FileError::Full)
         } else {
             Ok(())
         }
     }
 
-    /// Checks that a user may add or remove an entry at a path.
+    /// Checks that `user` is allowed to create or remove an entry at `path`.
     ///
     /// # Errors
-    /// As [`Files::find`]; also [`FileError::NotAFolder`] and [`FileError::Denied`].
+    /// Fails if the path is the root or has an invalid name, if its parent isn't a directory that
+    /// the user can write to, or if the parent's sticky bit protects the entry.
     pub fn check_change(&self, path: &Path, user: &str) -> Result<(), FileError> {
-        if self.is_root(path) || !self.takes_names(path) {
+        if self.is_root(path) || !self.has_valid_names(path) {
             return Err(FileError::Denied);
         }
         if path.0.len() == 1 {
@@ -43,25 +46,26 @@ impl Files {
                 Err(FileError::Denied)
             };
         }
-        let above = self.find(&path.parent(), user)?;
-        let is_others = |entry: &Entry| entry.owner != user && above.owner != user;
-        match () {
-            () if !above.is_folder() => Err(FileError::NotAFolder),
-            () if !above.allows(user, 3) => Err(FileError::Denied),
-            () if user != "root"
-                && above.mode & STICKY != 0
-                && self.find(path, user).is_ok_and(is_others) =>
-            {
-                Err(FileError::Denied)
-            }
-            () => Ok(()),
+
+        let parent = self.find(&path.parent(), user)?;
+        if !parent.is_folder() {
+            return Err(FileError::NotAFolder);
         }
+        if !parent.allows(user, WRITE | EXECUTE) {
+            return Err(FileError::Denied);
+        }
+
+        let is_restricted = parent.mode & STICKY != 0 && user != "root" && parent.owner != user;
+        if is_restricted && self.find(path, user).is_ok_and(|entry| entry.owner != user) {
+            return Err(FileError::Denied);
+        }
+        Ok(())
     }
 
-    /// Creates a folder for a user. There must be nothing at its path.
+    /// Creates a directory as `user`. The caller must make sure that nothing exists at `path`.
     ///
     /// # Errors
-    /// As [`Files::check_change`]; also [`FileError::Full`].
+    /// Fails if [`Files::check_change`] fails or the disk is full.
     pub fn create_folder(
         &mut self,
         path: &Path,
@@ -70,32 +74,27 @@ impl Files {
         at: LabTime,
     ) -> Result<(), FileError> {
         self.check_change(path, user)?;
-        self.check_room(ENTRY_BYTES)?;
+        self.check_quota(ENTRY_OVERHEAD)?;
         self.put_at(path, Contents::Folder, user, mode, at);
         Ok(())
     }
 
-    /// Returns everything in a folder and in the folders below it, in order of the keys.
+    /// Lists everything under a directory recursively, ignoring permissions. The paths are sorted,
+    /// so a directory comes before its contents.
     pub fn below(&self, folder: &Path) -> Vec<Path> {
-        let above = if folder.0.is_empty() {
-            String::new()
-        } else {
-            self.style.key(folder) + "/"
-        };
-        let inside = self
-            .entries
-            .range(above.clone()..)
-            .take_while(|(key, _)| key.starts_with(&above));
-        inside
-            .map(|(key, _)| self.spelled(&Path(key.split('/').map(str::to_owned).collect())))
+        let prefix = self.key_prefix(folder);
+        self.entries
+            .range(prefix.clone()..)
+            .take_while(|(key, _)| key.starts_with(&prefix))
+            .map(|(key, _)| self.path_from_key(key))
             .collect()
     }
 
-    /// Removes a file, or an empty folder, for a user.
+    /// Removes a file or an empty directory as `user`.
     ///
     /// # Errors
-    /// As [`Files::check_change`]; also [`FileError::Missing`], and [`FileError::IsAFolder`] for a folder that is not
-    /// empty.
+    /// Returns [`FileError::IsAFolder`] if the directory isn't empty. Also fails if the entry can't
+    /// be found or [`Files::check_change`] fails.
     pub fn remove_as(&mut self, path: &Path, user: &str) -> Result<(), FileError> {
         let is_folder = self.find(path, user)?.is_folder();
         if is_folder && !self.below(path).is_empty() {
@@ -106,10 +105,11 @@ impl Files {
         Ok(())
     }
 
-    /// Gives an entry another path, for a user. What was there is replaced.
+    /// Moves an entry and everything under it as `user`, replacing any entry at the destination.
     ///
     /// # Errors
-    /// As [`Files::remove_as`].
+    /// Fails if the source can't be found, the user isn't allowed to change either path, or the
+    /// destination is a directory that isn't empty.
     pub fn rename(&mut self, from: &Path, to: &Path, user: &str) -> Result<(), FileError> {
         self.find(from, user)?;
         self.check_change(from, user)?;
@@ -117,10 +117,13 @@ impl Files {
         if from == to {
             return Ok(());
         }
-        // On Windows a name can change its capitals only.
+
+        // On Windows, the paths may differ only in case. Then the destination is the source, so
+        // it must not be removed.
         if self.style.key(from) != self.style.key(to) && self.find(to, user).is_ok() {
             self.remove_as(to, user)?;
         }
+
         for path in [from.clone()].into_iter().chain(self.below(from)) {
             let target = Path([&to.0[..], &path.0[from.0.len()..]].concat());
             let entries = Rc::make_mut(&mut self.entries);
@@ -135,7 +138,7 @@ impl Files {
         Ok(())
     }
 
-    /// Returns an entry to be changed, regardless of its owner; `None` where there is none.
+    /// Returns a mutable reference to the entry at `path`, ignoring permissions.
     pub fn entry_mut(&mut self, path: &Path) -> Option<&mut Entry> {
         Rc::make_mut(&mut self.entries).get_mut(&self.style.key(path))
     }

@@ -1,54 +1,55 @@
-//! The contents of an entry, and their saved form.
+//! The contents of a file system entry, and how they're saved.
 //!
-//! A file is saved as text where its bytes are text, in hexadecimal digits otherwise, and by name where it is an asset
-//! of the program, so that saved labs stay small.
+//! To keep saved labs small, a file is saved as text if it's valid UTF-8 and as hex only if it
+//! isn't. An asset is saved by name alone.
 
 use std::{borrow::Cow, rc::Rc};
 
 use dojo_base::bytes::{from_hex, to_hex};
 use serde::{Deserialize, Serialize, Serializer};
 
-/// What an entry of a file system holds.
+/// The type of a file system entry, along with its data.
 #[derive(Clone, Debug, PartialEq, Eq, Deserialize)]
 #[serde(try_from = "Saved")]
 pub enum Contents {
-    /// A folder.
+    /// A directory. Its children are separate entries.
     Folder,
-    /// A file with these bytes.
+    /// A regular file. Clones share the bytes.
     Bytes(Rc<[u8]>),
-    /// A file as it was installed: the name of an asset of the simulator, and its text. Only the name is saved
-    /// ([`Files::attach_assets`](super::Files::attach_assets)).
+    /// An unmodified file that's built into the simulator, as its name and text. Only the name is
+    /// saved, and [`Files::attach_assets`](super::Files::attach_assets) restores the text.
     Asset(String, #[serde(skip)] &'static str),
-    /// A program of the machine, by name. Only the first bytes of its file can be read.
+    /// A placeholder for an executable or another binary file. Reading it returns only a short ELF
+    /// header.
     Program {
-        /// Name by which the registry of programs knows it.
+        /// The name that identifies the program in the registry.
         name: String,
-        /// Size in bytes.
+        /// The size in bytes that directory listings show.
         size: u64,
     },
 }
 
-/// The bytes that can be read of a program: the start of an executable file.
-const EXECUTABLE: &[u8] = b"\x7fELF\x02\x01\x01\n";
+/// The bytes that reading any [`Contents::Program`] returns.
+const ELF_HEADER: &[u8] = b"\x7fELF\x02\x01\x01\n";
 
 impl Contents {
-    /// Returns a file with this text.
+    /// Creates a regular file's contents from a string.
     pub fn text(text: impl Into<String>) -> Self {
         Self::Bytes(text.into().into_bytes().into())
     }
 
-    /// Returns the bytes that can be read. A folder has none, nor has an asset of an unknown name.
+    /// Returns the readable bytes, which are empty for a directory or an unknown asset.
     pub fn bytes(&self) -> &[u8] {
         match self {
             Self::Folder => &[],
             Self::Bytes(bytes) => bytes,
             Self::Asset(_, text) => text.as_bytes(),
-            Self::Program { .. } => EXECUTABLE,
+            Self::Program { .. } => ELF_HEADER,
         }
     }
 }
 
-/// The saved form.
+/// The serialized form of [`Contents`].
 #[derive(Serialize, Deserialize)]
 #[serde(rename_all = "lowercase")]
 enum Saved<'a> {
@@ -105,7 +106,7 @@ mod tests {
     use super::*;
 
     #[test]
-    fn contents_keep_their_saved_form() {
+    fn saved_format_round_trips() {
         for (contents, text) in [
             (Contents::Folder, r#""folder""#),
             (Contents::text("a\n"), r#"{"text":"a\n"}"#),
@@ -131,7 +132,7 @@ mod tests {
     }
 
     #[test]
-    fn damaged_bytes_are_refused() {
+    fn rejects_invalid_hex() {
         for digits in ["f", "fg", "\u{e9}"] {
             assert!(
                 saved::read::<Contents>(&format!(r#"{{"hex":"{digits}"}}"#)).is_err(),

@@ -1,36 +1,57 @@
-//! In-memory files of the emulated machines, with owners, modes and sizes.
+//! The in-memory file system of an emulated machine.
 //!
-//! A file holds bytes, which need not be text. The module knows nothing of who reads them: no shell, no messages. Paths
-//! of Linux and of Windows differ in separator, drive and case; [`PathStyle`] holds all of that.
+//! [`Files`] maps each absolute [`Path`] to an [`Entry`], which has an owner, a mode, and
+//! [`Contents`]. Files hold arbitrary bytes. [`PathStyle`] covers the differences between Linux and
+//! Windows paths: separators, drives, and case sensitivity.
+//!
+//! Methods that take a `user` enforce that user's permissions. The others ignore permissions so
+//! that the simulator can set up and inspect a machine. Failures are returned as a [`FileError`],
+//! which each program turns into its own message.
 
 mod changes;
 mod contents;
 mod path;
+mod search;
 
 use std::{collections::BTreeMap, rc::Rc};
 
 pub use contents::Contents;
-use dojo_base::{clock::LabTime, text::has_mask};
+use dojo_base::clock::LabTime;
 pub use path::{Path, PathStyle};
 use serde::{Deserialize, Serialize};
 
-/// One entry of a machine's file system.
+/// The maximum total size of a machine's files, in bytes. It's small because an entire lab has to
+/// fit in browser storage.
+pub const QUOTA: usize = 1 << 20;
+
+/// The number of bytes that each entry counts toward [`QUOTA`] in addition to its contents.
+const ENTRY_OVERHEAD: usize = 256;
+
+/// The maximum length of a file name on either operating system, in bytes.
+const NAME_MAX: usize = 255;
+
+// Permission bits for `Entry::allows`.
+const READ: u16 = 0o4;
+pub(crate) const WRITE: u16 = 0o2;
+pub(crate) const EXECUTE: u16 = 0o1;
+
+/// A file or directory, along with its metadata.
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
 pub struct Entry {
-    /// Name as shown.
+    /// The last component of the entry's path, in its original case.
     pub name: String,
-    /// What it holds.
+    /// The entry's type and data.
     pub contents: Contents,
-    /// Owner and group; machines here use one name for both.
+    /// The owner's user name, which also serves as the group name.
     pub owner: String,
-    /// Unix permission bits.
+    /// The Unix permission bits, such as `0o644`.
     pub mode: u16,
-    /// Last change.
+    /// The modification time that directory listings show.
     pub modified: LabTime,
 }
 
 impl Entry {
-    /// Returns the size in bytes; a folder has a block.
+    /// Returns the size in bytes. A directory's size is one 4 KiB block.
     pub fn size(&self) -> u64 {
         match &self.contents {
             Contents::Folder => 4096,
@@ -39,13 +60,13 @@ impl Entry {
         }
     }
 
-    /// Returns true for a folder.
+    /// Returns `true` if the entry is a directory.
     pub fn is_folder(&self) -> bool {
         self.contents == Contents::Folder
     }
 
-    /// Returns true when `user` has all the rights in `bits` (4 read, 2 write, 1 execute or enter). Root has every
-    /// right.
+    /// Returns `true` if `user` has every permission in `bits` (4 for read, 2 for write, and 1 for
+    /// execute). The root user has all permissions.
     pub fn allows(&self, user: &str, bits: u16) -> bool {
         let granted = if self.owner == user {
             self.mode >> 6
@@ -56,46 +77,41 @@ impl Entry {
     }
 }
 
-/// Why a file could not be reached.
+/// The reason that a file operation failed.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub enum FileError {
-    /// No such file or folder.
+    /// The file or directory doesn't exist.
     Missing,
-    /// A part of the path is a file.
+    /// A path component that must be a directory is a file.
     NotAFolder,
-    /// It is a folder.
+    /// The operation needs a file, but the path is a directory.
     IsAFolder,
-    /// The user has no right to it.
+    /// The user doesn't have permission, or the file name is invalid.
     Denied,
-    /// The disk has no room for it.
+    /// The operation would exceed [`QUOTA`].
     Full,
 }
 
-/// Bytes that the files of a machine may have in all. All of a lab has to fit into a browser's storage.
-pub const QUOTA: usize = 1 << 20;
-
-/// Bytes that a file or folder takes besides its contents.
-const ENTRY_BYTES: usize = 256;
-
-/// Why a file could not be copied.
+/// An error from [`Files::copy`], which tells which side of the copy failed.
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub enum CopyError {
-    /// It could not be read.
+    /// The source couldn't be read.
     Source(FileError),
-    /// It could not be written, at this path.
+    /// The destination couldn't be written. If the copy was into a directory, the path includes
+    /// the file name.
     Target(Path, FileError),
 }
 
-/// The files of one machine.
+/// One machine's file system. Clones are cheap because the entries are copy-on-write.
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
 pub struct Files {
     style: PathStyle,
-    /// Shared with snapshots until they change.
+    /// Every entry except the Linux root, by [`PathStyle::key`].
     entries: Rc<BTreeMap<String, Entry>>,
 }
 
 impl Files {
-    /// Returns an empty file system.
+    /// Creates an empty file system.
     pub fn new(style: PathStyle) -> Self {
         Self {
             style,
@@ -103,53 +119,55 @@ impl Files {
         }
     }
 
-    /// Gives the assets among saved files their texts again, by their names. An unknown one is empty.
-    pub fn attach_assets(&mut self, text_of: fn(&str) -> Option<&'static str>) {
+    /// Restores the text of each [asset](Contents::Asset) after loading saved files. An asset that
+    /// `lookup` doesn't recognize is left empty.
+    pub fn attach_assets(&mut self, lookup: fn(&str) -> Option<&'static str>) {
         for entry in Rc::make_mut(&mut self.entries).values_mut() {
             if let Contents::Asset(name, text) = &mut entry.contents {
-                *text = text_of(name).unwrap_or_default();
+                *text = lookup(name).unwrap_or_default();
             }
         }
     }
 
-    /// Returns how this machine writes paths.
+    /// Returns the path syntax that this file system uses.
     pub fn style(&self) -> PathStyle {
         self.style
     }
 
-    /// Returns about how many bytes they have in memory that an earlier or later state of them does not share.
+    /// Estimates how many bytes of memory this file system doesn't share with `other`, an earlier
+    /// or later snapshot of it.
     pub fn bytes_apart(&self, other: &Self) -> usize {
         if Rc::ptr_eq(&self.entries, &other.entries) {
             return 0;
         }
-        let own = |(key, entry): (&String, &Entry)| match (&entry.contents, other.entries.get(key))
-        {
-            (
-                Contents::Bytes(own),
-                Some(Entry {
-                    contents: Contents::Bytes(bytes),
-                    ..
-                }),
-            ) if Rc::ptr_eq(own, bytes) => 0,
-            (Contents::Bytes(own), _) => own.len(),
-            _ => 0,
-        };
-        self.entries
-            .iter()
-            .map(|entry| size_of::<Entry>() + own(entry))
-            .sum()
+
+        let mut total = self.entries.len() * size_of::<Entry>();
+        for (key, entry) in self.entries.iter() {
+            let Contents::Bytes(bytes) = &entry.contents else {
+                continue;
+            };
+            let is_shared = matches!(
+                other.entries.get(key).map(|entry| &entry.contents),
+                Some(Contents::Bytes(other_bytes)) if Rc::ptr_eq(bytes, other_bytes)
+            );
+            if !is_shared {
+                total += bytes.len();
+            }
+        }
+        total
     }
 
-    /// Puts an entry at an absolute path and creates missing folders above it (owned by the same user, mode 755).
+    /// Creates or replaces the entry at an absolute path, ignoring permissions and the quota.
+    /// Missing parent directories are created with the same owner and mode 755.
     pub fn put(
         &mut self,
-        written: &str,
+        path: &str,
         contents: Contents,
         owner: &str,
         mode: u16,
         modified: LabTime,
     ) {
-        self.put_at(&self.style.path(written), contents, owner, mode, modified);
+        self.put_at(&self.style.path(path), contents, owner, mode, modified);
     }
 
     fn put_at(
@@ -161,17 +179,18 @@ impl Files {
         modified: LabTime,
     ) {
         for depth in 1..path.0.len() {
-            let above = Path(path.0[..depth].to_vec());
+            let ancestor = Path(path.0[..depth].to_vec());
             Rc::make_mut(&mut self.entries)
-                .entry(self.style.key(&above))
+                .entry(self.style.key(&ancestor))
                 .or_insert_with(|| Entry {
-                    name: above.name().unwrap_or_default().to_owned(),
+                    name: ancestor.name().unwrap_or_default().to_owned(),
                     contents: Contents::Folder,
                     owner: owner.to_owned(),
                     mode: 0o755,
                     modified,
                 });
         }
+
         let name = path.name().unwrap_or_default().to_owned();
         let entry = Entry {
             name,
@@ -183,21 +202,21 @@ impl Files {
         Rc::make_mut(&mut self.entries).insert(self.style.key(path), entry);
     }
 
-    /// Looks an entry up for a user.
+    /// Looks up an entry as `user`.
     ///
     /// # Errors
-    /// [`FileError::Missing`], [`FileError::NotAFolder`] where a part above is a file, [`FileError::Denied`] where a
-    /// folder above may not be entered.
+    /// Fails if the entry doesn't exist, or if one of its ancestors is a file or a directory that
+    /// the user can't enter.
     pub fn find(&self, path: &Path, user: &str) -> Result<&Entry, FileError> {
         for depth in 1..path.0.len() {
-            let above = self
+            let ancestor = self
                 .entries
                 .get(&self.style.key(&Path(path.0[..depth].to_vec())))
                 .ok_or(FileError::Missing)?;
-            if !above.is_folder() {
+            if !ancestor.is_folder() {
                 return Err(FileError::NotAFolder);
             }
-            if !above.allows(user, 1) {
+            if !ancestor.allows(user, EXECUTE) {
                 return Err(FileError::Denied);
             }
         }
@@ -206,28 +225,31 @@ impl Files {
             .ok_or(FileError::Missing)
     }
 
-    /// Returns the bytes of a file, for a user.
+    /// Reads a file as `user`.
     ///
     /// # Errors
-    /// As [`Files::find`]; also [`FileError::IsAFolder`] and [`FileError::Denied`].
+    /// Fails if the file can't be found, is a directory, or isn't readable by the user.
     pub fn read(&self, path: &Path, user: &str) -> Result<&[u8], FileError> {
         if self.is_root(path) {
             return Err(FileError::IsAFolder);
         }
+
         let entry = self.find(path, user)?;
-        match &entry.contents {
-            Contents::Folder => Err(FileError::IsAFolder),
-            _ if !entry.allows(user, 4) => Err(FileError::Denied),
-            file => Ok(file.bytes()),
+        if entry.is_folder() {
+            return Err(FileError::IsAFolder);
         }
+        if !entry.allows(user, READ) {
+            return Err(FileError::Denied);
+        }
+        Ok(entry.contents.bytes())
     }
 
-    /// Puts bytes into a file, regardless of its owner. A new file belongs to `owner`; an existing one keeps owner and
-    /// mode.
+    /// Writes a file, ignoring permissions and creating any missing parent directories. A new file
+    /// belongs to `owner`, and an existing file keeps its owner and mode.
     ///
     /// # Errors
-    /// [`FileError::IsAFolder`], [`FileError::NotAFolder`] where a part above is a file, [`FileError::Denied`] for a
-    /// program and for a name that the machine does not take, [`FileError::Full`].
+    /// Returns [`FileError::Denied`] if the file is a program or the path has an invalid name. Also
+    /// fails if the path is a directory, one of its ancestors is a file, or the disk is full.
     pub fn write(
         &mut self,
         path: &Path,
@@ -238,35 +260,30 @@ impl Files {
         if self.is_root(path) {
             return Err(FileError::IsAFolder);
         }
-        if !self.takes_names(path) {
+        if !self.has_valid_names(path) {
             return Err(FileError::Denied);
         }
-        let (before, owner, mode) = match self.find(path, "root") {
-            Ok(Entry {
-                contents: Contents::Folder,
-                ..
-            }) => return Err(FileError::IsAFolder),
-            Ok(Entry {
-                contents: Contents::Program { .. },
-                ..
-            }) => return Err(FileError::Denied),
-            Ok(entry) => (
-                entry.contents.bytes().len(),
-                entry.owner.clone(),
-                entry.mode,
-            ),
+
+        let (old_len, owner, mode) = match self.find(path, "root") {
+            Ok(entry) => match &entry.contents {
+                Contents::Folder => return Err(FileError::IsAFolder),
+                Contents::Program { .. } => return Err(FileError::Denied),
+                contents => (contents.bytes().len(), entry.owner.clone(), entry.mode),
+            },
             Err(FileError::Missing) => (0, owner.to_owned(), 0o644),
             Err(error) => return Err(error),
         };
-        self.check_room(bytes.len().saturating_sub(before))?;
+
+        self.check_quota(bytes.len().saturating_sub(old_len))?;
         self.put_at(path, Contents::Bytes(bytes.into()), &owner, mode, at);
         Ok(())
     }
 
-    /// Puts bytes into a file with the rights of a user. A new file belongs to that user.
+    /// Writes a file as `user`, who becomes the owner if the file is new.
     ///
     /// # Errors
-    /// As [`Files::write`]; also [`FileError::Denied`], and [`FileError::Missing`] without a folder for it.
+    /// Fails if the user doesn't have permission, the parent directory doesn't exist, or
+    /// [`Files::write`] fails.
     pub fn write_as(
         &mut self,
         path: &Path,
@@ -275,7 +292,7 @@ impl Files {
         at: LabTime,
     ) -> Result<(), FileError> {
         match self.find(path, user) {
-            Ok(entry) if !entry.is_folder() && !entry.allows(user, 2) => {
+            Ok(entry) if !entry.is_folder() && !entry.allows(user, WRITE) => {
                 return Err(FileError::Denied);
             }
             Ok(_) => {}
@@ -285,10 +302,11 @@ impl Files {
         self.write(path, bytes, user, at)
     }
 
-    /// Adds bytes to the end of a file, regardless of its owner. A file that is missing is created for `owner`.
+    /// Appends to a file, ignoring permissions. If the file doesn't exist, it's created and belongs
+    /// to `owner`.
     ///
     /// # Errors
-    /// As [`Files::write`].
+    /// Fails for the same reasons as [`Files::write`].
     pub fn append(
         &mut self,
         path: &Path,
@@ -296,30 +314,30 @@ impl Files {
         owner: &str,
         at: LabTime,
     ) -> Result<(), FileError> {
-        let before = match self.read(path, "root") {
-            Ok(before) => before,
+        let existing = match self.read(path, "root") {
+            Ok(existing) => existing,
             Err(FileError::Missing) => &[],
             Err(error) => return Err(error),
         };
-        self.write(path, [before, bytes].concat(), owner, at)
+        self.write(path, [existing, bytes].concat(), owner, at)
     }
 
-    /// Returns true when the machine takes every name of a path.
-    fn takes_names(&self, path: &Path) -> bool {
-        let forbidden = |c: char| {
+    /// Returns `true` if every component of `path` is a legal file name on this operating system.
+    fn has_valid_names(&self, path: &Path) -> bool {
+        let is_forbidden = |c: char| {
             c.is_control() || (self.style == PathStyle::Windows && r#"<>:"|?*"#.contains(c))
         };
-        let drive = usize::from(self.style == PathStyle::Windows);
         path.0
             .iter()
-            .skip(drive)
-            .all(|name| name.len() <= NAME_MAX && !name.contains(forbidden))
+            .skip(self.style.root_len())
+            .all(|name| name.len() <= NAME_MAX && !name.contains(is_forbidden))
     }
 
-    /// Copies a file for a user: over a file, into a folder, or to a new path. An existing file keeps owner and mode.
+    /// Copies a file as `user`. The destination can be a directory, a new path, or an existing
+    /// file, which keeps its owner and mode.
     ///
     /// # Errors
-    /// [`CopyError`], with the reasons of [`Files::read`] and [`Files::write`].
+    /// Fails if the user can't read the source or write the destination, or if the disk is full.
     pub fn copy(
         &mut self,
         from: &Path,
@@ -329,59 +347,69 @@ impl Files {
     ) -> Result<(), CopyError> {
         self.read(from, user).map_err(CopyError::Source)?;
         let source = self.find(from, user).map_err(CopyError::Source)?;
-        let (contents, mode, name) = (source.contents.clone(), source.mode, source.name.clone());
-        let into = self.is_root(to) || self.find(to, user).is_ok_and(Entry::is_folder);
-        let to = if into { to.join(&name) } else { to.clone() };
-        let refuse = |why| Err(CopyError::Target(to.clone(), why));
-        let before = self
-            .find(&to, user)
-            .map_or(0, |entry| entry.contents.bytes().len());
-        if let Contents::Bytes(bytes) = &contents
-            && let Err(full) = self.check_room(bytes.len().saturating_sub(before))
-        {
-            return refuse(full);
-        }
-        match self.find(&to, user) {
-            Ok(entry) if entry.is_folder() => refuse(FileError::IsAFolder),
-            Ok(entry) if !entry.allows(user, 2) => refuse(FileError::Denied),
-            Ok(entry) => {
-                let (owner, mode) = (entry.owner.clone(), entry.mode);
-                self.put_at(&to, contents, &owner, mode, at);
-                Ok(())
-            }
-            Err(FileError::Missing)
-                if self.enter(&to.parent(), user) == Err(FileError::Missing) =>
-            {
-                refuse(FileError::Missing)
-            }
-            Err(FileError::Missing) if !self.takes_names(&to) || !self.may_write(&to, user) => {
-                refuse(FileError::Denied)
-            }
-            Err(FileError::Missing) => {
-                self.put_at(&to, contents, user, mode, at);
-                Ok(())
-            }
-            Err(why) => refuse(why),
-        }
+        let contents = source.contents.clone();
+        let mode = source.mode;
+
+        let to = if self.is_root(to) || self.find(to, user).is_ok_and(Entry::is_folder) {
+            to.join(&source.name)
+        } else {
+            to.clone()
+        };
+        self.write_copy(&to, contents, mode, user, at)
+            .map_err(|error| CopyError::Target(to, error))
     }
 
-    /// Returns true when a user may write a file at a path: over an existing one, or a new one into a folder. The root
-    /// of Linux has no entry; it is root's, with mode 755.
+    /// Writes the destination of a copy. `mode` applies only if the file is new.
+    fn write_copy(
+        &mut self,
+        path: &Path,
+        contents: Contents,
+        mode: u16,
+        user: &str,
+        at: LabTime,
+    ) -> Result<(), FileError> {
+        let existing = self.find(path, user);
+        if let Contents::Bytes(bytes) = &contents {
+            let old_len = existing.map_or(0, |entry| entry.contents.bytes().len());
+            self.check_quota(bytes.len().saturating_sub(old_len))?;
+        }
+
+        let (owner, mode) = match existing {
+            Ok(entry) if entry.is_folder() => return Err(FileError::IsAFolder),
+            Ok(entry) if !entry.allows(user, WRITE) => return Err(FileError::Denied),
+            Ok(entry) => (entry.owner.clone(), entry.mode),
+            Err(FileError::Missing) => {
+                if self.enter(&path.parent(), user) == Err(FileError::Missing) {
+                    return Err(FileError::Missing);
+                }
+                if !self.has_valid_names(path) || !self.may_write(path, user) {
+                    return Err(FileError::Denied);
+                }
+                (user.to_owned(), mode)
+            }
+            Err(error) => return Err(error),
+        };
+        self.put_at(path, contents, &owner, mode, at);
+        Ok(())
+    }
+
+    /// Returns `true` if `user` has permission to overwrite or create a file at `path`.
     pub fn may_write(&self, path: &Path, user: &str) -> bool {
         match self.find(path, user) {
-            Ok(entry) => entry.allows(user, 2),
+            Ok(entry) => entry.allows(user, WRITE),
+            // `/` has no entry, so treat it as owned by root with mode 755.
             Err(FileError::Missing) if path.0.len() == 1 => user == "root",
             Err(FileError::Missing) => self
                 .find(&path.parent(), user)
-                .is_ok_and(|above| above.allows(user, 3)),
+                .is_ok_and(|parent| parent.allows(user, WRITE | EXECUTE)),
             Err(_) => false,
         }
     }
 
-    /// Removes a file that is not a program, regardless of its owner.
+    /// Removes a file, ignoring permissions.
     ///
     /// # Errors
-    /// As [`Files::write`]; also [`FileError::Missing`].
+    /// Fails if the entry can't be found, or if it's a directory or a program.
     pub fn remove(&mut self, path: &Path) -> Result<(), FileError> {
         match self.find(path, "root")?.contents {
             Contents::Folder => Err(FileError::IsAFolder),
@@ -393,133 +421,95 @@ impl Files {
         }
     }
 
-    /// Returns the paths of the files that have a mask in them.
-    pub fn masked_paths(&self) -> Vec<String> {
-        let masked = self
-            .entries
-            .iter()
-            .filter(|(_, entry)| has_mask(entry.contents.bytes()));
-        masked
-            .map(|(key, _)| self.style.display(&self.spelled(&self.style.path(key))))
-            .collect()
+    /// Sets the modification time of every entry.
+    pub fn set_all_modified(&mut self, time: LabTime) {
+        for entry in Rc::make_mut(&mut self.entries).values_mut() {
+            entry.modified = time;
+        }
     }
 
-    /// Gives all entries this time of their last change.
-    pub fn date_all(&mut self, time: LabTime) {
-        Rc::make_mut(&mut self.entries)
-            .values_mut()
-            .for_each(|entry| entry.modified = time);
-    }
-
-    /// Returns true if a file whose name has this ending has this text.
-    pub fn has_text(&self, ending: &str, text: &str) -> bool {
-        let has = |entry: &Entry| {
-            std::str::from_utf8(entry.contents.bytes()).is_ok_and(|own| own.contains(text))
-        };
-        self.entries
-            .values()
-            .filter(|entry| entry.name.ends_with(ending))
-            .any(has)
-    }
-
-    /// Returns true if a file has lines, and each of them has this text.
-    pub fn has_lines_with(&self, text: &str) -> bool {
-        let has = |own: &str| !own.is_empty() && own.lines().all(|line| line.contains(text));
-        self.entries
-            .values()
-            .any(|entry| std::str::from_utf8(entry.contents.bytes()).is_ok_and(has))
-    }
-
-    /// Returns true if a folder, or one in it, has another file with the same bytes as this one.
-    pub fn has_copy(&self, path: &str, folder: &str) -> bool {
-        let key = |written| self.style.key(&self.style.path(written));
-        let (own, within) = (key(path), key(folder) + "/");
-        let Some(original) = self.entries.get(&own) else {
-            return false;
-        };
-        let bytes = original.contents.bytes();
-        let is_copy = |(key, entry): (&String, &Entry)| {
-            *key != own && key.starts_with(&within) && entry.contents.bytes() == bytes
-        };
-        !bytes.is_empty() && self.entries.iter().any(is_copy)
-    }
-
-    /// Returns true if a file holds this program.
-    pub fn has_program(&self, program: &str) -> bool {
-        let holds = |entry: &Entry| matches!(&entry.contents, Contents::Program { name, .. } if name == program);
-        self.entries.values().any(holds)
-    }
-
-    /// Returns every folder, the root first.
+    /// Returns the path of every directory in sorted order, starting with the root.
     pub fn folders(&self) -> Vec<Path> {
-        let root = if self.style == PathStyle::Linux {
-            vec![Path(Vec::new())]
-        } else {
-            Vec::new()
-        };
-        let path = |key: &String| self.spelled(&Path(key.split('/').map(str::to_owned).collect()));
-        let folders = self
-            .entries
-            .iter()
-            .filter(|(_, entry)| entry.is_folder())
-            .map(|(key, _)| path(key));
-        root.into_iter().chain(folders).collect()
+        let mut paths = Vec::new();
+        if self.style == PathStyle::Linux {
+            paths.push(Path(Vec::new()));
+        }
+        for (key, entry) in self.entries.iter() {
+            if entry.is_folder() {
+                paths.push(self.path_from_key(key));
+            }
+        }
+        paths
     }
 
-    /// Returns the entries of a folder in order of their keys, for a user.
+    /// Lists a directory as `user`, sorted by name (ignoring case on Windows).
     ///
     /// # Errors
-    /// As [`Files::find`]; also [`FileError::NotAFolder`] and [`FileError::Denied`].
+    /// Fails if the path isn't a directory that the user can both enter and read.
     pub fn list(&self, path: &Path, user: &str) -> Result<Vec<&Entry>, FileError> {
         self.enter(path, user)?;
-        if let Some(entry) = self
-            .entries
-            .get(&self.style.key(path))
-            .filter(|_| !self.is_root(path))
-            && !entry.allows(user, 4)
+        if !self.is_root(path)
+            && let Some(entry) = self.entries.get(&self.style.key(path))
+            && !entry.allows(user, READ)
         {
             return Err(FileError::Denied);
         }
-        let within = if path.0.is_empty() {
-            String::new()
-        } else {
-            self.style.key(path) + "/"
-        };
-        let inside = self
+
+        let prefix = self.key_prefix(path);
+        let children = self
             .entries
-            .range(within.clone()..)
-            .take_while(|(key, _)| key.starts_with(&within));
-        Ok(inside
-            .filter(|(key, _)| !key[within.len()..].contains('/'))
+            .range(prefix.clone()..)
+            .take_while(|(key, _)| key.starts_with(&prefix))
+            .filter(|(key, _)| !key[prefix.len()..].contains('/'))
             .map(|(_, entry)| entry)
-            .collect())
+            .collect();
+        Ok(children)
     }
 
-    /// Checks that a user may work in a folder.
+    /// Checks that `user` can make `path` the working directory.
     ///
     /// # Errors
-    /// As [`Files::find`]; also [`FileError::NotAFolder`] and [`FileError::Denied`].
+    /// Fails if the entry can't be found or isn't a directory, or if the user doesn't have execute
+    /// permission for it.
     pub fn enter(&self, path: &Path, user: &str) -> Result<(), FileError> {
         if self.is_root(path) {
             return Ok(());
         }
-        match self.find(path, user)? {
-            entry if !entry.is_folder() => Err(FileError::NotAFolder),
-            entry if !entry.allows(user, 1) => Err(FileError::Denied),
-            _ => Ok(()),
+
+        let entry = self.find(path, user)?;
+        if !entry.is_folder() {
+            return Err(FileError::NotAFolder);
         }
+        if !entry.allows(user, EXECUTE) {
+            return Err(FileError::Denied);
+        }
+        Ok(())
     }
 
-    /// Returns the path with the names as the file system spells them; parts that do not exist stay as written.
+    /// Returns `path` with each component in the case that the file system stores. Components that
+    /// don't exist are left unchanged.
     #[must_use]
     pub fn spelled(&self, path: &Path) -> Path {
-        let spell = |depth: usize| {
+        let stored_name = |depth: usize| {
             let entry = self
                 .entries
                 .get(&self.style.key(&Path(path.0[..=depth].to_vec())));
             entry.map_or_else(|| path.0[depth].clone(), |entry| entry.name.clone())
         };
-        Path((0..path.0.len()).map(spell).collect())
+        Path((0..path.0.len()).map(stored_name).collect())
+    }
+
+    fn path_from_key(&self, key: &str) -> Path {
+        self.spelled(&Path(key.split('/').map(str::to_owned).collect()))
+    }
+
+    /// Returns the prefix shared by the keys of everything under the directory at `path`.
+    fn key_prefix(&self, path: &Path) -> String {
+        if path.0.is_empty() {
+            String::new()
+        } else {
+            self.style.key(path) + "/"
+        }
     }
 
     fn is_root(&self, path: &Path) -> bool {
@@ -527,9 +517,6 @@ impl Files {
             || (self.style == PathStyle::Windows && path.0.len() == 1 && path.0[0] == "C:")
     }
 }
-
-/// Bytes that a name may have on either system.
-const NAME_MAX: usize = 255;
 
 #[cfg(test)]
 mod tests;

@@ -1,64 +1,77 @@
-//! Paths of Linux and of Windows.
+//! Linux and Windows paths.
 
 use serde::{Deserialize, Serialize};
 
-/// How a machine writes paths.
+/// The path syntax of an operating system.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, Serialize, Deserialize)]
 #[serde(rename_all = "lowercase")]
 pub enum PathStyle {
-    /// `/opt/example`: one root, case counts.
+    /// Case-sensitive paths under a single root, such as `/opt/example`.
     Linux,
-    /// `C:\ProgramData`: a drive, case does not count, `/` is taken for `\`.
+    /// Case-insensitive paths that start with a drive, such as `C:\ProgramData`. Both `\` and `/`
+    /// are separators.
     Windows,
 }
 
-/// An absolute path without `.` and `..`, as its parts; on Windows the first part is the drive.
+/// An absolute path, stored as a list of components without any `.` or `..`. On Windows, the first
+/// component is the drive.
 #[derive(Clone, Debug, PartialEq, Eq, PartialOrd, Ord, Serialize, Deserialize)]
 pub struct Path(pub(super) Vec<String>);
 
 impl PathStyle {
-    /// Resolves a path as typed against the working directory.
-    pub fn resolve(self, folder: &Path, written: &str) -> Path {
-        let parts: Vec<&str> = match self {
-            PathStyle::Linux => written.split('/').collect(),
-            PathStyle::Windows => written.split(['\\', '/']).collect(),
+    /// Resolves a relative or absolute path against a working directory, without checking that it
+    /// exists.
+    pub fn resolve(self, folder: &Path, path: &str) -> Path {
+        let components: Vec<&str> = match self {
+            PathStyle::Linux => path.split('/').collect(),
+            PathStyle::Windows => path.split(['\\', '/']).collect(),
         };
-        let rooted = parts.first().is_some_and(|first| first.is_empty()) && !written.is_empty();
+        let first = components[0];
+        let starts_at_root = first.is_empty() && !path.is_empty();
         let mut resolved = match self {
-            PathStyle::Linux if rooted => Vec::new(),
-            PathStyle::Windows if is_drive(parts[0]) => vec![parts[0].to_ascii_uppercase()],
-            PathStyle::Windows if rooted => folder.0.first().cloned().into_iter().collect(),
+            PathStyle::Linux if starts_at_root => Vec::new(),
+            PathStyle::Windows if is_drive(first) => vec![first.to_ascii_uppercase()],
+            PathStyle::Windows if starts_at_root => folder.0.first().cloned().into_iter().collect(),
             _ => folder.0.clone(),
         };
-        let drive = usize::from(self == PathStyle::Windows);
-        for part in parts
-            .into_iter()
-            .filter(|part| !is_drive(part) || self == PathStyle::Linux)
-        {
-            match part {
+
+        for component in components {
+            if self == PathStyle::Windows && is_drive(component) {
+                continue;
+            }
+            match component {
                 "" | "." => {}
-                ".." => resolved.truncate(resolved.len().saturating_sub(1).max(drive)),
+                ".." => resolved.truncate(resolved.len().saturating_sub(1).max(self.root_len())),
                 name => resolved.push(name.to_owned()),
             }
         }
         Path(resolved)
     }
 
-    /// Returns the absolute path that a text spells.
-    pub fn path(self, written: &str) -> Path {
-        self.resolve(&Path(Vec::new()), written)
+    /// Parses an absolute path.
+    pub fn path(self, path: &str) -> Path {
+        self.resolve(&Path(Vec::new()), path)
     }
 
-    /// Returns the path as the machine shows it.
+    /// Formats a path with this operating system's separators.
     pub fn display(self, path: &Path) -> String {
         match (self, path.0.as_slice()) {
-            (PathStyle::Linux, parts) => format!("/{}", parts.join("/")),
+            (PathStyle::Linux, components) => format!("/{}", components.join("/")),
             (PathStyle::Windows, [drive]) => format!("{drive}\\"),
-            (PathStyle::Windows, parts) => parts.join("\\"),
+            (PathStyle::Windows, components) => components.join("\\"),
         }
     }
 
-    /// Returns the key under which the files keep the entry of a path.
+    /// Returns the number of components in a root path: none on Linux, and the drive on Windows.
+    pub(super) fn root_len(self) -> usize {
+        match self {
+            PathStyle::Linux => 0,
+            PathStyle::Windows => 1,
+        }
+    }
+
+    /// Returns the map key for a path's entry. Windows keys are lowercase so that lookups ignore
+    /// case.
     pub(super) fn key(self, path: &Path) -> String {
         let joined = path.0.join("/");
         match self {
@@ -68,29 +81,29 @@ impl PathStyle {
     }
 }
 
-fn is_drive(part: &str) -> bool {
-    matches!(part.as_bytes(), [letter, b':'] if letter.is_ascii_alphabetic())
+fn is_drive(component: &str) -> bool {
+    matches!(component.as_bytes(), [letter, b':'] if letter.is_ascii_alphabetic())
 }
 
 impl Path {
-    /// Returns the path of an entry of this folder.
+    /// Returns this path with `name` appended as a single component.
     #[must_use]
     pub fn join(&self, name: &str) -> Path {
         Path(self.0.iter().cloned().chain([name.to_owned()]).collect())
     }
 
-    /// Returns the last part; `None` for the root.
+    /// Returns the last component, or `None` for the Linux root.
     pub fn name(&self) -> Option<&str> {
         self.0.last().map(String::as_str)
     }
 
-    /// Returns the folder above, or the root itself.
+    /// Returns this path without its last component. The Linux root is its own parent.
     #[must_use]
     pub fn parent(&self) -> Path {
         Path(self.0[..self.0.len().saturating_sub(1)].to_vec())
     }
 
-    /// Returns the parts from the root down.
+    /// Returns the names along the path, starting from the root.
     pub fn parts(&self) -> &[String] {
         &self.0
     }
@@ -101,10 +114,10 @@ mod tests {
     use super::*;
 
     #[test]
-    fn linux_paths_resolve_as_a_shell_resolves_them() {
+    fn resolves_linux_paths() {
         let style = PathStyle::Linux;
         let home = style.path("/home/ec2-user");
-        for (written, shown) in [
+        for (input, expected) in [
             ("../../opt//example/./etc", "/opt/example/etc"),
             ("/../..", "/"),
             ("x", "/home/ec2-user/x"),
@@ -112,27 +125,27 @@ mod tests {
             ("a:", "/home/ec2-user/a:"),
         ] {
             assert_eq!(
-                style.display(&style.resolve(&home, written)),
-                shown,
-                "{written}"
+                style.display(&style.resolve(&home, input)),
+                expected,
+                "{input}"
             );
         }
     }
 
     #[test]
-    fn windows_paths_know_drives_and_both_slashes() {
+    fn resolves_windows_paths_with_drives_and_either_separator() {
         let style = PathStyle::Windows;
         let folder = style.path(r"C:\Program Files\Amazon\Example");
-        for (written, shown) in [
+        for (input, expected) in [
             (r"c:\ProgramData/Amazon", r"C:\ProgramData\Amazon"),
             (r"\Users", r"C:\Users"),
             (r"..\..\..\..\..", r"C:\"),
             ("bin", r"C:\Program Files\Amazon\Example\bin"),
         ] {
             assert_eq!(
-                style.display(&style.resolve(&folder, written)),
-                shown,
-                "{written}"
+                style.display(&style.resolve(&folder, input)),
+                expected,
+                "{input}"
             );
         }
     }

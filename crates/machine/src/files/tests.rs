@@ -1,6 +1,10 @@
-//! Paths, rights and kinds of files, as programs see them.
+//! Tests for file operations, permissions, and searches.
 
 use super::*;
+
+fn path(text: &str) -> Path {
+    PathStyle::Linux.path(text)
+}
 
 fn linux() -> Files {
     let mut files = Files::new(PathStyle::Linux);
@@ -23,7 +27,7 @@ fn linux() -> Files {
 }
 
 #[test]
-fn case_counts_on_linux_only() {
+fn paths_are_case_sensitive_only_on_linux() {
     let mut files = Files::new(PathStyle::Windows);
     files.put(
         r"C:\Program Files\a.txt",
@@ -38,17 +42,17 @@ fn case_counts_on_linux_only() {
         PathStyle::Windows.display(&files.spelled(&path)),
         r"C:\Program Files\a.txt"
     );
+
     let upper = PathStyle::Linux.path("/OPT/example/etc/a.cfg");
     assert_eq!(linux().read(&upper, "root"), Err(FileError::Missing));
 }
 
 #[test]
-fn files_can_be_written_and_removed_and_keep_owner_and_mode() {
+fn write_and_remove_ignore_permissions_and_preserve_owner_and_mode() {
     let mut files = linux();
-    let path = |written: &str| PathStyle::Linux.path(written);
     let now = LabTime::from_micros(7);
     let mut write =
-        |written: &str, text: &str| files.write(&path(written), text.into(), "learner", now);
+        |input: &str, text: &str| files.write(&path(input), text.into(), "learner", now);
     assert_eq!(write("/root/secret", "y"), Ok(()));
     assert_eq!(write("/home/learner/new/x", ""), Ok(()));
     assert_eq!(write("/", "x"), Err(FileError::IsAFolder));
@@ -62,13 +66,16 @@ fn files_can_be_written_and_removed_and_keep_owner_and_mode() {
         write(&format!("/{}", "x".repeat(256)), "x"),
         Err(FileError::Denied)
     );
+
     let secret = files.find(&path("/root/secret"), "root").unwrap();
-    assert_eq!(
-        (secret.owner.as_str(), secret.mode, secret.modified),
-        ("root", 0o600, now)
-    );
+    assert_eq!(secret.owner, "root");
+    assert_eq!(secret.mode, 0o600);
+    assert_eq!(secret.modified, now);
+
     let new = files.find(&path("/home/learner/new/x"), "root").unwrap();
-    assert_eq!((new.owner.as_str(), new.mode), ("learner", 0o644));
+    assert_eq!(new.owner, "learner");
+    assert_eq!(new.mode, 0o644);
+
     assert_eq!(files.remove(&path("/home/learner/new/x")), Ok(()));
     assert_eq!(
         files.remove(&path("/home/learner/new/x")),
@@ -78,7 +85,7 @@ fn files_can_be_written_and_removed_and_keep_owner_and_mode() {
 }
 
 #[test]
-fn programs_are_not_edited_and_windows_has_names_it_does_not_take() {
+fn write_rejects_programs_and_invalid_windows_names() {
     let mut files = Files::new(PathStyle::Windows);
     let program = Contents::Program {
         name: "configure".into(),
@@ -91,9 +98,9 @@ fn programs_are_not_edited_and_windows_has_names_it_does_not_take() {
         0o755,
         LabTime::default(),
     );
-    let mut write = |written: &str| {
+    let mut write = |input: &str| {
         files.write(
-            &PathStyle::Windows.path(written),
+            &PathStyle::Windows.path(input),
             "x".into(),
             "Administrator",
             LabTime::default(),
@@ -103,6 +110,7 @@ fn programs_are_not_edited_and_windows_has_names_it_does_not_take() {
     assert_eq!(write(r"C:\bin\a?b"), Err(FileError::Denied));
     assert_eq!(write(r"C:\"), Err(FileError::IsAFolder));
     assert_eq!(write(r"C:\Bin\a b.txt"), Ok(()));
+
     let folders = files.folders();
     assert_eq!(
         folders
@@ -114,9 +122,8 @@ fn programs_are_not_edited_and_windows_has_names_it_does_not_take() {
 }
 
 #[test]
-fn only_root_writes_into_the_root() {
+fn only_root_can_write_to_the_root_directory() {
     let mut files = linux();
-    let path = |written: &str| PathStyle::Linux.path(written);
     files.put(
         "/home/learner/x",
         Contents::text("x"),
@@ -133,21 +140,23 @@ fn only_root_writes_into_the_root() {
         )
     };
     for to in ["/", "/x", "/x.crt"] {
-        let at = if to == "/" { path("/x") } else { path(to) };
+        let target = if to == "/" { path("/x") } else { path(to) };
         assert_eq!(
             copy(to, "learner"),
-            Err(CopyError::Target(at, FileError::Denied)),
+            Err(CopyError::Target(target, FileError::Denied)),
             "{to}"
         );
         assert_eq!(copy(to, "root"), Ok(()), "{to}");
     }
-    assert!(files.may_write(&path("/new"), "root") && !files.may_write(&path("/new"), "learner"));
+
+    assert!(files.may_write(&path("/new"), "root"));
+    assert!(!files.may_write(&path("/new"), "learner"));
 }
 
 #[test]
-fn a_copy_has_a_name_as_any_file_has() {
+fn copy_rejects_invalid_names() {
     let mut files = Files::new(PathStyle::Windows);
-    let path = |written: &str| PathStyle::Windows.path(written);
+    let path = |input: &str| PathStyle::Windows.path(input);
     files.put(
         r"C:\a\x",
         Contents::text("x"),
@@ -169,9 +178,8 @@ fn a_copy_has_a_name_as_any_file_has() {
 }
 
 #[test]
-fn rights_and_kinds_are_respected() {
+fn read_and_list_check_permissions_and_entry_types() {
     let files = linux();
-    let path = |written| PathStyle::Linux.path(written);
     assert_eq!(
         files.read(&path("/root/secret"), "ec2-user"),
         Err(FileError::Denied)
@@ -189,6 +197,7 @@ fn rights_and_kinds_are_respected() {
         files.list(&path("/opt/example/etc/a.cfg/x"), "root"),
         Err(FileError::NotAFolder)
     );
+
     let names: Vec<_> = files
         .list(&path("/"), "root")
         .unwrap()
@@ -199,12 +208,10 @@ fn rights_and_kinds_are_respected() {
 }
 
 #[test]
-fn bytes_are_added_at_the_end() {
+fn append_extends_or_creates_a_file() {
     let mut files = linux();
-    let path = |written: &str| PathStyle::Linux.path(written);
-    let mut append = |written: &str, bytes: &[u8]| {
-        files.append(&path(written), bytes, "root", LabTime::default())
-    };
+    let mut append =
+        |input: &str, bytes: &[u8]| files.append(&path(input), bytes, "root", LabTime::default());
     assert_eq!(append("/root/secret", &[0xff, 0]), Ok(()));
     assert_eq!(append("/root/new", b"y"), Ok(()));
     assert_eq!(append("/opt", b"y"), Err(FileError::IsAFolder));
@@ -216,11 +223,10 @@ fn bytes_are_added_at_the_end() {
 }
 
 #[test]
-fn a_user_writes_with_the_rights_of_that_user() {
+fn write_as_enforces_permissions() {
     let mut files = linux();
-    let path = |written: &str| PathStyle::Linux.path(written);
-    let mut write = |written: &str, user: &str| {
-        files.write_as(&path(written), b"y".to_vec(), user, LabTime::default())
+    let mut write = |input: &str, user: &str| {
+        files.write_as(&path(input), b"y".to_vec(), user, LabTime::default())
     };
     assert_eq!(write("/root/secret", "learner"), Err(FileError::Denied));
     assert_eq!(write("/root/secret", "root"), Ok(()));
@@ -228,7 +234,7 @@ fn a_user_writes_with_the_rights_of_that_user() {
 }
 
 #[test]
-fn a_copy_is_another_file_in_the_folder_with_the_same_bytes() {
+fn has_copy_finds_another_file_with_the_same_bytes() {
     let mut files = linux();
     let original = "/opt/example/etc/a.cfg";
     let mut put = |path: &str, text: &str| {
@@ -238,21 +244,24 @@ fn a_copy_is_another_file_in_the_folder_with_the_same_bytes() {
             "root",
             0o644,
             LabTime::default(),
-        )
+        );
     };
     put("/home/a.cfg", "{}");
     put("/opt/example/b.cfg", "{ }");
     put("/opt/empty", "");
     put("/opt/example/etc/empty", "");
-    assert!(files.has_copy(original, "/home") && files.has_copy("/home/a.cfg", "/opt/example"));
-    assert!(!files.has_copy(original, "/opt/example") && !files.has_copy("/opt/empty", "/opt"));
+
+    assert!(files.has_copy(original, "/home"));
+    assert!(files.has_copy("/home/a.cfg", "/opt/example"));
+    assert!(!files.has_copy(original, "/opt/example"));
+    assert!(!files.has_copy("/opt/empty", "/opt"));
     assert!(!files.has_copy("/nothing", "/"));
 }
 
 #[test]
-fn lines_are_saved_if_each_line_of_a_file_has_the_text() {
+fn has_lines_with_requires_a_match_on_every_line() {
     let mut files = linux();
-    let mut has = |text: &str| {
+    let mut matches = |text: &str| {
         files.put(
             "/home/lines",
             Contents::text(text),
@@ -262,12 +271,14 @@ fn lines_are_saved_if_each_line_of_a_file_has_the_text() {
         );
         files.has_lines_with("host")
     };
-    assert!(has("a host\nhost b\n") && has("host"));
-    assert!(!has("a host\nb\n") && !has(""));
+    assert!(matches("a host\nhost b\n"));
+    assert!(matches("host"));
+    assert!(!matches("a host\nb\n"));
+    assert!(!matches(""));
 }
 
 #[test]
-fn a_saved_asset_gets_its_bytes_again() {
+fn attach_assets_restores_text_after_loading() {
     let mut files = Files::new(PathStyle::Linux);
     for name in ["/known", "/gone"] {
         files.put(
@@ -278,8 +289,11 @@ fn a_saved_asset_gets_its_bytes_again() {
             LabTime::default(),
         );
     }
+
     let mut files: Files = dojo_base::saved::read(&dojo_base::saved::write(&files)).unwrap();
     files.attach_assets(|name| (name == "/known").then_some("text"));
-    let read = |path| files.read(&PathStyle::Linux.path(path), "root").unwrap();
-    assert_eq!([read("/known"), read("/gone")], [&b"text"[..], b""]);
+
+    let read = |name| files.read(&path(name), "root").unwrap();
+    assert_eq!(read("/known"), b"text");
+    assert_eq!(read("/gone"), b"");
 }

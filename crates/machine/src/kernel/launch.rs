@@ -1,4 +1,4 @@
-//! How a machine finds what a command names: a program by its name or its path, or a script.
+//! Resolves a Linux command to a program or script, and starts it.
 
 use super::{
     context::{Launch, ProgramContext, Stage},
@@ -6,37 +6,43 @@ use super::{
     program::Program,
 };
 use crate::{
-    files::{Contents, FileError},
+    files::{Contents, EXECUTE, FileError},
     shell::Shell,
     support::wording,
 };
 
-/// Why a command was not started.
+/// The exit status of a command that exists but can't be executed.
+const STATUS_NOT_EXECUTABLE: i32 = 126;
+
+/// The exit status of a command that wasn't found.
+pub(super) const STATUS_NOT_FOUND: i32 = 127;
+
+/// The reason that a command couldn't be started.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub enum NotStarted {
-    /// Nothing has this name.
+    /// No program has this name.
     Unknown,
-    /// The file cannot be used.
+    /// The path doesn't lead to a file that the user can execute.
     File(FileError),
-    /// The file is no program of this machine.
+    /// The file is neither a program nor a text script.
     Foreign,
-    /// A real machine has it, and this one does not.
+    /// A real machine could run the command, but it isn't simulated.
     Unsupported,
-    /// Only the learner's own computer has it.
+    /// The program is available only on the laptop.
     OtherMachine,
 }
 
 impl NotStarted {
-    /// Returns the exit status of a shell (`docs/reference/host.md` 4).
+    /// Returns the exit status that a shell reports for this error (`docs/reference/host.md` 4).
     pub fn status(self) -> i32 {
         match self {
             Self::File(FileError::Denied | FileError::IsAFolder | FileError::NotAFolder)
-            | Self::Foreign => 126,
-            _ => 127,
+            | Self::Foreign => STATUS_NOT_EXECUTABLE,
+            _ => STATUS_NOT_FOUND,
         }
     }
 
-    /// Returns why a program cannot start another one, in the words of the system.
+    /// Returns the `strerror` text that a program prints when it fails to start another one.
     pub fn words(self) -> &'static str {
         match self {
             Self::File(error) => wording::linux(error),
@@ -45,7 +51,7 @@ impl NotStarted {
         }
     }
 
-    /// Returns the reason that events name.
+    /// Returns the reason code for the rejection event that lessons can match.
     pub fn reason(self) -> &'static str {
         match self {
             Self::Unknown => "command-not-found",
@@ -57,102 +63,106 @@ impl NotStarted {
     }
 }
 
-/// Asks for a program that the arguments of the running one name, and that it waits for. `user` is who runs it, where
-/// that was asked for. Returns the exit status, which counts where there is nothing to wait for; the program has then
-/// said in its own words why the command cannot run.
+/// Starts `command` as a child process, for programs such as `sudo` and `env`. The child runs as
+/// `user`, if given.
+///
+/// Returns 0 if the command is empty or will be started. Otherwise, reports the error and returns
+/// its exit status. `format_error` builds the error message from the command name.
 pub fn start(
     command: &[String],
     user: Option<String>,
     variables: Vec<(String, String)>,
     context: &mut ProgramContext,
-    complaint: impl Fn(&str, NotStarted) -> String,
+    format_error: impl Fn(&str, NotStarted) -> String,
 ) -> i32 {
     let Some((name, arguments)) = command.split_first() else {
         return 0;
     };
+
     match find(name, user.as_ref().unwrap_or(&context.user), context) {
         Ok(program) => {
-            let (arguments, streams) = (arguments.to_vec(), context.streams.clone());
             context.launch = Some(Launch::Programs(vec![Stage {
                 program,
-                arguments,
+                arguments: arguments.to_vec(),
                 user,
-                streams,
+                streams: context.streams.clone(),
                 variables,
             }]));
             0
         }
         Err(NotStarted::Unsupported) => context.report_unsupported(name),
         Err(NotStarted::OtherMachine) => context.report_other_machine(name),
-        Err(why) => {
-            context.error_line(&complaint(name, why));
-            context.refuse(name, why.reason());
-            why.status()
+        Err(error) => {
+            context.error_line(&format_error(name, error));
+            context.refuse(name, error.reason());
+            error.status()
         }
     }
 }
 
-/// Finds the program of a command on Linux, for a user.
-///
-/// # Errors
-/// [`NotStarted`].
+/// Resolves a command name or path to a program that `user` can run. Installed programs take
+/// precedence over files in `PATH`.
 pub fn find(command: &str, user: &str, context: &ProgramContext) -> Result<Program, NotStarted> {
-    // The programs of the system are no files here.
-    let folders = ["/bin/", "/usr/bin/", "/sbin/", "/usr/sbin/"];
-    let command = folders
+    // System programs don't exist as files, so treat `/usr/bin/ls` as `ls`.
+    let command = ["/bin/", "/usr/bin/", "/sbin/", "/usr/sbin/"]
         .iter()
         .find_map(|folder| command.strip_prefix(folder))
         .unwrap_or(command);
     if command.contains('/') {
-        return at_path(command, user, context);
+        return find_at_path(command, user, context);
     }
-    let (flavour, machine) = (context.flavour(), context.machine);
-    if let Some(found) =
-        installed::find(context.world.extension(), command, flavour, machine, false)
-    {
-        return Ok(Program::new(found));
+
+    let extension = context.world.extension();
+    let flavour = context.flavour();
+    if let Some(program) = installed::find(extension, command, flavour, context.machine, false) {
+        return Ok(Program::new(program));
     }
-    let path = context.variable("PATH").unwrap_or_default();
-    let in_folder = |folder: &str| at_path(&format!("{folder}/{command}"), user, context).ok();
-    if let Some(program) = path
-        .split(':')
-        .filter(|folder| !folder.is_empty())
-        .find_map(in_folder)
-    {
-        return Ok(program);
+
+    let search_path = context.variable("PATH").unwrap_or_default();
+    for folder in search_path.split(':').filter(|folder| !folder.is_empty()) {
+        if let Ok(program) = find_at_path(&format!("{folder}/{command}"), user, context) {
+            return Ok(program);
+        }
     }
-    Err(match () {
-        () if context.is_built_in(command) => NotStarted::Unknown,
-        () if installed::is_real(flavour, command) => NotStarted::Unsupported,
-        () if context.is_on_other_machine(command) => NotStarted::OtherMachine,
-        () => NotStarted::Unknown,
-    })
+
+    if context.is_built_in(command) {
+        Err(NotStarted::Unknown)
+    } else if installed::is_real(flavour, command) {
+        Err(NotStarted::Unsupported)
+    } else if context.is_on_other_machine(command) {
+        Err(NotStarted::OtherMachine)
+    } else {
+        Err(NotStarted::Unknown)
+    }
 }
 
-fn at_path(written: &str, user: &str, context: &ProgramContext) -> Result<Program, NotStarted> {
-    let (files, path) = (context.files(), context.resolve(written));
-    if files.enter(&path, user).is_ok() {
+fn find_at_path(path: &str, user: &str, context: &ProgramContext) -> Result<Program, NotStarted> {
+    let files = context.files();
+    let resolved = context.resolve(path);
+    if files.enter(&resolved, user).is_ok() {
         return Err(NotStarted::File(FileError::IsAFolder));
     }
-    let entry = files.find(&path, user).map_err(NotStarted::File)?;
+
+    let entry = files.find(&resolved, user).map_err(NotStarted::File)?;
+    if !entry.allows(user, EXECUTE) {
+        return Err(NotStarted::File(FileError::Denied));
+    }
+
     match &entry.contents {
-        _ if !entry.allows(user, 1) => Err(NotStarted::File(FileError::Denied)),
-        Contents::Program { name, .. } => {
-            match installed::find_file(context.world.extension(), name) {
-                Some(found) => Ok(Program::new(found)),
-                None => Err(NotStarted::Unsupported),
-            }
-        }
-        contents => script(written, contents.bytes(), context),
+        Contents::Program { name, .. } => installed::find_file(context.world.extension(), name)
+            .map(Program::new)
+            .ok_or(NotStarted::Unsupported),
+        contents => load_script(path, contents.bytes(), context),
     }
 }
 
-/// Returns a shell that runs the script in a file, if that is one for a shell.
-fn script(written: &str, bytes: &[u8], context: &ProgramContext) -> Result<Program, NotStarted> {
+/// Creates a shell that runs a script. Fails if the file is binary or its `#!` line names an
+/// interpreter that isn't a shell.
+fn load_script(path: &str, bytes: &[u8], context: &ProgramContext) -> Result<Program, NotStarted> {
     let text = std::str::from_utf8(bytes).map_err(|_| NotStarted::Foreign)?;
     let interpreter = text.strip_prefix("#!").and_then(|rest| rest.lines().next());
-    match interpreter {
-        Some(other) if !other.trim_end().ends_with("sh") => Err(NotStarted::Unsupported),
-        _ => Ok(Program::Shell(Shell::for_script(written, text, context))),
+    if interpreter.is_some_and(|interpreter| !interpreter.trim_end().ends_with("sh")) {
+        return Err(NotStarted::Unsupported);
     }
+    Ok(Program::Shell(Shell::for_script(path, text, context)))
 }

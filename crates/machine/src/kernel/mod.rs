@@ -1,6 +1,15 @@
-//! What an operating system does for programs: it finds and starts them, and connects their streams.
+//! The operating system layer, which finds programs, starts them, and connects their streams.
+//!
+//! A [`Session`](session::Session) owns one terminal's [`Processes`](process::Processes) and
+//! [`Pipes`](streams::Pipes). Each process runs a [`Program`](program::Program), a state machine
+//! that implements [`Run`](run::Run). The session delivers one event at a time, along with a
+//! [`ProgramContext`](context::ProgramContext) for accessing streams, files, and the environment.
+//!
+//! Programs never block. Between events, all of a program's state is in its value, so a session can
+//! be saved or cloned at any point.
 
 pub mod context;
+mod environment;
 pub mod installed;
 pub mod launch;
 pub mod process;

@@ -1,4 +1,4 @@
-//! The processes of a terminal: which program started which, and where their streams lead.
+//! A session's process tree and its saved form.
 
 use serde::{Deserialize, Serialize};
 
@@ -8,132 +8,138 @@ use super::{
 };
 use crate::shell::Shell;
 
-/// The number of a process. Later ones have higher numbers.
+/// Identifies a process within a session. A new process gets a higher ID than any running one.
 pub type ProcessId = u32;
 
-/// A program that was started, and where its streams lead.
+/// A running program, along with its user, streams, and environment.
 #[derive(Clone, Debug, PartialEq)]
 pub struct Process {
     pub id: ProcessId,
-    /// The process that has started it, and waits for it.
+    /// The process that started this one and is waiting for it.
     pub parent: Option<ProcessId>,
     pub program: Program,
-    /// Who runs it, where that is another than the user of the machine.
+    /// The user that the process runs as, or `None` for the machine's default user.
     pub user: Option<String>,
     pub streams: Streams,
-    /// Environment variables that it has apart from those of the program above it.
+    /// Environment variables that were set for this process, on top of the inherited ones.
     pub variables: Vec<(String, String)>,
-    /// It has no other variables: `sudo` has started it.
-    pub is_apart: bool,
-    /// It has none of the variables of the system, as after `env -i`.
+    /// Whether the process starts without its parent's variables, as with `sudo`.
+    pub is_isolated: bool,
+    /// Whether the operating system's default variables are omitted, as with `env -i`.
     pub clear_env: bool,
-    /// What it will be told next.
-    pub news: Option<PendingEvent>,
-    /// Its exit status is that of all programs that were started together with it.
-    pub decides: bool,
+    pub pending_event: Option<PendingEvent>,
+    /// Whether this is the last command in its pipeline, which determines the exit status.
+    pub is_last_stage: bool,
 }
 
-/// What a process will be told next.
+/// An event that's waiting to be delivered to a process.
 #[derive(Clone, Debug, PartialEq, Serialize, Deserialize)]
 #[serde(rename_all = "lowercase")]
 pub enum PendingEvent {
-    /// It starts with these arguments.
+    /// The process was started with these arguments.
     Started(Vec<String>),
-    /// The programs that it has started have ended, once none of them is left.
-    Ended(i32),
+    /// The process's child pipeline finished with this status. The event is held until every child
+    /// has exited.
+    #[serde(rename = "ended")]
+    ChildrenExited(i32),
 }
 
-/// The processes of a terminal, in the order of their numbers. The first one has no parent.
+/// A session's processes, sorted by ID. The first one is the root of the tree.
 #[derive(Clone, Debug, Default, PartialEq)]
 pub struct Processes(pub Vec<Process>);
 
 impl Processes {
-    /// Returns the number of the next process.
     pub fn next_id(&self) -> ProcessId {
         self.0.last().map_or(1, |last| last.id + 1)
     }
 
-    /// Returns the place of a process in the list.
     pub fn index(&self, id: ProcessId) -> Option<usize> {
         self.0.binary_search_by_key(&id, |process| process.id).ok()
     }
 
-    /// Returns the processes that a process has started and waits for.
+    pub fn get(&self, id: ProcessId) -> Option<&Process> {
+        self.index(id).map(|index| &self.0[index])
+    }
+
+    pub fn iter(&self) -> impl DoubleEndedIterator<Item = &Process> {
+        self.0.iter()
+    }
+
     pub fn children(&self, id: ProcessId) -> impl DoubleEndedIterator<Item = &Process> {
-        self.0
-            .iter()
+        self.iter()
             .filter(move |process| process.parent == Some(id))
     }
 
-    /// Returns true if a process waits for others.
     pub fn has_children(&self, id: ProcessId) -> bool {
         self.children(id).next().is_some()
     }
 
-    /// Returns the process that has the terminal: that which reads it, or else the last one that was started.
+    /// Returns the processes that aren't waiting for children.
+    pub fn leaves(&self) -> impl DoubleEndedIterator<Item = &Process> {
+        self.iter().filter(|process| !self.has_children(process.id))
+    }
+
+    /// Returns the running shells, oldest first.
+    pub fn shells(&self) -> impl Iterator<Item = &Shell> {
+        self.iter().filter_map(|process| process.program.as_shell())
+    }
+
+    /// Returns the process that controls the terminal.
+    ///
+    /// The search descends from the root. At each level, it picks the first child whose standard
+    /// input is the terminal, or the newest child if there isn't one.
     pub fn foreground(&self) -> Option<&Process> {
         let mut process = self.0.first()?;
         loop {
-            let reads_terminal = |child: &&Process| child.streams.input == Source::Terminal;
-            let next = self
+            let child = self
                 .children(process.id)
-                .find(reads_terminal)
+                .find(|child| child.streams.input == Source::Terminal)
                 .or_else(|| self.children(process.id).next_back());
-            match next {
-                Some(next) => process = next,
+            match child {
+                Some(child) => process = child,
                 None => return Some(process),
             }
         }
     }
 
-    /// Returns a process and those above it, the nearest first.
+    /// Returns a process followed by its ancestors, nearest first.
     pub fn lineage(&self, id: ProcessId) -> impl Iterator<Item = &Process> {
-        let find = |id| self.index(id).map(|index| &self.0[index]);
-        std::iter::successors(find(id), move |process| find(process.parent?))
+        std::iter::successors(self.get(id), |process| self.get(process.parent?))
     }
 
-    /// Returns the shell that a process is, or else the nearest one above it.
+    /// Returns the nearest shell among a process and its ancestors.
     pub fn shell_of(&self, id: ProcessId) -> Option<&Shell> {
         self.lineage(id)
             .find_map(|process| process.program.as_shell())
     }
 
-    /// Removes a process and everything that it has started. Returns the process.
+    /// Removes a process and all its descendants, and returns the process.
     pub fn remove(&mut self, id: ProcessId) -> Option<Process> {
-        for child in self.children(id).map(|child| child.id).collect::<Vec<_>>() {
+        let children: Vec<_> = self.children(id).map(|child| child.id).collect();
+        for child in children {
             self.remove(child);
         }
         self.index(id).map(|index| self.0.remove(index))
     }
 
-    /// Returns true if somebody may still write to a pipe.
-    pub fn write_to(&self, pipe: PipeId) -> bool {
-        let kept = |process: &Process| {
-            process
-                .program
-                .as_shell()
-                .is_some_and(|shell| shell.will_write_to(pipe))
-        };
-        self.0
-            .iter()
-            .any(|process| process.streams.write_to(pipe) || kept(process))
+    /// Returns `true` if any process may still write to `pipe`.
+    pub fn has_writer(&self, pipe: PipeId) -> bool {
+        self.iter().any(|process| process.streams.write_to(pipe))
+            || self.shells().any(|shell| shell.will_write_to(pipe))
     }
 
-    /// Returns true if somebody may still read a pipe.
-    pub fn read(&self, pipe: PipeId) -> bool {
-        let reads = |process: &Process| {
-            process.streams.input == Source::Pipe(pipe)
-                || process
-                    .program
-                    .as_shell()
-                    .is_some_and(|shell| shell.reads(pipe))
-        };
-        self.0.iter().any(reads)
+    /// Returns `true` if any process may still read from `pipe`.
+    pub fn has_reader(&self, pipe: PipeId) -> bool {
+        self.iter()
+            .any(|process| process.streams.input == Source::Pipe(pipe))
+            || self.shells().any(|shell| shell.reads(pipe))
     }
 }
 
-/// What is saved of a process besides its program. Nothing is saved of a simple stack, in which each program was
-/// started by the one before it, and all streams lead to the terminal.
+/// The saved form of a [`Process`], without its program.
+///
+/// These records are omitted for a simple stack, in which each program was started by the previous
+/// one and every stream is connected to the terminal.
 #[derive(Clone, Debug, PartialEq, Serialize, Deserialize)]
 pub struct SavedProcess {
     id: ProcessId,
@@ -145,134 +151,124 @@ pub struct SavedProcess {
     streams: Streams,
     #[serde(default, skip_serializing_if = "Vec::is_empty")]
     variables: Vec<(String, String)>,
-    #[serde(default, skip_serializing_if = "std::ops::Not::not")]
-    is_apart: bool,
+    #[serde(
+        rename = "is_apart",
+        default,
+        skip_serializing_if = "std::ops::Not::not"
+    )]
+    is_isolated: bool,
     #[serde(default, skip_serializing_if = "std::ops::Not::not")]
     clear_env: bool,
-    #[serde(default, skip_serializing_if = "Option::is_none")]
-    news: Option<PendingEvent>,
-    #[serde(default)]
-    decides: bool,
+    #[serde(rename = "news", default, skip_serializing_if = "Option::is_none")]
+    pending_event: Option<PendingEvent>,
+    #[serde(rename = "decides", default)]
+    is_last_stage: bool,
 }
 
 impl SavedProcess {
-    /// Returns a process in a simple stack.
+    /// Returns the implied record for the process at `index` in a simple stack.
     fn simple(index: usize) -> Self {
         let id = ProcessId::try_from(index).map_or(ProcessId::MAX, |index| index + 1);
         Self {
             id,
-            parent: id.checked_sub(1).filter(|above| *above > 0),
+            parent: id.checked_sub(1).filter(|parent| *parent > 0),
             user: None,
             streams: Streams::default(),
             variables: Vec::new(),
-            is_apart: false,
+            is_isolated: false,
             clear_env: false,
-            news: None,
-            decides: true,
+            pending_event: None,
+            is_last_stage: true,
+        }
+    }
+
+    fn from_process(process: &Process) -> Self {
+        Self {
+            id: process.id,
+            parent: process.parent,
+            user: process.user.clone(),
+            streams: process.streams.clone(),
+            variables: process.variables.clone(),
+            is_isolated: process.is_isolated,
+            clear_env: process.clear_env,
+            pending_event: process.pending_event.clone(),
+            is_last_stage: process.is_last_stage,
+        }
+    }
+
+    fn into_process(mut self, mut program: Program) -> Process {
+        // Some saved sessions mark a cleared environment with a nameless variable instead of
+        // `clear_env`.
+        let has_nameless_variable = match &mut program {
+            Program::Shell(shell) => shell.remove_variable(""),
+            Program::Other(..) => {
+                let old_len = self.variables.len();
+                self.variables.retain(|(name, _)| !name.is_empty());
+                self.variables.len() < old_len
+            }
+        };
+
+        Process {
+            id: self.id,
+            parent: self.parent,
+            program,
+            user: self.user,
+            streams: self.streams,
+            variables: self.variables,
+            is_isolated: self.is_isolated,
+            clear_env: self.clear_env || has_nameless_variable,
+            pending_event: self.pending_event,
+            is_last_stage: self.is_last_stage,
         }
     }
 }
 
 impl Processes {
-    /// Returns what is saved besides the programs; nothing for a simple stack.
+    /// Returns the records to save along with the programs. The list is empty for a simple stack.
     pub fn to_saved(&self) -> Vec<SavedProcess> {
-        let save = |process: &Process| {
-            let Process {
-                id,
-                parent,
-                is_apart,
-                clear_env,
-                decides,
-                ..
-            } = *process;
-            let (user, streams) = (process.user.clone(), process.streams.clone());
-            let (variables, news) = (process.variables.clone(), process.news.clone());
-            SavedProcess {
-                id,
-                parent,
-                user,
-                streams,
-                variables,
-                is_apart,
-                clear_env,
-                news,
-                decides,
-            }
-        };
-        let all: Vec<_> = self.0.iter().map(save).collect();
-        let is_simple = all
+        let records: Vec<_> = self.iter().map(SavedProcess::from_process).collect();
+        let is_simple = records
             .iter()
             .enumerate()
-            .all(|(index, saved)| *saved == SavedProcess::simple(index));
-        if is_simple { Vec::new() } else { all }
+            .all(|(index, record)| *record == SavedProcess::simple(index));
+        if is_simple { Vec::new() } else { records }
     }
 
-    /// Puts saved programs and their processes together.
+    /// Rebuilds the process tree from saved programs and their records.
     ///
     /// # Errors
-    /// Where the processes are those of other programs.
+    /// Fails if there isn't one record per program, or if the records don't form a tree that's
+    /// sorted by ID.
     pub fn from_saved(
         mut programs: Vec<Program>,
-        mut all: Vec<SavedProcess>,
+        mut records: Vec<SavedProcess>,
     ) -> Result<Self, &'static str> {
-        if all.is_empty() {
-            all = (0..programs.len()).map(SavedProcess::simple).collect();
+        if records.is_empty() {
+            records = (0..programs.len()).map(SavedProcess::simple).collect();
             for index in 1..programs.len() {
                 if let Program::Shell(shell) = &mut programs[index - 1] {
-                    all[index].user = shell.take_program_user();
-                    all[index].is_apart = all[index].user.is_some();
+                    records[index].user = shell.take_program_user();
+                    records[index].is_isolated = records[index].user.is_some();
                 }
             }
         }
-        let is_above = |saved: &SavedProcess, index: usize| match saved.parent {
-            Some(parent) => all[..index].iter().any(|above| above.id == parent),
+
+        let has_valid_parent = |index: usize| match records[index].parent {
+            Some(parent) => records[..index].iter().any(|record| record.id == parent),
             None => index == 0,
         };
-        let is_sound = all.len() == programs.len()
-            && all.is_sorted_by(|one, next| one.id < next.id)
-            && all
-                .iter()
-                .enumerate()
-                .all(|(index, saved)| is_above(saved, index));
-        if !is_sound {
+        let is_consistent = records.len() == programs.len()
+            && records.is_sorted_by(|a, b| a.id < b.id)
+            && (0..records.len()).all(has_valid_parent);
+        if !is_consistent {
             return Err("a terminal's saved processes are inconsistent");
         }
-        let together = |(mut program, mut saved): (Program, SavedProcess)| {
-            // Some records have a variable without a name in place of `clear_env`.
-            saved.clear_env |= match &mut program {
-                Program::Shell(shell) => shell.remove_variable(""),
-                Program::Other(..) => {
-                    saved
-                        .variables
-                        .extract_if(.., |(name, _)| name.is_empty())
-                        .count()
-                        > 0
-                }
-            };
-            let SavedProcess {
-                id,
-                parent,
-                user,
-                streams,
-                variables,
-                is_apart,
-                clear_env,
-                news,
-                decides,
-            } = saved;
-            Process {
-                id,
-                parent,
-                program,
-                user,
-                streams,
-                variables,
-                is_apart,
-                clear_env,
-                news,
-                decides,
-            }
-        };
-        Ok(Self(programs.into_iter().zip(all).map(together).collect()))
+
+        let processes = records
+            .into_iter()
+            .zip(programs)
+            .map(|(record, program)| record.into_process(program))
+            .collect();
+        Ok(Self(processes))
     }
 }

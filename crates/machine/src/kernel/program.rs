@@ -1,4 +1,4 @@
-//! A program with its state, whatever its type, and the code that makes one.
+//! Type-erased programs, and the separately loaded code that creates and restores them.
 
 use std::{any::Any, fmt};
 
@@ -18,17 +18,17 @@ use super::{
 };
 use crate::{Extension, Flavour, shell::Shell};
 
-/// The name and the id of every shell.
+/// The name of every shell, and the ID that it's saved under.
 const SHELL: &str = "shell";
 
-/// The state of a program of any type.
+/// A dyn-compatible interface for running, cloning, and saving any program's state.
 pub trait State: Run + Any {
-    fn boxed(&self) -> Box<dyn State>;
+    fn clone_box(&self) -> Box<dyn State>;
     fn save(&self) -> Value;
 }
 
 impl<T: Run + Any + Clone + Serialize> State for T {
-    fn boxed(&self) -> Box<dyn State> {
+    fn clone_box(&self) -> Box<dyn State> {
         Box::new(self.clone())
     }
 
@@ -39,7 +39,7 @@ impl<T: Run + Any + Clone + Serialize> State for T {
 
 impl Clone for Box<dyn State> {
     fn clone(&self) -> Self {
-        self.boxed()
+        self.clone_box()
     }
 }
 
@@ -55,7 +55,9 @@ impl fmt::Debug for dyn State {
     }
 }
 
-/// The code of a program. Nothing else names its type, so a front end can load it when it is needed.
+/// The functions that create and restore a program.
+///
+/// Nothing else refers to the program's type, so a front end can load its code on demand.
 pub struct Code {
     id: &'static str,
     kind: CodeKind,
@@ -73,7 +75,7 @@ enum CodeKind {
 type Interpreter = fn(&mut Shell, Event, &mut ProgramContext) -> Outcome;
 
 impl Code {
-    /// Returns the code of the program with this id. It starts as the default of its type.
+    /// Registers `T` as the program with the given ID. Each run starts from `T::default()`.
     pub const fn of<T: Run + Any + Clone + Default + Serialize + DeserializeOwned>(
         id: &'static str,
     ) -> Self {
@@ -84,7 +86,7 @@ impl Code {
         Self { id, kind }
     }
 
-    /// Returns the code of the shell of a system. It has the id of that system.
+    /// Registers the shell interpreter for an operating system, under that system's ID.
     pub(crate) const fn shell(flavour: Flavour, interpreter: Interpreter) -> Self {
         Self {
             id: flavour.id(),
@@ -92,7 +94,7 @@ impl Code {
         }
     }
 
-    /// Finds the code of a program in some lists.
+    /// Searches `lists` in order for the code with the given program ID.
     pub fn find(lists: &[&'static [Self]], id: &str) -> Option<&'static Self> {
         lists.iter().copied().flatten().find(|code| code.id == id)
     }
@@ -102,22 +104,23 @@ fn code_of(id: &str, extension: &Extension) -> Option<CodeKind> {
     (extension.code)(id).map(|code| code.kind)
 }
 
-/// What a process runs.
+/// The program that a process runs, including its state.
 #[derive(Clone, Debug, PartialEq)]
 pub enum Program {
-    /// A shell. The session knows its folder, its variables and its streams.
+    /// A shell. It has its own variant because the session needs its working directory, variables,
+    /// and streams.
     Shell(Shell),
-    /// Any other program. It has no state until its code is there.
+    /// Any other program. The state is `None` until the program's code has loaded.
     Other(&'static Installed, Option<Box<dyn State>>),
 }
 
 impl Program {
-    /// Returns a program before it is started.
+    /// Creates a program that has no state yet. Call [`Program::load`] before running it.
     pub fn new(installed: &'static Installed) -> Self {
         Self::Other(installed, None)
     }
 
-    /// Returns its name: `shell`, or the one by which a shell finds it.
+    /// Returns the program's primary command name, or `shell` for any shell.
     pub fn name(&self) -> &'static str {
         match self {
             Self::Shell(_) => SHELL,
@@ -125,7 +128,7 @@ impl Program {
         }
     }
 
-    /// Gives a new program its first state, if its code is there.
+    /// Creates the program's initial state if it doesn't have one and its code has loaded.
     pub fn load(&mut self, extension: &Extension) {
         if let Self::Other(installed, state @ None) = self
             && let Some(CodeKind::Other { new, .. }) = code_of(installed.id, extension)
@@ -134,12 +137,14 @@ impl Program {
         }
     }
 
-    /// Returns true while its code is on its way.
+    /// Returns `true` if the program can't start because its code hasn't loaded.
     pub fn lacks_code(&self, extension: &Extension) -> bool {
-        matches!(self, Self::Other(installed, None) if (extension.code)(installed.id).is_none())
+        match self {
+            Self::Other(installed, None) => (extension.code)(installed.id).is_none(),
+            _ => false,
+        }
     }
 
-    /// Returns the shell that it is.
     pub fn as_shell(&self) -> Option<&Shell> {
         match self {
             Self::Shell(shell) => Some(shell),
@@ -147,7 +152,7 @@ impl Program {
         }
     }
 
-    /// Returns its state, if that is of this type.
+    /// Returns the program's state if it has type `T`. A shell never matches.
     pub fn downcast<T: Any>(&self) -> Option<&T> {
         let Self::Other(_, Some(state)) = self else {
             return None;
@@ -155,7 +160,7 @@ impl Program {
         <dyn Any>::downcast_ref(&**state)
     }
 
-    /// Returns what answers a terminal between two events.
+    /// Returns the interface for querying the program between events.
     pub fn interactive(&self) -> &dyn Interactive {
         match self {
             Self::Shell(shell) => shell,
@@ -164,7 +169,7 @@ impl Program {
         }
     }
 
-    /// Handles an event. A program without its code hears nothing but Ctrl-C.
+    /// Delivers an event. A program whose code hasn't loaded ignores everything except Ctrl-C.
     pub fn handle(&mut self, event: Event, context: &mut ProgramContext) -> Outcome {
         match self {
             Self::Shell(shell) => match code_of(shell.flavour().id(), context.world.extension()) {
@@ -178,7 +183,7 @@ impl Program {
     }
 }
 
-/// Stands in for a program whose code is on its way.
+/// A stand-in for a program whose code hasn't loaded.
 struct Unloaded;
 
 impl Interactive for Unloaded {
@@ -187,7 +192,7 @@ impl Interactive for Unloaded {
     }
 }
 
-/// The saved form is that of an enum: `{"id": state}`.
+/// Serializes like an externally tagged enum: `{"id": state}`.
 impl Serialize for Program {
     fn serialize<S: Serializer>(&self, serializer: S) -> Result<S::Ok, S::Error> {
         match self {
@@ -199,25 +204,32 @@ impl Serialize for Program {
     }
 }
 
-/// A saved program. Only its code can read its state.
+/// A deserialized [`Program`]. Except for a shell, the state stays untyped because only the
+/// program's code can parse it.
 pub enum SavedProgram {
     Shell(Box<Shell>),
     Other(String, Value),
 }
 
 impl SavedProgram {
-    /// Opens it. An error begins with the id of the program.
+    /// Restores the program.
+    ///
+    /// # Errors
+    /// Fails if the program is unknown, its code hasn't loaded, or its state is invalid. The
+    /// message starts with the program's ID.
     pub fn open(self, extension: &Extension) -> Result<Program, String> {
         let (id, state) = match self {
             Self::Shell(shell) => return Ok(Program::Shell(*shell)),
             Self::Other(id, state) => (id, state),
         };
+
         let installed = extension.installed().find(|installed| installed.id == id);
         let Some((installed, CodeKind::Other { new, open })) =
             installed.zip(code_of(&id, extension))
         else {
             return Err(format!("{id}: unknown program"));
         };
+
         let state = match state {
             Value::Null => new(),
             state => open(&state).map_err(|error| format!("{id}: {error}"))?,
@@ -242,13 +254,15 @@ impl<'de> Visitor<'de> for ProgramVisitor {
     }
 
     fn visit_map<A: MapAccess<'de>>(self, mut map: A) -> Result<SavedProgram, A::Error> {
-        let program = match map
-            .next_key::<String>()?
-            .ok_or_else(|| de::Error::invalid_length(0, &self))?
-        {
-            id if id == SHELL => SavedProgram::Shell(map.next_value()?),
-            id => SavedProgram::Other(id, map.next_value()?),
+        let Some(id) = map.next_key::<String>()? else {
+            return Err(de::Error::invalid_length(0, &self));
         };
+        let program = if id == SHELL {
+            SavedProgram::Shell(map.next_value()?)
+        } else {
+            SavedProgram::Other(id, map.next_value()?)
+        };
+
         match map.next_key::<String>()? {
             None => Ok(program),
             Some(_) => Err(de::Error::invalid_length(2, &self)),

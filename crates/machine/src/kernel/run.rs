@@ -1,9 +1,9 @@
-//! The one form of programs on a machine.
+//! The traits that programs implement.
 //!
-//! Every program is a value that implements [`Run`]: it is given an event and its context, changes its state, and
-//! says whether it continues. What it waits for next follows from its state, and so does everything else that a
-//! terminal asks it between two events ([`Interactive`]). The traits are separate so that a shell's prompt can be shown
-//! before the registry has the code that runs it.
+//! Every program is a value that implements [`Run`]: it handles an event, updates its state, and
+//! reports whether it has exited. Between events, the session queries that state through
+//! [`Interactive`], such as to find out what the program is waiting for. The traits are separate so
+//! that a shell can show its prompt before the code that runs it has loaded.
 
 use std::ops::Range;
 
@@ -15,26 +15,27 @@ use dojo_base::{
 use super::context::ProgramContext;
 use crate::World;
 
-/// Exit status of a program that was ended by Ctrl-C.
+/// The exit status of a program that was stopped with Ctrl-C (128 + `SIGINT`).
 pub const INTERRUPTED: i32 = 130;
 
-/// What a program may look at between two events.
+/// The read-only context that a program gets when it's queried between events.
 #[derive(Clone, Copy)]
 pub struct View<'a> {
-    /// The world.
+    /// The state that all terminals share. A simulator's programs can downcast it.
     pub world: &'a dyn World,
-    /// Who runs the program.
+    /// The name of the user that the program runs as.
     pub user: &'a str,
 }
 
-/// What a terminal asks a program between two events.
+/// Queries that a session makes about a program's state between events.
 pub trait Interactive {
-    /// Returns what the program waits for. It is asked only while the program runs.
+    /// Returns what the program is waiting for. This is called only while the program is running.
     fn waiting(&self, _view: View) -> Waiting {
         Waiting::Input
     }
 
-    /// Returns when it wants to learn that time has passed, also while it waits for programs that it has started.
+    /// Returns the time at which the program needs an [`Event::Time`], even if it's waiting for
+    /// child processes.
     fn deadline(&self) -> Option<LabTime> {
         None
     }
@@ -44,43 +45,45 @@ pub trait Interactive {
         None
     }
 
-    /// Returns the places of passwords in a line that is typed now. Saved screens have a mask there.
+    /// Returns the byte ranges of any passwords in `line`, which are masked in saved output.
     fn passwords(&self, _line: &str, _view: View) -> Vec<Range<usize>> {
         Vec::new()
     }
 
-    /// Returns what stands for a line that is typed now where lines are kept to be typed again; `None` for the line
-    /// itself.
+    /// Returns a replacement for `line` to store in a recording, such as one with placeholders for
+    /// passwords. `None` means that the line is recorded as is.
     fn recorded(&self, _line: &str, _view: View) -> Option<String> {
         None
     }
 
-    /// Returns the text of an editor that is not in its file yet.
+    /// Returns an editor's unsaved text, if there is any.
     fn draft(&self) -> Option<&str> {
         None
     }
 
-    /// Returns the completions of a line that is typed now.
+    /// Returns the tab completions for a partially typed line.
     fn complete(&self, _line: &str, _view: View) -> Vec<String> {
         Vec::new()
     }
 }
 
-/// A program.
+/// A program, written as a state machine that's driven by events.
 pub trait Run: Interactive {
-    /// Handles one event.
+    /// Handles one event and returns whether the program is still running.
     fn handle(&mut self, event: Event, context: &mut ProgramContext) -> Outcome;
 }
 
-/// A program that does all its work when it is started, and ends. One that has started others ends with their status.
+/// A program that does all its work at startup and then exits.
+///
+/// If it starts child processes, it waits for them and exits with their status instead.
 pub trait SimpleProgram {
-    /// Does the work and returns the exit status.
+    /// Runs the program and returns its exit status. `arguments` doesn't include the program name.
     fn run(&self, arguments: &[String], context: &mut ProgramContext) -> i32;
 }
 
-impl<C: SimpleProgram> Interactive for C {}
+impl<P: SimpleProgram> Interactive for P {}
 
-impl<C: SimpleProgram> Run for C {
+impl<P: SimpleProgram> Run for P {
     fn handle(&mut self, event: Event, context: &mut ProgramContext) -> Outcome {
         match event {
             Event::Started(arguments) => Outcome::Ended(self.run(&arguments, context)),

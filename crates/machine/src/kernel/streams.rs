@@ -1,7 +1,7 @@
-//! Where the bytes of a program come from and go to: the terminal, a pipe, or a file of the machine.
+//! Standard streams and pipes.
 //!
-//! A program writes to its standard output and standard error and does not know where they lead. The shell that starts
-//! the program decides that. A program without a shell has a standard error of its own.
+//! A program reads and writes its standard streams without knowing whether they're connected to
+//! the terminal, a pipe, or a file. The shell that starts the program decides that.
 
 use std::collections::BTreeMap;
 
@@ -10,65 +10,64 @@ use serde::{Deserialize, Serialize};
 
 use crate::files::Path;
 
-/// The number of a pipe of a session.
+/// Identifies a pipe within a session. IDs start at 1 and are never reused.
 pub type PipeId = u32;
 
 /// Where standard input comes from.
 #[derive(Clone, Copy, Debug, Default, PartialEq, Eq, Serialize, Deserialize)]
 #[serde(rename_all = "lowercase")]
 pub enum Source {
-    /// The terminal: a program that wants input asks for a line at a prompt.
+    /// The terminal, which supplies one line at a time.
     #[default]
     Terminal,
-    /// A pipe. A file that is read in this way is a pipe, too, to which nobody writes.
+    /// A pipe. Input that's redirected from a file is a prefilled pipe with no writer.
     Pipe(PipeId),
 }
 
-/// Where standard output or standard error leads.
+/// Where standard output or standard error goes.
 #[derive(Clone, Debug, Default, PartialEq, Eq, Serialize, Deserialize)]
 #[serde(rename_all = "lowercase")]
 pub enum Sink {
-    /// The terminal.
     #[default]
     Terminal,
-    /// The standard error that a front end gives to a program without a shell.
-    Errors,
-    /// A pipe.
+    /// The front end's own standard error, for a program that runs without a shell.
+    #[serde(rename = "errors")]
+    Stderr,
     Pipe(PipeId),
-    /// A file of the machine, to whose end the bytes are added.
+    /// A file on the machine. Each write appends to it.
     File(Path),
-    /// Nowhere.
-    Nothing,
+    /// The null device, which discards everything.
+    #[serde(rename = "nothing")]
+    Null,
 }
 
-/// The three standard streams of a program.
+/// A program's standard input, output, and error. All three default to the terminal.
 #[derive(Clone, Debug, Default, PartialEq, Eq, Serialize, Deserialize)]
 pub struct Streams {
-    /// Standard input.
     #[serde(default)]
     pub input: Source,
-    /// Standard output.
     #[serde(default)]
     pub output: Sink,
-    /// Standard error.
     #[serde(default)]
     pub errors: Sink,
 }
 
 impl Streams {
-    /// Returns true if output or errors go into this pipe.
+    /// Returns `true` if standard output or standard error is connected to `pipe`.
     pub fn write_to(&self, pipe: PipeId) -> bool {
-        [&self.output, &self.errors].contains(&&Sink::Pipe(pipe))
+        self.output == Sink::Pipe(pipe) || self.errors == Sink::Pipe(pipe)
     }
 }
 
-/// A pipe. What was read stays at the front of the bytes until it is more than half of them, so that reading line by
-/// line takes no longer than reading at once.
+/// A pipe's buffer.
+///
+/// Bytes that have been read aren't removed until they make up more than half of the buffer, so
+/// reading line by line takes linear time.
 #[derive(Clone, Debug, Default, Eq, Serialize, Deserialize)]
 #[serde(from = "Bytes", into = "Bytes")]
 struct Pipe {
     bytes: Vec<u8>,
-    read: usize,
+    read_offset: usize,
 }
 
 impl PartialEq for Pipe {
@@ -81,7 +80,7 @@ impl From<Bytes> for Pipe {
     fn from(bytes: Bytes) -> Self {
         Self {
             bytes: bytes.0,
-            read: 0,
+            read_offset: 0,
         }
     }
 }
@@ -94,124 +93,135 @@ impl From<Pipe> for Bytes {
 
 impl Pipe {
     fn unread(&self) -> &[u8] {
-        &self.bytes[self.read..]
+        &self.bytes[self.read_offset..]
     }
 
     fn take(&mut self, length: usize) -> Vec<u8> {
         let taken = self.unread()[..length].to_vec();
-        self.read += length;
-        if self.read * 2 > self.bytes.len() {
-            self.bytes.drain(..std::mem::take(&mut self.read));
+        self.read_offset += length;
+        if self.read_offset * 2 > self.bytes.len() {
+            self.bytes.drain(..self.read_offset);
+            self.read_offset = 0;
         }
         taken
     }
 }
 
-/// Bytes that a pipe can hold while nobody reads it, as when the output of `yes` is to become a variable.
+/// The maximum number of bytes that a pipe buffers. This stops a command such as `x=$(yes)`.
 pub(super) const PIPE_MAX: usize = 8 << 20;
 
-/// Blocks of 32 random bytes in a refill.
+/// The number of 32-byte blocks that each refill adds to a random pipe.
 const RANDOM_BLOCKS: usize = 64;
 
-/// The pipes of a session. A pipe is here for as long as somebody reads it.
+/// A session's open pipes. A pipe stays open as long as it has a reader.
 #[derive(Clone, Debug, Default, PartialEq, Eq, Serialize, Deserialize)]
 pub struct Pipes {
-    last: PipeId,
+    #[serde(rename = "last")]
+    last_id: PipeId,
     open: BTreeMap<PipeId, Pipe>,
-    /// The pipes that never end, because random bytes refill them, each with the number of its refills.
+    /// The pipes that supply endless random bytes, and how many times each has been refilled.
     #[serde(default, skip_serializing_if = "BTreeMap::is_empty")]
     random: BTreeMap<PipeId, u32>,
 }
 
 impl Pipes {
-    /// Opens a pipe that has these bytes already.
+    /// Opens a pipe that's prefilled with `bytes`.
     pub fn open(&mut self, bytes: Vec<u8>) -> PipeId {
-        self.last += 1;
-        self.open.insert(self.last, Pipe { bytes, read: 0 });
-        self.last
+        self.last_id += 1;
+        let buffer = Pipe {
+            bytes,
+            read_offset: 0,
+        };
+        self.open.insert(self.last_id, buffer);
+        self.last_id
     }
 
-    /// Opens a pipe from which random bytes come without end.
+    /// Opens a pipe that supplies endless random bytes, like `/dev/urandom`.
     pub fn open_random(&mut self) -> PipeId {
         let pipe = self.open(Vec::new());
         self.random.insert(pipe, 0);
         pipe
     }
 
-    /// Returns true for such a pipe.
+    /// Returns `true` if `pipe` was opened with [`Pipes::open_random`].
     pub fn is_random(&self, pipe: PipeId) -> bool {
         self.random.contains_key(&pipe)
     }
 
-    /// Writes more bytes to such a pipe. `chance` gives the same bytes for the same words.
-    pub fn refill(&mut self, pipe: PipeId, chance: impl Fn(&str) -> [u8; 32]) {
+    /// Adds more bytes to a random pipe. `random_bytes` must derive them deterministically from the
+    /// label that it's given.
+    pub fn refill(&mut self, pipe: PipeId, random_bytes: impl Fn(&str) -> [u8; 32]) {
         let Some(refills) = self.random.get_mut(&pipe) else {
             return;
         };
         *refills = refills.wrapping_add(1);
         let refill = *refills;
         for block in 0..RANDOM_BLOCKS {
-            self.write(pipe, &chance(&format!("{pipe} {refill} {block}")));
+            self.write(pipe, &random_bytes(&format!("{pipe} {refill} {block}")));
         }
     }
 
-    /// Writes to a pipe. Returns false if nobody reads it any more, or it is full. The last write may be too long, so
-    /// that a program which writes everything at once loses nothing.
+    /// Writes to a pipe, or returns `false` if it's closed or already full.
+    ///
+    /// A single write is allowed to overshoot [`PIPE_MAX`], so a program that writes all its output
+    /// at once doesn't lose any.
     pub fn write(&mut self, pipe: PipeId, bytes: &[u8]) -> bool {
-        let open = self
-            .open
-            .get_mut(&pipe)
-            .filter(|open| open.bytes.len() <= PIPE_MAX);
-        open.map(|open| open.bytes.extend_from_slice(bytes))
-            .is_some()
+        match self.open.get_mut(&pipe) {
+            Some(buffer) if buffer.bytes.len() <= PIPE_MAX => {
+                buffer.bytes.extend_from_slice(bytes);
+                true
+            }
+            _ => false,
+        }
     }
 
-    /// Returns true if a pipe still has a reader but can't hold any more bytes.
+    /// Returns `true` if a pipe still has a reader but can't hold any more bytes.
     pub fn is_full(&self, pipe: PipeId) -> bool {
         self.open
             .get(&pipe)
-            .is_some_and(|open| open.bytes.len() > PIPE_MAX)
+            .is_some_and(|buffer| buffer.bytes.len() > PIPE_MAX)
     }
 
-    /// Returns the bytes that nobody has read yet.
+    /// Returns a pipe's unread bytes without consuming them.
     pub fn unread(&self, pipe: PipeId) -> &[u8] {
         self.open.get(&pipe).map_or(&[], Pipe::unread)
     }
 
-    /// Takes all bytes out of a pipe.
+    /// Consumes and returns all of a pipe's unread bytes.
     pub fn take(&mut self, pipe: PipeId) -> Vec<u8> {
         self.open
             .get_mut(&pipe)
-            .map(|open| open.take(open.unread().len()))
+            .map(|buffer| buffer.take(buffer.unread().len()))
             .unwrap_or_default()
     }
 
-    /// Takes a line out of a pipe, with its line break; what is there if it has none.
+    /// Consumes and returns one line, including its newline. If there's no newline, this takes all
+    /// the unread bytes.
     pub fn take_line(&mut self, pipe: PipeId) -> Vec<u8> {
-        let Some(open) = self.open.get_mut(&pipe) else {
+        let Some(buffer) = self.open.get_mut(&pipe) else {
             return Vec::new();
         };
-        let unread = open.unread();
+        let unread = buffer.unread();
         let end = unread
             .iter()
             .position(|byte| *byte == b'\n')
             .map_or(unread.len(), |index| index + 1);
-        open.take(end)
+        buffer.take(end)
     }
 
-    /// Returns the numbers of the open pipes.
-    pub fn numbers(&self) -> impl Iterator<Item = PipeId> {
+    pub fn open_ids(&self) -> impl Iterator<Item = PipeId> {
         self.open.keys().copied()
     }
 
-    /// Closes every pipe that nobody reads.
-    pub fn close_unread(&mut self, is_read: impl Fn(PipeId) -> bool) {
-        self.open.retain(|pipe, _| is_read(*pipe));
+    /// Closes every pipe for which `keep_open` returns `false`.
+    pub fn retain(&mut self, keep_open: impl Fn(PipeId) -> bool) {
+        self.open.retain(|pipe, _| keep_open(*pipe));
         self.random.retain(|pipe, _| self.open.contains_key(pipe));
     }
 
-    /// Returns true if there was no pipe yet. The number of the last one is never taken again.
-    pub fn is_empty(&self) -> bool {
-        self.last == 0
+    /// Returns `true` if no pipe has ever been opened. After that, the last ID has to be saved even
+    /// if every pipe is closed, so that it isn't reused.
+    pub fn is_unused(&self) -> bool {
+        self.last_id == 0
     }
 }

@@ -1,22 +1,26 @@
-//! Archives of a simulator. Each has one file, and is kept as the name of that file.
+//! Archive files that a simulator provides.
+//!
+//! An archive contains a single file. Only that file's name is stored, and the simulator supplies
+//! its text when the archive is extracted.
 
 use crate::{
     ProgramContext,
     files::{Contents, FileError},
 };
 
-/// What the name of an archive begins with, as the files of a machine know it.
-const ARCHIVE: &str = "archive ";
+/// The prefix that marks a [`Contents::Program`] as an archive. The member's name follows it.
+const NAME_PREFIX: &str = "archive ";
 
-/// Returns an archive that has the file of this name. [`World::archived`](crate::World::archived) has its text.
+/// Creates an archive that contains one file, whose text comes from
+/// [`World::archived`](crate::World::archived).
 pub fn archive(name: &str) -> Contents {
     Contents::Program {
-        name: format!("{ARCHIVE}{name}"),
+        name: format!("{NAME_PREFIX}{name}"),
         size: 1_168,
     }
 }
 
-/// Returns name and text of the file in an archive.
+/// Returns the name and text of the file inside an archive, or `None` if the path isn't an archive.
 pub(crate) fn member(archive: &str, context: &ProgramContext) -> Option<(String, &'static str)> {
     let entry = context
         .files()
@@ -25,17 +29,20 @@ pub(crate) fn member(archive: &str, context: &ProgramContext) -> Option<(String,
     let Contents::Program { name, .. } = &entry.contents else {
         return None;
     };
-    let name = name.strip_prefix(ARCHIVE)?;
+    let name = name.strip_prefix(NAME_PREFIX)?;
     Some((name.to_owned(), context.world.archived(name)?))
 }
 
-/// Writes a file of an archive, and makes the folder for it.
+/// Writes an extracted file, creating its parent directory if needed.
 pub(crate) fn unpack(
     path: &str,
     text: &str,
     context: &mut ProgramContext,
 ) -> Result<(), FileError> {
-    let (path, user, now) = (context.resolve(path), context.user.clone(), context.now());
+    let path = context.resolve(path);
+    let user = context.user.clone();
+    let now = context.now();
+
     if context.files().enter(&path.parent(), &user) == Err(FileError::Missing) {
         context
             .files_mut()

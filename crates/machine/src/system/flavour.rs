@@ -1,25 +1,26 @@
-//! The two systems that a machine can have.
+//! The supported operating systems.
 
 use serde::{Deserialize, Serialize};
 
 use crate::files::PathStyle;
 
-/// Whether a lab plays on Linux or on Windows.
+/// The operating system that a lab's machines run.
 #[derive(Clone, Copy, Debug, Default, PartialEq, Eq, Serialize, Deserialize)]
 #[serde(rename_all = "lowercase")]
 pub enum Flavour {
-    /// Amazon Linux, reached with `ssh` (`docs/reference/host.md` 2).
+    /// Amazon Linux, which the learner connects to with `ssh` (`docs/reference/host.md` 2).
     #[default]
     Linux,
-    /// Windows Server 2019, reached with Remote Desktop (`docs/reference/host.md` 14).
+    /// Windows Server 2019, which the learner connects to with Remote Desktop
+    /// (`docs/reference/host.md` 14).
     Windows,
 }
 
 impl Flavour {
-    /// The flavours in the order of their declaration.
+    /// Every operating system, in declaration order.
     pub const ALL: [Self; 2] = [Self::Linux, Self::Windows];
 
-    /// Returns the stable name of the flavour, as in addresses and options.
+    /// Returns the stable ID that's used in URLs and command-line options.
     pub const fn id(self) -> &'static str {
         match self {
             Self::Linux => "linux",
@@ -27,12 +28,12 @@ impl Flavour {
         }
     }
 
-    /// Finds a flavour by its stable name.
+    /// Looks up an operating system by its [ID](Self::id).
     pub fn find(id: &str) -> Option<Self> {
         Self::ALL.into_iter().find(|flavour| flavour.id() == id)
     }
 
-    /// Returns how its machines write paths.
+    /// Returns the operating system's path syntax.
     pub const fn style(self) -> PathStyle {
         match self {
             Self::Linux => PathStyle::Linux,

@@ -1,4 +1,4 @@
-//! What a machine prints when somebody arrives or leaves (`docs/reference/host.md` 2 and 14.1).
+//! Login banners and logout messages (`docs/reference/host.md` 2 and 14.1).
 
 use dojo_base::{clock::LabTime, console::Console, versions::AmazonLinux};
 
@@ -7,34 +7,33 @@ use super::{
     machine::{LEARNER_ADDRESS, Machine},
 };
 
-/// Greets somebody who logs in on a machine.
-pub fn greet(machine: &mut Machine, now: LabTime, console: &mut Console) {
-    let last = machine.last_login.replace(now);
+/// Prints the operating system's login banner and updates the machine's last login time.
+pub fn print_login_banner(machine: &mut Machine, now: LabTime, console: &mut Console) {
+    let last_login = machine.last_login.replace(now);
     match machine.flavour {
         Flavour::Linux if machine.era.versions().linux >= AmazonLinux::V2023 => {
             console.print(AMAZON_LINUX_2023);
-            last.into_iter()
-                .for_each(|last| console.line(&last_login(last)));
+            print_last_login(last_login, console);
         }
         Flavour::Linux => {
-            if let Some(last) = last {
-                console.line(&last_login(last));
-            }
+            print_last_login(last_login, console);
             console.print(AMAZON_LINUX_2);
         }
         Flavour::Windows => console.print(WINDOWS_SERVER_2019),
     }
 }
 
-fn last_login(last: LabTime) -> String {
-    format!(
-        "Last login: {} from {LEARNER_ADDRESS}",
-        last.format("%a %b %e %T %Y")
-    )
+fn print_last_login(last_login: Option<LabTime>, console: &mut Console) {
+    if let Some(time) = last_login {
+        console.line(&format!(
+            "Last login: {} from {LEARNER_ADDRESS}",
+            time.format("%a %b %e %T %Y")
+        ));
+    }
 }
 
-/// Prints what is left on the learner's own screen when the connection closes.
-pub fn say_farewell(machine: &Machine, console: &mut Console) {
+/// Prints the message that `ssh` shows when the connection closes. Windows has no equivalent.
+pub fn print_logout_message(machine: &Machine, console: &mut Console) {
     if machine.flavour == Flavour::Linux {
         console.line(&format!("Connection to {} closed.", machine.address));
     }
@@ -60,4 +59,5 @@ const AMAZON_LINUX_2023: &str = r"   ,     #_
        _/m/'
 ";
 
-const WINDOWS_SERVER_2019: &str = "Microsoft Windows [Version 10.0.17763.4252]\n(c) 2018 Microsoft Corporation. All rights reserved.\n\n";
+const WINDOWS_SERVER_2019: &str = "Microsoft Windows [Version 10.0.17763.4252]\n\
+    (c) 2018 Microsoft Corporation. All rights reserved.\n\n";

@@ -1,54 +1,68 @@
-//! What the Internet has for a machine: the packages of the simulator (`docs/reference/host.md` 8.1).
+//! Simulated downloads. Only the simulator's packages can be downloaded
+//! (`docs/reference/host.md` 8.1).
 
 use dojo_base::SIMULATOR;
 
 use super::packages::Package;
 use crate::{files::Contents, kernel::context::ProgramContext, support::wording};
 
-/// What is found at an address of the Internet.
+/// The exit status that `wget` uses for a network failure.
+const NETWORK_FAILURE: i32 = 4;
+
+/// The result of requesting a URL.
 pub enum Found {
-    /// The file of a package.
+    /// The URL serves this package's file.
     Package(Package),
-    /// Nothing: the real server refuses it.
+    /// The real server would reject the request.
     Refused,
-    /// Something that is not here.
+    /// The URL isn't simulated.
     Unsupported,
 }
 
-/// Finds what is at an address.
-pub fn find(address: &str, context: &ProgramContext) -> Found {
-    match Package::at(address, context) {
-        Some(package) => Found::Package(package),
-        None if (context.world.extension().refuses_download)(address) => Found::Refused,
-        None => Found::Unsupported,
+/// Determines what downloading `url` would return.
+pub fn find(url: &str, context: &ProgramContext) -> Found {
+    if let Some(package) = Package::at(url, context) {
+        Found::Package(package)
+    } else if (context.world.extension().refuses_download)(url) {
+        Found::Refused
+    } else {
+        Found::Unsupported
     }
 }
 
-/// Says what of the Internet is here. Returns the exit status.
-pub fn say_not_here(address: &str, context: &mut ProgramContext) -> i32 {
+/// Shows a notice that `url` isn't simulated, listing the URLs that are. Returns the exit status.
+pub fn say_not_here(url: &str, context: &mut ProgramContext) -> i32 {
     let sources: Vec<_> = context
-        .offered_packages()
+        .available_packages()
         .map(|package| package.source)
         .collect();
-    let offer = if sources.is_empty() {
+    let hint = if sources.is_empty() {
         String::new()
     } else {
         format!(" You can only download {}", sources.join(" and "))
     };
+
     context.console.not_simulated(format!(
-        "{SIMULATOR} isn't connected to the internet, so it can't download {address}.{offer}"
+        "{SIMULATOR} isn't connected to the internet, so it can't download {url}.{hint}"
     ));
     context.refuse("wget", "not-yet");
-    4
+    NETWORK_FAILURE
 }
 
-/// Puts a downloaded file into the folder.
+/// Saves a download as the program's user.
+///
+/// # Errors
+/// Returns the Linux error message if the file can't be written.
 pub fn save(
     name: &str,
     contents: Contents,
     context: &mut ProgramContext,
 ) -> Result<(), &'static str> {
-    let (path, user, now) = (context.resolve(name), context.user.clone(), context.now());
+    let path = context.resolve(name);
+    let user = context.user.clone();
+    let now = context.now();
+
+    // Writing an empty file first applies the usual permission checks.
     let files = context.files_mut();
     files
         .write_as(&path, Vec::new(), &user, now)

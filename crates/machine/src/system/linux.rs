@@ -1,4 +1,4 @@
-//! The Linux machines of a lab: the learner's laptop, and a client instance with Amazon Linux
+//! The initial state of the Linux laptop and the Amazon Linux client instance
 //! (`docs/reference/host.md` 2 and 3).
 
 use dojo_base::clock::LabTime;
@@ -9,7 +9,7 @@ use super::{
 };
 use crate::files::{Contents, Files};
 
-/// Files with which people find out what machine this is.
+/// The paths and contents of the files that users read to identify the instance.
 const SYSTEM_FILES: [(&str, &str); 5] = [
     (
         "/etc/os-release",
@@ -41,9 +41,10 @@ HOME_URL="https://amazonlinux.com/"
     ),
 ];
 
-/// Returns the learner's own computer.
+/// Creates the learner's laptop, which starts with an empty home directory.
 pub fn laptop() -> Machine {
-    let (user, home) = ("learner", "/home/learner");
+    let user = "learner";
+    let home = "/home/learner";
     let mut machine = Machine::bare(
         MachineId::Laptop,
         Flavour::Linux,
@@ -59,18 +60,18 @@ pub fn laptop() -> Machine {
     machine
 }
 
-/// Returns the client instance.
+/// Creates the client instance, running Amazon Linux 2.
 pub fn instance() -> Machine {
-    let flavour = Flavour::Linux;
     let home = "/home/ec2-user";
     let mut machine = Machine::bare(
         MachineId::Instance,
-        flavour,
+        Flavour::Linux,
         LINUX_ADDRESS,
         "ip-10-0-0-10",
         "ec2-user",
         home,
     );
+
     let files = &mut machine.files;
     let start = LabTime::default();
     put_system_folders(files);
@@ -82,9 +83,16 @@ pub fn instance() -> Machine {
     machine
 }
 
-/// Makes Amazon Linux 2023 of the files of Amazon Linux 2.
+/// Upgrades an Amazon Linux 2 file system to Amazon Linux 2023.
 pub fn upgrade(files: &mut Files) {
-    let release = "NAME=\"Amazon Linux\"\nVERSION=\"2023\"\nID=\"amzn\"\nID_LIKE=\"fedora\"\nVERSION_ID=\"2023\"\nPLATFORM_ID=\"platform:al2023\"\nPRETTY_NAME=\"Amazon Linux 2023\"\n";
+    let release = r#"NAME="Amazon Linux"
+VERSION="2023"
+ID="amzn"
+ID_LIKE="fedora"
+VERSION_ID="2023"
+PLATFORM_ID="platform:al2023"
+PRETTY_NAME="Amazon Linux 2023"
+"#;
     let start = LabTime::default();
     files.put(
         "/etc/os-release",
@@ -112,7 +120,7 @@ pub fn upgrade(files: &mut Files) {
     );
 }
 
-/// Puts the folders on a machine that every Linux has, and that a learner uses.
+/// Creates the standard directories that both Linux machines have.
 fn put_system_folders(files: &mut Files) {
     files.put("/home", Contents::Folder, "root", 0o755, LabTime::default());
     files.put("/tmp", Contents::Folder, "root", 0o1777, LabTime::default());

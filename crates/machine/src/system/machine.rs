@@ -1,4 +1,4 @@
-//! A machine of the lab: its files, its user and its names.
+//! The saved state of one emulated computer.
 
 use dojo_base::{
     clock::{Era, LabTime},
@@ -11,60 +11,65 @@ use serde::{Deserialize, Serialize};
 use super::{flavour::Flavour, linux, services::Services, windows};
 use crate::files::{Files, Path};
 
-/// Which of the two machines of a lab.
+/// Identifies one of a lab's two machines.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, Serialize, Deserialize)]
 #[serde(rename_all = "lowercase")]
 pub enum MachineId {
-    /// The learner's own computer.
+    /// The learner's local computer, which connects to the instance.
     Laptop,
-    /// The client instance.
+    /// The EC2 client instance.
     Instance,
 }
 
-/// One machine.
+/// An emulated computer. Its processes aren't stored here, but in each terminal's
+/// [`Session`](crate::Session).
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
 pub struct Machine {
-    /// Which one it is.
+    /// Whether this is the laptop or the instance.
     #[serde(rename = "place")]
     pub id: MachineId,
-    /// Its system.
+    /// The operating system, which determines the shell, programs, and path syntax.
     pub flavour: Flavour,
-    /// Its address.
+    /// The IPv4 address, such as `10.0.0.10`.
     pub address: String,
-    /// Short host name.
+    /// The host name without a domain, such as `ip-10-0-0-10`.
     pub host_name: String,
-    /// Account of the learner on it.
+    /// The name of the learner's account, such as `ec2-user`.
     pub user: String,
-    /// Home folder of that account.
+    /// The home directory of the learner's account.
     pub home: Path,
-    /// Folder in which a shell starts.
+    /// The working directory of a new shell.
     pub start: Path,
-    /// Its files.
+    /// The file system, which also determines what's installed.
     pub files: Files,
-    /// Last login from outside.
+    /// The time of the most recent remote login, which the Linux login banner shows.
     pub last_login: Option<LabTime>,
-    /// What was started and stopped on it.
-    #[serde(default, skip_serializing_if = "Services::are_untouched")]
+    /// The services that have been started or stopped since boot.
+    #[serde(default, skip_serializing_if = "Services::is_unchanged")]
     pub services: Services,
-    /// The time of its system and its programs.
+    /// The era that determines the operating system and program versions.
     #[serde(default, skip_serializing_if = "is_default")]
     pub era: Era,
-    /// When its lab began.
+    /// The time that the lab started. System services have been running since then.
     #[serde(default, skip_serializing_if = "is_default")]
     pub began: LabTime,
 }
 
-/// Address of the Linux client instance (`docs/reference/host.md` 2).
+/// The IP address of the Linux client instance (`docs/reference/host.md` 2).
 pub const LINUX_ADDRESS: &str = "10.0.0.10";
-/// Address of the Windows client instance (`docs/reference/README.md`, "The learner's own computer").
+
+/// The IP address of the Windows client instance (`docs/reference/README.md`, "The learner's own
+/// computer").
 pub const WINDOWS_ADDRESS: &str = "10.0.0.11";
-/// Public address from which the learner comes (`docs/reference/host.md` 2).
+
+/// The public IP address that the learner connects from (`docs/reference/host.md` 2).
 pub const LEARNER_ADDRESS: &str = "203.0.113.25";
-/// Accounts of every Linux machine besides the learner's, with their numbers.
+
+/// The names and UIDs of the system accounts on every Linux machine.
 pub const ACCOUNTS: [(&str, u32); 4] = [("root", 0), ("bin", 1), ("daemon", 2), ("nobody", 99)];
 
 impl Machine {
-    /// Returns a machine with nothing but its system.
+    /// Creates a machine with only its operating system installed.
     pub fn new(id: MachineId, flavour: Flavour) -> Self {
         match (flavour, id) {
             (Flavour::Linux, MachineId::Laptop) => linux::laptop(),
@@ -74,25 +79,27 @@ impl Machine {
         }
     }
 
-    /// Returns the same machine with the system of another era.
+    /// Sets the machine's era, upgrading the Linux instance to Amazon Linux 2023 if the era uses
+    /// it.
     #[must_use]
     pub fn of_era(mut self, era: Era) -> Self {
         self.era = era;
         if era.versions().linux >= AmazonLinux::V2023
-            && (self.flavour, self.id) == (Flavour::Linux, MachineId::Instance)
+            && self.flavour == Flavour::Linux
+            && self.id == MachineId::Instance
         {
             linux::upgrade(&mut self.files);
         }
         self
     }
 
-    /// Gives a new machine, and all of its files, the time at which its lab begins.
+    /// Sets a new machine's start time, which also becomes the modification time of all its files.
     pub fn begin_at(&mut self, time: LabTime) {
         self.began = time;
-        self.files.date_all(time);
+        self.files.set_all_modified(time);
     }
 
-    /// Returns a machine without files.
+    /// Creates a machine with an empty file system.
     pub(super) fn bare(
         id: MachineId,
         flavour: Flavour,
@@ -118,7 +125,7 @@ impl Machine {
         }
     }
 
-    /// Returns the host name with its domain.
+    /// Returns the fully qualified host name. The laptop has no domain.
     pub fn full_host_name(&self) -> String {
         match self.id {
             MachineId::Instance => format!("{}.us-west-2.compute.internal", self.host_name),
@@ -126,23 +133,26 @@ impl Machine {
         }
     }
 
-    /// Returns the home folder of a user.
+    /// Returns a user's home directory, without checking that the user or directory exists.
     pub fn home_of(&self, user: &str) -> Path {
-        match user {
-            user if user == self.user => self.home.clone(),
-            "root" => self.files.style().path("/root"),
-            user => self.files.style().path(&format!("/home/{user}")),
+        if user == self.user {
+            self.home.clone()
+        } else if user == "root" {
+            self.files.style().path("/root")
+        } else {
+            self.files.style().path(&format!("/home/{user}"))
         }
     }
 
-    /// Returns the bytes of a file, regardless of its rights.
+    /// Reads the file at an absolute path, ignoring permissions. Returns `None` if there's no such
+    /// file.
     pub fn bytes(&self, path: &str) -> Option<&[u8]> {
         self.files
             .read(&self.flavour.style().path(path), "root")
             .ok()
     }
 
-    /// Serves what a program asks of the files.
+    /// Carries out a program's file request as `user`, relative to the given working directory.
     pub(crate) fn serve(
         &mut self,
         request: FileRequest,
@@ -151,17 +161,18 @@ impl Machine {
         now: LabTime,
     ) -> Result<Vec<u8>, FileFailure> {
         let files = &mut self.files;
-        let served = match request {
+        let style = files.style();
+        let result = match request {
             FileRequest::Read { path } => files
-                .read(&files.style().resolve(folder, &path), user)
+                .read(&style.resolve(folder, &path), user)
                 .map(<[u8]>::to_vec),
             FileRequest::Digest { path, hash } => files
-                .read(&files.style().resolve(folder, &path), user)
+                .read(&style.resolve(folder, &path), user)
                 .map(|bytes| hash.digest(bytes)),
             FileRequest::Write { path, bytes } => files
-                .write_as(&files.style().resolve(folder, &path), bytes, user, now)
+                .write_as(&style.resolve(folder, &path), bytes, user, now)
                 .map(|()| Vec::new()),
         };
-        served.map_err(|_| FileFailure)
+        result.map_err(|_| FileFailure)
     }
 }

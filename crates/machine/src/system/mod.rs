@@ -1,4 +1,8 @@
-//! What a machine has besides its programs: names, accounts, services and packages.
+//! The machines and their operating system state: host names, accounts, services, and packages.
+//!
+//! A [`Machine`](machine::Machine) holds everything that's saved for one computer, and [`linux`]
+//! and [`windows`] build the initial machines. The other modules hold data and logic that several
+//! programs share, such as the service list behind `systemctl`, `sc`, and `ps`.
 
 pub mod archive;
 pub mod flavour;

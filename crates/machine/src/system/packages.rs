@@ -1,5 +1,6 @@
-//! Packages (`docs/reference/host.md` 8). An installed package is its files: nothing else says
-//! whether it is there.
+//! Software packages (`docs/reference/host.md` 8).
+//!
+//! There's no package database. A package counts as installed if its first program's file exists.
 
 use dojo_base::{
     clock::{Era, LabTime},
@@ -11,30 +12,33 @@ use crate::{
     files::{Contents, Path, PathStyle},
 };
 
-/// What the names of the files of packages begin with, as the files of a machine know them.
-const FILE: &str = "package ";
+/// The prefix that marks a [`Contents::Program`] as a package file. The package's name follows it.
+const NAME_PREFIX: &str = "package ";
 
-/// Bytes of the file of a package.
+/// The size in bytes that's reported for every package file.
 pub const FILE_SIZE: u64 = 1_982_292;
 
-/// A package of a simulator.
+/// A package that a simulator makes available to download and install. Packages are compared by
+/// name only.
 #[derive(Clone, Copy, Debug)]
 pub struct Package {
-    /// Its name.
+    /// The name that package managers use, without a version.
     pub name: &'static str,
-    /// Version and release.
+    /// The version and release, in RPM's `version-release` format.
     pub version: &'static str,
-    /// The system for which it is.
+    /// The operating system and era in which the package is available.
     pub system: (Flavour, Era),
-    /// The address at which it is downloaded.
+    /// The URL that the package is downloaded from.
     pub source: &'static str,
-    /// The folder of its programs.
+    /// The directory that the programs are installed in.
     pub folder: &'static str,
-    /// Its programs with their sizes. The first one tells whether it is installed.
+    /// The name and size in bytes of each program. The package counts as installed if the first one
+    /// exists.
     pub programs: &'static [(&'static str, u64)],
-    /// A larger package that has the same programs.
+    /// A larger package that includes the same programs. While that one is installed, this one
+    /// isn't listed as installed.
     pub part_of: Option<&'static Package>,
-    /// Puts on a machine what it brings besides its programs.
+    /// Installs everything other than the programs, such as configuration files.
     pub set_up: fn(&mut Machine, LabTime),
 }
 
@@ -45,42 +49,42 @@ impl PartialEq for Package {
 }
 
 impl Package {
-    /// Finds the package that lies at an address of the Internet.
-    pub(crate) fn at(address: &str, context: &ProgramContext) -> Option<Self> {
+    /// Finds the available package that's downloaded from `url`.
+    pub(crate) fn at(url: &str, context: &ProgramContext) -> Option<Self> {
         context
-            .offered_packages()
-            .find(|package| package.source == address)
+            .available_packages()
+            .find(|package| package.source == url)
     }
 
-    /// Finds a package by its name.
+    /// Finds an available package by name, whether or not it's installed.
     pub(crate) fn named(name: &str, context: &ProgramContext) -> Option<Self> {
         context
-            .offered_packages()
+            .available_packages()
             .find(|package| package.name == name)
     }
 
-    /// Returns the file of the package. Its bytes are not here, only its size.
+    /// Returns a placeholder for the package's downloaded file, which has a size but no real data.
     pub(crate) fn file(self) -> Contents {
         Contents::Program {
-            name: format!("{FILE}{}", self.name),
+            name: format!("{NAME_PREFIX}{}", self.name),
             size: FILE_SIZE,
         }
     }
 
-    /// Finds the package that a file holds.
+    /// Finds the package that a downloaded file contains.
     pub(crate) fn in_file(contents: &Contents, context: &ProgramContext) -> Option<Self> {
         let Contents::Program { name, .. } = contents else {
             return None;
         };
-        Self::named(name.strip_prefix(FILE)?, context)
+        Self::named(name.strip_prefix(NAME_PREFIX)?, context)
     }
 
-    /// Returns name, version and architecture in one word.
+    /// Returns the name in RPM's `name-version-release.arch` format.
     pub(crate) fn full_name(self) -> String {
         format!("{}-{}.x86_64", self.name, self.version)
     }
 
-    /// Returns the paths of its programs.
+    /// Returns the paths that the package's programs are installed at.
     pub(crate) fn paths(self) -> impl Iterator<Item = Path> {
         self.programs
             .iter()
@@ -89,8 +93,8 @@ impl Package {
 }
 
 impl ProgramContext<'_> {
-    /// Returns the packages of the simulator for the system of this machine.
-    pub(crate) fn offered_packages(&self) -> impl Iterator<Item = Package> {
+    /// Returns the simulator's packages for this machine's operating system and era.
+    pub(crate) fn available_packages(&self) -> impl Iterator<Item = Package> {
         let system = (self.flavour(), self.machine().era);
         self.world
             .extension()
@@ -100,21 +104,21 @@ impl ProgramContext<'_> {
             .filter(move |package| package.system == system)
     }
 
-    /// Returns the packages of the simulator that are installed.
+    /// Returns the simulator's packages that are installed on this machine.
     pub(crate) fn packages(&self) -> impl Iterator<Item = Package> {
-        let has = |package: &Package| {
+        let is_present = |package: &Package| {
             package
                 .paths()
                 .next()
                 .is_some_and(|path| self.files().find(&path, "root").is_ok())
         };
-        self.offered_packages()
-            .filter(move |package| has(package) && !package.part_of.is_some_and(has))
+        self.available_packages()
+            .filter(move |package| is_present(package) && !package.part_of.is_some_and(is_present))
     }
 }
 
 impl Machine {
-    /// Installs a package.
+    /// Creates a package's programs, then runs its setup function.
     pub fn install(&mut self, package: Package, at: LabTime) {
         for (name, size) in package.programs {
             let program = Contents::Program {
@@ -132,16 +136,17 @@ impl Machine {
         (package.set_up)(self, at);
     }
 
-    /// Removes the programs of a package. What was configured stays.
+    /// Removes a package's programs, leaving its configuration files in place.
     pub(crate) fn uninstall(&mut self, package: Package) {
         for path in package.paths() {
-            // A program that somebody has removed before is not there.
+            // The user may have deleted the program already.
             let _ = self.files.remove_as(&path, "root");
         }
     }
 }
 
-/// Programs of the system that a guide may want to install, with the versions that Amazon Linux 2 has already.
+/// The names and versions of the preinstalled Amazon Linux 2 packages that a guide might tell the
+/// learner to install.
 pub const OF_SYSTEM: &[(&str, &str)] = &[
     ("bash", "4.2.46-34.amzn2"),
     ("curl", "7.88.1-1.amzn2.0.1"),
@@ -156,8 +161,9 @@ pub const OF_SYSTEM: &[(&str, &str)] = &[
     ("wget", "1.14-18.amzn2.1"),
 ];
 
-/// The same for Amazon Linux 2023.
-const OF_SYSTEM_2023: &[(&str, &str)] = &[
+/// The names and versions of the preinstalled Amazon Linux 2023 packages that a guide might tell
+/// the learner to install.
+const PREINSTALLED_AL2023: &[(&str, &str)] = &[
     ("bash", "5.2.15-1.amzn2023.0.2"),
     ("jq", "1.7.1-50.amzn2023"),
     ("nano", "8.3-1.amzn2023"),
@@ -166,10 +172,10 @@ const OF_SYSTEM_2023: &[(&str, &str)] = &[
     ("wget", "1.21.3-1.amzn2023.0.4"),
 ];
 
-/// Returns those of a machine.
+/// Returns the names and versions of the preinstalled packages for the machine's era.
 pub fn of_system(context: &ProgramContext) -> &'static [(&'static str, &'static str)] {
     match context.machine().era.versions().linux {
         AmazonLinux::V2 => OF_SYSTEM,
-        AmazonLinux::V2023 => OF_SYSTEM_2023,
+        AmazonLinux::V2023 => PREINSTALLED_AL2023,
     }
 }

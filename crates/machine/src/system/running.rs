@@ -1,28 +1,28 @@
-//! What runs on a Linux machine, as `ps` shows it: a few programs of the system, a daemon, and what the
-//! learner runs.
+//! The made-up process table that `ps` and `kill` use on Linux.
 
 use crate::kernel::context::ProgramContext;
 
-/// A running program.
+/// One entry in the process table.
 pub struct Row {
     pub user: String,
     pub number: u32,
     pub parent: u32,
+    /// The controlling terminal, or `?` if there is none.
     pub terminal: &'static str,
     pub command: String,
 }
 
-/// Returns the programs that run.
+/// Returns a few system processes, any running daemons, and the learner's login session. The
+/// programs that are actually running in a terminal aren't included.
 pub fn rows(context: &ProgramContext) -> Vec<Row> {
-    let machine = context.machine();
-    let row = |user: &str, number, parent, terminal, command: &str| Row {
+    let row = |user: &str, pid, parent, terminal, command: &str| Row {
         user: user.to_owned(),
-        number,
+        number: pid,
         parent,
         terminal,
         command: command.to_owned(),
     };
-    let user = &machine.user;
+
     let mut rows = vec![
         row(
             "root",
@@ -40,6 +40,8 @@ pub fn rows(context: &ProgramContext) -> Vec<Row> {
             .daemons()
             .map(|daemon| row(daemon.user, daemon.pid, 1, "?", daemon.command)),
     );
+
+    let user = &context.machine().user;
     rows.push(row(user, 3186, 3014, "?", &format!("sshd: {user}@pts/0")));
     rows.push(row(user, 3187, 3186, "pts/0", "-bash"));
     rows

@@ -1,4 +1,4 @@
-//! The services of a machine, and which of them run (`docs/reference/host.md` 10 and 14.3).
+//! A machine's services and their running state (`docs/reference/host.md` 10 and 14.3).
 
 use std::collections::BTreeMap;
 
@@ -8,27 +8,27 @@ use serde::{Deserialize, Serialize};
 use super::{flavour::Flavour, machine::Machine};
 use crate::ProgramContext;
 
-/// A service that a machine can have.
+/// A systemd unit or Windows service.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub struct Service {
-    /// The name by which it is started.
+    /// The name that commands such as `systemctl start` take.
     pub name: &'static str,
-    /// What a list of services shows besides.
+    /// The description on Linux, or the display name on Windows.
     pub title: &'static str,
-    /// What it runs; `None` for a service of the system, which runs from the start.
+    /// The process that the service runs, or `None` for a system service that starts at boot.
     pub daemon: Option<Daemon>,
 }
 
-/// The process of a service that a simulator adds.
+/// The process behind a service that a simulator adds.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub struct Daemon {
-    /// The name of its program. The machine has the service only while that is installed.
+    /// The name of the daemon's program. The service exists only while that program is installed.
     pub program: &'static str,
-    /// Its command, as lists of processes show it.
+    /// The command line that process listings show.
     pub command: &'static str,
-    /// Who runs it.
+    /// The user that the daemon runs as.
     pub user: &'static str,
-    /// Its process id.
+    /// The process ID, which is the same every time the daemon starts.
     pub pid: u32,
 }
 
@@ -60,90 +60,86 @@ const WINDOWS: &[Service] = &[
 ];
 
 impl Service {
-    /// Returns true for a service that every machine has, and that runs from the start.
+    /// Returns `true` if the service is part of the operating system and starts at boot.
     pub fn is_of_system(&self) -> bool {
         self.daemon.is_none()
     }
 }
 
-/// What was started and stopped on a machine.
+/// The state of the services that have been started or stopped on a machine.
 #[derive(Clone, Debug, Default, PartialEq, Eq, Serialize, Deserialize)]
 #[serde(transparent)]
 pub struct Services {
-    /// Since when a service runs; `None` for one that was stopped. A service that was never touched is not here.
+    /// Each service's start time by name, or `None` if it's stopped. Services that are still in
+    /// their initial state have no entry.
     changed: BTreeMap<String, Option<LabTime>>,
 }
 
 impl Services {
-    /// Returns true if nothing was started or stopped.
-    pub fn are_untouched(&self) -> bool {
+    /// Returns `true` if no service has been started or stopped.
+    pub fn is_unchanged(&self) -> bool {
         self.changed.is_empty()
     }
 }
 
 impl Machine {
-    /// Returns since when a service runs; `None` if it does not.
+    /// Returns the time that a service started, or `None` if it isn't running.
     pub fn runs_since(&self, service: &Service) -> Option<LabTime> {
-        let from_start = service.is_of_system().then_some(self.began);
-        self.services
-            .changed
-            .get(service.name)
-            .copied()
-            .unwrap_or(from_start)
+        match self.services.changed.get(service.name) {
+            Some(start_time) => *start_time,
+            None => service.is_of_system().then_some(self.began),
+        }
     }
 }
 
 impl ProgramContext<'_> {
-    /// Returns the services that the machine has, in the order of their names.
+    /// Returns the machine's services, running or not, sorted by name.
     pub(crate) fn services(&self) -> impl Iterator<Item = &'static Service> + use<> {
-        let mut all: Vec<_> = if self.flavour() == Flavour::Linux {
-            LINUX
-        } else {
-            WINDOWS
-        }
-        .iter()
-        .collect();
-        for (flavour, added) in self.world.extension().services {
-            if *flavour == self.flavour()
-                && added
+        let system_services = match self.flavour() {
+            Flavour::Linux => LINUX,
+            Flavour::Windows => WINDOWS,
+        };
+        let mut services: Vec<_> = system_services.iter().collect();
+
+        for (flavour, service) in self.world.extension().services {
+            let is_installed = *flavour == self.flavour()
+                && service
                     .daemon
-                    .is_none_or(|daemon| self.files().has_program(daemon.program))
-            {
-                let name = added.name.to_ascii_lowercase();
-                all.insert(
-                    all.partition_point(|service| service.name.to_ascii_lowercase() < name),
-                    added,
-                );
+                    .is_none_or(|daemon| self.files().has_program(daemon.program));
+            if is_installed {
+                let name = service.name.to_ascii_lowercase();
+                let index =
+                    services.partition_point(|other| other.name.to_ascii_lowercase() < name);
+                services.insert(index, service);
             }
         }
-        all.into_iter()
+        services.into_iter()
     }
 
-    /// Finds a service by its name. Capitals do not matter on Windows.
+    /// Finds a service by name. On Windows, the search ignores case and also matches display names.
     pub(crate) fn service(&self, name: &str) -> Option<&'static Service> {
         self.services().find(|service| match self.flavour() {
             Flavour::Linux => service.name == name,
-            Flavour::Windows => [service.name, service.title]
-                .iter()
-                .any(|known| known.eq_ignore_ascii_case(name)),
+            Flavour::Windows => {
+                service.name.eq_ignore_ascii_case(name) || service.title.eq_ignore_ascii_case(name)
+            }
         })
     }
 
-    /// Returns the daemons that run.
+    /// Returns the daemons of the services that are running.
     pub(crate) fn daemons(&self) -> impl Iterator<Item = Daemon> {
         self.services()
-            .filter_map(|service| self.machine().runs_since(service).and(service.daemon))
+            .filter(|service| self.machine().runs_since(service).is_some())
+            .filter_map(|service| service.daemon)
     }
 
-    /// Starts a service, or stops it.
-    pub(crate) fn set_service(&mut self, service: &Service, runs: bool) {
-        let since = runs.then(|| self.now());
-        self.world
-            .machine_mut(self.machine)
-            .services
-            .changed
-            .insert(service.name.to_owned(), since);
-        if runs && !service.is_of_system() {
+    /// Starts or stops a service, and notifies the simulator if one of its own services starts.
+    pub(crate) fn set_service(&mut self, service: &Service, running: bool) {
+        let start_time = running.then(|| self.now());
+        let services = &mut self.world.machine_mut(self.machine).services;
+        services.changed.insert(service.name.to_owned(), start_time);
+
+        if running && !service.is_of_system() {
             self.world.service_started(self.machine, service);
         }
     }

@@ -1,4 +1,4 @@
-//! The Windows machines of a lab: the learner's laptop, and a client instance with Windows Server 2019
+//! The initial state of the Windows laptop and the Windows Server 2019 client instance
 //! (`docs/reference/host.md` 14).
 
 use dojo_base::clock::LabTime;
@@ -9,9 +9,10 @@ use super::{
 };
 use crate::files::Contents;
 
-/// Returns the learner's own computer.
+/// Creates the learner's laptop, which starts with an empty home folder.
 pub fn laptop() -> Machine {
-    let (user, home) = ("learner", r"C:\Users\learner");
+    let user = "learner";
+    let home = r"C:\Users\learner";
     let mut machine = Machine::bare(
         MachineId::Laptop,
         Flavour::Windows,
@@ -26,26 +27,24 @@ pub fn laptop() -> Machine {
     machine
 }
 
-/// Returns the client instance.
+/// Creates the client instance, which starts with an empty `Downloads` folder.
 pub fn instance() -> Machine {
-    let flavour = Flavour::Windows;
-    let (user, home) = ("Administrator", r"C:\Users\Administrator");
+    let user = "Administrator";
+    let home = r"C:\Users\Administrator";
     let mut machine = Machine::bare(
         MachineId::Instance,
-        flavour,
+        Flavour::Windows,
         WINDOWS_ADDRESS,
         "EC2AMAZ-7K2M9QD",
         user,
         home,
     );
-    let files = &mut machine.files;
-    let start = LabTime::default();
-    files.put(
+    machine.files.put(
         &format!(r"{home}\Downloads"),
         Contents::Folder,
         user,
         0o755,
-        start,
+        LabTime::default(),
     );
     machine
 }

@@ -1,9 +1,12 @@
-//! The session of a terminal: its processes, one of which has the keyboard.
+//! [`Session`], which runs the processes of one terminal.
 //!
-//! A session does for its programs what an operating system does: it hands them events with their context, starts
-//! what they ask for, moves bytes through pipes, gives them the files of their machine, and passes exit status on.
-//! After every input it goes on until no program has anything to do, or for a bounded number of turns; then it asks to
-//! be woken at once, so that a front end can draw, and hears Ctrl-C.
+//! A session acts as the operating system for its programs. It delivers events, starts child
+//! processes, moves bytes through pipes, serves file requests, and propagates exit statuses. This
+//! file handles input, [`scheduler`] runs the processes, and [`status`] has the read-only queries.
+//!
+//! After each input, the session runs until every program is idle or it reaches a limit on the
+//! number of events. At the limit, it asks to be woken immediately, which gives the front end a
+//! chance to render and to deliver Ctrl-C.
 
 mod scheduler;
 mod status;
@@ -18,35 +21,39 @@ use serde::{Deserialize, Serialize, Serializer};
 
 use super::{
     context::Stage,
-    process::{Process, Processes, SavedProcess},
+    process::{Processes, SavedProcess},
     program::{Program, SavedProgram},
     streams::{Pipes, Sink, Streams},
 };
 use crate::{Extension, Installed, World, system::machine::MachineId};
 
-/// The program that a session starts with, and that starts again after the last program has ended.
+/// The kind of program at the root of a session.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, Serialize, Deserialize)]
 #[serde(rename_all = "lowercase")]
 enum FirstProgram {
-    /// A shell on one of the machines.
+    /// A shell on the given machine, which restarts whenever it exits.
     Shell(MachineId),
-    /// A program without a shell.
+    /// A program that the front end started without a shell.
     #[serde(rename = "cmu")]
-    Alone,
+    Standalone,
 }
 
-/// The processes of one terminal. There is none only if a program had no shell above it and has ended.
+/// The processes and pipes of one terminal.
+///
+/// A session always has at least one process, unless it was started without a shell and its program
+/// has exited.
 #[derive(Clone, Debug, PartialEq)]
 pub struct Session {
     number: u32,
     first: FirstProgram,
     processes: Processes,
     pipes: Pipes,
-    /// What a program without a shell has of its variables. A front end hands that in, so it is not saved.
+    /// The [derived environment](World::variable_set) of a standalone program. The front end
+    /// supplies it, so it isn't saved.
     derived: Value,
 }
 
-/// The saved form of a [`Session`].
+/// The serialized form of a [`Session`]. Use [`SavedSession::open`] to restore the session.
 #[derive(Serialize, Deserialize)]
 pub struct SavedSession<P = SavedProgram> {
     #[serde(rename = "client")]
@@ -56,59 +63,51 @@ pub struct SavedSession<P = SavedProgram> {
     stack: Vec<P>,
     #[serde(rename = "ties", default, skip_serializing_if = "Vec::is_empty")]
     processes: Vec<SavedProcess>,
-    #[serde(default, skip_serializing_if = "Pipes::is_empty")]
+    #[serde(default, skip_serializing_if = "Pipes::is_unused")]
     pipes: Pipes,
 }
 
 impl Serialize for Session {
     fn serialize<S: Serializer>(&self, serializer: S) -> Result<S::Ok, S::Error> {
-        let stack = self
-            .processes
-            .0
-            .iter()
-            .map(|process| &process.program)
-            .collect();
-        let (processes, pipes) = (self.processes.to_saved(), self.pipes.clone());
-        SavedSession {
+        let saved = SavedSession {
             number: self.number,
             first: self.first,
-            stack,
-            processes,
-            pipes,
-        }
-        .serialize(serializer)
+            stack: self
+                .processes
+                .iter()
+                .map(|process| &process.program)
+                .collect(),
+            processes: self.processes.to_saved(),
+            pipes: self.pipes.clone(),
+        };
+        saved.serialize(serializer)
     }
 }
 
 impl SavedSession {
-    /// Opens the session. The code of its programs must be there.
+    /// Restores the session. The code for its programs must already be loaded.
     ///
     /// # Errors
-    /// What is damaged.
+    /// Returns a description of the problem if a program is unknown or the saved data is invalid.
     pub fn open(self, extension: &Extension) -> Result<Session, String> {
-        let Self {
-            number,
-            first,
-            stack,
-            processes,
-            pipes,
-        } = self;
-        let programs = stack
+        let programs = self
+            .stack
             .into_iter()
             .map(|program| program.open(extension))
             .collect::<Result<_, _>>()?;
         Ok(Session {
-            number,
-            first,
-            processes: Processes::from_saved(programs, processes)?,
-            pipes,
+            number: self.number,
+            first: self.first,
+            processes: Processes::from_saved(programs, self.processes)?,
+            pipes: self.pipes,
             derived: Value::Null,
         })
     }
 }
 
 impl Session {
-    /// Returns a session with a shell on one of the machines. Its programs learn its `number`.
+    /// Creates a session with a shell on `machine`. Programs can use `number` to tell sessions
+    /// apart.
     pub fn shell(number: u32, machine: MachineId, world: &dyn World) -> Self {
         let mut session = Self::new(number, FirstProgram::Shell(machine), Value::Null);
         session.open_shell(None, world.machine(machine));
@@ -125,8 +124,10 @@ impl Session {
         }
     }
 
-    /// Returns a session with one program and no shell. The front end serves its [file requests](Waiting::File). The
-    /// real machine has decided what the program may do, so on the instance it runs as root.
+    /// Creates a session that runs a single program without a shell, and starts the program.
+    ///
+    /// The front end serves the program's [file requests](Waiting::File). The real computer's
+    /// permissions already apply to those, so the program runs as root on the emulated instance.
     pub fn alone(
         number: u32,
         program: &'static Installed,
@@ -135,13 +136,13 @@ impl Session {
         world: &mut dyn World,
         console: &mut Console,
     ) -> Self {
-        let mut session = Self::new(number, FirstProgram::Alone, derived);
+        let mut session = Self::new(number, FirstProgram::Standalone, derived);
         let stage = Stage {
             program: Program::new(program),
             arguments: arguments.to_vec(),
             user: None,
             streams: Streams {
-                errors: Sink::Errors,
+                errors: Sink::Stderr,
                 ..Streams::default()
             },
             variables: Vec::new(),
@@ -151,23 +152,25 @@ impl Session {
         session
     }
 
-    /// Returns the session as it was when its terminal was opened; `None` for one without a shell.
+    /// Returns a fresh session with the same number and initial shell, or `None` for a standalone
+    /// program.
     pub fn reopened(&self, world: &dyn World) -> Option<Self> {
         match self.first {
             FirstProgram::Shell(machine) => Some(Self::shell(self.number, machine, world)),
-            FirstProgram::Alone => None,
+            FirstProgram::Standalone => None,
         }
     }
 
-    /// Returns the number of the session.
+    /// Returns the number that the session was created with.
     pub fn number(&self) -> u32 {
         self.number
     }
 
-    /// Hands the program that has opened the editor the present text there.
+    /// Sends the editor's unsaved text to the program that opened it. Does nothing if no editor is
+    /// open.
     pub fn keep_draft(&mut self, text: String, world: &mut dyn World) {
-        if let (Some(Waiting::Editor(_)), Some(editor)) =
-            (self.waiting(world), self.processes.foreground())
+        if let Some(Waiting::Editor(_)) = self.waiting(world)
+            && let Some(editor) = self.processes.foreground()
         {
             self.step(
                 editor.id,
@@ -178,7 +181,7 @@ impl Session {
         }
     }
 
-    /// Handles a line that was submitted at the present prompt.
+    /// Sends a line, without its newline, to the process that's reading the terminal.
     pub fn line(&mut self, line: &str, world: &mut dyn World, console: &mut Console) {
         let Some(id) = self.reader(world) else { return };
         let event = match self.waiting_of(id, world) {
@@ -188,104 +191,96 @@ impl Session {
         self.handle(id, event, world, console);
     }
 
-    /// Handles Ctrl-C: every program that works or waits hears it.
+    /// Sends Ctrl-C to every process that isn't waiting for children.
     pub fn interrupt(&mut self, world: &mut dyn World, console: &mut Console) {
-        let at_work = self
-            .processes
-            .0
-            .iter()
-            .filter(|process| !self.processes.has_children(process.id));
-        for id in at_work.map(|process| process.id).collect::<Vec<_>>() {
+        let ids: Vec<_> = self.processes.leaves().map(|process| process.id).collect();
+        for id in ids {
             self.step(id, Event::Interrupt, world, console);
         }
         self.run(world, console);
     }
 
-    /// Handles Ctrl-D, or the end of a pipe.
+    /// Sends end-of-file (Ctrl-D) to the process that's reading the terminal.
     pub fn end_of_input(&mut self, world: &mut dyn World, console: &mut Console) {
         if let Some(id) = self.reader(world) {
             self.handle(id, Event::EndOfInput, world, console);
         }
     }
 
-    /// Handles that time has passed.
+    /// Wakes the processes whose timers have expired, and resumes any unfinished work.
     pub fn tick(&mut self, world: &mut dyn World, console: &mut Console) {
-        let is_due = |process: &&Process| {
-            let due = match self.waiting_of(process.id, world) {
-                Some(Waiting::Time(due)) => Some(due),
+        let mut expired = Vec::new();
+        for process in self.processes.iter() {
+            let deadline = match self.waiting_of(process.id, world) {
+                Some(Waiting::Time(time)) => Some(time),
                 _ => process.program.interactive().deadline(),
             };
-            due.is_some_and(|due| due <= world.now())
-        };
-        for id in self
-            .processes
-            .0
-            .iter()
-            .filter(is_due)
-            .map(|process| process.id)
-            .collect::<Vec<_>>()
-        {
+            if deadline.is_some_and(|deadline| deadline <= world.now()) {
+                expired.push(process.id);
+            }
+        }
+
+        for id in expired {
             self.step(id, Event::Time, world, console);
         }
         self.run(world, console);
     }
 
-    /// Handles the result of a file request that the front end has served.
+    /// Delivers the result of a file request that the front end served to the foreground process.
     pub fn file(
         &mut self,
-        file: Result<Vec<u8>, FileFailure>,
+        result: Result<Vec<u8>, FileFailure>,
         world: &mut dyn World,
         console: &mut Console,
     ) {
-        if let Some(id) = self.processes.foreground().map(|process| process.id) {
-            self.handle(id, Event::File(file), world, console);
+        if let Some(process) = self.processes.foreground() {
+            self.handle(process.id, Event::File(result), world, console);
         }
     }
 
-    /// Handles the answer to a job. It goes to a program that waits for this very job: a job always gives the same, so
-    /// it does not matter who has asked for it.
+    /// Delivers a job's output to the first process that's waiting for an identical job. Jobs are
+    /// deterministic, so it doesn't matter which process requested this one.
     pub fn job(
         &mut self,
         job: &Job,
-        answer: JobOutput,
+        output: JobOutput,
         world: &mut dyn World,
         console: &mut Console,
     ) {
-        let waits = |process: &&Process| self.job_of(process.id, world).as_ref() == Some(job);
-        if let Some(id) = self
+        let recipient = self
             .processes
-            .0
             .iter()
-            .find(waits)
             .map(|process| process.id)
-        {
-            self.handle(id, Event::Job(answer), world, console);
+            .find(|id| self.job_of(*id, world).as_ref() == Some(job));
+        if let Some(id) = recipient {
+            self.handle(id, Event::Job(output), world, console);
         }
     }
 
-    /// Serves a file request that is pending in a saved state. No input would ever serve it, because a shell serves
-    /// requests right after the event that leads to them. The output is dropped.
+    /// Serves a file request that was pending when the session was saved, discarding any output.
+    ///
+    /// A session with a shell normally serves a request right after the event that causes it, so no
+    /// input would ever complete this one.
     pub fn serve_files(&mut self, world: &mut dyn World) {
         if matches!(self.waiting(world), Some(Waiting::File(_))) && !self.has_no_shell() {
             self.run(world, &mut Console::default());
         }
     }
 
-    /// Goes to the client instance without typing. It works at the prompt of the learner's own computer. Anywhere else
-    /// a notice says why it does not.
+    /// Logs in to the instance without running `ssh` or `mstsc`.
+    ///
+    /// This works only when the laptop's shell is in the foreground. Otherwise, a notice explains
+    /// why nothing happened.
     pub fn connect(&mut self, world: &mut dyn World, console: &mut Console) {
-        match self.processes.foreground() {
-            Some(Process {
-                id,
-                program: Program::Shell(shell),
-                ..
-            }) if shell.machine() == MachineId::Laptop => {
-                self.log_in(Some(*id), MachineId::Instance, world, console);
-            }
-            _ if self.is_connected() => {
-                console.notice("You're already connected to the client instance.")
-            }
-            _ => console.notice("Answer the prompt in the terminal before you connect."),
+        if let Some(process) = self.processes.foreground()
+            && let Program::Shell(shell) = &process.program
+            && shell.machine() == MachineId::Laptop
+        {
+            self.log_in(Some(process.id), MachineId::Instance, world, console);
+        } else if self.is_connected() {
+            console.notice("You're already connected to the client instance.");
+        } else {
+            console.notice("Answer the prompt in the terminal before you connect.");
         }
     }
 }

@@ -1,4 +1,5 @@
-//! Runs the processes of a session: whose turn it is, what each is handed, and how they start and end.
+//! Runs a session's processes: picks the next one to run, delivers its event, and handles process
+//! startup and exit.
 
 use dojo_base::{
     console::{Console, Effect},
@@ -15,7 +16,7 @@ use crate::{
         context::{Launch, ProgramContext, Stage, Variables},
         process::{PendingEvent, Process, ProcessId},
         program::Program,
-        streams::{Source, Streams},
+        streams::{PipeId, Source, Streams},
     },
     shell::Shell,
     system::{
@@ -24,23 +25,58 @@ use crate::{
     },
 };
 
-/// Events that the programs of a session handle in all after an input. Then the front end has its turn.
-const EVENTS: usize = 256;
+/// The maximum number of events to process before yielding to the front end.
+const EVENTS_MAX: usize = 256;
 
-/// Turns among them, which are for programs that work without waiting for anything: they may print a lot.
-const TURNS: usize = 6;
+/// The maximum number of turns that busy programs such as `yes` get before the session yields. It's
+/// much lower than [`EVENTS_MAX`] because each turn can print a lot.
+const TURNS_MAX: usize = 6;
 
-/// Programs that run at the same time. A machine has such a limit, too (`ulimit -u`).
+/// The maximum number of processes in a session, like `ulimit -u` on a real machine.
 const PROCESSES_MAX: usize = 128;
 
-/// Exit status of a command for which there is no process any more.
+/// The exit status of a command that can't start because of [`PROCESSES_MAX`].
 const CANNOT_FORK: i32 = 254;
 
-/// Exit status of a program that writes to a pipe that nobody reads any more.
+/// The exit status of a program that writes to a closed pipe (128 + `SIGPIPE`).
 const BROKEN_PIPE: i32 = 141;
 
+/// The next thing that the scheduler can do for a process.
+#[derive(Clone, Copy)]
+pub(super) enum Action {
+    /// Deliver its [`PendingEvent`].
+    DeliverPending,
+    /// Deliver one line from its input pipe.
+    ReadLine,
+    /// Deliver everything in its input pipe.
+    ReadBytes,
+    /// Report that its input pipe is closed and empty.
+    EndInput,
+    /// Carry out its file request and deliver the result.
+    ServeFile,
+    /// Let it continue a long-running task.
+    Turn,
+    /// Add more bytes to the random pipe that it's reading.
+    Refill,
+}
+
+/// Where a process runs, and as which user.
+pub(super) struct Location {
+    pub machine: MachineId,
+    pub user: String,
+    pub folder: Path,
+}
+
+/// The result of delivering an event, including what the program left in its context.
+struct StepResult {
+    outcome: Outcome,
+    launch: Option<Launch>,
+    broken_pipe: bool,
+    clear_env: bool,
+}
+
 impl Session {
-    /// Hands an event to a process, and then runs what has something to do.
+    /// Delivers an event to a process, then runs the session.
     pub(super) fn handle(
         &mut self,
         id: ProcessId,
@@ -52,34 +88,37 @@ impl Session {
         self.run(world, console);
     }
 
-    /// Runs the programs until none has anything to do, or the front end has its turn.
+    /// Runs processes until they're all idle or it's time to yield to the front end.
     pub(super) fn run(&mut self, world: &mut dyn World, console: &mut Console) {
-        self.processes
-            .0
-            .iter_mut()
-            .for_each(|process| process.program.load(world.extension()));
+        for process in &mut self.processes.0 {
+            process.program.load(world.extension());
+        }
+
         let mut turns = 0;
-        for _ in 0..EVENTS {
-            if turns == TURNS {
+        for _ in 0..EVENTS_MAX {
+            if turns == TURNS_MAX {
                 break;
             }
-            let Some((id, next)) = self.next(world) else {
+            let Some((id, action)) = self.next_action(world) else {
                 break;
             };
-            turns += usize::from(matches!(next, Next::Turn | Next::Refill));
-            if let Some(event) = self.take(id, next, world, console) {
+            if matches!(action, Action::Turn | Action::Refill) {
+                turns += 1;
+            }
+            if let Some(event) = self.prepare_event(id, action, world, console) {
                 self.step(id, event, world, console);
             }
         }
+
         if let Some(Program::Shell(shell)) = self.foreground_mut() {
             shell.print_pending_newline(console);
         }
     }
 
-    /// Returns true while the code of a program is on its way. All programs wait then, so that no pipe fills up.
+    /// Returns `true` if any program's code hasn't loaded. The whole session pauses until it has,
+    /// so that pipes don't fill up.
     pub(super) fn lacks_code(&self, world: &dyn World) -> bool {
         self.processes
-            .0
             .iter()
             .any(|process| process.program.lacks_code(world.extension()))
     }
@@ -89,120 +128,134 @@ impl Session {
         Some(&mut self.processes.0[index].program)
     }
 
-    /// Returns the process that has something to do, and what. One that has been told something, or that can read, goes
-    /// before one that only wants its turn, so that pipes stay short.
-    pub(super) fn next(&self, world: &dyn World) -> Option<(ProcessId, Next)> {
+    /// Picks the next process to run and the action to take, or returns `None` if all are idle.
+    ///
+    /// Processes that have an event or input ready go before those that only need a turn, which
+    /// keeps pipe buffers small.
+    pub(super) fn next_action(&self, world: &dyn World) -> Option<(ProcessId, Action)> {
         if self.lacks_code(world) {
             return None;
         }
-        let mut turn = None;
-        for process in self
-            .processes
-            .0
-            .iter()
-            .rev()
-            .filter(|process| !self.processes.has_children(process.id))
-        {
-            if process.news.is_some() {
-                return Some((process.id, Next::News));
-            }
-            let waiting = process
-                .program
-                .interactive()
-                .waiting(self.view(process, world));
-            match (waiting, process.streams.input) {
-                (Waiting::Turn, _) => turn = Some((process.id, Next::Turn)),
-                (Waiting::File(_), _) if !self.has_no_shell() => {
-                    return Some((process.id, Next::File));
+
+        let mut low_priority = None;
+        for process in self.processes.leaves().rev() {
+            match self.action_for(process, world) {
+                Some(action @ (Action::Turn | Action::Refill)) => {
+                    low_priority = Some((process.id, action));
                 }
-                (waiting @ (Waiting::Line(_) | Waiting::Input), Source::Pipe(pipe)) => {
-                    let (unread, is_random) = (self.pipes.unread(pipe), self.pipes.is_random(pipe));
-                    let is_closed = !is_random && !self.processes.write_to(pipe);
-                    let is_line = matches!(waiting, Waiting::Line(_));
-                    let needs_more =
-                        unread.is_empty() || is_line && !is_closed && !unread.contains(&b'\n');
-                    match unread {
-                        [] if is_closed => return Some((process.id, Next::EndOfInput)),
-                        _ if needs_more && is_random => turn = Some((process.id, Next::Refill)),
-                        _ if needs_more => {}
-                        _ => {
-                            return Some((
-                                process.id,
-                                if is_line { Next::Line } else { Next::Bytes },
-                            ));
-                        }
-                    }
-                }
-                _ => {}
+                Some(action) => return Some((process.id, action)),
+                None => {}
             }
         }
-        turn
+        low_priority
     }
 
-    /// Takes what a process has to do next, as an event; `None` where the process is told nothing.
-    fn take(
+    /// Returns the action that lets a process make progress, or `None` if it's blocked.
+    fn action_for(&self, process: &Process, world: &dyn World) -> Option<Action> {
+        if process.pending_event.is_some() {
+            return Some(Action::DeliverPending);
+        }
+
+        let view = self.view(process, world);
+        let waiting = process.program.interactive().waiting(view);
+        match (waiting, process.streams.input) {
+            (Waiting::Turn, _) => Some(Action::Turn),
+            (Waiting::File(_), _) if !self.has_no_shell() => Some(Action::ServeFile),
+            (Waiting::Line(_), Source::Pipe(pipe)) => self.pipe_action(pipe, Action::ReadLine),
+            (Waiting::Input, Source::Pipe(pipe)) => self.pipe_action(pipe, Action::ReadBytes),
+            _ => None,
+        }
+    }
+
+    /// Returns the action for a process that wants to perform `read` on a pipe, or `None` if it has
+    /// to wait for the writer.
+    fn pipe_action(&self, pipe: PipeId, read: Action) -> Option<Action> {
+        let unread = self.pipes.unread(pipe);
+        let is_random = self.pipes.is_random(pipe);
+        let is_closed = !is_random && !self.processes.has_writer(pipe);
+        if is_closed && unread.is_empty() {
+            return Some(Action::EndInput);
+        }
+
+        let is_ready = match read {
+            Action::ReadLine => is_closed || unread.contains(&b'\n'),
+            _ => !unread.is_empty(),
+        };
+        if is_ready {
+            Some(read)
+        } else if is_random {
+            Some(Action::Refill)
+        } else {
+            None
+        }
+    }
+
+    /// Carries out an action and returns the event to deliver to the process, if there is one.
+    fn prepare_event(
         &mut self,
         id: ProcessId,
-        next: Next,
+        action: Action,
         world: &mut dyn World,
         console: &mut Console,
     ) -> Option<Event> {
         let index = self.processes.index(id)?;
         let pipe = match self.processes.0[index].streams.input {
             Source::Pipe(pipe) => pipe,
+            // The actions that use `pipe` only occur when the input is a pipe.
             Source::Terminal => 0,
         };
-        let event = match next {
-            Next::News => match self.processes.0[index].news.take()? {
+
+        let event = match action {
+            Action::DeliverPending => match self.processes.0[index].pending_event.take()? {
                 PendingEvent::Started(arguments) => Event::Started(arguments),
-                PendingEvent::Ended(status) => Event::ProgramsEnded(status),
+                PendingEvent::ChildrenExited(status) => Event::ProgramsEnded(status),
             },
-            Next::Turn => Event::Time,
-            Next::Refill => {
-                let (session, now) = (self.number, world.now().micros());
-                self.pipes.refill(pipe, |words| {
-                    world.chance(&format!("urandom {session} {now} {words}"))
+            Action::Turn => Event::Time,
+            Action::Refill => {
+                let session = self.number;
+                let now = world.now().micros();
+                self.pipes.refill(pipe, |label| {
+                    world.chance(&format!("urandom {session} {now} {label}"))
                 });
                 return None;
             }
-            Next::Bytes => Event::Bytes(self.pipes.take(pipe)),
-            Next::EndOfInput => Event::EndOfInput,
-            Next::Line => {
-                // There is no echo, so the answer follows the prompt on the same line.
+            Action::ReadBytes => Event::Bytes(self.pipes.take(pipe)),
+            Action::EndInput => Event::EndOfInput,
+            Action::ReadLine => {
+                // Piped input isn't echoed, so any output continues on the prompt's line.
                 if let Some(Waiting::Line(prompt)) = self.waiting_of(id, world) {
-                    self.with(id, world, console, |_, context| context.print(&prompt.text));
+                    self.with_context(id, world, console, |_, context| context.print(&prompt.text));
                 }
+
                 let line = self.pipes.take_line(pipe);
-                self.with(id, world, console, |program, context| {
+                self.with_context(id, world, console, |program, context| {
                     context.report_invalid_utf_8(program.name(), &line)
                 });
-                match line.strip_suffix(b"\n") {
-                    // For a shell, a line without its end is none.
-                    None if self.processes.0[index].program.as_shell().is_some() => {
-                        Event::Bytes(line)
-                    }
-                    whole => {
-                        Event::Line(String::from_utf8_lossy(whole.unwrap_or(&line)).into_owned())
-                    }
+
+                let is_shell = self.processes.0[index].program.as_shell().is_some();
+                if is_shell && !line.ends_with(b"\n") {
+                    // A shell needs to tell an unterminated line from a complete one.
+                    Event::Bytes(line)
+                } else {
+                    let text = line.strip_suffix(b"\n").unwrap_or(&line);
+                    Event::Line(String::from_utf8_lossy(text).into_owned())
                 }
             }
-            Next::File => {
+            Action::ServeFile => {
                 let Some(Waiting::File(request)) = self.waiting_of(id, world) else {
                     return None;
                 };
-                let (machine, user, folder) = self.location(id, world);
+                let location = self.location(id, world);
                 let now = world.now();
-                Event::File(
-                    world
-                        .machine_mut(machine)
-                        .serve(request, &folder, &user, now),
-                )
+                let machine = world.machine_mut(location.machine);
+                Event::File(machine.serve(request, &location.folder, &location.user, now))
             }
         };
         Some(event)
     }
 
-    /// Hands one event to a process, and does what follows from it.
+    /// Delivers one event to a process, then starts any programs that it requested or removes it if
+    /// it exited.
     pub(super) fn step(
         &mut self,
         id: ProcessId,
@@ -210,76 +263,84 @@ impl Session {
         world: &mut dyn World,
         console: &mut Console,
     ) {
-        let handle = |program: &mut Program, context: &mut ProgramContext| {
+        let result = self.with_context(id, world, console, |program, context| {
             let mut outcome = program.handle(event, context);
             if context.disk_is_full && program.as_shell().is_none() {
                 context.error_line(&format!(
                     "{}: write error: No space left on device",
                     program.name()
                 ));
-                (outcome, context.launch) = (Outcome::Ended(1), None);
+                outcome = Outcome::Ended(1);
+                context.launch = None;
             }
-            (
+            StepResult {
                 outcome,
-                context.launch.take(),
-                context.broken_pipe,
-                context.clear_env,
-            )
-        };
-        let Some((outcome, launch, broken_pipe, clear_env)) = self.with(id, world, console, handle)
-        else {
+                launch: context.launch.take(),
+                broken_pipe: context.broken_pipe,
+                clear_env: context.clear_env,
+            }
+        });
+        let Some(result) = result else {
             return;
         };
-        match (launch, outcome) {
-            (Some(Launch::Programs(stages)), _)
-                if self.processes.0.len() + stages.len() > PROCESSES_MAX =>
-            {
-                self.with(id, world, console, |_, context| {
-                    context.error_line("-bash: fork: retry: Resource temporarily unavailable");
-                });
-                self.tell(id, PendingEvent::Ended(CANNOT_FORK));
+
+        match result.launch {
+            Some(Launch::Programs(stages)) => {
+                if self.processes.0.len() + stages.len() > PROCESSES_MAX {
+                    self.with_context(id, world, console, |_, context| {
+                        context.error_line("-bash: fork: retry: Resource temporarily unavailable");
+                    });
+                    self.queue_event(id, PendingEvent::ChildrenExited(CANNOT_FORK));
+                } else {
+                    self.start(Some(id), stages, result.clear_env, world);
+                }
             }
-            (Some(Launch::Programs(stages)), _) => self.start(Some(id), stages, clear_env, world),
-            (Some(Launch::Login(machine)), _) => {
+            Some(Launch::Login(machine)) => {
                 let parent = self.processes.remove(id).and_then(|process| process.parent);
                 self.log_in(parent, machine, world, console);
             }
-            (None, Outcome::Ended(status)) => self.end(id, status, world, console),
-            (None, Outcome::Running) if broken_pipe => self.end(id, BROKEN_PIPE, world, console),
-            (None, Outcome::Running) => {}
+            None => match result.outcome {
+                Outcome::Ended(status) => self.exit(id, status, world, console),
+                Outcome::Running if result.broken_pipe => {
+                    self.exit(id, BROKEN_PIPE, world, console);
+                }
+                Outcome::Running => {}
+            },
         }
-        let processes = &self.processes;
-        self.pipes.close_unread(|pipe| processes.read(pipe));
+
+        self.pipes.retain(|pipe| self.processes.has_reader(pipe));
     }
 
-    /// Runs a function with a program and its context.
-    fn with<T>(
+    /// Calls `f` with a process's program and context. Returns `None` if the process doesn't exist.
+    fn with_context<T>(
         &mut self,
         id: ProcessId,
         world: &mut dyn World,
         console: &mut Console,
-        run: impl FnOnce(&mut Program, &mut ProgramContext) -> T,
+        f: impl FnOnce(&mut Program, &mut ProgramContext) -> T,
     ) -> Option<T> {
         let index = self.processes.index(id)?;
-        let (machine, user, folder) = self.location(id, world);
+        let location = self.location(id, world);
         let (variables, derived) = self.variables(id, world);
+
+        // The streams and pipes move into the context for the duration of the call.
         let mut context = ProgramContext {
             world,
             console,
             session: self.number,
-            machine,
-            user,
-            folder,
-            shell: self
+            machine: location.machine,
+            user: location.user,
+            folder: location.folder,
+            shell_prefix: self
                 .processes
                 .shell_of(id)
                 .map(Shell::speaker)
                 .unwrap_or_default(),
             streams: std::mem::take(&mut self.processes.0[index].streams),
-            written: self
+            pipes_with_writers: self
                 .pipes
-                .numbers()
-                .filter(|pipe| self.processes.write_to(*pipe))
+                .open_ids()
+                .filter(|pipe| self.processes.has_writer(*pipe))
                 .collect(),
             pipes: std::mem::take(&mut self.pipes),
             variables,
@@ -290,13 +351,15 @@ impl Session {
             disk_is_full: false,
         };
         let process = &mut self.processes.0[index];
-        let result = run(&mut process.program, &mut context);
+        let result = f(&mut process.program, &mut context);
+
         process.streams = context.streams;
         self.pipes = context.pipes;
         Some(result)
     }
 
-    /// Starts programs together, each above its parent.
+    /// Adds a process for each stage of a pipeline. The processes don't run until the scheduler
+    /// delivers their start events.
     pub(super) fn start(
         &mut self,
         parent: Option<ProcessId>,
@@ -304,36 +367,30 @@ impl Session {
         clear_env: bool,
         world: &dyn World,
     ) {
-        let user = parent.and_then(|parent| self.processes.lineage(parent).next()?.user.clone());
-        let count = stages.len();
-        for (index, stage) in stages.into_iter().enumerate() {
-            let Stage {
-                mut program,
-                arguments,
-                user: own,
-                streams,
-                mut variables,
-            } = stage;
-            program.load(world.extension());
-            if let Program::Shell(shell) = &mut program {
-                shell.inherit(std::mem::take(&mut variables), world);
+        let parent_user = parent.and_then(|parent| self.processes.get(parent)?.user.clone());
+        let stage_count = stages.len();
+        for (index, mut stage) in stages.into_iter().enumerate() {
+            stage.program.load(world.extension());
+            if let Program::Shell(shell) = &mut stage.program {
+                shell.inherit(std::mem::take(&mut stage.variables), world);
             }
+
             self.processes.0.push(Process {
                 id: self.processes.next_id(),
                 parent,
-                program,
-                is_apart: own.is_some(),
+                program: stage.program,
+                is_isolated: stage.user.is_some(),
                 clear_env,
-                user: own.or_else(|| user.clone()),
-                streams,
-                variables,
-                news: Some(PendingEvent::Started(arguments)),
-                decides: index + 1 == count,
+                user: stage.user.or_else(|| parent_user.clone()),
+                streams: stage.streams,
+                variables: stage.variables,
+                pending_event: Some(PendingEvent::Started(stage.arguments)),
+                is_last_stage: index + 1 == stage_count,
             });
         }
     }
 
-    /// Opens a shell that waits for the learner.
+    /// Adds an interactive shell that's already at its prompt.
     pub(super) fn open_shell(&mut self, parent: Option<ProcessId>, machine: &Machine) {
         self.processes.0.push(Process {
             id: self.processes.next_id(),
@@ -342,14 +399,14 @@ impl Session {
             user: None,
             streams: Streams::default(),
             variables: Vec::new(),
-            is_apart: false,
+            is_isolated: false,
             clear_env: false,
-            news: None,
-            decides: true,
+            pending_event: None,
+            is_last_stage: true,
         });
     }
 
-    /// Opens a shell on a machine, with the greeting of its system.
+    /// Prints the machine's login banner and opens a shell on it.
     pub(super) fn log_in(
         &mut self,
         parent: Option<ProcessId>,
@@ -358,110 +415,102 @@ impl Session {
         console: &mut Console,
     ) {
         let now = world.now();
-        greeting::greet(world.machine_mut(machine), now, console);
+        greeting::print_login_banner(world.machine_mut(machine), now, console);
         console.report(ToolEvent::Connected);
         self.open_shell(parent, world.machine(machine));
     }
 
-    /// Returns machine, user and folder of a process: those of the shell above it, but for a user of its own.
-    pub(super) fn location(&self, id: ProcessId, world: &dyn World) -> (MachineId, String, Path) {
+    /// Returns a process's machine, user, and working directory.
+    ///
+    /// The machine and directory come from the nearest shell. A standalone program runs as root on
+    /// the instance.
+    pub(super) fn location(&self, id: ProcessId, world: &dyn World) -> Location {
         let Some(shell) = self.processes.shell_of(id) else {
-            return (
-                MachineId::Instance,
-                "root".to_owned(),
-                world.machine(MachineId::Instance).home.clone(),
-            );
+            return Location {
+                machine: MachineId::Instance,
+                user: "root".to_owned(),
+                folder: world.machine(MachineId::Instance).home.clone(),
+            };
         };
-        let own = self
-            .processes
-            .lineage(id)
-            .next()
-            .and_then(|process| process.user.clone());
+
         let machine = world.machine(shell.machine());
-        (
-            machine.id,
-            own.unwrap_or_else(|| machine.user.clone()),
-            shell.folder().clone(),
-        )
+        let user = self
+            .processes
+            .get(id)
+            .and_then(|process| process.user.clone());
+        Location {
+            machine: machine.id,
+            user: user.unwrap_or_else(|| machine.user.clone()),
+            folder: shell.folder().clone(),
+        }
     }
 
-    /// Returns the environment variables of a process, and what the simulator derives from them: those of the shell
-    /// above it, and what the programs between them have added.
+    /// Returns a process's environment variables and the data that the simulator derives from them.
+    ///
+    /// The environment starts with the nearest shell's exported variables. Each process between
+    /// that shell and this one then adds its own.
     fn variables(&self, id: ProcessId, world: &dyn World) -> (Variables, Value) {
         let Some(shell) = self.processes.shell_of(id) else {
             return (Variables::new(), self.derived.clone());
         };
-        let mut added = Vec::new();
-        let (mut variables, mut derived) = (shell.exported(), shell.derived().clone());
-        for process in self
-            .processes
-            .lineage(id)
-            .take_while(|process| process.program.as_shell().is_none())
-        {
-            added.push(&process.variables);
-            if process.is_apart {
-                (variables, derived) = Default::default();
+        let mut variables = shell.exported();
+        let mut derived = shell.derived().clone();
+
+        let mut overrides = Vec::new();
+        for process in self.processes.lineage(id) {
+            if process.program.as_shell().is_some() {
+                break;
+            }
+            overrides.push(&process.variables);
+            if process.is_isolated {
+                variables.clear();
+                derived = Value::default();
                 break;
             }
         }
-        for (name, value) in added.into_iter().rev().flatten() {
+
+        for (name, value) in overrides.into_iter().rev().flatten() {
             world.variable_set(name, value, &mut derived);
             variables.insert(name.clone(), value.clone());
         }
         (variables, derived)
     }
 
-    /// Removes a process that has ended, and tells the one that waits for it.
-    fn end(&mut self, id: ProcessId, status: i32, world: &dyn World, console: &mut Console) {
-        let Some(ended) = self.processes.remove(id) else {
+    /// Removes a process that has exited and notifies its parent. If it was the session's initial
+    /// shell, a new shell replaces it.
+    fn exit(&mut self, id: ProcessId, status: i32, world: &dyn World, console: &mut Console) {
+        let Some(process) = self.processes.remove(id) else {
             return;
         };
-        if ended.streams.input != Source::Terminal {
+
+        if process.streams.input != Source::Terminal {
             console.report(ToolEvent::ScriptEnded {
-                program: ended.program.name(),
+                program: process.program.name(),
             });
         }
-        if ended.program.as_shell().is_some_and(Shell::is_login) {
+        if process.program.as_shell().is_some_and(Shell::is_login) {
             console.report(ToolEvent::Disconnected);
-            if ended.parent.is_some() {
-                greeting::say_farewell(world.machine(MachineId::Instance), console);
+            if process.parent.is_some() {
+                greeting::print_logout_message(world.machine(MachineId::Instance), console);
             }
         }
-        match ended.parent {
-            Some(parent) if ended.decides => self.tell(parent, PendingEvent::Ended(status)),
-            Some(_) => {}
-            None => {
-                console.ask(Effect::Exit(status));
-                self.processes = self
-                    .reopened(world)
-                    .map(|session| session.processes)
-                    .unwrap_or_default();
+
+        if let Some(parent) = process.parent {
+            if process.is_last_stage {
+                self.queue_event(parent, PendingEvent::ChildrenExited(status));
             }
+        } else {
+            console.ask(Effect::Exit(status));
+            self.processes = self
+                .reopened(world)
+                .map(|session| session.processes)
+                .unwrap_or_default();
         }
     }
 
-    fn tell(&mut self, id: ProcessId, news: PendingEvent) {
+    fn queue_event(&mut self, id: ProcessId, event: PendingEvent) {
         if let Some(index) = self.processes.index(id) {
-            self.processes.0[index].news = Some(news);
+            self.processes.0[index].pending_event = Some(event);
         }
     }
-}
-
-/// What a process can do next.
-#[derive(Clone, Copy)]
-pub(super) enum Next {
-    /// It is told something.
-    News,
-    /// It reads a line from a pipe.
-    Line,
-    /// It reads everything that is in a pipe.
-    Bytes,
-    /// It learns that its pipe has ended.
-    EndOfInput,
-    /// It gets the file that it has asked for.
-    File,
-    /// It has its turn.
-    Turn,
-    /// It needs more of the random bytes that it reads.
-    Refill,
 }

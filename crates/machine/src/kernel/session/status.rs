@@ -1,4 +1,5 @@
-//! What a session tells between two inputs: what it waits for, and which program has the terminal.
+//! Read-only queries about a session, such as what it's waiting for and which program is in the
+//! foreground.
 
 use std::any::Any;
 
@@ -24,40 +25,33 @@ use crate::{
 };
 
 impl Session {
-    /// Returns what the session waits for; `None` where there is no program.
+    /// Returns what the session needs in order to continue, or `None` if it has no processes.
+    ///
+    /// A session with unfinished work waits for the current time, so it's woken immediately.
     pub fn waiting(&self, world: &dyn World) -> Option<Waiting> {
         let foreground = self.processes.foreground()?;
         if self.lacks_code(world) {
             return Some(Waiting::Code);
         }
-        if self.next(world).is_some() {
+        if self.next_action(world).is_some() {
             return Some(Waiting::Time(world.now()));
         }
         if let Some(job) = self
             .processes
-            .0
             .iter()
             .find_map(|process| self.job_of(process.id, world))
         {
             return Some(Waiting::Job(job));
         }
-        let mut due = self
+
+        let mut wake_time = self
             .processes
-            .0
             .iter()
             .filter_map(|process| process.program.interactive().deadline())
             .min();
-        for process in self
-            .processes
-            .0
-            .iter()
-            .filter(|process| !self.processes.has_children(process.id))
-        {
-            match process
-                .program
-                .interactive()
-                .waiting(self.view(process, world))
-            {
+        for process in self.processes.leaves() {
+            let view = self.view(process, world);
+            match process.program.interactive().waiting(view) {
                 Waiting::Keyboard(prompt) => return Some(Waiting::Line(prompt)),
                 Waiting::Line(prompt) if process.streams.input == Source::Terminal => {
                     return Some(Waiting::Line(prompt));
@@ -71,7 +65,9 @@ impl Session {
                 Waiting::Editor(path) if process.id == foreground.id => {
                     return Some(Waiting::Editor(path));
                 }
-                Waiting::Time(time) => due = Some(due.map_or(time, |due: LabTime| due.min(time))),
+                Waiting::Time(time) => {
+                    wake_time = Some(wake_time.map_or(time, |earliest| earliest.min(time)));
+                }
                 Waiting::Line(_)
                 | Waiting::Input
                 | Waiting::Turn
@@ -81,36 +77,35 @@ impl Session {
                 | Waiting::Editor(_) => {}
             }
         }
-        Some(Waiting::Time(due.unwrap_or(world.now())))
+        Some(Waiting::Time(wake_time.unwrap_or(world.now())))
     }
 
-    /// Returns the file that a program has opened in the editor of the front end.
+    /// Returns the file that a program has asked the front end to edit, if any.
     pub fn editing(&self, world: &dyn World) -> Option<Editing> {
         let Some(Waiting::Editor(path)) = self.waiting(world) else {
             return None;
         };
-        let (machine, ..) = self.location(self.processes.foreground()?.id, world);
-        // A new file has no bytes yet.
-        let text = String::from_utf8_lossy(world.machine(machine).bytes(&path).unwrap_or_default())
-            .into_owned();
+        let editor = self.processes.foreground()?;
+        let machine = world.machine(self.location(editor.id, world).machine);
+
+        // A file that doesn't exist yet starts out empty.
+        let bytes = machine.bytes(&path).unwrap_or_default();
         Some(Editing {
             path,
-            text,
-            draft: self.top()?.interactive().draft().map(str::to_owned),
+            text: String::from_utf8_lossy(bytes).into_owned(),
+            draft: editor.program.interactive().draft().map(str::to_owned),
         })
     }
 
-    /// Returns the lines in the histories of its shells, oldest first, each with its machine.
+    /// Returns the command history of all running shells, oldest first. Each line is paired with
+    /// the machine that it was entered on.
     pub fn history(&self) -> impl Iterator<Item = (MachineId, &str)> {
-        let shells = self
-            .processes
-            .0
-            .iter()
-            .filter_map(|process| process.program.as_shell());
-        shells.flat_map(|shell| shell.history().map(|line| (shell.machine(), line)))
+        self.processes
+            .shells()
+            .flat_map(|shell| shell.history().map(|line| (shell.machine(), line)))
     }
 
-    /// Returns the prompt at which a program waits; `None` while all are busy, or when there is none.
+    /// Returns the current prompt, or `None` if the session isn't waiting for a line.
     pub fn prompt(&self, world: &dyn World) -> Option<Prompt> {
         match self.waiting(world)? {
             Waiting::Line(prompt) => Some(prompt),
@@ -118,140 +113,125 @@ impl Session {
         }
     }
 
-    /// Returns when the session wants to continue by itself.
+    /// Returns when to call [`Session::tick`], or `None` if the session is waiting for something
+    /// other than time.
     pub fn due(&self, world: &dyn World) -> Option<LabTime> {
         match self.waiting(world)? {
-            Waiting::Time(due) => Some(due),
+            Waiting::Time(time) => Some(time),
             _ => None,
         }
     }
 
-    /// Returns the program that has the terminal.
-    fn top(&self) -> Option<&Program> {
+    fn foreground_program(&self) -> Option<&Program> {
         self.processes.foreground().map(|process| &process.program)
     }
 
-    /// Returns the name of the program that has the terminal, such as `shell` or `ssh`. A tool without a shell that has
-    /// ended has left the user at a shell of the real machine: `shell`.
+    /// Returns the name of the foreground program, such as `shell` or `ssh`.
+    ///
+    /// The name is empty while the program's code is loading. After a standalone program exits, the
+    /// name is `shell`, because the user is back in the real computer's shell.
     pub fn program(&self) -> &'static str {
-        match self.top() {
-            // It does not run yet, and asks nothing.
+        match self.foreground_program() {
             Some(Program::Other(_, None)) => "",
-            top => top.map_or("shell", Program::name),
+            Some(program) => program.name(),
+            None => "shell",
         }
     }
 
-    /// Returns true where a shell has the terminal.
+    /// Returns `true` if the foreground program is a shell.
     pub fn is_at_shell(&self) -> bool {
-        self.top()
+        self.foreground_program()
             .is_some_and(|program| program.as_shell().is_some())
     }
 
-    /// Returns true where that shell is PowerShell.
+    /// Returns `true` if the foreground program is PowerShell.
     pub fn is_at_powershell(&self) -> bool {
-        self.top()
+        self.foreground_program()
             .and_then(Program::as_shell)
-            .is_some_and(|shell| shell.is_powershell())
+            .is_some_and(Shell::is_powershell)
     }
 
-    /// Returns what the current prompt asks for, or `None` if the program is busy or reading standard input.
+    /// Returns what the current prompt asks for, or `None` if the program is busy or reading
+    /// standard input.
     pub fn input_kind(&self) -> Option<InputKind> {
-        self.top()?.interactive().input_kind()
+        self.foreground_program()?.interactive().input_kind()
     }
 
-    /// Returns the name of the [input kind](Self::input_kind), such as `host-key`, or an empty string if there's none.
+    /// Returns the name of the [input kind](Self::input_kind), such as `host-key`, or an empty
+    /// string if there's none.
     #[deprecated(note = "use `input_kind`")]
     pub fn prompt_kind(&self) -> &'static str {
         self.input_kind().map_or("", Into::into)
     }
 
-    /// Returns the folder of the shell, where that has the terminal.
+    /// Returns the shell's working directory, or `None` if the foreground program isn't a shell.
     pub fn folder(&self, world: &dyn World) -> Option<String> {
-        let shell = self.top()?.as_shell()?;
-        Some(
-            world
-                .machine(shell.machine())
-                .files
-                .style()
-                .display(shell.folder()),
-        )
+        let shell = self.foreground_program()?.as_shell()?;
+        let style = world.machine(shell.machine()).files.style();
+        Some(style.display(shell.folder()))
     }
 
-    /// Returns the state of the program that has the terminal, if that is of this type.
+    /// Returns the foreground program's state if it has type `T`.
     pub fn foreground<T: Any>(&self) -> Option<&T> {
-        self.top()?.downcast()
+        self.foreground_program()?.downcast()
     }
 
-    /// Returns true for a session of one program without a shell.
+    /// Returns `true` if the session was created to run a single program without a shell.
     pub fn has_no_shell(&self) -> bool {
-        self.first == FirstProgram::Alone
+        self.first == FirstProgram::Standalone
     }
 
-    /// Returns true while a shell of the client instance runs.
+    /// Returns `true` if the session has a shell running on the instance.
     pub fn is_connected(&self) -> bool {
-        let shells = self
-            .processes
-            .0
-            .iter()
-            .filter_map(|process| process.program.as_shell());
-        shells
-            .into_iter()
+        self.processes
+            .shells()
             .any(|shell| shell.machine() == MachineId::Instance)
     }
 
-    /// Returns true if a program such as `cat` reads what is typed now.
+    /// Returns `true` if a program is reading the terminal without a prompt, as `cat` does.
     pub fn reads_input(&self, world: &dyn World) -> bool {
         self.reader(world)
             .is_some_and(|id| self.waiting_of(id, world) == Some(Waiting::Input))
     }
 
-    /// Returns how the terminal shows a line that is typed now, with its secrets marked.
+    /// Returns the text to echo if `line` is entered now, with any passwords marked. The text is
+    /// empty at a hidden prompt.
     pub fn echo(&self, line: &str, world: &dyn World) -> Text {
         if self.prompt(world).is_some_and(|prompt| !prompt.echoes()) {
             return Text::default();
         }
-        let reader = self.reader(world).and_then(|id| self.processes.index(id));
-        let passwords = |process: &Process| {
-            process
-                .program
-                .interactive()
-                .passwords(line, self.view(process, world))
+
+        let passwords = match self.reader(world).and_then(|id| self.processes.get(id)) {
+            Some(reader) => {
+                let view = self.view(reader, world);
+                reader.program.interactive().passwords(line, view)
+            }
+            None => Vec::new(),
         };
-        Text::typed(
-            line,
-            reader
-                .into_iter()
-                .flat_map(|index| passwords(&self.processes.0[index])),
-        )
+        Text::typed(line, passwords)
     }
 
-    /// Returns a line that is typed now as it may be kept: typed again, it has the same effect.
+    /// Returns `line` in a form that's safe to store in a recording and has the same effect when
+    /// it's replayed.
     pub fn recorded(&self, line: &str, world: &dyn World) -> String {
-        let reader = self
-            .reader(world)
-            .and_then(|id| self.processes.index(id))
-            .map(|index| &self.processes.0[index]);
-        let recorded = reader.and_then(|reader| {
-            reader
-                .program
-                .interactive()
-                .recorded(line, self.view(reader, world))
-        });
-        recorded.unwrap_or_else(|| line.to_owned())
-    }
-
-    /// Returns the completions of a line that is typed now.
-    pub fn complete(&self, line: &str, world: &dyn World) -> Vec<String> {
-        let complete = |process: &Process| {
-            process
-                .program
-                .interactive()
-                .complete(line, self.view(process, world))
+        let Some(reader) = self.reader(world).and_then(|id| self.processes.get(id)) else {
+            return line.to_owned();
         };
-        self.processes.foreground().map_or_else(Vec::new, complete)
+        let view = self.view(reader, world);
+        let replacement = reader.program.interactive().recorded(line, view);
+        replacement.unwrap_or_else(|| line.to_owned())
     }
 
-    /// Returns the job that a process waits for.
+    /// Returns the foreground program's tab completions for a partially typed line.
+    pub fn complete(&self, line: &str, world: &dyn World) -> Vec<String> {
+        let Some(process) = self.processes.foreground() else {
+            return Vec::new();
+        };
+        let view = self.view(process, world);
+        process.program.interactive().complete(line, view)
+    }
+
+    /// Returns the job that a process is waiting for, if any.
     pub(super) fn job_of(&self, id: ProcessId, world: &dyn World) -> Option<Job> {
         match self.waiting_of(id, world) {
             Some(Waiting::Job(job)) => Some(job),
@@ -259,7 +239,7 @@ impl Session {
         }
     }
 
-    /// Returns what a process may look at between two events.
+    /// Builds the read-only context for querying a process between events.
     pub(super) fn view<'a>(&'a self, process: &'a Process, world: &'a dyn World) -> View<'a> {
         let machine = self
             .processes
@@ -272,29 +252,28 @@ impl Session {
         View { world, user }
     }
 
-    /// Returns what a process waits for; `None` while it waits for others.
+    /// Returns what a process is waiting for, or `None` if it has exited or has running children.
     pub(super) fn waiting_of(&self, id: ProcessId, world: &dyn World) -> Option<Waiting> {
-        let process = &self.processes.0[self.processes.index(id)?];
-        let is_free = !self.processes.has_children(id);
-        is_free.then(|| {
-            process
-                .program
-                .interactive()
-                .waiting(self.view(process, world))
-        })
+        let process = self.processes.get(id)?;
+        if self.processes.has_children(id) {
+            return None;
+        }
+        let view = self.view(process, world);
+        Some(process.program.interactive().waiting(view))
     }
 
-    /// Returns the process that takes what is typed now.
+    /// Returns the process that receives keyboard input: the first one that's waiting for it, or
+    /// the foreground process if none is.
     pub(super) fn reader(&self, world: &dyn World) -> Option<ProcessId> {
-        let reads = |process: &&Process| match self.waiting_of(process.id, world) {
-            Some(Waiting::Keyboard(_)) => true,
-            Some(Waiting::Line(_) | Waiting::Input) => process.streams.input == Source::Terminal,
-            _ => false,
-        };
         self.processes
-            .0
             .iter()
-            .find(reads)
+            .find(|process| match self.waiting_of(process.id, world) {
+                Some(Waiting::Keyboard(_)) => true,
+                Some(Waiting::Line(_) | Waiting::Input) => {
+                    process.streams.input == Source::Terminal
+                }
+                _ => false,
+            })
             .or_else(|| self.processes.foreground())
             .map(|process| process.id)
     }

@@ -1,0 +1,60 @@
+//! Searches of a file system's contents. All of them ignore permissions.
+
+use dojo_base::text::has_mask;
+
+use super::{Contents, Files};
+
+impl Files {
+    /// Returns the paths of the files that contain a masked password.
+    pub fn masked_paths(&self) -> Vec<String> {
+        self.entries
+            .iter()
+            .filter(|(_, entry)| has_mask(entry.contents.bytes()))
+            .map(|(key, _)| self.style.display(&self.spelled(&self.style.path(key))))
+            .collect()
+    }
+
+    /// Returns `true` if any text file whose name ends with `suffix` contains `text`.
+    pub fn has_text(&self, suffix: &str, text: &str) -> bool {
+        self.entries
+            .values()
+            .filter(|entry| entry.name.ends_with(suffix))
+            .filter_map(|entry| str::from_utf8(entry.contents.bytes()).ok())
+            .any(|contents| contents.contains(text))
+    }
+
+    /// Returns `true` if there's a non-empty text file in which every line contains `text`.
+    pub fn has_lines_with(&self, text: &str) -> bool {
+        self.entries
+            .values()
+            .filter_map(|entry| str::from_utf8(entry.contents.bytes()).ok())
+            .filter(|contents| !contents.is_empty())
+            .any(|contents| contents.lines().all(|line| line.contains(text)))
+    }
+
+    /// Returns `true` if another file anywhere under the given directory has the same contents as
+    /// the file at `path`. Empty files don't count as copies.
+    pub fn has_copy(&self, path: &str, folder: &str) -> bool {
+        let original_key = self.style.key(&self.style.path(path));
+        let Some(original) = self.entries.get(&original_key) else {
+            return false;
+        };
+        let bytes = original.contents.bytes();
+        if bytes.is_empty() {
+            return false;
+        }
+
+        let prefix = self.style.key(&self.style.path(folder)) + "/";
+        self.entries.iter().any(|(key, entry)| {
+            *key != original_key && key.starts_with(&prefix) && entry.contents.bytes() == bytes
+        })
+    }
+
+    /// Returns `true` if the named program's executable exists in any directory.
+    pub fn has_program(&self, program: &str) -> bool {
+        self.entries.values().any(|entry| match &entry.contents {
+            Contents::Program { name, .. } => name == program,
+            _ => false,
+        })
+    }
+}

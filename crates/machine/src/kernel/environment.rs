@@ -1,0 +1,109 @@
+//! The environment variables that a program sees.
+//!
+//! The operating system's default variables are computed on demand. Only the variables that were
+//! set explicitly are stored, and those take precedence.
+
+use super::context::{ProgramContext, Variables};
+use crate::system::flavour::Flavour;
+
+impl ProgramContext<'_> {
+    /// Returns the value of an environment variable. Names are case-insensitive on Windows.
+    pub fn variable(&self, name: &str) -> Option<String> {
+        let is_windows = self.flavour() == Flavour::Windows;
+        let is_match = |key: &str| key == name || (is_windows && key.eq_ignore_ascii_case(name));
+
+        if let Some((_, value)) = self.variables.iter().find(|(key, _)| is_match(key)) {
+            return Some(value.clone());
+        }
+        self.system_variables()
+            .into_iter()
+            .find(|(key, _)| is_match(key))
+            .map(|(_, value)| value)
+    }
+
+    /// Returns the operating system's default value for a variable, ignoring any value that was set
+    /// explicitly.
+    pub fn system_variable(&self, name: &str) -> Option<String> {
+        self.system_variables()
+            .into_iter()
+            .find(|(key, _)| *key == name)
+            .map(|(_, value)| value)
+    }
+
+    /// Returns the program's entire environment, including the operating system's defaults.
+    pub fn all_variables(&self) -> Variables {
+        self.system_variables()
+            .into_iter()
+            .map(|(name, value)| (name.to_owned(), value))
+            .chain(self.variables.clone())
+            .collect()
+    }
+
+    /// Returns the operating system's default variables, or none if the environment was cleared.
+    fn system_variables(&self) -> Vec<(&'static str, String)> {
+        if self.clear_env {
+            return Vec::new();
+        }
+        match self.flavour() {
+            Flavour::Linux => self.linux_variables().into(),
+            Flavour::Windows => self.windows_variables().into(),
+        }
+    }
+
+    /// Returns the default variables on Windows (`docs/reference/host.md` 14).
+    fn windows_variables(&self) -> [(&'static str, String); 20] {
+        let machine = self.machine();
+        let home = machine.files.style().display(&machine.home);
+        let openssl = if machine.files.has_program("openssl") {
+            r";C:\Program Files\OpenSSL-Win64\bin"
+        } else {
+            ""
+        };
+        [
+            ("ALLUSERSPROFILE", r"C:\ProgramData".to_owned()),
+            ("APPDATA", format!(r"{home}\AppData\Roaming")),
+            ("COMPUTERNAME", machine.host_name.clone()),
+            ("ComSpec", r"C:\Windows\system32\cmd.exe".to_owned()),
+            ("HOMEDRIVE", "C:".to_owned()),
+            ("HOMEPATH", home.trim_start_matches("C:").to_owned()),
+            ("OS", "Windows_NT".to_owned()),
+            (
+                "Path",
+                r"C:\Windows\system32;C:\Windows;C:\Windows\System32\Wbem".to_owned() + openssl,
+            ),
+            ("PATHEXT", ".COM;.EXE;.BAT;.CMD".to_owned()),
+            ("ProgramData", r"C:\ProgramData".to_owned()),
+            ("ProgramFiles", r"C:\Program Files".to_owned()),
+            ("ProgramFiles(x86)", r"C:\Program Files (x86)".to_owned()),
+            ("PROMPT", "$P$G".to_owned()),
+            ("PUBLIC", r"C:\Users\Public".to_owned()),
+            ("SystemDrive", "C:".to_owned()),
+            ("SystemRoot", r"C:\Windows".to_owned()),
+            ("USERDOMAIN", machine.host_name.clone()),
+            ("USERNAME", machine.user.clone()),
+            ("USERPROFILE", home),
+            ("windir", r"C:\Windows".to_owned()),
+        ]
+    }
+
+    /// Returns the default variables on Linux (`docs/reference/host.md` 2).
+    fn linux_variables(&self) -> [(&'static str, String); 9] {
+        let machine = self.machine();
+        let style = machine.files.style();
+        let user = &self.user;
+        [
+            ("AWS_DEFAULT_REGION", "us-west-2".to_owned()),
+            ("HOME", style.display(&machine.home_of(user))),
+            ("LANG", "en_US.UTF-8".to_owned()),
+            ("LOGNAME", user.clone()),
+            (
+                "PATH",
+                "/usr/local/bin:/usr/bin:/usr/local/sbin:/usr/sbin".to_owned(),
+            ),
+            ("PWD", style.display(&self.folder)),
+            ("SHELL", "/bin/bash".to_owned()),
+            ("TERM", "xterm-256color".to_owned()),
+            ("USER", user.clone()),
+        ]
+    }
+}
