@@ -1,8 +1,10 @@
-//! An emulated computer with files, users, processes, pipes, terminals, Bash, cmd, PowerShell and about a hundred
-//! programs. It does no I/O and has no clock of its own, and its state can be saved at any point, even mid-command.
+//! An emulated computer with files, users, processes, pipes, terminals, Bash, cmd, PowerShell, and
+//! about a hundred programs. It does no I/O and never reads the real clock, and its state can be
+//! saved at any point, even mid-command.
 //!
-//! A [`World`] contains two machines: a laptop and an instance to log in to. A [`Session`] holds the processes running
-//! in one terminal. Both are plain values.
+//! A [`World`] contains two machines: a laptop and an instance to log in to. Each [`Machine`] has
+//! its own [file system](files). A [`Session`] holds the processes running in one terminal. Worlds
+//! and sessions are both plain values.
 //!
 //! ```
 //! use dojo_base::{console::{Console, Effect}, saved};
@@ -25,8 +27,11 @@
 //! assert_eq!(printed.plain(), "APPLE\nPEAR\n");
 //! ```
 //!
-//! To build a simulator on this crate, implement [`World`] for your own type and add programs, services and packages
-//! through an [`Extension`]. The sources for the emulated output are in `docs/reference/host.md`.
+//! To build a simulator on this crate, implement [`World`] for your own type and add programs,
+//! services, and packages through an [`Extension`]. A program implements [`SimpleProgram`] or
+//! [`Run`], and accesses its machine through a [`ProgramContext`].
+//!
+//! The sources for the emulated output are in `docs/reference/host.md`.
 
 pub mod files;
 mod kernel;

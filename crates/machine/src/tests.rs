@@ -1,4 +1,4 @@
-//! The machines with a simulator around them: its program and its service, and code that comes late.
+//! Tests that use a small simulator to cover extensions, on-demand code loading, and saving.
 
 use dojo_base::{
     clock::LabTime,
@@ -10,7 +10,7 @@ use serde::{Deserialize, Serialize};
 
 use super::{files::Contents, *};
 
-/// A program that counts its calls in the world.
+/// A program that increments the simulator's counter and prints the new value.
 #[derive(Clone, Default, Serialize, Deserialize)]
 struct Count;
 
@@ -32,7 +32,7 @@ const DAEMON: Daemon = Daemon {
 };
 const CODE: &[Code] = &[Code::of::<Count>("count")];
 
-const WHOLE: Extension = Extension {
+const WITH_CODE: Extension = Extension {
     programs: &[Installed::linux("count", &["count"])],
     code: |id| Code::find(&[LINUX_CODE, WINDOWS_CODE, OTHER_CODE, CODE], id),
     services: &[(
@@ -46,9 +46,10 @@ const WHOLE: Extension = Extension {
     ..Extension::NONE
 };
 
+/// An extension in which `count` is installed but its code hasn't loaded yet.
 const WITHOUT_CODE: Extension = Extension {
     code: Extension::NONE.code,
-    ..WHOLE
+    ..WITH_CODE
 };
 
 struct Simulator {
@@ -74,8 +75,8 @@ impl World for Simulator {
         self.machines.advance(micros);
     }
 
-    fn chance(&self, words: &str) -> [u8; 32] {
-        self.machines.chance(words)
+    fn chance(&self, label: &str) -> [u8; 32] {
+        self.machines.chance(label)
     }
 
     fn extension(&self) -> &'static Extension {
@@ -96,32 +97,33 @@ fn start(extension: &'static Extension) -> (Session, Simulator) {
     (Session::shell(1, MachineId::Instance, &world), world)
 }
 
-fn printed(act: impl FnOnce(&mut Console)) -> String {
+/// Runs `action` with a new console and returns the text that it prints.
+fn capture_output(action: impl FnOnce(&mut Console)) -> String {
     let mut console = Console::default();
-    act(&mut console);
-    let text = |effect| {
+    action(&mut console);
+
+    let mut output = String::new();
+    for effect in console.into_effects() {
         if let Effect::Print(text) = effect {
-            text.plain()
-        } else {
-            String::new()
+            output += &text.plain();
         }
-    };
-    console.into_effects().into_iter().map(text).collect()
+    }
+    output
 }
 
 fn run(session: &mut Session, line: &str, world: &mut Simulator) -> String {
-    printed(|console| session.line(line, world, console))
+    capture_output(|console| session.line(line, world, console))
 }
 
 fn open(text: &str) -> Result<Session, String> {
     saved::read::<SavedSession>(text)
         .map_err(|error| error.to_string())?
-        .open(&WHOLE)
+        .open(&WITH_CODE)
 }
 
 #[test]
-fn an_added_program_reaches_its_simulator_and_works_in_a_pipe() {
-    let (mut session, mut world) = start(&WHOLE);
+fn extension_program_accesses_the_simulator_and_works_in_a_pipeline() {
+    let (mut session, mut world) = start(&WITH_CODE);
     assert_eq!(
         run(&mut session, "count; count | rev", &mut world),
         "call 1\n2 llac\n"
@@ -129,11 +131,12 @@ fn an_added_program_reaches_its_simulator_and_works_in_a_pipe() {
 }
 
 #[test]
-fn an_added_service_runs_after_it_was_started_and_where_it_is_installed() {
-    let (mut session, mut world) = start(&WHOLE);
+fn extension_service_runs_only_after_it_is_installed_and_started() {
+    let (mut session, mut world) = start(&WITH_CODE);
     assert!(
         run(&mut session, "sudo systemctl start counter", &mut world).contains("Unit not found")
     );
+
     let program = Contents::Program {
         name: DAEMON.program.into(),
         size: 1,
@@ -154,37 +157,40 @@ fn an_added_service_runs_after_it_was_started_and_where_it_is_installed() {
         ),
         "call 101\n"
     );
+
     world.machines = saved::read(&saved::write(&world.machines)).unwrap();
     assert!(run(&mut session, "ps -ef", &mut world).contains(DAEMON.command));
 }
 
 #[test]
-fn a_line_waits_for_code_and_can_be_saved_meanwhile() {
-    for is_saved in [false, true] {
+fn command_waits_for_code_and_can_be_saved_while_waiting() {
+    for save_and_restore in [false, true] {
         let (mut session, mut world) = start(&WITHOUT_CODE);
         assert_eq!(
             run(&mut session, "echo a; count | rev; count", &mut world),
             "a\n"
         );
-        assert_eq!(printed(|console| session.tick(&mut world, console)), "");
         assert_eq!(
-            (session.waiting(&world), session.program()),
-            (Some(Waiting::Code), "")
+            capture_output(|console| session.tick(&mut world, console)),
+            ""
         );
-        if is_saved {
+        assert_eq!(session.waiting(&world), Some(Waiting::Code));
+        assert_eq!(session.program(), "");
+
+        if save_and_restore {
             session = open(&saved::write(&session)).unwrap();
         }
-        world.extension = &WHOLE;
+        world.extension = &WITH_CODE;
         assert_eq!(session.due(&world), Some(world.now()));
         assert_eq!(
-            printed(|console| session.tick(&mut world, console)),
+            capture_output(|console| session.tick(&mut world, console)),
             "1 llac\ncall 2\n"
         );
     }
 }
 
 #[test]
-fn ctrl_c_ends_the_wait_for_code() {
+fn ctrl_c_interrupts_waiting_for_code() {
     for line in [
         "count",
         "sudo count",
@@ -200,8 +206,8 @@ fn ctrl_c_ends_the_wait_for_code() {
 }
 
 #[test]
-fn a_damaged_program_is_named() {
-    let (mut session, mut world) = start(&WHOLE);
+fn invalid_saved_program_is_identified_in_the_error() {
+    let (mut session, mut world) = start(&WITH_CODE);
     run(&mut session, "su", &mut world);
     let text = saved::write(&session);
     for (program, error) in [
@@ -227,15 +233,15 @@ fn a_damaged_program_is_named() {
 }
 
 #[test]
-fn a_cleared_environment_stays_so_in_both_saved_forms() {
-    let (mut session, mut world) = start(&WHOLE);
+fn cleared_environment_is_restored_from_both_saved_formats() {
+    let (mut session, mut world) = start(&WITH_CODE);
     run(&mut session, "env -i A=1 bash", &mut world);
     let text = saved::write(&session);
-    let unnamed = text
+    let legacy_text = text
         .replace(r#""clear_env":true,"#, "")
         .replace(r#"["A","1"]"#, r#"["",""],["A","1"]"#)
         .replace(r#""A":{"#, r#""":{"text":"","exported":true},"A":{"#);
-    for text in [text, unnamed] {
+    for text in [text, legacy_text] {
         let mut opened = open(&text).unwrap();
         assert_eq!(opened, session);
         assert_eq!(run(&mut opened, "env", &mut world), "A=1\n");

@@ -11,81 +11,92 @@ use crate::{
     WINDOWS_CODE, programs::registry::INSTALLED,
 };
 
-/// What all terminals share. A program of a simulator casts it down to the simulator's own type.
+/// The state that all terminals share: the machines, the clock, and anything the simulator adds.
+///
+/// A simulator's programs can downcast a `dyn World` to the simulator's own type.
 pub trait World: Any {
-    /// Returns a machine.
+    /// Returns the laptop or the instance.
     fn machine(&self, id: MachineId) -> &Machine;
 
-    /// Returns a machine, to be changed.
+    /// Returns a mutable reference to the laptop or the instance.
     fn machine_mut(&mut self, id: MachineId) -> &mut Machine;
 
-    /// Returns the present time.
+    /// Returns the current simulated time.
     fn now(&self) -> LabTime;
 
-    /// Lets time pass.
+    /// Moves the simulated clock forward.
     fn advance(&mut self, micros: u64);
 
-    /// Returns 32 bytes of chance. They are the same for the same words.
-    fn chance(&self, words: &str) -> [u8; 32];
+    /// Derives 32 deterministic pseudo-random bytes from `label`.
+    fn chance(&self, label: &str) -> [u8; 32];
 
-    /// Returns what the simulator adds to the machines.
+    /// Returns the programs, services, and packages that the simulator adds to the machines.
     fn extension(&self) -> &'static Extension;
 
-    /// Returns what a machine finds at a port of an address that is not one of the machines.
+    /// Returns the result of connecting to a host other than the two machines. By default, the
+    /// host never responds.
     fn port(&self, _from: MachineId, _address: &str, _port: u16) -> Port {
         Port::Silent
     }
 
-    /// Returns the text of the file of this name in an [`archive`](crate::archive).
+    /// Returns the contents of the named file in an [`archive`](crate::archive), or `None` if the
+    /// name is unknown.
     fn archived(&self, _name: &str) -> Option<&'static str> {
         None
     }
 
-    /// Is called when a service of the extension has started.
+    /// Called after one of the extension's services starts.
     fn service_started(&mut self, _machine: MachineId, _service: &Service) {}
 
-    /// Returns the line that a running service of the extension has in the log of the system.
+    /// Returns the line, if any, that one of the extension's running services adds to the system
+    /// log.
     fn service_log(&self, _machine: MachineId, _service: &Service) -> Option<&'static str> {
         None
     }
 
-    /// Is called when an environment variable is set, or removed with an empty value. What the simulator keeps in
-    /// `derived` is inherited and saved together with the variables.
+    /// Called when an environment variable is set or removed. A removed variable has an empty
+    /// value.
+    ///
+    /// Anything that the simulator stores in `derived` is inherited and saved along with the
+    /// variables.
     fn variable_set(&self, _name: &str, _value: &str, _derived: &mut Value) {}
 }
 
-/// What a connection finds at a port.
+/// How a remote port responds to a connection attempt.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub enum Port {
-    /// A server listens there.
+    /// A server accepts the connection.
     Open,
     /// The connection is refused.
     Closed,
-    /// No answer comes.
+    /// Nothing responds, so the attempt times out.
     Silent,
 }
 
-/// What a simulator adds to the machines.
+/// The programs, services, packages, and accounts that a simulator adds to the machines.
 pub struct Extension {
-    /// Its programs.
+    /// The programs that are available in addition to this crate's own.
     pub programs: &'static [Installed],
-    /// Finds the code of any program by its id. While that gives `None`, the terminal that has started it waits.
-    /// A shell shows its prompt without its code, and must have it before the first input.
+    /// Looks up any program's code by ID, including the code of this crate's programs.
+    ///
+    /// Returning `None` means that the code hasn't loaded yet, and a session that has started the
+    /// program waits for it. A shell can show its prompt without its code, but the code must be
+    /// loaded before the first input.
     pub code: fn(&str) -> Option<&'static Code>,
-    /// Its services, for each system.
+    /// Additional services, each paired with the operating system that it runs on.
     pub services: &'static [(Flavour, Service)],
     /// The packages that can be downloaded and installed.
     pub packages: &'static [Package],
-    /// Returns true for an address at which the server of the packages has nothing.
+    /// Returns `true` if the real package server would reject a request for the given URL.
     pub refuses_download: fn(&str) -> bool,
-    /// Further accounts on Linux, with their numbers.
+    /// Additional Linux accounts, as pairs of user name and UID.
     pub accounts: &'static [(&'static str, u32)],
-    /// Name of the file in the home folder of the laptop whose key the instance accepts.
+    /// The file name of the SSH key that the instance accepts, in the laptop's home directory.
     pub key_file: &'static str,
 }
 
 impl Extension {
-    /// Nothing is added, and all code is there.
+    /// An extension that adds nothing and has the code of all this crate's programs loaded.
     pub const NONE: Self = Self {
         programs: &[],
         code: |id| Code::find(&[LINUX_CODE, WINDOWS_CODE, OTHER_CODE], id),
@@ -96,13 +107,13 @@ impl Extension {
         key_file: "key.pem",
     };
 
-    /// Returns every program that can be started.
+    /// Returns this crate's programs, followed by the extension's.
     pub(crate) fn installed(&self) -> impl Iterator<Item = &'static Installed> + use<> {
         INSTALLED.iter().chain(self.programs)
     }
 }
 
-/// A world of nothing but the machines and the clock.
+/// A minimal [`World`] that contains only the two machines and a clock.
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
 pub struct Machines {
     clock: LabTime,
@@ -111,32 +122,28 @@ pub struct Machines {
 }
 
 impl Machines {
-    /// Returns two new machines of one system.
+    /// Creates a laptop and an instance that run the given operating system.
     pub fn new(flavour: Flavour) -> Self {
-        let [laptop, instance] =
-            [MachineId::Laptop, MachineId::Instance].map(|id| Machine::new(id, flavour));
         Self {
             clock: LabTime::default(),
-            laptop,
-            instance,
+            laptop: Machine::new(MachineId::Laptop, flavour),
+            instance: Machine::new(MachineId::Instance, flavour),
         }
     }
 }
 
 impl World for Machines {
     fn machine(&self, id: MachineId) -> &Machine {
-        if id == MachineId::Laptop {
-            &self.laptop
-        } else {
-            &self.instance
+        match id {
+            MachineId::Laptop => &self.laptop,
+            MachineId::Instance => &self.instance,
         }
     }
 
     fn machine_mut(&mut self, id: MachineId) -> &mut Machine {
-        if id == MachineId::Laptop {
-            &mut self.laptop
-        } else {
-            &mut self.instance
+        match id {
+            MachineId::Laptop => &mut self.laptop,
+            MachineId::Instance => &mut self.instance,
         }
     }
 
@@ -148,8 +155,8 @@ impl World for Machines {
         self.clock = self.clock.plus_micros(micros);
     }
 
-    fn chance(&self, words: &str) -> [u8; 32] {
-        Sha256::digest(words).into()
+    fn chance(&self, label: &str) -> [u8; 32] {
+        Sha256::digest(label).into()
     }
 
     fn extension(&self) -> &'static Extension {

@@ -1,5 +1,14 @@
-//! The programs of the machines, one file each. The registry lists them; a program knows neither the others nor who
-//! starts it.
+//! The emulated programs, such as `ls`, `grep`, and `openssl`.
+//!
+//! Each program is a serializable type that holds its own state. Most implement one of three
+//! traits:
+//!
+//! - [`SimpleProgram`](crate::SimpleProgram), for a program that does all its work at startup
+//! - [`Filter`](crate::support::filter::Filter), for one that reads files or standard input
+//! - [`FileWork`](crate::support::each_file::FileWork), for one that acts on each file operand
+//!
+//! The rest implement [`Run`](crate::Run) directly. To be available in a shell, a program must be
+//! listed in [`registry`].
 
 pub mod awk;
 pub mod base64;

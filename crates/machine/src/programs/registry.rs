@@ -1,4 +1,8 @@
-//! The registry of programs. A line has the id under which a program is saved, its type, and how a shell finds it.
+//! The table of all this crate's programs.
+//!
+//! Each row has the program's ID, its type, and the [`Installed`] constructor that determines how a
+//! shell finds it. IDs appear in saved sessions, so they must not change. The code is divided into
+//! three lists so that a front end can load each one separately.
 
 use super::*;
 use crate::{
@@ -9,17 +13,19 @@ use crate::{
 
 macro_rules! registry {
     ($($(#[$doc:meta])* $list:ident($($shell:ident)?) {
-        $($id:literal => $type:ty, $found:ident($how:expr)$(.$limit:ident())*;)+
+        $($id:literal => $type:ty, $constructor:ident($names:expr)$(.$modifier:ident())*;)+
     })+) => {
-        /// Every program of the machines.
-        pub static INSTALLED: &[Installed] = &[$($(Installed::$found($id, $how)$(.$limit())*,)+)+];
+        /// Every program in this crate, whether or not its code has loaded.
+        pub static INSTALLED: &[Installed] = &[
+            $($(Installed::$constructor($id, $names)$(.$modifier())*,)+)+
+        ];
 
         $($(#[$doc])* pub static $list: &[Code] = &[$($shell,)? $(Code::of::<$type>($id)),+];)+
     };
 }
 
 registry! {
-    /// The code of bash, and of the programs that people type first on Linux.
+    /// The code for Bash and the Linux programs that users typically run first.
     LINUX_CODE(BASH) {
         "cat" => FilterProgram<cat::Cat>, linux(&["cat"]);
         "clear" => clear::Clear, linux(&["clear"]);
@@ -30,14 +36,14 @@ registry! {
         "ssh" => ssh::Ssh, linux(&["ssh"]).on_laptop();
         "sudo" => sudo::Sudo, linux(&["sudo"]);
     }
-    /// The same for Windows.
+    /// The code for the Windows shells and the programs that users typically run first in them.
     WINDOWS_CODE(CMD) {
         "cls" => clear::Clear, cmd(&["cls"]);
         "mstsc" => mstsc::Mstsc, windows(&["mstsc", "mstsc.exe"]).on_laptop();
         "dir" => windows::dir::Dir, cmd(&["dir"]);
         "type" => windows::r#type::Type, cmd(&["type"]);
     }
-    /// The code of all other programs.
+    /// The code for every program that isn't in [`LINUX_CODE`] or [`WINDOWS_CODE`].
     OTHER_CODE() {
         "awk" => FilterProgram<awk::Awk>, linux(&["awk", "gawk"]);
         "base64" => FilterProgram<base64::Base64>, linux(&["base64"]);
@@ -125,7 +131,7 @@ registry! {
         "xxd" => FilterProgram<xxd::Xxd>, linux(&["xxd"]);
         "yes" => yes::Yes, linux(&["yes"]);
         "yum" => yum::Yum, linux(&["yum"]);
-        // The commands of Windows.
+        // Windows commands
         "certutil" => windows::certutil::Certutil, windows(&["certutil"]);
         "cmdlet" => windows::cmdlets::Cmdlet, file("cmdlet");
         "copy" => EachFile<windows::copy::Copy>, cmd(&["copy"]).not_completed();
@@ -156,26 +162,29 @@ registry! {
     }
 }
 
-/// Returns a program that a shell starts by itself, and not because its name was typed.
+/// Looks up a program by ID, for code that starts a specific program instead of a typed command.
+///
+/// # Panics
+/// Panics if the ID isn't in the registry.
 pub fn by_id(id: &str) -> &'static Installed {
     INSTALLED
         .iter()
         .find(|installed| installed.id == id)
-        .expect("a shell names only programs of the registry")
+        .expect("the program ID should be in the registry")
 }
 
 #[cfg(test)]
 mod tests {
     use super::*;
     use crate::{
-        Flavour, MachineId,
+        Extension, Flavour, MachineId,
         kernel::installed::{available_names, completions, find},
     };
 
     #[test]
-    fn names_are_found_on_the_machines_that_have_them() {
+    fn lookup_depends_on_operating_system_machine_and_quoting() {
         let found = |name, flavour, machine, quoted| {
-            find(&crate::Extension::NONE, name, flavour, machine, quoted).is_some()
+            find(&Extension::NONE, name, flavour, machine, quoted).is_some()
         };
         assert!(found("ls", Flavour::Linux, MachineId::Instance, true));
         assert!(!found("ls", Flavour::Windows, MachineId::Instance, false));
@@ -190,12 +199,12 @@ mod tests {
         assert!(found("dir", Flavour::Windows, MachineId::Laptop, false));
         assert!(
             !found("dir", Flavour::Windows, MachineId::Laptop, true),
-            "a command of cmd itself"
+            "quoting should hide a cmd built-in"
         );
     }
 
     #[test]
-    fn a_program_has_the_name_that_finds_it() {
+    fn program_name_is_its_primary_command_name() {
         for (id, name) in [
             ("ssh", "ssh"),
             ("mstsc", "mstsc"),
@@ -208,29 +217,25 @@ mod tests {
     }
 
     #[test]
-    fn lists_of_names_are_complete_and_sorted() {
-        let linux = available_names(&crate::Extension::NONE, Flavour::Linux);
-        assert!(linux.is_sorted_by(|one, next| one < next), "{linux:?}");
-        assert!(
-            ["cat", "cd", "ls", "ssh", "sudo"]
-                .iter()
-                .all(|name| linux.contains(name)),
-            "{linux:?}"
-        );
-        let windows = available_names(&crate::Extension::NONE, Flavour::Windows);
-        assert!(windows.is_sorted_by(|one, next| one < next), "{windows:?}");
-        assert!(
-            ["cd", "dir", "findstr", "set"]
-                .iter()
-                .all(|name| windows.contains(name)),
-            "{windows:?}"
-        );
+    fn name_lists_are_complete_and_sorted() {
+        let linux = available_names(&Extension::NONE, Flavour::Linux);
+        assert!(linux.is_sorted_by(|a, b| a < b), "{linux:?}");
+        for name in ["cat", "cd", "ls", "ssh", "sudo"] {
+            assert!(linux.contains(&name), "{linux:?}");
+        }
+
+        let windows = available_names(&Extension::NONE, Flavour::Windows);
+        assert!(windows.is_sorted_by(|a, b| a < b), "{windows:?}");
+        for name in ["cd", "dir", "findstr", "set"] {
+            assert!(windows.contains(&name), "{windows:?}");
+        }
+
         assert_eq!(
-            completions(&crate::Extension::NONE, Flavour::Linux, "cl"),
+            completions(&Extension::NONE, Flavour::Linux, "cl"),
             ["clear"]
         );
         assert_eq!(
-            completions(&crate::Extension::NONE, Flavour::Windows, "ce"),
+            completions(&Extension::NONE, Flavour::Windows, "ce"),
             ["certutil"]
         );
     }
