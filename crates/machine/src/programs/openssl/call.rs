@@ -1,13 +1,14 @@
-//! What a command of `openssl` asks of its machine. A command is [replayed](replay), so everything here happens once,
-//! and then only returns what it returned before.
+//! [`Call`], which gives an `openssl` command access to its arguments, files, terminal, and jobs.
+//!
+//! A command is [replayed](replay) from the start each time it resumes. Prompts, jobs, file reads,
+//! and messages take effect the first time, and later runs get the recorded results.
 
 use std::collections::BTreeMap;
 
 use dojo_base::{
     bytes::Bytes,
     clock::LabTime,
-    crypto,
-    crypto::{Encryption, Form, Job, JobOutput, KeyKind, Refusal, Search},
+    crypto::{Job, JobOutput, Search},
     event::ToolEvent,
     replay::{self, Replay},
     versions::OpenSsl,
@@ -15,8 +16,8 @@ use dojo_base::{
 use serde::{Deserialize, Serialize};
 
 use super::{
-    messages::{self, messages},
-    options::{Known, Options, Wrong},
+    messages,
+    options::{OptionSpec, Options, ParseError},
     version_3,
 };
 use crate::{
@@ -25,113 +26,85 @@ use crate::{
     support::filter::BufferedInput,
 };
 
-/// Characters of the shortest passphrase.
-const SHORTEST: usize = 4;
-/// Characters of the longest passphrase for which a command asks.
-const LONGEST: usize = 1_023;
+const MICROS_PER_SECOND: u64 = 1_000_000;
 
-/// Why a command stops: it waits, or has ended with an exit status.
+/// Why a command returned early: it's waiting for a [`Need`], or it exited with a status.
 pub(super) type Stop = replay::Stop<i32, Need>;
 
-/// What a command waits for.
+/// What a command needs before it can continue.
 #[derive(Clone, Debug, PartialEq, Serialize, Deserialize)]
 #[serde(rename_all = "lowercase")]
 pub(super) enum Need {
-    /// The end of standard input.
+    /// All of standard input.
     Input,
-    /// A line of standard input.
+    /// One line of standard input, without a prompt.
     Line,
-    /// The same, at this prompt.
+    /// One line of standard input, after displaying this prompt.
     Question(String),
-    /// A passphrase from the keyboard, at this prompt.
+    /// A hidden line from the keyboard, after displaying this prompt.
     Passphrase(String),
-    /// The answer to a job.
+    /// The output of this job.
     Job(Job),
 }
 
-/// What came at a prompt.
+/// The user's response to a prompt.
 #[derive(Clone, Debug, PartialEq, Serialize, Deserialize)]
 #[serde(rename_all = "lowercase")]
-pub(super) enum Entry {
-    /// A line.
+pub(super) enum Reply {
     Line(String),
     /// Ctrl-C.
     Interrupt,
-    /// Ctrl-D, or the end of a pipe.
+    /// Ctrl-D, or the end of piped input.
     End,
 }
 
-/// How far a command has come.
+/// The state of a command that persists from one replay to the next.
 #[derive(Clone, Debug, Default, PartialEq, Serialize, Deserialize)]
 pub(super) struct Progress {
-    /// When it was started: chance comes from it.
+    /// When the command started. This also seeds its random bytes.
     pub started: LabTime,
-    /// The search for a new key.
+    /// The state of the search for a new RSA key's primes, which takes several jobs.
     pub search: Option<Search>,
-    /// The new key.
+    /// The new RSA key, once the search has finished.
     pub key: Option<Bytes>,
-    /// Standard input.
     pub input: BufferedInput,
     pub input_has_ended: bool,
-    /// The files that it has read. The result may go into one of them.
+    /// The original contents of each file that the command has read. A replay can't read them
+    /// again, because the output may have overwritten one.
     #[serde(default, skip_serializing_if = "BTreeMap::is_empty")]
     files: BTreeMap<String, Bytes>,
-    /// Lines that it has written to standard error, and must not write again.
-    #[serde(default)]
-    said: usize,
-    /// What the command waits for; `None` before it has begun. Records of earlier versions lack this field and those
-    /// below, so their command asks again.
+    /// How many messages and extra files the command has written. A replay skips that many.
+    #[serde(default, rename = "said")]
+    writes_done: usize,
+    /// `None` until the command first waits. Older saved sessions lack this field and the ones
+    /// below it, so their commands prompt again.
     pub waits_for: Option<Need>,
-    /// What came at its prompts.
-    #[serde(default)]
-    pub entries: Vec<Entry>,
-    /// Jobs with their answers. A job always gives the same.
-    #[serde(default)]
-    pub answers: Vec<(Job, JobOutput)>,
-    /// Where its result goes.
+    #[serde(default, rename = "entries")]
+    pub replies: Vec<Reply>,
+    /// Each finished job and its output. Jobs are deterministic, so the output can be reused.
+    #[serde(default, rename = "answers")]
+    pub finished_jobs: Vec<(Job, JobOutput)>,
+    /// The `-out` file or standard output, once [`Call::open_output`] has opened it.
     output: Option<Sink>,
 }
 
-/// A key that a command reads.
-pub(super) struct KeyFile<'a> {
-    /// The file; `None` for standard input.
-    pub file: Option<&'a str>,
-    /// The form, such as `DER`; `None` for PEM.
-    pub form: Option<&'a str>,
-    /// It is a public key.
-    pub is_public: bool,
-    /// What an argument says of its passphrase.
-    pub passphrase: Option<String>,
-    /// What the command calls it.
-    pub name: &'a str,
-}
-
-/// A key that was read.
-pub(super) struct Key {
-    pub kind: KeyKind,
-    /// In DER.
-    pub bytes: Bytes,
-    /// The modulus of an RSA key.
-    pub modulus: Vec<u8>,
-}
-
-/// A call of a command.
+/// One run of a command's function, from its start until it exits or has to wait.
 pub(super) struct Call<'a, 'b> {
     progress: &'a mut Progress,
-    /// The name of the command.
+    /// The command name, such as `genrsa`.
     pub name: &'a str,
     arguments: &'a [String],
     pub context: &'a mut ProgramContext<'b>,
-    /// Lines that the command has written to standard error, in this call or before it.
-    said: usize,
-    entries: Replay<'a, Entry>,
+    /// How many messages and extra files this run has reached, including the ones it skipped.
+    writes_seen: usize,
+    replies: Replay<'a, Reply>,
     jobs: Replay<'a, (Job, JobOutput)>,
 }
 
 impl<'a, 'b> Call<'a, 'b> {
     pub fn new(
         progress: &'a mut Progress,
-        entries: &'a [Entry],
+        replies: &'a [Reply],
         jobs: &'a [(Job, JobOutput)],
         name: &'a str,
         arguments: &'a [String],
@@ -142,49 +115,54 @@ impl<'a, 'b> Call<'a, 'b> {
             name,
             arguments,
             context,
-            said: 0,
-            entries: Replay::new(entries),
+            writes_seen: 0,
+            replies: Replay::new(replies),
             jobs: Replay::new(jobs),
         }
     }
 
-    /// Reads the arguments.
-    pub fn options(&mut self, known: &Known) -> Result<Options, Stop> {
-        Options::read(self.arguments, known).map_err(|wrong| match wrong {
-            Wrong::Missing(option) => self.report_unsupported(&option),
-            Wrong::Unknown(argument) => self.unknown_argument(known, &argument),
-            Wrong::Usage(_) if self.is_3() => {
-                self.usage(&format!("{}: Use -help for summary.", self.name))
+    /// Parses the command's arguments, and prints the error if they're invalid.
+    pub fn options(&mut self, spec: &OptionSpec) -> Result<Options, Stop> {
+        Options::parse(self.arguments, spec).map_err(|error| match error {
+            ParseError::Unsupported(option) => self.report_unsupported(&option),
+            ParseError::Unknown(argument) => self.unknown_argument(spec, &argument),
+            ParseError::MissingValue if self.is_v3() => {
+                self.usage_error(&format!("{}: Use -help for summary.", self.name))
             }
-            Wrong::Usage(words) => self.usage(&words),
+            ParseError::MissingValue => self.usage_error(spec.usage),
         })
     }
 
-    /// Returns true for OpenSSL 3, and false for 1.0.2.
-    pub fn is_3(&self) -> bool {
+    /// Returns `true` if the machine has OpenSSL 3, and `false` if it has 1.0.2.
+    pub fn is_v3(&self) -> bool {
         self.context.machine().era.versions().openssl >= OpenSsl::V3
     }
 
-    /// Returns when the command was started.
-    pub fn started(&self) -> LabTime {
-        self.progress.started
+    /// Returns when the command started, in Unix seconds. This doesn't change between replays.
+    pub fn start_time(&self) -> u64 {
+        self.progress.started.unix_micros() / MICROS_PER_SECOND
     }
 
-    /// Says that the command has no such argument, and ends it.
-    pub fn unknown_argument(&mut self, known: &Known, argument: &str) -> Stop {
+    /// Fails with the usage error for an unknown option or an unexpected operand.
+    pub fn unknown_argument(&mut self, spec: &OptionSpec, argument: &str) -> Stop {
+        if !self.is_v3() {
+            return self.usage_error(&spec.unknown_argument_error(argument));
+        }
         let name = self.name;
-        self.usage(&match argument.strip_prefix('-') {
-            _ if !self.is_3() => known.complaint(argument),
-            Some(option) if ["req", "x509", "dgst"].contains(&name) => {
-                format!("{name}: Unknown option or message digest: {option}\n{name}: Use -help for summary.")
+        let message = match argument.strip_prefix('-') {
+            Some(option) if ["req", "x509", "dgst"].contains(&name) => format!(
+                "{name}: Unknown option or message digest: {option}\n{name}: Use -help for summary."
+            ),
+            Some(_) => {
+                format!("{name}: Unknown option: {argument}\n{name}: Use -help for summary.")
             }
-            Some(_) => format!("{name}: Unknown option: {argument}\n{name}: Use -help for summary."),
             None => format!("{name}: Extra option: \"{argument}\"\n{name}: Use -help for summary."),
-        })
+        };
+        self.usage_error(&message)
     }
 
-    /// Reports why the command cannot do its work, says so in its words, and ends it.
-    pub fn refuse(&mut self, reason: &'static str, lines: &str) -> Stop {
+    /// Like [`Self::fail`], but also reports an event with `reason` for lessons to match.
+    pub fn reject(&mut self, reason: &'static str, lines: &str) -> Stop {
         let stop = self.fail(lines);
         self.context
             .console
@@ -192,13 +170,14 @@ impl<'a, 'b> Call<'a, 'b> {
         stop
     }
 
-    /// Says that the arguments are wrong, and ends the command.
-    pub fn usage(&mut self, words: &str) -> Stop {
+    /// Like [`Self::fail`], but also reports a usage error event.
+    pub fn usage_error(&mut self, message: &str) -> Stop {
         self.context.refuse("openssl", "usage");
-        self.fail(words)
+        self.fail(message)
     }
 
-    /// Says that only the real command has this, and ends the command.
+    /// Exits with a notice that a feature isn't simulated. In the notice, `what` follows the
+    /// command name, as in "openssl enc without -base64".
     pub fn report_unsupported(&mut self, what: &str) -> Stop {
         Stop::Ended(
             self.context
@@ -206,116 +185,131 @@ impl<'a, 'b> Call<'a, 'b> {
         )
     }
 
-    /// Writes lines to standard error. Version 3 leaves out those of the library of 1.0.2: its own are not known.
-    pub fn say(&mut self, lines: &str) {
-        let is_3 = self.is_3();
-        if self.is_first_time() {
-            for line in lines
-                .split('\n')
-                .filter(|line| !(is_3 && line.starts_with(messages::THREAD)))
-            {
+    /// Prints lines to standard error, unless an earlier run already printed them.
+    ///
+    /// On OpenSSL 3, this drops any 1.0.2 library errors, because their OpenSSL 3 wording is
+    /// unknown.
+    pub fn print_stderr(&mut self, lines: &str) {
+        if !self.count_write() {
+            return;
+        }
+        let is_v3 = self.is_v3();
+        for line in lines.split('\n') {
+            if !(is_v3 && line.starts_with(messages::THREAD_ID)) {
                 self.context.error_line(line);
             }
         }
     }
 
-    /// Writes text to standard output, before the command has ended.
-    pub fn tell(&mut self, text: &str) {
-        if self.is_first_time() {
+    /// Prints text to standard output, unless an earlier run already printed it.
+    pub fn print_stdout(&mut self, text: &str) {
+        if self.count_write() {
             self.context.print(text);
         }
     }
 
-    /// Counts an output. Returns false for one that an earlier call has made.
-    fn is_first_time(&mut self) -> bool {
-        self.said += 1;
-        let is_new = self.said > self.progress.said;
-        self.progress.said = self.progress.said.max(self.said);
+    /// Counts a write, and returns `false` if an earlier run already performed it.
+    fn count_write(&mut self) -> bool {
+        self.writes_seen += 1;
+        let is_new = self.writes_seen > self.progress.writes_done;
+        self.progress.writes_done = self.progress.writes_done.max(self.writes_seen);
         is_new
     }
 
-    /// Asks a question. Returns `None` where the input has ended.
-    pub fn ask(&mut self, prompt: &str) -> Result<Option<String>, Stop> {
-        Ok(
-            if let Entry::Line(line) = self.entry(Need::Question(prompt.to_owned()))? {
-                Some(line)
-            } else {
-                None
-            },
-        )
+    /// Prompts for a line. Returns `None` at the end of input.
+    pub fn prompt(&mut self, prompt: &str) -> Result<Option<String>, Stop> {
+        match self.next_reply(Need::Question(prompt.to_owned()))? {
+            Reply::Line(line) => Ok(Some(line)),
+            Reply::Interrupt | Reply::End => Ok(None),
+        }
     }
 
-    /// Writes a whole file besides the result.
+    /// Writes a file other than the main output, such as a serial number file.
     pub fn write_file(&mut self, file: &str, bytes: &[u8]) -> Result<(), Stop> {
-        if self.is_first_time() {
+        if self.count_write() {
             let sink = self.create(file, |file, error| {
-                messages::not_opened_in_words(file, "w", error)
+                messages::open_error_with_summary(file, "w", error)
             })?;
             self.context.write_to(&sink, bytes);
         }
         Ok(())
     }
 
-    /// The same for a private key.
-    pub fn write_private(&mut self, file: &str, bytes: &[u8]) -> Result<(), Stop> {
+    /// Like [`Self::write_file`], but with the permissions for a private key.
+    pub fn write_private_file(&mut self, file: &str, bytes: &[u8]) -> Result<(), Stop> {
         self.write_file(file, bytes)?;
-        self.keep_private(Some(file));
+        self.restrict_to_owner(Some(file));
         Ok(())
     }
 
-    /// Lets only its owner read the file of a private key, as version 3 does.
-    pub fn keep_private(&mut self, file: Option<&str>) {
-        let path = file
-            .filter(|_| self.is_3())
-            .map(|file| self.context.resolve(file));
-        if let Some(entry) = path.and_then(|path| self.context.files_mut().entry_mut(&path)) {
-            entry.mode = 0o600;
+    /// Sets the mode of a private key file to 0600, as OpenSSL 3 does. Has no effect on 1.0.2.
+    pub fn restrict_to_owner(&mut self, file: Option<&str>) {
+        if let Some(file) = file
+            && self.is_v3()
+        {
+            let path = self.context.resolve(file);
+            if let Some(entry) = self.context.files_mut().entry_mut(&path) {
+                entry.mode = 0o600;
+            }
         }
     }
 
+    /// Creates or truncates a file. `v1_error` formats the OpenSSL 1.0.2 message if that fails.
     fn create(
         &mut self,
         file: &str,
-        complaint: impl FnOnce(&str, FileError) -> String,
+        v1_error: impl FnOnce(&str, FileError) -> String,
     ) -> Result<Sink, Stop> {
-        self.context
-            .open(file, false)
-            .map_err(|error| match self.is_3() {
-                true => self.fail(&version_3::not_opened(file, "writing", error)),
-                false => self.fail(&complaint(file, error)),
-            })
+        self.context.open(file, false).map_err(|error| {
+            if self.is_v3() {
+                self.fail(&version_3::open_error(file, "writing", error))
+            } else {
+                self.fail(&v1_error(file, error))
+            }
+        })
     }
 
-    /// Says why the command cannot do its work, and ends it.
+    /// Prints an error and returns a [`Stop`] that exits with status 1.
     pub fn fail(&mut self, lines: &str) -> Stop {
-        self.say(lines);
+        self.print_stderr(lines);
         Stop::Ended(1)
     }
 
-    /// Opens the file for the result, which is empty from then on, or standard output.
-    pub fn open(
+    /// Directs the main output to `file`, which is truncated, or to standard output for `None`.
+    ///
+    /// `v1_error` formats the OpenSSL 1.0.2 message for a file that can't be opened, which differs
+    /// from command to command.
+    pub fn open_output(
         &mut self,
         file: Option<&str>,
-        complaint: impl FnOnce(&str, FileError) -> String,
+        v1_error: impl FnOnce(&str, FileError) -> String,
     ) -> Result<(), Stop> {
         if self.progress.output.is_some() {
             return Ok(());
         }
         let output = match file {
-            Some(file) => self.create(file, complaint)?,
+            Some(file) => self.create(file, v1_error)?,
             None => self.context.streams.output.clone(),
         };
         self.progress.output = Some(output);
         Ok(())
     }
 
-    /// Writes the result.
+    /// Calls [`Self::open_output`] for the `-out` option, with the most common error message.
+    pub fn open_out_option(&mut self, options: &Options) -> Result<(), Stop> {
+        self.open_output(options.get("out"), |file, error| {
+            messages::open_error_with_summary(file, "w", error)
+        })
+    }
+
+    /// Writes to the main output. A replay repeats this write, so the command must not wait for
+    /// anything afterward.
     pub fn write(&mut self, bytes: &[u8]) {
         let output = self.progress.output.clone().unwrap_or_default();
         self.context.write_to(&output, bytes);
     }
 
-    /// Returns the bytes of a file.
+    /// Returns the contents that a file had when this command first read it.
     pub fn read(&mut self, file: &str) -> Result<Vec<u8>, FileError> {
         if let Some(Bytes(bytes)) = self.progress.files.get(file) {
             return Ok(bytes.clone());
@@ -327,29 +321,32 @@ impl<'a, 'b> Call<'a, 'b> {
         Ok(bytes)
     }
 
-    /// Returns the whole of standard input.
+    /// Returns all of standard input, waiting for it to end if necessary.
     pub fn input(&mut self) -> Result<Vec<u8>, Stop> {
-        match self.progress.input_has_ended {
-            true => Ok(self.progress.input.bytes.0.clone()),
-            false => Err(Stop::Waits(Need::Input)),
+        if self.progress.input_has_ended {
+            Ok(self.progress.input.bytes.0.clone())
+        } else {
+            Err(Stop::Waits(Need::Input))
         }
     }
 
-    /// Returns the answer to a job.
+    /// Returns a job's output, waiting for the job if it hasn't run yet.
     pub fn job(&mut self, job: Job) -> Result<JobOutput, Stop> {
         self.jobs
-            .take(|(known, output)| (*known == job).then(|| output.clone()))
+            .take(|(finished, output)| (*finished == job).then(|| output.clone()))
             .ok_or(Stop::Waits(Need::Job(job)))
     }
 
-    /// Returns 32 bytes of chance. They are the same for the same words.
-    pub fn chance(&self, words: &str) -> [u8; 32] {
+    /// Derives pseudo-random bytes from `label` and the command's start time, so that every replay
+    /// gets the same bytes.
+    pub fn random_bytes(&self, label: &str) -> [u8; 32] {
         self.context
             .world
-            .chance(&format!("{} {words}", self.progress.started.micros()))
+            .chance(&format!("{} {label}", self.progress.started.micros()))
     }
 
-    /// Makes an RSA key of a size that is offered. The progress is shown while it is searched.
+    /// Generates an RSA key, waiting for as many search jobs as it takes. `bits` must be a size
+    /// that [`Search`] supports.
     pub fn new_rsa_key(&mut self, bits: u32) -> Result<Bytes, Stop> {
         if let Some(key) = &self.progress.key {
             return Ok(key.clone());
@@ -358,258 +355,12 @@ impl<'a, 'b> Call<'a, 'b> {
             .progress
             .search
             .clone()
-            .unwrap_or_else(|| Search::new(bits, self.chance("key")));
+            .unwrap_or_else(|| Search::new(bits, self.random_bytes("key")));
         Err(Stop::Waits(Need::Job(Job::Search(search))))
     }
 
-    /// Writes a key in this form, behind what the command has to say before.
-    pub fn write_key(&mut self, before: &str, key: Bytes, form: Form) -> Result<(), Stop> {
-        let bytes = self.key_file(key, form)?;
-        self.write(&[before.as_bytes(), &bytes].concat());
-        Ok(())
-    }
-
-    /// Returns the form of PKCS#8 in which this version protects a key.
-    pub fn protected(&self, passphrase: String) -> Form {
-        let encryption = self.encryption(passphrase);
-        if self.is_3() {
-            Form::Protected(encryption)
-        } else {
-            Form::ProtectedWithSha1(encryption)
-        }
-    }
-
-    /// Returns the file of a key in this form.
-    pub fn key_file(&mut self, key: Bytes, form: Form) -> Result<Vec<u8>, Stop> {
-        match self.job(Job::Write { key, form })? {
-            JobOutput::Made(Bytes(bytes)) => Ok(bytes),
-            _ => Err(self.fail("unable to write key")),
-        }
-    }
-
-    /// Returns how a key is to be protected with a passphrase.
-    pub fn encryption(&self, passphrase: String) -> Encryption {
-        Encryption {
-            passphrase,
-            vector: Bytes(self.chance("vector")[..16].to_vec()),
-        }
-    }
-
-    /// Reads a key, and asks for its passphrase.
-    pub fn read_key(&mut self, key: KeyFile) -> Result<Key, Stop> {
-        let KeyFile {
-            file,
-            form,
-            is_public,
-            passphrase,
-            name,
-        } = key;
-        let what = match (is_public, name.starts_with("CA ")) {
-            (true, _) => "public key",
-            (false, true) => "CA private key",
-            (false, false) => "private key",
-        };
-        let is_der = match form.map(|form| form.as_bytes().first().map(u8::to_ascii_uppercase)) {
-            None | Some(Some(b'P')) => false,
-            Some(Some(b'D' | b'A')) => true,
-            _ => {
-                return Err(self.fail(&format!(
-                    "bad input format specified for key file\nunable to load {name}"
-                )));
-            }
-        };
-        let bytes = match file.map(|file| (file, self.read(file))) {
-            None => self.input()?,
-            Some((_, Ok(bytes))) => bytes,
-            // Nothing can be read from a folder, but it can be opened.
-            Some((_, Err(FileError::IsAFolder))) => Vec::new(),
-            Some((file, Err(error))) if self.is_3() => {
-                return Err(self.fail(&version_3::not_loaded(what, file, error)));
-            }
-            Some((file, Err(error))) => {
-                let why = messages::not_opened(file, "r", error);
-                return Err(self.fail(&format!(
-                    "Error opening {name} {file}\n{why}\nunable to load {name}"
-                )));
-            }
-        };
-        let has_form = is_der != messages::has_start(&bytes, is_public);
-        let is_protected = has_form && !is_public && crypto::is_protected(&bytes);
-        let passphrase = match passphrase {
-            // Version 3 asks once, and takes any length.
-            None if is_protected && self.is_3() => {
-                match self.entry(Need::Passphrase(format!(
-                    "Enter pass phrase for {}:",
-                    file.unwrap_or("<stdin>")
-                )))? {
-                    Entry::Line(line) => Some(line),
-                    Entry::Interrupt | Entry::End => {
-                        return Err(self.fail(&version_3::not_read(what, file)));
-                    }
-                }
-            }
-            None if is_protected => match self.ask_passphrase(file, false)? {
-                None => {
-                    let why = messages(&[messages::NO_PASSPHRASE]);
-                    return Err(self.fail(&format!("unable to load {name}\n{why}")));
-                }
-                asked => asked,
-            },
-            given => given,
-        };
-        let job = Job::Read {
-            key: Bytes(bytes.clone()),
-            passphrase,
-            is_public,
-        };
-        let answer = if has_form {
-            self.job(job)?
-        } else {
-            JobOutput::Refused(Refusal::NotAKey)
-        };
-        let is_wrong = answer == JobOutput::Refused(Refusal::WrongPassphrase);
-        let why = match answer {
-            JobOutput::Read { kind, key, modulus } => {
-                return Ok(Key {
-                    kind,
-                    bytes: key,
-                    modulus: modulus.0,
-                });
-            }
-            _ if is_wrong && self.is_3() => version_3::messages(&version_3::BAD_DECRYPT),
-            _ if is_wrong => messages::bad_decrypt(&bytes),
-            _ if self.is_3() => String::new(),
-            // `dgst` does not say why.
-            _ if is_public && self.name == "dgst" => String::new(),
-            _ => messages::no_key(&bytes, is_der, is_public),
-        };
-        let unable = if self.is_3() {
-            version_3::not_read(what, file)
-        } else {
-            format!("unable to load {name}")
-        };
-        Err(self.refuse(
-            if is_wrong {
-                "wrong-passphrase"
-            } else {
-                "no-key"
-            },
-            format!("{unable}\n{why}").trim_end(),
-        ))
-    }
-
-    /// Returns the passphrase that an argument such as `pass:` names.
-    pub fn given_passphrase(&mut self, given: Option<&str>) -> Result<Option<String>, Stop> {
-        let Some(given) = given else { return Ok(None) };
-        let (source, rest) = given.split_once(':').unwrap_or((given, ""));
-        let wrong = match source {
-            "pass" => return Ok(Some(rest.to_owned())),
-            "env" => match self.context.variable(rest) {
-                Some(value) => return Ok(Some(value)),
-                None => format!("Can't read environment variable {rest}"),
-            },
-            "file" => match self
-                .read(rest)
-                .map(|bytes| String::from_utf8_lossy(&bytes).into_owned())
-            {
-                Ok(text) if !text.is_empty() => return Ok(text.lines().next().map(str::to_owned)),
-                Ok(_) | Err(FileError::IsAFolder) => "Error reading password from BIO".to_owned(),
-                Err(_) => format!("Can't open file {rest}"),
-            },
-            "stdin" => match self.entry(Need::Line)? {
-                Entry::Line(line) => return Ok(Some(line)),
-                Entry::Interrupt | Entry::End => "Error reading password from BIO".to_owned(),
-            },
-            "fd" => return Err(self.report_unsupported(&format!("with {given}"))),
-            _ => format!("Invalid password argument \"{given}\""),
-        };
-        let what = if ["rsa", "pkey"].contains(&self.name) {
-            "passwords"
-        } else {
-            "password"
-        };
-        Err(self.fail(&format!("{wrong}\nError getting {what}")))
-    }
-
-    /// Asks for the passphrase of a file, again where its length is wrong, and for a new one twice. `None` after the
-    /// command has said that there is none.
-    pub fn ask_passphrase(
-        &mut self,
-        file: Option<&str>,
-        is_new: bool,
-    ) -> Result<Option<String>, Stop> {
-        let prompt = file.map_or("Enter pass phrase:".to_owned(), |file| {
-            format!("Enter pass phrase for {file}:")
-        });
-        let again = format!("Verifying - {prompt}");
-        loop {
-            let mut first = None;
-            for prompt in [&prompt, &again].into_iter().take(1 + usize::from(is_new)) {
-                let entry = match self.entry(Need::Passphrase(prompt.to_owned()))? {
-                    Entry::Line(line) => line,
-                    Entry::Interrupt => return Ok(self.say_nothing_came("aborted!")),
-                    Entry::End => return Ok(self.say_nothing_came("User interface error")),
-                };
-                if !(SHORTEST..=LONGEST).contains(&entry.len()) {
-                    self.say(&messages(&[&format!(
-                        "{}{LONGEST} characters",
-                        messages::LENGTH
-                    )]));
-                    first = None;
-                    break;
-                }
-                if first.as_ref().is_some_and(|first| *first != entry) {
-                    return Ok(self.say_nothing_came("Verify failure\nUser interface error"));
-                }
-                first = Some(entry);
-            }
-            if first.is_some() {
-                return Ok(first);
-            }
-        }
-    }
-
-    fn say_nothing_came(&mut self, words: &str) -> Option<String> {
-        self.say(words);
-        None
-    }
-
-    /// Asks for a new passphrase as the library does it, which gives up at once. Then it returns why.
-    pub fn ask_pem_passphrase(&mut self) -> Result<Result<String, String>, Stop> {
-        let prompt = "Enter PEM pass phrase:";
-        let is_3 = self.is_3();
-        let not_asked = || {
-            if is_3 {
-                version_3::messages(&version_3::NO_NEW_PASSPHRASE)
-            } else {
-                messages(&[messages::NOT_ASKED])
-            }
-        };
-        let mut first = None;
-        for prompt in [prompt, &format!("Verifying - {prompt}")] {
-            let Entry::Line(entry) = self.entry(Need::Passphrase(prompt.to_owned()))? else {
-                return Ok(Err(not_asked()));
-            };
-            if !(SHORTEST..=LONGEST + 1).contains(&entry.len()) {
-                let length = format!("{}{} characters", messages::LENGTH, LONGEST + 1);
-                let length = if is_3 {
-                    version_3::messages(&[version_3::LENGTH])
-                } else {
-                    messages(&[&length])
-                };
-                return Ok(Err(format!("{length}\n{}", not_asked())));
-            }
-            if first.as_ref().is_some_and(|first| *first != entry) {
-                self.say("Verify failure");
-                return Ok(Err(not_asked()));
-            }
-            first = Some(entry);
-        }
-        Ok(first.ok_or_else(not_asked))
-    }
-
-    /// Returns what came next at a prompt.
-    fn entry(&mut self, prompt: Need) -> Result<Entry, Stop> {
-        self.entries.take(Some).cloned().ok_or(Stop::Waits(prompt))
+    /// Returns the next recorded reply, or waits for `need` if there isn't one.
+    pub fn next_reply(&mut self, need: Need) -> Result<Reply, Stop> {
+        self.replies.take(Some).cloned().ok_or(Stop::Waits(need))
     }
 }

@@ -1,4 +1,7 @@
-//! What `req`, `x509` and `verify` share: they read, sign and write certificates and requests.
+//! Reading, signing, and writing certificates and certificate signing requests (CSRs), shared by
+//! `req`, `x509`, and `verify`.
+
+use std::mem::discriminant;
 
 use dojo_base::{
     SIMULATOR,
@@ -11,10 +14,10 @@ use dojo_base::{
 };
 
 use super::{
+    base64::LINE_WIDTH,
     call::{Call, Stop},
-    keys::is_pem,
-    messages::{self, messages},
-    options::Options,
+    messages::{self, error_lines},
+    options::{Options, is_pem},
     version_3,
 };
 use crate::{
@@ -22,19 +25,24 @@ use crate::{
     support::{base64::encode, wording},
 };
 
-/// Days for which a certificate is valid without `-days`.
-const DAYS: i64 = 30;
+/// How long a certificate is valid if `-days` isn't given.
+const DEFAULT_DAYS: i64 = 30;
 
-/// Returns a PEM block.
+const SECONDS_PER_DAY: i64 = 86_400;
+
+/// Encodes DER data as a PEM block with a label such as `CERTIFICATE`.
 pub(super) fn pem(label: &str, der: &[u8]) -> String {
     format!(
         "-----BEGIN {label}-----\n{}-----END {label}-----\n",
-        String::from_utf8_lossy(&encode(der, 64))
+        String::from_utf8_lossy(&encode(der, LINE_WIDTH))
     )
 }
 
 impl Call<'_, '_> {
-    /// Returns the certificates or requests in a file, or in standard input.
+    /// Parses every certificate or CSR in a file, or in standard input for `None`.
+    ///
+    /// The inner `Err` means that the file couldn't be opened, which each command reports in its
+    /// own way.
     pub fn read_all(
         &mut self,
         file: Option<&str>,
@@ -42,233 +50,249 @@ impl Call<'_, '_> {
         is_pem: bool,
     ) -> Result<Result<Vec<Certificate>, FileError>, Stop> {
         let name = file.unwrap_or("standard input");
-        let file = match file.map(|file| self.read(file)) {
+        let contents = match file.map(|file| self.read(file)) {
             None => self.input()?,
             Some(Ok(bytes)) => bytes,
             Some(Err(FileError::IsAFolder)) => Vec::new(),
             Some(Err(error)) => return Ok(Err(error)),
         };
-        if String::from_utf8_lossy(&file)
+
+        let count = String::from_utf8_lossy(&contents)
             .matches("-----BEGIN CERTIFICATE")
-            .count()
-            > CERTIFICATES_MAX
-        {
+            .count();
+        if count > CERTIFICATES_MAX {
             self.context.console.not_simulated(format!(
-                "{SIMULATOR} can read up to {CERTIFICATES_MAX} certificates from a file, and {name} contains more than \
-                 that."
+                "{SIMULATOR} can read up to {CERTIFICATES_MAX} certificates from a file, and \
+                 {name} contains more than that."
             ));
             return Err(Stop::Ended(1));
         }
-        Ok(Ok(Answer::certificates(
-            &self.job(
-                Task::Read {
-                    file: Bytes(file),
-                    kind,
-                    is_pem,
-                }
-                .job(),
-            )?,
-        )))
+
+        let task = Task::Read {
+            file: Bytes(contents),
+            kind,
+            is_pem,
+        };
+        let output = self.job(task.job())?;
+        Ok(Ok(Answer::certificates(&output)))
     }
 
-    /// Reads the first certificate of a file. `name` is what 1.0.2 calls it, such as `CA Certificate`.
+    /// Reads the first certificate in a file. `name` is how OpenSSL 1.0.2 refers to it in error
+    /// messages, such as `CA Certificate`.
     pub fn read_certificate(
         &mut self,
         file: Option<&str>,
         is_pem: bool,
         name: &str,
     ) -> Result<Certificate, Stop> {
-        let read = self
+        let first = self
             .read_all(file, Kind::Certificate, is_pem)?
-            .map(|all| all.into_iter().next());
-        let (path, what) = (file.unwrap_or_default(), name.replace("Cert", "cert"));
-        let words = match (read, self.is_3()) {
+            .map(|certificates| certificates.into_iter().next());
+
+        let path = file.unwrap_or_default();
+        let v3_name = name.replace("Cert", "cert");
+        let message = match (first, self.is_v3()) {
             (Ok(Some(certificate)), _) => return Ok(certificate),
-            (Ok(None), true) => version_3::not_read(&what, file),
-            (Err(error), true) => version_3::not_loaded(&what, path, error),
+            (Ok(None), true) => version_3::read_error(&v3_name, file),
+            (Err(error), true) => version_3::load_error(&v3_name, path, error),
             (Ok(None), false) => format!(
                 "unable to load certificate\n{}",
-                messages::no_start("TRUSTED CERTIFICATE")
+                messages::no_start_line("TRUSTED CERTIFICATE")
             ),
             (Err(error), false) => {
                 format!(
                     "Error opening {name} {path}\n{}\nunable to load certificate",
-                    messages::not_opened(path, "r", error)
+                    messages::open_error(path, "r", error)
                 )
             }
         };
-        Err(self.refuse("no-certificate", &words))
+        Err(self.reject("no-certificate", &message))
     }
 
-    /// Reads the request that `-in` names.
+    /// Reads the first CSR in the `-in` file, or in standard input.
     pub fn read_request(&mut self, options: &Options) -> Result<Certificate, Stop> {
-        let (file, is_req) = (options.get("in"), self.name == "req");
-        let read = self
+        let file = options.get("in");
+        let first = self
             .read_all(file, Kind::Request, is_pem(options.get("inform")))?
-            .map(|all| all.into_iter().next());
+            .map(|requests| requests.into_iter().next());
+
         let file = file.unwrap_or_default();
-        let unable = if is_req {
+        let is_req = self.name == "req";
+        let summary = if is_req {
             "Unable to load X509 request"
         } else {
             "Unable to load certificate request input"
         };
-        let no_start = messages::no_start(Kind::Request.label());
-        let words = match (read, self.is_3()) {
+        let no_start_line = messages::no_start_line(Kind::Request.label());
+        let message = match (first, self.is_v3()) {
             (Ok(Some(request)), _) => return Ok(request),
             (Ok(None), true) => format!(
-                "{unable}\n{}",
-                version_3::messages(&[version_3::NO_REQUEST])
+                "{summary}\n{}",
+                version_3::error_lines(&[version_3::NO_REQUEST])
             ),
             (Err(error), true) => format!(
-                "{}\n{unable}",
-                version_3::not_opened(file, "reading", error)
+                "{}\n{summary}",
+                version_3::open_error(file, "reading", error)
             ),
-            (Ok(None), false) if is_req => format!("unable to load X509 request\n{no_start}"),
-            (Ok(None), false) => no_start,
-            (Err(error), false) if is_req => messages::not_opened_in_words(file, "r", error),
+            (Ok(None), false) if is_req => format!("unable to load X509 request\n{no_start_line}"),
+            (Ok(None), false) => no_start_line,
+            (Err(error), false) if is_req => messages::open_error_with_summary(file, "r", error),
             (Err(error), false) => format!("{file}: {}", wording::linux(error)),
         };
-        Err(self.refuse("no-request", &words))
+        Err(self.reject("no-request", &message))
     }
 
-    /// Opens the file that `-out` names.
-    pub fn open_out(&mut self, options: &Options) -> Result<(), Stop> {
-        self.open(options.get("out"), |file, error| {
-            messages::not_opened_in_words(file, "w", error)
-        })
-    }
-
-    /// Writes a certificate or a request behind what is shown of it, unless `-noout` was given.
-    pub fn write_certificate(&mut self, shown: &str, certificate: &Certificate, options: &Options) {
+    /// Writes `preamble` to the output, followed by the certificate or CSR unless `-noout` is
+    /// given.
+    pub fn write_certificate(
+        &mut self,
+        preamble: &str,
+        certificate: &Certificate,
+        options: &Options,
+    ) {
         let kind = if certificate.issuance.is_some() {
             Kind::Certificate
         } else {
             Kind::Request
         };
-        self.write(shown.as_bytes());
+        self.write(preamble.as_bytes());
         if options.has("pubkey") {
             let event = ToolEvent::PublicKeyShown {
                 of: self.name.to_owned(),
             };
             self.context.console.report(event);
         }
-        match (options.has("noout"), is_pem(options.get("outform"))) {
-            (true, _) => {}
-            (false, true) => self.write(pem(kind.label(), &certificate.der.0).as_bytes()),
-            (false, false) => self.write(&certificate.der.0),
+
+        if options.has("noout") {
+            return;
+        }
+        if is_pem(options.get("outform")) {
+            self.write(pem(kind.label(), &certificate.der.0).as_bytes());
+        } else {
+            self.write(&certificate.der.0);
         }
     }
 
-    /// Signs a certificate or a request.
+    /// Signs a certificate or CSR. A template that can't be signed is reported as unsupported.
     pub fn sign(&mut self, template: Template) -> Result<Certificate, Stop> {
-        let signed = Answer::certificates(&self.job(Task::Sign(Box::new(template)).job())?).pop();
-        signed.ok_or_else(|| self.report_unsupported("with this name, key, serial number or date"))
+        let output = self.job(Task::Sign(Box::new(template)).job())?;
+        Answer::certificates(&output)
+            .pop()
+            .ok_or_else(|| self.report_unsupported("with this name, key, serial number or date"))
     }
 
-    /// Returns the days of `-days`.
+    /// Parses `-days`. OpenSSL 1.0.2 accepts a negative value.
     pub fn days(&mut self, options: &Options) -> Result<i64, Stop> {
-        let Some(given) = options.get("days") else {
-            return Ok(DAYS);
+        let Some(value) = options.get("days") else {
+            return Ok(DEFAULT_DAYS);
         };
         let name = self.name;
-        match (given.parse::<i32>(), self.is_3()) {
-            (Ok(days), true) if days < i32::from(name == "req") => Err(self.usage(&format!(
-                "{name}: Non-positive number \"{given}\" for option -days\n{name}: Use -help for summary."
+        let v3_minimum = if name == "req" { 1 } else { 0 };
+        match (value.parse::<i32>(), self.is_v3()) {
+            (Ok(days), true) if days < v3_minimum => Err(self.usage_error(&format!(
+                "{name}: Non-positive number \"{value}\" for option -days\n\
+                 {name}: Use -help for summary."
             ))),
-            (Err(_), true) => {
-                Err(self.usage(&format!("{name}: Can't parse \"{given}\" as a number\n{name}: Use -help for summary.")))
-            }
-            (Ok(0) | Err(_), false) if name == "req" => Ok(DAYS),
-            (Ok(0) | Err(_), false) => Err(self.usage("bad number of days")),
+            (Err(_), true) => Err(self.usage_error(&format!(
+                "{name}: Can't parse \"{value}\" as a number\n{name}: Use -help for summary."
+            ))),
+            (Ok(0) | Err(_), false) if name == "req" => Ok(DEFAULT_DAYS),
+            (Ok(0) | Err(_), false) => Err(self.usage_error("bad number of days")),
             (Ok(days), _) => Ok(days.into()),
         }
     }
 
-    /// Returns what a new certificate of this issuer has.
+    /// Builds the issuer, serial number, and validity period of a certificate that's issued now.
     pub fn issuance(&self, issuer: Name, serial: Vec<u8>, days: i64) -> Issuance {
-        let not_before = self.started().unix_micros() / 1_000_000;
+        let not_before = self.start_time();
         Issuance {
             issuer,
             serial: Bytes(serial),
             not_before,
-            not_after: not_before.saturating_add_signed(days * 86_400),
+            not_after: not_before.saturating_add_signed(days * SECONDS_PER_DAY),
         }
     }
 
-    /// Returns the serial number of `-set_serial`, if that was given.
-    pub fn given_serial(&mut self, options: &Options) -> Result<Option<Vec<u8>>, Stop> {
-        let Some(given) = options.get("set_serial") else {
+    /// Parses `-set_serial`, in decimal or `0x` hex, into big-endian bytes. Returns `None` if the
+    /// option isn't given.
+    pub fn explicit_serial(&mut self, options: &Options) -> Result<Option<Vec<u8>>, Stop> {
+        let Some(value) = options.get("set_serial") else {
             return Ok(None);
         };
-        match given
-            .strip_prefix("0x")
-            .map_or_else(|| given.parse(), |digits| u128::from_str_radix(digits, 16))
-        {
+        let number = match value.strip_prefix("0x") {
+            Some(digits) => u128::from_str_radix(digits, 16),
+            None => value.parse(),
+        };
+        match number {
             Ok(number) => Ok(Some(number.to_be_bytes().to_vec())),
-            Err(_) => Err(self.report_unsupported(&format!("-set_serial {given}"))),
+            Err(_) => Err(self.report_unsupported(&format!("-set_serial {value}"))),
         }
     }
 
-    /// Returns a random serial number: 64 bits in 1.0.2, and 159 in 3.
+    /// Returns a random serial number of 64 bits in OpenSSL 1.0.2, or up to 159 bits in OpenSSL 3.
     pub fn random_serial(&self) -> Vec<u8> {
-        let mut serial = self.chance("serial")[..if self.is_3() { 20 } else { 8 }].to_vec();
-        serial[0] = if self.is_3() {
-            serial[0] & 0x7f | 0x10
+        let mut bytes = self.random_bytes("serial");
+        if self.is_v3() {
+            bytes[0] = (bytes[0] & 0x7f) | 0x10;
+            bytes[..20].to_vec()
         } else {
-            serial[0] | 0x80
-        };
-        serial
+            bytes[0] |= 0x80;
+            bytes[..8].to_vec()
+        }
     }
 
-    /// Puts extensions that are written as in a configuration in the place of those of their kind, or behind all.
+    /// Parses `lines` in OpenSSL's configuration syntax and appends the extensions, removing any
+    /// existing extension of the same type.
     pub fn add_extensions<'t>(
         &mut self,
         extensions: &mut Vec<(bool, Extension)>,
         lines: impl Iterator<Item = &'t str>,
     ) -> Result<(), Stop> {
         for line in lines {
-            let Some(new) = extension(line) else {
+            let Some((is_critical, extension)) = parse_extension(line) else {
                 return Err(self.report_unsupported(&format!("with {line}")));
             };
-            extensions
-                .retain(|(_, old)| std::mem::discriminant(old) != std::mem::discriminant(&new.1));
-            extensions.push(new);
+            extensions.retain(|(_, old)| discriminant(old) != discriminant(&extension));
+            extensions.push((is_critical, extension));
         }
         Ok(())
     }
 
-    /// Says that the key is not that of the certificate, and ends the command.
-    pub fn mismatch(&mut self) -> Stop {
-        let why = if self.is_3() {
-            version_3::messages(&[version_3::MISMATCH])
+    /// Fails because the CA's private key doesn't match its certificate.
+    pub fn reject_key_mismatch(&mut self) -> Stop {
+        let details = if self.is_v3() {
+            version_3::error_lines(&[version_3::KEY_MISMATCH])
         } else {
-            messages(&[messages::MISMATCH])
+            error_lines(&[messages::KEY_MISMATCH])
         };
-        self.refuse(
+        self.reject(
             "key-mismatch",
-            &format!("CA certificate and CA private key do not match\n{why}"),
+            &format!("CA certificate and CA private key do not match\n{details}"),
         )
     }
 }
 
-/// Returns the bits of the digest that the options name for a signature.
+/// Returns the size of the signature digest in bits, from the last option such as `-sha384`. The
+/// default is 256.
 pub(super) fn digest_bits(options: &Options) -> u16 {
     options
-        .given
-        .iter()
+        .names()
         .rev()
-        .find_map(|(name, _)| name.strip_prefix("sha")?.parse().ok())
+        .find_map(|name| name.strip_prefix("sha")?.parse().ok())
         .unwrap_or(256)
 }
 
-/// Reads an extension such as `keyUsage=critical,keyCertSign`; `None` for one that is wrong or not simulated.
-fn extension(line: &str) -> Option<(bool, Extension)> {
+/// Parses an extension such as `keyUsage=critical,keyCertSign`, along with whether it's critical.
+/// Returns `None` if it's invalid or not simulated.
+fn parse_extension(line: &str) -> Option<(bool, Extension)> {
     let (name, value) = line.split_once('=')?;
-    let words: Vec<&str> = value.split(',').map(str::trim).collect();
-    let (is_critical, words) = words
-        .strip_prefix(&["critical"])
-        .map_or((false, &words[..]), |rest| (true, rest));
-    let extension = match (name.trim(), words) {
+    let items: Vec<&str> = value.split(',').map(str::trim).collect();
+    let (is_critical, items) = match items.as_slice() {
+        ["critical", rest @ ..] => (true, rest),
+        items => (false, items),
+    };
+
+    let extension = match (name.trim(), items) {
         ("subjectKeyIdentifier", ["hash"]) => Extension::SubjectKey(Bytes::default()),
         (
             "authorityKeyIdentifier",
@@ -281,9 +305,14 @@ fn extension(line: &str) -> Option<(bool, Extension)> {
                 None => None,
             },
         },
-        ("keyUsage", [_, ..]) => Extension::KeyUsage(words.iter().try_fold(0, |bits, word| {
-            Some(bits | 1 << KEY_USAGES.iter().position(|(known, _)| known == word)?)
-        })?),
+        ("keyUsage", [_, ..]) => {
+            let mut bits = 0;
+            for item in items {
+                let bit = KEY_USAGES.iter().position(|(usage, _)| usage == item)?;
+                bits |= 1 << bit;
+            }
+            Extension::KeyUsage(bits)
+        }
         _ => return None,
     };
     Some((is_critical, extension))

@@ -1,4 +1,5 @@
-//! Certificates and requests in words: `-text`, names and dates (`docs/reference/road-from-an-empty-account.md` 7.4).
+//! Formats certificates and CSRs for display, including names, dates, and the output of `-text`
+//! (`docs/reference/road-from-an-empty-account.md` 7.4).
 
 use dojo_base::{
     bytes::to_hex,
@@ -10,60 +11,73 @@ use dojo_base::{
 };
 use time::OffsetDateTime;
 
-/// How a name is written.
+/// The number of bytes on each line of a modulus or EC point in `-text` output.
+const KEY_BYTES_PER_LINE: usize = 15;
+/// The number of spaces before each line of a modulus or EC point.
+const KEY_INDENT: usize = 20;
+const SIGNATURE_BYTES_PER_LINE: usize = 18;
+
+/// The format of a distinguished name, which depends on the command and the OpenSSL version.
 #[derive(Clone, Copy, PartialEq)]
-pub(super) enum Style {
-    /// `/C=US/O=A`, in 1.0.2.
+pub(super) enum NameStyle {
+    /// `/C=US/O=A`, the default in OpenSSL 1.0.2.
     Slashes,
-    /// `C=US, O=A`, in `-text` of 1.0.2.
+    /// `C=US, O=A`, used by `-text` in OpenSSL 1.0.2.
     Commas,
-    /// `C = US, O = "A, B"`, in `verify` of 1.0.2.
-    Blanks,
-    /// `C=US + O=A, CN=B`, everywhere in 3.2.
+    /// `C = US, O = "A, B"`, used by `verify` in OpenSSL 1.0.2.
+    Spaced,
+    /// `C=US + O=A, CN=B`, used everywhere in OpenSSL 3.2.
     Version3,
 }
 
-impl Style {
-    /// Returns this style of 1.0.2, or the one of version 3.
-    pub fn or_3(self, is_3: bool) -> Self {
-        if is_3 { Self::Version3 } else { self }
+impl NameStyle {
+    /// Returns [`Self::Version3`] for OpenSSL 3, and `self` otherwise.
+    pub fn or_v3(self, is_v3: bool) -> Self {
+        if is_v3 { Self::Version3 } else { self }
     }
 }
 
-/// Returns a name.
-pub(super) fn name(name: &Name, style: Style) -> String {
+/// Formats a distinguished name on one line.
+pub(super) fn name(name: &Name, style: NameStyle) -> String {
     let mut text = String::new();
-    for (index, (short, value)) in name.parts.iter().flat_map(|part| part.iter().enumerate()) {
-        text += match style {
-            Style::Slashes => "/",
-            _ if text.is_empty() => "",
-            Style::Commas if short.len() > 2 => "/",
-            Style::Blanks | Style::Version3 if index > 0 => " + ",
-            _ => ", ",
-        };
-        let escaped = |prefix: &str| {
-            let one = |byte: u8| {
-                if byte.is_ascii() {
-                    char::from(byte).into()
-                } else {
-                    format!("{prefix}{byte:02X}")
-                }
+    for rdn in &name.parts {
+        for (index, (attribute, value)) in rdn.iter().enumerate() {
+            text += match style {
+                NameStyle::Slashes => "/",
+                _ if text.is_empty() => "",
+                NameStyle::Commas if attribute.len() > 2 => "/",
+                NameStyle::Spaced | NameStyle::Version3 if index > 0 => " + ",
+                _ => ", ",
             };
-            value.bytes().map(one).collect::<String>()
-        };
-        text += &match style {
-            Style::Version3 => format!("{short}={value}"),
-            Style::Slashes | Style::Commas => format!("{short}={}", escaped("\\x")),
-            Style::Blanks if value.contains([',', '+', ';', '<', '>']) => {
-                format!("{short} = \"{}\"", escaped("\\"))
-            }
-            Style::Blanks => format!("{short} = {}", escaped("\\")),
-        };
+            text += &match style {
+                NameStyle::Version3 => format!("{attribute}={value}"),
+                NameStyle::Slashes | NameStyle::Commas => {
+                    format!("{attribute}={}", escape_non_ascii(value, "\\x"))
+                }
+                NameStyle::Spaced if value.contains([',', '+', ';', '<', '>']) => {
+                    format!("{attribute} = \"{}\"", escape_non_ascii(value, "\\"))
+                }
+                NameStyle::Spaced => format!("{attribute} = {}", escape_non_ascii(value, "\\")),
+            };
+        }
     }
     text
 }
 
-/// Returns a Unix time, such as `May 12 14:10:31 2023 GMT`.
+/// Replaces each non-ASCII byte with `prefix` and two hex digits.
+fn escape_non_ascii(value: &str, prefix: &str) -> String {
+    let mut escaped = String::new();
+    for byte in value.bytes() {
+        if byte.is_ascii() {
+            escaped.push(char::from(byte));
+        } else {
+            escaped += &format!("{prefix}{byte:02X}");
+        }
+    }
+    escaped
+}
+
+/// Formats a Unix timestamp like `May 12 14:10:31 2023 GMT`.
 pub(super) fn date(seconds: u64) -> String {
     let date = i64::try_from(seconds)
         .ok()
@@ -72,8 +86,8 @@ pub(super) fn date(seconds: u64) -> String {
         .unwrap_or_else(|| "Bad time value".to_owned())
 }
 
-/// Returns bytes as pairs of hexadecimal digits with colons between them.
-pub(super) fn pairs(bytes: &[u8]) -> String {
+/// Formats bytes like `0a:1b:2c`.
+pub(super) fn colon_hex(bytes: &[u8]) -> String {
     bytes
         .iter()
         .map(|byte| to_hex(&[*byte]))
@@ -81,103 +95,154 @@ pub(super) fn pairs(bytes: &[u8]) -> String {
         .join(":")
 }
 
-/// Returns the same in lines of so many bytes, each after so many blanks.
-fn block(bytes: &[u8], width: usize, blanks: usize) -> String {
+/// Formats bytes as indented lines of colon-separated hex.
+fn hex_block(bytes: &[u8], bytes_per_line: usize, indent: usize) -> String {
     let lines: Vec<_> = bytes
-        .chunks(width)
-        .map(|line| " ".repeat(blanks) + &pairs(line))
+        .chunks(bytes_per_line)
+        .map(|line| " ".repeat(indent) + &colon_hex(line))
         .collect();
     lines.join(":\n") + "\n"
 }
 
-/// Returns what `-text` prints.
-pub(super) fn text(certificate: &Certificate, is_3: bool) -> String {
+/// Returns the output of `-text` for a certificate or CSR.
+pub(super) fn text(certificate: &Certificate, is_v3: bool) -> String {
     let Certificate {
         version, algorithm, ..
     } = certificate;
-    let name = |shown| name(shown, Style::Commas.or_3(is_3));
-    let head = match &certificate.issuance {
+    let style = NameStyle::Commas.or_v3(is_v3);
+
+    let header = match &certificate.issuance {
         None => format!(
             "Certificate Request:\n    Data:\n        Version: {} (0x0)\n",
-            u8::from(is_3)
+            u8::from(is_v3)
         ),
         Some(issuance) => format!(
-            "Certificate:\n    Data:\n        Version: {version} (0x{})\n        Serial Number:{}\n{}Signature Algorithm: {algorithm}\n        Issuer: {}\n        Validity\n            Not Before: {}\n            Not After : {}\n",
-            version.saturating_sub(1),
-            serial(&issuance.serial.0),
-            " ".repeat(if is_3 { 8 } else { 4 }),
-            name(&issuance.issuer),
-            date(issuance.not_before),
-            date(issuance.not_after),
+            concat!(
+                "Certificate:\n",
+                "    Data:\n",
+                "        Version: {version} (0x{encoded_version})\n",
+                "        Serial Number:{serial}\n",
+                "{indent}Signature Algorithm: {algorithm}\n",
+                "        Issuer: {issuer}\n",
+                "        Validity\n",
+                "            Not Before: {not_before}\n",
+                "            Not After : {not_after}\n",
+            ),
+            version = version,
+            encoded_version = version.saturating_sub(1),
+            serial = serial(&issuance.serial.0),
+            indent = " ".repeat(if is_v3 { 8 } else { 4 }),
+            algorithm = algorithm,
+            issuer = name(&issuance.issuer, style),
+            not_before = date(issuance.not_before),
+            not_after = date(issuance.not_after),
         ),
     };
-    let more = match (&certificate.issuance, &certificate.extensions[..]) {
-        (None, _) if is_3 => {
+
+    let extensions = match (&certificate.issuance, &certificate.extensions[..]) {
+        (None, _) if is_v3 => {
             "        Attributes:\n            (none)\n            Requested Extensions:\n"
                 .to_owned()
         }
         (None, _) => "        Attributes:\n            a0:00\n".to_owned(),
         (Some(_), []) => String::new(),
-        (Some(_), all) => all
-            .iter()
-            .fold("        X509v3 extensions:\n".to_owned(), |text, one| {
-                text + &extension(one, is_3)
-            }),
+        (Some(_), extensions) => {
+            let mut text = "        X509v3 extensions:\n".to_owned();
+            for (is_critical, extension) in extensions {
+                text += &format_extension(extension, *is_critical, is_v3);
+            }
+            text
+        }
     };
-    let (title, blanks) = if is_3 {
+
+    let (signature_title, signature_indent) = if is_v3 {
         ("    Signature Value:\n", 8)
     } else {
         ("", 9)
     };
     format!(
-        "{head}        Subject: {}\n        Subject Public Key Info:\n{}{more}    Signature Algorithm: {algorithm}\n{title}{}",
-        name(&certificate.subject),
-        key(certificate, is_3),
-        block(&certificate.signature.0, 18, blanks),
+        concat!(
+            "{header}",
+            "        Subject: {subject}\n",
+            "        Subject Public Key Info:\n",
+            "{public_key}",
+            "{extensions}",
+            "    Signature Algorithm: {algorithm}\n",
+            "{signature_title}",
+            "{signature}",
+        ),
+        header = header,
+        subject = name(&certificate.subject, style),
+        public_key = public_key(certificate, is_v3),
+        extensions = extensions,
+        algorithm = algorithm,
+        signature_title = signature_title,
+        signature = hex_block(
+            &certificate.signature.0,
+            SIGNATURE_BYTES_PER_LINE,
+            signature_indent
+        ),
     )
 }
 
-/// Returns a serial number: one that fits into 63 bits on the same line, and any other on a line of its own.
+/// Formats the value after `Serial Number:`. A number that fits in 63 bits stays on the same line,
+/// and a larger one goes on the next line in hex.
 fn serial(bytes: &[u8]) -> String {
-    match bytes.iter().try_fold(0_i64, |sum, byte| {
+    let number = bytes.iter().try_fold(0_i64, |sum, byte| {
         sum.checked_mul(256)?.checked_add((*byte).into())
-    }) {
+    });
+    match number {
         Some(number) => format!(" {number} ({number:#x})"),
-        None => format!("\n            {}", pairs(bytes)),
+        None => format!("\n            {}", colon_hex(bytes)),
     }
 }
 
-fn key(certificate: &Certificate, is_3: bool) -> String {
-    let (number, exponent, blanks) = (&certificate.number.0, certificate.exponent, " ".repeat(16));
-    let curve = |bits: u32, name: &str| {
-        let (point, blank) = (block(number, 15, 20), if is_3 { "" } else { " " });
+/// Formats the body of the `Subject Public Key Info` section.
+fn public_key(certificate: &Certificate, is_v3: bool) -> String {
+    let number = &certificate.number.0;
+    let exponent = certificate.exponent;
+    let indent = " ".repeat(16);
+    let ec_key = |bits: u32, curve: &str| {
+        let point = hex_block(number, KEY_BYTES_PER_LINE, KEY_INDENT);
+        let trailing_space = if is_v3 { "" } else { " " };
         format!(
-            "id-ecPublicKey\n{blanks}Public-Key: ({bits} bit)\n{blanks}pub:{blank}\n{point}{blanks}ASN1 OID: {name}\n{blanks}NIST CURVE: P-{bits}\n"
+            "id-ecPublicKey\n\
+             {indent}Public-Key: ({bits} bit)\n\
+             {indent}pub:{trailing_space}\n\
+             {point}\
+             {indent}ASN1 OID: {curve}\n\
+             {indent}NIST CURVE: P-{bits}\n"
         )
     };
+
     let key = match certificate.kind {
         Some(KeyKind::Rsa(bits)) => {
+            // A leading zero byte keeps the modulus positive when its top bit is set.
             let sign: &[u8] = if bits.is_multiple_of(8) { &[0] } else { &[] };
-            let modulus = block(&[sign, number].concat(), 15, 20);
+            let modulus = hex_block(&[sign, number].concat(), KEY_BYTES_PER_LINE, KEY_INDENT);
             format!(
-                "rsaEncryption\n{blanks}Public-Key: ({bits} bit)\n{blanks}Modulus:\n{modulus}{blanks}Exponent: {exponent} ({exponent:#x})\n"
+                "rsaEncryption\n\
+                 {indent}Public-Key: ({bits} bit)\n\
+                 {indent}Modulus:\n\
+                 {modulus}\
+                 {indent}Exponent: {exponent} ({exponent:#x})\n"
             )
         }
-        Some(KeyKind::P256) => curve(256, "prime256v1"),
-        Some(KeyKind::P384) => curve(384, "secp384r1"),
+        Some(KeyKind::P256) => ec_key(256, "prime256v1"),
+        Some(KeyKind::P384) => ec_key(384, "secp384r1"),
         None => "\n            Unable to load Public Key\n".to_owned(),
     };
     format!("            Public Key Algorithm: {key}")
 }
 
-fn extension((is_critical, extension): &(bool, Extension), is_3: bool) -> String {
-    let id = |id: &[u8]| pairs(id).to_uppercase();
+fn format_extension(extension: &Extension, is_critical: bool, is_v3: bool) -> String {
+    let key_id = |id: &[u8]| colon_hex(id).to_uppercase();
     let (name, value) = match extension {
-        Extension::SubjectKey(key) => ("X509v3 Subject Key Identifier", id(&key.0)),
-        Extension::AuthorityKey(key) if is_3 => ("X509v3 Authority Key Identifier", id(&key.0)),
-        Extension::AuthorityKey(key) => (
+        Extension::SubjectKey(id) => ("X509v3 Subject Key Identifier", key_id(&id.0)),
+        Extension::AuthorityKey(id) if is_v3 => ("X509v3 Authority Key Identifier", key_id(&id.0)),
+        Extension::AuthorityKey(id) => (
             "X509v3 Authority Key Identifier",
-            format!("keyid:{}\n", id(&key.0)),
+            format!("keyid:{}\n", key_id(&id.0)),
         ),
         Extension::Constraints { is_ca, path_length } => {
             let length = path_length
@@ -189,21 +254,16 @@ fn extension((is_critical, extension): &(bool, Extension), is_3: bool) -> String
             )
         }
         Extension::KeyUsage(bits) => {
-            let uses = KEY_USAGES
+            let usages: Vec<&str> = KEY_USAGES
                 .iter()
                 .enumerate()
-                .filter(|(bit, _)| bits & 1 << bit != 0);
-            (
-                "X509v3 Key Usage",
-                uses.map(|(_, (_, words))| *words)
-                    .collect::<Vec<_>>()
-                    .join(", "),
-            )
+                .filter(|(bit, _)| bits & (1 << bit) != 0)
+                .map(|(_, (_, label))| *label)
+                .collect();
+            ("X509v3 Key Usage", usages.join(", "))
         }
         Extension::Other(oid) => (oid.as_str(), String::new()),
     };
-    format!(
-        "            {name}: {}\n                {value}\n",
-        if *is_critical { "critical" } else { "" }
-    )
+    let critical = if is_critical { "critical" } else { "" };
+    format!("            {name}: {critical}\n                {value}\n")
 }

@@ -1,22 +1,30 @@
-//! `openssl`: keys, signatures, digests and certificates (`docs/reference/host.md` 7). It is OpenSSL 1.0.2 on the
-//! machines of 2023, and 3.2 on those of 2026.
+//! The `openssl` program, which handles keys, signatures, digests, and certificates
+//! (`docs/reference/host.md` 7). It behaves like OpenSSL 1.0.2 in the 2023 era and like OpenSSL 3.2
+//! in the 2026 era.
 //!
-//! A command is a function that begins again whenever something has come for which it has waited: a passphrase, the
-//! answer to a job, the end of standard input. `call` has what came so far, and does nothing twice. All of it is saved
-//! while the command runs, a passphrase too.
+//! Each command, such as `genrsa`, is a plain function that takes a [`Call`]. When it needs a
+//! passphrase, a job's output, or the rest of standard input, it returns early with a [`Need`].
+//! [`Openssl`] waits for that, records it in [`Progress`], and runs the function again from the
+//! start. `Call` replays what was recorded and makes sure that side effects happen only once.
+//!
+//! If the session is saved mid-command, all of `Progress` is saved, including any passphrase.
 
+mod base64;
 mod call;
 mod certificates;
+mod convert;
 mod describe;
-mod forms;
-mod keys;
+mod key_io;
+mod keygen;
 mod messages;
 mod options;
-mod plain;
+mod passphrase;
+mod rand;
 mod req;
 mod signing;
 mod subject;
 mod verify;
+mod version;
 mod version_3;
 mod x509;
 
@@ -29,7 +37,7 @@ use dojo_base::{
 };
 use serde::{Deserialize, Serialize};
 
-use self::call::{Call, Entry, Need, Progress, Stop};
+use self::call::{Call, Need, Progress, Reply, Stop};
 use crate::{
     kernel::{
         context::ProgramContext,
@@ -39,40 +47,40 @@ use crate::{
     support::filter::Wants,
 };
 
-/// A command: it ends, or it waits.
 type CommandFn = fn(&mut Call) -> Result<(), Stop>;
 
 const COMMANDS: &[(&str, CommandFn)] = &[
-    ("base64", plain::base64),
+    ("base64", base64::base64),
     ("dgst", signing::dgst),
-    ("ecparam", keys::ecparam),
-    ("enc", plain::base64),
-    ("genpkey", keys::genpkey),
-    ("genrsa", keys::genrsa),
+    ("ecparam", keygen::ecparam),
+    ("enc", base64::base64),
+    ("genpkey", keygen::genpkey),
+    ("genrsa", keygen::genrsa),
     ("md5", signing::dgst),
-    ("pkey", forms::pkey),
+    ("pkey", convert::pkey),
     ("pkeyutl", signing::pkeyutl),
-    ("rand", plain::rand),
+    ("rand", rand::rand),
     ("req", req::req),
-    ("rsa", forms::rsa),
+    ("rsa", convert::rsa),
     ("sha224", signing::dgst),
     ("sha256", signing::dgst),
     ("sha384", signing::dgst),
     ("sha512", signing::dgst),
     ("verify", verify::verify),
-    ("version", plain::version),
+    ("version", version::version),
     ("x509", x509::x509),
 ];
 
-/// Commands that only the real one has.
-const OTHERS: &str = "aes-128-cbc aes-256-cbc asn1parse ca ciphers cms crl crl2pkcs7 des3 dh dhparam dsa dsaparam ec \
-                      engine errstr gendh gendsa md4 mdc2 nseq ocsp passwd pkcs12 pkcs7 pkcs8 pkeyparam prime \
-                      ripemd160 rmd160 rsautl s_client s_server s_time sess_id sha sha1 smime speed spkac ts";
+/// Commands that the real OpenSSL has but the simulator doesn't.
+const UNSUPPORTED_COMMANDS: &str = "\
+    aes-128-cbc aes-256-cbc asn1parse ca ciphers cms crl crl2pkcs7 des3 dh dhparam dsa dsaparam ec \
+    engine errstr gendh gendsa md4 mdc2 nseq ocsp passwd pkcs12 pkcs7 pkcs8 pkeyparam prime \
+    ripemd160 rmd160 rsautl s_client s_server s_time sess_id sha sha1 smime speed spkac ts";
 
-/// `openssl`.
+/// A running `openssl` process.
 #[derive(Clone, Debug, Default, PartialEq, Serialize, Deserialize)]
 pub struct Openssl {
-    /// The command and its arguments.
+    /// The command name, such as `genrsa`, followed by its arguments.
     arguments: Vec<String>,
     progress: Progress,
 }
@@ -94,16 +102,17 @@ impl Run for Openssl {
     fn handle(&mut self, event: Event, context: &mut ProgramContext) -> Outcome {
         match event {
             Event::Started(arguments) => {
-                // The next one has another time, also in the same line.
+                // The start time seeds the random bytes, so it has to differ between commands,
+                // even if they're on the same command line.
                 context.world.advance(1);
                 self.progress.started = context.now();
                 self.arguments = arguments;
             }
             Event::Line(line) => {
-                if self.is_at_prompt() {
+                if self.is_at_passphrase_prompt() {
                     context.write_to(&Sink::Terminal, b"\n");
                 }
-                self.progress.entries.push(Entry::Line(line));
+                self.progress.replies.push(Reply::Line(line));
             }
             Event::Bytes(bytes) => {
                 if self.progress.input.add(&bytes, "openssl", context) == Wants::Nothing {
@@ -112,47 +121,51 @@ impl Run for Openssl {
                 return Outcome::Running;
             }
             Event::EndOfInput if self.progress.waits_for == Some(Need::Input) => {
-                self.progress.input_has_ended = true
+                self.progress.input_has_ended = true;
             }
             Event::EndOfInput => {
-                if self.is_at_prompt() {
+                if self.is_at_passphrase_prompt() {
                     context.write_to(&Sink::Terminal, b"\n");
                 }
-                self.progress.entries.push(Entry::End);
+                self.progress.replies.push(Reply::End);
             }
-            Event::Job(answer) => self.take(answer, context),
-            Event::Interrupt if self.is_at_prompt() => self.progress.entries.push(Entry::Interrupt),
+            Event::Job(output) => self.record_job_output(output, context),
+            Event::Interrupt if self.is_at_passphrase_prompt() => {
+                self.progress.replies.push(Reply::Interrupt);
+            }
             Event::Interrupt => return Outcome::Ended(INTERRUPTED),
             Event::Time => {}
             Event::ProgramsEnded(_) | Event::File(_) => return Outcome::Running,
         }
-        self.proceed(context)
+        self.run_command(context)
     }
 }
 
 impl Openssl {
-    /// Returns true while it asks for a passphrase.
-    fn is_at_prompt(&self) -> bool {
+    fn is_at_passphrase_prompt(&self) -> bool {
         matches!(self.progress.waits_for, Some(Need::Passphrase(_)))
     }
 
-    /// Calls the command from its start.
-    fn proceed(&mut self, context: &mut ProgramContext) -> Outcome {
+    /// Runs the command from the start, until it exits or needs something that isn't recorded yet.
+    fn run_command(&mut self, context: &mut ProgramContext) -> Outcome {
         let Some((name, arguments)) = self.arguments.split_first() else {
             return Outcome::Ended(context.report_unsupported("openssl without a command"));
         };
-        let Some((_, command)) = COMMANDS.iter().find(|(known, _)| known == name) else {
-            return Outcome::Ended(refuse(name, context));
+        let Some((_, command)) = COMMANDS.iter().find(|(candidate, _)| candidate == name) else {
+            return Outcome::Ended(reject_command(name, context));
         };
-        let (entries, jobs) = (self.progress.entries.clone(), self.progress.answers.clone());
-        match command(&mut Call::new(
+
+        let replies = self.progress.replies.clone();
+        let jobs = self.progress.finished_jobs.clone();
+        let mut call = Call::new(
             &mut self.progress,
-            &entries,
+            &replies,
             &jobs,
             name,
             arguments,
             context,
-        )) {
+        );
+        match command(&mut call) {
             Ok(()) => {
                 if ["genrsa", "pkey", "rsa"].contains(&name.as_str()) {
                     context.console.report(ToolEvent::KeyWritten);
@@ -167,37 +180,44 @@ impl Openssl {
         }
     }
 
-    /// Takes the answer to the job that it waits for.
-    fn take(&mut self, answer: JobOutput, context: &mut ProgramContext) {
+    /// Records the output of the pending job. For an RSA key search, this also prints progress.
+    fn record_job_output(&mut self, output: JobOutput, context: &mut ProgramContext) {
         let Some(Need::Job(job)) = self.progress.waits_for.take() else {
             return;
         };
-        let is_3 = context.machine().era.versions().openssl >= OpenSsl::V3;
-        let mut show = |tested, found| {
-            if !(is_3 && self.arguments.first().is_some_and(|name| name == "genrsa")) {
-                context.error(&keys::progress(tested, found, is_3));
+        let is_v3 = context.machine().era.versions().openssl >= OpenSsl::V3;
+        let is_quiet = is_v3 && self.arguments.first().is_some_and(|name| name == "genrsa");
+        let mut print_progress = |tested, found| {
+            if !is_quiet {
+                context.error(&keygen::progress_marks(tested, found, is_v3));
             }
         };
-        match (job, answer) {
-            (Job::Search(before), JobOutput::Searched { tested, next }) => {
-                let has_found = next.has_first() && !before.has_first();
-                show(tested, has_found.then_some(before.bits));
+
+        match (job, output) {
+            (Job::Search(search), JobOutput::Searched { tested, next }) => {
+                let found_prime = next.has_first() && !search.has_first();
+                print_progress(tested, found_prime.then_some(search.bits));
                 self.progress.search = Some(next);
             }
-            (Job::Search(before), JobOutput::Found { tested, key }) => {
-                show(tested, Some(before.bits));
+            (Job::Search(search), JobOutput::Found { tested, key }) => {
+                print_progress(tested, Some(search.bits));
                 self.progress.key = Some(key);
             }
-            (job, answer) => self.progress.answers.push((job, answer)),
+            (job, output) => self.progress.finished_jobs.push((job, output)),
         }
     }
 }
 
-/// Says that there is no such command, or that only the real one has it.
-fn refuse(name: &str, context: &mut ProgramContext) -> i32 {
-    if OTHERS.split_ascii_whitespace().any(|other| other == name) {
+/// Reports an unknown or unsupported command and returns the exit status, which is 0 for an unknown
+/// command in OpenSSL 1.0.2.
+fn reject_command(name: &str, context: &mut ProgramContext) -> i32 {
+    if UNSUPPORTED_COMMANDS
+        .split_ascii_whitespace()
+        .any(|command| command == name)
+    {
         return context.report_unsupported(&format!("openssl {name}"));
     }
+
     context.refuse("openssl", "usage");
     if context.machine().era.versions().openssl >= OpenSsl::V3 {
         context.error_line(&format!(

@@ -1,99 +1,118 @@
-//! The options of a command of `openssl`: whole words behind one hyphen, some of them with a value.
+//! Option parsing for `openssl` commands. An option is a whole word after a single hyphen, and its
+//! value, if it takes one, is the next argument.
 
-/// The options that a command has, by their names, divided by blanks.
-pub(super) struct Known {
-    /// Those with a value.
-    pub values: &'static str,
-    /// Those without one.
+/// The options that a command accepts. Each list is a space-separated string of names without
+/// their hyphens.
+pub(super) struct OptionSpec {
+    pub with_value: &'static str,
     pub flags: &'static str,
-    /// Those that only the real command has.
-    pub others: &'static str,
-    /// Options may stand behind operands, too.
-    pub is_mixed: bool,
-    /// What the command says of an option that it does not have; empty where it says nothing. `{}` stands for the
-    /// option, and `{name}` for its name.
-    pub unknown: &'static str,
-    /// What it says of its use.
+    /// Options that the real command has but the simulator doesn't.
+    pub unsupported: &'static str,
+    /// If `false`, everything after the first operand is also an operand.
+    pub options_after_operands: bool,
+    /// The OpenSSL 1.0.2 message for an unknown option, or empty if it prints none. `{}` is
+    /// replaced with the whole argument, and `{name}` with the argument minus its hyphens.
+    pub unknown_message: &'static str,
+    /// The usage line that OpenSSL 1.0.2 prints after an error in the arguments.
     pub usage: &'static str,
 }
 
-/// The arguments of a command, read.
+/// A command's parsed arguments.
 #[derive(Default)]
 pub(super) struct Options {
-    /// The options in their order, with their values.
-    pub given: Vec<(String, String)>,
-    /// Everything else.
+    /// Each option's name and value, in command-line order. A flag has an empty value.
+    pub entries: Vec<(String, String)>,
     pub operands: Vec<String>,
 }
 
-/// Why arguments cannot be followed.
-pub(super) enum Wrong {
-    /// In the words of the command.
-    Usage(String),
-    /// No version has this argument.
+pub(super) enum ParseError {
+    /// An option is missing its value.
+    MissingValue,
+    /// No version of OpenSSL has this option.
     Unknown(String),
-    /// Only the real command has this option.
-    Missing(String),
+    /// The real command has this option, but the simulator doesn't.
+    Unsupported(String),
 }
 
-impl Known {
-    /// Returns what the command says of an argument that it does not know.
-    pub fn complaint(&self, argument: &str) -> String {
-        let unknown = self
-            .unknown
+impl OptionSpec {
+    /// Returns everything that OpenSSL 1.0.2 prints for an argument that it doesn't recognize.
+    pub fn unknown_argument_error(&self, argument: &str) -> String {
+        let message = self
+            .unknown_message
             .replace("{}", argument)
             .replace("{name}", argument.trim_start_matches('-'));
-        format!("{unknown}\n{}", self.usage).trim().to_owned()
+        format!("{message}\n{}", self.usage).trim().to_owned()
     }
 }
 
 impl Options {
-    /// Reads arguments.
-    pub fn read(arguments: &[String], known: &Known) -> Result<Self, Wrong> {
+    pub fn parse(arguments: &[String], spec: &OptionSpec) -> Result<Self, ParseError> {
         let mut options = Self::default();
         let mut rest = arguments.iter();
         while let Some(argument) = rest.next() {
             let Some(name) = argument.strip_prefix('-') else {
                 options.operands.push(argument.clone());
-                if !known.is_mixed {
+                if !spec.options_after_operands {
                     options.operands.extend(rest.cloned());
                     break;
                 }
                 continue;
             };
-            let is_in = |names: &str| names.split_ascii_whitespace().any(|known| known == name);
-            let value = match () {
-                () if is_in(known.values) => rest
-                    .next()
-                    .ok_or_else(|| Wrong::Usage(known.usage.to_owned()))?
-                    .clone(),
-                () if is_in(known.flags) => String::new(),
-                () if is_in(known.others) => return Err(Wrong::Missing(argument.clone())),
-                () => return Err(Wrong::Unknown(argument.clone())),
+
+            let is_in = |list: &str| list.split_ascii_whitespace().any(|option| option == name);
+            let value = if is_in(spec.with_value) {
+                rest.next().ok_or(ParseError::MissingValue)?.clone()
+            } else if is_in(spec.flags) {
+                String::new()
+            } else if is_in(spec.unsupported) {
+                return Err(ParseError::Unsupported(argument.clone()));
+            } else {
+                return Err(ParseError::Unknown(argument.clone()));
             };
-            options.given.push((name.to_owned(), value));
+            options.entries.push((name.to_owned(), value));
         }
         Ok(options)
     }
 
-    /// Returns true if an option was given.
     pub fn has(&self, name: &str) -> bool {
         self.get(name).is_some()
     }
 
-    /// Returns all values of an option.
+    /// Returns every value of a repeatable option, in command-line order.
     pub fn all(&self, name: &str) -> impl Iterator<Item = &str> {
-        self.given
+        self.entries
             .iter()
-            .filter(move |(given, _)| given == name)
+            .filter(move |(option, _)| option == name)
             .map(|(_, value)| value.as_str())
     }
 
-    /// Returns the last value of an option.
+    /// Returns an option's value. If the option is repeated, the last value wins.
     pub fn get(&self, name: &str) -> Option<&str> {
-        self.given
+        self.entries
             .iter()
-            .rfind(|(given, _)| given == name)
+            .rfind(|(option, _)| option == name)
             .map(|(_, value)| value.as_str())
     }
+
+    /// Returns the names of all the options, in command-line order.
+    pub fn names(&self) -> impl DoubleEndedIterator<Item = &str> {
+        self.entries.iter().map(|(name, _)| name.as_str())
+    }
+
+    /// Returns the files that the operands name. With no operands, returns a single `None`, which
+    /// stands for standard input.
+    pub fn input_files(&self) -> Vec<Option<&str>> {
+        if self.operands.is_empty() {
+            return vec![None];
+        }
+        self.operands
+            .iter()
+            .map(|file| Some(file.as_str()))
+            .collect()
+    }
+}
+
+/// Returns `true` if the value of `-inform` or `-outform` selects PEM, which is the default.
+pub(super) fn is_pem(form: Option<&str>) -> bool {
+    form.is_none_or(|form| form.starts_with(['P', 'p']))
 }

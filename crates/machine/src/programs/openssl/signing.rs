@@ -1,4 +1,4 @@
-//! Digests and signatures: `dgst`, `pkeyutl`.
+//! `openssl dgst` and `openssl pkeyutl`, which compute digests and create and verify signatures.
 
 use dojo_base::{
     bytes::{Bytes, to_hex},
@@ -8,14 +8,18 @@ use md5::Md5;
 use sha2::{Digest, Sha224, Sha256, Sha384, Sha512};
 
 use super::{
-    call::{Call, Key, KeyFile, Stop},
-    messages::{self, messages},
-    options::{Known, Options},
+    call::{Call, Stop},
+    key_io::{Key, KeyFile},
+    messages::{self, error_lines},
+    options::{OptionSpec, Options},
 };
 use crate::{files::FileError, support::wording};
 
-/// Digests that only the real OpenSSL has.
-const OTHER_DIGESTS: [&str; 8] = [
+/// The length of a SHA-224 digest, the shortest that `-pkeyopt digest:` supports, in bytes.
+const MIN_DIGEST_LENGTH: usize = 28;
+
+/// Digest algorithms that the real OpenSSL has but the simulator doesn't.
+const UNSUPPORTED_DIGESTS: [&str; 8] = [
     "dss1",
     "md4",
     "mdc2",
@@ -26,26 +30,27 @@ const OTHER_DIGESTS: [&str; 8] = [
     "whirlpool",
 ];
 
-const DGST: Known = Known {
-    values: "keyform out passin prverify rand sign signature verify",
+const DGST: OptionSpec = OptionSpec {
+    with_value: "keyform out passin prverify rand sign signature verify",
     flags: "binary c hex md5 r sha224 sha256 sha384 sha512",
-    others: "d dss1 engine engine_impl fips-fingerprint hmac mac macopt md4 mdc2 non-fips-allow ripemd160 rmd160 sha \
-             sha1 sigopt whirlpool",
-    is_mixed: false,
-    unknown: "unknown option '{}'",
+    unsupported: "d dss1 engine engine_impl fips-fingerprint hmac mac macopt md4 mdc2 \
+                  non-fips-allow ripemd160 rmd160 sha sha1 sigopt whirlpool",
+    options_after_operands: false,
+    unknown_message: "unknown option '{}'",
     usage: "",
 };
 
-const PKEYUTL: Known = Known {
-    values: "in inkey keyform out passin pkeyopt sigfile",
+const PKEYUTL: OptionSpec = OptionSpec {
+    with_value: "in inkey keyform out passin pkeyopt sigfile",
     flags: "pubin sign verify",
-    others: "asn1parse certin decrypt derive encrypt engine engine_impl hexdump peerform peerkey rev verifyrecover",
-    is_mixed: true,
-    unknown: "",
+    unsupported: "asn1parse certin decrypt derive encrypt engine engine_impl hexdump peerform \
+                  peerkey rev verifyrecover",
+    options_after_operands: true,
+    unknown_message: "",
     usage: "Usage: pkeyutl [options]",
 };
 
-/// Returns the digest of bytes; `None` for a digest that is not here.
+/// Hashes `bytes` with the named algorithm. Returns `None` if the algorithm isn't simulated.
 pub(super) fn digest(name: &str, bytes: &[u8]) -> Option<Vec<u8>> {
     Some(match name {
         "md5" => Md5::digest(bytes).to_vec(),
@@ -57,7 +62,13 @@ pub(super) fn digest(name: &str, bytes: &[u8]) -> Option<Vec<u8>> {
     })
 }
 
-/// Shows the digests of files, signs one, or compares its signature.
+/// Returns the output length of a digest algorithm in bytes, or `None` if it isn't simulated.
+fn digest_length(name: &str) -> Option<usize> {
+    digest(name, &[]).map(|digest| digest.len())
+}
+
+/// Runs `openssl dgst` or a shortcut such as `openssl sha256`. It prints the digest of each file,
+/// or signs or verifies a single file.
 pub(super) fn dgst(call: &mut Call) -> Result<(), Stop> {
     let options = call.options(&DGST)?;
     let key_file = ["verify", "prverify", "sign"]
@@ -70,147 +81,150 @@ pub(super) fn dgst(call: &mut Call) -> Result<(), Stop> {
     if verifies && !options.has("signature") {
         return Err(call.fail("No signature to verify: use the -signature option"));
     }
-    let passphrase = call.given_passphrase(options.get("passin"))?;
-    call.open(options.get("out"), |file, error| {
+    let passphrase = call.resolve_passphrase(options.get("passin"))?;
+    call.open_output(options.get("out"), |file, error| {
         format!(
             "Error opening output file {file}\n{}",
-            messages::not_opened_new(file, "wb", error)
+            messages::bio_open_error(file, "wb", error)
         )
     })?;
-    let default = if key_file.is_some() || call.is_3() {
+
+    // The last digest option wins, followed by the command name.
+    let default = if key_file.is_some() || call.is_v3() {
         "sha256"
     } else {
         "md5"
     };
-    let names = options
-        .given
-        .iter()
+    let name = options
+        .names()
         .rev()
-        .map(|(name, _)| name.as_str())
-        .chain([call.name]);
-    let name = names
-        .into_iter()
-        .find(|name| digest(name, &[]).is_some())
+        .chain([call.name])
+        .find(|name| digest_length(name).is_some())
         .unwrap_or(default);
     let Some(key_file) = key_file else {
-        return digests(call, &options, name);
+        return print_digests(call, &options, name);
     };
-    let (form, is_public) = (options.get("keyform"), options.has("verify"));
+
+    let is_public = options.has("verify");
     let key = call.read_key(KeyFile {
         file: Some(key_file),
-        form,
+        form: options.get("keyform"),
         is_public,
         passphrase,
         name: "key file",
     })?;
     let signature = match options.get("signature") {
-        Some(file) if verifies => Some(signature(call, file, &key)?),
+        Some(file) if verifies => Some(read_signature(call, file, &key)?),
         _ => None,
     };
-    let file = options.operands.first();
-    let Some(bytes) = data(call, file)? else {
+    let file = options.operands.first().map(String::as_str);
+    let Some(bytes) = read_data(call, file)? else {
         return Err(Stop::Ended(1));
     };
     let digest = Bytes(digest(name, &bytes).unwrap_or_default());
+
     if let Some(signature) = signature {
-        let is_valid = is_signed(call, key, is_public, |key| Job::Verify {
+        let is_valid = verify_signature(call, key, is_public, |key| Job::Verify {
             key,
             digest,
             signature,
         })?;
-        let failure = if call.is_3() {
+        if is_valid {
+            call.write("Verified OK\n".as_bytes());
+            return Ok(());
+        }
+        let failure = if call.is_v3() {
             "Verification failure\n"
         } else {
             "Verification Failure\n"
         };
-        call.write(if is_valid { "Verified OK\n" } else { failure }.as_bytes());
-        return if is_valid {
-            Ok(())
-        } else {
-            Err(Stop::Ended(1))
-        };
+        call.write(failure.as_bytes());
+        return Err(Stop::Ended(1));
     }
-    let style = Style::new(&options, name, Some(key.kind), call.is_3());
+
+    let format = OutputFormat::new(&options, name, Some(key.kind), call.is_v3());
     match call.job(Job::Sign {
         key: key.bytes,
         digest,
     })? {
         JobOutput::Made(Bytes(signature)) => {
-            call.write(&style.show(&signature, file));
+            call.write(&format.render(&signature, file));
             Ok(())
         }
         JobOutput::Refused(Refusal::TooLong) => Err(call.fail(&format!(
             "Error Signing Data\n{}",
-            messages(&[messages::KEY_TOO_SMALL])
+            error_lines(&[messages::KEY_TOO_SMALL])
         ))),
         _ => Err(call.report_unsupported(&format!("-{name} -sign"))),
     }
 }
 
-/// Shows the digests of files.
-fn digests(call: &mut Call, options: &Options, name: &str) -> Result<(), Stop> {
-    let style = Style::new(options, name, None, call.is_3());
-    let files = if options.operands.is_empty() {
-        vec![None]
-    } else {
-        options.operands.iter().map(Some).collect()
-    };
-    let mut is_whole = true;
-    for file in files {
-        match data(call, file)? {
-            Some(bytes) => call.write(&style.show(&digest(name, &bytes).unwrap_or_default(), file)),
-            None => is_whole = false,
+/// Prints the digest of each input file. An unreadable file doesn't stop the command, but makes it
+/// exit with status 1.
+fn print_digests(call: &mut Call, options: &Options, name: &str) -> Result<(), Stop> {
+    let format = OutputFormat::new(options, name, None, call.is_v3());
+    let mut all_readable = true;
+    for file in options.input_files() {
+        match read_data(call, file)? {
+            Some(bytes) => {
+                call.write(&format.render(&digest(name, &bytes).unwrap_or_default(), file));
+            }
+            None => all_readable = false,
         }
     }
-    if is_whole {
+    if all_readable {
         Ok(())
     } else {
         Err(Stop::Ended(1))
     }
 }
 
-/// Returns the bytes of a file, or of standard input. `None` after `dgst` has said that it cannot read them.
-fn data(call: &mut Call, file: Option<&String>) -> Result<Option<Vec<u8>>, Stop> {
+/// Reads a file or standard input for `dgst`. Prints an error and returns `None` if the file is
+/// unreadable.
+fn read_data(call: &mut Call, file: Option<&str>) -> Result<Option<Vec<u8>>, Stop> {
     let Some(file) = file else {
         return call.input().map(Some);
     };
     let error = match call.read(file) {
         Ok(bytes) => return Ok(Some(bytes)),
         Err(FileError::IsAFolder) => {
-            format!("Read Error in {file}\n{}", messages(&messages::READ_FOLDER))
+            format!(
+                "Read Error in {file}\n{}",
+                error_lines(&messages::READ_FOLDER)
+            )
         }
         Err(error) => format!("{file}: {}", wording::linux(error)),
     };
-    call.say(&error);
+    call.print_stderr(&error);
     Ok(None)
 }
 
-/// Reads a signature for `dgst`. What is longer than the key signs is left out.
-fn signature(call: &mut Call, file: &str, key: &Key) -> Result<Bytes, Stop> {
-    let wrong = match call.read(file) {
+/// Reads a signature file for `dgst`, ignoring any bytes beyond the key's maximum signature size.
+fn read_signature(call: &mut Call, file: &str, key: &Key) -> Result<Bytes, Stop> {
+    let message = match call.read(file) {
         Ok(bytes) if bytes.is_empty() => format!("Error reading signature file {file}"),
         Ok(mut bytes) => {
-            bytes.truncate(signature_size(key));
+            bytes.truncate(max_signature_size(key));
             return Ok(Bytes(bytes));
         }
         Err(FileError::IsAFolder) => {
             format!(
                 "Error reading signature file {file}\n{}",
-                messages(&messages::READ_FOLDER)
+                error_lines(&messages::READ_FOLDER)
             )
         }
         Err(error) => {
             format!(
                 "Error opening signature file {file}\n{}",
-                messages::not_opened_new(file, "rb", error)
+                messages::bio_open_error(file, "rb", error)
             )
         }
     };
-    Err(call.fail(&wrong))
+    Err(call.fail(&message))
 }
 
-/// Returns the greatest number of bytes that a signature of this key has.
-fn signature_size(key: &Key) -> usize {
+/// Returns the maximum length of a signature by `key`, in bytes. ECDSA signatures are DER-encoded.
+fn max_signature_size(key: &Key) -> usize {
     match key.kind {
         KeyKind::Rsa(_) => key.modulus.len(),
         KeyKind::P256 => 72,
@@ -218,180 +232,198 @@ fn signature_size(key: &Key) -> usize {
     }
 }
 
-/// Returns true if a signature is that of a key. `job` compares it, given the public key.
-fn is_signed(
+/// Returns `true` if a signature is valid for `key`, which may be public or private. `job` builds
+/// the verification job from the public key.
+fn verify_signature(
     call: &mut Call,
     key: Key,
     is_public: bool,
     job: impl FnOnce(Bytes) -> Job,
 ) -> Result<bool, Stop> {
-    let form = Form::Public { pem: false };
-    let public = match is_public {
-        true => JobOutput::Made(key.bytes),
-        false => call.job(Job::Write {
+    let public_key = if is_public {
+        key.bytes
+    } else {
+        let output = call.job(Job::Write {
             key: key.bytes,
-            form,
-        })?,
-    };
-    let JobOutput::Made(public) = public else {
-        return Ok(false);
+            form: Form::Public { pem: false },
+        })?;
+        let JobOutput::Made(public_key) = output else {
+            return Ok(false);
+        };
+        public_key
     };
     Ok(matches!(
-        call.job(job(public))?,
+        call.job(job(public_key))?,
         JobOutput::Verified { is_valid: true, .. }
     ))
 }
 
-/// How a digest or a signature is shown.
-struct Style {
+/// How `dgst` prints a digest or signature.
+struct OutputFormat {
     is_binary: bool,
-    /// As `sha256sum` does it.
-    is_plain: bool,
+    /// Whether to use the same format as `sha256sum` (`-r`).
+    is_coreutils: bool,
+    /// The text between hex bytes, which is a colon with `-c`.
     separator: &'static str,
-    /// What stands before the name of a file.
-    title: String,
-    /// It stands before `stdin`, too.
-    is_always_titled: bool,
+    /// The algorithm label before the file name, such as `RSA-SHA256`.
+    label: String,
+    /// Whether standard input gets the label too, as it does in OpenSSL 3.
+    labels_stdin: bool,
 }
 
-impl Style {
-    fn new(options: &Options, digest: &str, key: Option<KeyKind>, is_3: bool) -> Self {
-        let last = options
-            .given
-            .iter()
-            .rfind(|(name, _)| ["hex", "binary"].contains(&name.as_str()));
-        let kind = match key {
+impl OutputFormat {
+    fn new(options: &Options, digest: &str, key: Option<KeyKind>, is_v3: bool) -> Self {
+        let encoding = options
+            .names()
+            .rfind(|name| ["hex", "binary"].contains(name));
+        let key_prefix = match key {
             Some(KeyKind::Rsa(_)) => "RSA-",
             Some(KeyKind::P256 | KeyKind::P384) => "EC-",
             None => "",
         };
+        let mut algorithm = digest.to_uppercase();
+        if is_v3 {
+            algorithm = algorithm.replace("SHA", "SHA2-");
+        }
+
         Self {
-            is_binary: last.map_or(key.is_some(), |(name, _)| name == "binary"),
-            is_plain: options.has("r"),
+            // By default, signatures are binary and digests are hex.
+            is_binary: encoding.map_or(key.is_some(), |name| name == "binary"),
+            is_coreutils: options.has("r"),
             separator: if options.has("c") { ":" } else { "" },
-            title: format!(
-                "{kind}{}",
-                digest
-                    .to_uppercase()
-                    .replace("SHA", if is_3 { "SHA2-" } else { "SHA" })
-            ),
-            is_always_titled: is_3,
+            label: format!("{key_prefix}{algorithm}"),
+            labels_stdin: is_v3,
         }
     }
 
-    fn show(&self, bytes: &[u8], file: Option<&String>) -> Vec<u8> {
-        let name = file.map_or("stdin", String::as_str);
+    fn render(&self, bytes: &[u8], file: Option<&str>) -> Vec<u8> {
+        let name = file.unwrap_or("stdin");
         if self.is_binary {
             return bytes.to_vec();
         }
-        if self.is_plain {
+        if self.is_coreutils {
             return format!("{} *{name}\n", to_hex(bytes)).into_bytes();
         }
+
         let digits: Vec<String> = bytes.iter().map(|byte| to_hex(&[*byte])).collect();
-        let title = if file.is_some() || self.is_always_titled {
-            &self.title
+        let label = if file.is_some() || self.labels_stdin {
+            &self.label
         } else {
             ""
         };
-        format!("{title}({name})= {}\n", digits.join(self.separator)).into_bytes()
+        format!("{label}({name})= {}\n", digits.join(self.separator)).into_bytes()
     }
 }
 
-/// Signs bytes as they are, or compares their signature.
+/// Runs `openssl pkeyutl`, which signs or verifies its input without hashing it first.
 pub(super) fn pkeyutl(call: &mut Call) -> Result<(), Stop> {
     let options = call.options(&PKEYUTL)?;
-    let key_file = options.get("inkey").filter(|_| options.operands.is_empty());
-    let Some(file) = key_file else {
-        return Err(call.usage(PKEYUTL.usage));
+    let file = match options.get("inkey") {
+        Some(file) if options.operands.is_empty() => file,
+        _ => return Err(call.usage_error(PKEYUTL.usage)),
     };
-    let (verifies, is_public) = (options.has("verify"), options.has("pubin"));
+    let verifies = options.has("verify");
+    let is_public = options.has("pubin");
     let key =
-        initialized(call, &options, file, verifies, is_public).map_err(|stop| match stop {
+        read_pkeyutl_key(call, &options, file, verifies, is_public).map_err(|stop| match stop {
             Stop::Ended(1) => call.fail("Error initializing context"),
             other => other,
         })?;
-    let name = named_digest(call, &options)?;
+    let digest_name = parse_pkeyopt_digest(call, &options)?;
     match options.get("sigfile") {
         Some(_) if !verifies => return Err(call.fail("Signature file specified for non verify")),
         None if verifies => return Err(call.fail("No signature file specified for verify")),
         _ => {}
     }
-    let bytes = match options.get("in").map(|file| (file, call.read(file))) {
-        None => call.input()?,
-        Some((_, Ok(bytes))) => bytes,
-        Some((_, Err(FileError::IsAFolder))) => return Err(call.fail("Error reading input Data")),
-        Some((file, Err(error))) => {
-            let why = messages::not_opened_new(file, "rb", error);
-            return Err(call.fail(&format!("Error Opening Input File\n{why}")));
-        }
-    };
-    call.open(options.get("out"), |file, error| {
+
+    let bytes = read_pkeyutl_input(call, options.get("in"))?;
+    call.open_output(options.get("out"), |file, error| {
         format!(
             "Error Creating Output File\n{}",
-            messages::not_opened_new(file, "wb", error)
+            messages::bio_open_error(file, "wb", error)
         )
     })?;
-    let (is_digest, bytes) = (name.is_some(), Bytes(bytes));
-    let has_length = name
-        .is_none_or(|name| digest(&name, &[]).is_some_and(|digest| digest.len() == bytes.0.len()));
+    let is_digest = digest_name.is_some();
+    let is_valid_length = digest_name.is_none_or(|name| digest_length(&name) == Some(bytes.len()));
+    let bytes = Bytes(bytes);
+
     if let Some(file) = options.get("sigfile") {
         let Ok(signature) = call.read(file).map(Bytes) else {
             return Err(call.fail(&format!("Can't open signature file {file}")));
         };
-        let job = |key| match is_digest {
-            true => Job::Verify {
-                key,
-                digest: bytes,
-                signature,
-            },
-            false => Job::VerifyBytes {
-                key,
-                bytes,
-                signature,
-            },
+        let job = |key| {
+            if is_digest {
+                Job::Verify {
+                    key,
+                    digest: bytes,
+                    signature,
+                }
+            } else {
+                Job::VerifyBytes {
+                    key,
+                    bytes,
+                    signature,
+                }
+            }
         };
-        let is_valid = has_length && is_signed(call, key, is_public, job)?;
-        let words = if is_valid {
+        let is_valid = is_valid_length && verify_signature(call, key, is_public, job)?;
+        let message = if is_valid {
             "Signature Verified Successfully\n"
         } else {
             "Signature Verification Failure\n"
         };
-        call.write(words.as_bytes());
-        // Version 1.0.2 ends with this status also where the signature is right.
-        return if is_valid && call.is_3() {
+        call.write(message.as_bytes());
+        // OpenSSL 1.0.2 exits with status 1 even if the signature is valid.
+        return if is_valid && call.is_v3() {
             Ok(())
         } else {
             Err(Stop::Ended(1))
         };
     }
-    let job = match is_digest {
-        true => Job::Sign {
+
+    let output = if !is_valid_length {
+        JobOutput::Refused(Refusal::NotADigest)
+    } else if is_digest {
+        call.job(Job::Sign {
             key: key.bytes,
             digest: bytes,
-        },
-        false => Job::SignBytes {
+        })?
+    } else {
+        call.job(Job::SignBytes {
             key: key.bytes,
             bytes,
-        },
+        })?
     };
-    let answer = if has_length {
-        call.job(job)?
-    } else {
-        JobOutput::Refused(Refusal::NotADigest)
-    };
-    let why = match answer {
+    let details = match output {
         JobOutput::Made(Bytes(signature)) => {
             call.write(&signature);
             return Ok(());
         }
-        JobOutput::Refused(Refusal::TooLong) => messages::TOO_LONG,
-        _ => messages::DIGEST_LENGTH,
+        JobOutput::Refused(Refusal::TooLong) => messages::DATA_TOO_LARGE,
+        _ => messages::INVALID_DIGEST_LENGTH,
     };
-    Err(call.fail(&format!("Public Key operation error\n{}", messages(&[why]))))
+    Err(call.fail(&format!(
+        "Public Key operation error\n{}",
+        error_lines(&[details])
+    )))
 }
 
-/// Reads the key for `pkeyutl`.
-fn initialized(
+/// Reads the `-in` file, or standard input if there isn't one.
+fn read_pkeyutl_input(call: &mut Call, file: Option<&str>) -> Result<Vec<u8>, Stop> {
+    let Some(file) = file else {
+        return call.input();
+    };
+    match call.read(file) {
+        Ok(bytes) => Ok(bytes),
+        Err(FileError::IsAFolder) => Err(call.fail("Error reading input Data")),
+        Err(error) => {
+            let details = messages::bio_open_error(file, "rb", error);
+            Err(call.fail(&format!("Error Opening Input File\n{details}")))
+        }
+    }
+}
+
+fn read_pkeyutl_key(
     call: &mut Call,
     options: &Options,
     file: &str,
@@ -401,7 +433,7 @@ fn initialized(
     if is_public && !verifies {
         return Err(call.fail("A private key is needed for this operation"));
     }
-    let passphrase = call.given_passphrase(options.get("passin"))?;
+    let passphrase = call.resolve_passphrase(options.get("passin"))?;
     let name = if is_public {
         "Public Key"
     } else {
@@ -416,27 +448,27 @@ fn initialized(
     })
 }
 
-/// Returns the digest that `-pkeyopt` names.
-fn named_digest(call: &mut Call, options: &Options) -> Result<Option<String>, Stop> {
-    let mut named = None;
-    for (_, value) in options.given.iter().filter(|(name, _)| name == "pkeyopt") {
-        let (name, wanted) = value.split_once(':').unwrap_or((value, ""));
-        let wanted = wanted.to_ascii_lowercase();
-        let why = match name {
-            "rsa_padding_mode" if wanted == "pkcs1" => continue,
-            "digest" if digest(&wanted, &[]).is_some_and(|digest| digest.len() >= 28) => {
-                named = Some(wanted);
+/// Validates the `-pkeyopt` options and returns the digest algorithm that they select, if any.
+fn parse_pkeyopt_digest(call: &mut Call, options: &Options) -> Result<Option<String>, Stop> {
+    let mut digest_name = None;
+    for setting in options.all("pkeyopt") {
+        let (name, value) = setting.split_once(':').unwrap_or((setting, ""));
+        let value = value.to_ascii_lowercase();
+        let details = match name {
+            "rsa_padding_mode" if value == "pkcs1" => continue,
+            "digest" if digest_length(&value).is_some_and(|length| length >= MIN_DIGEST_LENGTH) => {
+                digest_name = Some(value);
                 continue;
             }
-            "digest" if wanted != "md5" && !OTHER_DIGESTS.contains(&&*wanted) => {
-                messages(&[messages::NO_DIGEST])
+            "digest" if value != "md5" && !UNSUPPORTED_DIGESTS.contains(&value.as_str()) => {
+                error_lines(&[messages::INVALID_DIGEST])
             }
             "digest" | "rsa_padding_mode" | "rsa_pss_saltlen" => {
-                return Err(call.report_unsupported(&format!("-pkeyopt {value}")));
+                return Err(call.report_unsupported(&format!("-pkeyopt {setting}")));
             }
             _ => String::new(),
         };
-        return Err(call.fail(format!("parameter setting error\n{why}").trim_end()));
+        return Err(call.fail(format!("parameter setting error\n{details}").trim_end()));
     }
-    Ok(named)
+    Ok(digest_name)
 }

@@ -1,5 +1,5 @@
-//! The subject of a new certificate or request: from `-subj`, or from the answers to the questions of `req`
-//! (`docs/reference/host.md` 7.2).
+//! The subject of a new certificate or CSR, which `req` takes from `-subj` or prompts for field by
+//! field (`docs/reference/host.md` 7.2).
 
 use dojo_base::crypto::x509::{ATTRIBUTES, Name};
 
@@ -17,195 +17,285 @@ For some fields there will be a default value,
 If you enter '.', the field will be left blank.
 -----";
 
-/// The questions: attribute, words, default, and the bytes that an answer has at least and at most.
-const QUESTIONS: [(&str, &str, &str, usize, usize); 7] = [
-    ("C", "Country Name (2 letter code)", "XX", 2, 2),
-    ("ST", "State or Province Name (full name)", "", 0, 128),
-    ("L", "Locality Name (eg, city)", "Default City", 0, 128),
-    (
-        "O",
-        "Organization Name (eg, company)",
-        "Default Company Ltd",
-        0,
-        64,
-    ),
-    ("OU", "Organizational Unit Name (eg, section)", "", 0, 64),
-    (
-        "CN",
-        "Common Name (eg, your name or your server's hostname)",
-        "",
-        0,
-        64,
-    ),
-    ("emailAddress", "Email Address", "", 0, 64),
+/// A subject field that `req` prompts for.
+struct Field {
+    /// The attribute's short name, such as `CN`.
+    name: &'static str,
+    prompt: &'static str,
+    /// The value to use for an empty answer or with `-batch`.
+    default: &'static str,
+    min_bytes: usize,
+    max_bytes: usize,
+}
+
+const FIELDS: [Field; 7] = [
+    Field {
+        name: "C",
+        prompt: "Country Name (2 letter code)",
+        default: "XX",
+        min_bytes: 2,
+        max_bytes: 2,
+    },
+    Field {
+        name: "ST",
+        prompt: "State or Province Name (full name)",
+        default: "",
+        min_bytes: 0,
+        max_bytes: 128,
+    },
+    Field {
+        name: "L",
+        prompt: "Locality Name (eg, city)",
+        default: "Default City",
+        min_bytes: 0,
+        max_bytes: 128,
+    },
+    Field {
+        name: "O",
+        prompt: "Organization Name (eg, company)",
+        default: "Default Company Ltd",
+        min_bytes: 0,
+        max_bytes: 64,
+    },
+    Field {
+        name: "OU",
+        prompt: "Organizational Unit Name (eg, section)",
+        default: "",
+        min_bytes: 0,
+        max_bytes: 64,
+    },
+    Field {
+        name: "CN",
+        prompt: "Common Name (eg, your name or your server's hostname)",
+        default: "",
+        min_bytes: 0,
+        max_bytes: 64,
+    },
+    Field {
+        name: "emailAddress",
+        prompt: "Email Address",
+        default: "",
+        min_bytes: 0,
+        max_bytes: 64,
+    },
 ];
 
-/// The further questions for a request.
-const EXTRAS: [&str; 2] = ["A challenge password []:", "An optional company name []:"];
+/// The prompts for a CSR's extra attributes. The simulator supports only leaving them blank.
+const EXTRA_PROMPTS: [&str; 2] = ["A challenge password []:", "An optional company name []:"];
 
-/// The last line of every failure in 1.0.2.
-const PROBLEMS: &str = "problems making Certificate Request";
+/// The line that ends every subject error in OpenSSL 1.0.2.
+const V1_ERROR_FOOTER: &str = "problems making Certificate Request";
 
-/// Returns the subject.
-pub(super) fn subject(call: &mut Call, options: &Options) -> Result<Name, Stop> {
-    let mut parts = match options.get("subj") {
-        Some(given) => parse(call, given)?,
-        None if options.has("batch") => {
-            let defaults = QUESTIONS.iter().filter(|question| !question.2.is_empty());
-            defaults
-                .map(|(short, _, default, ..)| vec![((*short).to_owned(), (*default).to_owned())])
-                .collect()
-        }
-        None => ask(call, options.has("x509"))?,
+/// The relative distinguished names (RDNs) in a subject. Each has one or more `(name, value)`
+/// attributes.
+type Rdns = Vec<Vec<(String, String)>>;
+
+/// Gets the subject from `-subj`, from the defaults if `-batch` is given, or by prompting.
+pub(super) fn read_subject(call: &mut Call, options: &Options) -> Result<Name, Stop> {
+    let mut rdns = match options.get("subj") {
+        Some(subject) => parse_subject(call, subject)?,
+        None if options.has("batch") => FIELDS
+            .iter()
+            .filter(|field| !field.default.is_empty())
+            .map(|field| vec![(field.name.to_owned(), field.default.to_owned())])
+            .collect(),
+        None => prompt_subject(call, options.has("x509"))?,
     };
-    // Without this option it takes each byte for a character of Latin-1.
+
+    // Without `-utf8`, OpenSSL treats each byte as a Latin-1 character.
     if !options.has("utf8") {
-        parts
-            .iter_mut()
-            .flatten()
-            .for_each(|(_, value)| *value = value.bytes().map(char::from).collect());
+        for (_, value) in rdns.iter_mut().flatten() {
+            *value = value.bytes().map(char::from).collect();
+        }
     }
     Ok(Name {
-        parts,
+        parts: rdns,
         ..Name::default()
     })
 }
 
-type Parts = Vec<Vec<(String, String)>>;
-
-fn ask(call: &mut Call, is_certificate: bool) -> Result<Parts, Stop> {
-    call.say(INTRODUCTION);
-    let mut parts = Parts::new();
-    for (short, words, default, least, most) in QUESTIONS {
-        let value = loop {
-            let Some(answer) = call.ask(&format!("{words} [{default}]:"))? else {
-                return Err(fail(call, ""));
-            };
-            let complaint = match (answer.len(), call.is_3()) {
-                (0, _) => break default.to_owned(),
-                _ if answer == "." => break String::new(),
-                (length, true) if length < least => {
-                    format!("String too short, must be at least {least} bytes long")
-                }
-                (length, true) if length > most => {
-                    format!("String too long, must be at most {most} bytes long")
-                }
-                (length, _) if length < least => {
-                    format!("string is too short, it needs to be at least {least} bytes long")
-                }
-                (length, _) if length > most => {
-                    format!("string is too long, it needs to be less than  {most} bytes long")
-                }
-                _ => break answer,
-            };
-            call.say(&complaint);
-        };
-        parts.extend((!value.is_empty()).then(|| vec![(short.to_owned(), value)]));
+fn prompt_subject(call: &mut Call, is_certificate: bool) -> Result<Rdns, Stop> {
+    call.print_stderr(INTRODUCTION);
+    let mut rdns = Rdns::new();
+    for field in &FIELDS {
+        let value = prompt_field(call, field)?;
+        if !value.is_empty() {
+            rdns.push(vec![(field.name.to_owned(), value)]);
+        }
     }
-    if parts.is_empty() {
-        let words = if call.is_3() {
+    if rdns.is_empty() {
+        let error = if call.is_v3() {
             "Error: No objects"
         } else {
             "error, no objects"
         };
-        return Err(fail(call, &format!("{words} specified in config file\n")));
+        return Err(fail(call, &format!("{error} specified in config file\n")));
     }
+
     if !is_certificate {
-        call.say("\nPlease enter the following 'extra' attributes\nto be sent with your certificate request");
-        for prompt in EXTRAS {
-            if call
-                .ask(prompt)?
-                .is_some_and(|answer| !["", "."].contains(&answer.as_str()))
-            {
+        call.print_stderr(
+            "\nPlease enter the following 'extra' attributes\n\
+             to be sent with your certificate request",
+        );
+        for prompt in EXTRA_PROMPTS {
+            let answer = call.prompt(prompt)?;
+            if answer.is_some_and(|answer| !["", "."].contains(&answer.as_str())) {
                 return Err(call.report_unsupported("with extra attributes"));
             }
         }
     }
-    Ok(parts)
+    Ok(rdns)
 }
 
-fn fail(call: &mut Call, words: &str) -> Stop {
-    let last = if call.is_3() {
+/// Prompts for one field until the answer has a valid length. An empty result omits the field.
+fn prompt_field(call: &mut Call, field: &Field) -> Result<String, Stop> {
+    let Field {
+        prompt,
+        default,
+        min_bytes,
+        max_bytes,
+        ..
+    } = *field;
+    loop {
+        let Some(answer) = call.prompt(&format!("{prompt} [{default}]:"))? else {
+            return Err(fail(call, ""));
+        };
+        if answer.is_empty() {
+            return Ok(default.to_owned());
+        }
+        if answer == "." {
+            return Ok(String::new());
+        }
+        if (min_bytes..=max_bytes).contains(&answer.len()) {
+            return Ok(answer);
+        }
+
+        let is_too_short = answer.len() < min_bytes;
+        let error = match (is_too_short, call.is_v3()) {
+            (true, true) => format!("String too short, must be at least {min_bytes} bytes long"),
+            (false, true) => format!("String too long, must be at most {max_bytes} bytes long"),
+            (true, false) => {
+                format!("string is too short, it needs to be at least {min_bytes} bytes long")
+            }
+            (false, false) => {
+                format!("string is too long, it needs to be less than  {max_bytes} bytes long")
+            }
+        };
+        call.print_stderr(&error);
+    }
+}
+
+/// Fails with `message`, which must be empty or end with a newline, followed by the generic error.
+fn fail(call: &mut Call, message: &str) -> Stop {
+    let footer = if call.is_v3() {
         "Error making certificate request"
     } else {
-        PROBLEMS
+        V1_ERROR_FOOTER
     };
-    call.fail(&format!("{words}{last}"))
+    call.fail(&format!("{message}{footer}"))
 }
 
-/// Reads a name such as `/C=US/O=A+OU=B`.
-fn parse(call: &mut Call, given: &str) -> Result<Parts, Stop> {
-    let is_3 = call.is_3();
-    let either = |new: String, old: &str| {
-        if is_3 {
-            new
+/// Parses a `-subj` value such as `/C=US/O=A+OU=B`. Unknown and empty attributes are skipped with a
+/// warning.
+fn parse_subject(call: &mut Call, subject: &str) -> Result<Rdns, Stop> {
+    let is_v3 = call.is_v3();
+    let for_version = |v3_error: String, v1_error: &str| {
+        if is_v3 {
+            v3_error
         } else {
-            format!("{old}\n{PROBLEMS}")
+            format!("{v1_error}\n{V1_ERROR_FOOTER}")
         }
     };
-    let Some(rest) = given.strip_prefix('/') else {
-        let new = format!(
-            "req: subject name is expected to be in the format /type0=value0/type1=value1/type2=... where characters may be escaped by \\. This name is not in that format: '{given}'"
+    let Some(rest) = subject.strip_prefix('/') else {
+        let v3_error = format!(
+            "req: subject name is expected to be in the format \
+             /type0=value0/type1=value1/type2=... where characters may be escaped by \\. \
+             This name is not in that format: '{subject}'"
         );
-        return Err(call.usage(&either(new, "Subject does not start with '/'.")));
+        return Err(call.usage_error(&for_version(v3_error, "Subject does not start with '/'.")));
     };
-    let mut parts = Parts::new();
-    for (joins, attribute) in split(rest, is_3) {
-        let Some((short, value)) = attribute.split_once('=') else {
-            let new = format!(
-                "req: Missing '=' after RDN type string '{attribute}' in subject name string"
-            );
-            return Err(call.usage(&either(
-                new,
+
+    let mut rdns = Rdns::new();
+    for RawAttribute {
+        text,
+        joins_previous,
+    } in split_attributes(rest, is_v3)
+    {
+        let Some((name, value)) = text.split_once('=') else {
+            let v3_error =
+                format!("req: Missing '=' after RDN type string '{text}' in subject name string");
+            return Err(call.usage_error(&for_version(
+                v3_error,
                 "end of string encountered while processing type of subject name element #0",
             )));
         };
-        let fits = |(known, .., least, most): &(&str, &str, &str, usize, usize)| {
-            *known != short || (*least..=*most).contains(&value.len())
-        };
-        match (
-            ATTRIBUTES.iter().any(|(known, _)| *known == short),
-            value,
-            is_3,
-        ) {
-            (false, _, true) => call.say(&format!(
-                "req warning: Skipping unknown subject name attribute \"{short}\""
-            )),
-            (false, _, false) => call.say(&format!(
-                "Subject Attribute {short} has no known NID, skipped"
-            )),
-            (_, "", true) => {
-                call.say(&format!(
-                    "req warning: No value provided for subject name attribute \"{short}\", skipped"
-                ));
-            }
-            (_, "", false) => call.say(&format!(
-                "No value provided for Subject Attribute {short}, skipped"
-            )),
-            _ if !QUESTIONS.iter().all(fits) => {
-                let new = format!("req: Error adding subject name attribute \"/{attribute}\"");
-                return Err(call.fail(either(new, "").trim_start()));
-            }
-            _ => match parts.last_mut().filter(|_| joins) {
-                Some(last) => last.push((short.to_owned(), value.to_owned())),
-                None => parts.push(vec![(short.to_owned(), value.to_owned())]),
-            },
+        if let Some(warning) = skip_warning(name, value, is_v3) {
+            call.print_stderr(&warning);
+            continue;
+        }
+        if let Some(field) = FIELDS.iter().find(|field| field.name == name)
+            && !(field.min_bytes..=field.max_bytes).contains(&value.len())
+        {
+            let v3_error = format!("req: Error adding subject name attribute \"/{text}\"");
+            return Err(call.fail(for_version(v3_error, "").trim_start()));
+        }
+
+        let attribute = (name.to_owned(), value.to_owned());
+        match rdns.last_mut() {
+            Some(rdn) if joins_previous => rdn.push(attribute),
+            _ => rdns.push(vec![attribute]),
         }
     }
-    Ok(parts)
+    Ok(rdns)
 }
 
-/// Divides a name into its attributes, each after whether it joins the one before. A backslash escapes a character.
-fn split(text: &str, has_plus: bool) -> Vec<(bool, String)> {
-    let (mut all, mut current, mut letters) = (Vec::new(), (false, String::new()), text.chars());
-    while let Some(letter) = letters.next() {
-        match letter {
-            '\\' => current.1.extend(letters.next()),
-            '/' => all.push(std::mem::take(&mut current)),
-            '+' if has_plus => all.push(std::mem::replace(&mut current, (true, String::new()))),
-            _ => current.1.push(letter),
+/// Returns the warning for an attribute that OpenSSL skips, or `None` if the attribute is usable.
+fn skip_warning(name: &str, value: &str, is_v3: bool) -> Option<String> {
+    let is_known = ATTRIBUTES.iter().any(|(attribute, _)| *attribute == name);
+    if !is_known {
+        return Some(if is_v3 {
+            format!("req warning: Skipping unknown subject name attribute \"{name}\"")
+        } else {
+            format!("Subject Attribute {name} has no known NID, skipped")
+        });
+    }
+    if value.is_empty() {
+        return Some(if is_v3 {
+            format!("req warning: No value provided for subject name attribute \"{name}\", skipped")
+        } else {
+            format!("No value provided for Subject Attribute {name}, skipped")
+        });
+    }
+    None
+}
+
+/// One `name=value` segment of a `-subj` value, with its escapes removed.
+#[derive(Default)]
+struct RawAttribute {
+    text: String,
+    /// Whether it came after a `+`, which puts it in the same RDN as the previous attribute.
+    joins_previous: bool,
+}
+
+/// Splits a subject at each `/`, and at each `+` if `split_at_plus` is set. A backslash escapes the
+/// next character.
+fn split_attributes(subject: &str, split_at_plus: bool) -> Vec<RawAttribute> {
+    let mut attributes = Vec::new();
+    let mut current = RawAttribute::default();
+    let mut chars = subject.chars();
+    while let Some(c) = chars.next() {
+        match c {
+            '\\' => current.text.extend(chars.next()),
+            '/' => attributes.push(std::mem::take(&mut current)),
+            '+' if split_at_plus => {
+                attributes.push(std::mem::take(&mut current));
+                current.joins_previous = true;
+            }
+            _ => current.text.push(c),
         }
     }
-    all.extend((!current.1.is_empty()).then_some(current));
-    all
+    if !current.text.is_empty() {
+        attributes.push(current);
+    }
+    attributes
 }

@@ -1,4 +1,5 @@
-//! `verify`: checks the chain from a certificate to a trusted root (`docs/reference/host.md` 7.5 and 7.6).
+//! `openssl verify`, which checks the chain from a certificate to a trusted root
+//! (`docs/reference/host.md` 7.5 and 7.6).
 
 use dojo_base::{
     crypto::x509::{Answer, Certificate, Chain, Flaw, Kind, Task},
@@ -7,49 +8,46 @@ use dojo_base::{
 
 use super::{
     call::{Call, Stop},
-    describe::{self, Style},
+    describe::{self, NameStyle},
     messages,
-    options::Known,
+    options::OptionSpec,
 };
 
-const VERIFY: Known = Known {
-    values: "CAfile attime untrusted",
+const VERIFY: OptionSpec = OptionSpec {
+    with_value: "CAfile attime untrusted",
     flags: "verbose",
-    others: "CApath CAstore CRLfile crl_check no-CAfile no-CApath partial_chain purpose show_chain trusted x509_strict",
-    is_mixed: false,
-    unknown: "",
-    usage: "usage: verify [-verbose] [-CApath path] [-CAfile file] [-purpose purpose] [-crl_check] cert1 cert2 ...",
+    unsupported: "CApath CAstore CRLfile crl_check no-CAfile no-CApath partial_chain purpose \
+                  show_chain trusted x509_strict",
+    options_after_operands: false,
+    unknown_message: "",
+    usage: "usage: verify [-verbose] [-CApath path] [-CAfile file] [-purpose purpose] [-crl_check] \
+            cert1 cert2 ...",
 };
 
-/// Exit status where a certificate is not valid.
+/// The exit status if any certificate fails verification.
 const FAILED: i32 = 2;
 
-/// Runs `verify`.
+/// The OpenSSL 1.0.2 error code for an invalid CA certificate. OpenSSL 3 uses a different one.
+const V1_INVALID_CA: u8 = 24;
+
 pub(super) fn verify(call: &mut Call) -> Result<(), Stop> {
     let options = call.options(&VERIFY)?;
     let now = match options.get("attime").map(str::parse) {
-        None => call.started().unix_micros() / 1_000_000,
+        None => call.start_time(),
         Some(Ok(seconds)) => seconds,
         Some(Err(_)) => return Err(call.unknown_argument(&VERIFY, "-attime")),
     };
-    let (trusted, untrusted) = (
-        load(call, options.get("CAfile"))?,
-        load(call, options.get("untrusted"))?,
-    );
-    let files = if options.operands.is_empty() {
-        vec![None]
-    } else {
-        options.operands.iter().map(Some).collect()
-    };
-    let mut are_valid = true;
-    for file in files {
-        let file = file.map(String::as_str);
+    let trusted = load_bundle(call, options.get("CAfile"))?;
+    let untrusted = load_bundle(call, options.get("untrusted"))?;
+
+    let mut all_valid = true;
+    for file in options.input_files() {
         let certificate = match call.read_certificate(file, true, "certificate file") {
             Err(Stop::Ended(_)) => {
-                are_valid = false;
+                all_valid = false;
                 continue;
             }
-            read => Box::new(read?),
+            result => Box::new(result?),
         };
         let task = Task::Check {
             certificate,
@@ -63,33 +61,36 @@ pub(super) fn verify(call: &mut Call) -> Result<(), Stop> {
                 call.report_unsupported(&format!("with the signature algorithm {algorithm}"))
             );
         }
-        are_valid &= report(call, file.unwrap_or("stdin"), &chain);
+        all_valid &= report(call, file.unwrap_or("stdin"), &chain);
     }
-    if are_valid {
+
+    if all_valid {
         Ok(())
     } else {
         Err(Stop::Ended(FAILED))
     }
 }
 
-/// Reads all certificates of a file that an option names.
-fn load(call: &mut Call, file: Option<&str>) -> Result<Vec<Certificate>, Stop> {
+/// Reads every certificate in `file`, and fails if there are none. Returns an empty list if no file
+/// is given.
+fn load_bundle(call: &mut Call, file: Option<&str>) -> Result<Vec<Certificate>, Stop> {
     let Some(file) = file else {
         return Ok(Vec::new());
     };
     match call.read_all(Some(file), Kind::Certificate, true)? {
-        Ok(all) if !all.is_empty() => Ok(all),
+        Ok(certificates) if !certificates.is_empty() => Ok(certificates),
         Ok(_) => Err(call.fail(&format!("Error loading file {file}"))),
         Err(error) => Err(call.fail(&format!(
             "Error loading file {file}\n{}",
-            messages::not_loaded(file, error)
+            messages::bundle_open_error(file, error)
         ))),
     }
 }
 
-/// Prints what was found. Returns true if this version takes the certificate for valid.
+/// Prints the result for one certificate and reports it as an event. Returns `true` if this version
+/// of OpenSSL accepts the chain.
 fn report(call: &mut Call, file: &str, chain: &Chain) -> bool {
-    let is_3 = call.is_3();
+    let is_v3 = call.is_v3();
     let flaws: String = chain
         .flaws
         .iter()
@@ -97,23 +98,27 @@ fn report(call: &mut Call, file: &str, chain: &Chain) -> bool {
             let name = chain
                 .subjects
                 .get(*depth)
-                .map(|name| describe::name(name, Style::Blanks.or_3(is_3)));
-            let (number, words) = words(*flaw, is_3);
+                .map(|name| describe::name(name, NameStyle::Spaced.or_v3(is_v3)));
+            let (code, message) = describe_flaw(*flaw, is_v3);
             format!(
-                "{}\nerror {number} at {depth} depth lookup:{words}\n",
+                "{}\nerror {code} at {depth} depth lookup:{message}\n",
                 name.unwrap_or_default()
             )
         })
         .collect();
-    // Version 1.0.2 names these, and says OK all the same.
-    let is_forgiven =
-        |flaw: Flaw| !is_3 && matches!(flaw, Flaw::Expired | Flaw::SelfSigned | Flaw::NoCa);
-    let is_valid = chain.flaws.iter().all(|(_, flaw)| is_forgiven(*flaw));
-    match is_valid {
-        true => call.tell(&format!("{file}: {flaws}OK\n")),
-        false if is_3 => call.say(&format!("{flaws}error {file}: verification failed")),
-        false => call.tell(&format!("{file}: {flaws}")),
+
+    // OpenSSL 1.0.2 lists these errors but still prints OK.
+    let is_tolerated =
+        |flaw: Flaw| !is_v3 && matches!(flaw, Flaw::Expired | Flaw::SelfSigned | Flaw::NoCa);
+    let is_valid = chain.flaws.iter().all(|(_, flaw)| is_tolerated(*flaw));
+    if is_valid {
+        call.print_stdout(&format!("{file}: {flaws}OK\n"));
+    } else if is_v3 {
+        call.print_stderr(&format!("{flaws}error {file}: verification failed"));
+    } else {
+        call.print_stdout(&format!("{file}: {flaws}"));
     }
+
     let event = match (&chain.flaws[..], chain.subjects.last()) {
         ([], Some(root)) => ToolEvent::ChainVerified {
             root: root.common().to_owned(),
@@ -125,9 +130,9 @@ fn report(call: &mut Call, file: &str, chain: &Chain) -> bool {
     is_valid
 }
 
-/// Returns the number of a flaw, and the words behind the colon.
-fn words(flaw: Flaw, is_3: bool) -> (u8, String) {
-    let words = match flaw {
+/// Returns OpenSSL's error code for a flaw, and the text that follows `lookup:`.
+fn describe_flaw(flaw: Flaw, is_v3: bool) -> (u8, String) {
+    let message = match flaw {
         Flaw::NoIssuer => "unable to get issuer certificate",
         Flaw::Signature => "certificate signature failure",
         Flaw::NotYetValid => "certificate is not yet valid",
@@ -137,9 +142,9 @@ fn words(flaw: Flaw, is_3: bool) -> (u8, String) {
         Flaw::NoLocalIssuer => "unable to get local issuer certificate",
         Flaw::NoCa => "invalid CA certificate",
     };
-    match (is_3, flaw) {
-        (true, _) => (flaw as u8, format!(" {words}")),
-        (false, Flaw::NoCa) => (24, words.to_owned()),
-        (false, _) => (flaw as u8, words.replace('-', " ")),
+    match (is_v3, flaw) {
+        (true, _) => (flaw as u8, format!(" {message}")),
+        (false, Flaw::NoCa) => (V1_INVALID_CA, message.to_owned()),
+        (false, _) => (flaw as u8, message.replace('-', " ")),
     }
 }

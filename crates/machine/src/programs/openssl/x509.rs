@@ -1,4 +1,5 @@
-//! `x509`: signs a certificate request, or shows a certificate (`docs/reference/host.md` 7.3 and 7.4).
+//! `openssl x509`, which signs a certificate signing request (CSR) or displays a certificate
+//! (`docs/reference/host.md` 7.3 and 7.4).
 
 use dojo_base::{
     bytes::{Bytes, from_hex, to_hex},
@@ -9,81 +10,86 @@ use dojo_base::{
 };
 
 use super::{
-    call::{Call, Key, KeyFile, Stop},
+    call::{Call, Stop},
     certificates::{digest_bits, pem},
-    describe::{self, Style},
-    keys::is_pem,
+    describe::{self, NameStyle},
+    key_io::KeyFile,
     messages,
-    options::{Known, Options},
+    options::{OptionSpec, Options, is_pem},
     signing::digest,
 };
 
-const X509: Known = Known {
-    values: "CA CAkey CAkeyform CAserial checkend days extfile in inform key out outform passin set_serial signkey",
-    flags: "CAcreateserial dates enddate fingerprint hash issuer issuer_hash md5 modulus noout pubkey req serial sha1 \
-            sha256 sha384 sha512 startdate subject subject_hash text",
-    others: "CAform addtrust alias certopt clrext copy_extensions email engine ext extensions force_pubkey keyform \
-             nameopt new ocsp_uri ocspid purpose sha224 subj trustout x509toreq",
-    is_mixed: true,
-    unknown: "unknown option {}",
+const X509: OptionSpec = OptionSpec {
+    with_value: "CA CAkey CAkeyform CAserial checkend days extfile in inform key out outform \
+                 passin set_serial signkey",
+    flags: "CAcreateserial dates enddate fingerprint hash issuer issuer_hash md5 modulus noout \
+            pubkey req serial sha1 sha256 sha384 sha512 startdate subject subject_hash text",
+    unsupported: "CAform addtrust alias certopt clrext copy_extensions email engine ext extensions \
+                  force_pubkey keyform nameopt new ocsp_uri ocspid purpose sha224 subj trustout \
+                  x509toreq",
+    options_after_operands: true,
+    unknown_message: "unknown option {}",
     usage: "usage: x509 args",
 };
 
-/// Runs `x509`.
 pub(super) fn x509(call: &mut Call) -> Result<(), Stop> {
     let options = call.options(&X509)?;
     if let Some(operand) = options.operands.first() {
         return Err(call.unknown_argument(&X509, operand));
     }
-    let certificate = match options.has("req") {
-        true => sign(call, &options)?,
-        false => call.read_certificate(
+    let certificate = if options.has("req") {
+        sign_request(call, &options)?
+    } else {
+        call.read_certificate(
             options.get("in"),
             is_pem(options.get("inform")),
             "Certificate",
-        )?,
+        )?
     };
     if !options.has("req") && (options.has("CA") || options.has("signkey")) {
         return Err(call.report_unsupported("for re-signing an existing certificate"));
     }
-    call.open_out(&options)?;
-    let is_3 = call.is_3();
-    let shown: String = options
-        .given
-        .iter()
-        .filter_map(|(name, _)| show(name, &certificate, &options, is_3))
+
+    call.open_out_option(&options)?;
+    let is_v3 = call.is_v3();
+    let preamble: String = options
+        .names()
+        .filter_map(|name| format_field(name, &certificate, &options, is_v3))
         .collect();
     let Some(seconds) = options.get("checkend") else {
-        call.write_certificate(&shown, &certificate, &options);
+        call.write_certificate(&preamble, &certificate, &options);
         return Ok(());
     };
-    let then =
-        (call.started().unix_micros() / 1_000_000).saturating_add(seconds.parse().unwrap_or(0));
+
+    let deadline = call
+        .start_time()
+        .saturating_add(seconds.parse().unwrap_or(0));
     let expires = certificate
         .issuance
-        .is_some_and(|issuance| issuance.not_after <= then);
-    call.write(
-        format!(
-            "{shown}Certificate will {}expire\n",
-            if expires { "" } else { "not " }
-        )
-        .as_bytes(),
-    );
+        .is_some_and(|issuance| issuance.not_after <= deadline);
+    let negation = if expires { "" } else { "not " };
+    call.write(format!("{preamble}Certificate will {negation}expire\n").as_bytes());
     if expires { Err(Stop::Ended(1)) } else { Ok(()) }
 }
 
-/// Returns what an option shows of a certificate.
-fn show(option: &str, certificate: &Certificate, options: &Options, is_3: bool) -> Option<String> {
+/// Returns the output of a display option such as `-subject`, or `None` for any other option.
+fn format_field(
+    option: &str,
+    certificate: &Certificate,
+    options: &Options,
+    is_v3: bool,
+) -> Option<String> {
     let issuance = certificate.issuance.as_ref()?;
     let name = |name| {
+        let padding = if is_v3 { "" } else { " " };
         format!(
-            "{}{}",
-            if is_3 { "" } else { " " },
-            describe::name(name, Style::Slashes.or_3(is_3))
+            "{padding}{}",
+            describe::name(name, NameStyle::Slashes.or_v3(is_v3))
         )
     };
     let start = || format!("notBefore={}\n", describe::date(issuance.not_before));
     let end = || format!("notAfter={}\n", describe::date(issuance.not_after));
+
     Some(match option {
         "subject" => format!("subject={}\n", name(&certificate.subject)),
         "issuer" => format!("issuer={}\n", name(&issuance.issuer)),
@@ -95,71 +101,74 @@ fn show(option: &str, certificate: &Certificate, options: &Options, is_3: bool) 
         "issuer_hash" => format!("{:08x}\n", issuance.issuer.hash),
         "modulus" => format!("Modulus={}\n", to_hex(&certificate.number.0).to_uppercase()),
         "pubkey" => pem("PUBLIC KEY", &certificate.public_key.0),
-        "text" => describe::text(certificate, is_3),
-        "fingerprint" => {
-            let mut names = options.given.iter().rev().map(|(name, _)| name.as_str());
-            let named = names.find(|name| name.starts_with("sha") || *name == "md5");
-            let bytes = named.and_then(|name| digest(name, &certificate.der.0));
-            let pairs = describe::pairs(bytes.as_ref().unwrap_or(&certificate.fingerprint.0))
-                .to_uppercase();
-            let label = named.map_or("SHA1".to_owned(), |name| {
-                if is_3 {
-                    name.into()
-                } else {
-                    name.to_uppercase()
-                }
-            });
-            format!("{label} Fingerprint={pairs}\n")
-        }
+        "text" => describe::text(certificate, is_v3),
+        "fingerprint" => format_fingerprint(certificate, options, is_v3),
         _ => return None,
     })
 }
 
-/// Makes a certificate of the request.
-fn sign(call: &mut Call, options: &Options) -> Result<Certificate, Stop> {
-    let (days, is_3, own_key) = (
-        call.days(options)?,
-        call.is_3(),
-        options.get("signkey").or(options.get("key")),
-    );
+/// Returns the output of `-fingerprint`, which uses the last digest option or defaults to SHA-1.
+fn format_fingerprint(certificate: &Certificate, options: &Options, is_v3: bool) -> String {
+    let algorithm = options
+        .names()
+        .rfind(|name| name.starts_with("sha") || *name == "md5");
+    let bytes = algorithm.and_then(|name| digest(name, &certificate.der.0));
+    let hex =
+        describe::colon_hex(bytes.as_ref().unwrap_or(&certificate.fingerprint.0)).to_uppercase();
+    let label = match algorithm {
+        None => "SHA1".to_owned(),
+        Some(name) if is_v3 => name.to_owned(),
+        Some(name) => name.to_uppercase(),
+    };
+    format!("{label} Fingerprint={hex}\n")
+}
+
+/// Issues a certificate for the CSR, signed by either the `-CA` or the `-signkey`.
+fn sign_request(call: &mut Call, options: &Options) -> Result<Certificate, Stop> {
+    let days = call.days(options)?;
+    let is_v3 = call.is_v3();
+    let self_signing_key = options.get("signkey").or(options.get("key"));
     if options.has("sha1") || options.has("md5") {
         return Err(call.report_unsupported("-req with this digest"));
     }
-    let has_key = options.has("CA") || own_key.is_some();
-    if !has_key && !is_3 {
+    let has_key = options.has("CA") || self_signing_key.is_some();
+    if !has_key && !is_v3 {
         return Err(call.fail("We need a private key to sign with"));
     }
+
     let request = call.read_request(options)?;
     if !request.is_self_signed {
-        let what = if is_3 {
+        let message = if is_v3 {
             "Certificate request self-signature did not match the contents"
         } else {
             "Signature did not match the certificate request"
         };
-        return Err(call.fail(what));
+        return Err(call.fail(message));
     }
-    call.say(if is_3 {
+    call.print_stderr(if is_v3 {
         "Certificate request self-signature ok"
     } else {
         "Signature ok"
     });
-    call.say(&format!(
+    call.print_stderr(&format!(
         "subject={}",
-        describe::name(&request.subject, Style::Slashes.or_3(is_3))
+        describe::name(&request.subject, NameStyle::Slashes.or_v3(is_v3))
     ));
     if !has_key {
         return Err(call.fail(
             "We need a private key to sign with, use -key or -CAkey or -CA with private key",
         ));
     }
+
     let ca = options
         .get("CA")
         .map(|file| call.read_certificate(Some(file), true, "CA Certificate"))
         .transpose()?;
-    call.open_out(options)?;
-    let extensions = extensions(call, options, ca.as_ref())?;
-    if !is_3 {
-        call.say(if ca.is_some() {
+    call.open_out_option(options)?;
+    let extensions = collect_extensions(call, options, ca.as_ref())?;
+
+    if !is_v3 {
+        call.print_stderr(if ca.is_some() {
             "Getting CA Private Key"
         } else {
             "Getting Private key"
@@ -167,49 +176,42 @@ fn sign(call: &mut Call, options: &Options) -> Result<Certificate, Stop> {
     }
     let (file, name) = match options.get("CA") {
         Some(file) => (options.get("CAkey").or(Some(file)), "CA Private Key"),
-        None => (own_key, "Private key"),
+        None => (self_signing_key, "Private key"),
     };
-    let (form, passphrase) = (
-        options.get("CAkeyform"),
-        call.given_passphrase(options.get("passin"))?,
-    );
-    let Key { bytes: key, .. } = call.read_key(KeyFile {
+    let passphrase = call.resolve_passphrase(options.get("passin"))?;
+    let key = call.read_key(KeyFile {
         file,
-        form,
+        form: options.get("CAkeyform"),
         is_public: false,
         passphrase,
         name,
     })?;
-    let (serial, serial_file) = serial(call, options)?;
-    let public = call.key_file(key.clone(), Form::Public { pem: false })?;
-    if ca.as_ref().is_some_and(|ca| ca.public_key.0 != public) {
-        return Err(call.mismatch());
+    let (serial, serial_file) = choose_serial(call, options)?;
+    let public_key = call.encode_key(key.bytes.clone(), Form::Public { pem: false })?;
+    if ca.as_ref().is_some_and(|ca| ca.public_key.0 != public_key) {
+        return Err(call.reject_key_mismatch());
     }
-    let issuance = Some(call.issuance(
-        ca.as_ref().unwrap_or(&request).subject.clone(),
-        serial.clone(),
-        days,
-    ));
-    let (subject, public_key) = (request.subject, ca.map(|_| request.public_key));
-    let signed = call.sign(Template {
-        key,
+
+    let issuer = ca.as_ref().unwrap_or(&request).subject.clone();
+    let issuance = call.issuance(issuer, serial.clone(), days);
+    let certificate = call.sign(Template {
+        key: key.bytes,
         digest_bits: digest_bits(options),
-        subject,
-        public_key,
-        issuance,
+        subject: request.subject,
+        public_key: ca.is_some().then_some(request.public_key),
+        issuance: Some(issuance),
         extensions,
     })?;
     if let Some(file) = serial_file {
-        call.write_file(
-            &file,
-            format!("{}\n", to_hex(&serial).to_uppercase()).as_bytes(),
-        )?;
+        let contents = format!("{}\n", to_hex(&serial).to_uppercase());
+        call.write_file(&file, contents.as_bytes())?;
     }
-    Ok(signed)
+    Ok(certificate)
 }
 
-/// Returns the extensions of `-extfile`. Version 3.2 adds the identifiers of the keys.
-fn extensions(
+/// Returns the extensions from `-extfile`, plus the key identifiers that OpenSSL 3.2 adds by
+/// default. Each is paired with whether it's critical.
+fn collect_extensions(
     call: &mut Call,
     options: &Options,
     ca: Option<&Certificate>,
@@ -226,48 +228,63 @@ fn extensions(
             .filter(|line| !line.is_empty() && !line.starts_with('#'));
         call.add_extensions(&mut extensions, lines)?;
     }
-    let ids = [
-        Some(Extension::SubjectKey(Bytes::default())),
-        ca.map(|_| Extension::AuthorityKey(Bytes::default())),
-    ];
-    for id in ids.into_iter().flatten().filter(|_| call.is_3()) {
-        if extensions.iter().all(|(_, other)| *other != id) {
-            extensions.push((false, id));
+
+    if call.is_v3() {
+        let mut identifiers = vec![Extension::SubjectKey(Bytes::default())];
+        if ca.is_some() {
+            identifiers.push(Extension::AuthorityKey(Bytes::default()));
+        }
+        for identifier in identifiers {
+            if extensions
+                .iter()
+                .all(|(_, existing)| *existing != identifier)
+            {
+                extensions.push((false, identifier));
+            }
         }
     }
-    for (_, extension) in &mut extensions {
-        if let (Extension::AuthorityKey(id), Some(own)) =
-            (extension, ca.and_then(Certificate::subject_key))
-        {
-            id.clone_from(own);
+
+    if let Some(ca_key_id) = ca.and_then(Certificate::subject_key) {
+        for (_, extension) in &mut extensions {
+            if let Extension::AuthorityKey(id) = extension {
+                id.clone_from(ca_key_id);
+            }
         }
     }
     Ok(extensions)
 }
 
-/// Returns the serial number, and the file that keeps it. That file has the number of the last certificate.
-fn serial(call: &mut Call, options: &Options) -> Result<(Vec<u8>, Option<String>), Stop> {
-    let given = call.given_serial(options)?;
-    let Some(ca) = options.get("CA").filter(|_| given.is_none()) else {
-        return Ok((given.unwrap_or_else(|| call.random_serial()), None));
+/// Returns the new certificate's serial number, and the file to record it in, if any. A CA's serial
+/// file holds the last number that the CA issued.
+fn choose_serial(call: &mut Call, options: &Options) -> Result<(Vec<u8>, Option<String>), Stop> {
+    if let Some(serial) = call.explicit_serial(options)? {
+        return Ok((serial, None));
+    }
+    let Some(ca) = options.get("CA") else {
+        return Ok((call.random_serial(), None));
     };
-    let beside = || format!("{}.srl", ca.rsplit_once('.').map_or(ca, |(stem, _)| stem));
-    let file = options.get("CAserial").map_or_else(beside, str::to_owned);
-    match call
+
+    let file = match options.get("CAserial") {
+        Some(file) => file.to_owned(),
+        None => format!("{}.srl", ca.rsplit_once('.').map_or(ca, |(stem, _)| stem)),
+    };
+    let next_serial = call
         .read(&file)
-        .map(|bytes| from_hex(String::from_utf8_lossy(&bytes).trim()).and_then(next))
-    {
+        .map(|bytes| from_hex(String::from_utf8_lossy(&bytes).trim()).and_then(increment));
+    match next_serial {
         Ok(Some(serial)) => Ok((serial, Some(file))),
         Ok(None) => Err(call.fail(&format!("unable to load number from {file}"))),
         Err(_) if options.has("CAcreateserial") => Ok((call.random_serial(), Some(file))),
-        Err(_) if call.is_3() && !options.has("CAserial") => Ok((call.random_serial(), None)),
-        Err(error) => Err(call.fail(&messages::not_opened_in_words(&file, "r", error))),
+        Err(_) if call.is_v3() && !options.has("CAserial") => Ok((call.random_serial(), None)),
+        Err(error) => Err(call.fail(&messages::open_error_with_summary(&file, "r", error))),
     }
 }
 
-/// Returns the next number; `None` for no digits.
-fn next(mut number: Vec<u8>) -> Option<Vec<u8>> {
-    number.first()?;
+/// Adds one to a big-endian number. Returns `None` if `number` is empty.
+fn increment(mut number: Vec<u8>) -> Option<Vec<u8>> {
+    if number.is_empty() {
+        return None;
+    }
     for byte in number.iter_mut().rev() {
         *byte = byte.wrapping_add(1);
         if *byte != 0 {

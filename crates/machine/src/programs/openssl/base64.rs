@@ -1,0 +1,65 @@
+//! `openssl base64` and `openssl enc -base64`. The ciphers of `enc` aren't simulated.
+
+use super::{
+    call::{Call, Stop},
+    messages,
+    options::OptionSpec,
+};
+use crate::support::base64::{decode, encode};
+
+/// The column at which OpenSSL wraps base64 output.
+pub(super) const LINE_WIDTH: usize = 64;
+
+/// The longest input line that OpenSSL decodes without `-A`, in bytes.
+const MAX_INPUT_LINE: usize = 1_023;
+
+const BASE64: OptionSpec = OptionSpec {
+    with_value: "in out",
+    flags: "A a base64 d e",
+    unsupported: "K S aes-128-cbc aes-192-cbc aes-256-cbc aes128 aes192 aes256 bufsize debug des \
+                  des3 engine iv k kfile md nopad nosalt none p P pass rc4 salt v",
+    options_after_operands: true,
+    unknown_message: "unknown option '{}'",
+    usage: "",
+};
+
+pub(super) fn base64(call: &mut Call) -> Result<(), Stop> {
+    let options = call.options(&BASE64)?;
+    if call.name == "enc" && !options.has("base64") && !options.has("a") {
+        return Err(call.report_unsupported("without -base64"));
+    }
+    if let Some(operand) = options.operands.first() {
+        return Err(call.unknown_argument(&BASE64, operand));
+    }
+
+    let bytes = match options.get("in") {
+        None => call.input()?,
+        Some(file) => call
+            .read(file)
+            .map_err(|error| call.fail(&messages::open_error_with_summary(file, "r", error)))?,
+    };
+    call.open_out_option(&options)?;
+
+    let single_line = options.has("A");
+    let output = if !options.has("d") {
+        encode(&bytes, if single_line { 0 } else { LINE_WIDTH })
+    } else if can_decode(&bytes, single_line) {
+        decode(&bytes, true).0
+    } else {
+        Vec::new()
+    };
+    call.write(&output);
+    Ok(())
+}
+
+/// Returns `false` for input that OpenSSL silently decodes to nothing.
+///
+/// With `-A` (`single_line`), the input must be exactly one line. Otherwise, the first line must
+/// end with a newline and not be too long.
+fn can_decode(input: &[u8], single_line: bool) -> bool {
+    match input.iter().position(|byte| *byte == b'\n') {
+        None => single_line,
+        Some(end) if single_line => end + 1 == input.len(),
+        Some(end) => end <= MAX_INPUT_LINE,
+    }
+}

@@ -1,0 +1,154 @@
+//! `openssl rsa` and `openssl pkey`, which convert a key to another format or extract its public
+//! key.
+
+use dojo_base::{
+    bytes::to_hex,
+    crypto::{Form, KeyKind},
+};
+
+use super::{
+    call::{Call, Stop},
+    key_io::KeyFile,
+    messages::{self, error_lines},
+    options::{OptionSpec, is_pem},
+};
+use crate::support::wording;
+
+/// The options of `rsa` and `pkey` that aren't simulated. Most of them select a cipher.
+const UNSUPPORTED_OPTIONS: &str = "\
+    aes128 aes192 aes-128-cbc aes-192-cbc camellia128 camellia192 camellia256 des des3 engine idea \
+    pvk-none pvk-strong pvk-weak RSAPublicKey_in RSAPublicKey_out seed sgckey text text_pub";
+
+const RSA: OptionSpec = OptionSpec {
+    with_value: "in out inform outform passin passout",
+    flags: "aes256 aes-256-cbc check modulus noout pubin pubout",
+    unsupported: UNSUPPORTED_OPTIONS,
+    options_after_operands: true,
+    unknown_message: "unknown option {}",
+    usage: "rsa [options] <infile >outfile",
+};
+
+const PKEY: OptionSpec = OptionSpec {
+    with_value: "in out inform outform passin passout",
+    flags: "aes256 aes-256-cbc noout pubin pubout",
+    unsupported: UNSUPPORTED_OPTIONS,
+    options_after_operands: false,
+    unknown_message: "Unknown cipher {name}",
+    usage: "Usage pkey [options]",
+};
+
+/// Runs `openssl rsa`, which accepts only RSA keys and can also check one or print its modulus.
+pub(super) fn rsa(call: &mut Call) -> Result<(), Stop> {
+    let options = call.options(&RSA)?;
+    if let Some(operand) = options.operands.first() {
+        return Err(call.unknown_argument(&RSA, operand));
+    }
+    let passphrase = call.resolve_passphrase(options.get("passin"))?;
+    let new_passphrase = call.resolve_passphrase(options.get("passout"))?;
+    let is_public = options.has("pubin");
+    if is_public && options.has("check") {
+        return Err(call.fail("Only private keys can be checked"));
+    }
+
+    let name = if is_public {
+        "Public Key"
+    } else {
+        "Private Key"
+    };
+    let file = KeyFile {
+        file: options.get("in"),
+        form: options.get("inform"),
+        is_public,
+        passphrase,
+        name,
+    };
+    let key = call.read_key(file)?;
+    if !matches!(key.kind, KeyKind::Rsa(_)) {
+        return Err(call.fail(&error_lines(&[messages::NOT_AN_RSA_KEY])));
+    }
+
+    call.open_output(options.get("out"), |file, error| {
+        format!("{file}: {}", wording::linux(error))
+    })?;
+    let mut preamble = String::new();
+    if options.has("modulus") {
+        preamble += &format!("Modulus={}\n", to_hex(&key.modulus).to_uppercase());
+    }
+    // An inconsistent key would already have failed to load.
+    if options.has("check") {
+        preamble += "RSA key ok\n";
+    }
+    if options.has("noout") {
+        call.write(preamble.as_bytes());
+        return Ok(());
+    }
+
+    call.print_stderr("writing RSA key");
+    let pem = is_pem(options.get("outform"));
+    if is_public || options.has("pubout") {
+        return call.write_key(&preamble, key.bytes, Form::Public { pem });
+    }
+
+    let encryption = if pem && (options.has("aes256") || options.has("aes-256-cbc")) {
+        let passphrase = match new_passphrase {
+            Some(passphrase) => passphrase,
+            None => call.prompt_pem_passphrase()?.map_err(|error| {
+                let details = error_lines(&[messages::NO_NEW_PASSPHRASE]);
+                call.fail(&format!("unable to write key\n{error}\n{details}"))
+            })?,
+        };
+        Some(call.encryption(passphrase))
+    } else {
+        None
+    };
+    call.restrict_to_owner(options.get("out"));
+    let form = call.default_private_form(pem, encryption);
+    call.write_key(&preamble, key.bytes, form)
+}
+
+/// Runs `openssl pkey`, which accepts both RSA and EC keys.
+pub(super) fn pkey(call: &mut Call) -> Result<(), Stop> {
+    let options = call.options(&PKEY)?;
+    let passphrase = call.resolve_passphrase(options.get("passin"))?;
+    let new_passphrase = call.resolve_passphrase(options.get("passout"))?;
+    call.open_output(options.get("out"), |file, _| {
+        format!("Can't open output file {file}")
+    })?;
+
+    let is_public = options.has("pubin");
+    let name = if is_public { "Public Key" } else { "key" };
+    let file = KeyFile {
+        file: options.get("in"),
+        form: options.get("inform"),
+        is_public,
+        passphrase,
+        name,
+    };
+    let key = call.read_key(file)?;
+    let pem = is_pem(options.get("outform"));
+    if options.has("noout") {
+        return Ok(());
+    }
+    if is_public || options.has("pubout") {
+        return call.write_key("", key.bytes, Form::Public { pem });
+    }
+
+    let form = if !pem {
+        Form::Traditional {
+            pem: false,
+            encryption: None,
+        }
+    } else if !options.has("aes256") && !options.has("aes-256-cbc") {
+        Form::Pkcs8 { pem: true }
+    } else if let Some(passphrase) = new_passphrase {
+        call.encrypted_pkcs8(passphrase)
+    } else {
+        // If the prompt fails, `pkey` exits successfully without printing the error.
+        let Ok(passphrase) = call.prompt_pem_passphrase()? else {
+            return Ok(());
+        };
+        call.encrypted_pkcs8(passphrase)
+    };
+    call.restrict_to_owner(options.get("out"));
+    call.write_key("", key.bytes, form)
+}

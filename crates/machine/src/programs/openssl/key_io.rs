@@ -1,0 +1,202 @@
+//! Reading and writing key files, including encrypted ones.
+
+use dojo_base::{
+    bytes::Bytes,
+    crypto::{self, Encryption, Form, Job, JobOutput, KeyKind, Refusal},
+};
+
+use super::{
+    call::{Call, Need, Reply, Stop},
+    messages::{self, error_lines},
+    version_3,
+};
+use crate::files::FileError;
+
+/// The length of an AES-CBC initialization vector, in bytes.
+const IV_LENGTH: usize = 16;
+
+/// Tells [`Call::read_key`] where to find a key and how to decode it.
+pub(super) struct KeyFile<'a> {
+    /// The path as typed, or `None` for standard input.
+    pub file: Option<&'a str>,
+    /// The value of `-inform` or `-keyform`, such as `DER`. The default is PEM.
+    pub form: Option<&'a str>,
+    pub is_public: bool,
+    /// The passphrase from `-passin`. Without one, an encrypted key causes a prompt.
+    pub passphrase: Option<String>,
+    /// How OpenSSL 1.0.2 refers to the key in error messages, such as `CA Private Key`.
+    pub name: &'a str,
+}
+
+impl KeyFile<'_> {
+    /// Returns how OpenSSL 3 refers to the key in error messages.
+    fn v3_name(&self) -> &'static str {
+        if self.is_public {
+            "public key"
+        } else if self.name.starts_with("CA ") {
+            "CA private key"
+        } else {
+            "private key"
+        }
+    }
+}
+
+/// A parsed and decrypted key.
+pub(super) struct Key {
+    pub kind: KeyKind,
+    /// The DER encoding of the key.
+    pub bytes: Bytes,
+    /// Only meaningful for an RSA key.
+    pub modulus: Vec<u8>,
+}
+
+impl Call<'_, '_> {
+    /// Reads and parses a key, prompting for its passphrase if necessary.
+    pub fn read_key(&mut self, source: KeyFile) -> Result<Key, Stop> {
+        let name = source.name;
+        let is_public = source.is_public;
+        // Only the first letter of the format counts.
+        let is_der = match source.form.map(str::as_bytes) {
+            None | Some([b'P' | b'p', ..]) => false,
+            Some([b'D' | b'd' | b'A' | b'a', ..]) => true,
+            Some(_) => {
+                return Err(self.fail(&format!(
+                    "bad input format specified for key file\nunable to load {name}"
+                )));
+            }
+        };
+
+        let bytes = self.read_key_bytes(&source)?;
+        let matches_format = is_der != messages::has_pem_header(&bytes, is_public);
+        let is_encrypted = matches_format && !is_public && crypto::is_protected(&bytes);
+        let passphrase = if is_encrypted && source.passphrase.is_none() {
+            Some(self.prompt_to_decrypt(&source)?)
+        } else {
+            source.passphrase.clone()
+        };
+
+        let output = if matches_format {
+            self.job(Job::Read {
+                key: Bytes(bytes.clone()),
+                passphrase,
+                is_public,
+            })?
+        } else {
+            JobOutput::Refused(Refusal::NotAKey)
+        };
+        if let JobOutput::Read { kind, key, modulus } = output {
+            return Ok(Key {
+                kind,
+                bytes: key,
+                modulus: modulus.0,
+            });
+        }
+
+        let summary = if self.is_v3() {
+            version_3::read_error(source.v3_name(), source.file)
+        } else {
+            format!("unable to load {name}")
+        };
+        let (reason, details) = if output == JobOutput::Refused(Refusal::WrongPassphrase) {
+            let details = if self.is_v3() {
+                version_3::error_lines(&version_3::BAD_DECRYPT)
+            } else {
+                messages::bad_decrypt(&bytes)
+            };
+            ("wrong-passphrase", details)
+        } else if self.is_v3() || (is_public && self.name == "dgst") {
+            // In 1.0.2, `dgst` doesn't explain why it couldn't load a public key.
+            ("no-key", String::new())
+        } else {
+            ("no-key", messages::invalid_key(&bytes, is_der, is_public))
+        };
+        Err(self.reject(reason, format!("{summary}\n{details}").trim_end()))
+    }
+
+    fn read_key_bytes(&mut self, source: &KeyFile) -> Result<Vec<u8>, Stop> {
+        let Some(file) = source.file else {
+            return self.input();
+        };
+        match self.read(file) {
+            Ok(bytes) => Ok(bytes),
+            // OpenSSL can open a directory, but then reads nothing from it.
+            Err(FileError::IsAFolder) => Ok(Vec::new()),
+            Err(error) if self.is_v3() => {
+                Err(self.fail(&version_3::load_error(source.v3_name(), file, error)))
+            }
+            Err(error) => {
+                let name = source.name;
+                let details = messages::open_error(file, "r", error);
+                Err(self.fail(&format!(
+                    "Error opening {name} {file}\n{details}\nunable to load {name}"
+                )))
+            }
+        }
+    }
+
+    /// Prompts for the passphrase of an encrypted key. Fails if the user cancels.
+    fn prompt_to_decrypt(&mut self, source: &KeyFile) -> Result<String, Stop> {
+        if self.is_v3() {
+            // OpenSSL 3 prompts only once and accepts any length.
+            let prompt = format!(
+                "Enter pass phrase for {}:",
+                source.file.unwrap_or("<stdin>")
+            );
+            return match self.next_reply(Need::Passphrase(prompt))? {
+                Reply::Line(line) => Ok(line),
+                Reply::Interrupt | Reply::End => {
+                    Err(self.fail(&version_3::read_error(source.v3_name(), source.file)))
+                }
+            };
+        }
+        self.prompt_passphrase(source.file, false)?.ok_or_else(|| {
+            let details = error_lines(&[messages::NO_PASSPHRASE]);
+            self.fail(&format!("unable to load {}\n{details}", source.name))
+        })
+    }
+
+    /// Writes `preamble` to the command's output, followed by the key in the given format.
+    pub fn write_key(&mut self, preamble: &str, key: Bytes, form: Form) -> Result<(), Stop> {
+        let bytes = self.encode_key(key, form)?;
+        self.write(&[preamble.as_bytes(), &bytes].concat());
+        Ok(())
+    }
+
+    /// Converts a DER key to the contents of a key file in the given format.
+    pub fn encode_key(&mut self, key: Bytes, form: Form) -> Result<Vec<u8>, Stop> {
+        match self.job(Job::Write { key, form })? {
+            JobOutput::Made(Bytes(bytes)) => Ok(bytes),
+            _ => Err(self.fail("unable to write key")),
+        }
+    }
+
+    /// Returns the encrypted PKCS#8 format that this version of OpenSSL writes.
+    pub fn encrypted_pkcs8(&self, passphrase: String) -> Form {
+        let encryption = self.encryption(passphrase);
+        if self.is_v3() {
+            Form::Protected(encryption)
+        } else {
+            Form::ProtectedWithSha1(encryption)
+        }
+    }
+
+    /// Returns the parameters for encrypting a key: the passphrase and a random IV.
+    pub fn encryption(&self, passphrase: String) -> Encryption {
+        Encryption {
+            passphrase,
+            vector: Bytes(self.random_bytes("vector")[..IV_LENGTH].to_vec()),
+        }
+    }
+
+    /// Returns the format that `genrsa` and `rsa` use for a private key: PKCS#8 in OpenSSL 3, and
+    /// the traditional format in 1.0.2.
+    pub fn default_private_form(&self, pem: bool, encryption: Option<Encryption>) -> Form {
+        if !self.is_v3() {
+            return Form::Traditional { pem, encryption };
+        }
+        match encryption {
+            Some(encryption) => Form::Protected(encryption),
+            None => Form::Pkcs8 { pem },
+        }
+    }
+}

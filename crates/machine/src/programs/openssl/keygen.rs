@@ -1,0 +1,313 @@
+//! `openssl genrsa`, `openssl genpkey`, and `openssl ecparam`, which generate keys.
+
+use dojo_base::{
+    bytes::Bytes,
+    crypto::{Form, Job, JobOutput, KeyKind, Search},
+};
+
+use super::{
+    call::{Call, Stop},
+    messages::{self, error_lines},
+    options::{OptionSpec, Options, is_pem},
+};
+use crate::support::wording;
+
+/// The number of primality tests that OpenSSL 1.0.2 runs, as `(minimum prime bits, tests)`. It
+/// prints a `+` for each test.
+const PRIMALITY_TESTS: [(u32, usize); 5] = [(1_300, 2), (850, 3), (650, 4), (550, 5), (450, 6)];
+
+/// The number of `+` characters that OpenSSL 3 prints for each prime.
+const V3_PRIMALITY_TESTS: usize = 65;
+
+/// The smallest RSA key size that `genpkey` treats as valid.
+const MIN_RSA_BITS: u32 = 256;
+
+const P256_PARAMETERS: &str =
+    "-----BEGIN EC PARAMETERS-----\nBggqhkjOPQMBBw==\n-----END EC PARAMETERS-----\n";
+const P384_PARAMETERS: &str =
+    "-----BEGIN EC PARAMETERS-----\nBgUrgQQAIg==\n-----END EC PARAMETERS-----\n";
+
+const GENRSA: OptionSpec = OptionSpec {
+    with_value: "out passout rand",
+    flags: "aes256 F4 f4",
+    unsupported: "3 aes128 aes192 camellia128 camellia192 camellia256 des des3 engine idea seed",
+    options_after_operands: false,
+    unknown_message: "",
+    usage: "usage: genrsa [args] [numbits]",
+};
+
+const GENPKEY: OptionSpec = OptionSpec {
+    with_value: "algorithm out outform pass pkeyopt",
+    flags: "aes256 aes-256-cbc",
+    unsupported: "aes128 aes192 aes-128-cbc aes-192-cbc des des3 engine genparam paramfile text",
+    options_after_operands: false,
+    unknown_message: "Unknown cipher {name}",
+    usage: "Usage: genpkey [options]",
+};
+
+const ECPARAM: OptionSpec = OptionSpec {
+    with_value: "name out",
+    flags: "genkey noout",
+    unsupported: "C check conv_form engine in inform list_curves no_seed outform param_enc rand \
+                  text",
+    options_after_operands: true,
+    unknown_message: "unknown option {}",
+    usage: "ecparam [options] <infile >outfile",
+};
+
+/// Returns the progress output for one step of an RSA key search: a dot for each candidate tested,
+/// then plus signs if the step found a prime. In that case, `found` is the key size in bits.
+pub(super) fn progress_marks(tested: u32, found: Option<u32>, is_v3: bool) -> String {
+    let dots = ".".repeat(tested as usize);
+    let Some(bits) = found else { return dots };
+    let tests = if is_v3 {
+        V3_PRIMALITY_TESTS
+    } else {
+        PRIMALITY_TESTS
+            .iter()
+            .find(|(min_bits, _)| bits / 2 >= *min_bits)
+            .map_or(0, |(_, tests)| *tests)
+    };
+    format!("{dots}{}\n", "+".repeat(tests))
+}
+
+pub(super) fn genrsa(call: &mut Call) -> Result<(), Stop> {
+    let options = call.options(&GENRSA)?;
+    let bits = match options.operands.first() {
+        Some(operand) => operand
+            .parse()
+            .map_err(|_| call.usage_error(GENRSA.usage))?,
+        None => 2_048,
+    };
+    if !Search::is_offered(bits) {
+        return Err(call.report_unsupported(&format!("with a key size of {bits} bits")));
+    }
+    let file = options.get("out");
+    let passphrase = call.resolve_passphrase(options.get("passout"))?;
+    call.open_out_option(&options)?;
+    call.restrict_to_owner(file);
+
+    let is_v3 = call.is_v3();
+    if !is_v3 {
+        call.print_stderr(&format!(
+            "Generating RSA private key, {bits} bit long modulus"
+        ));
+    }
+    let key = call.new_rsa_key(bits)?;
+    if !is_v3 {
+        call.print_stderr("e is 65537 (0x10001)");
+    }
+
+    let passphrase = if !options.has("aes256") {
+        None
+    } else if passphrase.is_some() {
+        passphrase
+    } else if is_v3 {
+        Some(
+            call.prompt_pem_passphrase()?
+                .map_err(|error| call.fail(&error))?,
+        )
+    } else {
+        let Some(passphrase) = call.prompt_passphrase(file, true)? else {
+            return Err(call.fail(&error_lines(&[messages::NO_NEW_PASSPHRASE])));
+        };
+        Some(passphrase)
+    };
+    let encryption = passphrase.map(|passphrase| call.encryption(passphrase));
+    call.restrict_to_owner(file);
+    let form = call.default_private_form(true, encryption);
+    call.write_key("", key, form)
+}
+
+/// Runs `openssl genpkey`, which generates an RSA or EC key.
+pub(super) fn genpkey(call: &mut Call) -> Result<(), Stop> {
+    let options = call.options(&GENPKEY)?;
+    let mut spec = match options
+        .get("algorithm")
+        .map(str::to_ascii_uppercase)
+        .as_deref()
+    {
+        None => return Err(call.usage_error(GENPKEY.usage)),
+        Some("RSA") => KeySpec::Rsa(if call.is_v3() { 2_048 } else { 1_024 }),
+        Some("EC") => KeySpec::Ec(None),
+        Some("DSA" | "DH" | "HMAC" | "CMAC") => {
+            return Err(call.report_unsupported("with this algorithm"));
+        }
+        Some(_) => {
+            let algorithm = options.get("algorithm").unwrap_or_default();
+            return Err(call.fail(&format!("Algorithm {algorithm} not found")));
+        }
+    };
+    spec.apply_pkeyopts(&options, call)?;
+    if let KeySpec::Rsa(bits) = spec
+        && !Search::is_offered(bits)
+    {
+        return Err(call.report_unsupported(&format!("with a key size of {bits} bits")));
+    }
+
+    let passphrase = call.resolve_passphrase(options.get("pass"))?;
+    call.open_output(options.get("out"), |file, _| {
+        format!("Can't open output file {file}")
+    })?;
+    call.restrict_to_owner(options.get("out"));
+    let key = match spec {
+        KeySpec::Rsa(bits) => call.new_rsa_key(bits)?,
+        KeySpec::Ec(Some(curve)) => new_key(call, curve)?,
+        KeySpec::Ec(None) => {
+            return Err(call.fail(&format!(
+                "Error generating key\n{}",
+                error_lines(&[messages::CURVE_MISSING])
+            )));
+        }
+    };
+
+    if !is_pem(options.get("outform")) {
+        let form = Form::Traditional {
+            pem: false,
+            encryption: None,
+        };
+        return call.write_key("", key, form);
+    }
+    if !options.has("aes256") && !options.has("aes-256-cbc") {
+        return call.write_key("", key, Form::Pkcs8 { pem: true });
+    }
+    let passphrase = match passphrase {
+        Some(passphrase) => Ok(passphrase),
+        None => call.prompt_pem_passphrase()?,
+    };
+    match passphrase {
+        Ok(passphrase) => call.write_key("", key, call.encrypted_pkcs8(passphrase)),
+        Err(error) => {
+            let details =
+                error_lines(&["0907E06F:PEM routines:DO_PK8PKEY:read key:pem_pk8.c:130:"]);
+            let failure = call.fail(&format!("Error writing key\n{error}\n{details}"));
+            // OpenSSL 1.0.2 prints the error but exits successfully.
+            if call.is_v3() { Err(failure) } else { Ok(()) }
+        }
+    }
+}
+
+/// The key that `genpkey` should generate.
+enum KeySpec {
+    /// An RSA key with this many bits.
+    Rsa(u32),
+    /// An EC key. The curve is `None` until `-pkeyopt` selects one.
+    Ec(Option<KeyKind>),
+}
+
+impl KeySpec {
+    /// Applies each `-pkeyopt` option. Fails if one is invalid or comes before `-algorithm`.
+    fn apply_pkeyopts(&mut self, options: &Options, call: &mut Call) -> Result<(), Stop> {
+        let mut has_algorithm = false;
+        for (name, value) in &options.entries {
+            has_algorithm |= name == "algorithm";
+            if name != "pkeyopt" {
+                continue;
+            }
+            if !has_algorithm {
+                return Err(call.usage_error(&format!("No keytype specified\n{}", GENPKEY.usage)));
+            }
+
+            let details = match (&mut *self, value.split_once(':').unwrap_or((value, ""))) {
+                (Self::Rsa(bits), ("rsa_keygen_bits", value)) => match value.parse() {
+                    Ok(value) if value >= MIN_RSA_BITS => {
+                        *bits = value;
+                        continue;
+                    }
+                    _ => error_lines(&messages::INVALID_KEY_BITS),
+                },
+                (Self::Rsa(_), ("rsa_keygen_pubexp", "65537"))
+                | (Self::Ec(_), ("ec_param_enc", "named_curve")) => {
+                    continue;
+                }
+                (Self::Ec(selected), ("ec_paramgen_curve", name)) if curve(name).is_some() => {
+                    *selected = curve(name);
+                    continue;
+                }
+                (Self::Rsa(_), ("rsa_keygen_pubexp", _))
+                | (Self::Ec(_), ("ec_param_enc", "explicit")) => {
+                    return Err(call.report_unsupported(&format!("-pkeyopt {value}")));
+                }
+                (Self::Ec(_), ("ec_paramgen_curve", curve)) if is_unsupported_curve(curve) => {
+                    return Err(call.report_unsupported(&format!("-pkeyopt {value}")));
+                }
+                (Self::Ec(_), ("ec_paramgen_curve", _)) => error_lines(&[messages::INVALID_CURVE]),
+                _ => String::new(),
+            };
+            return Err(call.fail(format!("parameter setting error\n{details}").trim_end()));
+        }
+        Ok(())
+    }
+}
+
+/// Runs `openssl ecparam`, which prints a curve's parameters and, with `-genkey`, a new key.
+pub(super) fn ecparam(call: &mut Call) -> Result<(), Stop> {
+    let options = call.options(&ECPARAM)?;
+    if let Some(operand) = options.operands.first() {
+        return Err(call.unknown_argument(&ECPARAM, operand));
+    }
+    match options.get("name") {
+        Some(name) if curve(name).is_some() => {}
+        Some("secp256r1") => call.print_stderr("using curve name prime256v1 instead of secp256r1"),
+        None => return Err(call.report_unsupported("without -name")),
+        Some(name) if is_unsupported_curve(name) => {
+            return Err(call.report_unsupported(&format!("-name {name}")));
+        }
+        Some(name) => return Err(call.fail(&format!("unknown curve name ({name})"))),
+    }
+
+    call.open_output(options.get("out"), |file, error| {
+        format!("{file}: {}", wording::linux(error))
+    })?;
+    let kind = options.get("name").and_then(curve).unwrap_or(KeyKind::P256);
+    let parameters = if options.has("noout") {
+        ""
+    } else if kind == KeyKind::P384 {
+        P384_PARAMETERS
+    } else {
+        P256_PARAMETERS
+    };
+    if !options.has("genkey") {
+        call.write(parameters.as_bytes());
+        return Ok(());
+    }
+
+    call.restrict_to_owner(options.get("out"));
+    let key = new_key(call, kind)?;
+    let form = Form::Traditional {
+        pem: true,
+        encryption: None,
+    };
+    call.write_key(parameters, key, form)
+}
+
+/// Looks up a simulated curve by its NIST or OpenSSL name.
+pub(super) fn curve(name: &str) -> Option<KeyKind> {
+    match name {
+        "P-256" | "prime256v1" => Some(KeyKind::P256),
+        "P-384" | "secp384r1" => Some(KeyKind::P384),
+        _ => None,
+    }
+}
+
+/// Generates a private key and returns it in DER format.
+pub(super) fn new_key(call: &mut Call, kind: KeyKind) -> Result<Bytes, Stop> {
+    let seed = match kind {
+        KeyKind::Rsa(bits) => return call.new_rsa_key(bits),
+        KeyKind::P256 => call.random_bytes("key").to_vec(),
+        KeyKind::P384 => [
+            &call.random_bytes("key")[..],
+            &call.random_bytes("rest of key")[..16],
+        ]
+        .concat(),
+    };
+    match call.job(Job::NewEcKey(Bytes(seed)))? {
+        JobOutput::Made(key) => Ok(key),
+        _ => Err(call.fail("Error generating key")),
+    }
+}
+
+/// Returns `true` for a curve that the real OpenSSL has but the simulator doesn't.
+fn is_unsupported_curve(name: &str) -> bool {
+    ["P-224", "P-521", "secp224r1", "secp256k1", "secp521r1"].contains(&name)
+}

@@ -1,0 +1,141 @@
+//! Getting a passphrase, either from an argument such as `pass:secret` or by prompting for it.
+
+use super::{
+    call::{Call, Need, Reply, Stop},
+    messages::{self, error_lines},
+    version_3,
+};
+use crate::files::FileError;
+
+/// The minimum length of a passphrase that's typed at a prompt, in bytes.
+const MIN_LENGTH: usize = 4;
+/// The maximum length that [`Call::prompt_passphrase`] accepts, in bytes.
+const MAX_LENGTH: usize = 1_023;
+/// The maximum length that [`Call::prompt_pem_passphrase`] accepts, in bytes.
+const MAX_PEM_LENGTH: usize = 1_024;
+
+impl Call<'_, '_> {
+    /// Reads the passphrase from the source that the value of an option such as `-passin` names:
+    /// `pass:`, `env:`, `file:`, or `stdin`. Returns `None` if the option wasn't given.
+    pub fn resolve_passphrase(&mut self, argument: Option<&str>) -> Result<Option<String>, Stop> {
+        let Some(argument) = argument else {
+            return Ok(None);
+        };
+        let (source, rest) = argument.split_once(':').unwrap_or((argument, ""));
+        let error = match source {
+            "pass" => return Ok(Some(rest.to_owned())),
+            "env" => match self.context.variable(rest) {
+                Some(value) => return Ok(Some(value)),
+                None => format!("Can't read environment variable {rest}"),
+            },
+            "file" => match self.read(rest) {
+                Ok(bytes) if !bytes.is_empty() => {
+                    let text = String::from_utf8_lossy(&bytes);
+                    return Ok(text.lines().next().map(str::to_owned));
+                }
+                Ok(_) | Err(FileError::IsAFolder) => "Error reading password from BIO".to_owned(),
+                Err(_) => format!("Can't open file {rest}"),
+            },
+            "stdin" => match self.next_reply(Need::Line)? {
+                Reply::Line(line) => return Ok(Some(line)),
+                Reply::Interrupt | Reply::End => "Error reading password from BIO".to_owned(),
+            },
+            "fd" => return Err(self.report_unsupported(&format!("with {argument}"))),
+            _ => format!("Invalid password argument \"{argument}\""),
+        };
+
+        let noun = if ["rsa", "pkey"].contains(&self.name) {
+            "passwords"
+        } else {
+            "password"
+        };
+        Err(self.fail(&format!("{error}\nError getting {noun}")))
+    }
+
+    /// Prompts for the passphrase of a key file as OpenSSL 1.0.2 does, starting over whenever the
+    /// length is invalid. With `confirm`, the user has to type it twice.
+    ///
+    /// Prints an error and returns `None` if the user cancels or the two passphrases differ.
+    pub fn prompt_passphrase(
+        &mut self,
+        file: Option<&str>,
+        confirm: bool,
+    ) -> Result<Option<String>, Stop> {
+        let prompt = match file {
+            Some(file) => format!("Enter pass phrase for {file}:"),
+            None => "Enter pass phrase:".to_owned(),
+        };
+        let mut prompts = vec![prompt.clone()];
+        if confirm {
+            prompts.push(format!("Verifying - {prompt}"));
+        }
+
+        'retry: loop {
+            let mut passphrase = None;
+            for prompt in &prompts {
+                let line = match self.next_reply(Need::Passphrase(prompt.clone()))? {
+                    Reply::Line(line) => line,
+                    Reply::Interrupt => {
+                        self.print_stderr("aborted!");
+                        return Ok(None);
+                    }
+                    Reply::End => {
+                        self.print_stderr("User interface error");
+                        return Ok(None);
+                    }
+                };
+                if !(MIN_LENGTH..=MAX_LENGTH).contains(&line.len()) {
+                    self.print_stderr(&length_error(MAX_LENGTH));
+                    continue 'retry;
+                }
+                if passphrase.as_ref().is_some_and(|first| *first != line) {
+                    self.print_stderr("Verify failure\nUser interface error");
+                    return Ok(None);
+                }
+                passphrase = Some(line);
+            }
+            return Ok(passphrase);
+        }
+    }
+
+    /// Prompts twice for a new passphrase as OpenSSL's PEM library does, without allowing a retry.
+    ///
+    /// The inner `Err` holds the library's error messages, which the caller may print.
+    pub fn prompt_pem_passphrase(&mut self) -> Result<Result<String, String>, Stop> {
+        let prompt = "Enter PEM pass phrase:";
+        let failure = if self.is_v3() {
+            version_3::error_lines(&version_3::NO_NEW_PASSPHRASE)
+        } else {
+            error_lines(&[messages::PROMPT_FAILED])
+        };
+
+        let mut passphrase = None;
+        for prompt in [prompt, &format!("Verifying - {prompt}")] {
+            let Reply::Line(line) = self.next_reply(Need::Passphrase(prompt.to_owned()))? else {
+                return Ok(Err(failure));
+            };
+            if !(MIN_LENGTH..=MAX_PEM_LENGTH).contains(&line.len()) {
+                let error = if self.is_v3() {
+                    version_3::error_lines(&[version_3::PASSPHRASE_LENGTH])
+                } else {
+                    length_error(MAX_PEM_LENGTH)
+                };
+                return Ok(Err(format!("{error}\n{failure}")));
+            }
+            if passphrase.as_ref().is_some_and(|first| *first != line) {
+                self.print_stderr("Verify failure");
+                return Ok(Err(failure));
+            }
+            passphrase = Some(line);
+        }
+        Ok(passphrase.ok_or(failure))
+    }
+}
+
+/// Returns the OpenSSL 1.0.2 error for a passphrase that's too short or too long.
+fn length_error(max_length: usize) -> String {
+    error_lines(&[&format!(
+        "{}{max_length} characters",
+        messages::PASSPHRASE_LENGTH
+    )])
+}

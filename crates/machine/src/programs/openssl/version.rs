@@ -1,0 +1,31 @@
+//! `openssl version`, which prints the version that's installed in the machine's era.
+
+use super::{
+    call::{Call, Stop},
+    options::OptionSpec,
+    version_3,
+};
+
+const VERSION: OptionSpec = OptionSpec {
+    with_value: "",
+    flags: "v",
+    unsupported: "a b d f o p",
+    options_after_operands: true,
+    unknown_message: "",
+    usage: "usage:version -[avbofpd]",
+};
+
+pub(super) fn version(call: &mut Call) -> Result<(), Stop> {
+    let options = call.options(&VERSION)?;
+    if !options.operands.is_empty() {
+        return Err(call.usage_error(VERSION.usage));
+    }
+
+    let version = if call.is_v3() {
+        version_3::VERSION
+    } else {
+        "OpenSSL 1.0.2k-fips  26 Jan 2017"
+    };
+    call.context.line(version);
+    Ok(())
+}
