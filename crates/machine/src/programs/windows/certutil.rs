@@ -1,4 +1,4 @@
-//! `certutil` of Windows, for what people do with files: digests, and texts in base64.
+//! The Windows `certutil` command. Only `-hashfile`, `-encode`, and `-decode` are simulated.
 
 use dojo_base::bytes::to_hex;
 use md5::Md5;
@@ -11,92 +11,115 @@ use crate::{
     support::{base64, wording},
 };
 
-/// `certutil`.
+const BASE64_LINE_WIDTH: usize = 64;
+
 #[derive(Clone, Debug, Default, PartialEq, Serialize, Deserialize)]
 pub struct Certutil;
 
-/// Why a command has failed: the number, its name and its sentence.
-type Failure = (u32, &'static str, &'static str);
+/// Why a `certutil` operation didn't succeed.
+enum Error {
+    /// An error that `certutil` prints.
+    Win32 {
+        /// The HRESULT, which is also the exit status.
+        code: u32,
+        name: &'static str,
+        message: &'static str,
+    },
+    /// The operation isn't simulated, and a notice has already reported that.
+    Unsupported,
+}
 
-const EXISTS: Failure = (
-    0x8007_0050,
-    "WIN32: 80 ERROR_FILE_EXISTS",
-    "The file exists.",
-);
-const NO_DATA: Failure = (
-    0x8007_000d,
-    "WIN32: 13 ERROR_INVALID_DATA",
-    "The data is invalid.",
-);
+const FILE_EXISTS: Error = Error::Win32 {
+    code: 0x8007_0050,
+    name: "WIN32: 80 ERROR_FILE_EXISTS",
+    message: "The file exists.",
+};
+const INVALID_DATA: Error = Error::Win32 {
+    code: 0x8007_000d,
+    name: "WIN32: 13 ERROR_INVALID_DATA",
+    message: "The data is invalid.",
+};
+
+impl From<FileError> for Error {
+    fn from(error: FileError) -> Self {
+        match error {
+            FileError::Missing => Self::Win32 {
+                code: 0x8007_0002,
+                name: "WIN32: 2 ERROR_FILE_NOT_FOUND",
+                message: wording::NO_FILE,
+            },
+            FileError::NotAFolder => Self::Win32 {
+                code: 0x8007_0003,
+                name: "WIN32: 3 ERROR_PATH_NOT_FOUND",
+                message: wording::NO_PATH,
+            },
+            FileError::Full => Self::Win32 {
+                code: 0x8007_0070,
+                name: "WIN32: 112 ERROR_DISK_FULL",
+                message: wording::windows(error),
+            },
+            FileError::IsAFolder | FileError::Denied => Self::Win32 {
+                code: 0x8007_0005,
+                name: "WIN32: 5 ERROR_ACCESS_DENIED",
+                message: wording::DENIED,
+            },
+        }
+    }
+}
 
 impl SimpleProgram for Certutil {
     fn run(&self, arguments: &[String], context: &mut ProgramContext) -> i32 {
-        let (options, words): (Vec<&String>, Vec<&String>) = arguments
+        let (options, operands): (Vec<&String>, Vec<&String>) = arguments
             .iter()
             .partition(|argument| argument.starts_with(['-', '/']));
         let options: Vec<String> = options
             .iter()
             .map(|option| option[1..].to_ascii_lowercase())
             .collect();
-        let replaces = options.iter().any(|option| option == "f");
+        let overwrite = options.iter().any(|option| option == "f");
         let command = options
             .iter()
             .find(|option| *option != "f")
-            .map_or("", |option| option);
-        let outcome = match (command, words.as_slice()) {
+            .map_or("", String::as_str);
+
+        let result = match (command, operands.as_slice()) {
             ("hashfile", [file]) => print_digest(file, "SHA1", context),
             ("hashfile", [file, algorithm]) => {
                 print_digest(file, &algorithm.to_ascii_uppercase(), context)
             }
-            ("encode" | "decode", [from, to]) => translate(command, from, to, replaces, context),
+            ("encode" | "decode", [from, to]) => convert(command, from, to, overwrite, context),
             _ => {
                 return context
                     .report_unsupported(&format!("certutil -{command} with these arguments"));
             }
         };
-        match outcome {
-            Some(Ok(())) => {
+
+        match result {
+            Ok(()) => {
                 context.line(&format!(
                     "CertUtil: -{command} command completed successfully."
                 ));
                 0
             }
-            Some(Err((number, name, words))) => {
+            Err(Error::Win32 {
+                code,
+                name,
+                message,
+            }) => {
                 context.error_line(&format!(
-                    "CertUtil: -{command} command FAILED: 0x{number:08x} ({name})\nCertUtil: {words}"
+                    "CertUtil: -{command} command FAILED: 0x{code:08x} ({name})\n\
+                     CertUtil: {message}"
                 ));
                 context.refuse("certutil", "not-done");
-                number.cast_signed()
+                code.cast_signed()
             }
-            None => 1,
+            Err(Error::Unsupported) => 1,
         }
     }
 }
 
-fn failure(error: FileError) -> Failure {
-    match error {
-        FileError::Missing => (
-            0x8007_0002,
-            "WIN32: 2 ERROR_FILE_NOT_FOUND",
-            wording::NO_FILE,
-        ),
-        FileError::NotAFolder => (
-            0x8007_0003,
-            "WIN32: 3 ERROR_PATH_NOT_FOUND",
-            wording::NO_PATH,
-        ),
-        FileError::Full => (
-            0x8007_0070,
-            "WIN32: 112 ERROR_DISK_FULL",
-            wording::windows(error),
-        ),
-        FileError::IsAFolder | FileError::Denied => {
-            (0x8007_0005, "WIN32: 5 ERROR_ACCESS_DENIED", wording::DENIED)
-        }
-    }
-}
-
-/// Returns a digest in hexadecimal digits; `None` where the simulator does not have the algorithm.
+/// Returns the digest of `bytes` in hex, or `None` if the algorithm isn't simulated. The algorithm
+/// name must be uppercase.
 pub(super) fn digest(algorithm: &str, bytes: &[u8]) -> Option<String> {
     Some(match algorithm {
         "MD5" => to_hex(&Md5::digest(bytes)),
@@ -107,69 +130,51 @@ pub(super) fn digest(algorithm: &str, bytes: &[u8]) -> Option<String> {
     })
 }
 
-/// Prints the digest of a file; `None` where the simulator does not have the algorithm.
-fn print_digest(
-    file: &str,
-    algorithm: &str,
-    context: &mut ProgramContext,
-) -> Option<Result<(), Failure>> {
-    let digest = match context.read(file) {
-        Err(error) => return Some(Err(failure(error))),
-        Ok(bytes) => digest(algorithm, bytes),
-    };
-    let Some(digest) = digest else {
+fn print_digest(file: &str, algorithm: &str, context: &mut ProgramContext) -> Result<(), Error> {
+    let Some(digest) = digest(algorithm, context.read(file)?) else {
         context.report_unsupported(&format!(
             "certutil -hashfile with {algorithm} (use SHA256 instead)"
         ));
-        return None;
+        return Err(Error::Unsupported);
     };
     context.line(&format!("{algorithm} hash of {file}:\n{digest}"));
-    Some(Ok(()))
+    Ok(())
 }
 
-/// Writes a file in base64 into another one, or the other way round.
-fn translate(
+/// Converts a file to or from base64, depending on whether `command` is `encode` or `decode`.
+fn convert(
     command: &str,
     from: &str,
     to: &str,
-    replaces: bool,
+    overwrite: bool,
     context: &mut ProgramContext,
-) -> Option<Result<(), Failure>> {
-    let bytes = match context.read(from) {
-        Ok(bytes) => bytes.to_vec(),
-        Err(error) => return Some(Err(failure(error))),
-    };
-    let Some(translated) = (if command == "encode" {
-        Some(encode(&bytes))
+) -> Result<(), Error> {
+    let input = context.read(from)?;
+    let output = if command == "encode" {
+        encode(input)
     } else {
-        decode(&bytes)
-    }) else {
-        return Some(Err(NO_DATA));
+        decode(input).ok_or(INVALID_DATA)?
     };
     let path = context.resolve(to);
-    if !replaces && context.files().find(&path, &context.user).is_ok() {
-        return Some(Err(EXISTS));
+    if !overwrite && context.files().find(&path, &context.user).is_ok() {
+        return Err(FILE_EXISTS);
     }
+
     let lengths = format!(
         "Input Length = {}\nOutput Length = {}",
-        bytes.len(),
-        translated.len()
+        input.len(),
+        output.len()
     );
-    let (user, now) = (context.user.clone(), context.now());
-    Some(
-        match context.files_mut().write_as(&path, translated, &user, now) {
-            Ok(()) => {
-                context.line(&lengths);
-                Ok(())
-            }
-            Err(error) => Err(failure(error)),
-        },
-    )
+    let user = context.user.clone();
+    let now = context.now();
+    context.files_mut().write_as(&path, output, &user, now)?;
+    context.line(&lengths);
+    Ok(())
 }
 
-/// Returns bytes in base64, between the lines that `certutil` writes around them.
+/// Encodes bytes as base64. `certutil` adds a certificate header and footer, whatever the data is.
 fn encode(bytes: &[u8]) -> Vec<u8> {
-    let lines = base64::encode(bytes, 64);
+    let lines = base64::encode(bytes, BASE64_LINE_WIDTH);
     [
         b"-----BEGIN CERTIFICATE-----\n",
         &lines[..],
@@ -178,18 +183,18 @@ fn encode(bytes: &[u8]) -> Vec<u8> {
     .concat()
 }
 
-/// Returns the bytes of a text in base64, with or without such lines around it; `None` where it is none.
+/// Decodes base64, ignoring whitespace and any header or footer. Returns `None` if it's invalid.
 fn decode(text: &[u8]) -> Option<Vec<u8>> {
     let lines = text
         .split(|byte| *byte == b'\n')
         .filter(|line| !line.starts_with(b"-----"));
-    let letters: Vec<u8> = lines
+    let encoded: Vec<u8> = lines
         .flatten()
         .copied()
         .filter(|byte| !byte.is_ascii_whitespace())
         .collect();
-    let (bytes, is_whole) = base64::decode(&letters, false);
-    is_whole.then_some(bytes)
+    let (bytes, is_valid) = base64::decode(&encoded, false);
+    is_valid.then_some(bytes)
 }
 
 #[cfg(test)]
@@ -197,7 +202,7 @@ mod tests {
     use super::{decode, encode};
 
     #[test]
-    fn bytes_come_back_from_base64() {
+    fn base64_round_trips() {
         for bytes in [&b""[..], b"a", b"ab", b"abc", &[0, 255, 128, 7, 9]] {
             assert_eq!(decode(&encode(bytes)).unwrap(), bytes);
         }

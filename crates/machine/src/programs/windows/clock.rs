@@ -1,7 +1,7 @@
-//! `date` and `time` of cmd: they show the clock, and ask for a new time unless `/t` follows.
+//! The cmd built-ins `date` and `time`. Both display the clock and, unless `/t` is given, prompt
+//! for a new value. Changing the clock isn't simulated.
 
 use dojo_base::{
-    clock::LabTime,
     console::Prompt,
     program::{Event, Outcome, Waiting},
 };
@@ -15,11 +15,9 @@ use crate::{
     support::wording,
 };
 
-/// `date`.
 #[derive(Clone, Debug, Default, PartialEq, Serialize, Deserialize)]
 pub struct Date;
 
-/// `time`.
 #[derive(Clone, Debug, Default, PartialEq, Serialize, Deserialize)]
 pub struct Time;
 
@@ -37,39 +35,39 @@ impl Interactive for Time {
 
 impl Run for Date {
     fn handle(&mut self, event: Event, context: &mut ProgramContext) -> Outcome {
-        show("date", event, context, |now| {
-            (wording::windows_date(now) + " ", wording::windows_date(now))
-        })
+        let date = wording::windows_date(context.now());
+        handle_event("date", &format!("{date} "), &date, event, context)
     }
 }
 
 impl Run for Time {
     fn handle(&mut self, event: Event, context: &mut ProgramContext) -> Outcome {
-        show("time", event, context, |now| {
-            (wording::windows_minute(now), wording::windows_time(now))
-        })
+        let short = wording::windows_minute(context.now());
+        let long = wording::windows_time(context.now());
+        handle_event("time", &short, &long, event, context)
     }
 }
 
-/// Shows the short form for `/t`, or else the long one.
-fn show(
-    what: &str,
+/// Handles an event for either command. `short` is the output of `/t`, and `long` is the value
+/// that's displayed before the prompt.
+fn handle_event(
+    command: &str,
+    short: &str,
+    long: &str,
     event: Event,
     context: &mut ProgramContext,
-    forms: fn(LabTime) -> (String, String),
 ) -> Outcome {
-    let (short, long) = forms(context.now());
     match event {
         Event::Started(arguments)
             if arguments
                 .first()
                 .is_some_and(|first| first.eq_ignore_ascii_case("/t")) =>
         {
-            context.line(&short);
+            context.line(short);
             Outcome::Ended(0)
         }
         Event::Started(arguments) if arguments.is_empty() => {
-            context.line(&format!("The current {what} is: {long}"));
+            context.line(&format!("The current {command} is: {long}"));
             Outcome::Running
         }
         Event::Line(line) if line.trim().is_empty() => Outcome::Ended(0),
@@ -77,7 +75,7 @@ fn show(
             context
                 .console
                 .not_simulated("You can't change the date or time in a lab.");
-            context.refuse(what, "not-yet");
+            context.refuse(command, "not-yet");
             Outcome::Ended(1)
         }
         Event::EndOfInput => Outcome::Ended(0),

@@ -1,31 +1,33 @@
-//! `copy` of cmd: copies files, or joins them (`docs/reference/host.md` 14.4).
+//! The cmd built-in `copy`, which copies files or concatenates them with `+`
+//! (`docs/reference/host.md` 14.4).
 
 use serde::{Deserialize, Serialize};
 
-use super::{Arguments, r#move::Target};
+use super::{Arguments, target::Target};
 use crate::{
     files::{CopyError, FileError},
     kernel::context::ProgramContext,
     support::{
         each_file::FileWork,
-        wording,
-        wording::{DENIED, NO_FILE, NO_PATH, SYNTAX},
+        wording::{self, DENIED, NO_FILE, NO_PATH, SYNTAX},
     },
 };
 
-/// The sign that ends a text. `copy` writes it behind joined files, unless `/b` says that they are no texts.
-const END_OF_TEXT: u8 = 0x1a;
+/// Ctrl-Z, the DOS end-of-file marker. `copy` appends it to concatenated files unless `/b` is
+/// given.
+const EOF_MARKER: u8 = 0x1a;
 
-/// `copy`.
 #[derive(Clone, Debug, Default, PartialEq, Serialize, Deserialize)]
 pub struct Copy {
     target: Target,
     is_binary: bool,
-    /// Each file is named.
-    lists: bool,
+    /// Whether to print each file's name, which happens if the source is a wildcard or a folder.
+    #[serde(rename = "lists")]
+    print_names: bool,
     copied: usize,
-    /// It has said why it has copied nothing.
-    is_explained: bool,
+    /// Whether the last error replaces the "file(s) copied" line. All but "access denied" do.
+    #[serde(rename = "is_explained")]
+    skip_summary: bool,
 }
 
 impl FileWork for Copy {
@@ -37,7 +39,7 @@ impl FileWork for Copy {
         arguments: &[String],
         context: &mut ProgramContext,
     ) -> Result<Vec<String>, i32> {
-        let arguments = Arguments::read(
+        let arguments = Arguments::parse(
             "copy",
             arguments,
             &["/a", "/b", "/v", "/y", "/-y"],
@@ -45,11 +47,10 @@ impl FileWork for Copy {
             context,
         )?;
         self.is_binary = arguments.has("/b");
-        let mut operands = joined(&arguments.operands);
+
+        let mut operands = merge_concatenations(&arguments.operands);
         let target = match operands.len() {
-            1 if operands[0].contains('+') => {
-                operands[0].split('+').next().unwrap_or_default().to_owned()
-            }
+            1 if operands[0].contains('+') => first_source(&operands[0]).to_owned(),
             1 => ".".to_owned(),
             2 => operands.remove(1),
             _ => {
@@ -59,6 +60,7 @@ impl FileWork for Copy {
             }
         };
         self.target = Target::new(&target, arguments.has("/y"), context);
+
         let source = operands.remove(0);
         if source.eq_ignore_ascii_case("con") {
             return Err(context.report_unsupported("copy con"));
@@ -75,7 +77,7 @@ impl FileWork for Copy {
         } else {
             source.clone()
         };
-        self.lists = pattern.contains(['*', '?']);
+        self.print_names = pattern.contains(['*', '?']);
         let found = context.matching(&pattern);
         Ok(if found.is_empty() {
             vec![source]
@@ -90,32 +92,34 @@ impl FileWork for Copy {
         _is_at_terminal: bool,
         context: &ProgramContext,
     ) -> Option<String> {
-        let first = file.split('+').next().unwrap_or_default();
-        let is_there = context.read(first).is_ok();
+        let source = first_source(file);
+        if context.read(source).is_err() {
+            return None;
+        }
         self.target
-            .question(&self.target.of(first), first, context)
-            .filter(|_| is_there)
+            .overwrite_prompt(&self.target.path_for(source), source, context)
     }
 
     fn may_work(&mut self, answer: &str) -> bool {
-        self.target.may_replace(answer)
+        self.target.confirm_overwrite(answer)
     }
 
     fn work(&mut self, file: &str, context: &mut ProgramContext) -> Result<(), String> {
-        let outcome = if file.contains('+') {
-            self.join(file, context)
+        let result = if file.contains('+') {
+            self.concatenate(file, context)
         } else {
             self.copy(file, context)
         };
-        let Err(words) = outcome else { return Ok(()) };
-        self.is_explained = words != DENIED;
-        context.error_line(words);
+        let Err(message) = result else { return Ok(()) };
+
+        self.skip_summary = message != DENIED;
+        context.error_line(message);
         context.refuse(Self::NAME, Self::REFUSAL);
         Err(String::new())
     }
 
     fn finish(&mut self, context: &mut ProgramContext) {
-        if !self.is_explained {
+        if !self.skip_summary {
             context.line(&format!("        {} file(s) copied.", self.copied));
         }
     }
@@ -123,14 +127,14 @@ impl FileWork for Copy {
 
 impl Copy {
     fn copy(&mut self, file: &str, context: &mut ProgramContext) -> Result<(), &'static str> {
-        if self.lists {
+        if self.print_names {
             context.line(file);
         }
-        let (source, target) = (
-            context.resolve(file),
-            context.resolve(&self.target.of(file)),
-        );
-        let (user, now) = (context.user.clone(), context.now());
+        let source = context.resolve(file);
+        let target = context.resolve(&self.target.path_for(file));
+        let user = context.user.clone();
+        let now = context.now();
+
         if file.eq_ignore_ascii_case("nul") {
             context
                 .files_mut()
@@ -143,6 +147,7 @@ impl Copy {
             context.error_line("The file cannot be copied onto itself.");
             return Ok(());
         }
+
         context
             .files_mut()
             .copy(&source, &target, &user, now)
@@ -155,18 +160,24 @@ impl Copy {
         Ok(())
     }
 
-    /// Writes several files one after the other into the target.
-    fn join(&mut self, files: &str, context: &mut ProgramContext) -> Result<(), &'static str> {
+    /// Concatenates a `+`-separated list of files into the target.
+    fn concatenate(
+        &mut self,
+        files: &str,
+        context: &mut ProgramContext,
+    ) -> Result<(), &'static str> {
         let mut bytes = Vec::new();
         for file in files.split('+') {
             bytes.extend_from_slice(context.read(file).map_err(wording::windows)?);
             context.line(file);
         }
         if !self.is_binary {
-            bytes.push(END_OF_TEXT);
+            bytes.push(EOF_MARKER);
         }
-        let target = context.resolve(&self.target.of(files.split('+').next().unwrap_or_default()));
-        let (user, now) = (context.user.clone(), context.now());
+
+        let target = context.resolve(&self.target.path_for(first_source(files)));
+        let user = context.user.clone();
+        let now = context.now();
         context
             .files_mut()
             .write_as(&target, bytes, &user, now)
@@ -176,14 +187,19 @@ impl Copy {
     }
 }
 
-/// Puts names together that a `+` joins, with or without blanks around it.
-fn joined(operands: &[String]) -> Vec<String> {
-    let mut joined: Vec<String> = Vec::new();
+/// Returns the first file in a source operand such as `a+b`.
+fn first_source(operand: &str) -> &str {
+    operand.split('+').next().unwrap_or_default()
+}
+
+/// Merges operands that are joined by a `+`, so that `a + b` becomes the single operand `a+b`.
+fn merge_concatenations(operands: &[String]) -> Vec<String> {
+    let mut merged: Vec<String> = Vec::new();
     for operand in operands {
-        match joined.last_mut() {
+        match merged.last_mut() {
             Some(last) if last.ends_with('+') || operand.starts_with('+') => last.push_str(operand),
-            _ => joined.push(operand.clone()),
+            _ => merged.push(operand.clone()),
         }
     }
-    joined
+    merged
 }

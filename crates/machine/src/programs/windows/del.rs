@@ -1,21 +1,21 @@
-//! `del` and `erase` of cmd: remove files.
+//! The cmd built-in `del` (or `erase`), which deletes files.
 
 use serde::{Deserialize, Serialize};
 
-use super::{Arguments, below};
+use super::{Arguments, find_recursively};
 use crate::{
     kernel::context::ProgramContext,
     support::{each_file::FileWork, wording},
 };
 
-/// `del`.
 #[derive(Clone, Debug, Default, PartialEq, Serialize, Deserialize)]
 pub struct Del {
+    /// Whether to skip the confirmation before deleting everything in a folder (`/q`).
     is_quiet: bool,
-    asks_always: bool,
-    /// It also removes files in the folders below.
-    #[serde(default)]
-    is_deep: bool,
+    #[serde(rename = "asks_always")]
+    always_prompt: bool,
+    #[serde(default, rename = "is_deep")]
+    is_recursive: bool,
 }
 
 impl FileWork for Del {
@@ -26,15 +26,16 @@ impl FileWork for Del {
         arguments: &[String],
         context: &mut ProgramContext,
     ) -> Result<Vec<String>, i32> {
-        let arguments = Arguments::read(
+        let arguments = Arguments::parse(
             "del",
             arguments,
             &["/q", "/f", "/p", "/s"],
             &["/a"],
             context,
         )?;
-        (self.is_quiet, self.asks_always) = (arguments.has("/q"), arguments.has("/p"));
-        self.is_deep = arguments.has("/s");
+        self.is_quiet = arguments.has("/q");
+        self.always_prompt = arguments.has("/p");
+        self.is_recursive = arguments.has("/s");
         if arguments.operands.is_empty() {
             context.error_line(wording::SYNTAX);
             return Err(1);
@@ -49,51 +50,56 @@ impl FileWork for Del {
         context: &ProgramContext,
     ) -> Option<String> {
         let path = context.resolve(file);
-        let shown = context.files().style().display(&path);
-        if self.asks_always {
-            return Some(format!("{shown}, Delete (Y/N)? "));
+        let display_path = context.files().style().display(&path);
+        if self.always_prompt {
+            return Some(format!("{display_path}, Delete (Y/N)? "));
         }
+
         let is_folder = context.files().enter(&path, &context.user).is_ok();
-        let is_all = is_folder || matches!(path.name(), Some("*" | "*.*"));
-        let shown = if is_folder {
-            format!(r"{shown}\*")
+        let deletes_all = is_folder || matches!(path.name(), Some("*" | "*.*"));
+        if self.is_quiet || !deletes_all {
+            return None;
+        }
+        let pattern = if is_folder {
+            format!(r"{display_path}\*")
         } else {
-            shown
+            display_path
         };
-        (is_all && !self.is_quiet).then(|| format!("{shown}, Are you sure (Y/N)? "))
+        Some(format!("{pattern}, Are you sure (Y/N)? "))
     }
 
     fn work(&mut self, file: &str, context: &mut ProgramContext) -> Result<(), String> {
-        let (path, user) = (context.resolve(file), context.user.clone());
+        let path = context.resolve(file);
+        let user = context.user.clone();
         let is_folder = context.files().enter(&path, &user).is_ok();
-        let written = if is_folder {
+        let pattern = if is_folder {
             format!(r"{file}\*")
         } else {
             file.to_owned()
         };
-        let found = if self.is_deep {
-            below(&written, context)
+        let found = if self.is_recursive {
+            find_recursively(&pattern, context)
         } else {
-            context.matching(&written)
+            context.matching(&pattern)
         };
         if found.is_empty() && !is_folder {
-            let shown = context.files().style().display(&path);
-            context.error_line(&format!("Could Not Find {shown}"));
+            let display_path = context.files().style().display(&path);
+            context.error_line(&format!("Could Not Find {display_path}"));
             context.refuse(Self::NAME, "no-such-file");
-            // The real one does not take that for a failure.
+            // The real `del` exits with status 0 in this case.
             return Ok(());
         }
+
         for file in found {
             let path = context.resolve(&file);
-            let shown = context.files().style().display(&path);
-            let removed = context.files_mut().remove_as(&path, &user);
-            if self.is_deep && removed.is_ok() {
-                context.line(&format!("Deleted file - {shown}"));
-            }
-            if let Err(error) = removed {
-                context.error_line(&format!("{shown}\n{}", wording::windows(error)));
+            let display_path = context.files().style().display(&path);
+            if let Err(error) = context.files_mut().remove_as(&path, &user) {
+                context.error_line(&format!("{display_path}\n{}", wording::windows(error)));
                 context.refuse(Self::NAME, Self::REFUSAL);
                 return Err(String::new());
+            }
+            if self.is_recursive {
+                context.line(&format!("Deleted file - {display_path}"));
             }
         }
         Ok(())

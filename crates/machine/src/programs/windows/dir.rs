@@ -1,31 +1,30 @@
-//! `dir` of cmd: what a folder of Windows looks like (`docs/reference/host.md` 14.4).
+//! The cmd built-in `dir`, which lists the contents of folders (`docs/reference/host.md` 14.4).
 
 use std::cmp::Ordering;
 
 use dojo_base::clock::LabTime;
 use serde::{Deserialize, Serialize};
 
-use super::{Arguments, names::VOLUME};
+use super::{Arguments, names::VOLUME, with_commas};
 use crate::{
     files::{Entry, Path},
     kernel::{context::ProgramContext, run::SimpleProgram},
     support::{wildcards::matches, wording},
 };
 
-/// `dir`.
 #[derive(Clone, Debug, Default, PartialEq, Serialize, Deserialize)]
 pub struct Dir;
 
-/// Free bytes of the emulated drive.
+/// The free space that `dir` reports, regardless of what's on the drive.
 const BYTES_FREE: u64 = 14_842_474_496;
 
-const KNOWN: &[&str] = &["/a", "/b", "/c", "/n", "/o", "/p", "/s"];
-const OTHERS: &[&str] = &[
+const SWITCHES: &[&str] = &["/a", "/b", "/c", "/n", "/o", "/p", "/s"];
+const UNSUPPORTED_SWITCHES: &[&str] = &[
     "/w", "/q", "/x", "/4", "/d", "/l", "/r", "/t", "/tc", "/ta", "/tw",
 ];
 
-/// Divides joined switches, and puts a colon behind `/a` and `/o`, where it may be left out.
-fn divided(argument: &str) -> Vec<String> {
+/// Splits combined switches such as `/b/s`, and inserts the optional colon after `/a` and `/o`.
+fn split_switches(argument: &str) -> Vec<String> {
     let Some(switches) = argument.strip_prefix('/') else {
         return vec![argument.to_owned()];
     };
@@ -38,220 +37,216 @@ fn divided(argument: &str) -> Vec<String> {
     switches.split('/').map(with_colon).collect()
 }
 
-/// Divides letters such as `g-d`. Those behind a `-` mean the opposite.
-fn signed(letters: &str) -> impl Iterator<Item = (char, bool)> {
-    let with_sign =
-        |(at, letter): (usize, char)| (letter.to_ascii_lowercase(), letters[..at].ends_with('-'));
-    letters
+/// Parses the value of `/a` or `/o`, such as `g-d`. Yields each letter in lowercase, and whether a
+/// `-` negates it.
+fn parse_letters(value: &str) -> impl Iterator<Item = (char, bool)> {
+    value
         .char_indices()
-        .map(with_sign)
-        .filter(|(letter, _)| *letter != '-')
+        .filter(|(_, letter)| *letter != '-')
+        .map(|(index, letter)| (letter.to_ascii_lowercase(), value[..index].ends_with('-')))
 }
 
-/// Returns true for what has the attributes of `/a`. Nothing here is hidden or a part of the system.
-fn has_attributes(is_folder: bool, letters: &str) -> bool {
-    signed(letters)
-        .all(|(letter, is_negated)| is_negated != (letter == if is_folder { 'd' } else { 'a' }))
+/// Returns `true` if an entry passes the `/a` filter. Folders have only the `d` attribute and files
+/// only `a`, so nothing is hidden or a system file.
+fn has_attributes(is_folder: bool, filter: &str) -> bool {
+    let attribute = if is_folder { 'd' } else { 'a' };
+    parse_letters(filter).all(|(letter, is_negated)| (letter == attribute) != is_negated)
 }
 
-/// Compares two entries in the order of `/o`.
-fn order(one: &Entry, other: &Entry, letters: &str) -> Ordering {
-    let ending = |entry: &Entry| {
+/// Compares two entries by the sort keys of `/o`.
+fn compare(a: &Entry, b: &Entry, sort_keys: &str) -> Ordering {
+    let extension = |entry: &Entry| {
         entry
             .name
             .rsplit_once('.')
-            .map(|(_, ending)| ending.to_lowercase())
+            .map(|(_, extension)| extension.to_lowercase())
     };
-    signed(letters).fold(Ordering::Equal, |order, (letter, is_reversed)| {
-        let next = match letter {
-            'd' => one.modified.cmp(&other.modified),
-            'e' => ending(one).cmp(&ending(other)),
-            'g' => other.is_folder().cmp(&one.is_folder()),
-            's' => size(one).cmp(&size(other)),
-            _ => one.name.to_lowercase().cmp(&other.name.to_lowercase()),
+    parse_letters(sort_keys).fold(Ordering::Equal, |order, (key, is_reversed)| {
+        let next = match key {
+            'd' => a.modified.cmp(&b.modified),
+            'e' => extension(a).cmp(&extension(b)),
+            'g' => b.is_folder().cmp(&a.is_folder()),
+            's' => size(a).cmp(&size(b)),
+            _ => a.name.to_lowercase().cmp(&b.name.to_lowercase()),
         };
         order.then(if is_reversed { next.reverse() } else { next })
     })
 }
 
-/// What is listed.
+/// Formats folder listings and accumulates the totals for the summary.
 struct Listing<'a, 'b> {
     context: &'a ProgramContext<'b>,
     arguments: Arguments,
-    /// Files and bytes of all folders.
-    files: usize,
-    bytes: u64,
-    folders: usize,
+    total_files: usize,
+    total_bytes: u64,
+    total_folders: usize,
 }
 
 impl SimpleProgram for Dir {
     fn run(&self, arguments: &[String], context: &mut ProgramContext) -> i32 {
         let arguments: Vec<String> = arguments
             .iter()
-            .flat_map(|argument| divided(argument))
+            .flat_map(|argument| split_switches(argument))
             .collect();
-        let mut arguments = match Arguments::read("dir", &arguments, KNOWN, OTHERS, context) {
-            Ok(arguments) => arguments,
-            Err(status) => return status,
-        };
-        let targets = std::mem::take(&mut arguments.operands);
-        let targets = if targets.is_empty() {
-            vec![".".to_owned()]
-        } else {
-            targets
-        };
-        let (is_bare, is_deep) = (arguments.has("/b"), arguments.has("/s"));
+        let mut arguments =
+            match Arguments::parse("dir", &arguments, SWITCHES, UNSUPPORTED_SWITCHES, context) {
+                Ok(arguments) => arguments,
+                Err(status) => return status,
+            };
+        let mut targets = std::mem::take(&mut arguments.operands);
+        if targets.is_empty() {
+            targets.push(".".to_owned());
+        }
+        let is_bare = arguments.has("/b");
+
         let mut listing = Listing {
             context,
             arguments,
-            files: 0,
-            bytes: 0,
-            folders: 0,
+            total_files: 0,
+            total_bytes: 0,
+            total_folders: 0,
         };
-        let texts: Vec<Option<String>> = targets
+        let sections: Vec<Option<String>> = targets
             .iter()
-            .map(|target| listing.target(target))
+            .map(|target| listing.list_target(target))
             .collect();
-        let total = match is_deep {
-            true => format!(
-                "\n     Total Files Listed:\n{}",
-                files_row(listing.files, listing.bytes)
-            ),
-            false => String::new(),
-        };
-        let free = format!(
-            "{total}{:>16} Dir(s) {:>15} bytes free\n",
-            listing.folders,
-            grouped(BYTES_FREE)
-        );
-        let has_found = texts.iter().any(Option::is_some);
+        let summary = listing.summary();
+        let found_any = sections.iter().any(Option::is_some);
+
         if !is_bare {
             context.print(&format!("{VOLUME}\n"));
         }
-        for (index, text) in texts.into_iter().enumerate() {
-            match text {
+        for (index, section) in sections.into_iter().enumerate() {
+            match section {
                 Some(text) if index > 0 && !is_bare => context.print(&format!("\n{text}")),
                 Some(text) => context.print(&text),
                 None => context.error_line("File Not Found"),
             }
         }
-        if has_found && !is_bare {
-            context.print(&free);
+        if found_any && !is_bare {
+            context.print(&summary);
         }
-        i32::from(!has_found)
+        i32::from(!found_any)
     }
 }
 
 impl Listing<'_, '_> {
-    /// Lists a folder, or what matches in it; `None` where there is nothing.
-    fn target(&mut self, written: &str) -> Option<String> {
+    /// Lists one operand, which is a folder or a file name pattern. Returns `None` if nothing
+    /// matches.
+    fn list_target(&mut self, target: &str) -> Option<String> {
         let files = self.context.files();
-        // A drive alone means the present folder.
-        let written = if written.eq_ignore_ascii_case("c:") {
+        let user = &self.context.user;
+        // A drive letter by itself means the current folder.
+        let target = if target.eq_ignore_ascii_case("c:") {
             "."
         } else {
-            written
+            target
         };
-        let path = files.spelled(&self.context.resolve(written));
-        let is_folder = files.enter(&path, &self.context.user).is_ok();
-        let (folder, pattern) = match is_folder {
-            true => (path, "*".to_owned()),
-            false => (path.parent(), path.name().unwrap_or_default().to_owned()),
-        };
-        let below = if self.arguments.has("/s") {
-            files.below(&folder)
+        let path = files.spelled(&self.context.resolve(target));
+        let (folder, pattern) = if files.enter(&path, user).is_ok() {
+            (path, "*".to_owned())
         } else {
-            Vec::new()
+            (path.parent(), path.name().unwrap_or_default().to_owned())
         };
-        let below = below
-            .into_iter()
-            .filter(|path| files.enter(path, &self.context.user).is_ok());
-        let folders: Vec<Path> = [folder].into_iter().chain(below).collect();
-        let listed: Vec<String> = folders
+
+        let mut folders = vec![folder.clone()];
+        if self.arguments.has("/s") {
+            let descendants = files.below(&folder).into_iter();
+            folders.extend(descendants.filter(|path| files.enter(path, user).is_ok()));
+        }
+        let listings: Vec<String> = folders
             .iter()
-            .filter_map(|folder| self.folder(folder, &pattern))
+            .filter_map(|folder| self.list_folder(folder, &pattern))
             .collect();
-        (!listed.is_empty()).then(|| listed.join(if self.arguments.has("/b") { "" } else { "\n" }))
+        let separator = if self.arguments.has("/b") { "" } else { "\n" };
+        (!listings.is_empty()).then(|| listings.join(separator))
     }
 
-    fn folder(&mut self, folder: &Path, pattern: &str) -> Option<String> {
-        let (files, is_bare) = (self.context.files(), self.arguments.has("/b"));
-        let letters = |switch| self.arguments.values(switch).pop();
-        let attributes = letters("/a").unwrap_or_default();
+    /// Lists the entries of one folder that match `pattern`. Returns `None` if there's nothing to
+    /// display or the folder is unreadable.
+    fn list_folder(&mut self, folder: &Path, pattern: &str) -> Option<String> {
+        let files = self.context.files();
+        let is_bare = self.arguments.has("/b");
+        let attributes = self.arguments.values("/a").pop().unwrap_or_default();
         let mut entries = files.list(folder, &self.context.user).ok()?;
         entries.retain(|entry| {
             matches(pattern, &entry.name) && has_attributes(entry.is_folder(), attributes)
         });
-        if let Some(letters) = letters("/o") {
-            entries.sort_by(|one, other| {
-                order(one, other, if letters.is_empty() { "gn" } else { letters })
-            });
+        if let Some(value) = self.arguments.values("/o").pop() {
+            let sort_keys = if value.is_empty() { "gn" } else { value };
+            entries.sort_by(|a, b| compare(a, b, sort_keys));
         }
+
+        // The root of a drive has no `.` or `..` entries.
         let has_dots =
             pattern == "*" && folder.parts().len() > 1 && has_attributes(true, attributes);
         if entries.is_empty() && (!has_dots || is_bare) {
             return None;
         }
-        let shown = files.style().display(folder);
+
+        let display_path = files.style().display(folder);
         if is_bare {
-            let above = if self.arguments.has("/s") {
-                format!("{shown}\\")
+            let prefix = if self.arguments.has("/s") {
+                format!("{display_path}\\")
             } else {
                 String::new()
             };
-            return Some(
-                entries
-                    .iter()
-                    .map(|entry| format!("{above}{}\n", entry.name))
-                    .collect(),
-            );
-        }
-        let dots: &[&str] = if has_dots { &[".", ".."] } else { &[] };
-        let mut lines = vec![format!(" Directory of {shown}\n")];
-        lines.extend(dots.iter().map(|name| row(name, None, LabTime::default())));
-        lines.extend(
-            entries
+            let lines = entries
                 .iter()
-                .map(|entry| row(&entry.name, size(entry), entry.modified)),
-        );
+                .map(|entry| format!("{prefix}{}\n", entry.name));
+            return Some(lines.collect());
+        }
+
+        let dots: &[&str] = if has_dots { &[".", ".."] } else { &[] };
+        let mut lines = vec![format!(" Directory of {display_path}\n")];
+        for name in dots {
+            lines.push(entry_row(name, None, LabTime::default()));
+        }
+        for entry in &entries {
+            lines.push(entry_row(&entry.name, size(entry), entry.modified));
+        }
+
         let sizes: Vec<u64> = entries.iter().filter_map(|entry| size(entry)).collect();
-        self.folders += entries.len() - sizes.len() + dots.len();
-        self.files += sizes.len();
-        self.bytes += sizes.iter().sum::<u64>();
-        Some(lines.join("\n") + "\n" + &files_row(sizes.len(), sizes.iter().sum()))
+        let bytes: u64 = sizes.iter().sum();
+        self.total_folders += entries.len() - sizes.len() + dots.len();
+        self.total_files += sizes.len();
+        self.total_bytes += bytes;
+        Some(lines.join("\n") + "\n" + &file_count_row(sizes.len(), bytes))
+    }
+
+    /// Formats the closing lines: the file totals for `/s`, the folder count, and the free space.
+    fn summary(&self) -> String {
+        let totals = if self.arguments.has("/s") {
+            let row = file_count_row(self.total_files, self.total_bytes);
+            format!("\n     Total Files Listed:\n{row}")
+        } else {
+            String::new()
+        };
+        format!(
+            "{totals}{:>16} Dir(s) {:>15} bytes free\n",
+            self.total_folders,
+            with_commas(BYTES_FREE)
+        )
     }
 }
 
-fn files_row(count: usize, bytes: u64) -> String {
-    format!("{count:>16} File(s) {:>14} bytes\n", grouped(bytes))
+fn file_count_row(count: usize, bytes: u64) -> String {
+    format!("{count:>16} File(s) {:>14} bytes\n", with_commas(bytes))
 }
 
-/// Returns the size that is shown; `None` for a folder.
+/// Returns a file's size in bytes, or `None` for a folder.
 fn size(entry: &Entry) -> Option<u64> {
     (!entry.is_folder()).then(|| entry.size())
 }
 
-fn row(name: &str, size: Option<u64>, modified: LabTime) -> String {
-    let what = size.map_or_else(
-        || "   <DIR>         ".to_owned(),
-        |size| format!("{:>17}", grouped(size)),
-    );
+fn entry_row(name: &str, size: Option<u64>, modified: LabTime) -> String {
+    let size_column = match size {
+        Some(size) => format!("{:>17}", with_commas(size)),
+        None => "   <DIR>         ".to_owned(),
+    };
     format!(
-        "{}  {} {what} {name}",
+        "{}  {} {size_column} {name}",
         wording::windows_day(modified),
         wording::windows_minute(modified)
     )
-}
-
-/// Returns a number with a comma before every three digits.
-pub(super) fn grouped(number: u64) -> String {
-    let digits = number.to_string();
-    let mut text = String::new();
-    for (index, digit) in digits.char_indices() {
-        if index > 0 && (digits.len() - index).is_multiple_of(3) {
-            text.push(',');
-        }
-        text.push(digit);
-    }
-    text
 }

@@ -1,94 +1,99 @@
-//! `fc` of Windows: compares two files.
+//! The Windows `fc` command, which compares two files.
+
+use std::cmp::Ordering;
 
 use serde::{Deserialize, Serialize};
 
 use super::{Arguments, lines};
 use crate::kernel::{context::ProgramContext, run::SimpleProgram};
 
-/// `fc`.
 #[derive(Clone, Debug, Default, PartialEq, Serialize, Deserialize)]
 pub struct Fc;
 
-const OTHERS: &[&str] = &["/a", "/c", "/l", "/lb", "/n", "/off", "/t", "/u", "/w"];
+const UNSUPPORTED_SWITCHES: &[&str] = &["/a", "/c", "/l", "/lb", "/n", "/off", "/t", "/u", "/w"];
 
 impl SimpleProgram for Fc {
     fn run(&self, arguments: &[String], context: &mut ProgramContext) -> i32 {
-        let arguments = match Arguments::read("fc", arguments, &["/b"], OTHERS, context) {
-            Ok(arguments) => arguments,
-            Err(status) => return status,
-        };
-        let [one, other] = arguments.operands.as_slice() else {
+        let arguments =
+            match Arguments::parse("fc", arguments, &["/b"], UNSUPPORTED_SWITCHES, context) {
+                Ok(arguments) => arguments,
+                Err(status) => return status,
+            };
+        let [left_name, right_name] = arguments.operands.as_slice() else {
             context.error_line("FC: Insufficient number of file specifications");
             return 2;
         };
-        let mut texts = Vec::new();
-        for file in [one, other] {
-            match context.read(file).map(<[u8]>::to_vec) {
-                Ok(bytes) => texts.push(bytes),
-                Err(_) => {
-                    context.error_line(&format!(
-                        "FC: cannot open {} - No such file or folder\n",
-                        file.to_uppercase()
-                    ));
-                    return 2;
-                }
-            }
+
+        let mut contents = Vec::new();
+        for file in [left_name, right_name] {
+            let Ok(bytes) = context.read(file) else {
+                context.error_line(&format!(
+                    "FC: cannot open {} - No such file or folder\n",
+                    file.to_uppercase()
+                ));
+                return 2;
+            };
+            contents.push(bytes.to_vec());
         }
-        let upper = other.to_uppercase();
-        context.line(&format!("Comparing files {one} and {upper}"));
-        let is_same = texts[0] == texts[1];
-        let differences = match is_same {
-            true => "FC: no differences encountered\n".to_owned(),
-            false if arguments.has("/b") => bytes_apart(&texts[0], &texts[1], one, &upper),
-            false => lines_apart(&texts[0], &texts[1], one, &upper),
+        let left = &contents[0];
+        let right = &contents[1];
+
+        // `fc` prints only the second file's name in uppercase.
+        let right_name = right_name.to_uppercase();
+        context.line(&format!("Comparing files {left_name} and {right_name}"));
+        let is_same = left == right;
+        let report = if is_same {
+            "FC: no differences encountered\n".to_owned()
+        } else if arguments.has("/b") {
+            diff_bytes(left, right, left_name, &right_name)
+        } else {
+            diff_lines(left, right, left_name, &right_name)
         };
-        context.line(&differences);
+        context.line(&report);
         i32::from(!is_same)
     }
 }
 
-/// Returns the bytes that differ, each with its place.
-fn bytes_apart(one: &[u8], other: &[u8], one_name: &str, other_name: &str) -> String {
-    let pairs = one
+/// Lists each differing byte with its offset, then notes if one file is longer.
+fn diff_bytes(left: &[u8], right: &[u8], left_name: &str, right_name: &str) -> String {
+    let mut rows: Vec<String> = left
         .iter()
-        .zip(other)
+        .zip(right)
         .enumerate()
-        .filter(|(_, (one, other))| one != other);
-    let mut rows: Vec<String> = pairs
-        .map(|(at, (one, other))| format!("{at:08X}: {one:02X} {other:02X}"))
+        .filter(|(_, (a, b))| a != b)
+        .map(|(offset, (a, b))| format!("{offset:08X}: {a:02X} {b:02X}"))
         .collect();
-    match one.len().cmp(&other.len()) {
-        std::cmp::Ordering::Less => rows.push(format!("FC: {other_name} longer than {one_name}\n")),
-        std::cmp::Ordering::Greater => {
-            rows.push(format!("FC: {one_name} longer than {other_name}\n"))
-        }
-        std::cmp::Ordering::Equal => rows.push(String::new()),
-    }
+    rows.push(match left.len().cmp(&right.len()) {
+        Ordering::Less => format!("FC: {right_name} longer than {left_name}\n"),
+        Ordering::Greater => format!("FC: {left_name} longer than {right_name}\n"),
+        Ordering::Equal => String::new(),
+    });
     rows.join("\n")
 }
 
-/// Returns everything between the first and the last line that differ, with a line around it that both files have.
-fn lines_apart(one: &[u8], other: &[u8], one_name: &str, other_name: &str) -> String {
-    let (one, other): (Vec<String>, Vec<String>) = (lines(one).collect(), lines(other).collect());
-    let same = one
-        .iter()
-        .zip(&other)
-        .take_while(|(one, other)| one == other)
-        .count();
-    let left = one.len().min(other.len()) - same;
-    let same_end = one
+/// Formats a single hunk that runs from the first differing line to the last, with one line of
+/// context on each side.
+fn diff_lines(left: &[u8], right: &[u8], left_name: &str, right_name: &str) -> String {
+    let left: Vec<String> = lines(left).collect();
+    let right: Vec<String> = lines(right).collect();
+    let common_prefix = left.iter().zip(&right).take_while(|(a, b)| a == b).count();
+    let remaining = left.len().min(right.len()) - common_prefix;
+    let common_suffix = left
         .iter()
         .rev()
-        .zip(other.iter().rev())
-        .take(left)
-        .take_while(|(one, other)| one == other)
+        .zip(right.iter().rev())
+        .take(remaining)
+        .take_while(|(a, b)| a == b)
         .count();
-    let part = |lines: &[String]| {
-        lines[same.saturating_sub(1)..(lines.len() - same_end + 1).min(lines.len())].join("\n")
+
+    let hunk = |lines: &[String]| {
+        let start = common_prefix.saturating_sub(1);
+        let end = (lines.len() - common_suffix + 1).min(lines.len());
+        lines[start..end].join("\n")
     };
     format!(
-        "***** {one_name}\n{}\n***** {other_name}\n{}\n*****\n",
-        part(&one),
-        part(&other)
+        "***** {left_name}\n{}\n***** {right_name}\n{}\n*****\n",
+        hunk(&left),
+        hunk(&right)
     )
 }

@@ -1,25 +1,44 @@
-//! `find` of Windows: the lines that have a text.
+//! The Windows `find` command, which prints the lines that contain a string.
 
 use serde::{Deserialize, Serialize};
 
-use super::{Arguments, lines, readable};
+use super::{Arguments, lines, readable_files};
 use crate::{
     kernel::context::ProgramContext,
     support::filter::{Filter, Wants},
 };
 
-/// `find`.
 #[derive(Clone, Debug, Default, PartialEq, Serialize, Deserialize)]
 pub struct Find {
     text: String,
     ignores_case: bool,
-    is_reversed: bool,
-    counts: bool,
-    has_numbers: bool,
-    /// Lines of the present input, and how many of them were found.
-    line: usize,
-    found: usize,
-    has_found: bool,
+    #[serde(rename = "is_reversed")]
+    invert_match: bool,
+    #[serde(rename = "counts")]
+    count_only: bool,
+    #[serde(rename = "has_numbers")]
+    show_line_numbers: bool,
+    #[serde(rename = "line")]
+    line_number: usize,
+    /// The number of lines selected so far in the current file.
+    #[serde(rename = "found")]
+    match_count: usize,
+    /// Whether any file has had a selected line, which determines the exit status.
+    #[serde(rename = "has_found")]
+    found_any: bool,
+}
+
+impl Find {
+    fn matches(&self, line: &str) -> bool {
+        if self.text.is_empty() {
+            // An empty string never matches, which is why `find /c /v ""` counts every line.
+            false
+        } else if self.ignores_case {
+            line.to_lowercase().contains(&self.text.to_lowercase())
+        } else {
+            line.contains(&self.text)
+        }
+    }
 }
 
 impl Filter for Find {
@@ -30,7 +49,7 @@ impl Filter for Find {
         arguments: &[String],
         context: &mut ProgramContext,
     ) -> Result<Vec<String>, i32> {
-        let arguments = Arguments::read(
+        let arguments = Arguments::parse(
             "find",
             arguments,
             &["/i", "/v", "/c", "/n"],
@@ -41,52 +60,53 @@ impl Filter for Find {
             context.error_line("FIND: Parameter format not correct");
             return Err(2);
         };
-        self.text = text.as_str().into();
-        (self.ignores_case, self.is_reversed) = (arguments.has("/i"), arguments.has("/v"));
-        (self.counts, self.has_numbers) = (arguments.has("/c"), arguments.has("/n"));
-        readable(files, context, |file| {
+
+        self.text.clone_from(text);
+        self.ignores_case = arguments.has("/i");
+        self.invert_match = arguments.has("/v");
+        self.count_only = arguments.has("/c");
+        self.show_line_numbers = arguments.has("/n");
+        readable_files(files, context, |file| {
             format!("File not found - {}", file.to_uppercase())
         })
     }
 
     fn begin(&mut self, file: Option<&str>, context: &mut ProgramContext) {
-        (self.line, self.found) = (0, 0);
+        self.line_number = 0;
+        self.match_count = 0;
         if let Some(file) = file {
-            let end = if self.counts { ": " } else { "\n" };
+            let end = if self.count_only { ": " } else { "\n" };
             context.print(&format!("\n---------- {}{end}", file.to_uppercase()));
         }
     }
 
     fn take(&mut self, bytes: &[u8], context: &mut ProgramContext) -> Wants {
         for line in lines(bytes) {
-            self.line += 1;
-            // An empty text is in no line, so that `/c /v ""` counts all.
-            let has_text = match self.ignores_case {
-                _ if self.text.is_empty() => false,
-                true => line.to_lowercase().contains(&self.text.to_lowercase()),
-                false => line.contains(&*self.text),
-            };
-            if has_text == self.is_reversed {
+            self.line_number += 1;
+            if self.matches(&line) == self.invert_match {
                 continue;
             }
-            self.found += 1;
-            match (self.counts, self.has_numbers) {
-                (true, _) => {}
-                (_, true) => context.line(&format!("[{}]{line}", self.line)),
-                _ => context.line(&line),
+            self.match_count += 1;
+            if self.count_only {
+                continue;
+            }
+            if self.show_line_numbers {
+                context.line(&format!("[{}]{line}", self.line_number));
+            } else {
+                context.line(&line);
             }
         }
         Wants::More
     }
 
     fn end(&mut self, context: &mut ProgramContext) {
-        self.has_found |= self.found > 0;
-        if self.counts {
-            context.line(&self.found.to_string());
+        self.found_any |= self.match_count > 0;
+        if self.count_only {
+            context.line(&self.match_count.to_string());
         }
     }
 
     fn finish(&mut self, _context: &mut ProgramContext) -> i32 {
-        i32::from(!self.has_found)
+        i32::from(!self.found_any)
     }
 }

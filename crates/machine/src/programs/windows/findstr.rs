@@ -1,38 +1,43 @@
-//! `findstr` of Windows: the lines that match one of several patterns.
+//! The Windows `findstr` command, which prints the lines that match any of several patterns.
 
 use regex_lite::{Regex, RegexBuilder, escape};
 use serde::{Deserialize, Serialize};
 
-use super::{Arguments, below, lines, readable};
+use super::{Arguments, find_recursively, lines, readable_files};
 use crate::{
     kernel::context::ProgramContext,
     support::filter::{Filter, Wants},
 };
 
-/// `findstr`.
 #[derive(Clone, Debug, Default, PartialEq, Serialize, Deserialize)]
 pub struct Findstr {
-    /// A regular expression for all patterns.
+    /// All of the search patterns, combined into one regular expression.
     pattern: String,
     ignores_case: bool,
-    is_reversed: bool,
-    has_numbers: bool,
-    /// It prints only the names of files.
+    #[serde(rename = "is_reversed")]
+    invert_match: bool,
+    #[serde(rename = "has_numbers")]
+    show_line_numbers: bool,
+    /// Whether to print the names of matching files instead of their lines (`/m`).
     names_only: bool,
-    /// There are several files, so that each line has the name of its own.
-    has_names: bool,
+    /// Whether to prefix each line with its file's name, because there may be several files.
+    #[serde(rename = "has_names")]
+    show_file_names: bool,
+    /// The file that's being searched, or empty for standard input.
     file: String,
-    line: usize,
-    has_found: bool,
+    #[serde(rename = "line")]
+    line_number: usize,
+    #[serde(rename = "has_found")]
+    found_any: bool,
 }
 
-const KNOWN: &[&str] = &[
+const SWITCHES: &[&str] = &[
     "/i", "/v", "/n", "/m", "/r", "/l", "/x", "/b", "/e", "/c", "/s", "/p",
 ];
-const OTHERS: &[&str] = &["/o", "/f", "/g", "/d", "/a"];
+const UNSUPPORTED_SWITCHES: &[&str] = &["/o", "/f", "/g", "/d", "/a"];
 
-/// Divides joined switches: `/ni` means `/n /i`.
-fn divided(argument: &str) -> Vec<String> {
+/// Splits combined switches, so that `/ni` becomes `/n` and `/i`. Other arguments are unchanged.
+fn split_switches(argument: &str) -> Vec<String> {
     let (letters, value) = argument.split_at(argument.find(':').unwrap_or(argument.len()));
     let is_switch = |letter: char| "/bcefgilmnoprsvxad".contains(letter.to_ascii_lowercase());
     let mut switches: Vec<String> = match letters.strip_prefix(['/', '-']) {
@@ -60,61 +65,71 @@ impl Filter for Findstr {
     ) -> Result<Vec<String>, i32> {
         let arguments: Vec<String> = arguments
             .iter()
-            .flat_map(|argument| divided(argument))
+            .flat_map(|argument| split_switches(argument))
             .collect();
-        let arguments = Arguments::read("findstr", &arguments, KNOWN, OTHERS, context)?;
-        let whole = arguments.values("/c");
-        let is_plain = arguments.has("/l") || !whole.is_empty() && !arguments.has("/r");
+        let arguments = Arguments::parse(
+            "findstr",
+            &arguments,
+            SWITCHES,
+            UNSUPPORTED_SWITCHES,
+            context,
+        )?;
+
+        // Without any `/c:` strings, the first operand is a space-separated list of patterns.
+        let mut patterns = arguments.values("/c");
+        let is_literal = arguments.has("/l") || (!patterns.is_empty() && !arguments.has("/r"));
         let mut files = arguments.operands.as_slice();
-        let patterns = match files.split_first() {
-            _ if !whole.is_empty() => whole,
-            Some((patterns, rest)) => {
-                files = rest;
-                patterns
-                    .split(' ')
-                    .filter(|pattern| !pattern.is_empty())
-                    .collect()
-            }
-            None => {
+        if patterns.is_empty() {
+            let Some((first, rest)) = files.split_first() else {
                 context.error_line("FINDSTR: Bad command line");
                 return Err(2);
-            }
-        };
-        let expressions: Vec<String> = patterns
-            .into_iter()
-            .map(|text| {
-                if is_plain {
-                    escape(text)
-                } else {
-                    expression(text)
-                }
-            })
-            .collect();
-        let (start, end) = (
-            arguments.has("/b") || arguments.has("/x"),
-            arguments.has("/e") || arguments.has("/x"),
-        );
-        let (start, end) = (if start { "^" } else { "" }, if end { "$" } else { "" });
-        self.pattern = format!("{start}(?:{}){end}", expressions.join("|"));
-        (self.ignores_case, self.is_reversed) = (arguments.has("/i"), arguments.has("/v"));
-        (self.has_numbers, self.names_only) = (arguments.has("/n"), arguments.has("/m"));
-        self.has_names = files.len() > 1 || files.iter().any(|file| file.contains(['*', '?']));
-        let deep: Vec<String> = files
-            .iter()
-            .filter(|_| arguments.has("/s"))
-            .flat_map(|file| below(file, context))
-            .collect();
-        if !deep.is_empty() {
-            self.has_names = true;
-            files = &deep;
+            };
+            patterns.extend(first.split(' ').filter(|pattern| !pattern.is_empty()));
+            files = rest;
         }
-        readable(files, context, |file| {
+
+        let translate = if is_literal { escape } else { to_regex };
+        let alternatives: Vec<String> = patterns.into_iter().map(translate).collect();
+        let whole_line = arguments.has("/x");
+        let start = if whole_line || arguments.has("/b") {
+            "^"
+        } else {
+            ""
+        };
+        let end = if whole_line || arguments.has("/e") {
+            "$"
+        } else {
+            ""
+        };
+        self.pattern = format!("{start}(?:{}){end}", alternatives.join("|"));
+
+        self.ignores_case = arguments.has("/i");
+        self.invert_match = arguments.has("/v");
+        self.show_line_numbers = arguments.has("/n");
+        self.names_only = arguments.has("/m");
+        self.show_file_names =
+            files.len() > 1 || files.iter().any(|file| file.contains(['*', '?']));
+
+        let recursive_files: Vec<String> = if arguments.has("/s") {
+            files
+                .iter()
+                .flat_map(|file| find_recursively(file, context))
+                .collect()
+        } else {
+            Vec::new()
+        };
+        if !recursive_files.is_empty() {
+            self.show_file_names = true;
+            files = &recursive_files;
+        }
+        readable_files(files, context, |file| {
             format!("FINDSTR: Cannot open {file}")
         })
     }
 
     fn begin(&mut self, file: Option<&str>, _context: &mut ProgramContext) {
-        (self.line, self.file) = (0, file.unwrap_or_default().to_owned());
+        self.line_number = 0;
+        self.file = file.unwrap_or_default().to_owned();
     }
 
     fn take(&mut self, bytes: &[u8], context: &mut ProgramContext) -> Wants {
@@ -122,22 +137,23 @@ impl Filter for Findstr {
             return Wants::Nothing;
         };
         for line in lines(bytes) {
-            self.line += 1;
-            if regex.is_match(&line) == self.is_reversed {
+            self.line_number += 1;
+            if regex.is_match(&line) == self.invert_match {
                 continue;
             }
-            self.has_found = true;
+            self.found_any = true;
             if self.names_only {
                 context.line(&self.file);
                 return Wants::Next;
             }
-            let name = if self.has_names {
+
+            let name = if self.show_file_names {
                 format!("{}:", self.file)
             } else {
                 String::new()
             };
-            let number = if self.has_numbers {
-                format!("{}:", self.line)
+            let number = if self.show_line_numbers {
+                format!("{}:", self.line_number)
             } else {
                 String::new()
             };
@@ -147,12 +163,12 @@ impl Filter for Findstr {
     }
 
     fn finish(&mut self, _context: &mut ProgramContext) -> i32 {
-        i32::from(!self.has_found)
+        i32::from(!self.found_any)
     }
 }
 
 impl Findstr {
-    /// Returns the regular expression; `None` where the pattern has no meaning, and nothing matches.
+    /// Compiles the pattern. Returns `None` if it's invalid, in which case nothing matches.
     fn regex(&self) -> Option<Regex> {
         RegexBuilder::new(&self.pattern)
             .case_insensitive(self.ignores_case)
@@ -161,42 +177,41 @@ impl Findstr {
     }
 }
 
-/// Returns the regular expression for a pattern of `findstr`, which knows `.`, `*`, `^`, `$`, `[…]`, `\<` and `\>`.
-fn expression(pattern: &str) -> String {
-    let (mut expression, mut letters) = (String::new(), pattern.chars());
-    while let Some(letter) = letters.next() {
-        match letter {
-            '.' | '*' | '^' | '$' => expression.push(letter),
+/// Translates a `findstr` pattern to a standard regular expression. The only special syntax in
+/// `findstr` is `.`, `*`, `^`, `$`, `[...]`, `\<`, and `\>`.
+fn to_regex(pattern: &str) -> String {
+    let mut regex = String::new();
+    let mut chars = pattern.chars();
+    while let Some(c) = chars.next() {
+        match c {
+            '.' | '*' | '^' | '$' => regex.push(c),
             '[' => {
-                let class: String = letters
-                    .by_ref()
-                    .take_while(|letter| *letter != ']')
-                    .collect();
-                let negated = if class.starts_with('^') { "^" } else { "" };
-                let class = class
+                let class: String = chars.by_ref().take_while(|c| *c != ']').collect();
+                let negation = if class.starts_with('^') { "^" } else { "" };
+                let members = class
                     .trim_start_matches('^')
                     .replace('\\', r"\\")
                     .replace('[', r"\[")
                     .replace('&', r"\&");
-                expression += &format!("[{negated}{class}]");
+                regex += &format!("[{negation}{members}]");
             }
-            '\\' => match letters.next() {
-                Some('<' | '>') => expression += r"\b",
-                Some(letter) => expression += &escape(&letter.to_string()),
-                None => expression += r"\\",
+            '\\' => match chars.next() {
+                Some('<' | '>') => regex += r"\b",
+                Some(escaped) => regex += &escape(&escaped.to_string()),
+                None => regex += r"\\",
             },
-            letter => expression += &escape(&letter.to_string()),
+            _ => regex += &escape(&c.to_string()),
         }
     }
-    expression
+    regex
 }
 
 #[cfg(test)]
 mod tests {
-    use super::{Regex, expression};
+    use super::{Regex, to_regex};
 
     #[test]
-    fn patterns_are_those_of_findstr() {
+    fn translates_findstr_patterns_to_regexes() {
         for (pattern, line, expected) in [
             ("a.*c$", "xabbc", true),
             (r"\<host\>", "a host b", true),
@@ -206,7 +221,7 @@ mod tests {
             (r"10\.0", "1000", false),
         ] {
             assert_eq!(
-                Regex::new(&expression(pattern)).unwrap().is_match(line),
+                Regex::new(&to_regex(pattern)).unwrap().is_match(line),
                 expected,
                 "{pattern}"
             );

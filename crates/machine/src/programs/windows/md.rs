@@ -1,4 +1,4 @@
-//! `md` and `mkdir` of cmd: create folders, also those above.
+//! The cmd built-in `md` (or `mkdir`), which creates folders along with any missing parents.
 
 use serde::{Deserialize, Serialize};
 
@@ -7,7 +7,6 @@ use crate::{
     support::wording,
 };
 
-/// `md`.
 #[derive(Clone, Debug, Default, PartialEq, Serialize, Deserialize)]
 pub struct Md;
 
@@ -19,30 +18,31 @@ impl SimpleProgram for Md {
         }
         arguments
             .iter()
-            .map(|written| create(written, context))
+            .map(|operand| create(operand, context))
             .max()
             .unwrap_or(0)
     }
 }
 
-fn create(written: &str, context: &mut ProgramContext) -> i32 {
-    let (path, user, now) = (
-        context.resolve(written),
-        context.user.clone(),
-        context.now(),
-    );
+/// Creates one folder and its missing parents, and returns the exit status.
+fn create(operand: &str, context: &mut ProgramContext) -> i32 {
+    let path = context.resolve(operand);
+    let user = context.user.clone();
+    let now = context.now();
     if context.files().find(&path, &user).is_ok() {
-        context.error_line(&format!("A subdirectory or file {written} already exists."));
+        context.error_line(&format!("A subdirectory or file {operand} already exists."));
         context.refuse("md", "not-done");
         return 1;
     }
+
     let mut missing = vec![path];
-    while let Some(above) = missing.last().map(|path| path.parent())
-        && above.parts().len() > 1
-        && context.files().find(&above, &user).is_err()
+    while let Some(parent) = missing.last().map(|path| path.parent())
+        && parent.parts().len() > 1
+        && context.files().find(&parent, &user).is_err()
     {
-        missing.push(above);
+        missing.push(parent);
     }
+
     for folder in missing.iter().rev() {
         if let Err(error) = context.files_mut().create_folder(folder, 0o755, &user, now) {
             context.error_line(wording::windows(error));

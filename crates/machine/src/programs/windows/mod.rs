@@ -1,4 +1,8 @@
-//! The commands of Windows, one file each, and how they read their arguments.
+//! The Windows commands: cmd built-ins such as `dir`, programs such as `findstr`, and PowerShell's
+//! [`cmdlets`].
+//!
+//! This module also has the helpers that the commands share, such as [`Arguments`], which parses
+//! `/x` switches. Windows shells don't expand wildcards, so each command does that itself.
 
 pub mod certutil;
 pub mod clock;
@@ -19,114 +23,120 @@ pub mod rd;
 pub mod ren;
 pub mod sc;
 pub mod sort;
+mod target;
 pub mod tasklist;
 pub mod r#type;
 pub mod r#where;
 
-use crate::{files::Path, kernel::context::ProgramContext, support::wildcards::matches};
+use crate::{kernel::context::ProgramContext, support::wildcards::matches};
 
-/// The arguments of a command, read.
+/// A command's arguments, separated into switches and operands.
 #[derive(Clone, Debug, Default, PartialEq, Eq)]
 struct Arguments {
-    /// Switches such as `/y`, in small letters up to a colon.
+    /// Switches such as `/y` or `/c:Text`. Names are lowercased, but values keep their case.
     switches: Vec<String>,
-    /// Everything else.
     operands: Vec<String>,
 }
 
 impl Arguments {
-    /// Reads arguments. `known` are the switches that the command has here; `others` those that only the real one has.
+    /// Parses the arguments of `command`. The `unsupported` switches are those that the real
+    /// command has but the simulator doesn't.
     ///
     /// # Errors
-    /// The exit status, after the command has said what is wrong.
-    fn read(
+    ///
+    /// If a switch isn't in `supported`, reports the problem and returns the exit status.
+    fn parse(
         command: &str,
         arguments: &[String],
-        known: &[&str],
-        others: &[&str],
+        supported: &[&str],
+        unsupported: &[&str],
         context: &mut ProgramContext,
     ) -> Result<Self, i32> {
-        let mut read = Self::default();
+        let mut parsed = Self::default();
         for argument in arguments {
             let Some(switches) = argument.strip_prefix('/') else {
-                read.operands.push(argument.clone());
+                parsed.operands.push(argument.clone());
                 continue;
             };
-            // `/s/q` are two switches; a value may have a slash.
+            // `/s/q` is two switches, but a slash after a colon is part of the value.
             let switches = if switches.contains(':') {
                 vec![switches]
             } else {
                 switches.split('/').collect()
             };
+
             for switch in switches {
                 let (name, value) = switch.split_at(switch.find(':').unwrap_or(switch.len()));
                 let name = format!("/{}", name.to_ascii_lowercase());
-                if others.contains(&&*name) {
+                if unsupported.contains(&name.as_str()) {
                     return Err(context.report_unsupported(&format!("{command} {name}")));
                 }
-                if !known.contains(&&*name) {
+                if !supported.contains(&name.as_str()) {
                     context.error_line(&format!("Invalid switch - \"{switch}\"."));
                     context.refuse(command, "usage");
                     return Err(1);
                 }
-                read.switches.push(name + value);
+                parsed.switches.push(name + value);
             }
         }
-        Ok(read)
+        Ok(parsed)
     }
 
-    fn has(&self, switch: &str) -> bool {
-        self.switches.iter().any(|given| given == switch)
+    fn has(&self, name: &str) -> bool {
+        self.switches.iter().any(|switch| switch == name)
     }
 
-    /// Returns what follows the colon of a switch, which may be there more than once.
-    fn values(&self, switch: &str) -> Vec<&str> {
+    /// Returns the text after the colon for each occurrence of a switch.
+    fn values(&self, name: &str) -> Vec<&str> {
         self.switches
             .iter()
-            .filter_map(|given| given.strip_prefix(switch)?.strip_prefix(':'))
+            .filter_map(|switch| switch.strip_prefix(name)?.strip_prefix(':'))
             .collect()
     }
 }
 
-/// Returns the files that match the last part of a path, also those in the folders below.
-pub fn below(written: &str, context: &ProgramContext) -> Vec<String> {
-    let above = &written[..written.rfind(['\\', '/', ':']).map_or(0, |index| index + 1)];
-    let (folder, files) = (context.resolve(above), context.files());
-    let is_file = |path: &&Path| {
-        files
-            .find(path, &context.user)
-            .is_ok_and(|entry| !entry.is_folder())
-    };
-    let is_meant = |path: &&Path| matches(&written[above.len()..], path.name().unwrap_or_default());
-    let found = files.below(&folder);
-    let found = found.iter().filter(is_meant).filter(is_file);
-    found
-        .map(|path| above.to_owned() + &path.parts()[folder.parts().len()..].join("\\"))
+/// Searches a folder and its subfolders for files whose names match the last component of `path`.
+/// Each result starts with the folder exactly as `path` spells it.
+fn find_recursively(path: &str, context: &ProgramContext) -> Vec<String> {
+    let name_start = path.rfind(['\\', '/', ':']).map_or(0, |index| index + 1);
+    let (prefix, pattern) = path.split_at(name_start);
+    let folder = context.resolve(prefix);
+    let files = context.files();
+
+    files
+        .below(&folder)
+        .iter()
+        .filter(|path| matches(pattern, path.name().unwrap_or_default()))
+        .filter(|path| {
+            files
+                .find(path, &context.user)
+                .is_ok_and(|entry| !entry.is_folder())
+        })
+        .map(|path| prefix.to_owned() + &path.parts()[folder.parts().len()..].join("\\"))
         .collect()
 }
 
-/// Returns the files that a filter reads, with patterns replaced by the files that match. It says of each other one
-/// what is wrong.
+/// Expands wildcards in `operands` and returns the readable files. Prints `format_error(operand)`
+/// for each operand that doesn't match any.
 ///
 /// # Errors
-/// The exit status, where none of them can be read.
-fn readable(
+///
+/// Returns the exit status if there are operands but no readable files.
+fn readable_files(
     operands: &[String],
     context: &mut ProgramContext,
-    complaint: impl Fn(&str) -> String,
+    format_error: impl Fn(&str) -> String,
 ) -> Result<Vec<String>, i32> {
     let mut files = Vec::new();
     for operand in operands {
-        let found = context.matching(operand);
-        let found: Vec<String> = found
-            .into_iter()
-            .filter(|file| context.read(file).is_ok())
-            .collect();
+        let mut found = context.matching(operand);
+        found.retain(|file| context.read(file).is_ok());
         if found.is_empty() {
-            context.error_line(&complaint(operand));
+            context.error_line(&format_error(operand));
         }
         files.extend(found);
     }
+
     if files.is_empty() && !operands.is_empty() {
         Err(1)
     } else {
@@ -134,12 +144,25 @@ fn readable(
     }
 }
 
-/// Returns the lines of a piece of input, without their ends.
+/// Splits input into lines, removing LF or CRLF line endings.
 fn lines(bytes: &[u8]) -> impl Iterator<Item = String> {
-    let whole = bytes.strip_suffix(b"\n").unwrap_or(bytes);
-    whole.split(|byte| *byte == b'\n').map(|line| {
+    let trimmed = bytes.strip_suffix(b"\n").unwrap_or(bytes);
+    trimmed.split(|byte| *byte == b'\n').map(|line| {
         String::from_utf8_lossy(line)
             .trim_end_matches('\r')
             .to_owned()
     })
+}
+
+/// Formats a number with thousands separators, like `1,234,567`.
+fn with_commas(number: u64) -> String {
+    let digits = number.to_string();
+    let mut text = String::new();
+    for (index, digit) in digits.char_indices() {
+        if index > 0 && (digits.len() - index).is_multiple_of(3) {
+            text.push(',');
+        }
+        text.push(digit);
+    }
+    text
 }

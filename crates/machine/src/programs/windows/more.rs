@@ -1,22 +1,23 @@
-//! `more` of Windows: a text. A terminal here can scroll back, so it does not stop after each page.
+//! The Windows `more` command. The simulated terminal has scrollback, so this prints everything at
+//! once instead of pausing after each page.
 
 use serde::{Deserialize, Serialize};
 
-use super::{Arguments, readable};
+use super::{Arguments, readable_files};
 use crate::{
     kernel::{context::ProgramContext, streams::Sink},
     support::filter::{Filter, Wants},
 };
 
-/// Lines of a page.
-const PAGE: usize = 29;
+/// The number of lines after which the real `more` pauses. Longer output gets a notice.
+const PAGE_LINES: usize = 29;
 
-/// `more`.
 #[derive(Clone, Debug, Default, PartialEq, Serialize, Deserialize)]
 pub struct More {
     lines: usize,
-    /// The last line has no end.
-    is_open: bool,
+    /// Whether the output so far ends without a newline.
+    #[serde(rename = "is_open")]
+    needs_newline: bool,
 }
 
 impl Filter for More {
@@ -27,27 +28,27 @@ impl Filter for More {
         arguments: &[String],
         context: &mut ProgramContext,
     ) -> Result<Vec<String>, i32> {
-        let arguments = Arguments::read("more", arguments, &["/c", "/s"], &["/e", "/p"], context)?;
-        readable(&arguments.operands, context, |file| {
+        let arguments = Arguments::parse("more", arguments, &["/c", "/s"], &["/e", "/p"], context)?;
+        readable_files(&arguments.operands, context, |file| {
             format!("Cannot access file {file}")
         })
     }
 
     fn take(&mut self, bytes: &[u8], context: &mut ProgramContext) -> Wants {
         context.write(bytes);
-        self.is_open = !bytes.ends_with(b"\n");
+        self.needs_newline = !bytes.ends_with(b"\n");
         self.lines += bytes.iter().filter(|byte| **byte == b'\n').count();
         Wants::More
     }
 
     fn finish(&mut self, context: &mut ProgramContext) -> i32 {
-        if self.is_open {
+        if self.needs_newline {
             context.print("\n");
         }
-        if self.lines > PAGE && context.streams.output == Sink::Terminal {
+        if self.lines > PAGE_LINES && context.streams.output == Sink::Terminal {
             context.console.notice(
-                "On a real machine, the more command pauses after each page. In this lab, it prints everything at \
-                 once, so scroll up to read the output.",
+                "On a real machine, the more command pauses after each page. In this lab, it \
+                 prints everything at once, so scroll up to read the output.",
             );
         }
         0

@@ -1,4 +1,5 @@
-//! `msiexec /i`: installs a package of the simulator (`docs/reference/host.md` 14.3).
+//! The Windows `msiexec /i` command, which installs one of the simulator's packages
+//! (`docs/reference/host.md` 14.3).
 
 use serde::{Deserialize, Serialize};
 
@@ -7,21 +8,22 @@ use crate::{
     kernel::{context::ProgramContext, run::SimpleProgram},
 };
 
-/// `msiexec`.
 #[derive(Clone, Debug, Default, PartialEq, Serialize, Deserialize)]
 pub struct Msiexec;
 
-/// Exit status where the package cannot be opened. The real program says so only in a window.
-const NO_PACKAGE: i32 = 1619;
+/// The exit status for a package that can't be opened. The real `msiexec` displays this error in a
+/// dialog box, so the simulator uses a notice instead.
+const PACKAGE_OPEN_FAILED: i32 = 1619;
 
 impl SimpleProgram for Msiexec {
     fn run(&self, arguments: &[String], context: &mut ProgramContext) -> i32 {
-        let option = arguments
-            .iter()
-            .position(|word| ["/i", "-i", "/package"].contains(&&*word.to_ascii_lowercase()));
-        let Some(file) = option.and_then(|index| arguments.get(index + 1)) else {
+        let switch_index = arguments.iter().position(|argument| {
+            ["/i", "-i", "/package"].contains(&argument.to_ascii_lowercase().as_str())
+        });
+        let Some(file) = switch_index.and_then(|index| arguments.get(index + 1)) else {
             return context.report_unsupported("msiexec without /i");
         };
+
         let entry = context
             .files()
             .find(&context.resolve(file), &context.user)
@@ -32,8 +34,9 @@ impl SimpleProgram for Msiexec {
                 "{file} doesn't exist or isn't an installer package. Nothing was installed."
             ));
             context.refuse("msiexec", "no-such-file");
-            return NO_PACKAGE;
+            return PACKAGE_OPEN_FAILED;
         };
+
         let now = context.now();
         context
             .world

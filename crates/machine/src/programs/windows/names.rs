@@ -1,14 +1,14 @@
-//! The commands that say who and where somebody is: `whoami`, `hostname`, `ver` and `vol`.
+//! The Windows commands that identify the user and the machine: `whoami`, `hostname`, `ver`, and
+//! `vol`.
 
 use serde::{Deserialize, Serialize};
 
 use crate::kernel::{context::ProgramContext, run::SimpleProgram};
 
-/// What the machine says of its drive.
+/// The output of `vol`, which `dir` also prints as its header.
 pub(super) const VOLUME: &str =
     " Volume in drive C has no label.\n Volume Serial Number is 4CA1-F3B2\n";
 
-/// `whoami`.
 #[derive(Clone, Debug, Default, PartialEq, Serialize, Deserialize)]
 pub struct Whoami;
 
@@ -23,7 +23,6 @@ impl SimpleProgram for Whoami {
     }
 }
 
-/// `hostname`.
 #[derive(Clone, Debug, Default, PartialEq, Serialize, Deserialize)]
 pub struct Hostname;
 
@@ -34,7 +33,6 @@ impl SimpleProgram for Hostname {
     }
 }
 
-/// `ver`.
 #[derive(Clone, Debug, Default, PartialEq, Serialize, Deserialize)]
 pub struct Ver;
 
@@ -45,7 +43,6 @@ impl SimpleProgram for Ver {
     }
 }
 
-/// `vol`.
 #[derive(Clone, Debug, Default, PartialEq, Serialize, Deserialize)]
 pub struct Vol;
 

@@ -1,26 +1,31 @@
-//! `net` of Windows: starts and stops services (`docs/reference/host.md` 14.3).
+//! The Windows `net start` and `net stop` commands, which list, start, and stop services
+//! (`docs/reference/host.md` 14.3).
 
 use serde::{Deserialize, Serialize};
 
 use crate::kernel::{context::ProgramContext, run::SimpleProgram};
 
-/// `net`.
 #[derive(Clone, Debug, Default, PartialEq, Serialize, Deserialize)]
 pub struct Net;
 
-const SYNTAX: &str = "The syntax of this command is:\n\nNET\n    [ ACCOUNTS | COMPUTER | CONFIG | CONTINUE | FILE | GROUP | HELP |\n      HELPMSG | LOCALGROUP | PAUSE | SESSION | SHARE | START |\n      STATISTICS | STOP | TIME | USE | USER | VIEW ]\n";
+const SYNTAX: &str = "The syntax of this command is:
+
+NET
+    [ ACCOUNTS | COMPUTER | CONFIG | CONTINUE | FILE | GROUP | HELP |
+      HELPMSG | LOCALGROUP | PAUSE | SESSION | SHARE | START |
+      STATISTICS | STOP | TIME | USE | USER | VIEW ]
+";
 
 impl SimpleProgram for Net {
     fn run(&self, arguments: &[String], context: &mut ProgramContext) -> i32 {
-        let words: Vec<&str> = arguments.iter().map(String::as_str).collect();
-        let command = words
-            .first()
-            .map(|word| word.to_ascii_lowercase())
-            .unwrap_or_default();
-        match (command.as_str(), &words[words.len().min(1)..]) {
-            ("start", []) => list(context),
-            ("start", name) => change(&name.join(" "), true, context),
-            ("stop", name) if !name.is_empty() => change(&name.join(" "), false, context),
+        let (command, operands) = match arguments.split_first() {
+            Some((command, operands)) => (command.to_ascii_lowercase(), operands),
+            None => (String::new(), arguments),
+        };
+        match (command.as_str(), operands) {
+            ("start", []) => list_running(context),
+            ("start", name) => set_running(&name.join(" "), true, context),
+            ("stop", name) if !name.is_empty() => set_running(&name.join(" "), false, context),
             ("" | "stop", _) => {
                 context.error_line(SYNTAX);
                 1
@@ -30,7 +35,7 @@ impl SimpleProgram for Net {
     }
 }
 
-fn list(context: &mut ProgramContext) -> i32 {
+fn list_running(context: &mut ProgramContext) -> i32 {
     let machine = context.machine();
     let running = context
         .services()
@@ -45,45 +50,44 @@ fn list(context: &mut ProgramContext) -> i32 {
     0
 }
 
-/// Starts or stops a service.
-fn change(name: &str, starts: bool, context: &mut ProgramContext) -> i32 {
-    let machine = context.machine();
+/// Starts or stops the named service, and returns the exit status.
+fn set_running(name: &str, start: bool, context: &mut ProgramContext) -> i32 {
     let Some(service) = context.service(name) else {
-        return refuse("The service name is invalid.", 2185, context);
+        return fail("The service name is invalid.", 2185, context);
     };
     let title = service.title;
-    match (machine.runs_since(service).is_some(), starts) {
-        (true, true) => {
-            return refuse(
-                "The requested service has already been started.",
-                2182,
-                context,
-            );
-        }
-        (false, false) => {
-            return refuse(
-                &format!("The {title} service is not started."),
-                3521,
-                context,
-            );
-        }
-        _ => {}
+    let is_running = context.machine().runs_since(service).is_some();
+    if start && is_running {
+        return fail(
+            "The requested service has already been started.",
+            2182,
+            context,
+        );
     }
-    context.set_service(service, starts);
-    let (doing, done) = if starts {
+    if !start && !is_running {
+        return fail(
+            &format!("The {title} service is not started."),
+            3521,
+            context,
+        );
+    }
+
+    context.set_service(service, start);
+    let (pending, done) = if start {
         ("starting", "started")
     } else {
         ("stopping", "stopped")
     };
     context.line(&format!(
-        "The {title} service is {doing}.\nThe {title} service was {done} successfully.\n"
+        "The {title} service is {pending}.\nThe {title} service was {done} successfully.\n"
     ));
     0
 }
 
-fn refuse(words: &str, number: u16, context: &mut ProgramContext) -> i32 {
+/// Prints an error with its `NET HELPMSG` number, and returns the exit status.
+fn fail(message: &str, help_number: u16, context: &mut ProgramContext) -> i32 {
     context.error_line(&format!(
-        "{words}\n\nMore help is available by typing NET HELPMSG {number}.\n"
+        "{message}\n\nMore help is available by typing NET HELPMSG {help_number}.\n"
     ));
     context.refuse("net", "service");
     2

@@ -1,19 +1,19 @@
-//! `rd` and `rmdir` of cmd: remove folders.
+//! The cmd built-in `rd` (or `rmdir`), which removes folders.
 
 use serde::{Deserialize, Serialize};
 
 use super::Arguments;
 use crate::{
-    files::FileError,
+    files::{FileError, Path},
     kernel::context::ProgramContext,
     support::{each_file::FileWork, wording},
 };
 
-/// `rd`.
 #[derive(Clone, Debug, Default, PartialEq, Serialize, Deserialize)]
 pub struct Rd {
-    /// It removes what is in a folder, too.
-    is_deep: bool,
+    #[serde(rename = "is_deep")]
+    is_recursive: bool,
+    /// Whether to skip the confirmation before a recursive removal (`/q`).
     is_quiet: bool,
 }
 
@@ -25,8 +25,9 @@ impl FileWork for Rd {
         arguments: &[String],
         context: &mut ProgramContext,
     ) -> Result<Vec<String>, i32> {
-        let arguments = Arguments::read("rd", arguments, &["/s", "/q"], &[], context)?;
-        (self.is_deep, self.is_quiet) = (arguments.has("/s"), arguments.has("/q"));
+        let arguments = Arguments::parse("rd", arguments, &["/s", "/q"], &[], context)?;
+        self.is_recursive = arguments.has("/s");
+        self.is_quiet = arguments.has("/q");
         if arguments.operands.is_empty() {
             context.error_line(wording::SYNTAX);
             return Err(1);
@@ -44,39 +45,52 @@ impl FileWork for Rd {
             .files()
             .enter(&context.resolve(file), &context.user)
             .is_ok();
-        (exists && self.is_deep && !self.is_quiet).then(|| format!("{file}, Are you sure (Y/N)? "))
+        (exists && self.is_recursive && !self.is_quiet)
+            .then(|| format!("{file}, Are you sure (Y/N)? "))
     }
 
     fn work(&mut self, file: &str, context: &mut ProgramContext) -> Result<(), String> {
-        let (path, user) = (context.resolve(file), context.user.clone());
-        let words = match context.files().enter(&path, &user) {
-            Ok(()) if context.folder.parts().starts_with(path.parts()) => {
-                "The process cannot access the file because it is being used by another process."
-            }
-            Ok(()) => {
-                let inside = if self.is_deep {
-                    context.files().below(&path)
-                } else {
-                    Vec::new()
-                };
-                let files = context.files_mut();
-                // What is below comes first.
-                let removed = inside
-                    .iter()
-                    .rev()
-                    .chain([&path])
-                    .try_for_each(|path| files.remove_as(path, &user));
-                match removed {
-                    Ok(()) => return Ok(()),
-                    Err(FileError::IsAFolder) => "The directory is not empty.",
-                    Err(error) => wording::windows(error),
-                }
-            }
-            Err(FileError::NotAFolder) => "The directory name is invalid.",
-            Err(error) => wording::windows(error),
+        let Err(message) = self.remove(&context.resolve(file), context) else {
+            return Ok(());
         };
-        context.error_line(words);
+        context.error_line(message);
         context.refuse(Self::NAME, Self::REFUSAL);
         Err(String::new())
+    }
+}
+
+impl Rd {
+    /// Removes one folder, or returns the error message to print.
+    fn remove(&self, path: &Path, context: &mut ProgramContext) -> Result<(), &'static str> {
+        let user = context.user.clone();
+        context
+            .files()
+            .enter(path, &user)
+            .map_err(|error| match error {
+                FileError::NotAFolder => "The directory name is invalid.",
+                _ => wording::windows(error),
+            })?;
+        if context.folder.parts().starts_with(path.parts()) {
+            return Err(
+                "The process cannot access the file because it is being used by another process.",
+            );
+        }
+
+        let descendants = if self.is_recursive {
+            context.files().below(path)
+        } else {
+            Vec::new()
+        };
+        // Going in reverse order empties each folder before removing it.
+        for path in descendants.iter().rev().chain([path]) {
+            context
+                .files_mut()
+                .remove_as(path, &user)
+                .map_err(|error| match error {
+                    FileError::IsAFolder => "The directory is not empty.",
+                    _ => wording::windows(error),
+                })?;
+        }
+        Ok(())
     }
 }

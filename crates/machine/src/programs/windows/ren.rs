@@ -1,4 +1,4 @@
-//! `ren` and `rename` of cmd: give files another name in their folder.
+//! The cmd built-in `ren` (or `rename`), which renames files without moving them to another folder.
 
 use serde::{Deserialize, Serialize};
 
@@ -7,26 +7,26 @@ use crate::{
     support::wording,
 };
 
-/// `ren`.
 #[derive(Clone, Debug, Default, PartialEq, Serialize, Deserialize)]
 pub struct Ren;
 
 impl SimpleProgram for Ren {
     fn run(&self, arguments: &[String], context: &mut ProgramContext) -> i32 {
-        let failure = match arguments {
-            [_, to] if to.contains(['\\', '/', ':']) => Some(wording::SYNTAX),
-            [from, to] => rename(from, to, context).err(),
-            _ => Some(wording::SYNTAX),
+        let result = match arguments {
+            [from, to] if !to.contains(['\\', '/', ':']) => rename(from, to, context),
+            _ => Err(wording::SYNTAX),
         };
-        let Some(words) = failure else { return 0 };
-        context.error_line(words);
+        let Err(message) = result else { return 0 };
+
+        context.error_line(message);
         context.refuse("ren", "not-done");
         1
     }
 }
 
 fn rename(from: &str, to: &str, context: &mut ProgramContext) -> Result<(), &'static str> {
-    let (path, user) = (context.resolve(from), context.user.clone());
+    let path = context.resolve(from);
+    let user = context.user.clone();
     let sources = match context.files().find(&path, &user) {
         Ok(_) => vec![path],
         Err(_) => context
@@ -38,14 +38,14 @@ fn rename(from: &str, to: &str, context: &mut ProgramContext) -> Result<(), &'st
     if sources.is_empty() {
         return Err(wording::NO_FILE);
     }
+
     for source in sources {
-        let target = source
-            .parent()
-            .join(&new_name(source.name().unwrap_or_default(), to));
+        let old_name = source.name().unwrap_or_default();
+        let target = source.parent().join(&new_name(old_name, to));
         let is_same = target
             .name()
             .unwrap_or_default()
-            .eq_ignore_ascii_case(source.name().unwrap_or_default());
+            .eq_ignore_ascii_case(old_name);
         if !is_same && context.files().find(&target, &user).is_ok() {
             return Err("A duplicate file name exists, or the file\ncannot be found.");
         }
@@ -57,12 +57,13 @@ fn rename(from: &str, to: &str, context: &mut ProgramContext) -> Result<(), &'st
     Ok(())
 }
 
-/// Returns the new name: a `*` in front of or behind the dot stands for that part of the old one.
+/// Applies a target pattern to a file name. A `*` before or after the dot keeps that part of the
+/// old name, so `*.bak` turns `a.txt` into `a.bak`.
 fn new_name(old: &str, pattern: &str) -> String {
-    let (old_name, old_end) = old.rsplit_once('.').unwrap_or((old, ""));
+    let (old_stem, old_extension) = old.rsplit_once('.').unwrap_or((old, ""));
     match pattern.rsplit_once('.') {
-        Some(("*", end)) if end != "*" => format!("{old_name}.{end}"),
-        Some((name, "*")) if name != "*" => format!("{name}.{old_end}"),
+        Some(("*", extension)) if extension != "*" => format!("{old_stem}.{extension}"),
+        Some((stem, "*")) if stem != "*" => format!("{stem}.{old_extension}"),
         _ if pattern == "*" || pattern == "*.*" => old.to_owned(),
         _ => pattern.to_owned(),
     }

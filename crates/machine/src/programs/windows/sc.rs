@@ -1,4 +1,4 @@
-//! `sc` of Windows: shows services, starts and stops them.
+//! The Windows `sc` command, which queries, starts, and stops services.
 
 use serde::{Deserialize, Serialize};
 
@@ -7,101 +7,112 @@ use crate::{
     system::services::Service,
 };
 
-/// `sc`.
+const ERROR_SERVICE_ALREADY_RUNNING: u16 = 1056;
+const ERROR_SERVICE_DOES_NOT_EXIST: u16 = 1060;
+const ERROR_SERVICE_NOT_ACTIVE: u16 = 1062;
+
 #[derive(Clone, Debug, Default, PartialEq, Serialize, Deserialize)]
 pub struct Sc;
 
 impl SimpleProgram for Sc {
     fn run(&self, arguments: &[String], context: &mut ProgramContext) -> i32 {
-        let words: Vec<&str> = arguments.iter().map(String::as_str).collect();
-        let command = words
-            .first()
-            .map(|word| word.to_ascii_lowercase())
-            .unwrap_or_default();
-        match (command.as_str(), &words[words.len().min(1)..]) {
+        let (command, operands) = match arguments.split_first() {
+            Some((command, operands)) => (command.to_ascii_lowercase(), operands),
+            None => (String::new(), arguments),
+        };
+        match (command.as_str(), operands) {
             ("query" | "queryex", []) => {
                 let machine = context.machine();
-                let running = context
+                let output: String = context
                     .services()
-                    .filter(|service| machine.runs_since(service).is_some());
-                let shown: Vec<String> = running.map(|service| state(service, true)).collect();
-                context.print(&shown.concat());
+                    .filter(|service| machine.runs_since(service).is_some())
+                    .map(|service| format_status(service, true))
+                    .collect();
+                context.print(&output);
                 0
             }
-            ("query" | "start" | "stop", [name]) => match context.service(name) {
-                Some(service) => act(&command, service, context),
-                None => {
-                    let call = if command == "query" {
-                        "EnumQueryServicesStatus:OpenService"
-                    } else {
-                        "StartService: OpenService"
-                    };
-                    let call = if command == "stop" {
-                        "OpenService"
-                    } else {
-                        call
-                    };
-                    refuse(
-                        call,
-                        1060,
-                        "The specified service does not exist as an installed service.",
-                        context,
-                    )
-                }
-            },
+            ("query" | "start" | "stop", [name]) => control_service(&command, name, context),
             _ => context.report_unsupported(format!("sc {command}").trim_end()),
         }
     }
 }
 
-fn act(command: &str, service: &'static Service, context: &mut ProgramContext) -> i32 {
-    let runs = context.machine().runs_since(service).is_some();
+/// Runs `query`, `start`, or `stop` on the named service, and returns the exit status.
+fn control_service(command: &str, name: &str, context: &mut ProgramContext) -> i32 {
+    let Some(service) = context.service(name) else {
+        let api_call = match command {
+            "query" => "EnumQueryServicesStatus:OpenService",
+            "stop" => "OpenService",
+            _ => "StartService: OpenService",
+        };
+        let message = "The specified service does not exist as an installed service.";
+        return fail(api_call, ERROR_SERVICE_DOES_NOT_EXIST, message, context);
+    };
+
+    let is_running = context.machine().runs_since(service).is_some();
     match command {
-        "start" if runs => {
-            return refuse(
+        "start" if is_running => {
+            let message = "An instance of the service is already running.";
+            fail(
                 "StartService",
-                1056,
-                "An instance of the service is already running.",
+                ERROR_SERVICE_ALREADY_RUNNING,
+                message,
                 context,
-            );
+            )
         }
-        "stop" if !runs => {
-            return refuse(
-                "ControlService",
-                1062,
-                "The service has not been started.",
-                context,
-            );
+        "stop" if !is_running => {
+            let message = "The service has not been started.";
+            fail("ControlService", ERROR_SERVICE_NOT_ACTIVE, message, context)
         }
         "query" => {
-            context.print(&state(service, runs));
-            return 0;
+            context.print(&format_status(service, is_running));
+            0
         }
-        _ => {}
+        _ => {
+            let start = command == "start";
+            context.set_service(service, start);
+            context.print(&format_status(service, start));
+            0
+        }
     }
-    context.set_service(service, command == "start");
-    context.print(&state(service, command == "start"));
-    0
 }
 
-fn refuse(call: &str, number: u16, words: &str, context: &mut ProgramContext) -> i32 {
-    context.error_line(&format!("[SC] {call} FAILED {number}:\n\n{words}\n"));
+/// Prints the error for a failed Windows API call, and returns `code` as the exit status.
+fn fail(api_call: &str, code: u16, message: &str, context: &mut ProgramContext) -> i32 {
+    context.error_line(&format!("[SC] {api_call} FAILED {code}:\n\n{message}\n"));
     context.refuse("sc", "service");
-    i32::from(number)
+    i32::from(code)
 }
 
-fn state(service: &Service, runs: bool) -> String {
-    let (number, word, controls) = match runs {
-        true => (4, "RUNNING", "(STOPPABLE, NOT_PAUSABLE, ACCEPTS_SHUTDOWN)"),
-        false => (1, "STOPPED", ""),
+fn format_status(service: &Service, is_running: bool) -> String {
+    let (code, state) = if is_running {
+        (4, "RUNNING")
+    } else {
+        (1, "STOPPED")
     };
-    let controls = if runs {
-        format!("{:32}{controls}\n", "")
+    let controls = if is_running {
+        format!(
+            "{:32}{}\n",
+            "", "(STOPPABLE, NOT_PAUSABLE, ACCEPTS_SHUTDOWN)"
+        )
     } else {
         String::new()
     };
     format!(
-        "\nSERVICE_NAME: {} \n        TYPE               : 10  WIN32_OWN_PROCESS  \n        STATE              : {number}  {word} \n{controls}        WIN32_EXIT_CODE    : 0  (0x0)\n        SERVICE_EXIT_CODE  : 0  (0x0)\n        CHECKPOINT         : 0x0\n        WAIT_HINT          : 0x0\n",
-        service.name
+        concat!(
+            "\n",
+            "SERVICE_NAME: {name} \n",
+            "        TYPE               : 10  WIN32_OWN_PROCESS  \n",
+            "        STATE              : {code}  {state} \n",
+            "{controls}",
+            "        WIN32_EXIT_CODE    : 0  (0x0)\n",
+            "        SERVICE_EXIT_CODE  : 0  (0x0)\n",
+            "        CHECKPOINT         : 0x0\n",
+            "        WAIT_HINT          : 0x0\n",
+        ),
+        name = service.name,
+        code = code,
+        state = state,
+        controls = controls,
     )
 }

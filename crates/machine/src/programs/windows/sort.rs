@@ -1,23 +1,23 @@
-//! `sort` of Windows: lines in the order of the alphabet, in which capitals do not matter.
+//! The Windows `sort` command, which sorts lines without regard to case.
 
 use dojo_base::bytes::Bytes;
 use serde::{Deserialize, Serialize};
 
-use super::{Arguments, lines, readable};
+use super::{Arguments, lines, readable_files};
 use crate::{
     kernel::context::ProgramContext,
     support::filter::{Filter, Wants},
 };
 
-/// Bytes that it can keep.
-const KEPT_MAX: usize = 16 << 20;
+/// The most input that `sort` buffers before it fails.
+const MAX_INPUT_BYTES: usize = 16 << 20;
 
-/// `sort`.
 #[derive(Clone, Debug, Default, PartialEq, Serialize, Deserialize)]
 pub struct Sort {
     is_reversed: bool,
-    kept: Bytes,
-    /// The input was over the limit.
+    #[serde(rename = "kept")]
+    input: Bytes,
+    /// Whether the input exceeded [`MAX_INPUT_BYTES`].
     #[serde(default, skip_serializing_if = "std::ops::Not::not")]
     has_failed: bool,
 }
@@ -30,30 +30,31 @@ impl Filter for Sort {
         arguments: &[String],
         context: &mut ProgramContext,
     ) -> Result<Vec<String>, i32> {
-        let others = ["/+1", "/m", "/l", "/rec", "/t", "/o", "/unique"];
-        let arguments = Arguments::read("sort", arguments, &["/r"], &others, context)?;
+        let unsupported = ["/+1", "/m", "/l", "/rec", "/t", "/o", "/unique"];
+        let arguments = Arguments::parse("sort", arguments, &["/r"], &unsupported, context)?;
         self.is_reversed = arguments.has("/r");
-        readable(&arguments.operands, context, |file| {
+        readable_files(&arguments.operands, context, |file| {
             format!("{file}The system cannot find the file specified.")
         })
     }
 
     fn take(&mut self, bytes: &[u8], context: &mut ProgramContext) -> Wants {
-        if self.kept.0.len() + bytes.len() > KEPT_MAX {
+        if self.input.0.len() + bytes.len() > MAX_INPUT_BYTES {
             context.error_line("Not enough storage is available to process this command.");
-            self.kept.0.clear();
+            self.input.0.clear();
             self.has_failed = true;
             return Wants::Nothing;
         }
-        self.kept.0.extend_from_slice(bytes);
+        self.input.0.extend_from_slice(bytes);
         Wants::More
     }
 
     fn finish(&mut self, context: &mut ProgramContext) -> i32 {
-        if self.kept.0.is_empty() {
+        if self.input.0.is_empty() {
             return i32::from(self.has_failed);
         }
-        let mut sorted: Vec<String> = lines(&self.kept.0).collect();
+
+        let mut sorted: Vec<String> = lines(&self.input.0).collect();
         sorted.sort_by_key(|line| line.to_lowercase());
         if self.is_reversed {
             sorted.reverse();

@@ -1,18 +1,19 @@
-//! `tasklist` of Windows: the programs that run, among them daemons.
+//! The Windows `tasklist` command, which lists a fixed set of system processes and any running
+//! daemons.
 
 use serde::{Deserialize, Serialize};
 
+use super::with_commas;
 use crate::{
     kernel::{context::ProgramContext, run::SimpleProgram},
     support::wildcards::matches,
 };
 
-/// `tasklist`.
 #[derive(Clone, Debug, Default, PartialEq, Serialize, Deserialize)]
 pub struct Tasklist;
 
-/// Name, number, session and kilobytes of programs that always run.
-const ALWAYS: &[(&str, u32, &str, u32)] = &[
+/// The processes that are always running, as `(image name, PID, session name, memory in KB)`.
+const SYSTEM_PROCESSES: &[(&str, u32, &str, u32)] = &[
     ("System Idle Process", 0, "Services", 8),
     ("System", 4, "Services", 144),
     ("smss.exe", 268, "Services", 1_196),
@@ -27,47 +28,52 @@ const ALWAYS: &[(&str, u32, &str, u32)] = &[
     ("cmd.exe", 4_120, "RDP-Tcp#1", 3_960),
 ];
 
-const TITLE: &str = "
+const DAEMON_MEMORY_KB: u32 = 9_848;
+
+const HEADER: &str = "
 Image Name                     PID Session Name        Session#    Mem Usage
 ========================= ======== ================ =========== ============";
 
 impl SimpleProgram for Tasklist {
     fn run(&self, arguments: &[String], context: &mut ProgramContext) -> i32 {
-        let wanted = match arguments {
+        let pattern = match arguments {
             [] => "*".to_owned(),
-            [switch, filter] if switch.eq_ignore_ascii_case("/fi") => match image(filter) {
-                Some(image) => image,
-                None => return context.report_unsupported("tasklist with this filter"),
-            },
+            [switch, filter] if switch.eq_ignore_ascii_case("/fi") => {
+                match parse_image_filter(filter) {
+                    Some(image) => image,
+                    None => return context.report_unsupported("tasklist with this filter"),
+                }
+            }
             _ => return context.report_unsupported("tasklist with these options"),
         };
+
         let daemons = context
             .daemons()
-            .map(|daemon| (daemon.command, daemon.pid, "Services", 9_848));
-        let rows: Vec<String> = ALWAYS
+            .map(|daemon| (daemon.command, daemon.pid, "Services", DAEMON_MEMORY_KB));
+        let rows: Vec<String> = SYSTEM_PROCESSES
             .iter()
             .copied()
             .chain(daemons)
-            .filter(|(name, ..)| matches(&wanted, name))
-            .map(|(name, number, session, memory)| {
-                let memory = super::dir::grouped(u64::from(memory));
-                format!(
-                    "{name:<25} {number:>8} {session:<16} {:>11} {memory:>10} K",
-                    u8::from(session != "Services") * 2
-                )
+            .filter(|(name, ..)| matches(&pattern, name))
+            .map(|(name, pid, session, memory_kb)| {
+                let session_id = if session == "Services" { 0 } else { 2 };
+                let memory = with_commas(u64::from(memory_kb));
+                format!("{name:<25} {pid:>8} {session:<16} {session_id:>11} {memory:>10} K")
             })
             .collect();
+
         if rows.is_empty() {
             context.line("INFO: No tasks are running which match the specified criteria.");
         } else {
-            context.line(&format!("{TITLE}\n{}", rows.join("\n")));
+            context.line(&format!("{HEADER}\n{}", rows.join("\n")));
         }
         0
     }
 }
 
-/// Returns the name in a filter such as `imagename eq cmd.exe`.
-fn image(filter: &str) -> Option<String> {
+/// Extracts the name from a filter like `imagename eq cmd.exe`. Returns `None` for any other kind
+/// of filter.
+fn parse_image_filter(filter: &str) -> Option<String> {
     match filter.split_whitespace().collect::<Vec<_>>()[..] {
         [field, operator, name]
             if field.eq_ignore_ascii_case("imagename") && operator.eq_ignore_ascii_case("eq") =>

@@ -1,4 +1,4 @@
-//! `type` of cmd: prints files (`docs/reference/host.md` 14.4).
+//! The cmd built-in `type`, which prints files (`docs/reference/host.md` 14.4).
 
 use serde::{Deserialize, Serialize};
 
@@ -11,7 +11,6 @@ use crate::{
     },
 };
 
-/// `type`.
 #[derive(Clone, Debug, Default, PartialEq, Serialize, Deserialize)]
 pub struct Type;
 
@@ -21,12 +20,18 @@ impl SimpleProgram for Type {
             context.error_line(SYNTAX);
             return 1;
         }
-        let matching =
-            |argument: &String| Some(context.matching(argument)).filter(|found| !found.is_empty());
-        let files: Vec<String> = arguments
-            .iter()
-            .flat_map(|argument| matching(argument).unwrap_or_else(|| vec![argument.clone()]))
-            .collect();
+
+        let mut files = Vec::new();
+        for argument in arguments {
+            let found = context.matching(argument);
+            if found.is_empty() {
+                // Keep the argument so that it gets an error message below.
+                files.push(argument.clone());
+            } else {
+                files.extend(found);
+            }
+        }
+
         let mut status = 0;
         for file in &files {
             match context.read(file).map(<[u8]>::to_vec) {
@@ -47,7 +52,8 @@ impl SimpleProgram for Type {
     }
 }
 
-/// Prints a file. One without a line break at its end leaves the cursor there; cmd moves on by itself.
+/// Writes a file's bytes unchanged to a pipe or file. For a terminal, this decodes the text and
+/// adds any missing final newline, as cmd does before its next prompt.
 fn print(bytes: &[u8], context: &mut ProgramContext) {
     if context.streams.output != Sink::Terminal {
         return context.write(bytes);

@@ -1,14 +1,13 @@
-//! `where` of Windows: the files that a name starts.
+//! The Windows `where` command, which finds files on the `PATH` or, with `/r`, under a folder.
 
 use serde::{Deserialize, Serialize};
 
-use super::below;
+use super::find_recursively;
 use crate::{
     kernel::{context::ProgramContext, installed, run::SimpleProgram},
     system::flavour::Flavour,
 };
 
-/// `where`.
 #[derive(Clone, Debug, Default, PartialEq, Serialize, Deserialize)]
 pub struct Where;
 
@@ -23,53 +22,56 @@ impl SimpleProgram for Where {
         if let Some(option) = names.iter().find(|argument| argument.starts_with('/')) {
             return context.report_unsupported(&format!("where {option}"));
         }
+
         let mut status = 0;
         for name in names {
             let found = match folder {
                 Some(folder) => {
                     let folder = context.files().style().display(&context.resolve(folder));
-                    below(
-                        &format!(r"{}\{name}", folder.trim_end_matches('\\')),
-                        context,
-                    )
+                    let pattern = format!(r"{}\{name}", folder.trim_end_matches('\\'));
+                    find_recursively(&pattern, context)
                 }
-                None => found(name, context),
+                None => search_path(name, context),
             };
             if found.is_empty() {
                 context.error_line("INFO: Could not find files for the given pattern(s).");
                 status = 1;
             }
-            found.iter().for_each(|path| context.line(path));
+            for path in &found {
+                context.line(path);
+            }
         }
         status
     }
 }
 
-fn found(name: &str, context: &ProgramContext) -> Vec<String> {
+/// Searches the current folder and the `PATH` for `name`, with or without an executable extension.
+/// A simulated system program is reported as being in `System32`.
+fn search_path(name: &str, context: &ProgramContext) -> Vec<String> {
     let path = context.variable("path").unwrap_or_default();
-    let here = context.files().style().display(&context.folder);
-    let folders = [here.as_str()]
-        .into_iter()
+    let current = context.files().style().display(&context.folder);
+    let folders = std::iter::once(current.as_str())
         .chain(path.split(';').filter(|folder| !folder.is_empty()));
-    let mut found: Vec<String> = folders
-        .flat_map(|folder| {
-            ["", ".com", ".exe", ".bat", ".cmd"]
-                .map(|end| format!(r"{}\{name}{end}", folder.trim_end_matches('\\')))
-        })
-        .flat_map(|path| context.matching(&path))
-        .collect();
-    let bare = name.to_ascii_lowercase();
-    let bare = bare.strip_suffix(".exe").unwrap_or(&bare);
-    if installed::find(
+
+    let mut found = Vec::new();
+    for folder in folders {
+        for extension in ["", ".com", ".exe", ".bat", ".cmd"] {
+            let candidate = format!(r"{}\{name}{extension}", folder.trim_end_matches('\\'));
+            found.extend(context.matching(&candidate));
+        }
+    }
+
+    let lowercase = name.to_ascii_lowercase();
+    let stem = lowercase.strip_suffix(".exe").unwrap_or(&lowercase);
+    let program = installed::find(
         context.world.extension(),
-        bare,
+        stem,
         Flavour::Windows,
         context.machine,
         true,
-    )
-    .is_some()
-    {
-        found.push(format!(r"C:\Windows\System32\{bare}.exe"));
+    );
+    if program.is_some() {
+        found.push(format!(r"C:\Windows\System32\{stem}.exe"));
     }
     found
 }

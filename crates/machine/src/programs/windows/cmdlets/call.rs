@@ -1,17 +1,28 @@
-//! How a command of PowerShell is called: its parameters, and what it says of a failure.
+//! [`Call`], a PowerShell command as the user typed it. A call binds its arguments to a cmdlet's
+//! parameters, and prints errors that point to its position in the line.
 
 use serde::{Deserialize, Serialize};
 
-use crate::{files::FileError, kernel::context::ProgramContext, support::wildcards::matches};
+use super::{
+    definition::{Definition, Parameters},
+    error::{CmdletError, Failure},
+};
+use crate::{kernel::context::ProgramContext, support::wildcards::matches};
 
-/// Columns of the window of PowerShell.
+/// The width of the PowerShell window, at which error messages wrap.
 const COLUMNS: usize = 120;
 
-/// The failure for a parameter that a command does not have.
+/// The longest target that an error displays in full, in characters.
+const MAX_TARGET_CHARS: usize = 40;
+
+/// The number of characters to keep at each end of a longer target.
+const TARGET_END_CHARS: usize = 15;
+
+/// The error ID for a parameter that the cmdlet doesn't have.
 const UNKNOWN_PARAMETER: &str = "NamedParameterNotFound";
 
-/// Parameters that commands of a real PowerShell have and these here do not.
-const OTHERS: &[&str] = &[
+/// Parameters of real cmdlets that aren't simulated. Using one gets a notice instead of an error.
+const UNSUPPORTED_PARAMETERS: &[&str] = &[
     "Attributes",
     "Confirm",
     "ComputerName",
@@ -35,380 +46,201 @@ const OTHERS: &[&str] = &[
     "WhatIf",
 ];
 
-/// A command of PowerShell.
-pub struct Definition {
-    pub name: &'static str,
-    /// Other names, in small letters.
-    pub aliases: &'static [&'static str],
-    /// Parameters with a value. The first `positions` of them need no name.
-    pub values: &'static [&'static str],
-    pub positions: usize,
-    /// Parameters without a value.
-    pub switches: &'static [&'static str],
-    /// It takes what the command before it gives.
-    pub reads: bool,
-    pub run: fn(&Given, &mut ProgramContext) -> Result<(), Refusal>,
-}
-
-/// The parameters of a command, read.
-#[derive(Default)]
-pub struct Given {
-    pub name: &'static str,
-    pub values: Vec<(&'static str, String)>,
-    pub switches: Vec<&'static str>,
-    /// Words for which there is no parameter.
-    pub rest: Vec<String>,
-    pub input: Option<String>,
-}
-
-/// Why a command has not done its work.
-pub enum Refusal {
-    Failed(Failure),
-    /// The simulator does not have this.
-    Unsupported(String),
-}
-
-impl From<Failure> for Refusal {
-    fn from(failure: Failure) -> Self {
-        Self::Failed(failure)
-    }
-}
-
-impl Given {
-    /// Replaces `~` in paths.
-    pub fn at_home(mut self, context: &ProgramContext) -> Self {
-        let paths = self
-            .values
-            .iter_mut()
-            .filter(|(name, _)| matches!(*name, "Path" | "FilePath" | "Destination"));
-        for (_, path) in paths {
-            if path == "~" || path.starts_with("~\\") || path.starts_with("~/") {
-                path.replace_range(..1, &context.variable("userprofile").unwrap_or_default());
-            }
-        }
-        self
-    }
-
-    pub fn get(&self, name: &str) -> Option<&str> {
-        self.values
-            .iter()
-            .find(|(given, _)| *given == name)
-            .map(|(_, value)| value.as_str())
-    }
-
-    pub fn has(&self, switch: &str) -> bool {
-        self.switches.contains(&switch)
-    }
-
-    /// Returns a value that has to be there.
-    pub fn needs(&self, name: &str) -> Result<&str, Refusal> {
-        let asks = || {
-            Refusal::Unsupported(format!(
-                "prompting for the missing -{name} parameter of {}",
-                self.name
-            ))
-        };
-        self.get(name).ok_or_else(asks)
-    }
-
-    /// Returns the files and folders that a parameter names, with patterns replaced by what matches.
-    pub fn paths(&self, parameter: &str, context: &ProgramContext) -> Result<Vec<String>, Refusal> {
-        let mut paths = Vec::new();
-        for written in self.needs(parameter)?.split(',').map(str::trim) {
-            let exists = context
-                .files()
-                .find(&context.resolve(written), &context.user)
-                .is_ok()
-                || context
-                    .files()
-                    .enter(&context.resolve(written), &context.user)
-                    .is_ok();
-            if written.contains(['*', '?']) {
-                let above = &written[..written.rfind(['\\', '/']).map_or(0, |index| index + 1)];
-                let found = context.entries_matching(written);
-                paths.extend(
-                    found
-                        .into_iter()
-                        .map(|entry| format!("{above}{}", entry.name)),
-                );
-            } else if exists {
-                paths.push(written.to_owned());
-            } else {
-                let shown = context.files().style().display(&context.resolve(written));
-                return Err(Failure::no_path(&shown).into());
-            }
-        }
-        Ok(paths)
-    }
-}
-
-/// What PowerShell says of a failure.
-pub struct Failure {
-    pub words: String,
-    pub category: &'static str,
-    pub target: String,
-    pub exception: &'static str,
-    pub id: &'static str,
-}
-
-impl Failure {
-    pub fn new(
-        words: String,
-        category: &'static str,
-        target: &str,
-        exception: &'static str,
-        id: &'static str,
-    ) -> Self {
-        Self {
-            words,
-            category,
-            target: target.to_owned(),
-            exception,
-            id,
-        }
-    }
-
-    pub fn no_path(path: &str) -> Self {
-        let words = format!("Cannot find path '{path}' because it does not exist.");
-        Self::new(
-            words,
-            "ObjectNotFound",
-            path,
-            "ItemNotFoundException",
-            "PathNotFound",
-        )
-    }
-
-    pub fn unknown(command: &str) -> Self {
-        let words = format!(
-            "The term '{command}' is not recognized as the name of a cmdlet, function, script file, or operable program. Check the spelling of the name, or if a path was included, verify that the path is correct and try again."
-        );
-        Self::new(
-            words,
-            "ObjectNotFound",
-            command,
-            "CommandNotFoundException",
-            "",
-        )
-    }
-
-    /// Returns the failure for a file.
-    pub fn of_file(path: &str, error: FileError) -> Self {
-        match error {
-            FileError::Missing => {
-                let words = format!("Could not find a part of the path '{path}'.");
-                Self::new(
-                    words,
-                    "ObjectNotFound",
-                    path,
-                    "DirectoryNotFoundException",
-                    "GetContentWriterDirectoryNotFoundError",
-                )
-            }
-            FileError::Full => {
-                let words = "There is not enough space on the disk.".to_owned();
-                Self::new(
-                    words,
-                    "WriteError",
-                    path,
-                    "IOException",
-                    "GetContentWriterIOError",
-                )
-            }
-            _ => {
-                let words = format!("Access to the path '{path}' is denied.");
-                Self::new(
-                    words,
-                    "PermissionDenied",
-                    path,
-                    "UnauthorizedAccessException",
-                    "UnauthorizedAccessError",
-                )
-            }
-        }
-    }
-}
-
-/// A command as it was typed.
+/// A PowerShell command as the user typed it.
 #[derive(Clone, Debug, Default, PartialEq, Serialize, Deserialize)]
 pub struct Call {
+    /// The command name as typed, which may be an alias.
     pub name: String,
-    /// The whole line, and the command in it.
+    /// The entire command line, which error messages quote.
     line: String,
+    /// The part of `line` that makes up this command.
     text: String,
-    /// The words after the name. A quoted one is no parameter.
-    words: Vec<(String, bool)>,
+    /// Each argument and whether it was quoted. A quoted argument is never a parameter name.
+    #[serde(rename = "words")]
+    arguments: Vec<(String, bool)>,
 }
 
 impl Call {
-    pub fn new(name: &str, line: String, text: &str, words: Vec<(String, bool)>) -> Self {
+    pub fn new(name: &str, line: String, text: &str, arguments: Vec<(String, bool)>) -> Self {
         Self {
             name: name.to_owned(),
             line,
             text: text.into(),
-            words,
+            arguments,
         }
     }
 
-    /// Says what has failed, and where in the line. `command` is the real name of the command, if it has one.
-    pub fn complain(&self, failure: &Failure, command: &str, context: &mut ProgramContext) {
-        let Failure {
-            words,
-            category,
-            exception,
-            id,
-            ..
-        } = failure;
-        let target = match shortened(&failure.target) {
-            target if target.is_empty() || *id == UNKNOWN_PARAMETER => ":".to_owned(),
-            target => target + ":String",
+    /// Prints an error in PowerShell's format, underlining the part of the line that caused it.
+    /// `cmdlet` is the cmdlet's full name, or empty if the command wasn't found.
+    pub fn complain(&self, failure: &Failure, cmdlet: &str, context: &mut ProgramContext) {
+        let is_unknown_parameter = failure.id == UNKNOWN_PARAMETER;
+        let target = if failure.target.is_empty() || is_unknown_parameter {
+            ":".to_owned()
+        } else {
+            abbreviate(&failure.target) + ":String"
         };
-        let (name, marked, id) = match command {
-            "" => (&*self.name, &*self.name, (*exception).to_owned()),
-            _ => {
-                let class = command.replace('-', "");
-                let id = format!("{id},Microsoft.PowerShell.Commands.{class}Command");
-                match failure.id {
-                    UNKNOWN_PARAMETER => (command, &*failure.target, id),
-                    _ => (&*self.name, &*self.text, id),
-                }
-            }
+        let id = if cmdlet.is_empty() {
+            failure.exception.to_owned()
+        } else {
+            let class = cmdlet.replace('-', "");
+            format!(
+                "{},Microsoft.PowerShell.Commands.{class}Command",
+                failure.id
+            )
         };
-        let at = self.line.find(&*self.text).unwrap_or(0);
-        let at = at + self.text.find(marked).unwrap_or(0);
-        let at = self.line[..at].chars().count();
+
+        let (name, underlined) = if cmdlet.is_empty() {
+            (self.name.as_str(), &self.name)
+        } else if is_unknown_parameter {
+            (cmdlet, &failure.target)
+        } else {
+            (self.name.as_str(), &self.text)
+        };
+        let offset =
+            self.line.find(&self.text).unwrap_or(0) + self.text.find(underlined).unwrap_or(0);
+        let column = self.line[..offset].chars().count();
+
         context.error_line(&format!(
-            "{}\nAt line:1 char:{}\n+ {}\n+ {}{}\n    + CategoryInfo          : {category}: ({target}) [{command}], {exception}\n    + FullyQualifiedErrorId : {id}\n",
-            wrapped(&format!("{name} : {words}")),
-            at + 1,
-            &*self.line,
-            " ".repeat(at),
-            "~".repeat(marked.chars().count()),
+            concat!(
+                "{message}\n",
+                "At line:1 char:{position}\n",
+                "+ {line}\n",
+                "+ {indent}{underline}\n",
+                "    + CategoryInfo          : {category}: ({target}) [{cmdlet}], {exception}\n",
+                "    + FullyQualifiedErrorId : {id}\n",
+            ),
+            message = wrap(&format!("{name} : {}", failure.message)),
+            position = column + 1,
+            line = self.line,
+            indent = " ".repeat(column),
+            underline = "~".repeat(underlined.chars().count()),
+            category = failure.category,
+            target = target,
+            cmdlet = cmdlet,
+            exception = failure.exception,
+            id = id,
         ));
     }
 
-    /// Returns true if nobody wants to hear of a failure.
+    /// Returns `true` if `-ErrorAction` suppresses this command's error messages.
     pub fn is_silent(&self) -> bool {
-        self.words.windows(2).any(|pair| {
-            ["-ea", "-erroraction"]
-                .iter()
-                .any(|name| pair[0].0.eq_ignore_ascii_case(name))
-                && ["silentlycontinue", "ignore", "0"]
-                    .iter()
-                    .any(|value| pair[1].0.eq_ignore_ascii_case(value))
+        self.arguments.windows(2).any(|pair| {
+            let name = pair[0].0.to_ascii_lowercase();
+            let value = pair[1].0.to_ascii_lowercase();
+            matches!(name.as_str(), "-ea" | "-erroraction")
+                && matches!(value.as_str(), "silentlycontinue" | "ignore" | "0")
         })
     }
-}
 
-/// Returns the beginning and the end of a long text.
-fn shortened(text: &str) -> String {
-    let letters: Vec<char> = text.chars().collect();
-    if letters.len() <= 40 {
-        return text.to_owned();
-    }
-    let (start, end) = (&letters[..15], &letters[letters.len() - 15..]);
-    start.iter().chain(&['.'; 3]).chain(end).collect()
-}
-
-/// Breaks a text into lines as wide as the window.
-pub fn wrapped(text: &str) -> String {
-    let (mut lines, mut line) = (Vec::new(), String::new());
-    for word in text.split(' ') {
-        if !line.is_empty() && line.chars().count() + 1 + word.chars().count() >= COLUMNS {
-            lines.push(std::mem::take(&mut line));
-        }
-        line += if line.is_empty() { "" } else { " " };
-        line += word;
-    }
-    lines.push(line);
-    lines.join("\n")
-}
-
-impl Call {
-    /// Gives each parameter its value.
-    pub fn bind(&self, definition: &'static Definition) -> Result<Given, Refusal> {
-        let mut given = Given {
-            name: definition.name,
-            ..Given::default()
+    /// Binds the arguments to a cmdlet's parameters, first by name and then by position.
+    pub fn bind(&self, definition: &'static Definition) -> Result<Parameters, CmdletError> {
+        let mut params = Parameters {
+            cmdlet: definition.name,
+            ..Parameters::default()
         };
-        let mut words = self.words.iter();
         let mut positional: Vec<String> = Vec::new();
-        while let Some((word, is_quoted)) = words.next() {
-            let Some(written) = word
+        let mut arguments = self.arguments.iter();
+        while let Some((argument, is_quoted)) = arguments.next() {
+            let Some(parameter) = argument
                 .strip_prefix('-')
                 .filter(|name| !is_quoted && name.starts_with(char::is_alphabetic))
             else {
                 match positional.last_mut() {
-                    // `a, b` is one value.
-                    Some(last) if last.ends_with(',') => last.push_str(word),
-                    _ => positional.push(word.clone()),
+                    // A list such as `a, b` is a single value.
+                    Some(last) if last.ends_with(',') => last.push_str(argument),
+                    _ => positional.push(argument.clone()),
                 }
                 continue;
             };
-            let (name, value) = written
-                .split_once(':')
-                .map_or((written, None), |(name, value)| (name, Some(value)));
-            // The beginning of a name is enough.
-            let find = |names: &'static [&'static str]| {
-                names
-                    .iter()
-                    .find(|known| matches(&format!("{name}*"), known))
-                    .copied()
+            let (name, inline_value) = match parameter.split_once(':') {
+                Some((name, value)) => (name, Some(value)),
+                None => (parameter, None),
             };
-            match (find(definition.values), find(definition.switches)) {
-                (Some(known), _) => {
-                    let value = value
-                        .map(str::to_owned)
-                        .or_else(|| words.next().map(|(word, _)| word.clone()));
-                    given.values.push((known, value.unwrap_or_default()));
+
+            if let Some(full_name) = find_by_prefix(definition.parameters, name) {
+                let value = inline_value
+                    .map(str::to_owned)
+                    .or_else(|| arguments.next().map(|(value, _)| value.clone()));
+                params.values.push((full_name, value.unwrap_or_default()));
+            } else if let Some(switch) = find_by_prefix(definition.switches, name) {
+                if inline_value != Some("False") {
+                    params.switches.push(switch);
                 }
-                (None, Some(known)) if value != Some("False") => given.switches.push(known),
-                (None, Some(_)) => {}
-                (None, None) if matches("erroraction", name) || matches("ea", name) => {
-                    _ = words.next()
-                }
-                (None, None) if find(OTHERS).is_some() => {
-                    return Err(Refusal::Unsupported(format!("{} -{name}", definition.name)));
-                }
-                (None, None) => {
-                    let words = format!(
-                        "A parameter cannot be found that matches parameter name '{name}'."
-                    );
-                    let exception = "ParameterBindingException";
-                    return Err(Failure::new(
-                        words,
-                        "InvalidArgument",
-                        word,
-                        exception,
-                        UNKNOWN_PARAMETER,
-                    )
-                    .into());
-                }
+            } else if matches("erroraction", name) || matches("ea", name) {
+                // Skip the value, which `is_silent` handles.
+                arguments.next();
+            } else if find_by_prefix(UNSUPPORTED_PARAMETERS, name).is_some() {
+                return Err(CmdletError::Unsupported(format!(
+                    "{} -{name}",
+                    definition.name
+                )));
+            } else {
+                return Err(CmdletError::Failed(Failure::new(
+                    format!("A parameter cannot be found that matches parameter name '{name}'."),
+                    "InvalidArgument",
+                    argument,
+                    "ParameterBindingException",
+                    UNKNOWN_PARAMETER,
+                )));
             }
         }
-        let free = definition.values[..definition.positions]
-            .iter()
-            .filter(|name| given.get(name).is_none());
-        let free: Vec<&'static str> = free.copied().collect();
+
         let mut positional = positional.into_iter();
-        given
-            .values
-            .extend(free.into_iter().zip(positional.by_ref()));
-        given.rest = positional.collect();
-        if definition.positions > 0 && !given.rest.is_empty() {
-            let words = format!(
-                "A positional parameter cannot be found that accepts argument '{}'.",
-                given.rest[0]
-            );
-            let failure = Failure::new(
-                words,
+        for name in &definition.parameters[..definition.positional_count] {
+            if params.get(name).is_none()
+                && let Some(value) = positional.next()
+            {
+                params.values.push((name, value));
+            }
+        }
+        params.unbound = positional.collect();
+
+        if definition.positional_count > 0
+            && let Some(extra) = params.unbound.first()
+        {
+            return Err(CmdletError::Failed(Failure::new(
+                format!("A positional parameter cannot be found that accepts argument '{extra}'."),
                 "InvalidArgument",
                 "",
                 "ParameterBindingException",
                 "PositionalParameterNotFound",
-            );
-            return Err(failure.into());
+            )));
         }
-        Ok(given)
+        Ok(params)
     }
+}
+
+/// Returns the first name that starts with `prefix`, ignoring case. PowerShell lets users
+/// abbreviate parameter names.
+fn find_by_prefix(names: &[&'static str], prefix: &str) -> Option<&'static str> {
+    let pattern = format!("{prefix}*");
+    names.iter().copied().find(|name| matches(&pattern, name))
+}
+
+/// Replaces the middle of a long error target with `...`.
+fn abbreviate(target: &str) -> String {
+    let chars: Vec<char> = target.chars().collect();
+    if chars.len() <= MAX_TARGET_CHARS {
+        return target.to_owned();
+    }
+    let start = &chars[..TARGET_END_CHARS];
+    let end = &chars[chars.len() - TARGET_END_CHARS..];
+    start.iter().chain(&['.'; 3]).chain(end).collect()
+}
+
+/// Wraps text at spaces to fit the PowerShell window.
+pub fn wrap(text: &str) -> String {
+    let mut lines = Vec::new();
+    let mut line = String::new();
+    for word in text.split(' ') {
+        if !line.is_empty() && line.chars().count() + 1 + word.chars().count() >= COLUMNS {
+            lines.push(std::mem::take(&mut line));
+        }
+        if !line.is_empty() {
+            line.push(' ');
+        }
+        line += word;
+    }
+    lines.push(line);
+    lines.join("\n")
 }

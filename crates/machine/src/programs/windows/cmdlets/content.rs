@@ -1,9 +1,12 @@
-//! Commands of PowerShell for what is in files and on the way from one command to the next.
+//! Cmdlets that read, write, and filter text in files and pipelines.
 
 use dojo_base::console::Effect;
 use regex_lite::{Regex, RegexBuilder};
 
-use super::call::{Definition, Failure, Given, Refusal};
+use super::{
+    definition::{Definition, Parameters},
+    error::{CmdletError, Failure},
+};
 use crate::{
     kernel::{context::ProgramContext, streams::Sink},
     support::encoding,
@@ -13,7 +16,7 @@ pub(super) const TABLE: &[Definition] = &[
     Definition {
         name: "Get-Content",
         aliases: &["gc", "cat", "type"],
-        values: &[
+        parameters: &[
             "Path",
             "TotalCount",
             "Head",
@@ -22,194 +25,135 @@ pub(super) const TABLE: &[Definition] = &[
             "Last",
             "Encoding",
         ],
-        positions: 1,
+        positional_count: 1,
         switches: &["Raw"],
-        reads: false,
+        reads_input: false,
         run: get_content,
     },
     Definition {
         name: "Set-Content",
         aliases: &["sc"],
-        values: &["Path", "Value", "Encoding"],
-        positions: 2,
+        parameters: &["Path", "Value", "Encoding"],
+        positional_count: 2,
         switches: &["Force", "NoNewline"],
-        reads: true,
-        run: |given, context| write(given, "Path", false, "default", context),
+        reads_input: true,
+        run: |params, context| write_file(params, "Path", false, "default", context),
     },
     Definition {
         name: "Add-Content",
         aliases: &["ac"],
-        values: &["Path", "Value", "Encoding"],
-        positions: 2,
+        parameters: &["Path", "Value", "Encoding"],
+        positional_count: 2,
         switches: &["Force", "NoNewline"],
-        reads: true,
-        run: |given, context| write(given, "Path", true, "default", context),
+        reads_input: true,
+        run: |params, context| write_file(params, "Path", true, "default", context),
     },
     Definition {
         name: "Out-File",
         aliases: &[],
-        values: &["FilePath", "Encoding", "Width"],
-        positions: 2,
+        parameters: &["FilePath", "Encoding", "Width"],
+        positional_count: 2,
         switches: &["Append", "Force", "NoNewline"],
-        reads: true,
-        run: |given, context| write(given, "FilePath", given.has("Append"), "unicode", context),
+        reads_input: true,
+        run: |params, context| {
+            write_file(params, "FilePath", params.has("Append"), "unicode", context)
+        },
     },
     Definition {
         name: "Select-String",
         aliases: &["sls"],
-        values: &["Pattern", "Path"],
-        positions: 2,
+        parameters: &["Pattern", "Path"],
+        positional_count: 2,
         switches: &["SimpleMatch", "CaseSensitive", "NotMatch"],
-        reads: true,
+        reads_input: true,
         run: select_string,
     },
     Definition {
         name: "Sort-Object",
         aliases: &["sort"],
-        values: &[],
-        positions: 0,
+        parameters: &[],
+        positional_count: 0,
         switches: &["Descending", "Unique"],
-        reads: true,
-        run: |given, context| {
-            let mut lines = texts(given)?;
-            lines.sort_by_key(|line| line.to_lowercase());
-            if given.has("Unique") {
-                lines.dedup_by(|one, other| one.eq_ignore_ascii_case(other));
-            }
-            if given.has("Descending") {
-                lines.reverse();
-            }
-            print(&lines, context);
-            Ok(())
-        },
+        reads_input: true,
+        run: sort_object,
     },
     Definition {
         name: "Select-Object",
         aliases: &["select"],
-        values: &["First", "Last", "Skip"],
-        positions: 0,
+        parameters: &["First", "Last", "Skip"],
+        positional_count: 0,
         switches: &[],
-        reads: true,
-        run: |given, context| {
-            let lines = texts(given)?;
-            let kept = &lines[number(given, "Skip").unwrap_or(0).min(lines.len())..];
-            print(
-                part(kept, number(given, "First"), number(given, "Last")),
-                context,
-            );
-            Ok(())
-        },
+        reads_input: true,
+        run: select_object,
     },
     Definition {
         name: "-replace",
         aliases: &[],
-        values: &["Pattern", "Value"],
-        positions: 2,
+        parameters: &["Pattern", "Value"],
+        positional_count: 2,
         switches: &[],
-        reads: true,
-        run: |given, context| {
-            let regex = regex(given, given.needs("Pattern")?)
-                .map_err(|_| Refusal::Unsupported("this kind of regular expression".to_owned()))?;
-            let by = given.needs("Value")?;
-            let lines = texts(given)?;
-            print(
-                &lines
-                    .iter()
-                    .map(|line| regex.replace_all(line, by).into_owned())
-                    .collect::<Vec<_>>(),
-                context,
-            );
-            Ok(())
-        },
+        reads_input: true,
+        run: replace,
     },
     Definition {
         name: ".Count",
         aliases: &[],
-        values: &[],
-        positions: 0,
+        parameters: &[],
+        positional_count: 0,
         switches: &[],
-        reads: true,
-        run: |given, context| {
-            context.line(&texts(given)?.len().to_string());
+        reads_input: true,
+        run: |params, context| {
+            context.line(&input_items(params)?.len().to_string());
             Ok(())
         },
     },
     Definition {
         name: "Measure-Object",
         aliases: &["measure"],
-        values: &[],
-        positions: 0,
+        parameters: &[],
+        positional_count: 0,
         switches: &["Line"],
-        reads: true,
-        run: |given, context| {
-            let lines = texts(given)?;
-            let table = match given.has("Line") {
-                true => {
-                    let count = lines.iter().filter(|line| !line.trim().is_empty()).count();
-                    format!(
-                        "\nLines Words Characters Property\n----- ----- ---------- --------\n{count:>5}\n\n"
-                    )
-                }
-                false => format!(
-                    "\n\nCount    : {}\nAverage  : \nSum      : \nMaximum  : \nMinimum  : \nProperty : \n\n",
-                    lines.len()
-                ),
-            };
-            context.line(&table);
-            Ok(())
-        },
+        reads_input: true,
+        run: measure_object,
     },
     Definition {
         name: "Write-Output",
         aliases: &["echo", "write"],
-        values: &["InputObject"],
-        positions: 0,
+        parameters: &["InputObject"],
+        positional_count: 0,
         switches: &[],
-        reads: true,
-        run: |given, context| {
-            let texts = given.get("InputObject").map(|text| vec![text.to_owned()]);
-            print(
-                &texts.unwrap_or_else(|| {
-                    if given.rest.is_empty() {
-                        lines(given)
-                    } else {
-                        given.rest.clone()
-                    }
-                }),
-                context,
-            );
-            Ok(())
-        },
+        reads_input: true,
+        run: write_output,
     },
     Definition {
         name: "Write-Host",
         aliases: &[],
-        values: &["ForegroundColor", "BackgroundColor"],
-        positions: 0,
+        parameters: &["ForegroundColor", "BackgroundColor"],
+        positional_count: 0,
         switches: &["NoNewline"],
-        reads: false,
-        run: |given, context| {
-            let end = if given.has("NoNewline") { "" } else { "\n" };
-            context.print(&(given.rest.join(" ") + end));
+        reads_input: false,
+        run: |params, context| {
+            let end = if params.has("NoNewline") { "" } else { "\n" };
+            context.print(&(params.unbound.join(" ") + end));
             Ok(())
         },
     },
     Definition {
         name: "Out-Null",
         aliases: &[],
-        values: &[],
-        positions: 0,
+        parameters: &[],
+        positional_count: 0,
         switches: &[],
-        reads: true,
+        reads_input: true,
         run: |_, _| Ok(()),
     },
     Definition {
         name: "Clear-Host",
         aliases: &["cls", "clear"],
-        values: &[],
-        positions: 0,
+        parameters: &[],
+        positional_count: 0,
         switches: &[],
-        reads: false,
+        reads_input: false,
         run: |_, context| {
             context.console.ask(Effect::Clear);
             Ok(())
@@ -217,41 +161,38 @@ pub(super) const TABLE: &[Definition] = &[
     },
 ];
 
-/// Returns the lines that the command before has given, for a command that works with each. Those of a table are
-/// objects in a real PowerShell.
-fn texts(given: &Given) -> Result<Vec<String>, Refusal> {
-    let lines = lines(given);
+/// Returns the pipeline input for a cmdlet that treats each line as an item.
+///
+/// Fails if the input looks like a table or there are extra arguments. The real PowerShell would
+/// work with object properties in those cases, and they aren't simulated.
+fn input_items(params: &Parameters) -> Result<Vec<String>, CmdletError> {
+    let lines = input_lines(params);
     let is_table = lines.first().is_some_and(String::is_empty)
         && lines.iter().any(|line| line.starts_with("----"));
-    match is_table || !given.rest.is_empty() {
-        true => Err(Refusal::Unsupported("object properties".to_owned())),
-        false => Ok(lines),
+    if is_table || !params.unbound.is_empty() {
+        return Err(CmdletError::Unsupported("object properties".to_owned()));
     }
+    Ok(lines)
 }
 
-/// Returns the lines that the command before has given.
-fn lines(given: &Given) -> Vec<String> {
-    given
-        .input
-        .as_deref()
-        .unwrap_or_default()
-        .lines()
-        .map(str::to_owned)
-        .collect()
+fn input_lines(params: &Parameters) -> Vec<String> {
+    let input = params.input.as_deref().unwrap_or_default();
+    input.lines().map(str::to_owned).collect()
 }
 
-fn print(lines: &[String], context: &mut ProgramContext) {
+fn print_lines(lines: &[String], context: &mut ProgramContext) {
     if !lines.is_empty() {
         context.line(&lines.join("\n"));
     }
 }
 
-fn number(given: &Given, name: &str) -> Option<usize> {
-    given.get(name)?.parse().ok()
+/// Returns a numeric parameter, or `None` if it's missing or invalid.
+fn number(params: &Parameters, name: &str) -> Option<usize> {
+    params.get(name)?.parse().ok()
 }
 
-/// Returns the first or the last lines.
-fn part(lines: &[String], first: Option<usize>, last: Option<usize>) -> &[String] {
+/// Keeps only the `first` or `last` lines. If both are given, `first` wins.
+fn head_or_tail(lines: &[String], first: Option<usize>, last: Option<usize>) -> &[String] {
     let count = lines.len();
     match (first, last) {
         (Some(first), _) => &lines[..first.min(count)],
@@ -260,83 +201,158 @@ fn part(lines: &[String], first: Option<usize>, last: Option<usize>) -> &[String
     }
 }
 
-fn get_content(given: &Given, context: &mut ProgramContext) -> Result<(), Refusal> {
-    for path in given.paths("Path", context)? {
-        let shown = context.files().style().display(&context.resolve(&path));
+fn sort_object(params: &Parameters, context: &mut ProgramContext) -> Result<(), CmdletError> {
+    let mut lines = input_items(params)?;
+    lines.sort_by_key(|line| line.to_lowercase());
+    if params.has("Unique") {
+        lines.dedup_by(|a, b| a.eq_ignore_ascii_case(b));
+    }
+    if params.has("Descending") {
+        lines.reverse();
+    }
+    print_lines(&lines, context);
+    Ok(())
+}
+
+fn select_object(params: &Parameters, context: &mut ProgramContext) -> Result<(), CmdletError> {
+    let lines = input_items(params)?;
+    let skip = number(params, "Skip").unwrap_or(0).min(lines.len());
+    let first = number(params, "First");
+    let last = number(params, "Last");
+    print_lines(head_or_tail(&lines[skip..], first, last), context);
+    Ok(())
+}
+
+fn replace(params: &Parameters, context: &mut ProgramContext) -> Result<(), CmdletError> {
+    let regex = compile_regex(params, params.require("Pattern")?)
+        .map_err(|_| CmdletError::Unsupported("this kind of regular expression".to_owned()))?;
+    let replacement = params.require("Value")?;
+    let lines: Vec<String> = input_items(params)?
+        .iter()
+        .map(|line| regex.replace_all(line, replacement).into_owned())
+        .collect();
+    print_lines(&lines, context);
+    Ok(())
+}
+
+fn measure_object(params: &Parameters, context: &mut ProgramContext) -> Result<(), CmdletError> {
+    let lines = input_items(params)?;
+    let table = if params.has("Line") {
+        let count = lines.iter().filter(|line| !line.trim().is_empty()).count();
+        format!(
+            "\nLines Words Characters Property\n\
+             ----- ----- ---------- --------\n\
+             {count:>5}\n\n"
+        )
+    } else {
+        format!(
+            "\n\nCount    : {}\n\
+             Average  : \n\
+             Sum      : \n\
+             Maximum  : \n\
+             Minimum  : \n\
+             Property : \n\n",
+            lines.len()
+        )
+    };
+    context.line(&table);
+    Ok(())
+}
+
+fn write_output(params: &Parameters, context: &mut ProgramContext) -> Result<(), CmdletError> {
+    let lines = match params.get("InputObject") {
+        Some(text) => vec![text.to_owned()],
+        None if params.unbound.is_empty() => input_lines(params),
+        None => params.unbound.clone(),
+    };
+    print_lines(&lines, context);
+    Ok(())
+}
+
+fn get_content(params: &Parameters, context: &mut ProgramContext) -> Result<(), CmdletError> {
+    for path in params.paths("Path", context)? {
+        let display_path = context.files().style().display(&context.resolve(&path));
         let text = context
             .read(&path)
             .map(encoding::decode)
-            .map_err(|error| Failure::of_file(&shown, error))?;
+            .map_err(|error| Failure::from_file_error(&display_path, error))?;
         let lines: Vec<String> = text.lines().map(str::to_owned).collect();
+
         let first = ["TotalCount", "Head", "First"]
             .iter()
-            .find_map(|name| number(given, name));
-        let last = ["Tail", "Last"].iter().find_map(|name| number(given, name));
-        print(part(&lines, first, last), context);
+            .find_map(|name| number(params, name));
+        let last = ["Tail", "Last"]
+            .iter()
+            .find_map(|name| number(params, name));
+        print_lines(head_or_tail(&lines, first, last), context);
     }
     Ok(())
 }
 
-/// Writes the value, or what the command before has given, into a file.
-fn write(
-    given: &Given,
-    parameter: &str,
-    appends: bool,
-    usual: &str,
+/// Writes `-Value`, or else the pipeline input, to the file that `path_parameter` names.
+fn write_file(
+    params: &Parameters,
+    path_parameter: &str,
+    append: bool,
+    default_encoding: &str,
     context: &mut ProgramContext,
-) -> Result<(), Refusal> {
-    let path = context.resolve(given.needs(parameter)?);
-    let mut text = given
+) -> Result<(), CmdletError> {
+    let path = context.resolve(params.require(path_parameter)?);
+    let mut text = params
         .get("Value")
-        .or(given.input.as_deref())
+        .or(params.input.as_deref())
         .unwrap_or_default()
         .to_owned();
-    let is_open = !text.is_empty() && !text.ends_with('\n');
-    match given.has("NoNewline") {
-        true => text.truncate(text.trim_end_matches('\n').len()),
-        false => text += if is_open { "\n" } else { "" },
+    if params.has("NoNewline") {
+        text.truncate(text.trim_end_matches('\n').len());
+    } else if !text.is_empty() && !text.ends_with('\n') {
+        text.push('\n');
     }
-    let (user, now) = (context.user.clone(), context.now());
-    let before = match appends {
-        true => context
+
+    let user = context.user.clone();
+    let now = context.now();
+    let existing = if append {
+        context
             .files()
             .read(&path, &user)
-            .map(<[u8]>::to_vec)
-            .unwrap_or_default(),
-        false => Vec::new(),
+            .unwrap_or_default()
+            .to_vec()
+    } else {
+        Vec::new()
     };
-    let bytes = match given
+
+    // A byte order mark goes only at the start of a file.
+    let encoding_name = params
         .get("Encoding")
-        .unwrap_or(usual)
-        .to_ascii_lowercase()
-        .as_str()
-    {
-        "unicode" => encoding::utf_16(&text, before.is_empty()),
-        "utf8" if before.is_empty() => [encoding::UTF_8, text.as_bytes()].concat(),
+        .unwrap_or(default_encoding)
+        .to_ascii_lowercase();
+    let bytes = match encoding_name.as_str() {
+        "unicode" => encoding::utf_16(&text, existing.is_empty()),
+        "utf8" if existing.is_empty() => [encoding::UTF_8, text.as_bytes()].concat(),
         "ascii" | "default" | "oem" | "utf8" | "string" => text.into_bytes(),
         other => {
-            return Err(Refusal::Unsupported(format!(
+            return Err(CmdletError::Unsupported(format!(
                 "{} -Encoding {other}",
-                given.name
+                params.cmdlet
             )));
         }
     };
-    let shown = context.files().style().display(&path);
-    let written = context
+
+    let display_path = context.files().style().display(&path);
+    context
         .files_mut()
-        .write_as(&path, [before, bytes].concat(), &user, now);
-    written.map_err(|error| Failure::of_file(&shown, error).into())
+        .write_as(&path, [existing, bytes].concat(), &user, now)
+        .map_err(|error| Failure::from_file_error(&display_path, error).into())
 }
 
-/// Returns a regular expression, in which capitals do not matter unless the command says so.
-fn regex(given: &Given, pattern: &str) -> Result<Regex, Failure> {
+/// Compiles a regular expression, which ignores case unless `-CaseSensitive` is given.
+fn compile_regex(params: &Parameters, pattern: &str) -> Result<Regex, Failure> {
     RegexBuilder::new(pattern)
-        .case_insensitive(!given.has("CaseSensitive"))
+        .case_insensitive(!params.has("CaseSensitive"))
         .build()
         .map_err(|_| {
-            let words = format!("The string {pattern} is not a valid regular expression.");
             Failure::new(
-                words,
+                format!("The string {pattern} is not a valid regular expression."),
                 "InvalidArgument",
                 "",
                 "ArgumentException",
@@ -345,31 +361,36 @@ fn regex(given: &Given, pattern: &str) -> Result<Regex, Failure> {
         })
 }
 
-fn select_string(given: &Given, context: &mut ProgramContext) -> Result<(), Refusal> {
-    let pattern = given.needs("Pattern")?;
-    let escaped = if given.has("SimpleMatch") {
+fn select_string(params: &Parameters, context: &mut ProgramContext) -> Result<(), CmdletError> {
+    let pattern = params.require("Pattern")?;
+    let escaped = if params.has("SimpleMatch") {
         regex_lite::escape(pattern)
     } else {
         pattern.to_owned()
     };
-    let regex = regex(given, &escaped)?;
-    let is_found = |line: &str| regex.is_match(line) != given.has("NotMatch");
-    let mut found = texts(given)?;
-    found.retain(|line| is_found(line));
-    if given.input.is_none() {
-        for path in given.paths("Path", context)? {
+    let regex = compile_regex(params, &escaped)?;
+    let is_selected = |line: &str| regex.is_match(line) != params.has("NotMatch");
+
+    let mut found = input_items(params)?;
+    found.retain(|line| is_selected(line));
+    if params.input.is_none() {
+        for path in params.paths("Path", context)? {
             let text = context
                 .read(&path)
                 .map(encoding::decode)
                 .unwrap_or_default();
-            let rows = text.lines().enumerate().filter(|(_, line)| is_found(line));
+            let rows = text
+                .lines()
+                .enumerate()
+                .filter(|(_, line)| is_selected(line));
             found.extend(rows.map(|(index, line)| format!("{path}:{}:{line}", index + 1)));
         }
     }
+
     if !found.is_empty() && context.streams.output == Sink::Terminal {
         context.print(&format!("\n{}\n\n\n", found.join("\n")));
     } else {
-        print(&found, context);
+        print_lines(&found, context);
     }
     Ok(())
 }

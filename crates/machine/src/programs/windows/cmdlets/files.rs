@@ -1,8 +1,11 @@
-//! Commands of PowerShell for files and folders.
+//! Cmdlets that list, create, copy, move, delete, and hash files and folders.
 
 use dojo_base::clock::LabTime;
 
-use super::call::{Definition, Failure, Given, Refusal};
+use super::{
+    definition::{Definition, Parameters},
+    error::{CmdletError, Failure},
+};
 use crate::{
     files::{CopyError, Entry, FileError, Path},
     kernel::context::ProgramContext,
@@ -14,26 +17,23 @@ pub(super) const TABLE: &[Definition] = &[
     Definition {
         name: "Get-ChildItem",
         aliases: &["gci", "ls", "dir"],
-        values: &["Path", "Filter", "Include"],
-        positions: 2,
+        parameters: &["Path", "Filter", "Include"],
+        positional_count: 2,
         switches: &["Force", "Name", "Recurse", "File", "Directory"],
-        reads: false,
+        reads_input: false,
         run: get_child_item,
     },
     Definition {
         name: "Get-Item",
         aliases: &["gi"],
-        values: &["Path"],
-        positions: 1,
+        parameters: &["Path"],
+        positional_count: 1,
         switches: &["Force"],
-        reads: false,
-        run: |given, context| {
-            for path in given.paths("Path", context)? {
+        reads_input: false,
+        run: |params, context| {
+            for path in params.paths("Path", context)? {
                 let path = context.files().spelled(&context.resolve(&path));
-                if let Ok(entry) = context.files().find(&path, &context.user) {
-                    let text = list(&path.parent(), &[entry], context) + "\n\n";
-                    context.print(&text);
-                }
+                print_item(&path, context);
             }
             Ok(())
         },
@@ -41,78 +41,78 @@ pub(super) const TABLE: &[Definition] = &[
     Definition {
         name: "Copy-Item",
         aliases: &["copy", "cp", "cpi"],
-        values: &["Path", "Destination"],
-        positions: 2,
+        parameters: &["Path", "Destination"],
+        positional_count: 2,
         switches: &["Force", "Recurse"],
-        reads: false,
+        reads_input: false,
         run: copy_item,
     },
     Definition {
         name: "Move-Item",
         aliases: &["move", "mv", "mi"],
-        values: &["Path", "Destination"],
-        positions: 2,
+        parameters: &["Path", "Destination"],
+        positional_count: 2,
         switches: &["Force"],
-        reads: false,
+        reads_input: false,
         run: move_item,
     },
     Definition {
         name: "Rename-Item",
         aliases: &["ren", "rni"],
-        values: &["Path", "NewName"],
-        positions: 2,
+        parameters: &["Path", "NewName"],
+        positional_count: 2,
         switches: &["Force"],
-        reads: false,
-        run: |given, context| {
-            let from = given.paths("Path", context)?.concat();
+        reads_input: false,
+        run: |params, context| {
+            let from = params.paths("Path", context)?.concat();
             let path = context.resolve(&from);
-            let to = path.parent().join(given.needs("NewName")?);
-            rename(&path, &to, given, context)
+            let to = path.parent().join(params.require("NewName")?);
+            rename(&path, &to, params, context)
         },
     },
     Definition {
         name: "Remove-Item",
         aliases: &["rm", "del", "erase", "rd", "ri", "rmdir"],
-        values: &["Path"],
-        positions: 1,
+        parameters: &["Path"],
+        positional_count: 1,
         switches: &["Force", "Recurse"],
-        reads: false,
+        reads_input: false,
         run: remove_item,
     },
     Definition {
         name: "New-Item",
         aliases: &["ni"],
-        values: &["Path", "Name", "ItemType", "Type", "Value"],
-        positions: 1,
+        parameters: &["Path", "Name", "ItemType", "Type", "Value"],
+        positional_count: 1,
         switches: &["Force"],
-        reads: false,
-        run: |given, context| {
-            let kind = given
+        reads_input: false,
+        run: |params, context| {
+            let kind = params
                 .get("ItemType")
-                .or(given.get("Type"))
+                .or(params.get("Type"))
                 .unwrap_or("File");
-            create(given, kind.eq_ignore_ascii_case("directory"), context)
+            create_item(params, kind.eq_ignore_ascii_case("directory"), context)
         },
     },
     Definition {
         name: "mkdir",
         aliases: &["md"],
-        values: &["Path"],
-        positions: 1,
+        parameters: &["Path"],
+        positional_count: 1,
         switches: &["Force"],
-        reads: false,
-        run: |given, context| create(given, true, context),
+        reads_input: false,
+        run: |params, context| create_item(params, true, context),
     },
     Definition {
         name: "Test-Path",
         aliases: &[],
-        values: &["Path"],
-        positions: 1,
+        parameters: &["Path"],
+        positional_count: 1,
         switches: &[],
-        reads: false,
-        run: |given, context| {
-            given.needs("Path")?;
-            let exists = given
+        reads_input: false,
+        run: |params, context| {
+            params.require("Path")?;
+            let exists = params
                 .paths("Path", context)
                 .is_ok_and(|found| !found.is_empty());
             context.line(if exists { "True" } else { "False" });
@@ -122,10 +122,10 @@ pub(super) const TABLE: &[Definition] = &[
     Definition {
         name: "Get-Location",
         aliases: &["gl", "pwd"],
-        values: &[],
-        positions: 0,
+        parameters: &[],
+        positional_count: 0,
         switches: &[],
-        reads: false,
+        reads_input: false,
         run: |_, context| {
             let folder = context.files().style().display(&context.folder);
             context.line(&format!("\nPath\n----\n{folder}\n\n"));
@@ -135,49 +135,62 @@ pub(super) const TABLE: &[Definition] = &[
     Definition {
         name: "Get-FileHash",
         aliases: &[],
-        values: &["Path", "Algorithm"],
-        positions: 1,
+        parameters: &["Path", "Algorithm"],
+        positional_count: 1,
         switches: &[],
-        reads: false,
+        reads_input: false,
         run: get_file_hash,
     },
 ];
 
-/// Returns the list of entries of a folder, as PowerShell shows it.
-fn list(folder: &Path, entries: &[&Entry], context: &ProgramContext) -> String {
-    let shown = context.files().style().display(folder);
-    let rows: String = entries.iter().map(|entry| row(entry)).collect();
+/// Formats entries as a PowerShell table, under a heading that names their folder.
+fn format_listing(folder: &Path, entries: &[&Entry], context: &ProgramContext) -> String {
+    let display_path = context.files().style().display(folder);
+    let rows: String = entries.iter().map(|entry| format_row(entry)).collect();
     format!(
-        "\n\n    Directory: {shown}\n\n\nMode                LastWriteTime         Length Name\n----                -------------         ------ ----\n{rows}"
+        "\n\n    Directory: {display_path}\n\n\n\
+         Mode                LastWriteTime         Length Name\n\
+         ----                -------------         ------ ----\n\
+         {rows}"
     )
 }
 
-fn row(entry: &Entry) -> String {
-    let (mode, size) = match entry.is_folder() {
-        true => ("d-----", String::new()),
-        false => ("-a----", entry.size().to_string()),
+/// Prints a table with a single file or folder, or nothing if `path` doesn't exist.
+fn print_item(path: &Path, context: &mut ProgramContext) {
+    if let Ok(entry) = context.files().find(path, &context.user) {
+        let text = format_listing(&path.parent(), &[entry], context) + "\n\n";
+        context.print(&text);
+    }
+}
+
+fn format_row(entry: &Entry) -> String {
+    let (mode, size) = if entry.is_folder() {
+        ("d-----", String::new())
+    } else {
+        ("-a----", entry.size().to_string())
     };
     format!(
         "{mode:<7} {:>25} {size:>14} {}\n",
-        moment(entry.modified),
+        format_timestamp(entry.modified),
         entry.name
     )
 }
 
-fn moment(at: LabTime) -> String {
+fn format_timestamp(time: LabTime) -> String {
     format!(
         "{:>10}  {:>8}",
-        at.format("%-m/%-d/%Y"),
-        at.format("%-I:%M %p")
+        time.format("%-m/%-d/%Y"),
+        time.format("%-I:%M %p")
     )
 }
 
-/// Lists the environment variables whose names match.
+/// Prints the environment variables whose names match `pattern`, for `Get-ChildItem env:`.
 fn list_variables(pattern: &str, context: &mut ProgramContext) {
     let pattern = if pattern.is_empty() { "*" } else { pattern };
     let mut found: Vec<(String, String)> = context.all_variables().into_iter().collect();
     found.retain(|(name, _)| matches(pattern, name));
     found.sort_by_key(|(name, _)| name.to_lowercase());
+
     let rows: String = found
         .iter()
         .map(|(name, value)| format!("{name:<30} {value}\n"))
@@ -188,65 +201,53 @@ fn list_variables(pattern: &str, context: &mut ProgramContext) {
     ));
 }
 
-fn get_child_item(given: &Given, context: &mut ProgramContext) -> Result<(), Refusal> {
-    if let Some((drive, pattern)) = given.get("Path").and_then(|path| path.split_once(':'))
+fn get_child_item(params: &Parameters, context: &mut ProgramContext) -> Result<(), CmdletError> {
+    if let Some((drive, pattern)) = params.get("Path").and_then(|path| path.split_once(':'))
         && drive.eq_ignore_ascii_case("env")
     {
         list_variables(pattern.trim_start_matches('\\'), context);
         return Ok(());
     }
-    let targets = if given.get("Path").is_some() {
-        given.paths("Path", context)?
+
+    let targets = if params.get("Path").is_some() {
+        params.paths("Path", context)?
     } else {
         vec![".".to_owned()]
     };
-    let (files, user) = (context.files(), &context.user);
-    let mut lists: Vec<(Path, Vec<&Entry>)> = Vec::new();
-    for target in targets {
-        let path = files.spelled(&context.resolve(&target));
-        if let (Err(_), Ok(entry)) = (files.enter(&path, user), files.find(&path, user)) {
-            match lists.last_mut() {
-                Some((folder, entries)) if *folder == path.parent() => entries.push(entry),
-                _ => lists.push((path.parent(), vec![entry])),
-            }
-            continue;
-        }
-        let below = if given.has("Recurse") {
-            files.below(&path)
-        } else {
-            Vec::new()
-        };
-        let below = below
-            .into_iter()
-            .filter(|path| files.enter(path, user).is_ok());
-        for folder in [path].into_iter().chain(below) {
-            let listed = files.list(&folder, user).unwrap_or_default();
-            lists.push((folder, listed));
-        }
-    }
-    let filter = given.get("Filter").or(given.get("Include"));
-    if given.get("Include").is_some() && !given.has("Recurse") {
-        return Err(Refusal::Unsupported(
+    let groups = entries_by_folder(&targets, params.has("Recurse"), context);
+
+    let filter = params.get("Filter").or(params.get("Include"));
+    if params.get("Include").is_some() && !params.has("Recurse") {
+        return Err(CmdletError::Unsupported(
             "Get-ChildItem -Include without -Recurse".to_owned(),
         ));
     }
-    let is_meant = |entry: &&Entry| {
-        filter.is_none_or(|filter| filter.split(',').any(|filter| matches(filter, &entry.name)))
-            && !(given.has("File") && entry.is_folder()
-                || given.has("Directory") && !entry.is_folder())
+    let is_selected = |entry: &&Entry| {
+        let name_matches = filter.is_none_or(|filter| {
+            filter
+                .split(',')
+                .any(|pattern| matches(pattern, &entry.name))
+        });
+        let is_excluded = if entry.is_folder() {
+            params.has("File")
+        } else {
+            params.has("Directory")
+        };
+        name_matches && !is_excluded
     };
+
     let mut text = String::new();
-    for (folder, mut entries) in lists {
-        entries.retain(is_meant);
-        // Folders come first.
+    for (folder, mut entries) in groups {
+        entries.retain(is_selected);
+        // PowerShell lists folders before files.
         entries.sort_by_key(|entry| !entry.is_folder());
-        match given.has("Name") {
-            true => text.extend(entries.iter().map(|entry| format!("{}\n", entry.name))),
-            false if entries.is_empty() => {}
-            false => text += &list(&folder, &entries, context),
+        if params.has("Name") {
+            text.extend(entries.iter().map(|entry| format!("{}\n", entry.name)));
+        } else if !entries.is_empty() {
+            text += &format_listing(&folder, &entries, context);
         }
     }
-    let end = if text.is_empty() || given.has("Name") {
+    let end = if text.is_empty() || params.has("Name") {
         ""
     } else {
         "\n\n"
@@ -255,60 +256,99 @@ fn get_child_item(given: &Given, context: &mut ProgramContext) -> Result<(), Ref
     Ok(())
 }
 
-/// Returns where a file goes: into a folder, or to a path.
-fn target(from: &Path, to: &Path, context: &ProgramContext) -> Path {
+/// Collects the entries that `Get-ChildItem` lists, grouped by folder. A target that's a folder
+/// contributes its contents, and a file contributes itself.
+fn entries_by_folder<'a>(
+    targets: &[String],
+    recurse: bool,
+    context: &'a ProgramContext,
+) -> Vec<(Path, Vec<&'a Entry>)> {
+    let files = context.files();
+    let user = &context.user;
+    let mut groups: Vec<(Path, Vec<&Entry>)> = Vec::new();
+    for target in targets {
+        let path = files.spelled(&context.resolve(target));
+        if files.enter(&path, user).is_err()
+            && let Ok(entry) = files.find(&path, user)
+        {
+            match groups.last_mut() {
+                Some((folder, entries)) if *folder == path.parent() => entries.push(entry),
+                _ => groups.push((path.parent(), vec![entry])),
+            }
+            continue;
+        }
+
+        let mut folders = vec![path.clone()];
+        if recurse {
+            let descendants = files.below(&path).into_iter();
+            folders.extend(descendants.filter(|path| files.enter(path, user).is_ok()));
+        }
+        for folder in folders {
+            let entries = files.list(&folder, user).unwrap_or_default();
+            groups.push((folder, entries));
+        }
+    }
+    groups
+}
+
+/// Returns the new path for `from`: inside `to` if that's a folder, and otherwise `to` itself.
+fn destination_path(from: &Path, to: &Path, context: &ProgramContext) -> Path {
     match context.files().enter(to, &context.user) {
         Ok(()) => to.join(from.name().unwrap_or_default()),
         Err(_) => to.clone(),
     }
 }
 
-fn copy_item(given: &Given, context: &mut ProgramContext) -> Result<(), Refusal> {
-    let destination = context.resolve(given.get("Destination").unwrap_or("."));
-    let (user, now) = (context.user.clone(), context.now());
-    for path in given.paths("Path", context)? {
+fn copy_item(params: &Parameters, context: &mut ProgramContext) -> Result<(), CmdletError> {
+    let destination = context.resolve(params.get("Destination").unwrap_or("."));
+    let user = context.user.clone();
+    let now = context.now();
+    for path in params.paths("Path", context)? {
         let from = context.resolve(&path);
-        let to = target(&from, &destination, context);
-        let below = if given.has("Recurse") {
-            context.files().below(&from)
-        } else {
-            Vec::new()
-        };
+        let to = destination_path(&from, &destination, context);
+        let mut sources = vec![from.clone()];
+        if params.has("Recurse") {
+            sources.extend(context.files().below(&from));
+        }
         if to.parts().starts_with(from.parts()) {
-            let words = format!("Cannot overwrite the item {path} with itself.");
+            let message = format!("Cannot overwrite the item {path} with itself.");
             return Err(
-                Failure::new(words, "WriteError", &path, "IOException", "CopyError").into(),
+                Failure::new(message, "WriteError", &path, "IOException", "CopyError").into(),
             );
         }
-        for source in [from.clone()].into_iter().chain(below) {
-            let rest = &source.parts()[from.parts().len()..];
-            let into = rest
+
+        for source in sources {
+            let relative = &source.parts()[from.parts().len()..];
+            let target = relative
                 .iter()
                 .fold(to.clone(), |folder, name| folder.join(name));
-            let shown = context.files().style().display(&into);
+            let display_path = context.files().style().display(&target);
             let is_folder = context.files().enter(&source, &user).is_ok();
+
             let files = context.files_mut();
-            let copied = match is_folder {
-                true if files.enter(&into, &user).is_ok() => Ok(()),
-                true => files.create_folder(&into, 0o755, &user, now),
-                false => files
-                    .copy(&source, &into, &user, now)
+            let result = if !is_folder {
+                files
+                    .copy(&source, &target, &user, now)
                     .map_err(|error| match error {
                         CopyError::Source(error) | CopyError::Target(_, error) => error,
-                    }),
+                    })
+            } else if files.enter(&target, &user).is_ok() {
+                Ok(())
+            } else {
+                files.create_folder(&target, 0o755, &user, now)
             };
-            copied.map_err(|error| Failure::of_file(&shown, error))?;
+            result.map_err(|error| Failure::from_file_error(&display_path, error))?;
         }
     }
     Ok(())
 }
 
-fn move_item(given: &Given, context: &mut ProgramContext) -> Result<(), Refusal> {
-    let destination = context.resolve(given.get("Destination").unwrap_or("."));
-    for path in given.paths("Path", context)? {
+fn move_item(params: &Parameters, context: &mut ProgramContext) -> Result<(), CmdletError> {
+    let destination = context.resolve(params.get("Destination").unwrap_or("."));
+    for path in params.paths("Path", context)? {
         let from = context.resolve(&path);
-        let to = target(&from, &destination, context);
-        rename(&from, &to, given, context)?;
+        let to = destination_path(&from, &destination, context);
+        rename(&from, &to, params, context)?;
     }
     Ok(())
 }
@@ -316,47 +356,45 @@ fn move_item(given: &Given, context: &mut ProgramContext) -> Result<(), Refusal>
 fn rename(
     from: &Path,
     to: &Path,
-    given: &Given,
+    params: &Parameters,
     context: &mut ProgramContext,
-) -> Result<(), Refusal> {
+) -> Result<(), CmdletError> {
     let user = context.user.clone();
-    let shown = context.files().style().display(to);
-    if !given.has("Force") && context.files().find(to, &user).is_ok()
-        || to.parts().starts_with(from.parts())
-    {
-        let words = "Cannot create a file when that file already exists.".to_owned();
+    let display_path = context.files().style().display(to);
+    let would_overwrite = !params.has("Force") && context.files().find(to, &user).is_ok();
+    if would_overwrite || to.parts().starts_with(from.parts()) {
         return Err(Failure::new(
-            words,
+            "Cannot create a file when that file already exists.".to_owned(),
             "WriteError",
-            &shown,
+            &display_path,
             "IOException",
             "MoveFileInfoItemIOError",
         )
         .into());
     }
+
     context
         .files_mut()
         .rename(from, to, &user)
-        .map_err(|error| Failure::of_file(&shown, error).into())
+        .map_err(|error| Failure::from_file_error(&display_path, error).into())
 }
 
-fn remove_item(given: &Given, context: &mut ProgramContext) -> Result<(), Refusal> {
+fn remove_item(params: &Parameters, context: &mut ProgramContext) -> Result<(), CmdletError> {
     let user = context.user.clone();
-    for path in given.paths("Path", context)? {
+    for path in params.paths("Path", context)? {
         let path = context.resolve(&path);
-        let shown = context.files().style().display(&path);
-        let below = context.files().below(&path);
+        let display_path = context.files().style().display(&path);
+        let descendants = context.files().below(&path);
         let is_folder = context.files().enter(&path, &user).is_ok();
-        if is_folder && !below.is_empty() && !given.has("Recurse") {
-            return Err(Refusal::Unsupported(
+        if is_folder && !descendants.is_empty() && !params.has("Recurse") {
+            return Err(CmdletError::Unsupported(
                 "the confirmation prompt for deleting a non-empty folder without -Recurse"
                     .to_owned(),
             ));
         }
         if is_folder && context.folder.parts().starts_with(path.parts()) {
-            let words = format!("Cannot remove the item at '{shown}' because it is in use.");
             return Err(Failure::new(
-                words,
+                format!("Cannot remove the item at '{display_path}' because it is in use."),
                 "InvalidOperation",
                 "",
                 "PSInvalidOperationException",
@@ -364,47 +402,62 @@ fn remove_item(given: &Given, context: &mut ProgramContext) -> Result<(), Refusa
             )
             .into());
         }
+
+        // Going in reverse order empties each folder before removing it.
         let files = context.files_mut();
-        let removed = below
-            .iter()
-            .rev()
-            .chain([&path])
-            .try_for_each(|path| files.remove_as(path, &user));
-        removed.map_err(|error| Failure::of_file(&shown, error))?;
+        for path in descendants.iter().rev().chain([&path]) {
+            files
+                .remove_as(path, &user)
+                .map_err(|error| Failure::from_file_error(&display_path, error))?;
+        }
     }
     Ok(())
 }
 
-/// Creates a file or a folder, with the folders above it, and lists it.
-fn create(given: &Given, is_folder: bool, context: &mut ProgramContext) -> Result<(), Refusal> {
-    let path = context.resolve(given.get("Path").unwrap_or("."));
-    let path = given
-        .get("Name")
-        .map_or(path.clone(), |name| path.join(name));
-    let (user, now) = (context.user.clone(), context.now());
-    let shown = context.files().style().display(&path);
-    if context.files().find(&path, &user).is_ok() && !given.has("Force") {
-        let (words, id) = match is_folder {
-            true => (
-                format!("An item with the specified name {shown} already exists."),
-                "DirectoryExist",
-            ),
-            false => (
-                format!("The file '{shown}' already exists."),
-                "NewItemIOError",
-            ),
-        };
-        return Err(Failure::new(words, "ResourceExists", &shown, "IOException", id).into());
+/// Creates a file or folder along with any missing parents, and prints its listing.
+fn create_item(
+    params: &Parameters,
+    is_folder: bool,
+    context: &mut ProgramContext,
+) -> Result<(), CmdletError> {
+    let mut path = context.resolve(params.get("Path").unwrap_or("."));
+    if let Some(name) = params.get("Name") {
+        path = path.join(name);
     }
+    let user = context.user.clone();
+    let now = context.now();
+    let display_path = context.files().style().display(&path);
+    if context.files().find(&path, &user).is_ok() && !params.has("Force") {
+        let (message, id) = if is_folder {
+            (
+                format!("An item with the specified name {display_path} already exists."),
+                "DirectoryExist",
+            )
+        } else {
+            (
+                format!("The file '{display_path}' already exists."),
+                "NewItemIOError",
+            )
+        };
+        return Err(
+            Failure::new(message, "ResourceExists", &display_path, "IOException", id).into(),
+        );
+    }
+
     let files = context.files_mut();
-    let depth = path.parts().len();
-    let folders = (2..=if is_folder { depth } else { depth - 1 }).map(|depth| {
-        path.parts()[..depth]
+    let failure =
+        |error: FileError| CmdletError::from(Failure::from_file_error(&display_path, error));
+    let parts = path.parts();
+    let max_depth = if is_folder {
+        parts.len()
+    } else {
+        parts.len() - 1
+    };
+    // Depth 1 is the drive itself.
+    for depth in 2..=max_depth {
+        let folder = parts[..depth]
             .iter()
-            .fold(files.style().path(""), |folder, name| folder.join(name))
-    });
-    let failure = |error: FileError| Refusal::from(Failure::of_file(&shown, error));
-    for folder in folders.collect::<Vec<_>>() {
+            .fold(files.style().path(""), |folder, name| folder.join(name));
         if files.enter(&folder, &user).is_err() {
             files
                 .create_folder(&folder, 0o755, &user, now)
@@ -412,36 +465,38 @@ fn create(given: &Given, is_folder: bool, context: &mut ProgramContext) -> Resul
         }
     }
     if !is_folder {
-        let text = given.get("Value").unwrap_or_default().to_owned();
+        let text = params.get("Value").unwrap_or_default().to_owned();
         files
             .write_as(&path, text.into_bytes(), &user, now)
             .map_err(failure)?;
     }
-    if let Ok(entry) = context.files().find(&path, &user) {
-        let text = list(&path.parent(), &[entry], context) + "\n\n";
-        context.print(&text);
-    }
+
+    print_item(&path, context);
     Ok(())
 }
 
-fn get_file_hash(given: &Given, context: &mut ProgramContext) -> Result<(), Refusal> {
-    let algorithm = given
+fn get_file_hash(params: &Parameters, context: &mut ProgramContext) -> Result<(), CmdletError> {
+    let algorithm = params
         .get("Algorithm")
         .unwrap_or("SHA256")
         .to_ascii_uppercase();
     let mut rows = String::new();
-    for path in given.paths("Path", context)? {
-        let shown = context.files().style().display(&context.resolve(&path));
+    for path in params.paths("Path", context)? {
+        let display_path = context.files().style().display(&context.resolve(&path));
         let bytes = context
             .read(&path)
-            .map_err(|error| Failure::of_file(&shown, error))?;
+            .map_err(|error| Failure::from_file_error(&display_path, error))?;
         let Some(digest) = digest(&algorithm, bytes) else {
-            return Err(Refusal::Unsupported(format!(
+            return Err(CmdletError::Unsupported(format!(
                 "Get-FileHash -Algorithm {algorithm}"
             )));
         };
-        rows += &format!("{algorithm:<15} {:<70} {shown}\n", digest.to_uppercase());
+        rows += &format!(
+            "{algorithm:<15} {:<70} {display_path}\n",
+            digest.to_uppercase()
+        );
     }
+
     context.print(&format!(
         "\n{:<15} {:<70} Path\n{:<15} {:<70} ----\n{rows}\n\n",
         "Algorithm", "Hash", "---------", "----"

@@ -1,8 +1,16 @@
-//! The commands of PowerShell: a table with the name, the parameters and the function of each. Everything that one
-//! command gives to the next is text here, and a command begins when all of its input has come.
+//! PowerShell's cmdlets.
+//!
+//! The shell parses a command into a [`Call`], and [`Cmdlet`] runs it. Each cmdlet is a
+//! [`Definition`] in one of the [`TABLES`], which gives its name, parameters, and implementation.
+//!
+//! Unlike in the real PowerShell, pipelines carry text instead of objects, and a cmdlet doesn't run
+//! until it has all of its input. A few pieces of syntax that operate on a command's output, such
+//! as `-replace` and `.Count`, are also implemented as cmdlets.
 
 mod call;
 mod content;
+mod definition;
+mod error;
 mod files;
 mod packages;
 mod system;
@@ -14,21 +22,20 @@ use dojo_base::{
 };
 use serde::{Deserialize, Serialize};
 
-pub use self::call::{Call, Failure};
-use self::call::{Definition, Given, Refusal};
+pub use self::{call::Call, error::Failure};
+use self::{definition::Definition, error::CmdletError};
 use crate::kernel::{
     context::ProgramContext,
     run::{INTERRUPTED, Interactive, Run},
     streams::Source,
 };
 
-/// Bytes of input that a command can keep.
-const INPUT_MAX: usize = 16 << 20;
+/// The most pipeline input that a cmdlet buffers before it fails.
+const MAX_INPUT_BYTES: usize = 16 << 20;
 
-/// Every command.
 const TABLES: [&[Definition]; 4] = [content::TABLE, files::TABLE, packages::TABLE, system::TABLE];
 
-/// A command of PowerShell that was called, and its input so far.
+/// A running cmdlet, with the pipeline input that it has received so far.
 #[derive(Clone, Debug, Default, PartialEq, Serialize, Deserialize)]
 pub struct Cmdlet {
     call: Call,
@@ -39,13 +46,13 @@ impl Interactive for Cmdlet {}
 
 impl Run for Cmdlet {
     fn handle(&mut self, event: Event, context: &mut ProgramContext) -> Outcome {
-        let Some(definition) = definition(&self.call.name) else {
+        let Some(definition) = find_definition(&self.call.name) else {
             return Outcome::Ended(1);
         };
-        let has_input = definition.reads && context.streams.input != Source::Terminal;
+        let has_input = definition.reads_input && context.streams.input != Source::Terminal;
         match event {
             Event::Started(_) if has_input => return Outcome::Running,
-            Event::Bytes(bytes) if self.input.0.len() + bytes.len() <= INPUT_MAX => {
+            Event::Bytes(bytes) if self.input.0.len() + bytes.len() <= MAX_INPUT_BYTES => {
                 self.input.0.extend(bytes);
                 return Outcome::Running;
             }
@@ -56,16 +63,20 @@ impl Run for Cmdlet {
             Event::Started(_) | Event::EndOfInput => {}
             _ => return Outcome::Ended(INTERRUPTED),
         }
+
         let input = has_input
             .then(|| String::from_utf8_lossy(&std::mem::take(&mut self.input.0)).into_owned());
-        let given = self
-            .call
-            .bind(definition)
-            .map(|given| Given { input, ..given }.at_home(context));
-        match given.and_then(|given| (definition.run)(&given, context)) {
+        let result = self.call.bind(definition).and_then(|mut params| {
+            params.input = input;
+            (definition.run)(&params.expand_home(context), context)
+        });
+
+        match result {
             Ok(()) => Outcome::Ended(0),
-            Err(Refusal::Unsupported(what)) => Outcome::Ended(report_unsupported(&what, context)),
-            Err(Refusal::Failed(failure)) => {
+            Err(CmdletError::Unsupported(what)) => {
+                Outcome::Ended(report_unsupported(&what, context))
+            }
+            Err(CmdletError::Failed(failure)) => {
                 if !self.call.is_silent() {
                     self.call.complain(&failure, definition.name, context);
                 }
@@ -76,7 +87,7 @@ impl Run for Cmdlet {
     }
 }
 
-/// Says that a real PowerShell has this and the simulated one does not. Returns the exit status.
+/// Displays a notice that a PowerShell feature isn't simulated, and returns the exit status.
 pub fn report_unsupported(what: &str, context: &mut ProgramContext) -> i32 {
     context.console.not_simulated(format!(
         "{SIMULATOR} doesn't simulate {what} in PowerShell. Nothing was run."
@@ -86,21 +97,21 @@ pub fn report_unsupported(what: &str, context: &mut ProgramContext) -> i32 {
 }
 
 impl Cmdlet {
-    /// Returns the command that a call means; `None` where PowerShell has none of this name.
+    /// Creates the process for `call`. Returns `None` if no cmdlet has that name or alias.
     pub fn find(call: Call) -> Option<Self> {
-        definition(&call.name).map(|_| Self {
+        find_definition(&call.name).map(|_| Self {
             call,
             input: Bytes::default(),
         })
     }
 }
 
-fn definition(name: &str) -> Option<&'static Definition> {
+/// Looks up a cmdlet by its name or an alias, ignoring case.
+fn find_definition(name: &str) -> Option<&'static Definition> {
     let name = name.to_ascii_lowercase();
-    let is_meant = |definition: &&Definition| {
-        definition.name.eq_ignore_ascii_case(&name) || definition.aliases.contains(&&*name)
-    };
-    TABLES.into_iter().flatten().find(is_meant)
+    TABLES.into_iter().flatten().find(|definition| {
+        definition.name.eq_ignore_ascii_case(&name) || definition.aliases.contains(&name.as_str())
+    })
 }
 
 #[cfg(test)]
@@ -108,10 +119,10 @@ mod tests {
     use super::*;
 
     #[test]
-    fn messages_are_as_wide_as_the_window() {
-        let words = call::wrapped(&format!("foo : {}", Failure::unknown("foo").words));
+    fn error_messages_wrap_at_the_window_width() {
+        let wrapped = call::wrap(&format!("foo : {}", Failure::unknown("foo").message));
         assert_eq!(
-            words.lines().next().unwrap().split(' ').next_back(),
+            wrapped.lines().next().unwrap().split(' ').next_back(),
             Some("the"),
             "docs/reference/host.md 14.4"
         );

@@ -1,6 +1,9 @@
-//! Commands of PowerShell that download, unpack and install (`docs/reference/host.md` 14.3).
+//! Cmdlets that download, extract, and install packages (`docs/reference/host.md` 14.3).
 
-use super::call::{Definition, Failure, Given, Refusal};
+use super::{
+    definition::{Definition, Parameters},
+    error::{CmdletError, Failure},
+};
 use crate::{
     kernel::{context::ProgramContext, run::SimpleProgram},
     programs::windows::msiexec::Msiexec,
@@ -14,100 +17,106 @@ pub(super) const TABLE: &[Definition] = &[
     Definition {
         name: "Invoke-WebRequest",
         aliases: &["curl", "iwr", "wget"],
-        values: &["Uri", "OutFile"],
-        positions: 1,
+        parameters: &["Uri", "OutFile"],
+        positional_count: 1,
         switches: &["UseBasicParsing"],
-        reads: false,
-        run: download,
+        reads_input: false,
+        run: invoke_web_request,
     },
     Definition {
         name: "Start-Process",
         aliases: &["saps"],
-        values: &["FilePath", "ArgumentList"],
-        positions: 2,
+        parameters: &["FilePath", "ArgumentList"],
+        positional_count: 2,
         switches: &["Wait", "NoNewWindow"],
-        reads: false,
-        run: start,
+        reads_input: false,
+        run: start_process,
     },
     Definition {
         name: "Expand-Archive",
         aliases: &[],
-        values: &["Path", "DestinationPath"],
-        positions: 2,
+        parameters: &["Path", "DestinationPath"],
+        positional_count: 2,
         switches: &["Force"],
-        reads: false,
-        run: expand,
+        reads_input: false,
+        run: expand_archive,
     },
 ];
 
-fn download(given: &Given, context: &mut ProgramContext) -> Result<(), Refusal> {
-    let address = given.needs("Uri")?;
-    let failure = |words: &str| {
+fn invoke_web_request(
+    params: &Parameters,
+    context: &mut ProgramContext,
+) -> Result<(), CmdletError> {
+    let url = params.require("Uri")?;
+    let failure = |message: &str| {
         Failure::new(
-            words.to_owned(),
+            message.to_owned(),
             "InvalidOperation",
             "",
             "WebException",
             "WebCmdletWebResponseException",
         )
     };
-    match (find(address, context), given.get("OutFile")) {
+
+    match (find(url, context), params.get("OutFile")) {
         (Found::Package(package), Some(file)) => {
-            save(file, package.file(), context).map_err(|why| failure(why).into())
+            save(file, package.file(), context).map_err(|message| failure(message).into())
         }
-        (Found::Package(_), None) => Err(Refusal::Unsupported(
+        (Found::Package(_), None) => Err(CmdletError::Unsupported(
             "Invoke-WebRequest without -OutFile".to_owned(),
         )),
         (Found::Refused, _) => {
             Err(failure("The remote server returned an error: (403) Forbidden.").into())
         }
         (Found::Unsupported, _) => {
-            say_not_here(address, context);
+            say_not_here(url, context);
             Ok(())
         }
     }
 }
 
-fn start(given: &Given, context: &mut ProgramContext) -> Result<(), Refusal> {
-    if !["msiexec", "msiexec.exe"].contains(&&*given.needs("FilePath")?.to_ascii_lowercase()) {
-        return Err(Refusal::Unsupported(
+fn start_process(params: &Parameters, context: &mut ProgramContext) -> Result<(), CmdletError> {
+    let program = params.require("FilePath")?.to_ascii_lowercase();
+    if !["msiexec", "msiexec.exe"].contains(&program.as_str()) {
+        return Err(CmdletError::Unsupported(
             "Start-Process for programs other than msiexec".to_owned(),
         ));
     }
-    // Every second part is between quotes, and is one word.
-    let parts = given
-        .get("ArgumentList")
-        .unwrap_or_default()
-        .split('"')
-        .enumerate();
-    let words = parts.flat_map(|(index, part)| {
-        part.split(move |letter| index % 2 == 0 && " ,".contains(letter))
-    });
-    Msiexec.run(
-        &words
-            .filter(|word| !word.is_empty())
-            .map(str::to_owned)
-            .collect::<Vec<_>>(),
-        context,
-    );
+    let arguments = split_argument_list(params.get("ArgumentList").unwrap_or_default());
+    Msiexec.run(&arguments, context);
     Ok(())
 }
 
-fn expand(given: &Given, context: &mut ProgramContext) -> Result<(), Refusal> {
-    for file in given.paths("Path", context)? {
-        let other = || {
-            Refusal::Unsupported(
+/// Splits the value of `-ArgumentList` at spaces and commas, except inside double quotes.
+fn split_argument_list(list: &str) -> Vec<String> {
+    let mut arguments = Vec::new();
+    for (index, segment) in list.split('"').enumerate() {
+        let is_quoted = index % 2 == 1;
+        if is_quoted {
+            arguments.push(segment.to_owned());
+        } else {
+            arguments.extend(segment.split([' ', ',']).map(str::to_owned));
+        }
+    }
+    arguments.retain(|argument| !argument.is_empty());
+    arguments
+}
+
+fn expand_archive(params: &Parameters, context: &mut ProgramContext) -> Result<(), CmdletError> {
+    for file in params.paths("Path", context)? {
+        let Some((name, text)) = archive::member(&file, context) else {
+            return Err(CmdletError::Unsupported(
                 "using Expand-Archive on archives from outside this lab".to_owned(),
-            )
+            ));
         };
-        let (name, text) = archive::member(&file, context).ok_or_else(other)?;
         let stem = file
             .rsplit(['\\', '/'])
             .next()
             .unwrap_or_default()
             .trim_end_matches(".zip");
-        let path = format!("{}\\{name}", given.get("DestinationPath").unwrap_or(stem));
-        archive::unpack(&path, text, context).map_err(|error| Failure::of_file(&path, error))?;
+        let path = format!("{}\\{name}", params.get("DestinationPath").unwrap_or(stem));
+        archive::unpack(&path, text, context)
+            .map_err(|error| Failure::from_file_error(&path, error))?;
     }
     Ok(())
 }

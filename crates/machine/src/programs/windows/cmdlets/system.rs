@@ -1,49 +1,62 @@
-//! Commands of PowerShell for services and the clock (`docs/reference/host.md` 14.3).
+//! Cmdlets that manage services and display the date (`docs/reference/host.md` 14.3).
 
-use super::call::{Definition, Failure, Given, Refusal};
+use super::{
+    definition::{Definition, Parameters},
+    error::{CmdletError, Failure},
+};
 use crate::{
     kernel::context::ProgramContext, support::wildcards::matches, system::services::Service,
 };
 
-const fn service(
+/// The .NET date format specifiers that `Get-Date` supports, and their `strftime` equivalents.
+const DATE_SPECIFIERS: [(&str, &str); 6] = [
+    ("yyyy", "%Y"),
+    ("MM", "%m"),
+    ("dd", "%d"),
+    ("HH", "%H"),
+    ("mm", "%M"),
+    ("ss", "%S"),
+];
+
+/// Defines one of the `*-Service` cmdlets, which all take the same parameters.
+const fn service_cmdlet(
     name: &'static str,
     aliases: &'static [&'static str],
-    run: fn(&Given, &mut ProgramContext) -> Result<(), Refusal>,
+    run: fn(&Parameters, &mut ProgramContext) -> Result<(), CmdletError>,
 ) -> Definition {
-    let values = &["Name", "DisplayName"];
     Definition {
         name,
         aliases,
-        values,
-        positions: 1,
+        parameters: &["Name", "DisplayName"],
+        positional_count: 1,
         switches: &["Force", "PassThru"],
-        reads: true,
+        reads_input: true,
         run,
     }
 }
 
 pub(super) const TABLE: &[Definition] = &[
-    service("Get-Service", &["gsv"], get_service),
-    service("Start-Service", &["sasv"], |given, context| {
-        change(given, &[true], context)
+    service_cmdlet("Get-Service", &["gsv"], get_service),
+    service_cmdlet("Start-Service", &["sasv"], |params, context| {
+        set_running(params, &[true], context)
     }),
-    service("Stop-Service", &["spsv"], |given, context| {
-        change(given, &[false], context)
+    service_cmdlet("Stop-Service", &["spsv"], |params, context| {
+        set_running(params, &[false], context)
     }),
-    service("Restart-Service", &[], |given, context| {
-        change(given, &[false, true], context)
+    service_cmdlet("Restart-Service", &[], |params, context| {
+        set_running(params, &[false, true], context)
     }),
     Definition {
         name: ".Status",
         aliases: &[],
-        values: &[],
-        positions: 0,
+        parameters: &[],
+        positional_count: 0,
         switches: &[],
-        reads: true,
-        run: |given, context| {
-            for service in named(given, context)? {
-                let runs = context.machine().runs_since(service).is_some();
-                context.line(status(runs));
+        reads_input: true,
+        run: |params, context| {
+            for service in selected_services(params, context)? {
+                let is_running = context.machine().runs_since(service).is_some();
+                context.line(status(is_running));
             }
             Ok(())
         },
@@ -51,47 +64,50 @@ pub(super) const TABLE: &[Definition] = &[
     Definition {
         name: "Get-Date",
         aliases: &[],
-        values: &["Format"],
-        positions: 0,
+        parameters: &["Format"],
+        positional_count: 0,
         switches: &[],
-        reads: false,
-        run: |given, context| {
-            let now = context.now();
-            if let Some(format) = given.get("Format") {
-                let parts = [
-                    ("yyyy", "%Y"),
-                    ("MM", "%m"),
-                    ("dd", "%d"),
-                    ("HH", "%H"),
-                    ("mm", "%M"),
-                    ("ss", "%S"),
-                ];
-                let text = parts.iter().fold(format.to_owned(), |text, (name, part)| {
-                    text.replace(name, &now.format(part))
-                });
-                if text.contains(char::is_alphabetic) {
-                    return Err(Refusal::Unsupported(format!("Get-Date -Format {format}")));
-                }
-                context.line(&text);
-                return Ok(());
-            }
-            context.line(&now.format("\n%A, %B %-d, %Y %-I:%M:%S %p\n\n"));
-            Ok(())
-        },
+        reads_input: false,
+        run: get_date,
     },
 ];
 
-/// Returns the services that the parameter names.
-fn named(given: &Given, context: &ProgramContext) -> Result<Vec<&'static Service>, Refusal> {
-    if let Some(title) = given.get("DisplayName") {
+fn get_date(params: &Parameters, context: &mut ProgramContext) -> Result<(), CmdletError> {
+    let now = context.now();
+    let Some(format) = params.get("Format") else {
+        context.line(&now.format("\n%A, %B %-d, %Y %-I:%M:%S %p\n\n"));
+        return Ok(());
+    };
+
+    let mut text = format.to_owned();
+    for (dotnet, strftime) in DATE_SPECIFIERS {
+        text = text.replace(dotnet, &now.format(strftime));
+    }
+    // Any remaining letter could be a specifier that isn't simulated.
+    if text.contains(char::is_alphabetic) {
+        return Err(CmdletError::Unsupported(format!(
+            "Get-Date -Format {format}"
+        )));
+    }
+    context.line(&text);
+    Ok(())
+}
+
+/// Returns the services that `-DisplayName`, `-Name`, or the pipeline input selects, in that order
+/// of precedence. Without any of them, returns every service.
+fn selected_services(
+    params: &Parameters,
+    context: &ProgramContext,
+) -> Result<Vec<&'static Service>, CmdletError> {
+    if let Some(title) = params.get("DisplayName") {
         return Ok(context
             .services()
             .filter(|service| matches(title, service.title))
             .collect());
     }
-    let names = match (given.get("Name"), &given.input) {
+    let names = match (params.get("Name"), &params.input) {
         (Some(names), _) => names,
-        // In the list of a command before it, the name is the second word.
+        // The input is a table from `Get-Service`, which has the name in its second column.
         (None, Some(list)) => {
             let names = list
                 .lines()
@@ -100,6 +116,7 @@ fn named(given: &Given, context: &ProgramContext) -> Result<Vec<&'static Service
         }
         (None, None) => return Ok(context.services().collect()),
     };
+
     let mut found = Vec::new();
     for name in names.split(',').map(str::trim) {
         if name.contains(['*', '?']) {
@@ -111,9 +128,8 @@ fn named(given: &Given, context: &ProgramContext) -> Result<Vec<&'static Service
             continue;
         }
         found.push(context.service(name).ok_or_else(|| {
-            let words = format!("Cannot find any service with service name '{name}'.");
             Failure::new(
-                words,
+                format!("Cannot find any service with service name '{name}'."),
                 "ObjectNotFound",
                 name,
                 "ServiceCommandException",
@@ -124,18 +140,19 @@ fn named(given: &Given, context: &ProgramContext) -> Result<Vec<&'static Service
     Ok(found)
 }
 
-fn status(runs: bool) -> &'static str {
-    if runs { "Running" } else { "Stopped" }
+fn status(is_running: bool) -> &'static str {
+    if is_running { "Running" } else { "Stopped" }
 }
 
-fn get_service(given: &Given, context: &mut ProgramContext) -> Result<(), Refusal> {
+fn get_service(params: &Parameters, context: &mut ProgramContext) -> Result<(), CmdletError> {
     let machine = context.machine();
     let row =
         |status: &str, name: &str, title: &str| format!("{status:<8} {name:<18} {title:<38}\n");
-    let services = named(given, context)?;
+    let services = selected_services(params, context)?;
     if services.is_empty() {
         return Ok(());
     }
+
     let rows: String = services
         .into_iter()
         .map(|service| {
@@ -154,16 +171,22 @@ fn get_service(given: &Given, context: &mut ProgramContext) -> Result<(), Refusa
     Ok(())
 }
 
-/// Starts services, or stops them, or both.
-fn change(given: &Given, runs: &[bool], context: &mut ProgramContext) -> Result<(), Refusal> {
-    if given.input.is_none() && given.get("DisplayName").is_none() {
-        given.needs("Name")?;
+/// Puts each selected service through `states` in order, where `true` means running. For example,
+/// `[false, true]` is a restart.
+fn set_running(
+    params: &Parameters,
+    states: &[bool],
+    context: &mut ProgramContext,
+) -> Result<(), CmdletError> {
+    if params.input.is_none() && params.get("DisplayName").is_none() {
+        params.require("Name")?;
     }
-    for service in named(given, context)? {
-        for starts in runs {
-            let is_so = context.machine().runs_since(service).is_some() == *starts;
-            if !is_so {
-                context.set_service(service, *starts);
+
+    for service in selected_services(params, context)? {
+        for &should_run in states {
+            let is_running = context.machine().runs_since(service).is_some();
+            if is_running != should_run {
+                context.set_service(service, should_run);
             }
         }
     }

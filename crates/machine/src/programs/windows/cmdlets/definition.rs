@@ -1,0 +1,101 @@
+//! How a cmdlet is defined, and the parameters that its implementation receives.
+
+use super::error::{CmdletError, Failure};
+use crate::kernel::context::ProgramContext;
+
+/// A cmdlet's names, parameters, and implementation.
+pub struct Definition {
+    pub name: &'static str,
+    /// Aliases must be lowercase for the lookup to find them.
+    pub aliases: &'static [&'static str],
+    /// The names of the parameters that take a value.
+    pub parameters: &'static [&'static str],
+    /// How many of the first `parameters` can be passed by position instead of by name.
+    pub positional_count: usize,
+    /// The names of the parameters that don't take a value.
+    pub switches: &'static [&'static str],
+    /// Whether the cmdlet accepts pipeline input.
+    pub reads_input: bool,
+    pub run: fn(&Parameters, &mut ProgramContext) -> Result<(), CmdletError>,
+}
+
+/// A cmdlet's bound arguments and pipeline input. Parameter names are spelled as in the
+/// [`Definition`], however the user abbreviated or capitalized them.
+#[derive(Default)]
+pub struct Parameters {
+    /// The cmdlet's full name, even if it was called by an alias.
+    pub cmdlet: &'static str,
+    pub values: Vec<(&'static str, String)>,
+    pub switches: Vec<&'static str>,
+    /// The unnamed arguments of a cmdlet that has no positional parameters.
+    pub unbound: Vec<String>,
+    /// `None` if the cmdlet doesn't accept input or its input is the terminal.
+    pub input: Option<String>,
+}
+
+impl Parameters {
+    /// Replaces a leading `~` in path parameters with the user's profile folder.
+    pub fn expand_home(mut self, context: &ProgramContext) -> Self {
+        let paths = self
+            .values
+            .iter_mut()
+            .filter(|(name, _)| matches!(*name, "Path" | "FilePath" | "Destination"));
+        for (_, path) in paths {
+            if path == "~" || path.starts_with("~\\") || path.starts_with("~/") {
+                path.replace_range(..1, &context.variable("userprofile").unwrap_or_default());
+            }
+        }
+        self
+    }
+
+    pub fn get(&self, name: &str) -> Option<&str> {
+        self.values
+            .iter()
+            .find(|(parameter, _)| *parameter == name)
+            .map(|(_, value)| value.as_str())
+    }
+
+    pub fn has(&self, switch: &str) -> bool {
+        self.switches.contains(&switch)
+    }
+
+    /// Returns the value of a mandatory parameter. The real PowerShell prompts for a missing one,
+    /// which isn't simulated.
+    pub fn require(&self, name: &str) -> Result<&str, CmdletError> {
+        self.get(name).ok_or_else(|| {
+            CmdletError::Unsupported(format!(
+                "prompting for the missing -{name} parameter of {}",
+                self.cmdlet
+            ))
+        })
+    }
+
+    /// Returns the comma-separated paths in a mandatory parameter, with wildcards expanded. Fails
+    /// if a path without wildcards doesn't exist.
+    pub fn paths(
+        &self,
+        parameter: &str,
+        context: &ProgramContext,
+    ) -> Result<Vec<String>, CmdletError> {
+        let files = context.files();
+        let mut paths = Vec::new();
+        for path in self.require(parameter)?.split(',').map(str::trim) {
+            if path.contains(['*', '?']) {
+                let parent = &path[..path.rfind(['\\', '/']).map_or(0, |index| index + 1)];
+                for entry in context.entries_matching(path) {
+                    paths.push(format!("{parent}{}", entry.name));
+                }
+                continue;
+            }
+
+            let resolved = context.resolve(path);
+            let exists = files.find(&resolved, &context.user).is_ok()
+                || files.enter(&resolved, &context.user).is_ok();
+            if !exists {
+                return Err(Failure::no_path(&files.style().display(&resolved)).into());
+            }
+            paths.push(path.to_owned());
+        }
+        Ok(paths)
+    }
+}

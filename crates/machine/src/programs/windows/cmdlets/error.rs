@@ -1,0 +1,102 @@
+//! The errors that a cmdlet can end with.
+
+use crate::files::FileError;
+
+/// Why a cmdlet didn't succeed.
+pub enum CmdletError {
+    /// The real cmdlet would fail too.
+    Failed(Failure),
+    /// The command uses a feature that isn't simulated. The string describes the feature for the
+    /// notice, such as "object properties".
+    Unsupported(String),
+}
+
+impl From<Failure> for CmdletError {
+    fn from(failure: Failure) -> Self {
+        Self::Failed(failure)
+    }
+}
+
+/// A PowerShell error, with the details that PowerShell prints below the message.
+pub struct Failure {
+    pub message: String,
+    /// The first item on the `CategoryInfo` line, such as `ObjectNotFound`.
+    pub category: &'static str,
+    /// The path or name that the error is about, or empty if there isn't one.
+    pub target: String,
+    /// The name of the .NET exception type, such as `IOException`.
+    pub exception: &'static str,
+    /// The first part of the `FullyQualifiedErrorId`, such as `PathNotFound`.
+    pub id: &'static str,
+}
+
+impl Failure {
+    pub fn new(
+        message: String,
+        category: &'static str,
+        target: &str,
+        exception: &'static str,
+        id: &'static str,
+    ) -> Self {
+        Self {
+            message,
+            category,
+            target: target.to_owned(),
+            exception,
+            id,
+        }
+    }
+
+    pub fn no_path(path: &str) -> Self {
+        Self::new(
+            format!("Cannot find path '{path}' because it does not exist."),
+            "ObjectNotFound",
+            path,
+            "ItemNotFoundException",
+            "PathNotFound",
+        )
+    }
+
+    pub fn unknown(command: &str) -> Self {
+        let message = format!(
+            "The term '{command}' is not recognized as the name of a cmdlet, function, script \
+             file, or operable program. Check the spelling of the name, or if a path was included, \
+             verify that the path is correct and try again."
+        );
+        Self::new(
+            message,
+            "ObjectNotFound",
+            command,
+            "CommandNotFoundException",
+            "",
+        )
+    }
+
+    /// Converts a file system error. Anything other than a missing path or a full disk is reported
+    /// as access denied.
+    pub fn from_file_error(path: &str, error: FileError) -> Self {
+        match error {
+            FileError::Missing => Self::new(
+                format!("Could not find a part of the path '{path}'."),
+                "ObjectNotFound",
+                path,
+                "DirectoryNotFoundException",
+                "GetContentWriterDirectoryNotFoundError",
+            ),
+            FileError::Full => Self::new(
+                "There is not enough space on the disk.".to_owned(),
+                "WriteError",
+                path,
+                "IOException",
+                "GetContentWriterIOError",
+            ),
+            _ => Self::new(
+                format!("Access to the path '{path}' is denied."),
+                "PermissionDenied",
+                path,
+                "UnauthorizedAccessException",
+                "UnauthorizedAccessError",
+            ),
+        }
+    }
+}

@@ -1,0 +1,68 @@
+//! The destination operand of `copy` and `move`, and the overwrite prompt that they share.
+
+use serde::{Deserialize, Serialize};
+
+use crate::kernel::context::ProgramContext;
+
+/// The destination of a `copy` or `move` command.
+#[derive(Clone, Debug, Default, PartialEq, Serialize, Deserialize)]
+pub(super) struct Target {
+    /// The path as the user typed it.
+    #[serde(rename = "written")]
+    path: String,
+    /// Whether the path is an existing folder, in which case files go inside it.
+    is_folder: bool,
+    /// Whether to overwrite files without prompting, because of `/y` or an answer of "All".
+    #[serde(rename = "replaces")]
+    overwrite_all: bool,
+}
+
+impl Target {
+    pub fn new(path: &str, overwrite_all: bool, context: &ProgramContext) -> Self {
+        let is_folder = context
+            .files()
+            .enter(&context.resolve(path), &context.user)
+            .is_ok();
+        Self {
+            path: path.into(),
+            is_folder,
+            overwrite_all,
+        }
+    }
+
+    /// Returns the destination path for the source `file`, without making it absolute.
+    pub fn path_for(&self, file: &str) -> String {
+        let name = file.rsplit(['\\', '/', ':']).next().unwrap_or_default();
+        if !self.is_folder {
+            self.path.clone()
+        } else if self.path == "." {
+            name.to_owned()
+        } else {
+            format!(r"{}\{name}", self.path.trim_end_matches('\\'))
+        }
+    }
+
+    /// Returns the prompt to display before `file` overwrites its destination, or `None` if no
+    /// prompt is needed. The prompt refers to the destination as `display_path`.
+    pub fn overwrite_prompt(
+        &self,
+        display_path: &str,
+        file: &str,
+        context: &ProgramContext,
+    ) -> Option<String> {
+        let destination = context.resolve(&self.path_for(file));
+        let exists = context
+            .files()
+            .find(&destination, &context.user)
+            .is_ok_and(|entry| !entry.is_folder());
+        let is_same = destination == context.resolve(file);
+        (exists && !is_same && !self.overwrite_all)
+            .then(|| format!("Overwrite {display_path}? (Yes/No/All): "))
+    }
+
+    /// Returns `true` if `answer` allows the overwrite. "All" also turns off later prompts.
+    pub fn confirm_overwrite(&mut self, answer: &str) -> bool {
+        self.overwrite_all |= answer.trim_start().starts_with(['a', 'A']);
+        self.overwrite_all || answer.trim_start().starts_with(['y', 'Y'])
+    }
+}
