@@ -1,16 +1,16 @@
-//! Why a state file can't be used.
+//! Errors from opening, reading, and saving a state file.
 
 use std::{fmt, io, path::PathBuf};
 
 use dojo_base::saved;
 use dojo_lab::lab::LoadError;
 
-/// A problem with a particular state file.
+/// A [`StateError`] together with the file it applies to, displayed as `PATH: message`.
 #[derive(Debug)]
 pub struct FileError {
-    /// The file's path.
+    /// The path of the state file, which is empty for [`StateError::NoName`].
     pub path: PathBuf,
-    /// What's wrong with it.
+    /// The reason the file can't be used.
     pub error: StateError,
 }
 
@@ -22,93 +22,97 @@ impl fmt::Display for FileError {
 
 impl std::error::Error for FileError {}
 
-/// What is wrong with a state file.
+/// The reason a state file can't be used. Its `Display` output is a message for the user.
 #[derive(Debug)]
 pub enum StateError {
     /// The path is an empty string.
     NoName,
-    /// Its text is nested too deep or not JSON.
+    /// The file isn't valid JSON, or it's nested too deeply to parse.
     Unreadable(saved::Error),
-    /// JSON, and not a state file of this program.
-    Foreign,
-    /// A part of a lab as a browser keeps it.
-    InParts,
-    /// Written by a later version, in this format.
-    Newer(u32),
-    /// A damaged state file of this program.
-    Damaged(String),
-    /// More bytes than a state file may have.
+    /// The file is valid JSON, but it isn't an HSM Dojo state file.
+    NotAStateFile,
+    /// The file is a lab copied from browser storage, without the chunks that it refers to.
+    MissingChunks,
+    /// A newer release saved the file, using the given format version.
+    NewerFormat(u32),
+    /// The file is a state file, but its contents are invalid. The string describes the problem.
+    Corrupted(String),
+    /// The file is already over the size limit.
     TooLarge,
     /// Saving the change would take the file over its size limit.
     WouldBeTooLarge,
-    /// Saving the change would nest the JSON more deeply than it can be read back.
+    /// Saving the change would nest the JSON too deeply to be read back.
     WouldBeTooDeep,
-    /// A folder or a device.
+    /// The path refers to a directory or a special file.
     NotAFile,
-    /// A symbolic link to a file that is not there.
+    /// The path is a symbolic link to the given target, which doesn't exist.
     DanglingLink(PathBuf),
-    /// Empty, or no such file.
+    /// The command needs existing state, but the file is empty or doesn't exist.
     Missing,
-    /// Marked read-only, or this user may not write it.
+    /// The file is marked read-only, or the current user doesn't have write permission.
     ReadOnly,
-    /// In a folder where only its owner can replace it.
-    OwnersOnly,
-    /// Empty, although a state was saved in it.
+    /// The file belongs to another user, and its directory's sticky bit prevents replacing it.
+    StickyDirectory,
+    /// The file is empty, but its lock file shows that it used to contain state.
     Emptied,
-    /// Gone, although this process has worked on it.
+    /// The file was deleted while this process was using it.
     Removed,
-    /// Locked by another process.
+    /// Another process is keeping the file locked, as a shell does while it has a lab open.
     Busy,
-    /// Holds this already.
+    /// Initializing the file would overwrite existing state, which the string describes.
     Taken(String),
-    /// Holds this lab, but the arguments ask for another one.
+    /// The file's state, which the string describes, doesn't match the command-line options.
     OtherLab(String),
-    /// An operation of the system failed.
-    System(&'static str, io::Error),
+    /// An I/O operation failed. The string starts the message, as in "can't read this file".
+    Io(&'static str, io::Error),
 }
 
 impl fmt::Display for StateError {
+    #[expect(clippy::too_many_lines, reason = "one match arm per error message")]
     fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
-        const UNCHANGED: &str = "The previously saved state is unchanged.";
-        const KEPT: &str = "The file wasn't changed. Move it, or specify a different file.";
+        const STATE_UNCHANGED: &str = "The previously saved state is unchanged.";
+        const FILE_UNCHANGED: &str =
+            "The file wasn't changed. Move it, or specify a different file.";
+
         match self {
             Self::NoName => f.write_str("the state file name can't be empty."),
-            Self::Unreadable(saved::Error::NotJson(why)) => {
-                write!(
-                    f,
-                    "this file isn't valid JSON ({why}), so it's either corrupted or not an HSM Dojo state \
-                    file. {KEPT}"
-                )
-            }
-            Self::Unreadable(error) => {
-                write!(f, "this isn't an HSM Dojo state file: {error}. {KEPT}")
-            }
-            Self::Foreign => write!(f, "this isn't an HSM Dojo state file. {KEPT}"),
-            Self::InParts => write!(f, "{}. The file wasn't changed.", LoadError::InParts),
-            Self::Newer(format) => write!(
+            Self::Unreadable(saved::Error::NotJson(reason)) => write!(
                 f,
-                "this file was saved by a newer version of HSM Dojo (format \
-                {format}). {KEPT}"
+                "this file isn't valid JSON ({reason}), so it's either corrupted or not an HSM \
+                 Dojo state file. {FILE_UNCHANGED}"
             ),
-            Self::Damaged(what) => write!(f, "this state file is corrupted ({what}). {KEPT}"),
+            Self::Unreadable(error) => write!(
+                f,
+                "this isn't an HSM Dojo state file: {error}. {FILE_UNCHANGED}"
+            ),
+            Self::NotAStateFile => write!(f, "this isn't an HSM Dojo state file. {FILE_UNCHANGED}"),
+            Self::MissingChunks => write!(f, "{}. The file wasn't changed.", LoadError::InParts),
+            Self::NewerFormat(format) => write!(
+                f,
+                "this file was saved by a newer version of HSM Dojo (format {format}). \
+                 {FILE_UNCHANGED}"
+            ),
+            Self::Corrupted(reason) => write!(
+                f,
+                "this state file is corrupted ({reason}). {FILE_UNCHANGED}"
+            ),
             Self::TooLarge => write!(
                 f,
-                "this file is too large to be an HSM Dojo state file. {KEPT}"
+                "this file is too large to be an HSM Dojo state file. {FILE_UNCHANGED}"
             ),
             Self::WouldBeTooLarge => write!(
                 f,
-                "the change was rejected because it would make this file larger than {} GB. {UNCHANGED} You can delete \
-                 cluster backups to free up space, but the space is released only after seven days of simulated time. \
-                 To start over, run 'hsm-dojo init --force'.",
+                "the change was rejected because it would make this file larger than {} GB. \
+                 {STATE_UNCHANGED} You can delete cluster backups to free up space, but the space \
+                 is released only after seven days of simulated time. To start over, run \
+                 'hsm-dojo init --force'.",
                 crate::state_file::BYTES_MAX >> 30
             ),
-            Self::WouldBeTooDeep => {
-                write!(
-                    f,
-                    "the change was rejected because the resulting data is nested too deeply to be saved. \
-                    {UNCHANGED}"
-                )
-            }
+            Self::WouldBeTooDeep => write!(
+                f,
+                "the change was rejected because the resulting data is nested too deeply to be \
+                 saved. {STATE_UNCHANGED}"
+            ),
             Self::NotAFile => write!(
                 f,
                 "this isn't a regular file. Specify the path to a state file."
@@ -117,73 +121,64 @@ impl fmt::Display for StateError {
                 let target = target.display();
                 write!(
                     f,
-                    "this is a symbolic link to {target}, which doesn't exist. Create that file or remove \
-                    the link."
+                    "this is a symbolic link to {target}, which doesn't exist. Create that file or \
+                     remove the link."
                 )
             }
-            Self::Missing => {
-                write!(
-                    f,
-                    "this file doesn't exist or is empty. To create a state file, run 'hsm-dojo init FILE'."
-                )
-            }
+            Self::Missing => write!(
+                f,
+                "this file doesn't exist or is empty. To create a state file, run \
+                 'hsm-dojo init FILE'."
+            ),
             Self::ReadOnly => write!(
                 f,
-                "this file is read-only, or you don't have permission to write to it. \
-                Make it writable, or specify a different file."
+                "this file is read-only, or you don't have permission to write to it. Make it \
+                 writable, or specify a different file."
             ),
-            Self::OwnersOnly => write!(
+            Self::StickyDirectory => write!(
                 f,
-                "only this file's owner can update it, because it's in a directory that has the sticky bit set (as \
-                 /tmp does). To share a state file, put it in a directory without the sticky bit."
+                "only this file's owner can update it, because it's in a directory that has the \
+                 sticky bit set (as /tmp does). To share a state file, put it in a directory \
+                 without the sticky bit."
             ),
             Self::Emptied => write!(
                 f,
-                "this file used to contain saved state but is now empty. Restore it from a backup, or delete it \
-                 to start over."
+                "this file used to contain saved state but is now empty. Restore it from a backup, \
+                 or delete it to start over."
             ),
-            Self::Removed => {
-                write!(
-                    f,
-                    "this file was deleted while hsm-dojo was using it, so nothing was saved. Run the command \
-                     again to create a new state file."
-                )
-            }
-            Self::Taken(what) => {
-                write!(
-                    f,
-                    "this file already contains {what}. Use --force to overwrite it."
-                )
-            }
+            Self::Removed => write!(
+                f,
+                "this file was deleted while hsm-dojo was using it, so nothing was saved. Run the \
+                 command again to create a new state file."
+            ),
+            Self::Taken(contents) => write!(
+                f,
+                "this file already contains {contents}. Use --force to overwrite it."
+            ),
             Self::Busy => write!(
                 f,
-                "another hsm-dojo process is using this file. Exit that process, or specify \
-                a different file."
+                "another hsm-dojo process is using this file. Exit that process, or specify a \
+                 different file."
             ),
-            Self::OtherLab(what) => {
-                write!(
+            Self::OtherLab(contents) => write!(
+                f,
+                "this state file contains {contents}, which doesn't match the options you \
+                 specified. To keep using the file, omit --lesson, --preset, --seed, and --host, \
+                 and unset HSM_DOJO_PRESET and HSM_DOJO_SEED. Otherwise, specify a different file."
+            ),
+            Self::Io(context, error) => match error.kind() {
+                io::ErrorKind::StorageFull | io::ErrorKind::QuotaExceeded => write!(
                     f,
-                    "this state file contains {what}, which doesn't match the options you specified. To keep using \
-                     the file, omit --lesson, --preset, --seed, and --host, and unset HSM_DOJO_PRESET and \
-                     HSM_DOJO_SEED. Otherwise, specify a different file."
-                )
-            }
-            Self::System(doing, error) => match error.kind() {
-                io::ErrorKind::StorageFull | io::ErrorKind::QuotaExceeded => {
-                    write!(
-                        f,
-                        "{doing}: {error}. {UNCHANGED} Free up disk space, or use a file on another disk."
-                    )
-                }
-                io::ErrorKind::FileTooLarge => {
-                    write!(
-                        f,
-                        "{doing}: {error}. {UNCHANGED} Raise the file size limit (ulimit -f)."
-                    )
-                }
+                    "{context}: {error}. {STATE_UNCHANGED} Free up disk space, or use a file on \
+                     another disk."
+                ),
+                io::ErrorKind::FileTooLarge => write!(
+                    f,
+                    "{context}: {error}. {STATE_UNCHANGED} Raise the file size limit (ulimit -f)."
+                ),
                 _ => write!(
                     f,
-                    "{doing}: {error}. Specify a file that you can read and write."
+                    "{context}: {error}. Specify a file that you can read and write."
                 ),
             },
         }

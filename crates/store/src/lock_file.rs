@@ -1,10 +1,10 @@
 //! Lock files that sit next to a state file.
 //!
-//! The operating system releases a lock as soon as its process exits, even if the process was killed, hasn't been
-//! reaped yet, or ran in another container.
+//! The operating system releases a lock as soon as its process exits, even if the process was
+//! killed, hasn't been reaped yet, or ran in another container.
 //!
-//! Each process takes the lowest free number and locks `.NAME.hsm-dojo-NUMBER`. This keeps process IDs out of the state
-//! file, so identical runs produce identical files.
+//! Each process takes the lowest free number and locks `.NAME.hsm-dojo-NUMBER`. This keeps process
+//! IDs out of the state file, so identical runs produce identical files.
 
 use std::{
     fs::{self, File, Metadata, OpenOptions, Permissions, TryLockError},
@@ -13,26 +13,28 @@ use std::{
     path::{Path, PathBuf},
 };
 
-/// Mode of a lock file, whatever the umask says: whoever may use the state file may lock it. NFS locks only a file
-/// that is open for writing. The file is empty.
-const SHARED: u32 = 0o666;
+/// The permissions of every lock file, regardless of the umask.
+///
+/// Anyone who can use the state file must be able to lock it, and NFS can only lock a file that's
+/// open for writing. Lock files are empty, so there's no data to protect.
+const LOCK_FILE_MODE: u32 = 0o666;
 
 /// An exclusive lock, released on drop.
 #[derive(Debug)]
 pub(super) struct LockFile {
     path: PathBuf,
     file: File,
-    /// The file was there before.
-    pub is_old: bool,
+    /// Whether the lock file existed before this process opened it.
+    pub already_existed: bool,
 }
 
 impl LockFile {
-    /// Takes the lock of a file. Returns `None` if another process has it.
-    pub fn try_take(path: &Path) -> io::Result<Option<Self>> {
+    /// Locks the file at `path`, creating it if needed. Returns `None` if it's already locked.
+    pub fn try_acquire(path: &Path) -> io::Result<Option<Self>> {
         loop {
             let lock = Self::open(path)?;
             match lock.file.try_lock() {
-                Ok(()) if lock.is_in_place() => return Ok(Some(lock)),
+                Ok(()) if lock.is_linked() => return Ok(Some(lock)),
                 Ok(()) => {}
                 Err(TryLockError::WouldBlock) => return Ok(None),
                 Err(TryLockError::Error(error)) => return Err(error),
@@ -40,12 +42,12 @@ impl LockFile {
         }
     }
 
-    /// Waits for the lock of a file.
-    pub fn take(path: &Path) -> io::Result<Self> {
+    /// Locks the file at `path`, creating it if needed. Blocks until the lock is available.
+    pub fn acquire(path: &Path) -> io::Result<Self> {
         loop {
             let lock = Self::open(path)?;
             lock.file.lock()?;
-            if lock.is_in_place() {
+            if lock.is_linked() {
                 return Ok(lock);
             }
         }
@@ -59,48 +61,55 @@ impl LockFile {
                 .truncate(false)
                 .open(path)
         };
-        let (opened, is_old) = match open(false) {
+        let (opened, already_existed) = match open(false) {
             Err(error) if error.kind() == io::ErrorKind::NotFound => (open(true), false),
             opened => (opened, true),
         };
-        // Another user may have made it with fewer rights. A local disk locks it all the same.
+
+        // Another user may have created the file with stricter permissions. On a local disk, read
+        // access is enough to lock it.
         let file = opened.or_else(|error| match error.kind() {
             io::ErrorKind::PermissionDenied => File::open(path).map_err(|_| error),
             _ => Err(error),
         })?;
-        if file.metadata()?.mode() & 0o777 != SHARED {
-            // Only the owner may change it.
-            let _ = file.set_permissions(Permissions::from_mode(SHARED));
+        if file.metadata()?.mode() & 0o777 != LOCK_FILE_MODE {
+            // This fails harmlessly if another user owns the file.
+            let _ = file.set_permissions(Permissions::from_mode(LOCK_FILE_MODE));
         }
+
         Ok(Self {
             path: path.to_owned(),
             file,
-            is_old,
+            already_existed,
         })
     }
 
-    /// Returns false if the file was removed before the lock was taken. Then another process may lock a new one.
-    fn is_in_place(&self) -> bool {
-        let place = |metadata: Metadata| (metadata.dev(), metadata.ino());
-        let (own, there) = (self.file.metadata(), fs::metadata(&self.path));
-        own.is_ok_and(|own| there.is_ok_and(|there| place(own) == place(there)))
+    /// Returns `true` if the path still refers to the open file. A lock on a deleted file is
+    /// useless, because another process can create and lock a new file at the same path.
+    fn is_linked(&self) -> bool {
+        let file_id = |metadata: Metadata| (metadata.dev(), metadata.ino());
+        match (self.file.metadata(), fs::metadata(&self.path)) {
+            (Ok(opened), Ok(on_disk)) => file_id(opened) == file_id(on_disk),
+            _ => false,
+        }
     }
 
-    /// Removes the file. The lock is still to be released.
+    /// Deletes the lock file. The lock itself is held until `self` is dropped.
     pub fn remove(&self) {
         let _ = fs::remove_file(&self.path);
     }
 }
 
-/// Returns true while a process has the lock of a file, or if that cannot be found out. Removes a file that a killed
-/// process has left.
-pub(super) fn is_taken(path: &Path) -> bool {
+/// Returns `true` if a process holds the lock at `path`, or if the check fails.
+///
+/// Deletes the lock file if it's unlocked, since that means a killed process left it behind.
+pub(super) fn is_locked(path: &Path) -> bool {
     if !path.exists() {
         return false;
     }
-    match LockFile::try_take(path) {
-        Ok(Some(left)) => {
-            left.remove();
+    match LockFile::try_acquire(path) {
+        Ok(Some(stale)) => {
+            stale.remove();
             false
         }
         _ => true,
@@ -112,28 +121,34 @@ mod tests {
     use super::*;
 
     #[test]
-    fn a_lock_is_taken_once_and_a_removed_file_does_not_count() {
+    fn lock_is_exclusive_until_its_file_is_removed() {
         let folder = tempfile::tempdir().unwrap();
         let path = folder.path().join("lock");
-        assert!(!is_taken(&path));
-        let first = LockFile::try_take(&path).unwrap().unwrap();
-        assert!(is_taken(&path) && !first.is_old);
-        assert!(LockFile::try_take(&path).unwrap().is_none());
+        assert!(!is_locked(&path));
+
+        let first = LockFile::try_acquire(&path).unwrap().unwrap();
+        assert!(is_locked(&path));
+        assert!(!first.already_existed);
+        assert!(LockFile::try_acquire(&path).unwrap().is_none());
+
         first.remove();
-        let second = LockFile::take(&path).unwrap();
-        assert!(!first.is_in_place() && second.is_in_place());
+        let second = LockFile::acquire(&path).unwrap();
+        assert!(!first.is_linked());
+        assert!(second.is_linked());
+
         drop(second);
-        assert!(LockFile::take(&path).unwrap().is_old);
-        assert!(!is_taken(&path) && !path.exists());
+        assert!(LockFile::acquire(&path).unwrap().already_existed);
+        assert!(!is_locked(&path));
+        assert!(!path.exists());
     }
 
     #[test]
-    fn everybody_may_lock_a_lock_file() {
+    fn lock_file_is_made_writable_by_everyone() {
         let folder = tempfile::tempdir().unwrap();
         let path = folder.path().join("lock");
         fs::write(&path, "").unwrap();
         fs::set_permissions(&path, Permissions::from_mode(0o600)).unwrap();
-        LockFile::take(&path).unwrap();
+        LockFile::acquire(&path).unwrap();
         assert_eq!(fs::metadata(&path).unwrap().mode() & 0o777, 0o666);
     }
 }

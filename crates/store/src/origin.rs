@@ -1,4 +1,4 @@
-//! How a world began. Its file remembers it, so that the options can be compared with it and `:reset` can begin again.
+//! The options that a world was created with.
 
 use dojo_base::clock::LabTime;
 use dojo_cluster::cloud::HSMS_MAX;
@@ -8,37 +8,42 @@ use dojo_lab::{
 };
 use serde::{Deserialize, Serialize};
 
-/// How a world began.
+/// The options that a world was created with.
+///
+/// A state file stores them so that later commands can check their own options against them, and so
+/// that `:reset` can recreate the world.
 #[derive(Clone, Debug, Default, PartialEq, Eq, Serialize, Deserialize)]
 pub struct Origin {
-    /// The preset.
+    /// The scenario that the world starts from, as chosen with `--preset`.
     pub preset: Preset,
-    /// Flavour of the machines.
+    /// The operating system of the emulated machines.
     pub flavour: Flavour,
-    /// Seed of everything random.
+    /// The seed that all of the world's randomness is derived from.
     pub seed: u64,
-    /// The addresses of a configuration from outside; empty for those of the preset.
+    /// HSM IP addresses taken from the user's own configuration file. If this is empty, the world
+    /// uses the preset's addresses.
     #[serde(default, skip_serializing_if = "Vec::is_empty")]
     pub addresses: Vec<String>,
-    /// True if the seed was given. Lab time then moves only by what happens in the lab, and not with real time.
+    /// Whether simulated time ignores real time and advances only through activity in the lab. This
+    /// is set when the user specifies a seed.
     #[serde(default)]
     pub fixed_clock: bool,
-    /// When it began; `None` for the earliest time of its era.
+    /// The simulated time at which the world starts, or `None` for the start of its era.
     #[serde(default, skip_serializing_if = "Option::is_none")]
     pub begins: Option<LabTime>,
-    /// The client is as its packages bring it.
+    /// Whether the client software starts out as freshly installed, with no HSMs configured.
     #[serde(default, skip_serializing_if = "std::ops::Not::not")]
     pub unconfigured: bool,
-    /// The certificate that the cluster trusts in place of that of the lab, in PEM.
+    /// A PEM certificate for the cluster to trust instead of the built-in CA certificate.
     #[serde(default, skip_serializing_if = "Option::is_none")]
     pub trust_anchor: Option<String>,
-    /// The id of the cluster in place of the one that follows from the seed.
+    /// A cluster ID to use instead of the one derived from the seed.
     #[serde(default, skip_serializing_if = "Option::is_none")]
     pub cluster_id: Option<String>,
 }
 
 impl Origin {
-    /// Returns how the world of a lab began.
+    /// Returns the options that a lab's world was created with.
     pub fn of_lab(start: &Start) -> Self {
         let Start {
             preset,
@@ -58,7 +63,7 @@ impl Origin {
         }
     }
 
-    /// Returns the start of a lab without a lesson.
+    /// Returns the [`Start`] for a sandbox with these options.
     pub fn start(&self) -> Start {
         Start {
             fixed_clock: self.fixed_clock,
@@ -67,38 +72,46 @@ impl Origin {
         }
     }
 
-    /// Returns the world at its beginning. A precrypto officer exists on the first HSM of a cluster only, so several
-    /// addresses give the active cluster of `three-hsms` in place of `activation`.
+    /// Builds the world in its initial state.
+    ///
+    /// Only a cluster's first HSM can have a precrypto officer. If there are several addresses, the
+    /// presets that start before activation are therefore replaced by `three-hsms`, whose cluster
+    /// is already active.
     pub fn world(&self) -> World {
-        let at = |preset: Preset| preset.world_at(self.flavour, self.seed, &self.addresses);
+        let with_addresses =
+            |preset: Preset| preset.world_at(self.flavour, self.seed, &self.addresses);
         let mut world = match (self.addresses.len(), self.preset) {
             (0, preset) => preset.world(self.flavour, self.seed),
-            (2.., Preset::Activation | Preset::NewClient) => at(Preset::ThreeHsms),
-            (_, preset) => at(preset),
+            (2.., Preset::Activation | Preset::NewClient) => with_addresses(Preset::ThreeHsms),
+            (_, preset) => with_addresses(preset),
         };
-        self.begins
-            .into_iter()
-            .for_each(|time| world.begin_at(time));
-        self.cluster_id
-            .iter()
-            .for_each(|id| world.cluster.set_id(id));
-        self.trust_anchor.iter().for_each(|pem| world.trust(pem));
+
+        if let Some(time) = self.begins {
+            world.begin_at(time);
+        }
+        if let Some(id) = &self.cluster_id {
+            world.cluster.set_id(id);
+        }
+        if let Some(pem) = &self.trust_anchor {
+            world.trust(pem);
+        }
         if self.unconfigured {
             world.unconfigure();
         }
         world
     }
 
-    /// Takes the addresses of a configuration from outside, if the preset does not have all of them.
+    /// Uses the HSM addresses from the user's configuration file instead of the preset's.
+    ///
+    /// Does nothing if the preset already has an HSM at every address, or if it starts with an
+    /// empty account. Duplicates and addresses beyond the cluster's HSM limit are ignored.
     pub fn adopt(&mut self, configured: &[String]) {
         let world = self.preset.world(self.flavour, self.seed);
-        if self.preset.empty_in().is_some()
-            || configured
-                .iter()
-                .all(|host| world.cluster.at(host).is_some())
-        {
+        let has_hsm = |host: &String| world.cluster.at(host).is_some();
+        if self.preset.empty_in().is_some() || configured.iter().all(has_hsm) {
             return;
         }
+
         for host in configured {
             if !self.addresses.contains(host) && self.addresses.len() < HSMS_MAX {
                 self.addresses.push(host.clone());
@@ -116,7 +129,7 @@ mod tests {
     use super::*;
 
     #[test]
-    fn one_new_address_is_activated_and_several_are_an_active_cluster() {
+    fn one_address_awaits_activation_and_several_form_active_cluster() {
         for (preset, hosts, officer, state) in [
             (
                 Preset::Activation,
@@ -148,24 +161,16 @@ mod tests {
                 seed: 1,
                 ..Origin::default()
             };
-            origin.adopt(
-                &hosts
-                    .iter()
-                    .map(|host| (*host).to_owned())
-                    .collect::<Vec<_>>(),
-            );
+            let configured: Vec<_> = hosts.iter().map(|host| (*host).to_owned()).collect();
+            origin.adopt(&configured);
+
             let world = origin.world();
             let distinct = hosts.iter().collect::<BTreeSet<_>>().len();
             assert_eq!(world.cluster.state(), state, "{hosts:?}");
             assert_eq!(world.cluster.nodes().len(), distinct);
-            assert!(
-                world
-                    .cluster
-                    .nodes()
-                    .iter()
-                    .all(|node| node.hsm().users()[0].user_type() == officer),
-                "{hosts:?}"
-            );
+            for node in world.cluster.nodes() {
+                assert_eq!(node.hsm().users()[0].user_type(), officer, "{hosts:?}");
+            }
             assert!(world.is_configured(), "{hosts:?}");
         }
     }

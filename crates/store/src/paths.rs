@@ -1,4 +1,4 @@
-//! Paths that state files and installations have of each other, and how a small file is replaced.
+//! Path and file helpers for state files and installations, which refer to each other by path.
 
 use std::{
     ffi::OsString,
@@ -8,14 +8,15 @@ use std::{
     path::{Path, PathBuf},
 };
 
-/// Returns the folder of a path.
+/// Returns the directory that contains `path`, or `.` if the path has no parent.
 pub fn folder_of(path: &Path) -> &Path {
     path.parent()
         .filter(|folder| !folder.as_os_str().is_empty())
         .unwrap_or(Path::new("."))
 }
 
-/// Returns the absolute form of a path, which need not exist. Its folder is without links and `..`.
+/// Makes `path` absolute, even if the file doesn't exist. If its directory exists, symbolic links
+/// and `..` in the directory are resolved.
 pub fn absolute(path: &Path) -> PathBuf {
     match (fs::canonicalize(folder_of(path)), path.file_name()) {
         (Ok(folder), Some(name)) => folder.join(name),
@@ -23,42 +24,52 @@ pub fn absolute(path: &Path) -> PathBuf {
     }
 }
 
-/// Returns true if two paths lead to one file, which need not exist.
-pub fn is_same(one: &Path, other: &Path) -> bool {
-    let real = |path| fs::canonicalize(path).unwrap_or_else(|_| absolute(path));
-    real(one) == real(other)
+/// Returns `true` if both paths refer to the same file, which doesn't have to exist.
+pub fn is_same(a: &Path, b: &Path) -> bool {
+    let resolve = |path| fs::canonicalize(path).unwrap_or_else(|_| absolute(path));
+    resolve(a) == resolve(b)
 }
 
-/// Returns how the file `from` names the file `to`. Files in one folder of a project, at any depth below it, get a
-/// relative path, so that a copy of that folder is a lab of its own. `project` is without links and `..`.
+/// Returns the path that the file `from` should store to refer to the file `to`.
+///
+/// The path is relative if both files are somewhere inside `project`, so that a copy of the project
+/// is independent of the original. Otherwise, or if `project` is the root directory, the path is
+/// absolute. `project` must be a canonical path.
 pub fn reference(from: &Path, to: &Path, project: &Path) -> PathBuf {
-    let (from, to) = (absolute(from), absolute(to));
-    let is_together =
+    let from = absolute(from);
+    let to = absolute(to);
+    let both_in_project =
         project.parent().is_some() && from.starts_with(project) && to.starts_with(project);
-    pathdiff::diff_paths(&to, folder_of(&from))
-        .filter(|_| is_together)
-        .unwrap_or(to)
+    if both_in_project {
+        pathdiff::diff_paths(&to, folder_of(&from)).unwrap_or(to)
+    } else {
+        to
+    }
 }
 
-/// Makes a file under another name and renames it, so that a program that starts meanwhile finds the old one or the new
-/// one.
-pub fn place(path: &Path, make: impl FnOnce(&Path) -> io::Result<()>) -> io::Result<()> {
+/// Atomically creates or replaces the file at `path`, so that other programs never see it missing
+/// or partly written.
+///
+/// `create` receives a temporary path to create the file at, which is then renamed to `path`.
+pub fn place(path: &Path, create: impl FnOnce(&Path) -> io::Result<()>) -> io::Result<()> {
     let mut name = OsString::from(".");
     name.push(path.file_name().unwrap_or_default());
     name.push(".hsm-dojo-new");
-    let new = folder_of(path).join(name);
-    // A killed process may have left it.
-    let _ = fs::remove_file(&new);
-    make(&new)
-        .and_then(|()| fs::rename(&new, path))
-        .inspect_err(|_| _ = fs::remove_file(&new))
+    let temp_path = folder_of(path).join(name);
+
+    // A process that was killed may have left its temporary file behind.
+    let _ = fs::remove_file(&temp_path);
+    create(&temp_path)
+        .and_then(|()| fs::rename(&temp_path, path))
+        .inspect_err(|_| _ = fs::remove_file(&temp_path))
 }
 
-/// Gives a file the owner, group and permissions of another one, as far as this user is allowed to.
-pub fn copy_ownership(file: &File, other: &Metadata) -> io::Result<()> {
-    // Only root may give a file to another user. Anyone else may choose among their groups.
-    if fchown(file, Some(other.uid()), Some(other.gid())).is_err() {
-        let _ = fchown(file, None, Some(other.gid()));
+/// Copies the permissions from `source` to `file`, along with the owner and group if the current
+/// user is allowed to set them.
+pub fn copy_ownership(file: &File, source: &Metadata) -> io::Result<()> {
+    // Only root can change the owner, but other users can still pick one of their own groups.
+    if fchown(file, Some(source.uid()), Some(source.gid())).is_err() {
+        let _ = fchown(file, None, Some(source.gid()));
     }
-    file.set_permissions(other.permissions())
+    file.set_permissions(source.permissions())
 }

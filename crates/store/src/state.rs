@@ -1,4 +1,4 @@
-//! What a state file holds, and its JSON form.
+//! The contents of a state file, and their JSON representation.
 
 use std::path::PathBuf;
 
@@ -11,30 +11,32 @@ use serde::{Deserialize, Serialize};
 
 use crate::{Origin, StateError, journal};
 
-/// Value of the field `program` in every state file.
+/// The value of the `program` field in every state file.
 const PROGRAM: &str = "hsm-dojo";
-/// Value of the field `kind` in a world; a saved lab has no such field.
-const WORLD: &str = "world";
-/// Format version of a world.
+/// The value of the `kind` field in a saved world. A saved lab doesn't have this field.
+const WORLD_KIND: &str = "world";
+/// The format version of a world that's saved as a single JSON document.
 const WORLD_FORMAT: u32 = 1;
 
-/// What a state file holds.
+/// The contents of a state file.
 #[derive(Debug)]
 pub enum State {
-    /// A world that separate runs share.
+    /// A world without terminals, which several processes can share.
     World(Box<SharedWorld>),
-    /// A lab with its terminals, and with its lesson if it has one.
+    /// A complete lab, including its terminals and any lesson progress.
     Lab(Box<SavedLab>),
 }
 
-/// A world and how it began. Files of earlier versions do not say how.
+/// A world that several processes can share, along with the metadata that's saved with it.
 #[derive(Clone, Debug, PartialEq)]
 pub struct SharedWorld {
-    /// The simulated environment.
+    /// The current state of the simulated environment.
     pub world: World,
-    /// The options that created it.
+    /// The options that the world was created with, or `None` if the file comes from a release that
+    /// didn't record them.
     pub origin: Option<Origin>,
-    /// The file of the installation that has its client folder. A relative path starts at the folder of the state file.
+    /// The file of the installation that holds this world's client configuration directory, if any.
+    /// A relative path is resolved against the state file's directory.
     pub installation: Option<PathBuf>,
 }
 
@@ -48,23 +50,22 @@ impl SharedWorld {
         }
     }
 
-    /// Returns its text, with `world` in place of its own.
-    pub(crate) fn text(&self, world: &World) -> String {
-        let (program, kind) = (PROGRAM.to_owned(), WORLD.to_owned());
-        let (start, installation) = (self.origin.clone(), self.installation.clone());
-        saved::write(&Saved {
-            program,
-            kind,
+    /// Serializes `world` with this value's metadata. The world is a parameter so that a journal
+    /// can pass a copy with the chunks removed.
+    pub(crate) fn to_json(&self, world: &World) -> String {
+        saved::write(&SavedWorld {
+            program: PROGRAM.to_owned(),
+            kind: WORLD_KIND.to_owned(),
             format: WORLD_FORMAT,
-            start,
-            installation,
+            origin: self.origin.clone(),
+            installation: self.installation.clone(),
             world,
         })
     }
 }
 
 impl State {
-    /// Returns the world.
+    /// Returns the shared world, or the lab's world if the state is a lab.
     pub fn world(&self) -> &World {
         match self {
             Self::World(shared) => &shared.world,
@@ -72,7 +73,7 @@ impl State {
         }
     }
 
-    /// Replaces the world. New audit events do not count as done by the learner of a lesson.
+    /// Replaces the world. In a lesson, the learner doesn't get credit for any new audit events.
     pub fn set_world(&mut self, world: World) {
         match self {
             Self::World(shared) => shared.world = world,
@@ -80,7 +81,7 @@ impl State {
         }
     }
 
-    /// Returns how the world began, as far as the file says it.
+    /// Returns the options that the world was created with, if the file records them.
     pub fn origin(&self) -> Option<Origin> {
         match self {
             Self::World(shared) => shared.origin.clone(),
@@ -89,47 +90,50 @@ impl State {
     }
 }
 
-/// The fields that every version of both kinds has.
+/// The fields that identify a state file of any kind or format version.
 #[derive(Deserialize)]
-struct Head {
+struct Header {
     program: String,
     #[serde(default)]
     kind: Option<String>,
     format: u32,
 }
 
-/// The saved form of a world.
+/// The JSON layout of a [`SharedWorld`]. `W` is `&World` for saving and `World` for loading.
 #[derive(Serialize, Deserialize)]
-struct Saved<W> {
+struct SavedWorld<W> {
     program: String,
     kind: String,
     format: u32,
-    #[serde(default, skip_serializing_if = "Option::is_none")]
-    start: Option<Origin>,
+    #[serde(rename = "start", default, skip_serializing_if = "Option::is_none")]
+    origin: Option<Origin>,
     #[serde(default, skip_serializing_if = "Option::is_none")]
     installation: Option<PathBuf>,
     world: W,
 }
 
-/// Kind of state in a file.
+/// Which variant of [`State`] a file contains.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub(crate) enum Kind {
     World,
     Lab,
 }
 
-/// Returns the kind of state in a text, after checking that this program wrote it.
-pub(crate) fn kind(text: &str) -> Result<Kind, StateError> {
-    kind_of_tree(&parsed(text)?)
+/// Checks that `text` is a state file and returns its kind, without deserializing the state.
+pub(crate) fn detect_kind(text: &str) -> Result<Kind, StateError> {
+    kind_of_tree(&parse_json(text)?)
 }
 
-/// Parses a text. A later version may have a file of several lines, the first of which says so.
-fn parsed(text: &str) -> Result<saved::Value, StateError> {
+/// Parses `text` as a single JSON document.
+///
+/// A journal from a newer release has several lines, so it fails to parse. Its first line still
+/// gives the format version, which makes for a more helpful error.
+fn parse_json(text: &str) -> Result<saved::Value, StateError> {
     saved::parse_any_size(text).map_err(|error| {
-        let first = text.lines().next().and_then(|line| saved::parse(line).ok());
-        match first.map(|tree| kind_of_tree(&tree)) {
-            Some(Err(StateError::Newer(format))) if format > journal::FORMAT => {
-                StateError::Newer(format)
+        let first_line = text.lines().next().and_then(|line| saved::parse(line).ok());
+        match first_line.map(|tree| kind_of_tree(&tree)) {
+            Some(Err(StateError::NewerFormat(format))) if format > journal::FORMAT => {
+                StateError::NewerFormat(format)
             }
             _ => StateError::Unreadable(error),
         }
@@ -137,44 +141,41 @@ fn parsed(text: &str) -> Result<saved::Value, StateError> {
 }
 
 fn kind_of_tree(tree: &saved::Value) -> Result<Kind, StateError> {
-    let head: Head = saved::read_tree(tree).map_err(|_| StateError::Foreign)?;
-    if head.program != PROGRAM {
-        return Err(StateError::Foreign);
+    let header: Header = saved::read_tree(tree).map_err(|_| StateError::NotAStateFile)?;
+    if header.program != PROGRAM {
+        return Err(StateError::NotAStateFile);
     }
-    match head.kind.as_deref() {
+    match header.kind.as_deref() {
         None => Ok(Kind::Lab),
-        Some(WORLD) if head.format > WORLD_FORMAT => Err(StateError::Newer(head.format)),
-        Some(WORLD) => Ok(Kind::World),
-        Some(_) => Err(StateError::Foreign),
+        Some(WORLD_KIND) if header.format > WORLD_FORMAT => {
+            Err(StateError::NewerFormat(header.format))
+        }
+        Some(WORLD_KIND) => Ok(Kind::World),
+        Some(_) => Err(StateError::NotAStateFile),
     }
 }
 
-/// Reads the state in a text.
+/// Deserializes a world or lab that was saved as a single JSON document.
 pub(crate) fn parse(text: &str) -> Result<State, StateError> {
-    let tree = parsed(text)?;
+    let tree = parse_json(text)?;
     match kind_of_tree(&tree)? {
         Kind::World => {
-            let Saved {
-                world,
-                start: origin,
-                installation,
-                ..
-            } = saved::read_tree::<Saved<World>>(&tree)
-                .map_err(|error: saved::Error| StateError::Damaged(error.to_string()))?;
+            let saved: SavedWorld<World> = saved::read_tree(&tree)
+                .map_err(|error| StateError::Corrupted(error.to_string()))?;
             Ok(State::World(Box::new(SharedWorld {
-                world,
-                origin,
-                installation,
+                world: saved.world,
+                origin: saved.origin,
+                installation: saved.installation,
             })))
         }
         Kind::Lab => SavedLab::read_tree(&tree)
             .map(|lab| State::Lab(Box::new(lab)))
             .map_err(|error| match error {
                 LoadError::Unreadable(error) => StateError::Unreadable(error),
-                LoadError::Foreign => StateError::Foreign,
-                LoadError::InParts => StateError::InParts,
-                LoadError::Newer(format) => StateError::Newer(format),
-                LoadError::Damaged(what) => StateError::Damaged(what),
+                LoadError::Foreign => StateError::NotAStateFile,
+                LoadError::InParts => StateError::MissingChunks,
+                LoadError::Newer(format) => StateError::NewerFormat(format),
+                LoadError::Damaged(reason) => StateError::Corrupted(reason),
             }),
     }
 }
@@ -184,30 +185,37 @@ mod tests {
     use super::*;
 
     #[test]
-    fn each_kind_of_state_file_is_recognised() {
+    fn detects_each_kind_of_state_file() {
         let world = r#"{"program":"hsm-dojo","kind":"world","format":1}"#;
         let lab = r#"{"program":"hsm-dojo","format":1}"#;
-        assert!(matches!(kind(world), Ok(Kind::World)) && matches!(kind(lab), Ok(Kind::Lab)));
+        assert!(matches!(detect_kind(world), Ok(Kind::World)));
+        assert!(matches!(detect_kind(lab), Ok(Kind::Lab)));
         assert!(matches!(
-            kind(&world.replace('1', "9")),
-            Err(StateError::Newer(9))
+            detect_kind(&world.replace('1', "9")),
+            Err(StateError::NewerFormat(9))
         ));
+
         for text in [
             "{}",
             "[1]",
             r#"{"program":"other","format":1}"#,
             &world.replace("world", "install"),
         ] {
-            assert!(matches!(kind(text), Err(StateError::Foreign)), "{text:?}");
+            assert!(
+                matches!(detect_kind(text), Err(StateError::NotAStateFile)),
+                "{text:?}"
+            );
         }
+
         for text in ["", "\u{0}", &lab[..9]] {
             let not_json = matches!(
-                kind(text),
+                detect_kind(text),
                 Err(StateError::Unreadable(saved::Error::NotJson(_)))
             );
             assert!(not_json, "{text:?}");
         }
-        let deep = kind(&"[".repeat(200));
+
+        let deep = detect_kind(&"[".repeat(200));
         assert!(matches!(
             deep,
             Err(StateError::Unreadable(saved::Error::TooDeep))

@@ -1,24 +1,25 @@
-//! Reads, locks and atomically replaces state files.
+//! Reads, locks, and atomically replaces state files.
 //!
-//! A state file holds either a world, which processes can share, or the lab of a lesson or drill. A large world is
-//! stored as a [`Journal`], which saves append to. A file that isn't a valid state file is rejected and left untouched.
-//! Reading and saving enforce the same limits, so anything that's saved can be opened again.
+//! A state file holds either a world, which processes can share, or the lab of a lesson or drill. A
+//! large world is stored as a [`Journal`], which saves append to. A file that isn't a valid state
+//! file is rejected and left untouched. Reading and saving enforce the same limits, so anything
+//! that's saved can be opened again.
 //!
 //! # Locking
 //!
-//! Processes that share a state file coordinate through a lock file next to it. For each change, a process takes the
-//! lock, loads the world, drops the sessions of processes that have exited, applies the change, saves and unlocks. It
-//! doesn't hold the lock while it waits or accesses a real file. A lab includes its terminal, so a lab's file stays
-//! locked until the shell exits.
+//! Processes that share a state file coordinate through a lock file next to it. For each change, a
+//! process takes the lock, loads the world, drops the sessions of processes that have exited,
+//! applies the change, saves, and unlocks. It doesn't hold the lock while it waits or accesses a
+//! real file. A lab includes its terminal, so a lab's file stays locked until the shell exits.
 //!
-//! A process that can hold HSM sessions also keeps its own small file locked, so that the others can tell when it has
-//! exited (see [`lock_file`](super::lock_file)).
+//! A process that can hold HSM sessions also keeps its own small file locked, so that the others
+//! can tell when it has exited (see [`lock_file`](super::lock_file)).
 //!
 //! # Durability
 //!
-//! Saves aren't flushed to disk, because that would take longer than the command itself. A power failure can therefore
-//! leave an empty state file. The lock file distinguishes it from a new file, so it's rejected instead of
-//! reinitialized.
+//! Saves aren't flushed to disk, because that would take longer than the command itself. A power
+//! failure can therefore leave an empty state file. The lock file distinguishes it from a new file,
+//! so it's rejected instead of reinitialized.
 
 use std::{
     cell::RefCell,
@@ -27,47 +28,50 @@ use std::{
     io::{self, Read, Write},
     os::unix::fs::{MetadataExt, PermissionsExt},
     path::{Path, PathBuf},
-    string::FromUtf8Error,
     thread,
     time::Duration,
 };
 
 use dojo_base::saved;
 use dojo_cluster::hsm::Client;
+use dojo_lab::host::World;
 use rustix::{
     fs::{Access, access},
     process::geteuid,
 };
 
 use crate::{
-    FileError, StateError, journal,
-    journal::{Damage, Journal, Save, Scope, format_2, format_3},
-    lock_file,
-    lock_file::LockFile,
+    FileError, StateError,
+    journal::{self, CorruptionFlag, Journal, Save, Scope, format_2, format_3},
+    lock_file::{self, LockFile},
     paths::{copy_ownership, folder_of},
-    state::{Kind, SharedWorld, State, kind, parse},
+    state::{Kind, SharedWorld, State, detect_kind, parse},
 };
 
-/// The size limit for a state file. Reading and saving share it, so whatever is saved can be opened again.
+/// The size limit for a state file. It applies to both reading and saving, so anything that's saved
+/// can be opened again.
 pub const BYTES_MAX: u64 = 1 << 30;
-/// How every state file starts. A large file that starts differently is rejected without being read.
+/// The first bytes of every state file. A large file that starts differently is rejected without
+/// being read.
 const SIGNATURE: &[u8] = b"{\"program\":\"hsm-dojo\"";
-/// How often the lock of a lab is tried. A shell keeps the lock as long as it runs; any other command is done sooner.
-const TRIES: u32 = 100;
-/// Time between two tries.
-const PAUSE: Duration = Duration::from_millis(10);
-/// The client of the first process that works on a state file. Those of the terminals of a lab are smaller.
-const FIRST_PROCESS: u32 = 1 << 31;
+/// How many times to retry locking a lab's file. Most commands release the lock quickly, but a
+/// shell holds it until it exits, so there's no point in waiting longer.
+const LAB_LOCK_RETRIES: u32 = 100;
+const LOCK_RETRY_INTERVAL: Duration = Duration::from_millis(10);
+/// The client ID of the first process slot. Lower IDs belong to a lab's terminals.
+const FIRST_PROCESS_CLIENT: u32 = 1 << 31;
+/// The directory mode bit that stops users from replacing each other's files.
+const STICKY_BIT: u32 = 0o1000;
 
-/// A state file, which need not exist yet.
+/// A handle to a state file, which doesn't have to exist yet.
 #[derive(Debug)]
 pub struct StateFile {
     path: PathBuf,
     journal: RefCell<Journal>,
-    /// The world of the last save that the journal knows.
-    known: RefCell<Option<SharedWorld>>,
+    /// The world from the last save that `journal` read or wrote.
+    cached_world: RefCell<Option<SharedWorld>>,
     scope: Scope,
-    damage: Damage,
+    corruption: CorruptionFlag,
     /// [`BYTES_MAX`], except in tests.
     bytes_max: u64,
 }
@@ -79,8 +83,9 @@ pub struct FileLock<'a> {
     lock: LockFile,
 }
 
-/// A process that works on a state file, until it ends. Its number is the smallest free one, so that equal runs have
-/// equal numbers.
+/// A guard that shows other processes that this one is still using a state file.
+///
+/// Each process takes the lowest free slot, so identical runs get identical client IDs.
 #[derive(Debug)]
 pub struct ProcessSlot {
     /// The client that holds this process's HSM sessions.
@@ -89,7 +94,12 @@ pub struct ProcessSlot {
 }
 
 impl StateFile {
-    /// Opens the state file at a path. A file that exists must be a state file.
+    /// Opens the state file at `path` without creating or locking it.
+    ///
+    /// # Errors
+    ///
+    /// Fails if the path is empty or a dangling symbolic link, or if it refers to something that
+    /// isn't a readable state file. A missing or empty file isn't an error.
     pub fn open(path: &Path) -> Result<Self, FileError> {
         if path.as_os_str().is_empty() {
             return Err(FileError {
@@ -97,19 +107,21 @@ impl StateFile {
                 error: StateError::NoName,
             });
         }
-        // Resolves symbolic links, so that replacing the file keeps the link.
+
+        // Resolve symbolic links so that saving replaces the target instead of the link.
         let path = fs::canonicalize(path).unwrap_or_else(|_| path.to_owned());
         let file = Self {
             path,
             journal: RefCell::default(),
-            known: RefCell::default(),
+            cached_world: RefCell::default(),
             scope: Scope {
                 old_records: true,
                 backup_contents: true,
             },
-            damage: Damage::default(),
+            corruption: CorruptionFlag::default(),
             bytes_max: BYTES_MAX,
         };
+
         if let Ok(target) = fs::read_link(&file.path) {
             return Err(file.error(StateError::DanglingLink(target)));
         }
@@ -117,8 +129,8 @@ impl StateFile {
         Ok(file)
     }
 
-    /// Skips a world's old audit records and the contents of its backups, so that reading doesn't get slower as they
-    /// pile up. Saving still keeps them.
+    /// Skips a world's old audit records and the contents of its backups, so that reading doesn't
+    /// get slower as they pile up. Saving still keeps them.
     pub fn recent_records_only(self) -> Self {
         self.with_scope(Scope {
             old_records: false,
@@ -135,7 +147,7 @@ impl StateFile {
         self.with_scope(scope)
     }
 
-    /// Reads everything from now on.
+    /// Reads everything from now on, including old audit records and the contents of backups.
     pub fn with_old_records(self) -> Self {
         self.with_scope(Scope {
             old_records: true,
@@ -144,7 +156,7 @@ impl StateFile {
     }
 
     fn with_scope(self, scope: Scope) -> Self {
-        self.forget();
+        self.clear_cache();
         Self { scope, ..self }
     }
 
@@ -153,102 +165,123 @@ impl StateFile {
         Self { bytes_max, ..self }
     }
 
-    /// Fails if any keys or backups were damaged. They're parsed on first use, so call this after using a world and
-    /// before showing the result. Saving does its own check.
+    /// Fails if any keys or backups turned out to be corrupted.
+    ///
+    /// They're parsed on first use, so call this after using a world and before showing the result.
+    /// Saving does its own check.
     pub fn ensure_intact(&self) -> Result<(), FileError> {
-        if self.damage.was_found() {
-            Err(self.unreadable(journal::Error::Damaged))
+        if self.corruption.is_set() {
+            Err(self.journal_error(journal::Error::Corrupted))
         } else {
             Ok(())
         }
     }
 
-    /// Returns the path, without symbolic links if the file exists.
+    /// Returns the file's path, which is canonical if the file existed when it was opened.
     pub fn path(&self) -> &Path {
         &self.path
     }
 
-    /// Forgets what was read and written, so that the next reading begins anew.
-    fn forget(&self) {
+    /// Discards everything cached about the file, so that the next read starts from scratch.
+    fn clear_cache(&self) {
         self.journal.take();
-        self.known.take();
+        self.cached_world.take();
     }
 
-    /// Returns the kind of state; `None` if nothing is saved yet.
+    /// Returns the kind of state in the file, or `None` if nothing has been saved yet.
     fn kind(&self) -> Result<Option<Kind>, FileError> {
-        Ok(match self.contents()? {
-            None => None,
-            Some(Contents::Journal(_) | Contents::Format3(_) | Contents::Format2(_)) => {
-                Some(Kind::World)
-            }
-            Some(Contents::Text(text)) => Some(kind(&text).map_err(|error| self.error(error))?),
-        })
+        let kind = match self.contents()? {
+            None => return Ok(None),
+            Some(Contents::Journal(_) | Contents::Format3(_) | Contents::Format2(_)) => Kind::World,
+            Some(Contents::Json(text)) => detect_kind(&text).map_err(|error| self.error(error))?,
+        };
+        Ok(Some(kind))
     }
 
-    /// Waits for the lock of a world. A lab that a shell has open is [`StateError::Busy`].
+    /// Locks the file, waiting for any other process that holds the lock.
+    ///
+    /// # Errors
+    ///
+    /// Fails if the file or its lock file isn't writable. Returns [`StateError::Busy`] if the file
+    /// contains a lab and stays locked for about a second, as it does while a shell has it open.
     pub fn lock(&self) -> Result<FileLock<'_>, FileError> {
         self.check_writable()?;
-        let (path, mut tries) = (self.beside("", ".lock"), 0);
-        let failed = |error| self.system("can't write the lock file", error);
+
+        let path = self.sibling_path("", ".lock");
+        let lock_error = |error| self.io_error("can't write the lock file", error);
+        let mut retries = 0;
         loop {
-            if let Some(lock) = LockFile::try_take(&path).map_err(failed)? {
+            if let Some(lock) = LockFile::try_acquire(&path).map_err(lock_error)? {
                 return Ok(FileLock { file: self, lock });
             }
             match self.kind()? {
                 Some(Kind::World) => {
-                    let lock = LockFile::take(&path).map_err(failed)?;
+                    let lock = LockFile::acquire(&path).map_err(lock_error)?;
                     return Ok(FileLock { file: self, lock });
                 }
-                Some(Kind::Lab) if tries == TRIES => return Err(self.error(StateError::Busy)),
-                Some(Kind::Lab) => tries += 1,
-                // Another process is just making the file, and it is not known yet of which kind.
+                Some(Kind::Lab) if retries == LAB_LOCK_RETRIES => {
+                    return Err(self.error(StateError::Busy));
+                }
+                Some(Kind::Lab) => retries += 1,
+                // Another process is still creating the file, so its kind isn't known yet.
                 None => {}
             }
-            thread::sleep(PAUSE);
+            thread::sleep(LOCK_RETRY_INTERVAL);
         }
     }
 
-    /// Refuses a file that this user may not write, or may not replace. Replacing a read-only file would ignore that
-    /// mark, so root is refused, too.
+    /// Checks that the current user can both write to the file and replace it.
+    ///
+    /// Renaming over a file ignores its permissions, so this honors them explicitly. A read-only
+    /// file is rejected even for root.
     fn check_writable(&self) -> Result<(), FileError> {
-        // Other errors are reported when the file is read or written.
+        // If this fails, reading or writing the file will report the problem.
         let Ok(metadata) = fs::metadata(&self.path) else {
             return Ok(());
         };
         if metadata.permissions().readonly() || access(&self.path, Access::WRITE_OK).is_err() {
             return Err(self.error(StateError::ReadOnly));
         }
+
         let user = geteuid();
-        let is_ours = user.is_root() || metadata.uid() == user.as_raw();
-        let only_owners =
-            |folder: fs::Metadata| folder.mode() & 0o1000 != 0 && folder.uid() != user.as_raw();
-        match !is_ours && fs::metadata(folder_of(&self.path)).is_ok_and(only_owners) {
-            true => Err(self.error(StateError::OwnersOnly)),
-            false => Ok(()),
+        if user.is_root() || metadata.uid() == user.as_raw() {
+            return Ok(());
         }
+        if let Ok(parent) = fs::metadata(folder_of(&self.path))
+            && parent.mode() & STICKY_BIT != 0
+            && parent.uid() != user.as_raw()
+        {
+            return Err(self.error(StateError::StickyDirectory));
+        }
+        Ok(())
     }
 
-    /// True while the process of a client works on this file. A client that is a terminal of a saved lab has no
-    /// process, and stays.
+    /// Returns `true` if `client` belongs to a process that's still using this file, or to a
+    /// terminal in the saved lab. A saved terminal doesn't need a running process.
     pub fn is_present(&self, state: &State, client: Client) -> bool {
-        let is_terminal = matches!(state, State::Lab(lab) if lab.has_terminal_of(client));
-        is_terminal || client.0 >= FIRST_PROCESS && lock_file::is_taken(&self.presence(client))
+        if matches!(state, State::Lab(lab) if lab.has_terminal_of(client)) {
+            return true;
+        }
+        client.0 >= FIRST_PROCESS_CLIENT && lock_file::is_locked(&self.slot_path(client))
     }
 
-    /// Returns the path of the file that the process of a client keeps locked.
-    fn presence(&self, client: Client) -> PathBuf {
-        self.beside(".", &format!(".hsm-dojo-{}", client.0 - FIRST_PROCESS))
+    /// Returns the path of the lock file for `client`'s [`ProcessSlot`].
+    fn slot_path(&self, client: Client) -> PathBuf {
+        self.sibling_path(
+            ".",
+            &format!(".hsm-dojo-{}", client.0 - FIRST_PROCESS_CLIENT),
+        )
     }
 
-    /// Returns the path of a file whose name has the name of this one between two parts.
-    fn beside(&self, before: &str, behind: &str) -> PathBuf {
-        let mut name = OsString::from(before);
+    /// Returns this file's path with `prefix` and `suffix` added to the file name.
+    fn sibling_path(&self, prefix: &str, suffix: &str) -> PathBuf {
+        let mut name = OsString::from(prefix);
         name.push(self.path.file_name().unwrap_or_default());
-        name.push(behind);
+        name.push(suffix);
         folder_of(&self.path).join(name)
     }
 
-    /// Returns the error for this file.
+    /// Attaches this file's path to `error`.
     pub fn error(&self, error: StateError) -> FileError {
         FileError {
             path: self.path.clone(),
@@ -256,29 +289,47 @@ impl StateFile {
         }
     }
 
-    fn system(&self, doing: &'static str, error: io::Error) -> FileError {
-        self.error(StateError::System(doing, error))
+    fn io_error(&self, context: &'static str, error: io::Error) -> FileError {
+        self.error(StateError::Io(context, error))
     }
 
-    /// Returns what the file has; `None` if it does not exist or is empty.
+    fn read_error(&self, error: io::Error) -> FileError {
+        self.io_error("can't read this file", error)
+    }
+
+    fn write_error(&self, error: io::Error) -> FileError {
+        self.io_error("can't write to this file", error)
+    }
+
+    fn journal_error(&self, error: journal::Error) -> FileError {
+        match error {
+            journal::Error::Io(error) => self.read_error(error),
+            journal::Error::Corrupted => self.error(StateError::Corrupted(
+                "part of it is missing or unreadable".to_owned(),
+            )),
+        }
+    }
+
+    /// Opens the file and detects its format. Returns `None` if it's empty or doesn't exist.
     fn contents(&self) -> Result<Option<Contents>, FileError> {
+        let read_error = |error| self.read_error(error);
         let metadata = match fs::metadata(&self.path) {
-            Err(error) if error.kind() == io::ErrorKind::NotFound => return Ok(None),
-            Err(error) => return Err(self.system("can't read this file", error)),
             Ok(metadata) => metadata,
+            Err(error) if error.kind() == io::ErrorKind::NotFound => return Ok(None),
+            Err(error) => return Err(read_error(error)),
         };
         if !metadata.is_file() {
             return Err(self.error(StateError::NotAFile));
         }
-        let unreadable = |error| self.system("can't read this file", error);
-        let mut file = File::open(&self.path).map_err(unreadable)?;
+
+        let mut file = File::open(&self.path).map_err(read_error)?;
         let mut bytes = Vec::new();
         (&file)
             .take(journal::HEADER.len() as u64)
             .read_to_end(&mut bytes)
-            .map_err(unreadable)?;
+            .map_err(read_error)?;
         if metadata.len() > self.bytes_max
-            || metadata.len() > saved::BYTES_MAX as u64 && !bytes.starts_with(SIGNATURE)
+            || (metadata.len() > saved::BYTES_MAX as u64 && !bytes.starts_with(SIGNATURE))
         {
             return Err(self.error(StateError::TooLarge));
         }
@@ -286,28 +337,29 @@ impl StateFile {
             Ok(journal::HEADER) => return Ok(Some(Contents::Journal(file))),
             Ok(format_3::HEADER) => return Ok(Some(Contents::Format3(file))),
             Ok(format_2::HEADER) => return Ok(Some(Contents::Format2(file))),
-            _ => file.read_to_end(&mut bytes).map_err(unreadable)?,
-        };
+            _ => {}
+        }
+
+        file.read_to_end(&mut bytes).map_err(read_error)?;
         if bytes.is_empty() {
-            // An empty file, as mktemp creates it, holds nothing to lose.
+            // An empty file, such as one from `mktemp`, is safe to overwrite.
             return Ok(None);
         }
-        let no_text = |error: FromUtf8Error| {
+        let text = String::from_utf8(bytes).map_err(|error| {
             self.error(StateError::Unreadable(saved::Error::NotJson(
                 error.to_string(),
             )))
-        };
-        String::from_utf8(bytes)
-            .map_err(no_text)
-            .map(|text| Some(Contents::Text(text)))
+        })?;
+        Ok(Some(Contents::Json(text)))
     }
 
-    /// Reads the state; `None` if nothing is saved yet. Needs no lock, because a save is there as a whole or not at
-    /// all.
+    /// Reads the state, or returns `None` if nothing has been saved yet.
+    ///
+    /// This doesn't need the lock, because saves are atomic.
     pub fn read(&self) -> Result<Option<State>, FileError> {
-        let read = match self.contents()? {
+        let result = match self.contents()? {
             None => Ok(None),
-            Some(Contents::Text(text)) => parse(&text).map(Some).map_err(|error| self.error(error)),
+            Some(Contents::Json(text)) => parse(&text).map(Some).map_err(|error| self.error(error)),
             Some(Contents::Format2(file)) => self
                 .read_format_2(file)
                 .map(|shared| Some(State::World(Box::new(shared)))),
@@ -315,99 +367,92 @@ impl StateFile {
                 .read_format_3(&file)
                 .map(|shared| Some(State::World(Box::new(shared)))),
             Some(Contents::Journal(file)) => {
-                let shared = self.read_journal(&file).inspect_err(|_| self.forget())?;
+                let shared = self
+                    .read_journal(&file)
+                    .inspect_err(|_| self.clear_cache())?;
                 return Ok(Some(State::World(Box::new(shared))));
             }
         };
-        self.forget();
-        read
+
+        // The cache only applies to a journal in the current format.
+        self.clear_cache();
+        result
     }
 
     fn read_journal(&self, file: &File) -> Result<SharedWorld, FileError> {
         let mut journal = self.journal.borrow_mut();
-        if let Some(known) = self
-            .known
-            .borrow()
-            .as_ref()
-            .filter(|_| journal.is_current(file))
+        if let Some(cached) = self.cached_world.borrow().as_ref()
+            && journal.is_current(file)
         {
-            return Ok(known.clone());
+            return Ok(cached.clone());
         }
-        let mut shared = self.parse_world(
-            &journal
-                .read(file, self.scope)
-                .map_err(|error| self.unreadable(error))?,
-        )?;
+
+        let world_line = journal
+            .read(file, self.scope)
+            .map_err(|error| self.journal_error(error))?;
+        let mut shared = self.parse_world(&world_line)?;
         journal
-            .attach(&mut shared.world, &self.damage)
-            .map_err(|error| self.unreadable(error))?;
-        self.known.replace(Some(shared.clone()));
+            .attach(&mut shared.world, &self.corruption)
+            .map_err(|error| self.journal_error(error))?;
+        self.cached_world.replace(Some(shared.clone()));
         Ok(shared)
     }
 
     fn read_format_3(&self, file: &File) -> Result<SharedWorld, FileError> {
-        let mut saved = format_3::Saved::read(file).map_err(|error| self.unreadable(error))?;
-        let mut shared = self.parse_world(&saved.text)?;
-        saved
-            .attach(&mut shared.world)
-            .map_err(|error| self.unreadable(error))?;
+        let mut save = format_3::LastSave::read(file).map_err(|error| self.journal_error(error))?;
+        let mut shared = self.parse_world(&save.world_line)?;
+        save.attach(&mut shared.world)
+            .map_err(|error| self.journal_error(error))?;
         Ok(shared)
     }
 
     fn read_format_2(&self, mut file: File) -> Result<SharedWorld, FileError> {
         let mut bytes = Vec::new();
         file.read_to_end(&mut bytes)
-            .map_err(|error| self.system("can't read this file", error))?;
-        let saved = format_2::Saved::read(&bytes).map_err(|error| self.unreadable(error))?;
-        let mut shared = self.parse_world(&saved.text)?;
-        saved
-            .attach(&mut shared.world)
-            .map_err(|error| self.unreadable(error))?;
+            .map_err(|error| self.read_error(error))?;
+
+        let save = format_2::LastSave::read(&bytes).map_err(|error| self.journal_error(error))?;
+        let mut shared = self.parse_world(&save.world_line)?;
+        save.attach(&mut shared.world)
+            .map_err(|error| self.journal_error(error))?;
         Ok(shared)
     }
 
-    /// Reads the line of a journal that has the world.
-    fn parse_world(&self, text: &str) -> Result<SharedWorld, FileError> {
-        match parse(text) {
+    /// Parses a journal's world line. The resulting world is missing the data stored in chunks.
+    fn parse_world(&self, world_line: &str) -> Result<SharedWorld, FileError> {
+        match parse(world_line) {
             Ok(State::World(shared)) => Ok(*shared),
-            Err(error @ (StateError::Damaged(_) | StateError::Newer(_))) => Err(self.error(error)),
-            _ => Err(self.unreadable(journal::Error::Damaged)),
+            Err(error @ (StateError::Corrupted(_) | StateError::NewerFormat(_))) => {
+                Err(self.error(error))
+            }
+            _ => Err(self.journal_error(journal::Error::Corrupted)),
         }
     }
 
-    /// Returns the error for a journal that cannot be read.
-    fn unreadable(&self, error: journal::Error) -> FileError {
-        match error {
-            journal::Error::System(error) => self.system("can't read this file", error),
-            journal::Error::Damaged => self.error(StateError::Damaged(
-                "part of it is missing or \
-                unreadable"
-                    .to_owned(),
-            )),
-        }
-    }
-
-    /// Saves a world, by appending what has changed if it's large.
+    /// Saves a small world as a single JSON document, or a large one as a journal.
     fn write_world(&self, shared: &SharedWorld) -> Result<(), FileError> {
-        // A file that is about to be replaced may be damaged.
-        let old = if let Ok(Some(Contents::Journal(file))) = self.contents() {
-            Some(file)
-        } else {
-            None
+        // Ignore errors, so that a corrupted file can still be overwritten.
+        let old_file = match self.contents() {
+            Ok(Some(Contents::Journal(file))) => Some(file),
+            _ => None,
         };
+
         let mut is_too_deep = false;
-        let save =
-            self.journal
-                .borrow_mut()
-                .save(old.as_ref(), &shared.world, self.bytes_max, |world| {
-                    let text = shared.text(world);
-                    is_too_deep = saved::is_too_deep(&text);
-                    text
-                });
-        let Some(save) = save.map_err(|error| self.unreadable(error))? else {
-            self.forget();
-            return self.write(&shared.text(&shared.world));
+        let serialize = |world: &World| {
+            let text = shared.to_json(world);
+            is_too_deep = saved::is_too_deep(&text);
+            text
         };
+        let save = self
+            .journal
+            .borrow_mut()
+            .prepare_save(old_file.as_ref(), &shared.world, self.bytes_max, serialize)
+            .map_err(|error| self.journal_error(error))?;
+        let Some(save) = save else {
+            self.clear_cache();
+            return self.write_json(&shared.to_json(&shared.world));
+        };
+
         let written = match save {
             Save::Whole(bytes) => {
                 self.check_reopens(bytes.len() as u64, is_too_deep)?;
@@ -419,29 +464,22 @@ impl StateFile {
                 opened.and_then(|mut file| journal::append(&mut file, offset, &bytes))
             }
         };
-        let metadata = written.and_then(|()| fs::metadata(&self.path));
-        self.journal.borrow_mut().saved(
-            metadata
-                .map_err(|error| {
-                    self.system(
-                        "can't write to this \
-            file",
-                        error,
-                    )
-                })?
-                .ino(),
-        );
-        self.known.replace(Some(shared.clone()));
+        let metadata = written
+            .and_then(|()| fs::metadata(&self.path))
+            .map_err(|error| self.write_error(error))?;
+
+        self.journal.borrow_mut().finish_save(metadata.ino());
+        self.cached_world.replace(Some(shared.clone()));
         Ok(())
     }
 
-    fn write(&self, text: &str) -> Result<(), FileError> {
+    fn write_json(&self, text: &str) -> Result<(), FileError> {
         self.check_reopens(text.len() as u64, saved::is_too_deep(text))?;
         self.replace(text.as_bytes())
-            .map_err(|error| self.system("can't write to this file", error))
+            .map_err(|error| self.write_error(error))
     }
 
-    /// Rejects a save that couldn't be opened again, or that was computed from damaged data.
+    /// Rejects a save that couldn't be opened again, or that was computed from corrupted data.
     fn check_reopens(&self, file_bytes: u64, is_too_deep: bool) -> Result<(), FileError> {
         self.ensure_intact()?;
         if file_bytes > self.bytes_max {
@@ -453,19 +491,19 @@ impl StateFile {
         }
     }
 
-    /// Writes a temporary file and renames it, so that a reader sees either the old text or the new one. The caller has
-    /// the lock.
+    /// Replaces the file by renaming a temporary file over it, so that readers see either the old
+    /// contents or the new ones. The caller must hold the lock.
     fn replace(&self, bytes: &[u8]) -> io::Result<()> {
-        let new = self.beside(".", ".hsm-dojo-new");
-        // The lock keeps others away, so a file of this name is from a process that was killed.
-        let _ = fs::remove_file(&new);
-        let mut builder = tempfile::Builder::new();
-        // A new state file is made as any other file; the system takes from these rights what the umask denies.
-        builder
-            .prefix(new.file_name().unwrap_or_default())
+        let temp_path = self.sibling_path(".", ".hsm-dojo-new");
+        // We hold the lock, so an existing temporary file must be from a process that was killed.
+        let _ = fs::remove_file(&temp_path);
+
+        // Give a new state file the usual permissions: 0o666, minus the umask.
+        let mut file = tempfile::Builder::new()
+            .prefix(temp_path.file_name().unwrap_or_default())
             .rand_bytes(0)
-            .permissions(Permissions::from_mode(0o666));
-        let mut file = builder.tempfile_in(folder_of(&self.path))?;
+            .permissions(Permissions::from_mode(0o666))
+            .tempfile_in(folder_of(&self.path))?;
         file.as_file_mut().write_all(bytes)?;
         if let Ok(metadata) = fs::metadata(&self.path) {
             copy_ownership(file.as_file(), &metadata)?;
@@ -474,69 +512,72 @@ impl StateFile {
         Ok(())
     }
 
-    /// Returns the length of the file in bytes; `None` if there is none.
-    fn length(&self) -> Option<u64> {
+    /// Returns the file's size in bytes, or `None` if it doesn't exist.
+    fn size(&self) -> Option<u64> {
         fs::metadata(&self.path).ok().map(|metadata| metadata.len())
     }
 }
 
 impl FileLock<'_> {
-    /// Reads the state; `None` if nothing is saved yet.
+    /// Reads the state, or returns `None` if nothing has been saved yet.
+    ///
+    /// # Errors
+    ///
+    /// Unlike [`StateFile::read`], this also returns [`StateError::Emptied`] if the file has lost
+    /// its contents.
     pub fn read(&self) -> Result<Option<State>, FileError> {
-        // The lock file stays beside a state that was saved. Without one the empty file is new, as mktemp makes it.
-        match self.lock.is_old && self.file.length() == Some(0) {
-            true => Err(self.file.error(StateError::Emptied)),
-            false => self.file.read(),
+        // The lock file is only left in place after a save. Without one, an empty state file is
+        // simply new, as it would be after `mktemp`.
+        if self.lock.already_existed && self.file.size() == Some(0) {
+            return Err(self.file.error(StateError::Emptied));
         }
+        self.file.read()
     }
 
-    /// Makes this process known to the others until the result is dropped.
+    /// Registers this process as a user of the state file until the returned slot is dropped.
     pub fn enter(&self) -> Result<ProcessSlot, FileError> {
-        for client in (FIRST_PROCESS..Client::ELSEWHERE.0).map(Client) {
-            let taken = LockFile::try_take(&self.file.presence(client));
-            let taken = taken.map_err(|error| {
-                self.file.system(
-                    "can't create a lock file in the same \
-                directory",
-                    error,
-                )
+        for client in (FIRST_PROCESS_CLIENT..Client::ELSEWHERE.0).map(Client) {
+            let lock = LockFile::try_acquire(&self.file.slot_path(client)).map_err(|error| {
+                self.file
+                    .io_error("can't create a lock file in the same directory", error)
             })?;
-            if let Some(lock) = taken {
+            if let Some(lock) = lock {
                 return Ok(ProcessSlot { client, lock });
             }
         }
         Err(self.file.error(StateError::Busy))
     }
 
-    /// Replaces the state.
+    /// Saves an updated version of the state that was read from this file. To save an unrelated
+    /// state, use [`replace`](Self::replace).
     pub fn save(&self, state: &State) -> Result<(), FileError> {
         match state {
-            // The journal assumes that its last save was written.
+            // The journal assumes that the write succeeds, so it's out of date after a failure.
             State::World(shared) => self
                 .file
                 .write_world(shared)
-                .inspect_err(|_| self.file.forget()),
-            State::Lab(lab) => self.file.write(&lab.save()),
+                .inspect_err(|_| self.file.clear_cache()),
+            State::Lab(lab) => self.file.write_json(&lab.save()),
         }
     }
 
-    /// Replaces the state by one that has nothing to do with it.
+    /// Overwrites the file with `state`, without reusing any of its previous contents.
     pub fn replace(&self, state: &State) -> Result<(), FileError> {
-        self.file.forget();
+        self.file.clear_cache();
         self.save(state)
     }
 
-    /// Replaces the state by the text of a lab.
+    /// Overwrites the file with a lab that's already serialized.
     pub fn save_lab(&self, text: &str) -> Result<(), FileError> {
-        self.file.write(text)
+        self.file.write_json(text)
     }
 }
 
 impl Drop for FileLock<'_> {
     fn drop(&mut self) {
-        let has_new_file = !self.lock.is_old && self.file.length() == Some(0);
-        if has_new_file || self.file.length().is_none() {
-            // Nothing was saved, so nothing is to stay.
+        let is_new_and_empty = !self.lock.already_existed && self.file.size() == Some(0);
+        if is_new_and_empty || self.file.size().is_none() {
+            // Nothing was saved, so don't leave a lock file behind.
             self.lock.remove();
         }
     }
@@ -548,15 +589,15 @@ impl Drop for ProcessSlot {
     }
 }
 
-/// What a file has.
+/// A state file whose format has been detected from its first line.
 enum Contents {
-    /// One text.
-    Text(String),
-    /// A world with what was appended.
+    /// The complete text of a file that isn't a journal.
+    Json(String),
+    /// A journal in the current format.
     Journal(File),
-    /// A journal of format 3.
+    /// A format 3 journal.
     Format3(File),
-    /// A journal of format 2, read up to the end of its first line.
+    /// A format 2 journal, with the cursor just after the header.
     Format2(File),
 }
 
@@ -568,10 +609,10 @@ mod tests {
     use crate::Origin;
 
     #[test]
-    fn what_cannot_be_read_is_told_apart() {
+    fn each_kind_of_invalid_file_gets_its_own_error() {
         let folder = tempfile::tempdir().unwrap();
         let path = folder.path().join("lab");
-        for (bytes, words) in [
+        for (bytes, expected) in [
             (
                 &b"{\n\"program\": 7,,"[..],
                 "isn't valid JSON (key must be a string at line 2 column 14)",
@@ -599,14 +640,14 @@ mod tests {
         ] {
             fs::write(&path, bytes).unwrap();
             let opened = StateFile::open(&path).and_then(|file| file.read());
-            let told = opened.unwrap_err().to_string();
-            assert!(told.contains(words), "{words}: {told}");
+            let message = opened.unwrap_err().to_string();
+            assert!(message.contains(expected), "{expected}: {message}");
             assert_eq!(fs::read(&path).unwrap(), bytes);
         }
     }
 
     #[test]
-    fn a_saved_world_is_read_back_unchanged() {
+    fn saved_world_round_trips() {
         let folder = tempfile::tempdir().unwrap();
         let file = StateFile::open(&folder.path().join("w")).unwrap();
         let origin = Origin {
@@ -618,12 +659,13 @@ mod tests {
         };
         let lock = file.lock().unwrap();
         assert!(lock.read().unwrap().is_none());
+
         for origin in [Some(origin.clone()), None] {
             let shared =
                 || SharedWorld::new(Preset::ThreeHsms.world(Flavour::Windows, 3), origin.clone());
             lock.save(&State::World(Box::new(shared()))).unwrap();
             let Some(State::World(read)) = lock.read().unwrap() else {
-                panic!("another kind")
+                panic!("expected a world")
             };
             assert_eq!(*read, shared());
         }

@@ -1,4 +1,4 @@
-//! Caches the users, keys and backups read from a journal. They stay unparsed until something uses them.
+//! Caches the users, keys, and backups read from a journal. They stay unparsed until they're used.
 
 use std::{
     cell::{Cell, RefCell},
@@ -24,17 +24,20 @@ use super::{
     lines::{Span, check_spans, read_span, split_chunk_line},
 };
 
-/// Records that a chunk turned out to be damaged when it was finally parsed.
+/// Records that a chunk turned out to be corrupted when it was finally parsed. Clones share the
+/// same flag.
 ///
-/// The simulation carries on with an empty value in that case, so nothing it computed may be shown or saved.
+/// The simulation continues with an empty value in that case, so nothing it computed may be shown
+/// or saved.
 #[derive(Clone, Debug, Default)]
-pub struct Damage(Rc<Cell<bool>>);
+pub struct CorruptionFlag(Rc<Cell<bool>>);
 
-impl Damage {
-    pub fn was_found(&self) -> bool {
+impl CorruptionFlag {
+    pub fn is_set(&self) -> bool {
         self.0.get()
     }
 
+    /// Returns the parsed value. If parsing failed, sets the flag and returns `empty()`.
     fn unwrap_or<T>(&self, parsed: Result<T, LoadError>, empty: fn() -> T) -> T {
         parsed.unwrap_or_else(|_| {
             self.0.set(true);
@@ -48,7 +51,9 @@ struct Chunk {
     text: String,
 }
 
-/// Chunks of one file, except for audit logs. Unparsed values keep it alive, so they outlast the file's compaction.
+/// The chunks of one file, except for audit logs.
+///
+/// Unparsed values keep the chunks alive, so they can still be parsed after the file is compacted.
 pub(super) struct ChunkCache {
     chunks: Rc<RefCell<BTreeMap<ChunkKey, Chunk>>>,
     spans: BTreeSet<Span>,
@@ -90,7 +95,8 @@ impl ChunkCache {
         );
     }
 
-    /// Reads the chunks at these positions, all of which lie before `end`. Returns the ones that weren't cached yet.
+    /// Reads the chunks at `spans`, which must all lie before `end`. Returns the keys of the chunks
+    /// that weren't already cached.
     pub fn read_spans(
         &mut self,
         file: &File,
@@ -98,28 +104,29 @@ impl ChunkCache {
         end: u64,
     ) -> Result<Vec<ChunkKey>, Error> {
         check_spans(spans, end)?;
+
         let mut keys = Vec::new();
         for span in spans {
-            if !self.spans.contains(span) {
-                let line = read_span(file, *span)?;
-                let (key, text) = str::from_utf8(&line)
-                    .ok()
-                    .and_then(split_chunk_line)
-                    .ok_or(Error::Damaged)?;
-                let key = ChunkKey::from(key);
-                self.insert(&key, *span, text);
-                keys.push(key);
+            if self.spans.contains(span) {
+                continue;
             }
+            let line = read_span(file, *span)?;
+            let (key, text) = str::from_utf8(&line)
+                .ok()
+                .and_then(split_chunk_line)
+                .ok_or(Error::Corrupted)?;
+            let key = ChunkKey::from(key);
+            self.insert(&key, *span, text);
+            keys.push(key);
         }
         Ok(keys)
     }
 
     /// Returns the chunks that a cached chunk refers to directly.
     pub fn references(&self, key: &ChunkKey) -> Result<Vec<ChunkKey>, Error> {
-        Ok(references(
-            key,
-            &self.chunks.borrow().get(key).ok_or(Error::Damaged)?.text,
-        )?)
+        let chunks = self.chunks.borrow();
+        let chunk = chunks.get(key).ok_or(Error::Corrupted)?;
+        Ok(references(key, &chunk.text)?)
     }
 
     /// Returns the positions of these chunks, in file order.
@@ -128,10 +135,10 @@ impl ChunkCache {
         let spans: Option<BTreeSet<Span>> = keys
             .map(|key| chunks.get(key).map(|chunk| chunk.span))
             .collect();
-        Ok(spans.ok_or(Error::Damaged)?.into_iter().collect())
+        Ok(spans.ok_or(Error::Corrupted)?.into_iter().collect())
     }
 
-    /// Tells a writer about the pages that have been parsed, so that it doesn't serialize the unchanged ones.
+    /// Gives `writer` the pages parsed so far, so that it can skip serializing the unchanged ones.
     pub fn share_pages(&self, writer: &mut ChunkWriter) {
         writer.learn_pages(&self.reader.borrow());
     }
@@ -141,7 +148,7 @@ impl ChunkCache {
 #[derive(Clone)]
 struct LazyParser {
     reader: Rc<RefCell<ChunkReader<'static>>>,
-    damage: Damage,
+    corruption: CorruptionFlag,
 }
 
 impl LazyParser {
@@ -151,10 +158,10 @@ impl LazyParser {
         parse: impl Fn(&mut ChunkReader<'static>, &ChunkKey) -> Result<T, LoadError> + 'static,
         empty: fn() -> T,
     ) -> Lazy<T> {
-        let Self { reader, damage } = self.clone();
-        let own_key = key.clone();
+        let Self { reader, corruption } = self.clone();
+        let owned_key = key.clone();
         Lazy::unparsed(key.as_str(), move || {
-            damage.unwrap_or(parse(&mut reader.borrow_mut(), &own_key), empty)
+            corruption.unwrap_or(parse(&mut reader.borrow_mut(), &owned_key), empty)
         })
     }
 
@@ -170,16 +177,16 @@ impl LazyParser {
 /// Resolves references from a cache, leaving keys and backups unparsed.
 pub(super) struct LazySource<'a> {
     parser: LazyParser,
-    /// Knows the audit records that are in memory.
+    /// Supplies the audit records that are already in memory.
     logs: &'a mut ChunkWriter,
 }
 
 impl<'a> LazySource<'a> {
-    pub fn new(cache: &ChunkCache, logs: &'a mut ChunkWriter, damage: &Damage) -> Self {
+    pub fn new(cache: &ChunkCache, logs: &'a mut ChunkWriter, corruption: &CorruptionFlag) -> Self {
         Self {
             parser: LazyParser {
                 reader: Rc::clone(&cache.reader),
-                damage: damage.clone(),
+                corruption: corruption.clone(),
             },
             logs,
         }

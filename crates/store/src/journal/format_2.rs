@@ -1,10 +1,11 @@
-//! Reads format 2 journals, which identify logs by number instead of by key. The next save converts the file.
+//! Reads format 2 journals, which identify logs by number instead of by key. The next save converts
+//! the file to the current format.
 //!
 //! ```text
 //! {"program":"hsm-dojo","kind":"world","format":2}
 //! {"log":0,"chunk":0,"events":[...]}                   a chunk of an audit log
-//! {"program":"hsm-dojo","kind":"world","format":1,...} the world without the chunks of its logs
-//! {"sealed":[[0,1]],...}                               the end of a save: number and chunks of each log
+//! {"program":"hsm-dojo","kind":"world","format":1,...} the world without its log chunks
+//! {"sealed":[[0,1]],...}                               the footer
 //! ```
 
 use std::{collections::BTreeMap, rc::Rc};
@@ -16,11 +17,12 @@ use serde::Deserialize;
 
 use super::{Error, LOG_CHUNKS_MAX, format_3::FOOTER_START, lines::parse_line};
 
-/// The first line.
+/// The first line of a format 2 journal.
 pub const HEADER: &str = "{\"program\":\"hsm-dojo\",\"kind\":\"world\",\"format\":2}\n";
 
 #[derive(Deserialize)]
-struct End {
+struct Footer {
+    /// For each HSM, the number that identifies its log and how many chunks the log has.
     sealed: Vec<(u32, usize)>,
 }
 
@@ -31,53 +33,57 @@ struct Chunk {
     events: Vec<AuditEvent>,
 }
 
-/// The last complete save.
-pub struct Saved {
-    /// The world without the chunks of its logs.
-    pub text: String,
-    end: End,
+/// The last complete save in a format 2 journal.
+pub struct LastSave {
+    /// The serialized world, without its log chunks.
+    pub world_line: String,
+    footer: Footer,
     logs: BTreeMap<u32, Vec<Rc<AuditChunk>>>,
 }
 
-impl Saved {
+impl LastSave {
     pub fn read(bytes: &[u8]) -> Result<Self, Error> {
         let lines: Vec<_> = bytes.split_inclusive(|byte| *byte == b'\n').collect();
-        let last = lines
+        let footer_index = lines
             .iter()
-            .rposition(|line| line.starts_with(FOOTER_START) && line.ends_with(b"\n"));
-        let [earlier @ .., state, end] = &lines[..=last.ok_or(Error::Damaged)?] else {
-            return Err(Error::Damaged);
+            .rposition(|line| line.starts_with(FOOTER_START) && line.ends_with(b"\n"))
+            .ok_or(Error::Corrupted)?;
+        let [earlier @ .., world_line, footer_line] = &lines[..=footer_index] else {
+            return Err(Error::Corrupted);
         };
+
         let mut logs = BTreeMap::<_, Vec<_>>::new();
         for line in earlier.iter().filter(|line| line.starts_with(b"{\"log\":")) {
             let Chunk { log, chunk, events } = parse_line(line)?;
-            let known = logs.entry(log).or_default();
-            if !(known.len()..LOG_CHUNKS_MAX).contains(&chunk) {
-                return Err(Error::Damaged);
+            let chunks = logs.entry(log).or_default();
+            if !(chunks.len()..LOG_CHUNKS_MAX).contains(&chunk) {
+                return Err(Error::Corrupted);
             }
-            // Older ones were dropped.
-            known.resize(chunk, AuditChunk::absent());
-            known.push(AuditChunk::new(events).ok_or(Error::Damaged)?);
+            // Insert placeholders for older chunks that were dropped from the file.
+            chunks.resize(chunk, AuditChunk::absent());
+            chunks.push(AuditChunk::new(events).ok_or(Error::Corrupted)?);
         }
-        let text = String::from_utf8(state.to_vec())
+
+        let world_line = String::from_utf8(world_line.to_vec())
             .ok()
-            .filter(|text| saved::parse_any_size(text).is_ok());
+            .filter(|text| saved::parse_any_size(text).is_ok())
+            .ok_or(Error::Corrupted)?;
         Ok(Self {
-            text: text.ok_or(Error::Damaged)?,
-            end: parse_line(end)?,
+            world_line,
+            footer: parse_line(footer_line)?,
             logs,
         })
     }
 
-    /// Puts the chunks in front of the logs of the world.
+    /// Puts the log chunks back into the world that was parsed from `world_line`.
     pub fn attach(&self, world: &mut World) -> Result<(), Error> {
-        let devices: Vec<_> = world.cluster.devices_mut().collect();
-        if devices.len() != self.end.sealed.len() {
-            return Err(Error::Damaged);
+        let hsms: Vec<_> = world.cluster.devices_mut().collect();
+        if hsms.len() != self.footer.sealed.len() {
+            return Err(Error::Corrupted);
         }
-        for (hsm, (log, count)) in devices.into_iter().zip(&self.end.sealed) {
-            let known = self.logs.get(log).map_or(&[][..], Vec::as_slice);
-            hsm.attach_sealed(known.get(..*count).ok_or(Error::Damaged)?.to_vec());
+        for (hsm, (log, count)) in hsms.into_iter().zip(&self.footer.sealed) {
+            let chunks = self.logs.get(log).map_or(&[][..], Vec::as_slice);
+            hsm.attach_sealed(chunks.get(..*count).ok_or(Error::Corrupted)?.to_vec());
         }
         Ok(())
     }

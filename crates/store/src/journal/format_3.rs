@@ -1,4 +1,5 @@
-//! Reads format 3 journals, which keep backups inline and locate pages by position. The next save converts the file.
+//! Reads format 3 journals, which keep backups inline and locate pages by position. The next save
+//! converts the file to the current format.
 //!
 //! ```text
 //! {"program":"hsm-dojo","kind":"world","format":3}
@@ -22,10 +23,10 @@ use super::{
     lines::{Span, check_spans, chunk_lines, last_line, parse_line, read_span},
 };
 
-/// The first line.
+/// The first line of a format 3 journal.
 pub const HEADER: &str = "{\"program\":\"hsm-dojo\",\"kind\":\"world\",\"format\":3}\n";
 
-/// How every footer starts, in format 2 as well.
+/// The first bytes of every footer in formats 2 and 3.
 pub(super) const FOOTER_START: &[u8] = b"{\"sealed\":";
 
 #[derive(Deserialize)]
@@ -45,32 +46,34 @@ struct Footer {
     world_bytes: u64,
 }
 
-/// The last complete save.
-pub struct Saved {
-    /// The world without its chunks and pages.
-    pub text: String,
+/// The last complete save in a format 3 journal.
+pub struct LastSave {
+    /// The serialized world, without its chunks and pages.
+    pub world_line: String,
     footer: Footer,
     logs: ChunkWriter,
     user_pages: Vec<Vec<Rc<User>>>,
     key_pages: Vec<Vec<Rc<Key>>>,
 }
 
-impl Saved {
+impl LastSave {
     pub fn read(file: &File) -> Result<Self, Error> {
         let (footer, (footer_start, _)) = last_line::<Footer>(file, FOOTER_START)?;
         let start = footer_start
             .checked_sub(footer.world_bytes)
-            .ok_or(Error::Damaged)?;
-        let text = String::from_utf8(read_span(file, (start, footer.world_bytes))?)
-            .map_err(|_| Error::Damaged)?;
+            .ok_or(Error::Corrupted)?;
+        let world_line = String::from_utf8(read_span(file, (start, footer.world_bytes))?)
+            .map_err(|_| Error::Corrupted)?;
+
         let mut logs = ChunkWriter::default();
         for line in chunk_lines(&read_span(file, (0, start))?, 0) {
             logs.learn(&line.key, line.text)?;
         }
+
         let user_pages = read_pages(file, &footer.user_pages, start)?;
         let key_pages = read_pages(file, &footer.key_pages, start)?;
         Ok(Self {
-            text,
+            world_line,
             footer,
             logs,
             user_pages,
@@ -78,7 +81,7 @@ impl Saved {
         })
     }
 
-    /// Puts the audit logs, users and keys back into the world that was parsed from `text`.
+    /// Puts the audit logs, users, and keys back into the world that was parsed from `world_line`.
     pub fn attach(&mut self, world: &mut World) -> Result<(), Error> {
         let Footer {
             sealed,
@@ -86,31 +89,32 @@ impl Saved {
             keys,
             ..
         } = &self.footer;
-        let devices: Vec<_> = world.devices_mut().collect();
-        if devices.len() != sealed.len()
-            || devices.len() != users.len()
-            || ![0, devices.len()].contains(&keys.len())
+        let hsms: Vec<_> = world.devices_mut().collect();
+        if sealed.len() != hsms.len()
+            || users.len() != hsms.len()
+            || (!keys.is_empty() && keys.len() != hsms.len())
         {
-            return Err(Error::Damaged);
+            return Err(Error::Corrupted);
         }
-        for (index, hsm) in devices.into_iter().enumerate() {
+
+        for (index, hsm) in hsms.into_iter().enumerate() {
             let (last, count) = &sealed[index];
             if *count > LOG_CHUNKS_MAX {
-                return Err(Error::Damaged);
+                return Err(Error::Corrupted);
             }
             hsm.attach_sealed(self.logs.log(last.as_ref(), *count));
             if !users[index].is_empty() {
-                hsm.attach_users(Rc::new(join(&self.user_pages, &users[index])?));
+                hsm.attach_users(Rc::new(concat_pages(&self.user_pages, &users[index])?));
             }
             if let Some(indexes) = keys.get(index).filter(|indexes| !indexes.is_empty()) {
-                hsm.attach_keys(join(&self.key_pages, indexes)?.into());
+                hsm.attach_keys(concat_pages(&self.key_pages, indexes)?.into());
             }
         }
         Ok(())
     }
 }
 
-/// Parses the pages at these positions, all of which lie before `end`.
+/// Parses the pages at `spans`, which must all lie before `end`.
 fn read_pages<T: DeserializeOwned>(
     file: &File,
     spans: &[Span],
@@ -123,13 +127,13 @@ fn read_pages<T: DeserializeOwned>(
         .collect()
 }
 
-fn join<T>(pages: &[Vec<Rc<T>>], indexes: &[usize]) -> Result<Vec<Rc<T>>, Error> {
+fn concat_pages<T>(pages: &[Vec<Rc<T>>], indexes: &[usize]) -> Result<Vec<Rc<T>>, Error> {
     if indexes.len() > pages.len() {
-        return Err(Error::Damaged);
+        return Err(Error::Corrupted);
     }
     let selected: Option<Vec<&[Rc<T>]>> = indexes
         .iter()
         .map(|index| pages.get(*index).map(Vec::as_slice))
         .collect();
-    Ok(selected.ok_or(Error::Damaged)?.concat())
+    Ok(selected.ok_or(Error::Corrupted)?.concat())
 }

@@ -12,7 +12,7 @@ use serde::de::DeserializeOwned;
 use super::Error;
 use crate::state_file::BYTES_MAX;
 
-/// How much of the end of a file is searched for the footer before resorting to the whole file.
+/// How much of the end of a file is searched for the footer before falling back to the whole file.
 const TAIL_BYTES: u64 = 1 << 15;
 
 /// The offset and length of a line, including its line break.
@@ -25,15 +25,16 @@ pub(super) struct ChunkLine<'a> {
     pub span: Span,
 }
 
-/// Formats the line for a chunk.
-pub(super) fn chunk_line(key: &ChunkKey, text: &str) -> String {
+pub(super) fn format_chunk_line(key: &ChunkKey, text: &str) -> String {
     format!("{{\"key\":\"{}\",\"chunk\":{text}}}\n", key.as_str())
 }
 
-/// Finds the chunks in a part of a file that starts at `offset`. They aren't parsed, because there may be thousands.
+/// Finds the chunks in `bytes`, which were read from the file at `offset`. The chunks aren't
+/// parsed, because there may be thousands.
 pub(super) fn chunk_lines(bytes: &[u8], offset: u64) -> impl Iterator<Item = ChunkLine<'_>> {
     let mut next = offset;
-    // Splitting text is much faster than splitting bytes. A chunk that isn't valid UTF-8 counts as missing.
+    // Splitting a `str` is much faster than splitting bytes. A chunk that isn't valid UTF-8 is
+    // treated as missing.
     bytes.utf8_chunks().flat_map(move |part| {
         let mut start = next;
         next += (part.valid().len() + part.invalid().len()) as u64;
@@ -50,7 +51,7 @@ pub(super) fn chunk_lines(bytes: &[u8], offset: u64) -> impl Iterator<Item = Chu
     })
 }
 
-/// Returns the name and the text of the chunk on a line.
+/// Returns the key and the JSON text of the chunk on `line`, or `None` if it isn't a chunk line.
 pub(super) fn split_chunk_line(line: &str) -> Option<(&str, &str)> {
     line.strip_prefix("{\"key\":\"")?
         .strip_suffix("}\n")?
@@ -58,19 +59,20 @@ pub(super) fn split_chunk_line(line: &str) -> Option<(&str, &str)> {
 }
 
 pub(super) fn parse_line<T: DeserializeOwned>(line: &[u8]) -> Result<T, Error> {
-    serde_json::from_slice(line).map_err(|_| Error::Damaged)
+    serde_json::from_slice(line).map_err(|_| Error::Corrupted)
 }
 
 pub(super) fn read_span(file: &File, (offset, length): Span) -> Result<Vec<u8>, Error> {
     if offset.saturating_add(length) > BYTES_MAX {
-        return Err(Error::Damaged);
+        return Err(Error::Corrupted);
     }
     let mut bytes = vec![0; length as usize];
     file.read_exact_at(&mut bytes, offset)?;
     Ok(bytes)
 }
 
-/// Checks that spans could all lie before `end`. Overlapping spans could otherwise fill the memory from a small file.
+/// Checks that `spans` are short enough to all fit before `end`. Otherwise, a small file could
+/// exhaust memory by listing many overlapping spans.
 pub(super) fn check_spans(spans: &[Span], end: u64) -> Result<(), Error> {
     let total = spans
         .iter()
@@ -78,17 +80,17 @@ pub(super) fn check_spans(spans: &[Span], end: u64) -> Result<(), Error> {
     if total <= end {
         Ok(())
     } else {
-        Err(Error::Damaged)
+        Err(Error::Corrupted)
     }
 }
 
-/// Parses the last complete line that begins with `start`.
+/// Parses the last complete line that starts with `prefix`.
 ///
-/// An interrupted save can only leave a line without its line break. So a complete line that doesn't parse is damage,
-/// and falling back to an earlier one would silently undo a change.
+/// An interrupted save can only leave a line without its line break. A complete line that doesn't
+/// parse is therefore corrupted, and falling back to an earlier one would silently undo a change.
 pub(super) fn last_line<T: DeserializeOwned>(
     file: &File,
-    start: &[u8],
+    prefix: &[u8],
 ) -> Result<(T, Span), Error> {
     let size = file.metadata()?.len();
     for length in [TAIL_BYTES.min(size), size] {
@@ -96,17 +98,17 @@ pub(super) fn last_line<T: DeserializeOwned>(
         let mut offset = size;
         for line in tail.split_inclusive(|byte| *byte == b'\n').rev() {
             offset -= line.len() as u64;
-            // The tail may begin in the middle of a line.
-            let is_whole = offset > size - length && line.ends_with(b"\n");
-            if is_whole && line.starts_with(start) {
+            // The tail may start in the middle of a line.
+            let is_complete = offset > size - length && line.ends_with(b"\n");
+            if is_complete && line.starts_with(prefix) {
                 return Ok((parse_line(line)?, (offset, line.len() as u64)));
             }
         }
     }
-    Err(Error::Damaged)
+    Err(Error::Corrupted)
 }
 
-/// Writes bytes at an offset and removes whatever follows. A write that fails leaves nothing behind.
+/// Truncates the file to `offset` and appends `bytes`. A partial write is rolled back.
 pub fn append(file: &mut File, offset: u64, bytes: &[u8]) -> io::Result<()> {
     file.set_len(offset)?;
     file.seek(SeekFrom::Start(offset))?;

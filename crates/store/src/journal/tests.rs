@@ -13,7 +13,7 @@ use crate::{FileError, SharedWorld, State, StateError, state_file::StateFile};
 
 const IPS: [&str; 3] = ["10.0.2.9", "10.0.3.11", "10.0.1.12"];
 
-/// A folder with a state file.
+/// A temporary directory with one state file. Each call to `file` acts like a separate process.
 struct Folder {
     _folder: TempDir,
     path: PathBuf,
@@ -57,12 +57,12 @@ fn save(file: &StateFile, world: &World) {
     file.lock().unwrap().save(&state).unwrap();
 }
 
-fn world() -> World {
+fn new_world() -> World {
     Preset::ThreeHsms.world(Flavour::Linux, 1)
 }
 
-/// Adds records to the audit log of an HSM: an even number.
-fn record(world: &mut World, ip: &str, records: usize) {
+/// Adds records to an HSM's audit log by logging in and out, so `records` must be even.
+fn add_records(world: &mut World, ip: &str, records: usize) {
     for _ in 0..records / 2 {
         world.clock = world.clock.plus_micros(1);
         let at = world.clock;
@@ -73,7 +73,7 @@ fn record(world: &mut World, ip: &str, records: usize) {
     }
 }
 
-fn lengths(world: &World) -> Vec<usize> {
+fn log_lengths(world: &World) -> Vec<usize> {
     world
         .cluster
         .nodes()
@@ -83,8 +83,9 @@ fn lengths(world: &World) -> Vec<usize> {
 }
 
 #[test]
-fn a_world_with_a_short_log_is_one_text_and_a_long_one_is_read_back_unchanged() {
-    let (folder, mut world) = (Folder::new(), world());
+fn world_becomes_journal_once_log_is_long_and_round_trips() {
+    let folder = Folder::new();
+    let mut world = new_world();
     let file = folder.file();
     for (records, is_journal) in [
         (0, false),
@@ -95,99 +96,109 @@ fn a_world_with_a_short_log_is_one_text_and_a_long_one_is_read_back_unchanged() 
         (64, true),
     ] {
         for ip in IPS {
-            record(&mut world, ip, records);
+            add_records(&mut world, ip, records);
         }
         save(&file, &world);
-        assert_eq!(
-            (
-                folder.is_journal(),
-                read(&file) == world,
-                folder.read() == world
-            ),
-            (is_journal, true, true)
-        );
+        assert_eq!(folder.is_journal(), is_journal);
+        assert!(read(&file) == world);
+        assert!(folder.read() == world);
     }
-    save(&file, &self::world());
-    assert_eq!(
-        (folder.is_journal(), folder.read() == self::world()),
-        (false, true)
-    );
+
+    save(&file, &new_world());
+    assert!(!folder.is_journal());
+    assert!(folder.read() == new_world());
 }
 
 #[test]
-fn the_bytes_of_a_save_do_not_grow_with_the_log() {
-    let (folder, mut world) = (Folder::new(), world());
+fn save_size_does_not_grow_with_log() {
+    let folder = Folder::new();
+    let mut world = new_world();
     let file = folder.file();
-    let (mut appended, mut rewritten) = (Vec::new(), 0);
+    let mut appended = Vec::new();
+    let mut compactions = 0;
     for round in 0..600 {
-        record(&mut world, IPS[round % 3], 16);
-        let before = if round > 100 { folder.size() } else { u64::MAX };
+        add_records(&mut world, IPS[round % 3], 16);
+        // Don't measure the first rounds, in which the file becomes a journal.
+        if round <= 100 {
+            save(&file, &world);
+            continue;
+        }
+        let before = folder.size();
         save(&file, &world);
         match folder.size().checked_sub(before) {
             Some(bytes) => appended.push(bytes),
-            None => rewritten += usize::from(round > 100),
+            None => compactions += 1,
         }
     }
-    let (first, last) = (&appended[..50], &appended[appended.len() - 50..]);
+
+    let first = &appended[..50];
+    let last = &appended[appended.len() - 50..];
+    let allowed_bytes = first.iter().max().unwrap() * 11 / 10;
     assert!(
-        last.iter().max() <= first.iter().max().map(|most| most * 11 / 10).as_ref(),
+        *last.iter().max().unwrap() <= allowed_bytes,
         "{first:?} {last:?}"
     );
     assert!(
-        (1..=40).contains(&rewritten),
-        "the file is written anew now and then: {rewritten}"
+        (1..=40).contains(&compactions),
+        "the file should be compacted occasionally, but was compacted {compactions} times"
     );
-    let whole = fs::read_to_string(&folder.path).unwrap();
-    let log = whole
+
+    let text = fs::read_to_string(&folder.path).unwrap();
+    let log_bytes = text
         .lines()
         .filter(|line| line.starts_with("{\"key\":"))
         .map(str::len)
         .sum::<usize>() as u64;
     assert!(
-        folder.size() < 2 * log.max(GROWTH_BYTES_MIN) + (1 << 16),
-        "{} for {log}",
+        folder.size() < 2 * log_bytes.max(GROWTH_BYTES_MIN) + (1 << 16),
+        "the file has {} bytes for {log_bytes} bytes of log",
         folder.size()
     );
     assert_eq!(folder.read(), world);
 }
 
 #[test]
-fn a_save_that_is_cut_off_at_any_byte_leaves_the_one_before() {
-    let (folder, mut before) = (Folder::new(), world());
-    record(&mut before, IPS[0], 100);
+fn truncated_save_falls_back_to_previous_save() {
+    let folder = Folder::new();
+    let mut before = new_world();
+    add_records(&mut before, IPS[0], 100);
     save(&folder.file(), &before);
     let size = folder.size();
     let mut after = before.clone();
-    record(&mut after, IPS[0], 64);
+    add_records(&mut after, IPS[0], 64);
+
+    // Like a real command, change the world that was read from the file.
     let file = folder.file();
-    // As the program does: the world that is changed is the one that was read.
     let mut world = read(&file);
-    record(&mut world, IPS[0], 64);
+    add_records(&mut world, IPS[0], 64);
     save(&file, &world);
     assert!(world == after);
-    let whole = fs::read(&folder.path).unwrap();
-    assert!(whole.len() as u64 > size, "it was appended");
-    for end in (size..whole.len() as u64)
+    let bytes = fs::read(&folder.path).unwrap();
+    assert!(bytes.len() as u64 > size, "the save should be appended");
+
+    for end in (size..bytes.len() as u64)
         .step_by(997)
-        .chain([size, whole.len() as u64 - 1])
+        .chain([size, bytes.len() as u64 - 1])
     {
-        fs::write(&folder.path, &whole[..usize::try_from(end).unwrap()]).unwrap();
+        fs::write(&folder.path, &bytes[..usize::try_from(end).unwrap()]).unwrap();
         let file = folder.file();
         let mut world = read(&file);
-        assert_eq!(world, before, "cut off at {end}");
-        record(&mut world, IPS[0], 64);
+        assert_eq!(world, before, "truncated at {end}");
+
+        add_records(&mut world, IPS[0], 64);
         save(&file, &world);
         assert_eq!(
             folder.read(),
             after,
-            "and the next save removes what is left"
+            "the next save should replace the partial one"
         );
     }
 }
 
 #[test]
-fn processes_that_take_turns_lose_no_record() {
-    let (folder, mut expected) = (Folder::new(), world());
+fn alternating_processes_lose_no_records() {
+    let folder = Folder::new();
+    let mut expected = new_world();
     save(&folder.file(), &expected);
     let processes = [
         folder.file(),
@@ -201,213 +212,231 @@ fn processes_that_take_turns_lose_no_record() {
             &processes[round % 3]
         };
         let mut world = read(file);
-        assert_eq!(lengths(&world), lengths(&expected), "{round}");
+        assert_eq!(log_lengths(&world), log_lengths(&expected), "{round}");
         for world in [&mut world, &mut expected] {
-            record(world, IPS[round % 2], 10);
+            add_records(world, IPS[round % 2], 10);
         }
         save(file, &world);
     }
     assert_eq!(folder.read(), expected);
     assert_eq!(read(&processes[0]), expected);
+
     let recent = read(&folder.file().recent_records_only());
     let log = recent.cluster.at(IPS[0]).unwrap().audit_log();
-    assert!(
-        log.get(0).is_none() && log.len() > 600,
-        "old records are not in memory"
-    );
+    assert!(log.get(0).is_none(), "old records shouldn't be in memory");
+    assert!(log.len() > 600);
 }
 
 #[test]
-fn a_log_that_goes_back_is_saved_as_it_is() {
-    let (folder, mut world) = (Folder::new(), world());
+fn rewound_and_diverged_logs_round_trip() {
+    let folder = Folder::new();
+    let mut world = new_world();
     let file = folder.file();
     let mut states = Vec::new();
     for _ in 0..6 {
         states.push(world.clone());
-        record(&mut world, IPS[1], 50);
+        add_records(&mut world, IPS[1], 50);
         save(&file, &world);
     }
+
     for index in [5, 2, 4, 1, 5, 0, 3] {
         save(&file, &states[index]);
-        assert_eq!(
-            (read(&file), folder.read()),
-            (states[index].clone(), states[index].clone()),
-            "{index}"
-        );
-        // Another way from there.
-        let mut other = states[index].clone();
-        record(&mut other, IPS[1], 150);
-        record(&mut other, IPS[2], 80);
-        save(&file, &other);
-        assert_eq!(
-            (read(&file), folder.read()),
-            (other.clone(), other),
-            "{index}"
-        );
+        assert_eq!(read(&file), states[index], "{index}");
+        assert_eq!(folder.read(), states[index], "{index}");
+
+        let mut diverged = states[index].clone();
+        add_records(&mut diverged, IPS[1], 150);
+        add_records(&mut diverged, IPS[2], 80);
+        save(&file, &diverged);
+        assert_eq!(read(&file), diverged, "{index}");
+        assert_eq!(folder.read(), diverged, "{index}");
     }
 }
 
 #[test]
-fn an_hsm_that_is_removed_and_added_again_begins_a_log_of_its_own() {
-    let (folder, mut world) = (Folder::new(), world());
+fn replacement_hsm_gets_its_own_log() {
+    let folder = Folder::new();
+    let mut world = new_world();
     let file = folder.file();
     for ip in IPS {
-        record(&mut world, ip, 150);
+        add_records(&mut world, ip, 150);
     }
     save(&file, &world);
+
     let mut world = read(&file);
     world.cluster.remove(IPS[0]);
     world.add_hsm().unwrap();
-    let added = world.cluster.nodes()[2].eni_ip.clone();
+    let added_ip = world.cluster.nodes()[2].eni_ip.clone();
     save(&file, &world);
+
     for _ in 0..3 {
-        let mut now = read(&file);
-        assert_eq!(now, world);
-        record(&mut now, &added, 90);
-        save(&file, &now);
-        world = now;
+        let mut current = read(&file);
+        assert_eq!(current, world);
+        add_records(&mut current, &added_ip, 90);
+        save(&file, &current);
+        world = current;
     }
     assert_eq!(folder.read(), world);
 }
 
 #[test]
-fn a_file_that_was_replaced_by_a_copy_is_read_anew() {
-    let (folder, mut world) = (Folder::new(), world());
+fn file_overwritten_with_older_copy_is_reread() {
+    let folder = Folder::new();
+    let mut world = new_world();
     let file = folder.file();
-    record(&mut world, IPS[0], 100);
+    add_records(&mut world, IPS[0], 100);
     save(&file, &world);
     let copy = fs::read(&folder.path).unwrap();
-    let first = read(&file);
-    let mut one = first.clone();
-    record(&mut one, IPS[0], 100);
-    save(&file, &one);
+
+    let original = read(&file);
+    let mut changed = original.clone();
+    add_records(&mut changed, IPS[0], 100);
+    save(&file, &changed);
+
     fs::write(&folder.path, copy).unwrap();
-    let mut other = read(&file);
-    assert_eq!(other, first);
-    other.clock = other.clock.plus_micros(1_000_000);
-    record(&mut other, IPS[0], 100);
-    save(&file, &other);
-    assert_eq!((read(&file), folder.read()), (other.clone(), other));
+    let mut restored = read(&file);
+    assert_eq!(restored, original);
+
+    restored.clock = restored.clock.plus_micros(1_000_000);
+    add_records(&mut restored, IPS[0], 100);
+    save(&file, &restored);
+    assert_eq!(read(&file), restored);
+    assert_eq!(folder.read(), restored);
 }
 
 #[test]
-fn the_newest_records_of_a_very_long_log_are_kept() {
-    let (folder, mut world) = (Folder::new(), world());
+fn compaction_keeps_newest_records_of_very_long_log() {
+    let folder = Folder::new();
+    let mut world = new_world();
     let file = folder.file();
-    let bound = LOG_CHUNKS_KEPT * 64;
-    record(&mut world, IPS[0], bound + 10_000);
+    let records_kept = LOG_CHUNKS_KEPT * 64;
+    add_records(&mut world, IPS[0], records_kept + 10_000);
     save(&file, &world);
-    let chunks = || chunk_lines(&fs::read(&folder.path).unwrap(), 0).count();
-    assert_eq!(chunks(), LOG_CHUNKS_KEPT);
-    // A process that has no old records in memory writes the file anew, too.
-    let (other, mut most) = (folder.file().recent_records_only(), 0);
-    while chunks() > most {
-        most = chunks();
+    let chunk_count = || chunk_lines(&fs::read(&folder.path).unwrap(), 0).count();
+    assert_eq!(chunk_count(), LOG_CHUNKS_KEPT);
+
+    // A process that hasn't read the old records can compact the file too.
+    let recent_only = folder.file().recent_records_only();
+    let mut peak = 0;
+    while chunk_count() > peak {
+        peak = chunk_count();
         for _ in 0..40 {
-            let mut recent = read(&other);
+            let mut recent = read(&recent_only);
             for world in [&mut recent, &mut world] {
-                record(world, IPS[0], 2);
+                add_records(world, IPS[0], 2);
                 world
                     .put_file(MachineId::Instance, "large", Some("x".repeat(60_000)))
                     .unwrap();
             }
-            save(&other, &recent);
+            save(&recent_only, &recent);
         }
     }
-    assert!(
-        most > LOG_CHUNKS_KEPT && chunks() <= LOG_CHUNKS_KEPT + 1,
-        "{most} {}",
-        chunks()
-    );
-    let read = folder.read();
-    let log = read.cluster.at(IPS[0]).unwrap().audit_log();
-    assert_eq!(lengths(&read), lengths(&world));
-    assert!(log.iter().count() >= bound && log.iter().count() < bound + 128);
+    assert!(peak > LOG_CHUNKS_KEPT, "{peak}");
+    assert!(chunk_count() <= LOG_CHUNKS_KEPT + 1, "{}", chunk_count());
+
+    let reopened = folder.read();
+    let log = reopened.cluster.at(IPS[0]).unwrap().audit_log();
+    assert_eq!(log_lengths(&reopened), log_lengths(&world));
+    assert!(log.iter().count() >= records_kept);
+    assert!(log.iter().count() < records_kept + 128);
     assert_eq!(
         log.last(),
         world.cluster.at(IPS[0]).unwrap().audit_log().last()
     );
-    let (rows, _) =
-        dojo_lab::view::audit(&read, &dojo_lab::view::AuditFilter::default(), usize::MAX);
-    assert!(rows.len() >= bound, "the rest can be shown");
+
+    let (rows, _) = dojo_lab::view::audit(
+        &reopened,
+        &dojo_lab::view::AuditFilter::default(),
+        usize::MAX,
+    );
+    assert!(
+        rows.len() >= records_kept,
+        "the remaining records should be viewable"
+    );
 }
 
 #[test]
-fn a_change_of_one_user_among_many_appends_one_page() {
-    let (folder, mut world) = (Folder::new(), Preset::Big.world(Flavour::Linux, 1));
+fn changing_one_of_many_users_appends_one_page() {
+    let folder = Folder::new();
+    let mut world = Preset::Big.world(Flavour::Linux, 1);
     let file = folder.file();
     save(&file, &world);
-    let whole = saved::write(&world).len() as u64;
+    let json_bytes = saved::write(&world).len() as u64;
     assert!(
-        folder.size() < whole / 15,
-        "equal pages are written once: {} of {whole}",
+        folder.size() < json_bytes / 15,
+        "identical pages should be written once: {} of {json_bytes} bytes",
         folder.size()
     );
+
     let addresses: Vec<_> = world
         .cluster
         .nodes()
         .iter()
         .map(|node| node.eni_ip.clone())
         .collect();
-    let pages = || {
+    let page_count = || {
         fs::read_to_string(&folder.path)
             .unwrap()
             .matches(r#""chunk":{"users":"#)
             .count()
     };
-    let other = folder.file();
-    for (round, on) in [&addresses[..], &addresses[3..5]].into_iter().enumerate() {
-        let (before, password) = (
-            pages(),
-            Secret::new(&world.salt, &format!("password{round}")),
-        );
-        for ip in on {
+    let other_process = folder.file();
+    for (round, targets) in [&addresses[..], &addresses[3..5]].into_iter().enumerate() {
+        let before = page_count();
+        let password = Secret::new(&world.salt, &format!("password{round}"));
+        for ip in targets {
             world.cluster.change_device(ip, |hsm| {
                 hsm.set_user_password(UserType::Cu, "user_700", password.clone())
             });
         }
         save(&file, &world);
-        assert_eq!(pages(), before + 1);
-        assert!(read(&other) == world && read(&file) == world);
+        assert_eq!(page_count(), before + 1);
+        assert!(read(&other_process) == world);
+        assert!(read(&file) == world);
     }
 }
 
+/// Checks that a state file containing any of `texts` is reported as corrupted and left unchanged.
 #[track_caller]
-fn assert_refused(folder: &Folder, texts: &[String]) {
+fn assert_corrupted(folder: &Folder, texts: &[String]) {
     for text in texts {
         fs::write(&folder.path, text).unwrap();
-        let refused = folder.file().read();
-        let is_damaged = matches!(
-            &refused,
+        let result = folder.file().read();
+        let is_corrupted = matches!(
+            &result,
             Err(FileError {
-                error: StateError::Damaged(_),
+                error: StateError::Corrupted(_),
                 ..
             })
         );
-        assert!(is_damaged, "{}", &text[text.len().saturating_sub(300)..]);
+        assert!(is_corrupted, "{}", &text[text.len().saturating_sub(300)..]);
         assert!(fs::read_to_string(&folder.path).unwrap() == *text);
     }
 }
 
-/// Returns a journal without its last two lines, and without the one before the last.
-fn without_lines(text: &str) -> [String; 2] {
+/// Returns two broken copies of a journal: one without its world line and footer, and one without
+/// just the world line.
+fn with_missing_lines(text: &str) -> [String; 2] {
     let lines: Vec<&str> = text.lines().collect();
-    let (first, last) = (&lines[..lines.len() - 2], &lines[lines.len() - 1..]);
+    let chunks = &lines[..lines.len() - 2];
+    let footer = &lines[lines.len() - 1..];
     [
-        first.join("\n") + "\n",
-        [first, last].concat().join("\n") + "\n",
+        chunks.join("\n") + "\n",
+        [chunks, footer].concat().join("\n") + "\n",
     ]
 }
 
 #[test]
-fn a_damaged_file_is_refused_and_left_as_it_is() {
-    let (folder, mut world) = (Folder::new(), world());
-    record(&mut world, IPS[0], 200);
+fn rejects_corrupted_journal() {
+    let folder = Folder::new();
+    let mut world = new_world();
+    add_records(&mut world, IPS[0], 200);
     let password = Secret::new(&world.salt, "password1");
     world.cluster.change_device(IPS[1], |hsm| {
-        *hsm = hsm.clone().with_crypto_users(100, &password)
+        *hsm = hsm.clone().with_crypto_users(100, &password);
     });
     save(&folder.file(), &world);
+
     let text = fs::read_to_string(&folder.path).unwrap();
     let changes = [
         ("\"log_chunks\":4", "\"log_chunks\":99999999999"),
@@ -424,42 +453,40 @@ fn a_damaged_file_is_refused_and_left_as_it_is() {
         ("\"name\":\"user_70\"", "\"name\":\"user_07\""),
         ("\"sequence\":70,", "\"sequence\":71,"),
     ];
-    assert_refused(&folder, &changes.map(|(from, to)| text.replace(from, to)));
-    assert_refused(&folder, &[HEADER.to_owned()]);
-    assert_refused(&folder, &without_lines(&text));
-    fs::write(
-        &folder.path,
-        text.replacen("\"format\":4", "\"format\":5", 1),
-    )
-    .unwrap();
-    let refused = StateFile::open(&folder.path);
+    assert_corrupted(&folder, &changes.map(|(from, to)| text.replace(from, to)));
+    assert_corrupted(&folder, &[HEADER.to_owned()]);
+    assert_corrupted(&folder, &with_missing_lines(&text));
+
+    let newer = text.replacen("\"format\":4", "\"format\":5", 1);
+    fs::write(&folder.path, newer).unwrap();
+    let result = StateFile::open(&folder.path);
     assert!(
         matches!(
-            refused,
+            result,
             Err(FileError {
-                error: StateError::Newer(5),
+                error: StateError::NewerFormat(5),
                 ..
             })
         ),
-        "{refused:?}"
+        "{result:?}"
     );
 }
 
 #[test]
-fn a_corrupted_footer_is_reported_instead_of_falling_back_to_the_save_before() {
+fn corrupted_footer_does_not_fall_back_to_previous_save() {
     let folder = Folder::new();
     let file = folder.file();
-    let mut world = world();
+    let mut world = new_world();
     for _ in 0..2 {
-        record(&mut world, IPS[0], 100);
+        add_records(&mut world, IPS[0], 100);
         save(&file, &world);
     }
     let text = fs::read_to_string(&folder.path).unwrap();
-    assert_refused(&folder, &[format!("{}?\n", text.trim_end())]);
+    assert_corrupted(&folder, &[format!("{}?\n", text.trim_end())]);
 }
 
 #[test]
-fn a_damaged_file_of_format_3_is_refused_and_left_as_it_is() {
+fn rejects_corrupted_format_3_journal() {
     let folder = Folder::new();
     let text = include_str!("../../../../tests/samples/backups_3.txt");
     let changes = [
@@ -470,16 +497,14 @@ fn a_damaged_file_of_format_3_is_refused_and_left_as_it_is() {
         ("\"users\":[[],[]]", "\"users\":[[]]"),
         ("\"sequence\":70,", "\"sequence\":71,"),
     ];
-    assert_refused(&folder, &changes.map(|(from, to)| text.replace(from, to)));
-    assert_refused(&folder, &[format_3::HEADER.to_owned()]);
+    assert_corrupted(&folder, &changes.map(|(from, to)| text.replace(from, to)));
+    assert_corrupted(&folder, &[format_3::HEADER.to_owned()]);
 }
 
 #[test]
-fn a_damaged_file_of_format_2_is_refused_and_left_as_it_is() {
-    let (folder, text) = (
-        Folder::new(),
-        include_str!("../../../../tests/samples/long_log.txt"),
-    );
+fn rejects_corrupted_format_2_journal() {
+    let folder = Folder::new();
+    let text = include_str!("../../../../tests/samples/long_log.txt");
     let changes = [
         ("\"sealed\":[[0,1]", "\"sealed\":[[0,99999999999]"),
         ("\"sealed\":[[0,1]", "\"sealed\":["),
@@ -487,6 +512,6 @@ fn a_damaged_file_of_format_2_is_refused_and_left_as_it_is() {
         ("\"chunk\":0,", "\"chunk\":\"0\","),
         ("\"sequence\":7,", ""),
     ];
-    assert_refused(&folder, &changes.map(|(from, to)| text.replace(from, to)));
-    assert_refused(&folder, &[format_2::HEADER.to_owned()]);
+    assert_corrupted(&folder, &changes.map(|(from, to)| text.replace(from, to)));
+    assert_corrupted(&folder, &[format_2::HEADER.to_owned()]);
 }

@@ -1,9 +1,7 @@
-//! Tests worlds with keys, backups and multiple clusters: what each command parses, and that every save can be
-//! reopened.
+//! Tests worlds with keys, backups, and multiple clusters: what each command parses, and that every
+//! save can be reopened.
 
-use std::fs;
-
-use std::rc::Rc;
+use std::{fs, rc::Rc};
 
 use dojo_cluster::{
     hsm::{Key, UserType},
@@ -36,7 +34,7 @@ fn world_with_keys(count: u32) -> World {
     world
 }
 
-/// Gives every HSM of the current cluster more keys, without the time that generating them would take.
+/// Adds keys to every HSM in the current cluster by cloning one, which is faster than generating.
 fn add_keys(world: &mut World, count: u32) {
     let Some(template) = world
         .cluster
@@ -70,17 +68,14 @@ fn shell(world: &mut World, line: &str) -> String {
     *world = lab.world().clone();
     effects
         .iter()
-        .filter_map(|effect| {
-            if let Effect::Print(text) = effect {
-                Some(text.plain())
-            } else {
-                None
-            }
+        .filter_map(|effect| match effect {
+            Effect::Print(text) => Some(text.plain()),
+            _ => None,
         })
         .collect()
 }
 
-/// A shell substitution that picks one item, such as a `BackupId` from `Backups`, by its position.
+/// Returns a shell substitution that picks an item by position, such as a `BackupId` in `Backups`.
 fn pick(list: &str, field: &str, position: i8) -> String {
     let operation = list.to_lowercase();
     format!(
@@ -103,13 +98,13 @@ fn delete_hsm(cluster: i8) -> String {
 
 fn restore(backup: i8) -> String {
     format!(
-        "aws cloudhsmv2 create-cluster --hsm-type hsm2m.medium --mode FIPS --subnet-ids subnet-fd54af9b \
-         --source-backup-id {}",
+        "aws cloudhsmv2 create-cluster --hsm-type hsm2m.medium --mode FIPS \
+         --subnet-ids subnet-fd54af9b --source-backup-id {}",
         pick("Backups", "BackupId", backup)
     )
 }
 
-/// Adds an HSM and deletes it again, which makes two backups.
+/// Adds an HSM and deletes it again, which creates two backups.
 fn back_up_twice(world: &mut World) {
     shell(
         world,
@@ -117,7 +112,7 @@ fn back_up_twice(world: &mut World) {
     );
 }
 
-/// Saves a large file in the world until the journal is compacted, and then saves the world as it was.
+/// Forces a compaction by repeatedly saving the world with a large file in it, then restores it.
 fn compact(file: &StateFile) {
     let original = File::open(file.path()).unwrap();
     let world = read(file);
@@ -163,11 +158,12 @@ fn has_parsed_backup_contents(world: &World) -> bool {
 }
 
 #[test]
-fn a_command_parses_only_the_keys_and_backups_that_it_uses() {
+fn command_parses_only_keys_and_backups_it_uses() {
     let folder = Folder::new();
     let mut world = world_with_keys(100);
     back_up_twice(&mut world);
     save(&folder.file(), &world);
+
     // Whether each command parses the keys, the list of backups, and the contents of a backup.
     let cases = [
         (
@@ -203,31 +199,27 @@ fn a_command_parses_only_the_keys_and_backups_that_it_uses() {
 }
 
 #[test]
-fn backups_share_pages_with_the_live_keys_and_are_not_read_unless_needed() {
+fn backups_share_pages_with_live_keys_and_are_read_only_when_needed() {
     let folder = Folder::new();
     let mut world = world_with_keys(640);
     let bytes_read = |world: &World| {
         fs::remove_file(&folder.path).ok();
         save(&folder.file(), world);
+
+        let scope = Scope {
+            old_records: false,
+            backup_contents: false,
+        };
         let mut journal = Journal::default();
         journal
-            .read(
-                &File::open(&folder.path).unwrap(),
-                Scope {
-                    old_records: false,
-                    backup_contents: false,
-                },
-            )
+            .read(&File::open(&folder.path).unwrap(), scope)
             .unwrap();
+
         let last = journal.last.unwrap();
-        last.lines.len() as u64
-            + last
-                .footer
-                .spans
-                .iter()
-                .map(|(_, length)| length)
-                .sum::<u64>()
+        let chunk_bytes: u64 = last.footer.spans.iter().map(|(_, length)| length).sum();
+        last.lines.len() as u64 + chunk_bytes
     };
+
     let read_without = bytes_read(&world);
     let size_without = folder.size();
     for _ in 0..26 {
@@ -236,8 +228,9 @@ fn backups_share_pages_with_the_live_keys_and_are_not_read_unless_needed() {
     assert_eq!(
         backup_count(&world),
         53,
-        "no backup is dropped to make room"
+        "no backup should be dropped to make room"
     );
+
     let read_with = bytes_read(&world);
     assert!(
         read_with < read_without * 6 / 5,
@@ -251,7 +244,7 @@ fn backups_share_pages_with_the_live_keys_and_are_not_read_unless_needed() {
 }
 
 #[test]
-fn compaction_keeps_the_keys_that_only_a_backup_has() {
+fn compaction_keeps_keys_that_exist_only_in_backup() {
     let folder = Folder::new();
     let mut expected = world_with_keys(100);
     back_up_twice(&mut expected);
@@ -264,7 +257,7 @@ fn compaction_keeps_the_keys_that_only_a_backup_has() {
 }
 
 #[test]
-fn a_change_that_does_not_fit_is_rejected_and_the_file_still_works() {
+fn oversized_change_is_rejected_and_file_stays_usable() {
     let folder = Folder::new();
     for keys in [0, 100] {
         let before = world_with_keys(keys);
@@ -351,7 +344,8 @@ fn step() -> impl Strategy<Value = Step> {
         4 => cluster.clone().prop_map(create_hsm),
         2 => cluster.clone().prop_map(delete_hsm),
         1 => cluster.prop_map(|position| {
-            format!("aws cloudhsmv2 delete-cluster --cluster-id {}", pick("Clusters", "ClusterId", position))
+            let id = pick("Clusters", "ClusterId", position);
+            format!("aws cloudhsmv2 delete-cluster --cluster-id {id}")
         }),
         2 => backup.clone().prop_map(restore),
         1 => on_backup("delete-backup"),
@@ -377,9 +371,10 @@ proptest! {
         ..ProptestConfig::default()
     })]
 
-    /// `expected` is never saved, so it has no digests and every comparison with it checks the actual contents.
+    /// `expected` is never saved, so it has no digests and every comparison with it checks the
+    /// actual contents.
     #[test]
-    fn every_step_reopens_from_a_state_file_from_browser_parts_and_from_a_lab_file(
+    fn every_step_reopens_from_state_file_browser_chunks_and_lab_file(
         steps in prop::collection::vec((step(), 0..3_usize, prop::bool::weighted(0.2)), 15..25),
     ) {
         let folder = Folder::new();
@@ -387,19 +382,33 @@ proptest! {
         save(&folder.file(), &world_with_keys(0));
         let long_running = [folder.file(), folder.file().recent_records_only()];
         let mut writer = ChunkWriter::default();
-        // Every case starts with a second cluster that was restored from a backup of several pages of keys.
-        let setup = [Step::AddKeys(70), Step::Shell(create_hsm(0) + "; sleep 900"), Step::Shell(restore(0))];
-        let setup = setup.map(|step| (step, 2, false));
+
+        // Every case starts by restoring a second cluster from a backup with several pages of keys.
+        let setup = [
+            Step::AddKeys(70),
+            Step::Shell(create_hsm(0) + "; sleep 900"),
+            Step::Shell(restore(0)),
+        ]
+        .map(|step| (step, 2, false));
         let setup_steps = setup.len();
+
         for (number, (step, process, compacts)) in setup.into_iter().chain(steps).enumerate() {
             if number == setup_steps {
                 prop_assert_eq!(expected.account().unwrap().clusters.len(), 2);
             }
+
             // As in the real program, only a command that can restore a backup reads its contents.
             let restores = matches!(&step, Step::Shell(line) if line.contains("create-cluster"));
-            let one_shot = folder.file().recent_records_only();
-            let one_shot = if restores { one_shot.with_backup_contents() } else { one_shot };
-            let file = long_running.get(process).filter(|_| process == 0 || !restores).unwrap_or(&one_shot);
+            let mut one_shot = folder.file().recent_records_only();
+            if restores {
+                one_shot = one_shot.with_backup_contents();
+            }
+            let file = match process {
+                0 => &long_running[0],
+                1 if !restores => &long_running[1],
+                _ => &one_shot,
+            };
+
             let mut world = read(file);
             step.apply(&mut world);
             save(file, &world);
@@ -412,11 +421,14 @@ proptest! {
             prop_assert!(reopened == expected, "state file, after {:?}", step);
 
             let lab = lab_in(&reopened);
-            let parts = lab.save_parts(&mut writer);
-            writer.retain(&parts.chunks);
-            let from_parts = SavedLab::read_parts(&parts.head, &mut ChunkReader::new(|key| writer.text(key))).unwrap();
-            prop_assert!(*from_parts.world() == expected, "browser parts, after {:?}", step);
-            prop_assert!(*SavedLab::read(&lab.save()).unwrap().world() == expected, "lab file, after {:?}", step);
+            let chunked = lab.save_parts(&mut writer);
+            writer.retain(&chunked.chunks);
+            let mut reader = ChunkReader::new(|key| writer.text(key));
+            let from_chunks = SavedLab::read_parts(&chunked.head, &mut reader).unwrap();
+            prop_assert!(*from_chunks.world() == expected, "browser chunks, after {:?}", step);
+
+            let from_file = SavedLab::read(&lab.save()).unwrap();
+            prop_assert!(*from_file.world() == expected, "lab file, after {:?}", step);
         }
     }
 }
