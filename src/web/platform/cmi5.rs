@@ -1,4 +1,7 @@
-//! cmi5: the address of the page says where the platform takes requests. They are sent one after the other.
+//! The cmi5 connection, which sends xAPI requests to the endpoint given in the launch URL.
+//!
+//! Requests are sent one at a time, except while the page is unloading. Section numbers refer to
+//! the cmi5 specification.
 
 use std::{cell::RefCell, collections::VecDeque, rc::Rc};
 
@@ -8,7 +11,7 @@ use wasm_bindgen::JsCast;
 use wasm_bindgen_futures::JsFuture;
 use web_sys::{AbortSignal, RequestInit, Response};
 
-use super::connection::{self, Connection, Launched, Receipt};
+use super::connection::{Connection, LaunchResult, LaunchedLesson, Receipt};
 use crate::{
     platform::{
         Report,
@@ -17,51 +20,58 @@ use crate::{
     web::browser,
 };
 
-/// The total timeout, in milliseconds, for the requests made at launch or at exit. The learner waits for them.
-const PATIENCE: u32 = 8_000;
+/// The combined timeout for the requests made at launch or at exit, which the learner waits for.
+const FOREGROUND_TIMEOUT_MS: u32 = 8_000;
 
-/// Milliseconds for any other request.
-const LIMIT: u32 = 30_000;
+/// The timeout for each of the other requests.
+const BACKGROUND_TIMEOUT_MS: u32 = 30_000;
 
-/// Name of the document that holds the record.
-const RECORD: &str = "hsm-dojo";
+/// The ID of the xAPI state document that holds the lesson's record.
+const RECORD_STATE_ID: &str = "hsm-dojo";
 
-/// A request to the platform.
 #[derive(Clone)]
 struct Request {
     method: &'static str,
-    address: String,
+    url: String,
+    /// The authorization token. It's empty in the request that fetches the token.
     token: String,
-    /// The text that is sent, after its type.
+    /// The content type and the content.
     body: Option<(&'static str, String)>,
-    /// It arrives even though the page is closed. All such requests that are under way share 64 KiB, so only those
-    /// at the end do. They repeat what has had no answer.
-    outlives_page: bool,
+    /// Whether the request should complete even if the page closes.
+    ///
+    /// Browsers limit such requests to a combined 64 KiB, so only the session's final requests set
+    /// this. They repeat anything that hasn't been acknowledged.
+    keepalive: bool,
 }
 
 impl Request {
-    /// Sends the request.
+    /// Starts the request without waiting for a response.
     fn start(&self, signal: &AbortSignal) -> Option<JsFuture> {
-        let (init, headers) = (RequestInit::new(), Object::new());
-        let set = |name: &str, value: &str| _ = Reflect::set(&headers, &name.into(), &value.into());
+        let init = RequestInit::new();
+        let headers = Object::new();
+        let set_header = |name: &str, value: &str| {
+            _ = Reflect::set(&headers, &name.into(), &value.into());
+        };
+
         if !self.token.is_empty() {
-            set("Authorization", &format!("Basic {}", self.token));
-            set("X-Experience-API-Version", "1.0.3");
+            set_header("Authorization", &format!("Basic {}", self.token));
+            set_header("X-Experience-API-Version", "1.0.3");
         }
-        if let Some((kind, text)) = &self.body {
-            set("Content-Type", kind);
+        if let Some((content_type, text)) = &self.body {
+            set_header("Content-Type", content_type);
             init.set_body(&text.into());
         }
         init.set_method(self.method);
         init.set_headers(&headers);
         init.set_signal(Some(signal));
-        _ = Reflect::set(&init, &"keepalive".into(), &self.outlives_page.into());
+        _ = Reflect::set(&init, &"keepalive".into(), &self.keepalive.into());
+
         Some(JsFuture::from(
-            web_sys::window()?.fetch_with_str_and_init(&self.address, &init),
+            web_sys::window()?.fetch_with_str_and_init(&self.url, &init),
         ))
     }
 
-    /// Sends the request, and returns the status of the answer with its text; `None` where no answer came.
+    /// Sends the request and returns the status code and body, or `None` if there's no response.
     async fn send(&self, signal: &AbortSignal) -> Option<(u16, String)> {
         let response: Response = self.start(signal)?.await.ok()?.unchecked_into();
         let text = JsFuture::from(response.text().ok()?).await.ok()?;
@@ -69,168 +79,207 @@ impl Request {
     }
 }
 
-/// Connects with the platform that the address names.
-pub fn connect(then: Box<dyn FnOnce(connection::Launch)>) {
+/// Connects to the platform that's specified in the page's query string.
+pub fn connect(on_launch: Box<dyn FnOnce(LaunchResult)>) {
     match Launch::read(browser::parameter) {
         Some(launch) => yew::platform::spawn_local(async {
             let learner = launch.learner();
-            then(open(launch).await.ok_or(Some(learner)));
+            on_launch(open_session(launch).await.ok_or(Some(learner)));
         }),
-        None => then(Err(None)),
+        None => on_launch(Err(None)),
     }
 }
 
-async fn open(launch: Launch) -> Option<Launched> {
-    let signal = AbortSignal::timeout_with_u32(PATIENCE);
-    let ask = Request {
+/// Fetches the token, the launch data, and the saved record. Returns `None` if any of that fails.
+async fn open_session(launch: Launch) -> Option<LaunchedLesson> {
+    let signal = AbortSignal::timeout_with_u32(FOREGROUND_TIMEOUT_MS);
+    let token_request = Request {
         method: "POST",
-        address: launch.fetch.clone(),
+        url: launch.fetch.clone(),
         token: String::new(),
         body: None,
-        outlives_page: false,
+        keepalive: false,
     };
-    let token = saved::parse(&ask.send(&signal).await?.1).ok()?["auth-token"]
-        .as_str()?
-        .to_owned();
-    let get = async |address| {
+    let (_, body) = token_request.send(&signal).await?;
+    let token = saved::parse(&body).ok()?["auth-token"].as_str()?.to_owned();
+
+    let get = async |url| {
         let request = Request {
             method: "GET",
-            address,
+            url,
             token: token.clone(),
             body: None,
-            outlives_page: false,
+            keepalive: false,
         };
         request.send(&signal).await
     };
-    let data = LaunchData::read(&get(document(&launch, "LMS.LaunchData")).await?.1)?;
-    // The specification wants this to be read (11). The app has one language and no sound.
-    let agent = encoded(&launch.actor);
+    let (_, body) = get(state_url(&launch, "LMS.LaunchData")).await?;
+    let data = LaunchData::read(&body)?;
+
+    // Section 11 requires fetching the learner's preferences. They're ignored because the app has
+    // only one language and no audio.
+    let agent = url_encode(&launch.actor);
     _ = get(format!(
         "{}agents/profile?profileId=cmi5LearnerPreferences&agent={agent}",
         launch.endpoint
     ))
     .await;
-    let record = match get(document(&launch, RECORD)).await? {
+
+    let record = match get(state_url(&launch, RECORD_STATE_ID)).await? {
         (200, text) => Some(text),
         (404, _) => None,
-        // There may be one, over which nothing must be written.
+        // A record may exist, so give up rather than risk overwriting it.
         _ => return None,
     };
-    let (learner, counts, mastery, return_to) = (
-        launch.learner(),
-        data.counts,
-        data.mastery(),
-        data.return_to.clone(),
-    );
-    let mut timestamps = Timestamps::default();
-    let now = browser::now_millis();
-    let began = (timestamps.issue(now), now);
-    let session = Rc::new(Session {
-        launch,
-        data,
-        token,
-        began,
-        timestamps: RefCell::new(timestamps),
-        said: RefCell::default(),
-        closing: RefCell::default(),
-    });
-    if !counts {
-        // No report follows that would say it.
+
+    let learner = launch.learner();
+    let is_for_credit = data.counts;
+    let mastery = data.mastery();
+    let return_url = data.return_to.clone();
+    let session = Rc::new(Session::new(launch, data, token));
+    if !is_for_credit {
+        // `initialized` normally goes out with the first report, but there won't be one.
         let session = Rc::clone(&session);
-        yew::platform::spawn_local(async move { _ = session.say(session.due(None, false)).await });
+        yew::platform::spawn_local(async move {
+            let statements = session.pending_statements(None, false);
+            session.send_statements(statements).await;
+        });
     }
-    Some(Launched {
+
+    Some(LaunchedLesson {
         connection: session,
         learner,
         record,
-        counts,
+        is_for_credit,
         mastery,
-        return_to,
+        return_url,
     })
 }
 
-/// Returns the address of a document that the platform keeps for the learner's enrolment.
-fn document(launch: &Launch, name: &str) -> String {
-    let [activity, agent, registration] =
-        [&launch.activity, &launch.actor, &launch.registration].map(|text| encoded(text));
+/// Returns the URL of an xAPI state document for the learner's registration.
+fn state_url(launch: &Launch, state_id: &str) -> String {
     let endpoint = &launch.endpoint;
+    let activity = url_encode(&launch.activity);
+    let agent = url_encode(&launch.actor);
+    let registration = url_encode(&launch.registration);
     format!(
-        "{endpoint}activities/state?activityId={activity}&agent={agent}&registration={registration}&stateId={name}"
+        "{endpoint}activities/state?activityId={activity}&agent={agent}\
+         &registration={registration}&stateId={state_id}"
     )
 }
 
-fn encoded(text: &str) -> String {
+fn url_encode(text: &str) -> String {
     encode_uri_component(text).into()
 }
 
-fn limit() -> AbortSignal {
-    AbortSignal::timeout_with_u32(LIMIT)
+fn background_timeout() -> AbortSignal {
+    AbortSignal::timeout_with_u32(BACKGROUND_TIMEOUT_MS)
 }
 
-/// A session that the platform has opened.
+struct PendingStatement {
+    statement: Statement,
+    /// The name to add to [`Receipt::delivered`], if later sessions must not repeat the statement.
+    receipt_name: Option<String>,
+}
+
+/// A cmi5 session, which lasts from the `initialized` statement to the `terminated` statement.
 struct Session {
     launch: Launch,
     data: LaunchData,
     token: String,
-    /// The time of `initialized`: as it is written, and in milliseconds.
-    began: (String, u64),
-    /// What was said in this session.
-    said: RefCell<Vec<Verb>>,
+    /// The timestamp for the `initialized` statement.
+    start_timestamp: String,
+    /// The Unix time at which the session started.
+    start_millis: u64,
+    /// The verbs of the statements that have been delivered in this session.
+    sent_verbs: RefCell<Vec<Verb>>,
     timestamps: RefCell<Timestamps>,
     /// The final requests that have no response yet, or `None` until the session starts to end.
     closing: RefCell<Option<VecDeque<Request>>>,
 }
 
 impl Session {
-    /// Returns the statements that are due, in their order, and the names of those that must not be said twice.
-    /// Without a report, the lesson does not count.
-    fn due(&self, report: Option<&Report>, at_end: bool) -> Vec<(Statement, Option<String>)> {
-        let said = self.said.borrow();
-        let mut verbs = vec![Verb::Initialized];
-        verbs.extend(
-            report
-                .into_iter()
-                .flat_map(|report| self.data.verbs(report)),
-        );
-        // A session has one judgement, so a bad one waits for the end.
-        verbs.retain(|verb| !said.contains(verb) && (at_end || *verb != Verb::Failed));
-        verbs.extend(at_end.then_some(Verb::Terminated));
-        let score = report.and_then(|report| report.score);
-        let now = || self.timestamps.borrow_mut().issue(browser::now_millis());
-        let (seconds, launch) = (
-            browser::now_millis().saturating_sub(self.began.1) / 1_000,
-            (&self.launch, &self.data),
-        );
-        let statement = |verb| {
-            let time = if verb == Verb::Initialized {
-                self.began.0.clone()
-            } else {
-                now()
-            };
-            (
-                Statement::new(verb, launch, score, seconds, &time),
-                verb.is_final().then(|| verb.name().to_owned()),
-            )
-        };
-        let mut due: Vec<_> = verbs.into_iter().map(statement).collect();
-        // At the end there may be no room for them. They stay due for the next session.
-        let interactions = report
-            .filter(|_| !at_end)
-            .into_iter()
-            .flat_map(|report| &report.interactions);
-        due.extend(
-            interactions.map(|one| (Statement::answered(one, launch, &now()), Some(one.name()))),
-        );
-        due
+    fn new(launch: Launch, data: LaunchData, token: String) -> Self {
+        let mut timestamps = Timestamps::default();
+        let start_millis = browser::now_millis();
+        let start_timestamp = timestamps.issue(start_millis);
+        Self {
+            launch,
+            data,
+            token,
+            start_timestamp,
+            start_millis,
+            sent_verbs: RefCell::default(),
+            timestamps: RefCell::new(timestamps),
+            closing: RefCell::default(),
+        }
     }
 
-    fn put(&self, address: String, kind: &'static str, text: String) -> Request {
+    fn next_timestamp(&self) -> String {
+        self.timestamps.borrow_mut().issue(browser::now_millis())
+    }
+
+    /// Returns the verbs that this session still has to send, in order.
+    fn pending_verbs(&self, report: Option<&Report>, is_ending: bool) -> Vec<Verb> {
+        let mut verbs = vec![Verb::Initialized];
+        if let Some(report) = report {
+            verbs.extend(self.data.verbs(report));
+        }
+        let sent_verbs = self.sent_verbs.borrow();
+        verbs.retain(|verb| !sent_verbs.contains(verb));
+
+        if is_ending {
+            verbs.push(Verb::Terminated);
+        } else {
+            // A session can't report both `failed` and `passed`, and the learner could still pass.
+            verbs.retain(|verb| *verb != Verb::Failed);
+        }
+        verbs
+    }
+
+    /// Returns the statements that still have to be sent, in order. Without a report, these only
+    /// start or end the session.
+    fn pending_statements(
+        &self,
+        report: Option<&Report>,
+        is_ending: bool,
+    ) -> Vec<PendingStatement> {
+        let score = report.and_then(|report| report.score);
+        let seconds = browser::now_millis().saturating_sub(self.start_millis) / 1_000;
+        let context = (&self.launch, &self.data);
+
+        let mut pending = Vec::new();
+        for verb in self.pending_verbs(report, is_ending) {
+            let timestamp = if verb == Verb::Initialized {
+                self.start_timestamp.clone()
+            } else {
+                self.next_timestamp()
+            };
+            pending.push(PendingStatement {
+                statement: Statement::new(verb, context, score, seconds, &timestamp),
+                receipt_name: verb.is_final().then(|| verb.name().to_owned()),
+            });
+        }
+
+        // Interactions might not fit in the final requests, so those wait for the next session.
+        if !is_ending && let Some(report) = report {
+            for interaction in &report.interactions {
+                pending.push(PendingStatement {
+                    statement: Statement::answered(interaction, context, &self.next_timestamp()),
+                    receipt_name: Some(interaction.name()),
+                });
+            }
+        }
+        pending
+    }
+
+    fn put(&self, url: String, content_type: &'static str, text: String) -> Request {
         Request {
             method: "PUT",
-            address,
+            url,
             token: self.token.clone(),
-            body: Some((kind, text)),
-            outlives_page: false,
+            body: Some((content_type, text)),
+            keepalive: false,
         }
     }
 
@@ -243,30 +292,38 @@ impl Session {
     }
 
     fn put_record(&self, record: String) -> Request {
-        self.put(document(&self.launch, RECORD), "text/plain", record)
+        self.put(
+            state_url(&self.launch, RECORD_STATE_ID),
+            "text/plain",
+            record,
+        )
     }
 
-    /// Queues the requests that end the session, unless that has happened already. `terminated` is in the last one.
+    /// Queues the requests that end the session, unless they've already been queued. The last one
+    /// contains `terminated`.
     fn close(&self, report: Option<&Report>) {
         if self.is_closing() {
             return;
         }
+
         let statements: Vec<_> = self
-            .due(report, true)
+            .pending_statements(report, true)
             .into_iter()
-            .map(|(statement, _)| statement)
+            .map(|pending| pending.statement)
             .collect();
         let (singles, batch) = closing_batch(&statements);
+
         let mut requests: VecDeque<_> = singles
             .into_iter()
             .map(|statement| self.put_statement(statement))
             .collect();
-        let record = report.and_then(|report| last_record(report, &statements));
-        requests.extend(record.map(|record| self.put_record(record.to_owned())));
-        let address = format!("{}statements", self.launch.endpoint);
+        if let Some(record) = report.and_then(|report| last_record(report, &statements)) {
+            requests.push_back(self.put_record(record.to_owned()));
+        }
+        let url = format!("{}statements", self.launch.endpoint);
         requests.push_back(Request {
             method: "POST",
-            ..self.put(address, "application/json", batch)
+            ..self.put(url, "application/json", batch)
         });
         self.closing.replace(Some(requests));
     }
@@ -279,84 +336,77 @@ impl Session {
         self.closing.borrow().as_ref()?.front().cloned()
     }
 
-    /// Says what is due. Returns whether the platform has taken all of it, and what must not be said twice.
-    async fn say(&self, due: Vec<(Statement, Option<String>)>) -> Receipt {
-        let mut told = Vec::new();
-        for (statement, name) in due {
+    /// Sends the statements one at a time, stopping at the first failure.
+    async fn send_statements(&self, statements: Vec<PendingStatement>) -> Receipt {
+        let mut receipt = Receipt::default();
+        for PendingStatement {
+            statement,
+            receipt_name,
+        } in statements
+        {
             // Nothing may follow `terminated` (9.3.8).
             if self.is_closing() {
-                return Receipt {
-                    is_taken: false,
-                    told,
-                };
+                return receipt;
             }
-            // 409: the platform has it already, and only its answer was lost.
-            match self.put_statement(&statement).send(&limit()).await {
+            match self
+                .put_statement(&statement)
+                .send(&background_timeout())
+                .await
+            {
+                // 409 means that the platform already has the statement and its response was lost.
                 Some((200..=299 | 409, _)) => {}
-                // A platform need not want interactions, and the record must not wait for them.
+                // A platform is free to reject interactions, and that mustn't hold up the record.
                 Some((400..=499, _)) if statement.verb == Verb::Answered => {}
-                _ => {
-                    return Receipt {
-                        is_taken: false,
-                        told,
-                    };
-                }
+                _ => return receipt,
             }
-            self.said.borrow_mut().push(statement.verb);
-            told.extend(name);
+            self.sent_verbs.borrow_mut().push(statement.verb);
+            receipt.delivered.extend(receipt_name);
         }
-        Receipt {
-            is_taken: true,
-            told,
-        }
+        receipt.is_accepted = true;
+        receipt
     }
 }
 
 impl Connection for Session {
-    fn tell(self: Rc<Self>, report: Report, then: Box<dyn FnOnce(Receipt)>) {
-        let due = self.due(Some(&report), false);
+    fn send(self: Rc<Self>, report: Report, on_done: Box<dyn FnOnce(Receipt)>) {
+        let statements = self.pending_statements(Some(&report), false);
         yew::platform::spawn_local(async move {
-            let mut answer = self.say(due).await;
-            let record = self.put_record(report.record);
-            answer.is_taken = answer.is_taken
+            let mut receipt = self.send_statements(statements).await;
+            let request = self.put_record(report.record);
+            receipt.is_accepted = receipt.is_accepted
                 && !self.is_closing()
-                && matches!(record.send(&limit()).await, Some((200..=299, _)));
-            then(answer);
+                && matches!(
+                    request.send(&background_timeout()).await,
+                    Some((200..=299, _))
+                );
+            on_done(receipt);
         });
     }
 
     fn leave(&self, report: Option<Report>) {
         self.close(report.as_ref());
-        for request in self
-            .closing
-            .replace(Some(VecDeque::new()))
-            .into_iter()
-            .flatten()
-        {
-            // Nobody is left to hear the answers.
-            _ = Request {
-                outlives_page: true,
-                ..request
-            }
-            .start(&limit());
+        let requests = self.closing.replace(Some(VecDeque::new()));
+        for mut request in requests.unwrap_or_default() {
+            // The page is unloading, so there's no way to wait for a response.
+            request.keepalive = true;
+            _ = request.start(&background_timeout());
         }
     }
 
-    fn exit(self: Rc<Self>, report: Option<Report>, then: Box<dyn FnOnce()>) {
+    fn exit(self: Rc<Self>, report: Option<Report>, on_done: Box<dyn FnOnce()>) {
         self.close(report.as_ref());
         yew::platform::spawn_local(async move {
-            let signal = AbortSignal::timeout_with_u32(PATIENCE);
+            let signal = AbortSignal::timeout_with_u32(FOREGROUND_TIMEOUT_MS);
             while let Some(request) = self.next_closing_request() {
                 // A request without a response stays in the queue, so `leave` tries it once more.
                 if request.send(&signal).await.is_none() {
                     break;
                 }
-                self.closing
-                    .borrow_mut()
-                    .as_mut()
-                    .and_then(VecDeque::pop_front);
+                if let Some(requests) = self.closing.borrow_mut().as_mut() {
+                    requests.pop_front();
+                }
             }
-            then();
+            on_done();
         });
     }
 }

@@ -1,48 +1,50 @@
-//! What every connection with a platform has in common.
+//! The interface that the SCORM and cmi5 connections share.
 
 use std::rc::Rc;
 
 use crate::platform::Report;
 
-/// What became of a report.
+/// The outcome of sending a [`Report`].
 #[derive(Clone, Debug, Default, PartialEq, Eq)]
 pub struct Receipt {
-    /// The platform has taken all of it.
-    pub is_taken: bool,
-    /// What it has taken and must not be told twice.
-    pub told: Vec<String>,
+    /// Whether the platform accepted the entire report.
+    pub is_accepted: bool,
+    /// The names of the one-time items, such as interactions, that must not be sent again.
+    pub delivered: Vec<String>,
 }
 
-/// A connection with a platform.
+/// An open session with a learning platform.
 pub trait Connection {
-    /// Tells the platform how far the learner is. One report is under way at a time.
-    fn tell(self: Rc<Self>, report: Report, then: Box<dyn FnOnce(Receipt)>);
+    /// Sends the learner's progress. The caller must wait for `on_done` before it sends another
+    /// report, and `on_done` may run before this method returns.
+    fn send(self: Rc<Self>, report: Report, on_done: Box<dyn FnOnce(Receipt)>);
 
-    /// Tells it a last time, because the page is being left. Without a report, no lab was open.
+    /// Sends a final report and ends the session because the page is unloading. `report` is `None`
+    /// if there's nothing to report, such as when the lab was never opened.
     fn leave(&self, report: Option<Report>);
 
-    /// Ends the session because the learner chose to exit, and calls `then` when the page may be left.
-    /// [`leave`](Self::leave) still follows, and sends whatever remains.
-    fn exit(self: Rc<Self>, _report: Option<Report>, then: Box<dyn FnOnce()>) {
-        then();
+    /// Ends the session because the learner chose to exit, and calls `on_done` when it's safe to
+    /// navigate away. [`leave`](Self::leave) is still called afterward, and sends whatever remains.
+    fn exit(self: Rc<Self>, _report: Option<Report>, on_done: Box<dyn FnOnce()>) {
+        on_done();
     }
 }
 
-/// A lesson that a platform has launched. The error is the learner, if the platform has said that and not all else.
-pub type Launch = Result<Launched, Option<String>>;
+/// The result of connecting to a platform. The error is the learner's ID, if the platform provided
+/// one before the connection failed.
+pub type LaunchResult = Result<LaunchedLesson, Option<String>>;
 
-/// A lesson that a platform has launched.
-pub struct Launched {
-    /// The connection.
+/// What a platform provides when it launches a lesson.
+pub struct LaunchedLesson {
     pub connection: Rc<dyn Connection>,
-    /// Who learns, as the platform says it.
+    /// The platform's ID for the learner.
     pub learner: String,
-    /// What the platform has kept of the lesson.
+    /// The encoded record from an earlier session, if the platform has one.
     pub record: Option<String>,
-    /// What the learner does counts.
-    pub counts: bool,
-    /// The share of the score that the platform asks for.
+    /// Whether the learner gets credit for this session. It's `false` in browse and review mode.
+    pub is_for_credit: bool,
+    /// The passing score as a fraction of 1, if the platform sets one.
     pub mastery: Option<f64>,
-    /// Address to which the learner returns.
-    pub return_to: Option<String>,
+    /// Where the "Back to course" link goes. Only cmi5 provides this.
+    pub return_url: Option<String>,
 }

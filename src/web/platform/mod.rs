@@ -1,7 +1,14 @@
-//! Learning platforms: a package of the app says in its page for which standard it was made (`scripts/scorm`). Then the
-//! lesson that the platform has launched is opened as the platform keeps it, and the platform is told about it.
+//! The connection to a learning platform that uses SCORM or cmi5.
 //!
-//! All of this comes later, but for [`connect_first`]. The words and limits of the standards are in `crate::platform`.
+//! A package built by `scripts/scorm` names its standard in the page's HTML. In such a package, the
+//! web app connects to the platform before it renders, resumes the launched lesson from the
+//! platform's saved copy, and reports the learner's progress.
+//!
+//! `reporter` decides what to send and when, `records` reconciles the platform's data with the
+//! browser's, and `scorm` and `cmi5` implement the `Connection` trait. The data formats and limits
+//! of each standard are in [`crate::platform`].
+//!
+//! Only [`connect_first`] is in the first download. The rest of this module loads in a later chunk.
 
 mod cmi5;
 mod connection;
@@ -13,15 +20,17 @@ pub(super) use reporter::connect;
 
 use crate::web::{browser, deferred, deferred::Part, loading::Fetch};
 
-/// Connects with the platform, if the page is that of a package. Then it calls `then`, which draws the app.
-pub fn connect_first(fetch: Fetch, then: fn()) {
+/// Connects to the learning platform if the app is running from a SCORM or cmi5 package, and then
+/// calls `render`. Outside of a package, `render` is called immediately.
+pub fn connect_first(fetch: Fetch, render: fn()) {
     let Some(standard) = browser::root_mark("platform") else {
-        return then();
+        render();
+        return;
     };
     let connect = move || match deferred::learner_pages() {
-        Some(pages) => (pages.connect_platform)(&standard, then),
-        // The app says itself that a part of it is missing.
-        None => then(),
+        Some(pages) => (pages.connect_platform)(&standard, render),
+        // The chunk failed to load, which the app will report once it renders.
+        None => render(),
     };
     fetch(Part::Rest, Box::new(connect));
 }

@@ -1,122 +1,143 @@
-//! The records of this browser, beside those of the platform: whose they are, and which lab continues.
+//! The browser's copy of each lesson's platform record.
+//!
+//! This module keeps different learners' data apart, and decides whether to resume the lab in the
+//! browser or the one on the platform.
 
 use dojo_base::{bytes::to_hex, saved};
 use sha2::{Digest, Sha256};
 
 use crate::{
     lab::SavedLab,
-    platform,
-    platform::{Newer, Record},
+    platform::{self, Newer, Record},
     web::{
         addresses::LabAddress,
-        browser, storage,
-        storage::{BrowserStorage, Contents, LEARNER, PLATFORM, QuarantineReason},
+        browser,
+        storage::{self, BrowserStorage, Contents, LEARNER, PLATFORM, QuarantineReason},
     },
 };
 
-const STARTS_OVER: &str = "Your lab was too large for the learning platform to store, so the lesson is restarting \
-    from the beginning. You still get credit for the steps you completed.";
+const LAB_TOO_LARGE: &str = "Your lab was too large for the learning platform to store, so the \
+    lesson is restarting from the beginning. You still get credit for the steps you completed.";
 
-const BEGINS_ANEW: &str = "The learning platform started a new attempt at this lesson. You can find your earlier work \
-    in Settings, under \"Recovery copies.\"";
+const NEW_ATTEMPT: &str = "The learning platform started a new attempt at this lesson. You can \
+    find your earlier work in Settings, under \"Recovery copies.\"";
 
-/// Puts the records of another learner into quarantine. Where there is no room for that, this page stores nothing.
-pub fn separate_learners(learner: &str) {
-    let digest = digest(learner);
+/// Marks the browser's saved work as belonging to `learner`.
+///
+/// If it belonged to someone else, it's first moved to recovery copies. If there's no room for
+/// those, storage is disabled until the page is reloaded.
+pub fn switch_learner(learner: &str) {
+    let digest = learner_digest(learner);
     let Ok(storage) = BrowserStorage::open() else {
         return;
     };
-    let before = storage.read(LEARNER).ok().flatten();
-    if before.is_some_and(|before| before != digest)
+
+    let previous = storage.read(LEARNER).ok().flatten();
+    if previous.is_some_and(|previous| previous != digest)
         && storage::clear_all(QuarantineReason::Platform).is_err()
     {
-        return storage::close();
+        storage::close();
+        return;
     }
-    // Without room, the next learner is not recognised as another one, and neither is there anything to separate.
+
+    // If storage is too full for this write, it can't hold any work to keep from the next learner.
     _ = storage.write(LEARNER, &digest);
 }
 
-/// Ids may be names, and others can read this storage.
-fn digest(learner: &str) -> String {
+/// Hashes a learner ID, because it may be a real name and other people can read browser storage.
+fn learner_digest(learner: &str) -> String {
     to_hex(&Sha256::digest(learner)[..8])
 }
 
-/// Returns a number that stands for a learner; where the platform names none, for the last one in this browser.
-pub fn number_of(learner: Option<&str>) -> u64 {
+/// Derives a stable number from a learner's ID. Without an ID, it uses the last learner in this
+/// browser, or 0 if there hasn't been one.
+pub fn learner_seed(learner: Option<&str>) -> u64 {
     let digest = learner
-        .map(digest)
+        .map(learner_digest)
         .or_else(|| BrowserStorage::open().ok()?.read(LEARNER).ok()?);
     digest
-        .and_then(|digits| u64::from_str_radix(&digits, 16).ok())
+        .and_then(|hex| u64::from_str_radix(&hex, 16).ok())
         .unwrap_or(0)
 }
 
-/// Returns the record of a lesson in this browser.
-pub fn stored(address: LabAddress) -> Option<Record> {
-    saved::read(&BrowserStorage::open().ok()?.read(&key(address)).ok()??).ok()
+/// Reads a lesson's record from browser storage. Returns `None` if it's missing or unreadable.
+pub fn load(address: LabAddress) -> Option<Record> {
+    let storage = BrowserStorage::open().ok()?;
+    let text = storage.read(&storage_key(address)).ok()??;
+    saved::read(&text).ok()
 }
 
-/// Stores the record of a lesson.
-pub fn store(address: LabAddress, record: &Record) {
-    // The lab is stored before, and the learner is told where that fails.
-    _ = BrowserStorage::open().map(|storage| storage.write(&key(address), &saved::write(record)));
+/// Writes a lesson's record to browser storage.
+///
+/// Errors are ignored. The lab is saved first, and the learner is already warned if that fails.
+pub fn save(address: LabAddress, record: &Record) {
+    if let Ok(storage) = BrowserStorage::open() {
+        _ = storage.write(&storage_key(address), &saved::write(record));
+    }
 }
 
-fn key(address: LabAddress) -> String {
+fn storage_key(address: LabAddress) -> String {
     PLATFORM.to_owned() + &address.name()
 }
 
-/// Joins what the browser and the platform have of a lesson, and makes the newer lab the stored one. Also returns what
-/// to tell the learner.
+/// Merges the browser's and the platform's records of a lesson, and arranges for the newer lab to
+/// be opened. Returns the merged record and any warning for the learner.
 ///
 /// # Errors
-/// Why the platform's record cannot be read. Nothing must be written over it.
+///
+/// Returns a message for the learner if the platform's data can't be loaded. In that case, the
+/// caller must not overwrite it.
 pub fn resume(
     address: LabAddress,
-    kept: Option<String>,
+    platform_data: Option<String>,
 ) -> Result<(Record, Option<String>), String> {
-    let browser = stored(address);
-    let (platform, lab) = match kept.as_deref().map(platform::read) {
+    let browser_record = load(address);
+    let (platform_record, platform_lab) = match platform_data.as_deref().map(platform::read) {
         None => (None, None),
         Some(Ok((record, lab))) => (Some(record), lab),
-        Some(Err(why)) => return Err(not_read(&why)),
+        Some(Err(reason)) => return Err(load_error(&reason)),
     };
-    let (record, newer) = Record::join(browser, platform, browser::seed());
-    let warning = match (newer, lab) {
+
+    let (record, newer) = Record::join(browser_record, platform_record, browser::seed());
+    let warning = match (newer, platform_lab) {
         (Newer::Browser, _) => None,
-        (Newer::Platform, Some(lab)) => continue_lab(address, &lab).map(|()| None)?,
-        (Newer::Platform, None) => clear(address, STARTS_OVER),
-        (Newer::Neither, _) => clear(address, BEGINS_ANEW),
+        (Newer::Platform, Some(lab)) => {
+            import_lab(address, &lab)?;
+            None
+        }
+        (Newer::Platform, None) => reset_lab(address, LAB_TOO_LARGE),
+        (Newer::Neither, _) => reset_lab(address, NEW_ATTEMPT),
     };
     Ok((record, warning))
 }
 
-/// Makes a lab the stored one, or the one that is opened next where nothing can be stored.
-fn continue_lab(address: LabAddress, lab: &str) -> Result<(), String> {
-    match storage::read_file(lab) {
-        Ok(contents @ Contents::Lab { address: own, .. }) if own == address => {
-            if storage::import(&contents).is_err() {
-                SavedLab::read(lab)
-                    .into_iter()
-                    .for_each(|lab| storage::open_next(address, lab));
-            }
-            Ok(())
-        }
-        Ok(_) => Err(not_read("it belongs to a different lesson")),
-        Err(why) => Err(not_read(&why)),
+/// Replaces the lab in browser storage with the platform's copy. If the copy can't be stored, it's
+/// opened from memory instead.
+fn import_lab(address: LabAddress, text: &str) -> Result<(), String> {
+    let contents = storage::read_file(text).map_err(|reason| load_error(&reason))?;
+    if !matches!(contents, Contents::Lab { address: saved_at, .. } if saved_at == address) {
+        return Err(load_error("it belongs to a different lesson"));
     }
+
+    if storage::import(&contents).is_err()
+        && let Ok(lab) = SavedLab::read(text)
+    {
+        storage::open_next(address, lab);
+    }
+    Ok(())
 }
 
-fn clear(address: LabAddress, why: &str) -> Option<String> {
-    // Where there is no room for a copy, the lab stays and continues.
-    storage::clear_lab(address, QuarantineReason::Platform)
-        .is_ok()
-        .then(|| why.to_owned())
+/// Moves the saved lab to a recovery copy and returns `warning`. If there's no room for a copy, the
+/// lab is kept and there's no warning.
+fn reset_lab(address: LabAddress, warning: &str) -> Option<String> {
+    storage::clear_lab(address, QuarantineReason::Platform).ok()?;
+    Some(warning.to_owned())
 }
 
-fn not_read(why: &str) -> String {
+fn load_error(reason: &str) -> String {
     format!(
-        "Couldn't load your saved progress for this lesson from the learning platform: {why}. To avoid overwriting \
-         that progress, HSM Dojo will save your new work in this browser only and won't report it to the platform."
+        "Couldn't load your saved progress for this lesson from the learning platform: {reason}. \
+         To avoid overwriting that progress, HSM Dojo will save your new work in this browser only \
+         and won't report it to the platform."
     )
 }

@@ -1,7 +1,8 @@
-//! Tells the platform about the open lab: at once after a step or a mistake, otherwise a moment after an input, and
-//! when the page is hidden or left. What it does not take is told again later.
+//! Decides when to report the learner's progress to the platform.
 //!
-//! Reports are collected because some platforms stop the page for as long as they store something.
+//! A completed step or a mistake is reported immediately. Other input is reported after a delay, or
+//! when the page is hidden or unloaded. Batching matters because some platforms block the page
+//! while they save. A report that fails is retried later.
 
 use std::{cell::RefCell, rc::Rc};
 
@@ -12,7 +13,7 @@ use gloo::{
 
 use super::{
     cmi5,
-    connection::{Connection, Launch, Launched, Receipt},
+    connection::{Connection, LaunchResult, LaunchedLesson, Receipt},
     records, scorm,
 };
 use crate::{
@@ -26,149 +27,164 @@ use crate::{
     },
 };
 
-/// Milliseconds until the platform is told what is no step. It may take each report over the network.
-const DELAY: u32 = 15_000;
+/// How long to wait before sending a report that isn't urgent. Each one may cost a network request.
+const REPORT_DELAY_MS: u32 = 15_000;
 
-const NO_ANSWER: &str = "The learning platform isn't responding, but you can keep working. Your progress is saved in \
-    this browser and will be reported the next time you open a lesson from the platform. If you share this browser and \
-    another learner opens a lesson from the platform first, your progress won't be reported.";
+const NOT_RESPONDING: &str = "The learning platform isn't responding, but you can keep working. \
+    Your progress is saved in this browser and will be reported the next time you open a lesson \
+    from the platform. If you share this browser and another learner opens a lesson from the \
+    platform first, your progress won't be reported.";
 
-const NOT_TAKEN: &str = "Couldn't send your latest progress to the learning platform. Your progress is saved in this \
-    browser and will be sent as soon as the platform accepts updates again.";
+const SEND_FAILED: &str = "Couldn't send your latest progress to the learning platform. Your \
+    progress is saved in this browser and will be sent as soon as the platform accepts updates \
+    again.";
 
-const OTHER_LESSON: &str = "The learning platform isn't tracking this lesson. To get credit, open the lesson from the platform.";
+const NOT_TRACKED: &str = "The learning platform isn't tracking this lesson. To get credit, open \
+    the lesson from the platform.";
 
-const NOT_COUNTED: &str = "The learning platform opened this lesson in browse or review mode, so your work isn't \
-    being reported. This can happen after you finish an attempt. To get credit, go back to the course and start a new \
-    attempt. If you don't see that option, contact the course administrator.";
+const NO_CREDIT: &str = "The learning platform opened this lesson in browse or review mode, so \
+    your work isn't being reported. This can happen after you finish an attempt. To get credit, go \
+    back to the course and start a new attempt. If you don't see that option, contact the course \
+    administrator.";
 
-const TOO_LOW: &str = "Your score is below the passing score because \"Show me\" completed too many steps for you. To \
-    pass, choose \"Try again\" and complete those steps yourself before you leave. If you leave now, this attempt is \
-    recorded as failed.";
+const SCORE_TOO_LOW: &str = "Your score is below the passing score because \"Show me\" completed \
+    too many steps for you. To pass, choose \"Try again\" and complete those steps yourself before \
+    you leave. If you leave now, this attempt is recorded as failed.";
 
-const READABLE: &str = "This lab is saved to the learning platform. The platform's administrators can read your lab \
-    files and everything you type in a shell.";
+const PRIVACY_WARNING: &str = "This lab is saved to the learning platform. The platform's \
+    administrators can read your lab files and everything you type in a shell.";
 
-/// What is known of the platform and the lesson that it has launched.
+/// The reporting state for the lesson that the platform launched.
 struct Reporter {
     standard: Standard,
-    /// `None` while the platform is not told anything.
+    /// `None` if connecting to the platform failed.
     connection: Option<Rc<dyn Connection>>,
+    /// The launched lesson, or `None` if the URL doesn't name a valid one.
     address: Option<LabAddress>,
-    /// What the learner does counts.
-    counts: bool,
-    /// The platform can be told about it. Otherwise only this browser keeps it.
-    may_tell: bool,
+    /// `false` in browse and review mode, where progress isn't tracked.
+    is_for_credit: bool,
+    /// `false` if the platform's record couldn't be loaded and must not be overwritten. Progress is
+    /// then saved only in the browser.
+    can_report: bool,
     record: Record,
-    /// The share of the score that the platform asks for, until the learner was told that it is missed.
+    /// The passing score as a fraction of 1. It's cleared after the learner is warned about a low
+    /// score, so that the warning appears only once.
     mastery: Option<f64>,
-    /// The mistakes and drills of this visit, as they were seen last.
-    interactions: usize,
-    /// Address to which the learner returns.
-    return_to: Option<String>,
-    /// What the learner is told in the next lab.
+    /// How many interactions (mistakes and drill results) the lab had when it was last observed.
+    interaction_count: usize,
+    /// The target of the "Back to course" link, until that link has been added to the page.
+    return_url: Option<String>,
+    /// Warnings to show the next time a lab is opened or saved.
     warnings: Vec<String>,
-    /// The lab of the lesson as it was last drawn.
+    /// The most recent state of the launched lesson's lab.
     lab: Option<LabHandle>,
-    /// Address of the lab that was last drawn.
-    shown: Option<LabAddress>,
-    /// A report is under way.
-    is_busy: bool,
-    /// The platform does not know the present state.
-    is_due: bool,
-    /// It has not taken the last report.
-    has_failed: bool,
+    /// The lab that was open most recently, which may not be the launched lesson.
+    open_address: Option<LabAddress>,
+    is_sending: bool,
+    has_unsent_changes: bool,
+    last_send_failed: bool,
     has_timer: bool,
     /// The learner chose to go back to the course, so the session is ending.
     is_exiting: bool,
-    /// Microseconds from the opening of the page to the launch.
-    launched: u64,
+    /// The value of [`browser::micros`] at launch.
+    launch_micros: u64,
 }
 
 thread_local! {
     static REPORTER: RefCell<Option<Reporter>> = const { RefCell::new(None) };
 }
 
-/// Connects with the platform of a standard, and opens the lesson that it has launched. Then it calls `then`.
-pub fn connect(standard: &str, then: fn()) {
+/// Connects to the platform using the named standard, navigates to the launched lesson, and then
+/// calls `render`.
+pub fn connect(standard: &str, render: fn()) {
     let Some(standard) = Standard::find(standard) else {
-        return then();
+        render();
+        return;
     };
-    let begin = Box::new(move |launched| {
-        let reporter = Reporter::new(standard, launched);
-        if let Some(address) = reporter.address.filter(|_| browser::hash().is_empty()) {
+
+    let on_launch = Box::new(move |launch| {
+        let reporter = Reporter::new(standard, launch);
+        if let Some(address) = reporter.address
+            && browser::hash().is_empty()
+        {
             browser::go(&address.hash());
         }
         REPORTER.set(Some(reporter));
-        storage::follow_saves(follow);
-        listen();
-        then();
+        storage::follow_saves(on_lab_saved);
+        add_page_listeners();
+        render();
     });
     match standard {
-        Standard::Scorm(edition) => scorm::connect(edition, begin),
-        Standard::Cmi5 => cmi5::connect(begin),
+        Standard::Scorm(edition) => scorm::connect(edition, on_launch),
+        Standard::Cmi5 => cmi5::connect(on_launch),
     }
 }
 
-/// Returns the id of the drill whose level the address names. Each learner has another number, and always the same.
-fn drill_of(learner: Option<&str>) -> Option<String> {
+/// Returns the ID of a drill at the level given in the URL. The drill number is derived from the
+/// learner's ID, so each learner gets their own drill and keeps it across sessions.
+fn drill_for_learner(learner: Option<&str>) -> Option<String> {
     let level = Level::find(&browser::parameter("drill")?)?;
-    Some(DrillId::random(level, records::number_of(learner)).to_string())
+    Some(DrillId::random(level, records::learner_seed(learner)).to_string())
 }
 
-/// Does something with the reporter; `None` where the page has none.
-fn with<T>(act: impl FnOnce(&mut Reporter) -> Option<T>) -> Option<T> {
-    REPORTER.with_borrow_mut(|reporter| act(reporter.as_mut()?))
+/// Calls `f` with the reporter, or returns `None` if there isn't one. The reporter stays borrowed
+/// during the call, so `f` must not send reports or dispatch actions.
+fn with_reporter<T>(f: impl FnOnce(&mut Reporter) -> Option<T>) -> Option<T> {
+    REPORTER.with_borrow_mut(|reporter| f(reporter.as_mut()?))
 }
 
-/// Takes note of a lab after each input, and when it is opened.
-fn follow(lab: &LabHandle) {
-    let mut is_urgent = false;
-    let news = with(|reporter| {
-        is_urgent = reporter.address == Some(lab.address()) && reporter.observe(lab);
-        Some(reporter.news(lab))
-    });
-    news.into_iter()
-        .flatten()
-        .for_each(|action| lab.act(action));
+/// Runs when any lab is opened, and each time it's saved.
+fn on_lab_saved(lab: &LabHandle) {
+    let Some((is_urgent, actions)) = with_reporter(|reporter| {
+        let is_urgent = reporter.address == Some(lab.address()) && reporter.observe(lab);
+        Some((is_urgent, reporter.update_notices(lab)))
+    }) else {
+        return;
+    };
+
+    for action in actions {
+        lab.act(action);
+    }
     if is_urgent {
-        send();
+        flush();
     }
 }
 
-/// Tells the platform what it does not know yet. The reporter is free meanwhile, because a platform may answer at once.
-fn send() {
-    if let Some((connection, report)) = with(Reporter::next) {
-        connection.tell(report, Box::new(settle));
+/// Sends any unsent changes to the platform.
+fn flush() {
+    // The reporter must not be borrowed during `send`, which may call `on_receipt` synchronously.
+    if let Some((connection, report)) = with_reporter(Reporter::start_send) {
+        connection.send(report, Box::new(on_receipt));
     }
 }
 
-/// Notes what has become of a report. What has changed meanwhile follows at once.
-fn settle(answer: Receipt) {
-    let is_taken = answer.is_taken;
-    if let Some(lab) = with(|reporter| reporter.settle(answer)) {
-        lab.act(Action::Warn(NOT_TAKEN.to_owned()));
+/// Handles the outcome of a report. After a success, any newer changes are sent right away.
+fn on_receipt(receipt: Receipt) {
+    let is_accepted = receipt.is_accepted;
+    if let Some(lab) = with_reporter(|reporter| reporter.finish_send(receipt)) {
+        lab.act(Action::Warn(SEND_FAILED.to_owned()));
     }
-    if is_taken {
-        send();
+    if is_accepted {
+        flush();
     }
 }
 
-/// Ends the session with the platform, because the page is being left.
+/// Ends the session because the page is unloading.
 fn leave() {
     let Some(mut reporter) = REPORTER.take() else {
         return;
     };
     if let Some(connection) = reporter.connection.take() {
-        connection.leave(reporter.last_report());
+        connection.leave(reporter.final_report());
     }
     if let Some(window) = web_sys::window() {
-        // The browser may bring the page back as it was, but its session has ended.
+        // The browser may restore the page from its back/forward cache, but the session is over.
         EventListener::once(&window, "pageshow", |_| browser::reload()).forget();
     }
 }
 
-/// Adds the link that exits the lesson. If the platform is slow, a second click follows the link without waiting.
+/// Adds the link that exits the lesson. If the platform is slow, a second click follows the link
+/// without waiting.
 fn add_exit_link(return_url: String) {
     let Some(link) = browser::add_page_link("Back to course", &return_url) else {
         return;
@@ -184,9 +200,9 @@ fn add_exit_link(return_url: String) {
 /// Ends the session, and then redirects the current window or frame to the platform (cmi5 10.2.6).
 fn exit(return_url: String) {
     let redirect = Box::new(move || browser::replace(&return_url));
-    let session = with(|reporter| {
+    let session = with_reporter(|reporter| {
         reporter.is_exiting = true;
-        Some((reporter.connection.clone()?, reporter.last_report()))
+        Some((reporter.connection.clone()?, reporter.final_report()))
     });
     match session {
         Some((connection, report)) => connection.exit(report, redirect),
@@ -194,63 +210,64 @@ fn exit(return_url: String) {
     }
 }
 
-/// Listens for the page being hidden or left. A page on a telephone may be hidden and never come back.
-fn listen() {
+/// Reports progress when the page is unloaded or hidden. On a phone, a hidden page may be discarded
+/// without any further events.
+fn add_page_listeners() {
     let Some(window) = web_sys::window() else {
         return;
     };
     EventListener::new(&window, "pagehide", |_| leave()).forget();
     if let Some(document) = window.document() {
-        EventListener::new(&document, "visibilitychange", |_| send()).forget();
+        EventListener::new(&document, "visibilitychange", |_| flush()).forget();
     }
 }
 
 impl Reporter {
-    fn new(standard: Standard, launch: Launch) -> Self {
-        let learner = launch
-            .as_ref()
-            .map_or_else(Option::as_deref, |launched| Some(&launched.learner));
-        let id = browser::parameter("lesson").or_else(|| drill_of(learner));
-        let address = id.and_then(|id| LabAddress::lesson(&id));
+    fn new(standard: Standard, launch: LaunchResult) -> Self {
+        let learner = match &launch {
+            Ok(launched) => Some(launched.learner.as_str()),
+            Err(learner) => learner.as_deref(),
+        };
+        let lesson_id = browser::parameter("lesson").or_else(|| drill_for_learner(learner));
+        let address = lesson_id.and_then(|id| LabAddress::lesson(&id));
+
         let mut reporter = Self {
             standard,
             connection: None,
             address,
-            counts: true,
-            may_tell: true,
+            is_for_credit: true,
+            can_report: true,
             record: Record::new(browser::seed()),
             mastery: None,
-            interactions: 0,
-            return_to: None,
+            interaction_count: 0,
+            return_url: None,
             warnings: Vec::new(),
             lab: None,
-            shown: None,
-            is_busy: false,
-            is_due: false,
-            has_failed: false,
+            open_address: None,
+            is_sending: false,
+            has_unsent_changes: false,
+            last_send_failed: false,
             has_timer: false,
             is_exiting: false,
-            launched: browser::micros(),
+            launch_micros: browser::micros(),
         };
         match launch {
-            Ok(launched) => reporter.begin(launched),
-            Err(learner) => {
-                learner
-                    .iter()
-                    .for_each(|learner| records::separate_learners(learner));
-                reporter.warnings.push(NO_ANSWER.to_owned());
-                reporter.record = address.and_then(records::stored).unwrap_or(reporter.record);
-            }
+            Ok(launched) => reporter.start_connected(launched),
+            Err(learner) => reporter.start_disconnected(learner.as_deref()),
         }
         reporter
     }
 
-    fn begin(&mut self, launched: Launched) {
-        records::separate_learners(&launched.learner);
-        (self.connection, self.return_to) = (Some(launched.connection), launched.return_to);
-        (self.counts, self.mastery) = (launched.counts, launched.mastery);
-        if !self.counts {
-            return self.warnings.push(NOT_COUNTED.to_owned());
+    fn start_connected(&mut self, launched: LaunchedLesson) {
+        records::switch_learner(&launched.learner);
+        self.connection = Some(launched.connection);
+        self.return_url = launched.return_url;
+        self.is_for_credit = launched.is_for_credit;
+        self.mastery = launched.mastery;
+
+        if !self.is_for_credit {
+            self.warnings.push(NO_CREDIT.to_owned());
+            return;
         }
         let Some(address) = self.address else { return };
         match records::resume(address, launched.record) {
@@ -258,73 +275,101 @@ impl Reporter {
                 self.record = record;
                 self.warnings.extend(warning);
             }
-            Err(why) => {
-                self.may_tell = false;
-                self.warnings.push(why);
+            Err(message) => {
+                self.can_report = false;
+                self.warnings.push(message);
                 self.record =
-                    records::stored(address).unwrap_or_else(|| Record::new(browser::seed()));
+                    records::load(address).unwrap_or_else(|| Record::new(browser::seed()));
             }
         }
     }
 
-    /// Notes the state of the lesson. Returns true if the platform should be told at once.
+    /// Falls back to the browser's record, which a later session will report.
+    fn start_disconnected(&mut self, learner: Option<&str>) {
+        if let Some(learner) = learner {
+            records::switch_learner(learner);
+        }
+        self.warnings.push(NOT_RESPONDING.to_owned());
+        if let Some(record) = self.address.and_then(records::load) {
+            self.record = record;
+        }
+    }
+
+    /// Updates the record from the launched lesson's lab and schedules a report. Returns `true` if
+    /// the report should be sent immediately.
     fn observe(&mut self, lab: &LabHandle) -> bool {
-        if !self.counts {
+        if !self.is_for_credit {
             return false;
         }
+
         let is_first = self.lab.replace(lab.clone()).is_none();
         if !is_first {
             self.record.revise();
         }
-        let is_new = self.record.observe(lab.model().lab());
+        let made_progress = self.record.observe(lab.model().lab());
         if let Some(address) = self.address {
-            records::store(address, &self.record);
+            records::save(address, &self.record);
         }
-        self.is_due = true;
+        self.has_unsent_changes = true;
         self.start_timer();
-        let is_missed = |mastery: &mut f64| {
-            self.record
-                .score()
-                .is_some_and(|score| f64::from(score) / 100.0 < *mastery)
-        };
-        if lab.model().lab().is_complete() && self.mastery.take_if(is_missed).is_some() {
-            self.warnings.push(TOO_LOW.to_owned());
+
+        if lab.model().lab().is_complete()
+            && let Some(mastery) = self.mastery
+            && let Some(score) = self.record.score()
+            && f64::from(score) / 100.0 < mastery
+        {
+            self.mastery = None;
+            self.warnings.push(SCORE_TOO_LOW.to_owned());
         }
-        let interactions = Interaction::of(lab.model().lab()).len();
-        std::mem::replace(&mut self.interactions, interactions) < interactions || is_new || is_first
+
+        let interaction_count = Interaction::of(lab.model().lab()).len();
+        let has_new_interactions = interaction_count > self.interaction_count;
+        self.interaction_count = interaction_count;
+
+        is_first || made_progress || has_new_interactions
     }
 
-    /// Returns what to tell the learner in a lab.
-    fn news(&mut self, lab: &LabHandle) -> Vec<Action> {
-        if let Some(address) = self.return_to.take() {
-            add_exit_link(address);
+    /// Returns the actions that show new warnings in `lab` and dismiss outdated ones. The first
+    /// call also adds the exit link.
+    fn update_notices(&mut self, lab: &LabHandle) -> Vec<Action> {
+        if let Some(return_url) = self.return_url.take() {
+            add_exit_link(return_url);
         }
-        let is_opened = self.shown.replace(lab.address()) != Some(lab.address());
-        if is_opened && self.address != Some(lab.address()) {
-            self.warnings.push(OTHER_LESSON.to_owned());
+
+        let just_opened = self.open_address.replace(lab.address()) != Some(lab.address());
+        if just_opened {
+            if self.address != Some(lab.address()) {
+                self.warnings.push(NOT_TRACKED.to_owned());
+            } else if self.is_for_credit {
+                self.warnings.push(PRIVACY_WARNING.to_owned());
+            }
         }
-        let mut news: Vec<_> = self.warnings.drain(..).map(Action::Warn).collect();
-        if is_opened && self.counts && self.address == Some(lab.address()) {
-            news.push(Action::Warn(READABLE.to_owned()));
+
+        let mut actions: Vec<_> = self.warnings.drain(..).map(Action::Warn).collect();
+        if !self.last_send_failed {
+            for note in lab.model().notes() {
+                if matches!(&note.kind, NoteKind::Warning(text) if text == SEND_FAILED) {
+                    actions.push(Action::Dismiss(note.id));
+                }
+            }
         }
-        if !self.has_failed {
-            let notes = lab.model().notes().iter();
-            let past = notes
-                .filter(|note| matches!(&note.kind, NoteKind::Warning(text) if text == NOT_TAKEN));
-            news.extend(past.map(|note| Action::Dismiss(note.id)));
-        }
-        news
+        actions
     }
 
     fn start_timer(&mut self) {
-        if !std::mem::replace(&mut self.has_timer, true) {
-            Timeout::new(DELAY, send).forget();
+        if !self.has_timer {
+            self.has_timer = true;
+            Timeout::new(REPORT_DELAY_MS, flush).forget();
         }
     }
 
+    /// Builds a report, or returns `None` if reporting is off or the lab hasn't been opened.
     fn report(&self) -> Option<Report> {
-        let seconds = browser::micros().saturating_sub(self.launched) / 1_000_000;
-        let lab = self.lab.as_ref().filter(|_| self.may_tell)?;
+        if !self.can_report {
+            return None;
+        }
+        let lab = self.lab.as_ref()?;
+        let seconds = browser::micros().saturating_sub(self.launch_micros) / 1_000_000;
         Some(Report::new(
             self.standard,
             &self.record,
@@ -333,52 +378,67 @@ impl Reporter {
         ))
     }
 
-    /// Returns the report at the end of the session. No answer comes to it, so its record says already that a failure
-    /// was told.
-    fn last_report(&mut self) -> Option<Report> {
+    /// Builds the report that ends the session.
+    ///
+    /// This report never gets a receipt, so its record marks any failing result as delivered in
+    /// advance. The report itself keeps the earlier list, so that the result is still sent.
+    fn final_report(&mut self) -> Option<Report> {
         let report = self.report()?;
         if report.score.is_none() {
             return Some(report);
         }
+
         self.record.note_told(&report.failure);
-        records::store(self.address?, &self.record);
+        records::save(self.address?, &self.record);
         Some(Report {
             told: report.told,
             ..self.report()?
         })
     }
 
-    /// Returns the next report, if there is something to tell.
-    fn next(&mut self) -> Option<(Rc<dyn Connection>, Report)> {
+    /// Returns the next report and marks it as in flight, or returns `None` if nothing can or needs
+    /// to be sent right now.
+    fn start_send(&mut self) -> Option<(Rc<dyn Connection>, Report)> {
         self.has_timer = false;
-        if self.is_busy || self.is_exiting || !self.is_due {
+        if self.is_sending || self.is_exiting || !self.has_unsent_changes {
             return None;
         }
-        let next = (self.connection.clone()?, self.report()?);
-        (self.is_busy, self.is_due) = (true, false);
-        Some(next)
+
+        let connection = self.connection.clone()?;
+        let report = self.report()?;
+        self.is_sending = true;
+        self.has_unsent_changes = false;
+        Some((connection, report))
     }
 
-    /// Notes what has become of a report. Returns the lab if the learner should be told that it was not taken.
-    fn settle(&mut self, answer: Receipt) -> Option<LabHandle> {
-        self.is_busy = false;
-        // What was told is part of the record that the platform keeps.
-        self.is_due |= !answer.is_taken || !answer.told.is_empty();
-        answer
-            .told
-            .into_iter()
-            .for_each(|what| self.record.note_told(&what));
-        if answer.is_taken {
+    /// Records the outcome of a report. Returns the lab to show a warning in if this is the first
+    /// failure in a row.
+    fn finish_send(&mut self, receipt: Receipt) -> Option<LabHandle> {
+        self.is_sending = false;
+
+        // The record lists the delivered items, so the platform's copy is outdated if any were new.
+        if !receipt.is_accepted || !receipt.delivered.is_empty() {
+            self.has_unsent_changes = true;
+        }
+        for name in receipt.delivered {
+            self.record.note_told(&name);
+        }
+        if receipt.is_accepted {
             self.record.note_known();
         }
         if let Some(address) = self.address {
-            records::store(address, &self.record);
+            records::save(address, &self.record);
         }
-        if self.is_due {
+        if self.has_unsent_changes {
             self.start_timer();
         }
-        let is_news =
-            !std::mem::replace(&mut self.has_failed, !answer.is_taken) && !answer.is_taken;
-        self.lab.clone().filter(|_| is_news && !self.is_exiting)
+
+        let is_new_failure = !receipt.is_accepted && !self.last_send_failed;
+        self.last_send_failed = !receipt.is_accepted;
+        if is_new_failure && !self.is_exiting {
+            self.lab.clone()
+        } else {
+            None
+        }
     }
 }

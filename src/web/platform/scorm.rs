@@ -1,4 +1,4 @@
-//! SCORM: the platform is an object of a window around the page, or of the window that has opened it.
+//! The SCORM connection, which calls a JavaScript API object in a parent or opener window.
 
 use std::{cell::RefCell, collections::BTreeMap, rc::Rc};
 
@@ -6,58 +6,68 @@ use gloo::timers::callback::Timeout;
 use js_sys::{Array, Function, Reflect};
 use wasm_bindgen::{JsCast, JsValue};
 
-use super::connection::{Connection, Launch, Launched, Receipt};
+use super::connection::{Connection, LaunchResult, LaunchedLesson, Receipt};
 use crate::platform::{Edition, Element, Interaction, Report};
 
-/// How often the platform is looked for, and the milliseconds between. It may be there a moment after the page.
-const TRIES: u32 = 12;
-const PAUSE: u32 = 250;
+/// How many times to repeat the search for the API object, which may appear after the page loads.
+const SEARCH_RETRIES: u32 = 12;
+const SEARCH_INTERVAL_MS: u32 = 250;
 
-/// Maximum number of windows around each other.
-const WINDOWS_MAX: usize = 50;
+/// How many levels of nested frames to search.
+const FRAME_DEPTH_MAX: usize = 50;
 
-/// Errors of a platform that does not know an element. Both editions have elements that a platform may leave out.
-const NOT_KNOWN: [&str; 2] = ["401", "402"];
+/// The error codes for an element that the platform doesn't implement. Both editions of SCORM have
+/// optional elements.
+const UNSUPPORTED_ELEMENT: [&str; 2] = ["401", "402"];
 
-/// The error of an element that has no value yet.
-const NO_VALUE: &str = "403";
+/// The error code for an element that has no value yet.
+const VALUE_NOT_INITIALIZED: &str = "403";
 
-/// A platform that has answered.
+/// An open session with a SCORM platform.
 struct Scorm {
     edition: Edition,
     api: JsValue,
+    /// The passing score as a fraction of 1, if the platform sets one.
     mastery: Option<f64>,
-    /// What the platform has taken, by the names of its elements.
-    taken: RefCell<BTreeMap<&'static str, String>>,
+    /// The last value sent for each element, so that unchanged values can be skipped.
+    sent_values: RefCell<BTreeMap<&'static str, String>>,
 }
 
-/// Connects with the platform.
-pub fn connect(edition: Edition, then: Box<dyn FnOnce(Launch)>) {
-    look_for(edition, TRIES, then);
+/// Finds the platform's API object and opens a session. If the object isn't there yet, this keeps
+/// looking for a few seconds.
+pub fn connect(edition: Edition, on_launch: Box<dyn FnOnce(LaunchResult)>) {
+    try_connect(edition, SEARCH_RETRIES, on_launch);
 }
 
-fn look_for(edition: Edition, tries: u32, then: Box<dyn FnOnce(Launch)>) {
-    match find(edition.api()) {
-        Some(api) => then(Scorm::launched(edition, api)),
-        None if tries == 0 => then(Err(None)),
-        None => _ = Timeout::new(PAUSE, move || look_for(edition, tries - 1, then)).forget(),
+fn try_connect(edition: Edition, retries: u32, on_launch: Box<dyn FnOnce(LaunchResult)>) {
+    match find_api(edition.api()) {
+        Some(api) => on_launch(Scorm::open(edition, api)),
+        None if retries == 0 => on_launch(Err(None)),
+        None => {
+            let retry = move || try_connect(edition, retries - 1, on_launch);
+            Timeout::new(SEARCH_INTERVAL_MS, retry).forget();
+        }
     }
 }
 
-/// Finds an object by its name in the windows around the page, then around the window that has opened it.
-fn find(name: &str) -> Option<JsValue> {
+/// Searches this window and its ancestors for the API object, and then the opener and its
+/// ancestors.
+fn find_api(name: &str) -> Option<JsValue> {
     let window = web_sys::window()?;
     let opener = window.opener().ok().filter(JsValue::is_object);
-    around(window.into(), name).or_else(|| around(opener?, name))
+    find_in_ancestors(window.into(), name).or_else(|| find_in_ancestors(opener?, name))
 }
 
-fn around(mut window: JsValue, name: &str) -> Option<JsValue> {
-    for _ in 0..WINDOWS_MAX {
-        // A window of another site shows nothing but the window around it.
-        let object = Reflect::get(&window, &name.into()).ok();
-        if let Some(object) = object.filter(|object| !object.is_undefined() && !object.is_null()) {
-            return Some(object);
+fn find_in_ancestors(mut window: JsValue, name: &str) -> Option<JsValue> {
+    for _ in 0..FRAME_DEPTH_MAX {
+        // Reading the property throws on a cross-origin window, but `parent` is still accessible.
+        if let Ok(api) = Reflect::get(&window, &name.into())
+            && !api.is_undefined()
+            && !api.is_null()
+        {
+            return Some(api);
         }
+
         let parent = Reflect::get(&window, &"parent".into())
             .ok()
             .filter(JsValue::is_object)?;
@@ -70,125 +80,142 @@ fn around(mut window: JsValue, name: &str) -> Option<JsValue> {
 }
 
 impl Scorm {
-    /// Opens the session. What the platform says to that does not matter: it counts whether it knows the learner then.
-    fn launched(edition: Edition, api: JsValue) -> Launch {
+    /// Opens the session and reads the launch data.
+    ///
+    /// The result of `Initialize` is ignored. What matters is whether the learner's ID and record
+    /// can be read afterward.
+    fn open(edition: Edition, api: JsValue) -> LaunchResult {
         let mut scorm = Self {
             edition,
             api,
             mastery: None,
-            taken: RefCell::default(),
+            sent_values: RefCell::default(),
         };
         scorm.call("Initialize", &[""]);
-        let learner = scorm.ask(Element::Learner).ok();
-        let record = match scorm.ask(Element::Record) {
-            Err(error) if error == NO_VALUE => Ok(String::new()),
-            answer => answer,
+
+        let learner = scorm.get_value(Element::Learner).ok();
+        let record = match scorm.get_value(Element::Record) {
+            Err(code) if code == VALUE_NOT_INITIALIZED => Ok(String::new()),
+            result => result,
         };
-        let (Some(learner), Ok(record)) = (learner.clone(), record) else {
-            // It may have a record, over which nothing must be written.
-            scorm.call("Terminate", &[""]);
-            return Err(learner);
+        let (learner, record) = match (learner, record) {
+            (Some(learner), Ok(record)) => (learner, record),
+            (learner, _) => {
+                // A record may exist, so give up rather than risk overwriting it.
+                scorm.call("Terminate", &[""]);
+                return Err(learner);
+            }
         };
-        scorm.mastery = scorm
-            .ask(Element::Mastery)
+
+        let mastery = scorm
+            .get_value(Element::Mastery)
             .ok()
             .and_then(|text| edition.mastery(&text));
-        let counts = !matches!(scorm.ask(Element::Mode).as_deref(), Ok("browse" | "review"));
-        let record = Some(record).filter(|text| !text.is_empty());
-        let mastery = scorm.mastery;
-        Ok(Launched {
+        scorm.mastery = mastery;
+        let mode = scorm.get_value(Element::Mode);
+
+        Ok(LaunchedLesson {
             connection: Rc::new(scorm),
             learner,
-            record,
-            counts,
+            record: (!record.is_empty()).then_some(record),
+            is_for_credit: !matches!(mode.as_deref(), Ok("browse" | "review")),
             mastery,
-            return_to: None,
+            return_url: None,
         })
     }
 
-    /// Calls a function of the platform; `None` where there is no such function, or it fails.
+    /// Calls an API function by its SCORM 2004 name. Returns `None` if it's missing or it throws.
     fn call(&self, name: &str, arguments: &[&str]) -> Option<String> {
         let function = Reflect::get(&self.api, &self.edition.function(name).into()).ok()?;
         let arguments: Array = arguments
             .iter()
             .map(|argument| JsValue::from_str(argument))
             .collect();
-        let answer = function
+        let result = function
             .dyn_ref::<Function>()?
             .apply(&self.api, &arguments)
             .ok()?;
-        // Some platforms answer with truth values and numbers.
-        let number = || answer.as_f64().map(|number| (number as i64).to_string());
-        answer
+
+        // Some platforms return booleans and numbers instead of strings.
+        result
             .as_string()
-            .or_else(|| answer.as_bool().map(|answer| answer.to_string()))
-            .or_else(number)
+            .or_else(|| result.as_bool().map(|value| value.to_string()))
+            .or_else(|| result.as_f64().map(|number| (number as i64).to_string()))
     }
 
-    /// Returns the error of the last call; `None` where there was none.
-    fn error(&self) -> Option<String> {
+    /// Returns the error code from the last call, or `None` if it succeeded.
+    fn last_error(&self) -> Option<String> {
         self.call("GetLastError", &[])
-            .filter(|error| error != "0" && !error.is_empty())
+            .filter(|code| code != "0" && !code.is_empty())
     }
 
-    /// Returns what the platform says of an element, or its error.
-    fn ask(&self, element: Element) -> Result<String, String> {
-        let answer = self
+    /// Reads an element. The error is the platform's error code, or empty if the call itself fails.
+    fn get_value(&self, element: Element) -> Result<String, String> {
+        let value = self
             .call("GetValue", &[self.edition.element(element)])
             .ok_or_else(String::new)?;
-        match self.error() {
-            Some(error) if answer.is_empty() => Err(error),
-            _ => Ok(answer),
+        match self.last_error() {
+            Some(code) if value.is_empty() => Err(code),
+            _ => Ok(value),
         }
     }
 
-    /// Adds interactions, and returns the names of those that are dealt with. A platform need not know any of their
-    /// elements, so a refusal is no failure.
-    fn add(&self, interactions: &[Interaction]) -> Vec<String> {
-        let add = |one: &Interaction| {
-            let index = self.ask(Element::Interactions).ok()?.parse().ok()?;
-            for (element, value) in self.edition.interaction(index, one) {
-                self.call("SetValue", &[&element, &value])?;
-            }
-            Some(one.name())
-        };
-        interactions.iter().map_while(add).collect()
+    /// Appends an interaction to the platform's list, or returns `None` if that isn't possible.
+    ///
+    /// Platforms don't have to support any of an interaction's elements, so a rejected value isn't
+    /// treated as a failure.
+    fn add_interaction(&self, interaction: &Interaction) -> Option<()> {
+        let index = self.get_value(Element::Interactions).ok()?.parse().ok()?;
+        for (element, value) in self.edition.interaction(index, interaction) {
+            self.call("SetValue", &[&element, &value])?;
+        }
+        Some(())
     }
 
-    /// Returns true if the platform has taken everything.
-    fn set(&self, report: &Report) -> bool {
-        let mut is_taken = true;
+    /// Sets the elements that have changed and commits them. Returns `true` if the platform
+    /// accepted every element that it supports.
+    fn commit_report(&self, report: &Report) -> bool {
+        let mut all_accepted = true;
         for (element, value) in self.edition.told(report, self.mastery) {
-            if self.taken.borrow().get(element) == Some(&value) {
+            if self.sent_values.borrow().get(element) == Some(&value) {
                 continue;
             }
             let is_set = self.call("SetValue", &[element, &value]).as_deref() == Some("true");
             if is_set
                 || self
-                    .error()
-                    .is_some_and(|error| NOT_KNOWN.contains(&error.as_str()))
+                    .last_error()
+                    .is_some_and(|code| UNSUPPORTED_ELEMENT.contains(&code.as_str()))
             {
-                self.taken.borrow_mut().insert(element, value);
+                self.sent_values.borrow_mut().insert(element, value);
             } else {
-                is_taken = false;
+                all_accepted = false;
             }
         }
-        is_taken & (self.call("Commit", &[""]).as_deref() == Some("true"))
+
+        let is_committed = self.call("Commit", &[""]).as_deref() == Some("true");
+        all_accepted && is_committed
     }
 }
 
 impl Connection for Scorm {
-    fn tell(self: Rc<Self>, report: Report, then: Box<dyn FnOnce(Receipt)>) {
-        let told = self.add(&report.interactions);
-        then(Receipt {
-            is_taken: self.set(&report),
-            told,
+    fn send(self: Rc<Self>, report: Report, on_done: Box<dyn FnOnce(Receipt)>) {
+        let mut delivered = Vec::new();
+        for interaction in &report.interactions {
+            if self.add_interaction(interaction).is_none() {
+                break;
+            }
+            delivered.push(interaction.name());
+        }
+
+        on_done(Receipt {
+            is_accepted: self.commit_report(&report),
+            delivered,
         });
     }
 
     fn leave(&self, report: Option<Report>) {
         if let Some(report) = report {
-            self.set(&report);
+            self.commit_report(&report);
         }
         self.call("Terminate", &[""]);
     }
