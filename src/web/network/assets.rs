@@ -1,4 +1,4 @@
-//! Fetches the certificates of the emulated devices. They are not needed before the page is drawn.
+//! Fetches the certificates of the simulated HSMs, which aren't needed for the first render.
 
 use std::rc::Rc;
 
@@ -13,38 +13,40 @@ use crate::{
     },
 };
 
-/// Milliseconds until the first try. The first prompt is more important.
-const DELAY: u32 = 1_000;
+/// The delay before the first attempt, so that the download doesn't hold up the first prompt.
+const INITIAL_DELAY_MS: u32 = 1_000;
 
-/// Maximum delay between two tries, in milliseconds.
-const DELAY_MAX: u32 = 60_000;
+/// The longest delay between retries.
+const MAX_DELAY_MS: u32 = 60_000;
 
-/// Fetches them a moment after the page, and passes them to `then`.
-pub fn fetch_later(then: impl FnOnce(Rc<Certificates>) + 'static) {
-    fetch_after(DELAY, then);
+/// Fetches the HSM certificates in the background, retrying until it succeeds, and passes them to
+/// `on_loaded`.
+pub fn fetch_later(on_loaded: impl FnOnce(Rc<Certificates>) + 'static) {
+    fetch_after(INITIAL_DELAY_MS, on_loaded);
 }
 
-/// Fetches them after `delay` milliseconds. After a failure it tries again, and doubles the delay each time, up to
-/// [`DELAY_MAX`].
-fn fetch_after(delay: u32, then: impl FnOnce(Rc<Certificates>) + 'static) {
+/// Schedules one attempt. Each failure doubles the delay, up to [`MAX_DELAY_MS`].
+fn fetch_after(delay_ms: u32, on_loaded: impl FnOnce(Rc<Certificates>) + 'static) {
     let fetch = move || {
-        // Only a tool uses them, so they must not delay the shell.
-        if !Flavour::ALL
+        // Only the HSM tools use the certificates, so let the shell download first.
+        let is_shell_loaded = Flavour::ALL
             .into_iter()
-            .any(|flavour| deferred::has(Part::Shell(flavour)))
-        {
-            return fetch_after(delay, then);
+            .any(|flavour| deferred::has(Part::Shell(flavour)));
+        if !is_shell_loaded {
+            fetch_after(delay_ms, on_loaded);
+            return;
         }
-        // Hosts and browsers cache files by address, so the digest in the address keeps out other versions. The service
-        // worker ignores the query: it keeps one version only.
+
+        // HTTP caches are keyed by URL, so adding the digest keeps them from serving another
+        // version. The service worker ignores the query string, since it has only one version.
         let [a, b, c, d, ..] = DIGEST;
-        browser::fetch_text(
-            &format!("assets.pem?{a}.{b}.{c}.{d}"),
-            move |answer| match answer.ok().and_then(|text| Certificates::new(text).ok()) {
-                Some(certificates) => then(Rc::new(certificates)),
-                None => fetch_after((delay * 2).min(DELAY_MAX), then),
-            },
-        );
+        let url = format!("assets.pem?{a}.{b}.{c}.{d}");
+        browser::fetch_text(&url, move |response| {
+            match response.ok().and_then(|text| Certificates::new(text).ok()) {
+                Some(certificates) => on_loaded(Rc::new(certificates)),
+                None => fetch_after((delay_ms * 2).min(MAX_DELAY_MS), on_loaded),
+            }
+        });
     };
-    Timeout::new(delay, fetch).forget();
+    Timeout::new(delay_ms, fetch).forget();
 }

@@ -1,7 +1,7 @@
-//! Fetches the lesson that is opened. Until it is there, a message is shown instead; after a failure, the reason and a
-//! way to try again.
+//! Fetches the lesson for the current route, and renders the loading and error pages that stand in
+//! for it.
 //!
-//! Saved state is read only after that, because a lab cannot be opened without its lesson.
+//! A lab can't be opened without its lesson, so saved state isn't read until the lesson has loaded.
 
 use std::{cell::RefCell, rc::Rc, sync::OnceLock};
 
@@ -11,215 +11,245 @@ use yew::prelude::*;
 use crate::{
     course::{Exercise, Lesson},
     web::{
-        addresses,
-        addresses::{LabAddress, Route},
+        addresses::{self, LabAddress, Route},
         browser,
         elements::{button, group, link, page, text_element, text_node},
     },
 };
 
-/// Milliseconds after which the page says that a lesson has not arrived. It may still come.
-const PATIENCE: u32 = 4_000;
+/// How long to wait before showing an error. The request isn't canceled, so it can still succeed.
+const SLOW_RESPONSE_MS: u32 = 4_000;
 
-/// The status of an answer that is a file, though not the lesson.
-const OK: u16 = 200;
+const HTTP_OK: u16 = 200;
 
-/// Names and texts of the files that the program has already.
+const WORK_IS_SAVED: &str = "Any work you've done in this lesson is still saved in this browser. \
+    After HSM Dojo finishes downloading and displays \"Ready to work offline,\" you can open any \
+    lesson without an internet connection.";
+
+/// The file name and contents of each lesson that's compiled into this build.
 static INCLUDED: OnceLock<&[(&str, &str)]> = OnceLock::new();
 
-/// Sets which files need not be fetched.
-pub fn include(files: &'static [(&'static str, &'static str)]) {
+/// Registers lessons that are compiled into this build and don't need to be fetched. Each entry is
+/// a file name and its contents.
+pub fn include_lessons(files: &'static [(&'static str, &'static str)]) {
     _ = INCLUDED.set(files);
 }
 
-/// Returns the text of the file of a lesson; `None` where it has not arrived.
-pub async fn lesson_text(exercise: Exercise) -> Option<String> {
-    let file = exercise.entry.file;
-    match INCLUDED
-        .get()
-        .and_then(|files| files.iter().find(|(name, _)| *name == file))
-    {
-        Some((_, text)) => Some((*text).to_owned()),
-        None => {
-            browser::called_back(|then| browser::fetch_text(file, move |answer| then(answer.ok())))
-                .await
-        }
-    }
+fn included_text(file: &str) -> Option<&'static str> {
+    let (_, text) = INCLUDED.get()?.iter().find(|(name, _)| *name == file)?;
+    Some(text)
 }
 
-/// A failed try.
+/// Returns the contents of an exercise's lesson file, or `None` if the download fails.
+pub async fn fetch_lesson_text(exercise: Exercise) -> Option<String> {
+    let file = exercise.entry.file;
+    if let Some(text) = included_text(file) {
+        return Some(text.to_owned());
+    }
+    browser::called_back(|resolve| {
+        browser::fetch_text(file, move |response| resolve(response.ok()));
+    })
+    .await
+}
+
+/// A download that failed or is taking too long.
 #[derive(Clone, Copy)]
 struct Failure {
-    /// The visit in which it failed.
+    /// The value of [`Loader::visit`] when the download started.
     visit: u32,
-    /// The status of the host's answer; `None` where no answer came.
+    /// The HTTP status code, or `None` if the server didn't respond.
     status: Option<u16>,
-    /// Another try is running.
     retrying: bool,
 }
 
-/// The lesson of the page, and the texts that were fetched since the app was opened.
+/// Tracks the current route's lesson and caches every lesson file fetched so far.
 #[derive(Default)]
-struct Lessons {
+struct Loader {
     exercise: Option<Exercise>,
-    /// Rises when the page gets another lesson. The answer to an earlier visit comes too late.
+    /// Incremented whenever `exercise` changes, so that stale responses can be recognized.
     visit: u32,
+    /// The lesson for `exercise`, once it has loaded.
     lesson: Option<Rc<Lesson>>,
-    /// The host has not answered yet.
-    waits: bool,
-    /// File names with their texts.
-    texts: Vec<(&'static str, String)>,
+    is_fetching: bool,
+    /// The name and contents of each fetched file.
+    fetched: Vec<(&'static str, String)>,
 }
 
-impl Lessons {
-    fn go_to(&mut self, exercise: Option<Exercise>) {
+impl Loader {
+    fn set_exercise(&mut self, exercise: Option<Exercise>) {
         if self.exercise == exercise {
             return;
         }
         self.exercise = exercise;
         self.visit += 1;
-        self.lesson = exercise.and_then(|exercise| {
-            let file = exercise.entry.file;
-            let fetched = self.texts.iter().map(|(name, text)| (*name, text.as_str()));
-            let included = INCLUDED
-                .get()
-                .into_iter()
-                .flat_map(|files| files.iter().copied());
-            let (_, text) = fetched.chain(included).find(|(name, _)| *name == file)?;
-            exercise.read(text).ok().map(Rc::new)
-        });
+        self.lesson = exercise.and_then(|exercise| self.cached_lesson(exercise));
     }
 
-    /// Keeps the lesson that the host has sent. Returns the status of the answer where it is not the lesson.
+    /// Returns the lesson for `exercise` if it's available without a download.
+    fn cached_lesson(&self, exercise: Exercise) -> Option<Rc<Lesson>> {
+        let file = exercise.entry.file;
+        let text = match self.fetched.iter().find(|(name, _)| *name == file) {
+            Some((_, text)) => text.as_str(),
+            None => included_text(file)?,
+        };
+        exercise.read(text).ok().map(Rc::new)
+    }
+
+    /// Parses and caches the server's response.
+    ///
+    /// If the response isn't the lesson, the error is its HTTP status code, or `None` if the server
+    /// didn't respond.
     fn receive(
         &mut self,
         exercise: Exercise,
-        answer: Result<String, Option<u16>>,
-    ) -> Option<Option<u16>> {
-        self.waits = false;
-        let text = match answer {
-            Ok(text) => text,
-            Err(status) => return Some(status),
-        };
+        response: Result<String, Option<u16>>,
+    ) -> Result<(), Option<u16>> {
+        self.is_fetching = false;
+        let text = response?;
         let Ok(lesson) = exercise.read(&text) else {
-            return Some(Some(OK));
+            return Err(Some(HTTP_OK));
         };
-        self.texts.push((exercise.entry.file, text));
+
+        self.fetched.push((exercise.entry.file, text));
         if self.exercise == Some(exercise) {
             self.lesson = Some(Rc::new(lesson));
         }
-        None
+        Ok(())
     }
 }
 
-/// Returns the lesson of the page, if it has one.
+/// Returns the lesson for `route`, fetching it if necessary, or `None` if the route doesn't refer
+/// to a lesson in the catalog.
 ///
 /// # Errors
-/// What is shown instead of the page while its lesson is missing.
+///
+/// Until the lesson has loaded, returns the loading or error page to render instead.
 #[hook]
 pub fn use_lesson(route: &Route) -> Result<Option<Rc<Lesson>>, Html> {
-    let wanted = match route {
+    let exercise = match route {
         Route::Lab(LabAddress::Lesson { exercise, .. })
         | Route::Result(LabAddress::Lesson { exercise, .. }) => Some(*exercise),
         _ => None,
     };
-    let lessons = use_mut_ref(Lessons::default);
-    lessons.borrow_mut().go_to(wanted);
-    let (visit, lesson) = (lessons.borrow().visit, lessons.borrow().lesson.clone());
-    let failure = use_state(|| None);
-    let setter = failure.setter();
-    let fetch = move |exercise: Exercise| {
-        let (lessons, setter) = (lessons.clone(), setter.clone());
-        lessons.borrow_mut().waits = true;
-        say_when_late(visit, &lessons, &setter);
-        browser::fetch_text(exercise.entry.file, move |answer| {
-            let failed = lessons.borrow_mut().receive(exercise, answer);
-            if lessons.borrow().visit == visit {
-                setter.set(failed.map(|status| Failure {
-                    visit,
-                    status,
-                    retrying: false,
-                }));
-            }
-        });
-    };
-    let first = fetch.clone();
-    let missing = wanted.filter(|_| lesson.is_none());
-    use_effect_with(visit, move |_| missing.into_iter().for_each(first));
+    let loader = use_mut_ref(Loader::default);
+    loader.borrow_mut().set_exercise(exercise);
+    let visit = loader.borrow().visit;
+    let lesson = loader.borrow().lesson.clone();
+    let missing = if lesson.is_none() { exercise } else { None };
+
+    let last_failure = use_state(|| None);
+    let set_failure = last_failure.setter();
+    let fetch = move |exercise: Exercise| start_fetch(exercise, visit, &loader, &set_failure);
+    let initial_fetch = fetch.clone();
+    use_effect_with(visit, move |_| {
+        if let Some(exercise) = missing {
+            initial_fetch(exercise);
+        }
+    });
+
     let Some(exercise) = missing else {
         return Ok(lesson);
     };
-    let Some(known) = failure.filter(|known| known.visit == visit) else {
-        return Err(loading());
+    let Some(failure) = last_failure.filter(|failure| failure.visit == visit) else {
+        return Err(loading_page());
     };
-    let retry = Callback::from(move |_| match known.status {
-        _ if known.retrying => {}
-        None => {
-            failure.set(Some(Failure {
+
+    let retry = Callback::from(move |_| {
+        if failure.retrying {
+            return;
+        }
+        if failure.status.is_some() {
+            // The server responded without the lesson, so it likely has another version of the app.
+            browser::reload();
+        } else {
+            last_failure.set(Some(Failure {
                 retrying: true,
-                ..known
+                ..failure
             }));
             fetch(exercise);
         }
-        // The host has another version of the app than this page.
-        Some(_) => browser::reload(),
     });
-    Err(failed(exercise, known, retry))
+    Err(error_page(exercise, failure, retry))
 }
 
-/// Says that there is no answer, where none has come after a time.
-fn say_when_late(
+/// Starts downloading a lesson. If the learner is still on the same visit when the download ends,
+/// `set_failure` receives the outcome, which also triggers a render.
+fn start_fetch(
+    exercise: Exercise,
     visit: u32,
-    lessons: &Rc<RefCell<Lessons>>,
-    setter: &UseStateSetter<Option<Failure>>,
+    loader: &Rc<RefCell<Loader>>,
+    set_failure: &UseStateSetter<Option<Failure>>,
 ) {
-    let (lessons, setter) = (lessons.clone(), setter.clone());
-    let say = move || {
-        if lessons.borrow().visit == visit && lessons.borrow().waits {
-            setter.set(Some(Failure {
+    loader.borrow_mut().is_fetching = true;
+    report_if_slow(visit, Rc::clone(loader), set_failure.clone());
+
+    let loader = Rc::clone(loader);
+    let set_failure = set_failure.clone();
+    browser::fetch_text(exercise.entry.file, move |response| {
+        let result = loader.borrow_mut().receive(exercise, response);
+        if loader.borrow().visit == visit {
+            set_failure.set(result.err().map(|status| Failure {
+                visit,
+                status,
+                retrying: false,
+            }));
+        }
+    });
+}
+
+/// Reports a failure if the download is still running after [`SLOW_RESPONSE_MS`].
+fn report_if_slow(
+    visit: u32,
+    loader: Rc<RefCell<Loader>>,
+    set_failure: UseStateSetter<Option<Failure>>,
+) {
+    Timeout::new(SLOW_RESPONSE_MS, move || {
+        if loader.borrow().visit == visit && loader.borrow().is_fetching {
+            set_failure.set(Some(Failure {
                 visit,
                 status: None,
                 retrying: false,
             }));
         }
-    };
-    Timeout::new(PATIENCE, say).forget();
+    })
+    .forget();
 }
 
-fn loading() -> Html {
+fn loading_page() -> Html {
     page(
         "",
         vec![html! { <p class="loading late" role="status">{ "Loading lesson…" }</p> }],
     )
 }
 
-/// The page keeps its elements during another try, so that the button keeps the focus.
-fn failed(exercise: Exercise, failure: Failure, retry: Callback<MouseEvent>) -> Html {
-    let why = match failure.status {
-        _ if failure.retrying => "Retrying…".to_owned(),
-        None => {
-            format!(
-                "Couldn't load \"{}\". Either you're offline or the server isn't responding.",
-                exercise.title()
-            )
-        }
-        Some(status) => format!(
-            "Couldn't load \"{}\". The server responded (HTTP {status}) but didn't send the lesson. A newer version \
-             of HSM Dojo may be available.",
+/// Renders a failed download. A retry uses the same elements, so the button doesn't lose focus.
+fn error_page(exercise: Exercise, failure: Failure, retry: Callback<MouseEvent>) -> Html {
+    let message = if failure.retrying {
+        "Retrying…".to_owned()
+    } else if let Some(status) = failure.status {
+        format!(
+            "Couldn't load \"{}\". The server responded (HTTP {status}) but didn't send the \
+             lesson. A newer version of HSM Dojo may be available.",
             exercise.title()
-        ),
+        )
+    } else {
+        format!(
+            "Couldn't load \"{}\". Either you're offline or the server isn't responding.",
+            exercise.title()
+        )
     };
     let label = if failure.status.is_none() {
         "Try again"
     } else {
         "Reload page"
     };
+
     page(
         "",
         vec![
             text_element("h1", "", "This lesson hasn't loaded"),
-            html! { <p role="alert">{ text_node(&why) }</p> },
-            text_element("p", "", NOTHING_LOST),
+            html! { <p role="alert">{ text_node(&message) }</p> },
+            text_element("p", "", WORK_IS_SAVED),
             group(
                 "p",
                 "row",
@@ -231,7 +261,3 @@ fn failed(exercise: Exercise, failure: Failure, retry: Callback<MouseEvent>) -> 
         ],
     )
 }
-
-const NOTHING_LOST: &str = "Any work you've done in this lesson is still saved in this browser. After HSM Dojo \
-    finishes downloading and displays \"Ready to work offline,\" you can open any lesson without an internet \
-    connection.";

@@ -1,9 +1,13 @@
-//! What is fetched after the page: certificates, lessons, and new versions of the app.
+//! Downloads that happen after the web app starts: certificates, lessons, and updates.
+//!
+//! [`use_lesson`] fetches a lesson when it's opened. [`fetch_later`] fetches the HSM certificates
+//! in the background, and [`use_offline`] starts the service worker that caches the app. Both of
+//! those wait until the more urgent downloads are done. See `docs/loading.md`.
 
 mod assets;
 mod lesson;
 mod offline;
 
 pub use assets::fetch_later;
-pub use lesson::{include as include_lessons, lesson_text, use_lesson};
+pub use lesson::{fetch_lesson_text, include_lessons, use_lesson};
 pub use offline::{notice, use_offline};

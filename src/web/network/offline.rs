@@ -1,7 +1,7 @@
-//! Works without a network: starts the service worker, and says when there is a new version of the app.
+//! Offline mode: registers the service worker and notifies the learner of updates.
 //!
-//! The service worker (`static/sw.js`) keeps the files. Where the browser has none, or does not allow one, the page
-//! works as before, with a network. The app in one file names none.
+//! The service worker (`static/sw.js`) caches the app's files. If the browser doesn't support or
+//! allow service workers, the app still works online. The single-file build doesn't have one.
 
 use gloo::{
     events::EventListener,
@@ -17,208 +17,258 @@ use crate::web::{
     elements::{button, text_element},
 };
 
-/// Milliseconds until the worker starts. The first prompt is more important.
-const DELAY: u32 = 1_000;
+/// The delay before registering the service worker, so that it doesn't hold up the first prompt.
+const START_DELAY_MS: u32 = 1_000;
 
-/// Milliseconds for which good news is shown.
-const READING: u32 = 10_000;
+/// How long "Ready to work offline" stays on the screen.
+const READY_MESSAGE_MS: u32 = 10_000;
 
-/// Milliseconds until a new version is asked again to take over.
-const REMINDER: u32 = 1_000;
+/// How often to repeat the request for a new service worker to take over.
+const UPDATE_RETRY_MS: u32 = 1_000;
 
-/// The last words of a whole `static/sw.js`.
+/// The last line of `static/sw.js`, which shows that a response is that file and isn't truncated.
 const SIGNATURE: &str = "// hsm-dojo";
 
-/// A message of the app about itself.
+/// The service worker's status, as it's shown in the header.
 #[derive(Clone, PartialEq)]
-pub enum News {
-    /// Nothing.
-    Nothing,
-    /// The page works offline.
+pub enum OfflineStatus {
+    /// There's nothing to report, or the last message was dismissed.
+    Idle,
+    /// The app has just been cached and now works offline.
     Ready,
-    /// It does not, for this reason.
-    NotReady(String),
-    /// A new version is there, complete.
-    Update(ServiceWorkerRegistration),
+    /// Offline mode failed. The string is the message for the learner.
+    Unavailable(String),
+    /// A new version of the app has been downloaded completely.
+    UpdateAvailable(ServiceWorkerRegistration),
 }
 
-/// Starts the worker a moment after everything `is_here`, and returns its news.
+/// Starts the service worker shortly after `is_app_loaded` becomes `true`, and returns its status.
 #[hook]
-pub fn use_offline(is_here: bool) -> UseStateHandle<News> {
-    let news = use_state(|| News::Nothing);
-    let setter = news.setter();
-    use_effect_with(is_here, move |_| {
-        // Only the build that ships has a worker. While the app is changed, it would serve old files.
-        let timer = (cfg!(in_parts) && is_here)
-            .then(|| Timeout::new(DELAY, move || start_service_worker(setter)));
+pub fn use_offline(is_app_loaded: bool) -> UseStateHandle<OfflineStatus> {
+    let status = use_state(|| OfflineStatus::Idle);
+
+    let set_status = status.setter();
+    use_effect_with(is_app_loaded, move |_| {
+        // Only release builds use the service worker. In development, it would serve stale files.
+        let timer = (cfg!(in_parts) && is_app_loaded)
+            .then(|| Timeout::new(START_DELAY_MS, move || start_service_worker(set_status)));
         move || drop(timer)
     });
-    let setter = news.setter();
-    // The timer ends with the good news, so that it does not remove what is said next.
-    use_effect_with(*news == News::Ready, move |is_ready| {
-        let timer = is_ready.then(|| Timeout::new(READING, move || setter.set(News::Nothing)));
+
+    // The timer is canceled when the status changes, so it can't clear a later message.
+    let set_status = status.setter();
+    use_effect_with(*status == OfflineStatus::Ready, move |is_ready| {
+        let timer = is_ready.then(|| {
+            Timeout::new(READY_MESSAGE_MS, move || {
+                set_status.set(OfflineStatus::Idle);
+            })
+        });
         move || drop(timer)
     });
-    news
+
+    status
 }
 
-/// Draws what was `said` about the learner's own action until it is dismissed, or else the news, in the frame of the
-/// page. The region is always there, so that what enters it is announced. A new version waits while the learner is
-/// `in_lesson`.
-pub fn notice(news: &UseStateHandle<News>, said: &UseStateHandle<String>, in_lesson: bool) -> Html {
-    let (text, dismiss, registration) = match &**news {
-        _ if !said.is_empty() => (said.as_str(), "Dismiss", None),
-        News::Nothing => ("", "", None),
-        News::Ready => ("Ready to work offline.", "Dismiss", None),
-        News::NotReady(why) => (why.as_str(), "Dismiss", None),
-        // One that another tab has accepted cannot wait: the files of this version are gone.
-        News::Update(registration) if in_lesson && registration.waiting().is_some() => {
-            ("", "", None)
+/// Renders the notification area in the header.
+///
+/// `feedback` is a message about something the learner just did, and it takes priority over
+/// `status` until it's dismissed. An update isn't offered while the learner is in a lesson.
+///
+/// The area is rendered even when it's empty, so that screen readers announce new messages.
+pub fn notice(
+    status: &UseStateHandle<OfflineStatus>,
+    feedback: &UseStateHandle<String>,
+    in_lesson: bool,
+) -> Html {
+    let (text, dismiss_label, update) = if feedback.is_empty() {
+        match &**status {
+            OfflineStatus::Idle => ("", "", None),
+            OfflineStatus::Ready => ("Ready to work offline.", "Dismiss", None),
+            OfflineStatus::Unavailable(message) => (message.as_str(), "Dismiss", None),
+            // If no worker is waiting, another tab has already accepted the update. It can't be put
+            // off any longer, because this version's files are gone.
+            OfflineStatus::UpdateAvailable(registration)
+                if in_lesson && registration.waiting().is_some() =>
+            {
+                ("", "", None)
+            }
+            OfflineStatus::UpdateAvailable(registration) => (
+                "An update is available. Your work will be kept.",
+                "Later",
+                Some(registration.clone()),
+            ),
         }
-        News::Update(registration) => (
-            "An update is available. Your work will be kept.",
-            "Later",
-            Some(registration.clone()),
-        ),
+    } else {
+        (feedback.as_str(), "Dismiss", None)
     };
+
     let mut children = Vec::new();
     if !text.is_empty() {
-        let (news, said) = (news.setter(), said.clone());
-        let forget = move |_| match said.is_empty() {
-            true => news.set(News::Nothing),
-            false => said.set(String::new()),
-        };
+        let set_status = status.setter();
+        let feedback = feedback.clone();
+        let dismiss = Callback::from(move |_| {
+            if feedback.is_empty() {
+                set_status.set(OfflineStatus::Idle);
+            } else {
+                feedback.set(String::new());
+            }
+        });
+
         children.push(text_element("p", "", text));
-        children.extend(registration.map(|registration| {
-            button("Update now", Callback::from(move |_| update(&registration)))
-        }));
-        children.push(button(dismiss, Callback::from(forget)));
+        if let Some(registration) = update {
+            children.push(button(
+                "Update now",
+                Callback::from(move |_| apply_update(&registration)),
+            ));
+        }
+        children.push(button(dismiss_label, dismiss));
     }
-    html! { <div class="news" role="status" aria-label="App notifications">{ for children }</div> }
+
+    html! {
+        <div class="news" role="status" aria-label="App notifications">{ for children }</div>
+    }
 }
 
-/// Returns the browser's service workers. Even asking for them may be forbidden.
-fn container() -> Option<ServiceWorkerContainer> {
+/// Returns `navigator.serviceWorker`, if it's available. Even reading the property can throw.
+fn service_worker_container() -> Option<ServiceWorkerContainer> {
     let navigator = web_sys::window()?.navigator();
     let container = Reflect::get(&navigator, &JsValue::from_str("serviceWorker")).ok()?;
     (!container.is_undefined()).then(|| container.unchecked_into())
 }
 
-fn start_service_worker(news: UseStateSetter<News>) {
-    let Some((container, script)) = container().zip(browser::script("offline")) else {
+fn start_service_worker(set_status: UseStateSetter<OfflineStatus>) {
+    let Some((container, script)) = service_worker_container().zip(browser::script("offline"))
+    else {
         return;
     };
     if let Some(worker) = container.controller() {
-        // It looks whether its copy of the app is still whole.
+        // Have the current worker check that its cache is still complete.
         _ = worker.post_message(&JsValue::from_str("repair"));
     }
-    follow_complaints(&container, news.clone());
-    browser::when_settled(container.register(&script), move |answer| match answer {
-        Ok(registration) => follow(&container, &registration.unchecked_into(), &news),
-        Err(error) => news.set(not_ready(&error)),
+
+    watch_errors(&container, set_status.clone());
+    browser::when_settled(container.register(&script), move |result| match result {
+        Ok(registration) => watch_updates(&container, &registration.unchecked_into(), &set_status),
+        Err(error) => set_status.set(unavailable(&error)),
     });
 }
 
-/// Says why the worker could not store the app.
-fn follow_complaints(container: &ServiceWorkerContainer, news: UseStateSetter<News>) {
+/// Shows the error message that the service worker posts if it can't cache the app.
+fn watch_errors(container: &ServiceWorkerContainer, set_status: UseStateSetter<OfflineStatus>) {
     EventListener::new(container, "message", move |event| {
-        news.set(not_ready(&event.unchecked_ref::<MessageEvent>().data()));
+        set_status.set(unavailable(&event.unchecked_ref::<MessageEvent>().data()));
     })
     .forget();
 }
 
-fn not_ready(why: &JsValue) -> News {
-    let why = why
+/// Converts a JavaScript string or `Error` to [`OfflineStatus::Unavailable`].
+fn unavailable(error: &JsValue) -> OfflineStatus {
+    let reason = error
         .as_string()
-        .or_else(|| js_sys::Error::from(why.clone()).message().as_string());
-    let why = why.unwrap_or_default();
-    News::NotReady(format!(
+        .or_else(|| js_sys::Error::from(error.clone()).message().as_string())
+        .unwrap_or_default();
+    OfflineStatus::Unavailable(format!(
         "Offline mode isn't available: {}.",
-        why.trim_end_matches('.')
+        reason.trim_end_matches('.')
     ))
 }
 
-/// Follows the registration for as long as the page is open.
-fn follow(
+/// Reports new versions of the app for as long as the page is open.
+fn watch_updates(
     container: &ServiceWorkerContainer,
     registration: &ServiceWorkerRegistration,
-    news: &UseStateSetter<News>,
+    set_status: &UseStateSetter<OfflineStatus>,
 ) {
-    let say_update = {
-        let (container, registration, news) =
-            (container.clone(), registration.clone(), news.clone());
+    let report_waiting_worker = {
+        let container = container.clone();
+        let registration = registration.clone();
+        let set_status = set_status.clone();
         move || {
             if registration.waiting().is_some() && container.controller().is_some() {
-                say_if_ours(&registration, &news, News::Update(registration.clone()));
+                let status = OfflineStatus::UpdateAvailable(registration.clone());
+                verify_and_report(&registration, &set_status, status);
             }
         }
     };
-    say_update();
-    let on_installing = {
+    report_waiting_worker();
+
+    let watch_installing_worker = {
         let registration = registration.clone();
         move || {
             if let Some(worker) = registration.installing() {
-                let say_update = say_update.clone();
-                EventListener::new(&worker, "statechange", move |_| say_update()).forget();
+                let report = report_waiting_worker.clone();
+                EventListener::new(&worker, "statechange", move |_| report()).forget();
             }
         }
     };
-    on_installing();
-    EventListener::new(registration, "updatefound", move |_| on_installing()).forget();
-    follow_controller(container, registration.clone(), news.clone());
+    watch_installing_worker();
+    EventListener::new(registration, "updatefound", move |_| {
+        watch_installing_worker();
+    })
+    .forget();
+
+    watch_controller(container, registration.clone(), set_status.clone());
 }
 
-/// Says that the page works offline when its first worker has taken control. A later change of control means that
-/// another tab has accepted a new version.
-fn follow_controller(
+/// Reports that the app works offline once its first service worker takes control. Any later change
+/// of controller means that another tab has accepted an update.
+fn watch_controller(
     container: &ServiceWorkerContainer,
     registration: ServiceWorkerRegistration,
-    news: UseStateSetter<News>,
+    set_status: UseStateSetter<OfflineStatus>,
 ) {
-    let mut first = container.controller().is_none();
+    let mut has_controller = container.controller().is_some();
     EventListener::new(container, "controllerchange", move |_| {
-        let said = match std::mem::replace(&mut first, false) {
-            true => News::Ready,
-            false => News::Update(registration.clone()),
+        let status = if has_controller {
+            OfflineStatus::UpdateAvailable(registration.clone())
+        } else {
+            OfflineStatus::Ready
         };
-        say_if_ours(&registration, &news, said);
+        has_controller = true;
+        verify_and_report(&registration, &set_status, status);
     })
     .forget();
 }
 
-/// Says the news of a worker that has just come. A host may send something else in its place: the worker of another
-/// app, a part of this one, or an empty file. Such a worker is removed before it can answer for the app.
-fn say_if_ours(registration: &ServiceWorkerRegistration, news: &UseStateSetter<News>, said: News) {
-    let (registration, news) = (registration.clone(), news.clone());
-    // No cache knows an address with the present time.
-    browser::fetch_text(
-        &format!("sw.js?{}", browser::seed()),
-        move |answer| match answer {
-            Ok(text) if text.trim_end().ends_with(SIGNATURE) => news.set(said),
-            // A page, such as one to sign in, is no worker. It says nothing about the one that has come.
-            Ok(text) if text.trim_start().starts_with('<') => {}
-            Ok(_) => {
-                _ = registration.unregister();
-                news.set(not_ready(&JsValue::from_str(
-                    "the server returned the wrong content for sw.js",
-                )));
-            }
-            Err(_) => {}
-        },
-    );
+/// Reports `status` for a newly installed service worker, after checking that the worker is ours.
+///
+/// A server might send another app's worker, a truncated file, or an empty one. In that case, the
+/// worker is unregistered before it can handle the app's requests.
+fn verify_and_report(
+    registration: &ServiceWorkerRegistration,
+    set_status: &UseStateSetter<OfflineStatus>,
+    status: OfflineStatus,
+) {
+    let registration = registration.clone();
+    let set_status = set_status.clone();
+
+    // The random query string bypasses caches.
+    let url = format!("sw.js?{}", browser::seed());
+    browser::fetch_text(&url, move |response| match response {
+        Ok(text) if text.trim_end().ends_with(SIGNATURE) => set_status.set(status),
+        // HTML, such as a sign-in page, can't be the installed worker, so it proves nothing.
+        Ok(text) if text.trim_start().starts_with('<') => {}
+        Ok(_) => {
+            _ = registration.unregister();
+            set_status.set(unavailable(&JsValue::from_str(
+                "the server returned the wrong content for sw.js",
+            )));
+        }
+        Err(_) => {}
+    });
 }
 
-/// Switches to the new version. Unsaved state is saved when the page is left.
-fn update(registration: &ServiceWorkerRegistration) {
-    match (registration.waiting(), container()) {
-        (Some(worker), Some(container)) => {
-            EventListener::new(&container, "controllerchange", |_| browser::reload()).forget();
-            // A worker that cannot be reached leaves the page as it is.
-            let ask = move || _ = worker.post_message(&JsValue::from_str("update"));
-            ask();
-            // Chromium forgets the request if the earlier worker gets an event at the wrong moment.
-            Interval::new(REMINDER, ask).forget();
-        }
-        _ => browser::reload(),
-    }
+/// Activates the new version and reloads the page. Unsaved work is saved as the page unloads.
+fn apply_update(registration: &ServiceWorkerRegistration) {
+    let Some((worker, container)) = registration.waiting().zip(service_worker_container()) else {
+        browser::reload();
+        return;
+    };
+    EventListener::new(&container, "controllerchange", |_| browser::reload()).forget();
+
+    // If the worker is unreachable, the page just keeps running the current version.
+    let request_takeover = move || _ = worker.post_message(&JsValue::from_str("update"));
+    request_takeover();
+    // Chromium drops the request if the old worker receives an event at the wrong moment.
+    Interval::new(UPDATE_RETRY_MS, request_takeover).forget();
 }

@@ -1,8 +1,8 @@
-//! The answer key: what is wrong in the drills of some numbers.
+//! The answer key, which shows what's wrong with the cluster in each drill.
 
 use yew::{platform::spawn_local, prelude::*};
 
-use super::{overview::levels, titled};
+use super::{overview::level_options, subpage};
 use crate::{
     course::Exercise,
     view,
@@ -13,91 +13,96 @@ use crate::{
     },
 };
 
-/// Drills that are listed at once.
-const LISTED_MAX: usize = 100;
+/// The most drills that can be looked up at once.
+const DRILLS_MAX: usize = 100;
 
-/// The page.
+const LEAD: &str = "Choose a drill's level and enter its number to see what's wrong with the \
+    cluster in that drill. Keep in mind that learners can open this page too.";
+
+/// The page where an instructor looks up drills by level and number.
 #[function_component]
-pub fn Answers() -> Html {
-    let (level, numbers) = (
-        use_state_eq(|| "drill-easy-".to_owned()),
-        use_state_eq(|| "1-8".to_owned()),
-    );
-    // The name of the file that was fetched last, and its text if it has arrived.
+pub fn AnswerKey() -> Html {
+    let id_prefix = use_state_eq(|| "drill-easy-".to_owned());
+    let numbers = use_state_eq(|| "1-8".to_owned());
+    // The name of the last file fetched, and its contents if the download succeeded.
     let fetched = use_state(|| None);
-    let (setter, any) = (fetched.setter(), Exercise::find(&format!("{}0", *level)));
-    use_effect_with(any, |any| {
-        if let Some(any) = *any {
+
+    // All drills at one level share a lesson file, so any drill number will find it.
+    let sample_drill = Exercise::find(&format!("{}0", *id_prefix));
+    let set_fetched = fetched.setter();
+    use_effect_with(sample_drill, |drill| {
+        if let Some(drill) = *drill {
             spawn_local(async move {
-                setter.set(Some((any.entry.file, network::lesson_text(any).await)))
+                let text = network::fetch_lesson_text(drill).await;
+                set_fetched.set(Some((drill.entry.file, text)));
             });
         }
     });
-    let text = fetched
+
+    let template = fetched
         .as_ref()
-        .filter(|(file, _)| any.is_some_and(|any| any.entry.file == *file))
+        .filter(|(file, _)| sample_drill.is_some_and(|drill| drill.entry.file == *file))
         .map(|(_, text)| text);
-    let shown = match (read_numbers(&numbers), text) {
+    let cards = match (parse_numbers(&numbers), template) {
         (None, _) => Err(format!(
-            "Enter one drill number (such as 4711), a range (1-8), or a list (12, 40). You can look up {LISTED_MAX} \
-             drills at most."
+            "Enter one drill number (such as 4711), a range (1-8), or a list (12, 40). You can \
+             look up {DRILLS_MAX} drills at most."
         )),
         (_, None) => Ok(Vec::new()),
         (_, Some(None)) => Err(
             "Couldn't load the drills. Either you're offline or the server isn't responding."
                 .to_owned(),
         ),
-        (Some(numbers), Some(Some(text))) => Ok(numbers
+        (Some(numbers), Some(Some(template))) => Ok(numbers
             .iter()
-            .filter_map(|number| answer(&format!("{}{number}", *level), text))
+            .filter_map(|number| answer_card(&format!("{}{number}", *id_prefix), template))
             .collect()),
     };
-    let (set_level, set_numbers) = (level.setter(), numbers.setter());
+
+    let set_id_prefix = id_prefix.setter();
+    let set_numbers = numbers.setter();
     let form = vec![
         select(
             "Level",
-            levels(&level).collect(),
-            Callback::from(move |event| set_level.set(browser::event_value(&event))),
+            level_options(&id_prefix).collect(),
+            Callback::from(move |event| set_id_prefix.set(browser::event_value(&event))),
         ),
         field(
             "Drill numbers",
             "1-8",
             Callback::from(move |text| set_numbers.set(text)),
         ),
-        status(shown.as_ref().err().map_or("", String::as_str)),
+        status(cards.as_ref().err().map_or("", String::as_str)),
     ];
-    let parts = vec![
+    let content = vec![
         group("div", "form unprinted", form),
-        list("ul", "cards", "Answers", shown.unwrap_or_default()),
+        list("ul", "cards", "Answers", cards.unwrap_or_default()),
     ];
-    titled(
-        "",
-        "Answer key",
-        "Choose a drill's level and enter its number to see what's wrong with the cluster in that drill. Keep in mind \
-         that learners can open this page too.",
-        parts,
-    )
+    subpage("", "Answer key", LEAD, content)
 }
 
-/// Reads numbers and ranges with commas or blanks between them.
-fn read_numbers(text: &str) -> Option<Vec<u32>> {
+/// Parses numbers and ranges separated by commas or spaces, such as `1-8, 12`. Returns `None` if
+/// the list is invalid, empty, or longer than [`DRILLS_MAX`].
+fn parse_numbers(text: &str) -> Option<Vec<u32>> {
     let mut numbers = Vec::new();
-    for part in text.split([',', ' ']).filter(|part| !part.is_empty()) {
-        let (first, last) = part.split_once('-').unwrap_or((part, part));
-        numbers.extend((first.parse::<u32>().ok()?..=last.parse().ok()?).take(LISTED_MAX + 1));
+    for item in text.split([',', ' ']).filter(|item| !item.is_empty()) {
+        let (first, last) = item.split_once('-').unwrap_or((item, item));
+        let range = first.parse::<u32>().ok()?..=last.parse().ok()?;
+        // One number past the limit is enough to reject a huge range without expanding it.
+        numbers.extend(range.take(DRILLS_MAX + 1));
     }
-    (1..=LISTED_MAX).contains(&numbers.len()).then_some(numbers)
+    (1..=DRILLS_MAX).contains(&numbers.len()).then_some(numbers)
 }
 
-fn answer(id: &str, text: &str) -> Option<Html> {
-    let drill = Exercise::find(id)?.read(text).ok()?;
-    let findings = points(drill.findings.iter().map(|said| view::plain_sentence(said)));
-    Some(group(
-        "li",
-        "",
-        vec![
-            link("", &addresses::lesson_hash(id), &drill.title),
-            findings,
-        ],
-    ))
+/// Generates a drill from its level's lesson file and renders the problems in its cluster.
+fn answer_card(id: &str, template: &str) -> Option<Html> {
+    let drill = Exercise::find(id)?.read(template).ok()?;
+    let findings = points(
+        drill
+            .findings
+            .iter()
+            .map(|finding| view::plain_sentence(finding)),
+    );
+    let title = link("", &addresses::lesson_hash(id), &drill.title);
+    Some(group("li", "", vec![title, findings]))
 }

@@ -1,4 +1,4 @@
-//! The page for the author of a lesson: it reads the file, plays its tests, and hands it out.
+//! The page where an author opens a lesson file, runs its tests, and shares it.
 
 use std::rc::Rc;
 
@@ -7,8 +7,8 @@ use dojo_cluster::assets::Certificates;
 use yew::prelude::*;
 
 use super::{
-    following::{self, Followed, Source, use_followed},
-    titled,
+    subpage,
+    watch::{self, Source, WatchedFile, use_watched_file},
 };
 use crate::{
     authoring::{Flaw, SCHEMA, TEMPLATE, Trial, Written},
@@ -20,72 +20,68 @@ use crate::{
     },
 };
 
-const LEAD: &str = "A lesson is a single TOML file. Download the template, edit it, and then open it here to test and \
-    share it. See docs/lesson-format.md in the HSM Dojo documentation for all the available fields, including the \
-    conditions and events that a lesson can check for.";
+const LEAD: &str = "A lesson is a single TOML file. Download the template, edit it, and then open \
+    it here to test and share it. See docs/lesson-format.md in the HSM Dojo documentation for all \
+    the available fields, including the conditions and events that a lesson can check for.";
 
-const NEEDS_KEYS: &str = "This lesson generates keys or signatures, so its tests can't run in the browser. \
-    Run them from the command line instead: hsm-dojo lesson check FILE";
+const TESTS_NEED_CRYPTO: &str = "This lesson generates keys or signatures, so its tests can't run \
+    in the browser. Run them from the command line instead: hsm-dojo lesson check FILE";
 
-/// The properties of the page.
 #[derive(Clone, PartialEq, Properties)]
-pub struct AuthorProps {
-    /// The certificates of the devices; `None` until they have been fetched.
+pub struct AuthorPageProps {
+    /// The HSM certificates for running tests, or `None` until they've been fetched.
     pub certificates: Option<Rc<Certificates>>,
 }
 
-/// The page.
+/// The "Write a custom lesson" page. Once a file is open, it has a section for each host.
 #[function_component]
-pub fn Author(AuthorProps { certificates }: &AuthorProps) -> Html {
-    let followed = use_followed();
-    let download = |label, name: &'static str, text: &'static str| {
-        button(
-            label,
-            Callback::from(move |_| browser::download(name, text)),
-        )
-    };
-    let open = Callback::from(|files: Vec<_>| {
-        files
-            .into_iter()
-            .take(1)
-            .map(Source::File)
-            .for_each(following::follow)
-    });
-    let mut buttons = vec![file_button("Open lesson file", ".toml", false, open)];
-    if following::has_handles() {
-        buttons.insert(
-            0,
-            primary_button("Open and watch file", Callback::from(|_| following::pick())),
-        );
-    }
-    let mut parts = vec![
-        group(
-            "p",
-            "row",
-            vec![
-                download("Download template", "lesson.toml", TEMPLATE),
-                download("Download JSON Schema", "lesson.schema.json", SCHEMA),
-            ],
-        ),
-        group("p", "row", buttons),
-        status(&followed.as_ref().map(words).unwrap_or_default()),
+pub fn AuthorPage(AuthorPageProps { certificates }: &AuthorPageProps) -> Html {
+    let watched = use_watched_file();
+
+    let downloads = vec![
+        download_button("Download template", "lesson.toml", TEMPLATE),
+        download_button("Download JSON Schema", "lesson.schema.json", SCHEMA),
     ];
-    if let Some(Followed {
-        versions: Ok(versions),
-        revision,
-        ..
-    }) = followed
+
+    let open = Callback::from(|files: Vec<_>| {
+        if let Some(file) = files.into_iter().next() {
+            watch::start(Source::File(file));
+        }
+    });
+    let mut open_buttons = Vec::new();
+    if watch::supports_file_handles() {
+        let pick = Callback::from(|_| watch::pick_file());
+        open_buttons.push(primary_button("Open and watch file", pick));
+    }
+    open_buttons.push(file_button("Open lesson file", ".toml", false, open));
+
+    let mut content = vec![
+        group("p", "row", downloads),
+        group("p", "row", open_buttons),
+        status(&watched.as_ref().map(status_message).unwrap_or_default()),
+    ];
+    if let Some(file) = watched
+        && let Ok(versions) = file.versions
     {
         for index in 0..versions.len() {
             let version = Version {
                 all: Rc::clone(&versions),
                 index,
-                revision,
+                revision: file.revision,
             };
-            parts.push(html! { <VersionSection {version} certificates={certificates.clone()} /> });
+            content.push(html! {
+                <VersionSection {version} certificates={certificates.clone()} />
+            });
         }
     }
-    titled("", "Write a custom lesson", LEAD, parts)
+    subpage("", "Write a custom lesson", LEAD, content)
+}
+
+fn download_button(label: &str, file_name: &'static str, text: &'static str) -> Html {
+    button(
+        label,
+        Callback::from(move |_| browser::download(file_name, text)),
+    )
 }
 
 /// The version of the open lesson for one host.
@@ -93,18 +89,19 @@ pub fn Author(AuthorProps { certificates }: &AuthorProps) -> Html {
 struct Version {
     all: Rc<[Written]>,
     index: usize,
-    /// Counts how often the file has been read.
+    /// The [`WatchedFile::revision`] that this version was loaded from.
     revision: u64,
 }
 
 impl Version {
-    fn written(&self) -> &Written {
+    fn get(&self) -> &Written {
         &self.all[self.index]
     }
 
-    /// Returns the lesson's title, followed by its host if that's the only way to tell the versions apart.
+    /// Returns the lesson's title, followed by its host if that's the only way to tell the versions
+    /// apart.
     fn heading(&self) -> String {
-        let lesson = self.written().own.lesson();
+        let lesson = self.get().own.lesson();
         let same_title = self
             .all
             .iter()
@@ -130,115 +127,101 @@ struct VersionProps {
     certificates: Option<Rc<Certificates>>,
 }
 
-/// Controls to open, test and share one version of the lesson.
+/// The outcome of running a lesson's tests.
+struct TestRun {
+    /// The revision that was tested. The outcome is hidden once the file changes.
+    revision: u64,
+    summary: String,
+    failures: Vec<Flaw>,
+}
+
+/// Controls to open, test, and share one version of the lesson.
 #[function_component]
-fn VersionSection(
-    VersionProps {
-        version,
-        certificates,
-    }: &VersionProps,
-) -> Html {
-    // The revision that was tested, with the summary and failures of that run.
-    let tested = use_state(|| None);
+fn VersionSection(props: &VersionProps) -> Html {
+    let version = &props.version;
     let revision = version.revision;
-    let run_tests = {
+    let last_run = use_state(|| None);
+
+    let on_test = {
         let version = version.clone();
-        let certificates = certificates.clone();
-        let tested = tested.setter();
-        Callback::from(move |_| {
-            tested.set(Some((
-                revision,
-                test(version.written(), certificates.clone()),
-            )))
-        })
+        let certificates = props.certificates.clone();
+        let set_last_run = last_run.setter();
+        Callback::from(move |_| set_last_run.set(Some(run_tests(&version, certificates.clone()))))
     };
-    let enter = {
+    let on_open = {
         let version = version.clone();
-        Callback::from(move |_| browser::go(&following::enter(version.written()).hash()))
+        Callback::from(move |_| browser::go(&watch::prepare_lab(version.get()).hash()))
     };
-    let own = Rc::clone(&version.written().own);
-    let (summary, flaws) = tested
-        .as_ref()
-        .filter(|(of, _)| *of == revision)
-        .map(|(_, outcome)| outcome.clone())
-        .unwrap_or_default();
+    let lesson = Rc::clone(&version.get().own);
+
+    let current_run = last_run.as_ref().filter(|run| run.revision == revision);
+    let failures = match current_run {
+        Some(run) if !run.failures.is_empty() => {
+            let cards = run.failures.iter().map(failure_card).collect();
+            list("ul", "cards", "Failed tests", cards)
+        }
+        _ => Html::default(),
+    };
+    let buttons = vec![
+        primary_button("Open lesson", on_open),
+        button("Run tests", on_test),
+    ];
+
     group(
         "section",
         "form",
         vec![
             text_element("h2", "", &version.heading()),
-            group(
-                "p",
-                "row",
-                vec![
-                    primary_button("Open lesson", enter),
-                    button("Run tests", run_tests),
-                ],
-            ),
-            status(&summary),
-            if flaws.is_empty() {
-                Html::default()
-            } else {
-                list(
-                    "ul",
-                    "cards",
-                    "Failed tests",
-                    flaws.iter().map(flaw).collect(),
-                )
-            },
+            group("p", "row", buttons),
+            status(current_run.map_or("", |run| &run.summary)),
+            failures,
             text_element("h2", "", "Share the lesson"),
-            html! { <HandOut make={Callback::from(move |()| Ok(Rc::clone(&own)))} {revision} /> },
+            html! {
+                <HandOut make={Callback::from(move |()| Ok(Rc::clone(&lesson)))} {revision} />
+            },
         ],
     )
 }
 
-fn words(
-    Followed {
-        name,
-        versions,
-        is_live,
-        ..
-    }: &Followed,
-) -> String {
-    let live = if *is_live {
+fn status_message(file: &WatchedFile) -> String {
+    let name = &file.name;
+    let reload_note = if file.auto_reloads {
         " The file reloads whenever you save it, even while you're in the lesson."
     } else {
         ""
     };
-    let words = match versions {
-        Ok(versions) => {
-            format!(
-                "Loaded {name} ({}) with no errors.{live}",
-                view::counted(versions[0].own.lesson().steps.len(), "step")
-            )
-        }
-        Err(why) => format!("Couldn't load {name}: {why}."),
+    let message = match &file.versions {
+        Ok(versions) => format!(
+            "Loaded {name} ({}) with no errors.{reload_note}",
+            view::counted(versions[0].own.lesson().steps.len(), "step")
+        ),
+        Err(reason) => format!("Couldn't load {name}: {reason}."),
     };
-    visible(&words).into_owned()
+    visible(&message).into_owned()
 }
 
-fn test(written: &Written, certificates: Option<Rc<Certificates>>) -> (String, Vec<Flaw>) {
-    let trial = Trial::new(written, certificates, None).all();
-    if trial.lacked_job() {
-        (NEEDS_KEYS.to_owned(), Vec::new())
+fn run_tests(version: &Version, certificates: Option<Rc<Certificates>>) -> TestRun {
+    let tests = Trial::new(version.get(), certificates, None).all();
+    let (summary, failures) = if tests.lacked_job() {
+        (TESTS_NEED_CRYPTO.to_owned(), Vec::new())
     } else {
-        (trial.summary(), trial.flaws)
+        (tests.summary(), tests.flaws)
+    };
+    TestRun {
+        revision: version.revision,
+        summary,
+        failures,
     }
 }
 
-fn flaw(
-    Flaw {
-        line,
-        message,
-        screen,
-    }: &Flaw,
-) -> Html {
+fn failure_card(failure: &Flaw) -> Html {
+    let heading = format!("Line {}: {}", failure.line, failure.message);
     group(
         "li",
         "",
         vec![
-            text_element("p", "", &format!("Line {line}: {message}")),
-            text_element("pre", "", &screen.join("\n")),
+            text_element("p", "", &heading),
+            text_element("pre", "", &failure.screen.join("\n")),
         ],
     )
 }

@@ -1,4 +1,5 @@
-//! The results of a class: each is replayed, and all are shown side by side. Nothing of it is stored.
+//! The "Class results" page, which verifies result files by replaying them and compares them in a
+//! table. Nothing is saved.
 
 use std::{cell::RefCell, rc::Rc, time::Duration};
 
@@ -9,7 +10,7 @@ use yew::{
     prelude::*,
 };
 
-use super::{runner::InPage, titled};
+use super::{runner::BrowserRunner, subpage};
 use crate::{
     course::Exercise,
     results::{self, Checked, Class, LIMITS, ResultFile, Verdict},
@@ -26,276 +27,304 @@ use crate::{
     },
 };
 
-/// Mistakes that are listed before the table. The others follow on request.
-const FIRST_MISTAKES: usize = 8;
+/// How many common mistakes are shown initially. The rest are collapsed.
+const VISIBLE_MISTAKES: usize = 8;
 
-/// Element id of the result that is shown in full.
-const CHOSEN: &str = "chosen-result";
+/// The element ID of the section that shows the selected result in full.
+const DETAILS_ID: &str = "chosen-result";
 
-/// The properties of the page.
+const CERTIFICATES_POLL_INTERVAL: Duration = Duration::from_millis(100);
+
+const LEAD: &str = "Open the result files your learners submitted. You can select them all at \
+    once. HSM Dojo verifies each result by replaying the learner's commands in your browser. \
+    Nothing is stored or uploaded.";
+
 #[derive(Clone, PartialEq, Properties)]
-pub struct ResultsProps {
-    /// The certificates of the devices, which a replay needs; `None` until they have been fetched.
+pub struct ClassResultsProps {
+    /// The HSM certificates that a replay needs, or `None` until they've been fetched.
     pub certificates: Option<Rc<Certificates>>,
 }
 
-/// The files that were opened.
+/// The state that the page shares with the tasks that verify files.
 #[derive(Default)]
 struct Files {
     checked: Vec<Checked>,
-    /// Why files were not opened.
-    refusals: Vec<String>,
-    /// How many are still to be checked.
-    waiting: usize,
+    /// One message for each file that couldn't be opened.
+    errors: Vec<String>,
+    /// How many files are still waiting to be verified.
+    pending: usize,
     certificates: Option<Rc<Certificates>>,
 }
 
-/// The page.
+/// The page where an instructor opens and compares the result files that learners submitted.
 #[function_component]
-pub fn Results(ResultsProps { certificates }: &ResultsProps) -> Html {
-    let (files, redraw, chosen) = (
-        use_mut_ref(Files::default),
-        use_force_update(),
-        use_state_eq(|| None),
-    );
+pub fn ClassResults(ClassResultsProps { certificates }: &ClassResultsProps) -> Html {
+    let files = use_mut_ref(Files::default);
+    let rerender = use_force_update();
+    let selected = use_state_eq(|| None);
     files.borrow_mut().certificates.clone_from(certificates);
-    let (shared, saved) = (Rc::clone(&files), Rc::clone(&files));
-    let open = Callback::from(move |opened| {
-        spawn_local(check_all(opened, Rc::clone(&shared), redraw.clone()))
-    });
-    let Files {
-        checked,
-        refusals,
-        waiting,
-        ..
-    } = &*files.borrow();
-    let mut buttons = vec![file_button("Open result files", ".json", true, open)];
+
+    let on_open = {
+        let files = Rc::clone(&files);
+        Callback::from(move |opened| {
+            spawn_local(verify_files(opened, Rc::clone(&files), rerender.clone()));
+        })
+    };
+    let on_export = {
+        let files = Rc::clone(&files);
+        Callback::from(move |_| {
+            browser::download("hsm-dojo-class.csv", &results::csv(&files.borrow().checked));
+        })
+    };
+
+    let files = files.borrow();
+    let checked = &files.checked;
+    let class = Class::of(checked);
+
+    let mut buttons = vec![file_button("Open result files", ".json", true, on_open)];
     if !checked.is_empty() {
-        let save = Callback::from(move |_| {
-            browser::download("hsm-dojo-class.csv", &results::csv(&saved.borrow().checked))
-        });
         buttons.extend([
-            button("Export CSV", save),
+            button("Export CSV", on_export),
             button("Print", Callback::from(|_| browser::print())),
         ]);
     }
-    let class = Class::of(checked);
-    let mut parts = vec![
+
+    let mut content = vec![
         group("p", "row", buttons),
-        status(&progress(checked, refusals.len(), *waiting)),
+        status(&progress_message(&files)),
+        warning_list(&class, &files),
     ];
-    let doubted = class
-        .standing()
-        .map(|index| &checked[index])
-        .filter(|one| !matches!(one.verdict, Verdict::Follows(_)));
-    let doubts = doubted.map(|one| format!("{} ({}): {}", one.result.name, one.file, one.verdict));
-    let warnings: Vec<_> = refusals
-        .iter()
-        .cloned()
-        .chain(doubts)
-        .chain(class.remarks.clone())
-        .map(|text| visible(&text).into_owned())
-        .collect();
-    parts.push(if warnings.is_empty() {
-        Html::default()
-    } else {
-        group("div", "note warning", vec![points(warnings)])
-    });
     if !checked.is_empty() {
-        parts.extend([
-            mistakes(&class),
+        content.extend([
+            common_mistakes(&class),
             text_element("h2", "", "Results by learner"),
-            people(&class, checked, &chosen.setter()),
+            results_table(&class, checked, &selected.setter()),
         ]);
     }
-    let only = (checked.len() == 1).then_some(0);
-    parts.extend(
-        chosen
-            .or(only)
-            .and_then(|index| checked.get(index))
-            .map(one_result),
-    );
-    parts.push(text_element("p", "small-print", LIMITS));
-    titled(
-        "broad",
-        "Class results",
-        "Open the result files your learners submitted. You can select them all at once. HSM Dojo verifies each result \
-         by replaying the learner's commands in your browser. Nothing is stored or uploaded.",
-        parts,
-    )
+
+    // A single result is shown in full even if it hasn't been selected.
+    let default_index = (checked.len() == 1).then_some(0);
+    if let Some(index) = selected.or(default_index)
+        && let Some(entry) = checked.get(index)
+    {
+        content.push(result_details(entry));
+    }
+    content.push(text_element("p", "small-print", LIMITS));
+    subpage("broad", "Class results", LEAD, content)
 }
 
-async fn check_all(
+/// Verifies the files one at a time, updating the page after each. Exact duplicates are ignored.
+async fn verify_files(
     opened: Vec<web_sys::File>,
     files: Rc<RefCell<Files>>,
-    redraw: UseForceUpdateHandle,
+    rerender: UseForceUpdateHandle,
 ) {
-    files.borrow_mut().waiting += opened.len();
-    redraw.force_update();
-    let certificates = || files.borrow().certificates.clone();
-    // The app fetches them by itself, again and again if need be.
+    files.borrow_mut().pending += opened.len();
+    rerender.force_update();
+
+    // The app fetches the certificates in the background and retries until it has them.
     let mut runner = loop {
-        match certificates() {
-            Some(certificates) => break InPage::new(certificates),
-            None => sleep(Duration::from_millis(100)).await,
+        let certificates = files.borrow().certificates.clone();
+        match certificates {
+            Some(certificates) => break BrowserRunner::new(certificates),
+            None => sleep(CERTIFICATES_POLL_INTERVAL).await,
         }
     };
+
     for file in opened {
-        let outcome = check(&file, &mut runner).await;
+        let outcome = verify_file(&file, &mut runner).await;
         let mut files = files.borrow_mut();
-        files.waiting -= 1;
+        files.pending -= 1;
         match outcome {
             Ok(checked) if files.checked.contains(&checked) => {}
             Ok(checked) => files.checked.push(checked),
-            Err(why) => files
-                .refusals
-                .push(format!("Couldn't open {}: {why}.", file.name())),
+            Err(reason) => files
+                .errors
+                .push(format!("Couldn't open {}: {reason}.", file.name())),
         }
+        // Rendering borrows `files` too.
         drop(files);
-        redraw.force_update();
+        rerender.force_update();
     }
 }
 
-async fn check(file: &web_sys::File, runner: &mut InPage) -> Result<Checked, String> {
+async fn verify_file(file: &web_sys::File, runner: &mut BrowserRunner) -> Result<Checked, String> {
     let opened = ResultFile::read(&browser::read_handed(file).await?)?;
     let lesson = match Exercise::find(&opened.result.exercise) {
         Some(exercise) => {
-            let lesson = network::lesson_text(exercise)
+            let lesson = network::fetch_lesson_text(exercise)
                 .await
-                .and_then(|text| exercise.read(&text).ok());
-            Some(Rc::new(lesson.ok_or(
-                "the lesson for this result couldn't be downloaded. Try opening the file again",
-            )?))
+                .and_then(|text| exercise.read(&text).ok())
+                .ok_or(
+                    "the lesson for this result couldn't be downloaded. Try opening the file again",
+                )?;
+            Some(Rc::new(lesson))
         }
         None => None,
     };
     Ok(results::check(file.name(), opened, lesson, runner).await)
 }
 
-fn progress(checked: &[Checked], refused: usize, waiting: usize) -> String {
-    let good = checked
-        .iter()
-        .filter(|one| matches!(one.verdict, Verdict::Follows(_)))
-        .count();
-    match checked.len() + refused {
-        _ if waiting > 0 => format!("Verifying {}…", view::counted(waiting, "file")),
-        0 => String::new(),
-        all => format!("{good} of {} verified.", view::counted(all, "file")),
-    }
+fn is_verified(entry: &Checked) -> bool {
+    matches!(entry.verdict, Verdict::Follows(_))
 }
 
-fn mistakes(class: &Class) -> Html {
-    let line = |common: &results::Common| {
-        let who = format!(
+fn progress_message(files: &Files) -> String {
+    if files.pending > 0 {
+        return format!("Verifying {}…", view::counted(files.pending, "file"));
+    }
+    let total = files.checked.len() + files.errors.len();
+    if total == 0 {
+        return String::new();
+    }
+    let verified = files
+        .checked
+        .iter()
+        .filter(|entry| is_verified(entry))
+        .count();
+    format!("{verified} of {} verified.", view::counted(total, "file"))
+}
+
+/// Lists the files that couldn't be opened, the results in the table that weren't verified, and any
+/// remarks about the class as a whole.
+fn warning_list(class: &Class, files: &Files) -> Html {
+    let mut warnings = files.errors.clone();
+    for index in class.standing() {
+        let entry = &files.checked[index];
+        if !is_verified(entry) {
+            warnings.push(format!(
+                "{} ({}): {}",
+                entry.result.name, entry.file, entry.verdict
+            ));
+        }
+    }
+    warnings.extend(class.remarks.iter().cloned());
+
+    if warnings.is_empty() {
+        return Html::default();
+    }
+    let items = warnings.iter().map(|text| visible(text).into_owned());
+    group("div", "note warning", vec![points(items)])
+}
+
+fn common_mistakes(class: &Class) -> Html {
+    let item = |mistake: &results::Common| {
+        let learners = format!(
             "{} of {}: {}",
-            common.people.len(),
+            mistake.people.len(),
             class.rows.len(),
-            common.people.join(", ")
+            mistake.people.join(", ")
         );
         group(
             "li",
             "",
             vec![
-                text_element("p", "", &visible(&common.text)),
-                text_element("p", "audience", &visible(&who)),
+                text_element("p", "", &visible(&mistake.text)),
+                text_element("p", "audience", &visible(&learners)),
             ],
         )
     };
-    let (first, others) = class
+    let list =
+        |mistakes: &[results::Common]| group("ul", "points", mistakes.iter().map(item).collect());
+    let (first, rest) = class
         .mistakes
-        .split_at(class.mistakes.len().min(FIRST_MISTAKES));
-    let listed = |some: &[results::Common]| group("ul", "points", some.iter().map(line).collect());
-    let mut parts = vec![text_element("h2", "", "Common mistakes")];
-    parts.push(if first.is_empty() {
-        text_element("p", "", "No mistakes recorded.")
+        .split_at(class.mistakes.len().min(VISIBLE_MISTAKES));
+
+    let mut children = vec![text_element("h2", "", "Common mistakes")];
+    if first.is_empty() {
+        children.push(text_element("p", "", "No mistakes recorded."));
     } else {
-        listed(first)
-    });
-    if !others.is_empty() {
-        parts.push(group(
-            "details",
-            "",
-            vec![
-                text_element("summary", "", &format!("{} more", others.len())),
-                listed(others),
-            ],
-        ));
+        children.push(list(first));
     }
-    group("section", "form", parts)
+    if !rest.is_empty() {
+        let summary = text_element("summary", "", &format!("{} more", rest.len()));
+        children.push(group("details", "", vec![summary, list(rest)]));
+    }
+    group("section", "form", children)
 }
 
-fn people(class: &Class, all: &[Checked], choose: &UseStateSetter<Option<usize>>) -> Html {
-    let cell = |index: &Option<usize>| {
-        let Some((index, one)) = index.map(|index| (index, &all[index])) else {
-            return text_element("td", "", "–");
-        };
-        let ([how_far, counts], choose) = (one.words(), choose.clone());
-        let show = Callback::from(move |_| {
-            choose.set(Some(index));
-            when_drawn(|| browser::focus(CHOSEN));
-        });
-        let name = visible(&format!(
-            "Details: {}, {}",
-            one.result.name, one.result.title
-        ))
-        .into_owned();
-        let check = vec![
-            text_element("span", "", one.verdict.label()),
-            quiet_button("Details", Some(name), show),
-        ];
-        let class = if matches!(one.verdict, Verdict::Follows(_)) {
-            ""
-        } else {
-            "doubted"
-        };
-        group(
-            "td",
-            class,
-            vec![
-                text_element("strong", "", &how_far),
-                text_element("p", "", &counts),
-                group("p", "row", check),
-            ],
-        )
-    };
-    let row = |row: &results::Row| {
-        let name = html! { <th scope="row">{ safe_text(&visible(&row.name)) }</th> };
-        [name]
-            .into_iter()
-            .chain(row.results.iter().map(cell))
-            .collect()
-    };
-    // Two tasks may have one title.
-    let is_twice = |title: &String| {
-        class
-            .exercises
-            .iter()
-            .filter(|(_, other)| other == title)
-            .count()
-            > 1
-    };
-    let head = |(id, title): &(String, String)| {
-        visible(&if is_twice(title) {
-            format!("{title} ({id})")
-        } else {
-            title.clone()
-        })
-        .into_owned()
-    };
-    let titles: Vec<_> = class.exercises.iter().map(head).collect();
-    let heads: Vec<_> = ["Name"]
-        .into_iter()
-        .chain(titles.iter().map(String::as_str))
-        .collect();
-    let table = table(&heads, class.rows.iter().map(row).collect());
-    html! { <div class="class-table" role="region" aria-label="Results by learner" tabindex="0">{ table }</div> }
-}
-
-fn one_result(
-    Checked {
-        result, verdict, ..
-    }: &Checked,
+/// Renders a table with a row for each learner and a column for each exercise.
+fn results_table(
+    class: &Class,
+    checked: &[Checked],
+    set_selected: &UseStateSetter<Option<usize>>,
 ) -> Html {
-    let title = text_element("h2", "", &visible(&format!("Result for {}", result.name)));
-    html! { <section id={CHOSEN} tabindex="-1" class="form">{ title }{ text_element("p", "", &verdict.to_string()) }{ sheet(result) }</section> }
+    let titles: Vec<_> = class
+        .exercises
+        .iter()
+        .map(|(id, title)| column_heading(class, id, title))
+        .collect();
+    let mut headings = vec!["Name"];
+    headings.extend(titles.iter().map(String::as_str));
+
+    let mut rows = Vec::new();
+    for row in &class.rows {
+        let mut cells = vec![html! { <th scope="row">{ safe_text(&visible(&row.name)) }</th> }];
+        for index in &row.results {
+            cells.push(match *index {
+                Some(index) => result_cell(index, &checked[index], set_selected.clone()),
+                None => text_element("td", "", "–"),
+            });
+        }
+        rows.push(cells);
+    }
+
+    html! {
+        <div class="class-table" role="region" aria-label="Results by learner" tabindex="0">
+            { table(&headings, rows) }
+        </div>
+    }
+}
+
+/// Returns an exercise's title, followed by its ID if another task has the same title.
+fn column_heading(class: &Class, id: &str, title: &str) -> String {
+    let same_title = class
+        .exercises
+        .iter()
+        .filter(|(_, other)| other == title)
+        .count();
+    if same_title > 1 {
+        visible(&format!("{title} ({id})")).into_owned()
+    } else {
+        visible(title).into_owned()
+    }
+}
+
+fn result_cell(index: usize, entry: &Checked, set_selected: UseStateSetter<Option<usize>>) -> Html {
+    let [progress, counts] = entry.words();
+    let show_details = Callback::from(move |_| {
+        set_selected.set(Some(index));
+        when_drawn(|| browser::focus(DETAILS_ID));
+    });
+    let accessible_name = format!("Details: {}, {}", entry.result.name, entry.result.title);
+    let verdict = vec![
+        text_element("span", "", entry.verdict.label()),
+        quiet_button(
+            "Details",
+            Some(visible(&accessible_name).into_owned()),
+            show_details,
+        ),
+    ];
+
+    let css_class = if is_verified(entry) { "" } else { "doubted" };
+    group(
+        "td",
+        css_class,
+        vec![
+            text_element("strong", "", &progress),
+            text_element("p", "", &counts),
+            group("p", "row", verdict),
+        ],
+    )
+}
+
+fn result_details(entry: &Checked) -> Html {
+    let title = format!("Result for {}", entry.result.name);
+    html! {
+        <section id={DETAILS_ID} tabindex="-1" class="form">
+            { text_element("h2", "", &visible(&title)) }
+            { text_element("p", "", &entry.verdict.to_string()) }
+            { sheet(&entry.result) }
+        </section>
+    }
 }

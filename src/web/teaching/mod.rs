@@ -1,11 +1,18 @@
-//! The pages for instructors and authors. They come, with the loader of lessons, only when one of them is opened.
+//! The pages for instructors and lesson authors.
+//!
+//! An overview page creates exam links and leads to the other pages, which verify a class's
+//! results, show the answers to drills, and test custom lessons. [`page`] routes between them.
+//!
+//! These pages and the lesson loader ([`load_lesson`]) form a chunk that's downloaded on demand.
+//! The rest of the web app must reach them through `deferred`, because a direct call would pull
+//! their code into the caller's chunk.
 
 mod answers;
 mod author;
 mod class;
-mod following;
 mod overview;
 mod runner;
+mod watch;
 
 use std::rc::Rc;
 
@@ -19,51 +26,45 @@ use super::{
 };
 use crate::{authoring, lab::Own};
 
-/// Returns the page that follows `instructors/` in an address.
-pub fn page(address: &str, certificates: Option<Rc<Certificates>>) -> Html {
-    match address.split('?').next().unwrap_or_default() {
+/// Renders the instructor page for `path`, which is the part of the URL after `instructors/`.
+pub fn page(path: &str, certificates: Option<Rc<Certificates>>) -> Html {
+    match path.split('?').next().unwrap_or_default() {
         "" => html! { <overview::Overview /> },
-        "results" => html! { <class::Results {certificates} /> },
-        "answers" => html! { <answers::Answers /> },
-        "lesson" => html! { <author::Author {certificates} /> },
-        other => not_found(&hash(other)),
+        "results" => html! { <class::ClassResults {certificates} /> },
+        "answers" => html! { <answers::AnswerKey /> },
+        "lesson" => html! { <author::AuthorPage {certificates} /> },
+        unknown => not_found(&page_hash(unknown)),
     }
 }
 
-/// Reads a lesson from the text of its file. If the file describes two hosts, its `host` field picks the version.
+/// Parses a lesson file. If the file describes two hosts, its `host` field picks the version.
 ///
 /// # Errors
-/// The first error, with its line and its field.
-pub fn load_lesson(file: &str, text: &str) -> Result<Rc<Own>, String> {
-    read(file, text).map(|mut versions| versions.remove(0).own)
+///
+/// Returns a message that describes the first error in the file, including its line number.
+pub fn load_lesson(file_name: &str, text: &str) -> Result<Rc<Own>, String> {
+    load_versions(file_name, text).map(|mut versions| versions.remove(0).own)
 }
 
-fn read(file: &str, text: &str) -> Result<Vec<authoring::Written>, String> {
-    authoring::load_all(file, text)
+/// Parses a lesson file into one version per host, starting with the default host.
+fn load_versions(file_name: &str, text: &str) -> Result<Vec<authoring::Written>, String> {
+    authoring::load_all(file_name, text)
         .map_err(|error| format!("line {}: {}", error.line, error.message))
 }
 
-/// Returns the address of one of these pages.
-fn hash(page: &str) -> String {
+/// Returns the URL fragment for an instructor page.
+fn page_hash(page: &str) -> String {
     format!("{}/{page}", addresses::INSTRUCTORS)
 }
 
-/// Returns one of them, below the way back.
-fn titled(class: &str, title: &str, lead: &str, parts: Vec<Html>) -> Html {
-    let back = group(
-        "p",
-        "help",
-        vec![link("", addresses::INSTRUCTORS, "For instructors")],
-    );
-    elements::page(
-        class,
-        [
-            back,
-            text_element("h1", "", title),
-            text_element("p", "lead unprinted", lead),
-        ]
-        .into_iter()
-        .chain(parts)
-        .collect(),
-    )
+/// Renders `content` below a link back to the overview, a title, and an introductory paragraph.
+fn subpage(class: &str, title: &str, lead: &str, content: Vec<Html>) -> Html {
+    let back = link("", addresses::INSTRUCTORS, "For instructors");
+    let mut children = vec![
+        group("p", "help", vec![back]),
+        text_element("h1", "", title),
+        text_element("p", "lead unprinted", lead),
+    ];
+    children.extend(content);
+    elements::page(class, children)
 }

@@ -1,8 +1,8 @@
-//! The first page for instructors: the link to an examination, and the ways to the other pages.
+//! The instructors' landing page, which creates exam links and leads to the other tools.
 
 use yew::prelude::*;
 
-use super::hash;
+use super::page_hash;
 use crate::{
     course::{self, drill},
     web::{
@@ -13,126 +13,141 @@ use crate::{
     },
 };
 
-/// The page.
+const LEAD: &str = "These tools run entirely in your browser and don't affect your own saved work.";
+
+const LOCAL_LINK_HINT: &str = "This link points to a file on your computer. Ask learners to open \
+    their own copy of HSM Dojo, then add the last part of this link (starting with the #) to the \
+    end of the URL in their browser.";
+
+/// The "For instructors" page, with one section for each tool.
 #[function_component]
 pub fn Overview() -> Html {
-    let section = |title: &str, what: &str, ways: Html| {
-        group(
-            "section",
-            "beside",
-            vec![
-                text_element("h2", "", title),
-                text_element("p", "", what),
-                ways,
-            ],
-        )
-    };
-    let way = |address: &str, label: &str| group("p", "row", vec![link("button", address, label)]);
-    let sections = [
+    let children = vec![
+        text_element("h1", "", "For instructors"),
+        text_element("p", "lead", LEAD),
         section(
             "Give an exam",
-            "Turn any lesson or drill into a timed exam with hints and other help turned off, then share the link with \
-             your learners.",
+            "Turn any lesson or drill into a timed exam with hints and other help turned off, then \
+             share the link with your learners.",
             html! { <ExamLink /> },
         ),
         section(
             "Create a task",
-            "Break a cluster in the sandbox, then choose \"Create task\" to turn the broken cluster into an exercise.",
-            way("#/sandbox?preset=three-hsms", "Open the sandbox"),
+            "Break a cluster in the sandbox, then choose \"Create task\" to turn the broken \
+             cluster into an exercise.",
+            link_button("#/sandbox?preset=three-hsms", "Open the sandbox"),
         ),
         section(
             "Write a custom lesson",
             "Turn your runbook into a lesson with steps, goals, and hints, all in one text file.",
-            way(&hash("lesson"), "Write a lesson"),
+            link_button(&page_hash("lesson"), "Write a lesson"),
         ),
         section(
             "Review class results",
             "Verify the result files that learners submit and compare them side by side.",
-            way(&hash("results"), "Open results"),
+            link_button(&page_hash("results"), "Open results"),
         ),
         section(
             "Look up drill answers",
             "Enter a drill's number to see what's wrong with its cluster.",
-            way(&hash("answers"), "View answer key"),
+            link_button(&page_hash("answers"), "View answer key"),
+        ),
+        group(
+            "p",
+            "row",
+            vec![link("button quiet", addresses::HOME, "All lessons")],
         ),
     ];
-    let lead = "These tools run entirely in your browser and don't affect your own saved work.";
-    let back = group(
-        "p",
-        "row",
-        vec![link("button quiet", addresses::HOME, "All lessons")],
-    );
-    page(
-        "",
-        [
-            text_element("h1", "", "For instructors"),
-            text_element("p", "lead", lead),
-        ]
-        .into_iter()
-        .chain(sections)
-        .chain([back])
-        .collect(),
+    page("", children)
+}
+
+fn section(title: &str, description: &str, controls: Html) -> Html {
+    group(
+        "section",
+        "beside",
+        vec![
+            text_element("h2", "", title),
+            text_element("p", "", description),
+            controls,
+        ],
     )
 }
 
-/// Returns the options of a choice of levels. The value is the id of such a drill without its number.
-pub(super) fn levels(chosen: &str) -> impl Iterator<Item = (String, String, bool)> {
+fn link_button(url: &str, label: &str) -> Html {
+    group("p", "row", vec![link("button", url, label)])
+}
+
+/// Returns a [`select`] option for each drill level. An option's value is a drill ID without its
+/// number, such as `drill-easy-`.
+pub(super) fn level_options(selected: &str) -> impl Iterator<Item = (String, String, bool)> {
     drill::Level::ALL.into_iter().map(move |level| {
         let value = format!("{}-{}-", drill::TEMPLATE, level.word());
-        (
-            value.clone(),
-            format!("Drill: {}", level.word()),
-            value == chosen,
-        )
+        let label = format!("Drill: {}", level.word());
+        let is_selected = value == selected;
+        (value, label, is_selected)
     })
 }
 
+/// A form that builds a link to take a lesson or drill as a timed exam.
 #[function_component]
 fn ExamLink() -> Html {
-    let chosen = use_state_eq(|| course::catalogue()[0].id.to_owned());
-    let (number, minutes) = (
-        use_state_eq(|| (browser::seed() % 10_000).to_string()),
-        use_state_eq(|| "30".to_owned()),
-    );
-    let lessons = course::catalogue()
+    let selected = use_state_eq(|| course::catalogue()[0].id.to_owned());
+    let drill_number = use_state_eq(|| (browser::seed() % 10_000).to_string());
+    let minutes = use_state_eq(|| "30".to_owned());
+
+    let options = course::catalogue()
         .iter()
-        .filter(|entry| !drill::is_template(entry.id));
-    let lessons = lessons.map(|entry| {
+        .filter(|entry| !drill::is_template(entry.id))
+        .map(|entry| {
+            (
+                entry.id.to_owned(),
+                entry.title.to_owned(),
+                entry.id == *selected,
+            )
+        })
+        .chain(level_options(&selected))
+        .collect();
+    let on_select = setter_callback(&selected).reform(|event| browser::event_value(&event));
+
+    let is_drill = selected.ends_with('-');
+    let (id, drill_number_field) = if is_drill {
         (
-            entry.id.to_owned(),
-            entry.title.to_owned(),
-            entry.id == *chosen,
+            format!("{}{}", *selected, drill_number.trim()),
+            field(
+                "Drill number",
+                &drill_number,
+                setter_callback(&drill_number),
+            ),
         )
-    });
-    let set = |state: &UseStateHandle<String>| {
-        let setter = state.setter();
-        Callback::from(move |text| setter.set(text))
-    };
-    let choice = select(
-        "Exercise",
-        lessons.chain(levels(&chosen)).collect(),
-        set(&chosen).reform(|event| browser::event_value(&event)),
-    );
-    let is_drill = chosen.ends_with('-');
-    let id = if is_drill {
-        format!("{}{}", *chosen, number.trim())
     } else {
-        (*chosen).clone()
+        ((*selected).clone(), Html::default())
     };
-    let address = LabAddress::lesson(&id).ok_or_else(|| "Enter a valid drill number.".to_owned());
-    let link = address.and_then(|address| {
-        Ok(browser::page_address() + &address.with_exam(exam(&minutes)?).hash())
-    });
-    let is_local = link.as_ref().is_ok_and(|link| !link.starts_with("http"));
-    let local = "This link points to a file on your computer. Ask learners to open their own copy of HSM Dojo, then \
-        add the last part of this link (starting with the #) to the end of the URL in their browser.";
+
+    let url = exam_url(&id, &minutes);
+    let message = match &url {
+        Ok(url) if url.starts_with("http") => "",
+        Ok(_) => LOCAL_LINK_HINT,
+        Err(error) => error.as_str(),
+    };
+
     html! {
         <div class="form">
-            { choice }
-            { if is_drill { field("Drill number", &number, set(&number)) } else { Html::default() } }
-            { field("Time limit in minutes", &minutes, set(&minutes)) }
-            { status(if is_local { local } else { link.as_ref().err().map_or("", String::as_str) }) }
-            { link.as_deref().map(link_field).unwrap_or_default() }
+            { select("Exercise", options, on_select) }
+            { drill_number_field }
+            { field("Time limit in minutes", &minutes, setter_callback(&minutes)) }
+            { status(message) }
+            { url.as_deref().map(link_field).unwrap_or_default() }
         </div>
     }
+}
+
+fn setter_callback(state: &UseStateHandle<String>) -> Callback<String> {
+    let setter = state.setter();
+    Callback::from(move |text| setter.set(text))
+}
+
+/// Returns the full URL of an exam, or a message that explains which form field is invalid.
+fn exam_url(id: &str, minutes: &str) -> Result<String, String> {
+    let address = LabAddress::lesson(id).ok_or("Enter a valid drill number.")?;
+    Ok(browser::page_address() + &address.with_exam(exam(minutes)?).hash())
 }

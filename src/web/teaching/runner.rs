@@ -1,4 +1,7 @@
-//! Replays in the page: jobs go to a web worker of their own, and the page is drawn in between.
+//! Replays results in the browser without freezing the page.
+//!
+//! Cryptographic jobs run in a dedicated web worker, and the replay yields regularly so that the
+//! page can render.
 
 use std::{cell::RefCell, rc::Rc, time::Duration};
 
@@ -15,77 +18,83 @@ use crate::{
     web::browser::{self, Worker},
 };
 
-/// Milliseconds in which the worker must start, or answer.
-const PATIENCE: u32 = 60_000;
+/// How long the worker has to start, or to finish a job.
+const WORKER_TIMEOUT_MS: u32 = 60_000;
 
-/// Microseconds of work after which the page may draw.
-const TURN: u64 = 50_000;
+/// How long a replay may run before it yields to the browser.
+const TIME_SLICE_MICROS: u64 = 50_000;
 
-/// What is called with the next message of the worker.
+/// The callback that's waiting for the worker's next message, if any. It receives `None` if the
+/// worker fails or times out.
 type Listener = Rc<RefCell<Option<Box<dyn FnOnce(Option<String>)>>>>;
 
-/// What a replay needs of the page.
-pub struct InPage {
+/// A [`Runner`] for the web app, which cancels the replay if the user navigates to another page.
+pub struct BrowserRunner {
     certificates: Rc<Certificates>,
     worker: Option<Worker>,
     listener: Listener,
-    /// The address of the page that waits for the verdicts.
-    page: String,
-    /// When the page has drawn last.
-    drawn: u64,
+    /// The URL fragment of the page that started the replay.
+    page_hash: String,
+    last_yield_micros: u64,
 }
 
-fn hear(listener: &Listener, said: Option<String>) {
-    if let Some(then) = listener.take() {
-        then(said);
+fn notify(listener: &Listener, message: Option<String>) {
+    if let Some(callback) = listener.take() {
+        callback(message);
     }
 }
 
-impl InPage {
-    /// Returns one that has no worker yet.
+impl BrowserRunner {
+    /// Creates a runner for the current page. The worker doesn't start until the first job.
     pub fn new(certificates: Rc<Certificates>) -> Self {
         Self {
             certificates,
             worker: None,
             listener: Listener::default(),
-            page: browser::hash(),
-            drawn: browser::micros(),
+            page_hash: browser::hash(),
+            last_yield_micros: browser::micros(),
         }
+    }
+
+    /// Starts a worker and waits for its first message, which signals that it's ready.
+    async fn start_worker(&self) -> Option<Worker> {
+        let listener = Rc::clone(&self.listener);
+        let worker = Worker::start(move |message| notify(&listener, message))?;
+        self.next_message().await?;
+        Some(worker)
     }
 
     async fn next_message(&self) -> Option<String> {
         let listener = Rc::clone(&self.listener);
-        let _timer = Timeout::new(PATIENCE, move || hear(&listener, None));
-        browser::called_back(|then| _ = self.listener.replace(Some(then))).await
+        let _timer = Timeout::new(WORKER_TIMEOUT_MS, move || notify(&listener, None));
+        browser::called_back(|resolve| _ = self.listener.replace(Some(resolve))).await
     }
 }
 
-impl Runner for InPage {
+impl Runner for BrowserRunner {
     fn certificates(&self) -> &Rc<Certificates> {
         &self.certificates
     }
 
     async fn run(&mut self, job: &Job) -> Option<JobOutput> {
-        // A worker that fails is dropped, so that no late answer is taken for that of another job.
+        // The worker is put back only if the job succeeds. Otherwise, a late response could be
+        // mistaken for the output of the next job.
         let worker = match self.worker.take() {
             Some(worker) => worker,
-            None => {
-                let listener = Rc::clone(&self.listener);
-                let worker = Worker::start(move |said| hear(&listener, said))?;
-                self.next_message().await.map(|_| worker)?
-            }
+            None => self.start_worker().await?,
         };
         worker.tell(&saved::write(job));
-        let answer = saved::read::<Option<JobOutput>>(&self.next_message().await?).ok()??;
+        let response = self.next_message().await?;
+        let output = saved::read::<Option<JobOutput>>(&response).ok()??;
         self.worker = Some(worker);
-        Some(answer)
+        Some(output)
     }
 
     async fn pause(&mut self) -> bool {
-        if browser::micros() > self.drawn + TURN {
+        if browser::micros() > self.last_yield_micros + TIME_SLICE_MICROS {
             sleep(Duration::ZERO).await;
-            self.drawn = browser::micros();
+            self.last_yield_micros = browser::micros();
         }
-        browser::hash() == self.page
+        browser::hash() == self.page_hash
     }
 }

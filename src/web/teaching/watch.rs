@@ -1,0 +1,268 @@
+//! Watches the lesson file that an author has opened, and moves their lab to each new version.
+//!
+//! Watching continues on every page of the app. Reloading a changed file requires a file handle,
+//! which only browsers such as Chrome and Edge provide. Without one, the author is asked to open
+//! the file again.
+
+use std::{cell::RefCell, rc::Rc, time::Duration};
+
+use js_sys::{Function, Promise, Reflect};
+use wasm_bindgen::{JsCast, JsValue};
+use wasm_bindgen_futures::JsFuture;
+use yew::{
+    platform::{spawn_local, time::sleep},
+    prelude::*,
+};
+
+use crate::{
+    authoring::{Handout, Written},
+    lab::ChunkWriter,
+    web::{
+        addresses::LabAddress,
+        browser,
+        state::{Action, ScreenHistory},
+        storage::{self, BrowserStorage},
+    },
+};
+
+const POLL_INTERVAL: Duration = Duration::from_millis(500);
+
+/// The File System Access API function that lets the user pick a file and returns a handle to it.
+const FILE_PICKER: &str = "showOpenFilePicker";
+
+/// A lesson file that the author has selected.
+pub enum Source {
+    /// A file from an `<input>` element, which is only a snapshot from when it was selected.
+    File(web_sys::File),
+    /// A `FileSystemFileHandle`, which always provides the file's current contents.
+    Handle(JsValue),
+}
+
+/// The result of the most recent load of the lesson file.
+#[derive(Clone)]
+pub struct WatchedFile {
+    pub name: String,
+    /// One version of the lesson for each host in the file, or the first error.
+    pub versions: Result<Rc<[Written]>, String>,
+    /// Whether changes to the file are picked up automatically.
+    pub auto_reloads: bool,
+    /// Incremented each time a file is loaded or reloaded.
+    pub revision: u64,
+}
+
+/// A lab that the author opened from the watched file.
+struct AuthorLab {
+    address: LabAddress,
+    /// The lesson ID as it's written in the file. With `host`, it identifies the lesson across
+    /// edits, which change the address.
+    lesson_id: String,
+    host: String,
+}
+
+#[derive(Default)]
+struct State {
+    watched: Option<WatchedFile>,
+    /// Incremented whenever a file is opened, which stops the polling loop for the previous file.
+    generation: u64,
+    /// The lab that the author opened most recently.
+    lab: Option<AuthorLab>,
+    /// Rerenders the authoring page, if it's mounted.
+    rerender: Option<Callback<()>>,
+}
+
+thread_local! {
+    static STATE: RefCell<State> = RefCell::default();
+}
+
+/// Returns the watched file, and rerenders the component whenever it changes.
+#[hook]
+pub fn use_watched_file() -> Option<WatchedFile> {
+    let rerender = use_force_update();
+    use_effect_with((), |()| {
+        STATE.with_borrow_mut(|state| {
+            state.rerender = Some(Callback::from(move |()| rerender.force_update()));
+        });
+        || STATE.with_borrow_mut(|state| state.rerender = None)
+    });
+    STATE.with_borrow(|state| state.watched.clone())
+}
+
+fn get_method(object: &JsValue, name: &str) -> Option<Function> {
+    Reflect::get(object, &name.into()).ok()?.dyn_into().ok()
+}
+
+/// Calls a JavaScript method and awaits its result. Returns `None` if it's missing or it fails.
+async fn call_method(object: &JsValue, name: &str) -> Option<JsValue> {
+    let result = get_method(object, name)?.call0(object).ok()?;
+    JsFuture::from(Promise::resolve(&result)).await.ok()
+}
+
+/// Returns `true` if [`pick_file`] works in this browser.
+pub fn supports_file_handles() -> bool {
+    get_method(&js_sys::global(), FILE_PICKER).is_some()
+}
+
+/// Opens the browser's file picker and starts watching the selected file.
+pub fn pick_file() {
+    spawn_local(async {
+        // The call fails if the author cancels the dialog.
+        if let Some(handles) = call_method(&js_sys::global(), FILE_PICKER).await
+            && let Ok(handle) = Reflect::get_u32(&handles, 0)
+        {
+            start(Source::Handle(handle));
+        }
+    });
+}
+
+impl Source {
+    fn name(&self) -> String {
+        let object: &JsValue = match self {
+            Self::File(file) => file,
+            Self::Handle(handle) => handle,
+        };
+        Reflect::get(object, &"name".into())
+            .ok()
+            .and_then(|name| name.as_string())
+            .unwrap_or_default()
+    }
+
+    async fn read(&self) -> Result<String, String> {
+        match self {
+            Self::File(file) => browser::read_handed(file).await,
+            Self::Handle(handle) => {
+                let file = call_method(handle, "getFile")
+                    .await
+                    .ok_or("the file is no longer available")?;
+                browser::read_handed(&file.unchecked_into()).await
+            }
+        }
+    }
+}
+
+/// Loads a lesson file and polls it for changes until another file is opened.
+pub fn start(source: Source) {
+    let name = source.name();
+    let auto_reloads = matches!(source, Source::Handle(_));
+    let generation = STATE.with_borrow_mut(|state| {
+        state.generation += 1;
+        // Progress carries over only if the author reopens the same file.
+        if state.watched.as_ref().is_none_or(|file| file.name != name) {
+            state.lab = None;
+        }
+        state.generation
+    });
+
+    spawn_local(async move {
+        let mut previous = None;
+        loop {
+            let contents = source.read().await;
+            if STATE.with_borrow(|state| state.generation) != generation {
+                return;
+            }
+
+            if previous.as_ref() != Some(&contents) {
+                if previous.is_some() && !auto_reloads {
+                    let message = "the file has changed, so you need to open it again";
+                    publish(&name, Err(message.to_owned()), auto_reloads);
+                    return;
+                }
+                let versions = contents
+                    .clone()
+                    .and_then(|text| super::load_versions(&name, &text))
+                    .map(Rc::from);
+                publish(&name, versions, auto_reloads);
+            }
+
+            previous = Some(contents);
+            sleep(POLL_INTERVAL).await;
+        }
+    });
+}
+
+/// Shows the result of loading the file on the authoring page. If the author is in the lesson, this
+/// also switches to the new version or shows the error there.
+fn publish(name: &str, versions: Result<Rc<[Written]>, String>, auto_reloads: bool) {
+    STATE.with_borrow_mut(|state| {
+        let revision = state.watched.as_ref().map_or(0, |file| file.revision + 1);
+        state.watched = Some(WatchedFile {
+            name: name.to_owned(),
+            versions: versions.clone(),
+            auto_reloads,
+            revision,
+        });
+    });
+    let address = STATE.with_borrow(|state| state.lab.as_ref().map(|lab| lab.address));
+
+    // Rendering reads `STATE`, so call the callback outside of the borrow.
+    if let Some(rerender) = STATE.with_borrow(|state| state.rerender.clone()) {
+        rerender.emit(());
+    }
+
+    let Some(open_lab) = storage::save_now().filter(|lab| Some(lab.address()) == address) else {
+        return;
+    };
+    match versions {
+        Ok(versions) => {
+            let host = address
+                .and_then(storage::own)
+                .map(|custom| custom.lesson().host.clone());
+            let version = versions
+                .iter()
+                .find(|version| Some(&version.own.lesson().host) == host.as_ref())
+                .unwrap_or(&versions[0]);
+            browser::replace(&prepare_lab(version).hash());
+        }
+        Err(reason) => open_lab.act(Action::Tell(format!(
+            "Couldn't reload {name}: {reason}. You're still using the previous version."
+        ))),
+    }
+}
+
+/// Saves a version of the lesson and returns the address of its lab.
+///
+/// If the author last opened an earlier version of the same lesson, that version is deleted, and
+/// their progress carries over if possible.
+pub fn prepare_lab(version: &Written) -> LabAddress {
+    let address = storage::keep_handout(&Handout {
+        own: Rc::clone(&version.own),
+        exam: None,
+    });
+
+    let lesson = &version.authored.lesson;
+    let lab = AuthorLab {
+        address,
+        lesson_id: lesson.id.clone(),
+        host: lesson.host.clone(),
+    };
+    let previous = STATE.with_borrow_mut(|state| state.lab.replace(lab));
+
+    if let Some(previous) = previous
+        && previous.lesson_id == lesson.id
+        && previous.host == lesson.host
+        && previous.address != address
+        && storage::own(previous.address).is_some()
+    {
+        copy_progress(previous.address, address, version);
+        storage::remove_own(previous.address);
+    }
+    address
+}
+
+/// Copies the saved lab at `from` to `to`, switching it to `version` of the lesson.
+///
+/// Does nothing if `to` already has a saved lab, or if `version` starts from a different world.
+fn copy_progress(from: LabAddress, to: LabAddress, version: &Written) {
+    let old = storage::open_lab(from, None);
+    let Some(lab) = old.lab.with_version(Rc::clone(&version.own)) else {
+        return;
+    };
+    if !storage::is_stored(from) || storage::is_stored(to) {
+        return;
+    }
+
+    if storage::save_lab(to, &lab, &mut ChunkWriter::default()).is_ok()
+        && let Ok(records) = BrowserStorage::open()
+    {
+        _ = storage::save_screens(&records, to, &old.screens, ScreenHistory::default());
+    }
+}
