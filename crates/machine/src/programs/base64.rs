@@ -1,4 +1,4 @@
-//! `base64`: bytes as letters, and back.
+//! `base64`: encodes and decodes Base64.
 
 use serde::{Deserialize, Serialize};
 
@@ -13,14 +13,15 @@ use crate::{
     },
 };
 
-/// `base64`.
 #[derive(Clone, Debug, Default, PartialEq, Serialize, Deserialize)]
 pub struct Base64 {
     decodes: bool,
-    ignores_others: bool,
-    /// Letters of a line; 0 for one line without an end.
+    #[serde(rename = "ignores_others")]
+    ignores_garbage: bool,
+    /// Characters per output line. Zero disables wrapping and omits the final newline.
     width: usize,
-    kept: BufferedInput,
+    #[serde(rename = "kept")]
+    buffer: BufferedInput,
 }
 
 impl Filter for Base64 {
@@ -32,56 +33,63 @@ impl Filter for Base64 {
         arguments: &[String],
         context: &mut ProgramContext,
     ) -> Result<Vec<String>, i32> {
-        let known = [
+        let supported = [
             flag('d', "decode"),
             flag('i', "ignore-garbage"),
             value('w', "wrap"),
         ];
-        let options = parse(Self::NAME, arguments, &known, "", context)?;
+        let options = parse(Self::NAME, arguments, &supported, "", context)?;
         self.decodes = options.has('d');
-        self.ignores_others = options.has('i');
+        self.ignores_garbage = options.has('i');
+
         let width = options.get('w').unwrap_or("76");
-        let wrong = match (width.parse(), options.operands.get(1)) {
-            (Ok(width), None) => {
-                self.width = width;
-                return Ok(options.operands);
-            }
-            (Err(_), _) => format!("invalid wrap size: {width}"),
-            (_, Some(other)) => {
-                format!("extra operand ‘{other}’\nTry 'base64 --help' for more information.")
-            }
+        let Ok(width) = width.parse() else {
+            context.error_line(&format!("base64: invalid wrap size: {width}"));
+            return Err(1);
         };
-        context.error_line(&format!("base64: {wrong}"));
-        Err(1)
+        self.width = width;
+
+        if let Some(extra) = options.operands.get(1) {
+            context.error_line(&format!(
+                "base64: extra operand ‘{extra}’\nTry 'base64 --help' for more information."
+            ));
+            return Err(1);
+        }
+        Ok(options.operands)
     }
 
     fn take(&mut self, bytes: &[u8], context: &mut ProgramContext) -> Wants {
-        let wants = self.kept.add(bytes, Self::NAME, context);
-        // The input may have no end. Four lines are a whole number of bytes, whatever their width.
-        let (kept, unit) = (&mut self.kept.bytes.0, self.width.max(1).saturating_mul(3));
-        if !self.decodes && kept.len() >= unit {
-            let rest = kept.split_off(kept.len() - kept.len() % unit);
-            context.write(&encode(&std::mem::replace(kept, rest), self.width));
+        let wants = self.buffer.add(bytes, Self::NAME, context);
+
+        // The input may be endless, so encode it as it arrives. `3 * width` bytes always encode to
+        // exactly four lines, with no padding.
+        let block_size = self.width.max(1).saturating_mul(3);
+        let pending = &mut self.buffer.bytes.0;
+        if !self.decodes && pending.len() >= block_size {
+            let remainder = pending.split_off(pending.len() - pending.len() % block_size);
+            let blocks = std::mem::replace(pending, remainder);
+            context.write(&encode(&blocks, self.width));
         }
         wants
     }
 
     fn end(&mut self, context: &mut ProgramContext) {
-        let kept = std::mem::take(&mut self.kept.bytes.0);
+        let input = std::mem::take(&mut self.buffer.bytes.0);
         if !self.decodes {
-            context.write(&encode(&kept, self.width));
+            context.write(&encode(&input, self.width));
             return;
         }
-        let (bytes, is_whole) = decode(&kept, self.ignores_others);
+
+        let (bytes, is_valid) = decode(&input, self.ignores_garbage);
         context.write(&bytes);
-        if !is_whole {
+        if !is_valid {
             context.error_line("base64: invalid input");
-            self.kept.has_failed = true;
+            self.buffer.has_failed = true;
         }
     }
 
     fn finish(&mut self, _context: &mut ProgramContext) -> i32 {
-        i32::from(self.kept.has_failed)
+        i32::from(self.buffer.has_failed)
     }
 
     fn complaint(&self, file: &str, error: FileError) -> (String, i32) {

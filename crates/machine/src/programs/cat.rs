@@ -1,4 +1,4 @@
-//! `cat`: files, or standard input, one after the other on standard output (`docs/reference/host.md` 5).
+//! `cat`: concatenates files or standard input to standard output (`docs/reference/host.md` 5).
 
 use serde::{Deserialize, Serialize};
 
@@ -10,23 +10,26 @@ use crate::{
     },
 };
 
-/// `cat`.
 #[derive(Clone, Debug, Default, PartialEq, Serialize, Deserialize)]
 pub struct Cat {
-    /// Lines have numbers: all, or only those with text.
     numbers_all: bool,
-    numbers_text: bool,
-    /// Of several empty lines only one stays.
-    joins_empty: bool,
+    #[serde(rename = "numbers_text")]
+    numbers_nonblank: bool,
+    /// Whether to collapse each run of empty lines into one (`-s`).
+    #[serde(rename = "joins_empty")]
+    squeezes_blank: bool,
     shows_ends: bool,
     shows_tabs: bool,
-    shows_controls: bool,
-    /// The number of the last line that has one.
-    number: usize,
-    /// The last line has not ended yet.
-    is_within_line: bool,
-    /// The last line is empty.
-    is_behind_empty: bool,
+    #[serde(rename = "shows_controls")]
+    shows_nonprinting: bool,
+    /// The last line number printed.
+    #[serde(rename = "number")]
+    line_number: usize,
+    /// Whether the input so far ends partway through a line.
+    #[serde(rename = "is_within_line")]
+    is_mid_line: bool,
+    #[serde(rename = "is_behind_empty")]
+    last_line_was_empty: bool,
 }
 
 impl Filter for Cat {
@@ -38,7 +41,7 @@ impl Filter for Cat {
         arguments: &[String],
         context: &mut ProgramContext,
     ) -> Result<Vec<String>, i32> {
-        let known = [
+        let supported = [
             flag('A', "show-all"),
             flag('b', "number-nonblank"),
             flag('e', ""),
@@ -50,25 +53,28 @@ impl Filter for Cat {
             flag('u', ""),
             flag('v', "show-nonprinting"),
         ];
-        let options = parse(Self::NAME, arguments, &known, "", context)?;
-        let has = |letters: &str| letters.chars().any(|letter| options.has(letter));
-        self.numbers_text = has("b");
-        self.numbers_all = has("n") && !self.numbers_text;
-        self.joins_empty = has("s");
-        self.shows_ends = has("AeE");
-        self.shows_tabs = has("AtT");
-        self.shows_controls = has("Aetv");
+        let options = parse(Self::NAME, arguments, &supported, "", context)?;
+
+        let has_any = |letters: &str| letters.chars().any(|letter| options.has(letter));
+        self.numbers_nonblank = has_any("b");
+        self.numbers_all = has_any("n") && !self.numbers_nonblank;
+        self.squeezes_blank = has_any("s");
+        self.shows_ends = has_any("AeE");
+        self.shows_tabs = has_any("AtT");
+        self.shows_nonprinting = has_any("Aetv");
         Ok(options.operands)
     }
 
     fn take(&mut self, bytes: &[u8], context: &mut ProgramContext) -> Wants {
+        // Without options, the input is copied unchanged.
         if *self == Self::default() {
             context.write(bytes);
             return Wants::More;
         }
+
         let mut output = Vec::with_capacity(bytes.len() * 2);
         for line in bytes.split_inclusive(|byte| *byte == b'\n') {
-            self.add(line, &mut output);
+            self.format_line(line, &mut output);
         }
         context.write(&output);
         Wants::More
@@ -76,41 +82,45 @@ impl Filter for Cat {
 }
 
 impl Cat {
-    /// Adds a line, or a part of one, to the output.
-    fn add(&mut self, line: &[u8], output: &mut Vec<u8>) {
-        let (text, has_end) = line
-            .strip_suffix(b"\n")
-            .map_or((line, false), |text| (text, true));
-        if !std::mem::replace(&mut self.is_within_line, !has_end) {
+    /// Appends a complete or partial line to `output`, formatted according to the options.
+    fn format_line(&mut self, line: &[u8], output: &mut Vec<u8>) {
+        let has_newline = line.ends_with(b"\n");
+        let text = line.strip_suffix(b"\n").unwrap_or(line);
+
+        let starts_line = !self.is_mid_line;
+        self.is_mid_line = !has_newline;
+        if starts_line {
             let is_empty = text.is_empty();
-            if std::mem::replace(&mut self.is_behind_empty, is_empty)
-                && is_empty
-                && self.joins_empty
-            {
+            if self.squeezes_blank && is_empty && self.last_line_was_empty {
                 return;
             }
-            if self.numbers_all || self.numbers_text && !is_empty {
-                self.number += 1;
-                output.extend(format!("{:>6}\t", self.number).bytes());
+            self.last_line_was_empty = is_empty;
+            if self.numbers_all || (self.numbers_nonblank && !is_empty) {
+                self.line_number += 1;
+                output.extend(format!("{:>6}\t", self.line_number).bytes());
             }
         }
-        text.iter().for_each(|byte| self.show(*byte, output));
-        if has_end {
+
+        for byte in text {
+            self.format_byte(*byte, output);
+        }
+        if has_newline {
             output.extend(if self.shows_ends { &b"$\n"[..] } else { b"\n" });
         }
     }
 
-    fn show(&self, byte: u8, output: &mut Vec<u8>) {
+    /// Appends `byte` to `output`, using `^` and `M-` notation if the options call for it.
+    fn format_byte(&self, byte: u8, output: &mut Vec<u8>) {
         match byte {
             b'\t' if self.shows_tabs => output.extend(b"^I"),
             b'\t' => output.push(byte),
-            _ if !self.shows_controls => output.push(byte),
+            _ if !self.shows_nonprinting => output.push(byte),
             128.. => {
                 output.extend(b"M-");
-                self.show(byte - 128, output);
+                self.format_byte(byte - 128, output);
             }
             127 => output.extend(b"^?"),
-            0..32 => output.extend([b'^', byte + 64]),
+            0..32 => output.extend([b'^', byte + b'@']),
             _ => output.push(byte),
         }
     }

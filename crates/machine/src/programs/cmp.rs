@@ -1,4 +1,6 @@
-//! `cmp`: the first byte in which two files differ.
+//! `cmp`: compares two files byte by byte.
+
+use std::cmp::Ordering;
 
 use serde::{Deserialize, Serialize};
 
@@ -13,15 +15,16 @@ use crate::{
     },
 };
 
-/// Exit status of everything that goes wrong.
-const TROUBLE: i32 = 2;
+/// The exit status for errors, since 1 means that the files differ.
+const EXIT_ERROR: i32 = 2;
 
-/// `cmp`.
 #[derive(Clone, Debug, Default, PartialEq, Serialize, Deserialize)]
 pub struct Cmp {
     is_silent: bool,
-    lists: bool,
-    /// Bytes that are compared.
+    /// Whether to list every differing byte instead of only the first (`-l`).
+    #[serde(rename = "lists")]
+    lists_all: bool,
+    /// The maximum number of bytes to compare (`-n`).
     limit: Option<usize>,
     pair: Pair,
 }
@@ -35,24 +38,25 @@ impl Filter for Cmp {
         arguments: &[String],
         context: &mut ProgramContext,
     ) -> Result<Vec<String>, i32> {
-        let known = [
+        let supported = [
             flag('s', "silent"),
             flag('l', "verbose"),
             value('n', "bytes"),
         ];
         let mut options =
-            parse(Self::NAME, arguments, &known, "bi", context).map_err(|_| TROUBLE)?;
+            parse(Self::NAME, arguments, &supported, "bi", context).map_err(|_| EXIT_ERROR)?;
         self.is_silent = options.has('s');
-        self.lists = options.has('l');
+        self.lists_all = options.has('l');
         self.limit = options.get('n').and_then(|limit| limit.parse().ok());
+
         if options.operands.len() == 1 {
             options.operands.push("-".to_owned());
         }
-        if let Err(wrong) = Pair::files(Self::NAME, &options.operands, context) {
+        if let Err(message) = Pair::files(Self::NAME, &options.operands, context) {
             context.error_line(&format!(
-                "cmp: {wrong}\ncmp: Try 'cmp --help' for more information."
+                "cmp: {message}\ncmp: Try 'cmp --help' for more information."
             ));
-            return Err(TROUBLE);
+            return Err(EXIT_ERROR);
         }
         Ok(options.operands)
     }
@@ -66,31 +70,30 @@ impl Filter for Cmp {
     }
 
     fn finish(&mut self, context: &mut ProgramContext) -> i32 {
-        let Some([(one, first), (other, second)]) = self.pair.both() else {
-            return TROUBLE;
+        let Some([(first_name, first), (second_name, second)]) = self.pair.both() else {
+            return EXIT_ERROR;
         };
-        let limited = |bytes: &'_ [u8]| {
-            self.limit
-                .map_or(bytes.len(), |limit| limit.min(bytes.len()))
-        };
-        let (first, second) = (&first[..limited(first)], &second[..limited(second)]);
-        let mut different = (0..first.len().min(second.len()))
+        let limit = self.limit.unwrap_or(usize::MAX);
+        let first = &first[..first.len().min(limit)];
+        let second = &second[..second.len().min(limit)];
+
+        let mut differences = (0..first.len().min(second.len()))
             .filter(|index| first[*index] != second[*index])
             .peekable();
         let shorter = match first.len().cmp(&second.len()) {
-            std::cmp::Ordering::Less => Some(one),
-            std::cmp::Ordering::Equal => None,
-            std::cmp::Ordering::Greater => Some(other),
+            Ordering::Less => Some(first_name),
+            Ordering::Equal => None,
+            Ordering::Greater => Some(second_name),
         };
-        let is_different = different.peek().is_some();
-        if !is_different && shorter.is_none() {
+        if differences.peek().is_none() && shorter.is_none() {
             self.pair.report_equal(context);
             return 0;
         }
         if self.is_silent {
             return 1;
         }
-        if self.lists {
+
+        if self.lists_all {
             let width = first.len().max(second.len()).to_string().len();
             let row = |index: usize| {
                 format!(
@@ -100,11 +103,11 @@ impl Filter for Cmp {
                     second[index]
                 )
             };
-            context.print(&different.map(row).collect::<String>());
-        } else if let Some(index) = different.next() {
+            context.print(&differences.map(row).collect::<String>());
+        } else if let Some(index) = differences.next() {
             let line = first[..index].iter().filter(|byte| **byte == b'\n').count() + 1;
             context.line(&format!(
-                "{one} {other} differ: byte {}, line {line}",
+                "{first_name} {second_name} differ: byte {}, line {line}",
                 index + 1
             ));
             return 1;
@@ -116,11 +119,11 @@ impl Filter for Cmp {
     }
 
     fn complaint(&self, file: &str, error: FileError) -> (String, i32) {
-        let words = if self.is_silent {
+        let message = if self.is_silent {
             String::new()
         } else {
             format!("{file}: {}", wording::linux(error))
         };
-        (words, TROUBLE)
+        (message, EXIT_ERROR)
     }
 }

@@ -1,4 +1,4 @@
-//! `column -t`: the words of each line in columns.
+//! `column -t`: formats its input as a table. The other modes of `column` aren't simulated.
 
 use serde::{Deserialize, Serialize};
 
@@ -10,12 +10,16 @@ use crate::{
     },
 };
 
-/// `column`.
+/// Real options that aren't simulated, in the format that [`parse`] expects.
+const UNSUPPORTED_OPTIONS: &str = "cox columns fillrows output-separator";
+
 #[derive(Clone, Debug, Default, PartialEq, Serialize, Deserialize)]
 pub struct Column {
-    /// The characters that divide the words.
-    dividers: String,
-    kept: BufferedInput,
+    /// The characters that separate cells in the input (`-s`).
+    #[serde(rename = "dividers")]
+    separators: String,
+    #[serde(rename = "kept")]
+    buffer: BufferedInput,
 }
 
 impl Filter for Column {
@@ -26,18 +30,18 @@ impl Filter for Column {
         arguments: &[String],
         context: &mut ProgramContext,
     ) -> Result<Vec<String>, i32> {
-        let known = [flag('t', "table"), value('s', "separator")];
+        let supported = [flag('t', "table"), value('s', "separator")];
         let options = parse(
             Self::NAME,
             arguments,
-            &known,
-            "cox columns fillrows output-separator",
+            &supported,
+            UNSUPPORTED_OPTIONS,
             context,
         )?;
         if !options.has('t') {
             return Err(context.report_unsupported("column without -t"));
         }
-        self.dividers = options.get('s').unwrap_or(" \t").into();
+        self.separators = options.get('s').unwrap_or(" \t").into();
         Ok(options.operands)
     }
 
@@ -46,40 +50,41 @@ impl Filter for Column {
     }
 
     fn take(&mut self, bytes: &[u8], context: &mut ProgramContext) -> Wants {
-        self.kept.add(bytes, Self::NAME, context)
+        self.buffer.add(bytes, Self::NAME, context)
     }
 
     fn finish(&mut self, context: &mut ProgramContext) -> i32 {
-        let text = String::from_utf8_lossy(&self.kept.bytes.0);
-        let is_divider = |character| self.dividers.contains(character);
-        let words = |line: &'_ str| {
-            line.split(is_divider)
-                .filter(|word| !word.is_empty())
-                .map(str::to_owned)
-                .collect()
-        };
-        let mut rows: Vec<Vec<String>> = text
-            .lines()
-            .map(words)
-            .filter(|row: &Vec<_>| !row.is_empty())
-            .collect();
+        let text = String::from_utf8_lossy(&self.buffer.bytes.0);
+        let mut rows = Vec::new();
+        for line in text.lines() {
+            let row: Vec<&str> = line
+                .split(|character| self.separators.contains(character))
+                .filter(|cell| !cell.is_empty())
+                .collect();
+            if !row.is_empty() {
+                rows.push(row);
+            }
+        }
+
         let mut widths = Vec::new();
         for row in &rows {
             widths.resize(row.len().max(widths.len()), 0);
-            row.iter()
-                .zip(&mut widths)
-                .for_each(|(word, width)| *width = word.chars().count().max(*width));
+            for (cell, width) in row.iter().zip(&mut widths) {
+                *width = cell.chars().count().max(*width);
+            }
         }
+
         for row in &mut rows {
-            row.resize(widths.len(), String::new());
+            row.resize(widths.len(), "");
+            // The last column isn't padded.
             let last = row.len() - 1;
-            let words = row
+            let padded: String = row[..last]
                 .iter()
                 .zip(&widths)
-                .take(last)
-                .map(|(word, width)| format!("{word:<width$}  "));
-            context.line(&(words.collect::<String>() + &row[last]));
+                .map(|(cell, width)| format!("{cell:<width$}  "))
+                .collect();
+            context.line(&(padded + row[last]));
         }
-        i32::from(self.kept.has_failed)
+        i32::from(self.buffer.has_failed)
     }
 }

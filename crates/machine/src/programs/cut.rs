@@ -1,4 +1,4 @@
-//! `cut`: parts of each line, by bytes, characters or fields.
+//! `cut`: selects bytes, characters, or fields from each line.
 
 use serde::{Deserialize, Serialize};
 
@@ -6,24 +6,24 @@ use crate::{
     kernel::context::ProgramContext,
     support::{
         filter::{Filter, Wants},
-        options::{flag, parse, value},
+        options::{Options, flag, parse, value},
     },
 };
 
-/// `cut`.
 #[derive(Clone, Debug, Default, PartialEq, Serialize, Deserialize)]
 pub struct Cut {
-    /// The letter of the option: `b`, `c` or `f`.
+    /// What `ranges` counts, as an option letter: `b` for bytes, `c` for characters, or `f` for
+    /// fields.
     unit: char,
-    /// First and last number of each part, counted from 1.
+    /// The selected positions, as sorted, inclusive, 1-based ranges.
     ranges: Vec<(usize, usize)>,
-    /// Everything else is meant.
+    /// Whether to select everything outside `ranges` instead (`--complement`).
     is_inverted: bool,
     delimiter: char,
-    /// Stands between the parts.
     output_delimiter: Option<String>,
-    /// Lines without a delimiter are left out.
-    is_strict: bool,
+    /// Whether to skip lines that don't contain the delimiter (`-s`).
+    #[serde(rename = "is_strict")]
+    only_delimited: bool,
 }
 
 impl Filter for Cut {
@@ -34,7 +34,7 @@ impl Filter for Cut {
         arguments: &[String],
         context: &mut ProgramContext,
     ) -> Result<Vec<String>, i32> {
-        let known = [
+        let supported = [
             value('b', "bytes"),
             value('c', "characters"),
             value('f', "fields"),
@@ -44,44 +44,13 @@ impl Filter for Cut {
             flag('C', "complement").only_named(),
             value('O', "output-delimiter").only_named(),
         ];
-        let options = parse(Self::NAME, arguments, &known, "z", context)?;
-        let lists: Vec<_> = options
-            .given
-            .iter()
-            .filter(|(letter, _)| matches!(letter, 'b' | 'c' | 'f'))
-            .collect();
-        let result = match lists[..] {
-            [] => Err("you must specify a list of bytes, characters, or fields"),
-            [(unit, list)] => {
-                self.unit = *unit;
-                ranges(list)
-            }
-            _ => Err("only one type of list may be specified"),
-        };
-        let mut delimiter = options.get('d').unwrap_or("\t").chars();
-        self.delimiter = delimiter.next().unwrap_or('\0');
-        let result = match result {
-            Ok(_) if delimiter.next().is_some() => Err("the delimiter must be a single character"),
-            Ok(_) if self.unit != 'f' && options.has('d') => {
-                Err("an input delimiter may be specified only when operating on fields")
-            }
-            Ok(_) if self.unit != 'f' && options.has('s') => {
-                Err("suppressing non-delimited lines makes sense\n\tonly when operating on fields")
-            }
-            result => result,
-        };
-        match result {
-            Ok(ranges) => self.ranges = ranges,
-            Err(wrong) => {
-                context.error_line(&format!(
-                    "cut: {wrong}\nTry 'cut --help' for more information."
-                ));
-                return Err(1);
-            }
+        let options = parse(Self::NAME, arguments, &supported, "z", context)?;
+        if let Err(message) = self.configure(&options) {
+            context.error_line(&format!(
+                "cut: {message}\nTry 'cut --help' for more information."
+            ));
+            return Err(1);
         }
-        self.is_inverted = options.has('C');
-        self.is_strict = options.has('s');
-        self.output_delimiter = options.get('O').map(str::to_owned);
         Ok(options.operands)
     }
 
@@ -90,96 +59,135 @@ impl Filter for Cut {
     }
 
     fn take(&mut self, bytes: &[u8], context: &mut ProgramContext) -> Wants {
-        let mut cut = Vec::with_capacity(bytes.len());
+        let mut output = Vec::with_capacity(bytes.len());
         for line in bytes.split_inclusive(|byte| *byte == b'\n') {
             let line = line.strip_suffix(b"\n").unwrap_or(line);
             if self.unit == 'b' {
-                self.join(line.iter().map(std::slice::from_ref), b"", &mut cut);
+                self.select(line.iter().map(std::slice::from_ref), b"", &mut output);
             } else {
                 let text = String::from_utf8_lossy(line);
                 if self.unit == 'c' {
-                    let mut buffer = [0; 4];
-                    let characters: Vec<Vec<u8>> = text
-                        .chars()
-                        .map(|character| character.encode_utf8(&mut buffer).as_bytes().to_vec())
-                        .collect();
-                    self.join(characters.iter().map(Vec::as_slice), b"", &mut cut);
+                    let characters = text.char_indices().map(|(start, character)| {
+                        &text.as_bytes()[start..start + character.len_utf8()]
+                    });
+                    self.select(characters, b"", &mut output);
                 } else if text.contains(self.delimiter) {
-                    let delimiter = self.delimiter.to_string();
-                    self.join(
-                        text.split(self.delimiter).map(str::as_bytes),
-                        delimiter.as_bytes(),
-                        &mut cut,
-                    );
-                } else if self.is_strict {
+                    let fields = text.split(self.delimiter).map(str::as_bytes);
+                    self.select(fields, self.delimiter.to_string().as_bytes(), &mut output);
+                } else if self.only_delimited {
                     continue;
                 } else {
-                    cut.extend(line);
+                    output.extend(line);
                 }
             }
-            cut.push(b'\n');
+            output.push(b'\n');
         }
-        context.write(&cut);
+        context.write(&output);
         Wants::More
     }
 }
 
 impl Cut {
-    /// Adds the parts of a line that are meant.
-    fn join<'a>(&self, parts: impl Iterator<Item = &'a [u8]>, between: &[u8], cut: &mut Vec<u8>) {
-        let range_of = |number: usize| {
-            self.ranges
-                .iter()
-                .position(|(first, last)| (*first..=*last).contains(&number))
+    /// Applies the options, or returns an error message if they're invalid.
+    fn configure(&mut self, options: &Options) -> Result<(), &'static str> {
+        let lists: Vec<_> = options
+            .given
+            .iter()
+            .filter(|(letter, _)| matches!(letter, 'b' | 'c' | 'f'))
+            .collect();
+        let (unit, list) = match lists[..] {
+            [] => return Err("you must specify a list of bytes, characters, or fields"),
+            [option] => option,
+            _ => return Err("only one type of list may be specified"),
         };
-        let mut before = None;
+        self.unit = *unit;
+        self.ranges = parse_ranges(list)?;
+
+        let mut delimiter = options.get('d').unwrap_or("\t").chars();
+        self.delimiter = delimiter.next().unwrap_or('\0');
+        if delimiter.next().is_some() {
+            return Err("the delimiter must be a single character");
+        }
+        if self.unit != 'f' && options.has('d') {
+            return Err("an input delimiter may be specified only when operating on fields");
+        }
+        if self.unit != 'f' && options.has('s') {
+            return Err(
+                "suppressing non-delimited lines makes sense\n\tonly when operating on fields",
+            );
+        }
+
+        self.is_inverted = options.has('C');
+        self.only_delimited = options.has('s');
+        self.output_delimiter = options.get('O').map(str::to_owned);
+        Ok(())
+    }
+
+    /// Appends the selected `parts` of a line to `output`, joined by `separator` unless
+    /// `--output-delimiter` overrides it.
+    fn select<'a>(
+        &self,
+        parts: impl Iterator<Item = &'a [u8]>,
+        separator: &[u8],
+        output: &mut Vec<u8>,
+    ) {
+        let mut previous_range = None;
         for (index, part) in parts.enumerate() {
-            let range = range_of(index + 1);
+            let range = self
+                .ranges
+                .iter()
+                .position(|(first, last)| (*first..=*last).contains(&(index + 1)));
             if range.is_some() == self.is_inverted {
                 continue;
             }
-            // Bytes of one range have nothing between them.
-            match &self.output_delimiter {
-                _ if before.is_none() => {}
-                Some(delimiter) if self.unit == 'f' || before != Some(range) => {
-                    cut.extend(delimiter.as_bytes())
+
+            if let Some(previous_range) = previous_range {
+                // For bytes and characters, the output delimiter goes only between ranges.
+                match &self.output_delimiter {
+                    Some(delimiter) if self.unit == 'f' || previous_range != range => {
+                        output.extend(delimiter.as_bytes());
+                    }
+                    _ => output.extend(separator),
                 }
-                _ => cut.extend(between),
             }
-            cut.extend(part);
-            before = Some(range);
+            output.extend(part);
+            previous_range = Some(range);
         }
     }
 }
 
-/// Reads a list such as `1,3-5,7-`. Ranges that touch become one.
-fn ranges(list: &str) -> Result<Vec<(usize, usize)>, &'static str> {
+/// Parses a list such as `1,3-5,7-` into sorted ranges, merging any that overlap.
+fn parse_ranges(list: &str) -> Result<Vec<(usize, usize)>, &'static str> {
     const INVALID: &str = "invalid byte, character or field list";
-    let number = |digits: &str, default: usize| match digits {
+    let parse_or = |digits: &str, default: usize| match digits {
         "" => Ok(default),
         digits => digits.parse().map_err(|_| INVALID),
     };
+
     let mut ranges = Vec::new();
     for part in list.split([',', ' ']) {
         let (first, last) = match part.split_once('-') {
             Some(("", "")) => return Err("invalid range with no endpoint: -"),
-            Some((first, last)) => (number(first, 1)?, number(last, usize::MAX)?),
+            Some((first, last)) => (parse_or(first, 1)?, parse_or(last, usize::MAX)?),
             None => {
-                let number = number(part, 0)?;
-                (number, number)
+                let position = parse_or(part, 0)?;
+                (position, position)
             }
         };
-        match (first, last) {
-            (0, _) => return Err("fields and positions are numbered from 1"),
-            _ if first > last => return Err("invalid decreasing range"),
-            range => ranges.push(range),
+        if first == 0 {
+            return Err("fields and positions are numbered from 1");
         }
+        if first > last {
+            return Err("invalid decreasing range");
+        }
+        ranges.push((first, last));
     }
+
     ranges.sort_unstable();
-    ranges.dedup_by(|next, one| {
-        let overlaps = next.0 <= one.1;
+    ranges.dedup_by(|(next_first, next_last), (_, last)| {
+        let overlaps = next_first <= last;
         if overlaps {
-            one.1 = one.1.max(next.1);
+            *last = (*last).max(*next_last);
         }
         overlaps
     });

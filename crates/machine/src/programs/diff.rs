@@ -1,4 +1,4 @@
-//! `diff`: the lines in which two files differ.
+//! `diff`: compares two files line by line, in the normal or unified format.
 
 use std::ops::Range;
 
@@ -16,25 +16,31 @@ use crate::{
     },
 };
 
-/// Exit status of everything that goes wrong.
-const TROUBLE: i32 = 2;
+/// The exit status for errors, since 1 means that the files differ.
+const EXIT_ERROR: i32 = 2;
 
-/// Options that only the real one has.
-const OTHERS: &str = "BcdeEFlnNprStTxXyZ context ed exclude exclude-from expand-tabs ignore-blank-lines \
-                      ignore-matching-lines label minimal new-file normal recursive show-c-function side-by-side \
-                      strip-trailing-cr suppress-common-lines width";
+const DEFAULT_CONTEXT_LINES: usize = 3;
 
-/// `diff`.
+/// Real options that aren't simulated, in the format that [`parse`] expects.
+const UNSUPPORTED_OPTIONS: &str = "\
+    BcdeEFlnNprStTxXyZ context ed exclude exclude-from expand-tabs ignore-blank-lines \
+    ignore-matching-lines label minimal new-file normal recursive show-c-function side-by-side \
+    strip-trailing-cr suppress-common-lines width";
+
 #[derive(Clone, Debug, Default, PartialEq, Serialize, Deserialize)]
 pub struct Diff {
-    /// Equal lines around each difference, in the unified form.
-    context: Option<usize>,
+    /// The number of unchanged lines to show around each change in the unified format. `None`
+    /// selects the normal format.
+    #[serde(rename = "context")]
+    context_lines: Option<usize>,
     is_brief: bool,
-    tells_equal: bool,
+    #[serde(rename = "tells_equal")]
+    reports_identical: bool,
     ignores_case: bool,
-    /// Blanks do not count at all, or their number does not.
-    ignores_blanks: bool,
-    joins_blanks: bool,
+    #[serde(rename = "ignores_blanks")]
+    ignores_all_space: bool,
+    #[serde(rename = "joins_blanks")]
+    ignores_space_change: bool,
     pair: Pair,
 }
 
@@ -47,7 +53,7 @@ impl Filter for Diff {
         arguments: &[String],
         context: &mut ProgramContext,
     ) -> Result<Vec<String>, i32> {
-        let known = [
+        let supported = [
             flag('u', ""),
             value('U', "unified"),
             flag('q', "brief"),
@@ -58,21 +64,29 @@ impl Filter for Diff {
             flag('a', "text"),
             perhaps('C', "color").only_named(),
         ];
-        let options = parse(Self::NAME, arguments, &known, OTHERS, context).map_err(|_| TROUBLE)?;
-        let lines = options.get('U').map(str::parse::<usize>);
-        self.context = lines.map_or(options.has('u').then_some(3), |lines| {
-            Some(lines.unwrap_or(3))
-        });
+        let options = parse(
+            Self::NAME,
+            arguments,
+            &supported,
+            UNSUPPORTED_OPTIONS,
+            context,
+        )
+        .map_err(|_| EXIT_ERROR)?;
+        self.context_lines = match options.get('U') {
+            Some(lines) => Some(lines.parse().unwrap_or(DEFAULT_CONTEXT_LINES)),
+            None => options.has('u').then_some(DEFAULT_CONTEXT_LINES),
+        };
         self.is_brief = options.has('q');
-        self.tells_equal = options.has('s');
+        self.reports_identical = options.has('s');
         self.ignores_case = options.has('i');
-        self.ignores_blanks = options.has('w');
-        self.joins_blanks = options.has('b');
-        let files = Pair::files(Self::NAME, &options.operands, context).map_err(|wrong| {
+        self.ignores_all_space = options.has('w');
+        self.ignores_space_change = options.has('b');
+
+        let files = Pair::files(Self::NAME, &options.operands, context).map_err(|message| {
             context.error_line(&format!(
-                "diff: {wrong}\ndiff: Try 'diff --help' for more information."
+                "diff: {message}\ndiff: Try 'diff --help' for more information."
             ));
-            TROUBLE
+            EXIT_ERROR
         })?;
         let is_folder = |path: &String| {
             context
@@ -82,7 +96,7 @@ impl Filter for Diff {
         };
         if files.iter().all(is_folder) {
             context.report_unsupported("comparing two directories with diff");
-            return Err(TROUBLE);
+            return Err(EXIT_ERROR);
         }
         Ok(files)
     }
@@ -96,63 +110,67 @@ impl Filter for Diff {
     }
 
     fn finish(&mut self, context: &mut ProgramContext) -> i32 {
-        let Some([(one, first), (other, second)]) = self.pair.both() else {
-            return TROUBLE;
+        let Some([(old_name, old_bytes), (new_name, new_bytes)]) = self.pair.both() else {
+            return EXIT_ERROR;
         };
-        let (old, new) = (lines(first), lines(second));
-        let keys = |lines: &[&[u8]]| lines.iter().map(|line| self.key(line)).collect::<Vec<_>>();
-        let (old_keys, new_keys) = (keys(&old), keys(&new));
+        let old = split_lines(old_bytes);
+        let new = split_lines(new_bytes);
+        let old_keys: Vec<_> = old.iter().map(|line| self.comparison_key(line)).collect();
+        let new_keys: Vec<_> = new.iter().map(|line| self.comparison_key(line)).collect();
+
         if old_keys == new_keys {
             self.pair.report_equal(context);
-            if self.tells_equal {
-                context.line(&format!("Files {one} and {other} are identical"));
+            if self.reports_identical {
+                context.line(&format!("Files {old_name} and {new_name} are identical"));
             }
             return 0;
         }
         if self.is_brief {
-            context.line(&format!("Files {one} and {other} differ"));
-        } else if first.contains(&0) || second.contains(&0) {
-            context.line(&format!("Binary files {one} and {other} differ"));
+            context.line(&format!("Files {old_name} and {new_name} differ"));
             return 1;
-        } else {
-            let changes = compare(&old_keys, &new_keys);
-            let mut output = Vec::new();
-            match self.context {
-                None => plain(&changes, &old, &new, &mut output),
-                Some(around) => {
-                    for (sign, file) in [("---", one), ("+++", other)] {
-                        output
-                            .extend(format!("{sign} {file}\t{}\n", changed(file, context)).bytes());
-                    }
-                    for group in group_diff_ops(changes, around) {
-                        unified(&group, &old, &new, &mut output);
-                    }
-                }
-            }
-            context.write(&output);
         }
+        if old_bytes.contains(&0) || new_bytes.contains(&0) {
+            context.line(&format!("Binary files {old_name} and {new_name} differ"));
+            return 1;
+        }
+
+        let changes = compare(&old_keys, &new_keys);
+        let mut output = Vec::new();
+        if let Some(context_lines) = self.context_lines {
+            for (prefix, file) in [("---", old_name), ("+++", new_name)] {
+                let time = modification_time(file, context);
+                output.extend(format!("{prefix} {file}\t{time}\n").bytes());
+            }
+            for hunk in group_diff_ops(changes, context_lines) {
+                write_unified_hunk(&hunk, &old, &new, &mut output);
+            }
+        } else {
+            write_normal_diff(&changes, &old, &new, &mut output);
+        }
+        context.write(&output);
         1
     }
 
     fn complaint(&self, file: &str, error: FileError) -> (String, i32) {
-        (format!("{file}: {}", wording::linux(error)), TROUBLE)
+        (format!("{file}: {}", wording::linux(error)), EXIT_ERROR)
     }
 }
 
 impl Diff {
-    /// Returns what is compared of a line.
-    fn key(&self, line: &[u8]) -> Vec<u8> {
+    /// Normalizes a line by removing the differences that the options ignore.
+    fn comparison_key(&self, line: &[u8]) -> Vec<u8> {
         let mut key = line.to_vec();
         if self.ignores_case {
             key.make_ascii_lowercase();
         }
-        if self.ignores_blanks {
+        if self.ignores_all_space {
             key.retain(|byte| !byte.is_ascii_whitespace());
-        } else if self.joins_blanks {
+        } else if self.ignores_space_change {
             let words = key
                 .trim_ascii_end()
                 .split(u8::is_ascii_whitespace)
                 .enumerate();
+            // Keep an empty first word, because it matters whether a line is indented at all.
             key = words
                 .filter(|(index, word)| *index == 0 || !word.is_empty())
                 .flat_map(|(_, word)| [word, b" "].concat())
@@ -162,51 +180,58 @@ impl Diff {
     }
 }
 
-/// Returns what is equal and what differs. The time that this takes grows with the product of both lengths, so where
-/// much lies between equal lines at the beginning and at the end, all of it counts as one change.
+/// Computes the edits that turn `old` into `new`.
+///
+/// The running time grows with the product of the two lengths. If that product is too large even
+/// without the common prefix and suffix, everything between them is reported as one change.
 fn compare(old: &[Vec<u8>], new: &[Vec<u8>]) -> Vec<DiffOp> {
-    const PRODUCT_MAX: usize = 4_000_000;
-    let start = old
+    const MAX_PRODUCT: usize = 4_000_000;
+
+    let prefix_len = old
         .iter()
         .zip(new)
         .take_while(|(old, new)| old == new)
         .count();
-    let end = old[start..]
+    let suffix_len = old[prefix_len..]
         .iter()
         .rev()
-        .zip(new[start..].iter().rev())
+        .zip(new[prefix_len..].iter().rev())
         .take_while(|(old, new)| old == new)
         .count();
-    let (old_len, new_len) = (old.len() - start - end, new.len() - start - end);
-    if old_len.saturating_mul(new_len) <= PRODUCT_MAX {
+    let old_len = old.len() - prefix_len - suffix_len;
+    let new_len = new.len() - prefix_len - suffix_len;
+    if old_len.saturating_mul(new_len) <= MAX_PRODUCT {
         return capture_diff_slices(Algorithm::Myers, old, new);
     }
-    let equal = |old_index, new_index, len| DiffOp::Equal {
-        old_index,
-        new_index,
-        len,
-    };
-    let change = DiffOp::Replace {
-        old_index: start,
-        old_len,
-        new_index: start,
-        new_len,
-    };
+
     vec![
-        equal(0, 0, start),
-        change,
-        equal(start + old_len, start + new_len, end),
+        DiffOp::Equal {
+            old_index: 0,
+            new_index: 0,
+            len: prefix_len,
+        },
+        DiffOp::Replace {
+            old_index: prefix_len,
+            old_len,
+            new_index: prefix_len,
+            new_len,
+        },
+        DiffOp::Equal {
+            old_index: prefix_len + old_len,
+            new_index: prefix_len + new_len,
+            len: suffix_len,
+        },
     ]
 }
 
-fn lines(bytes: &[u8]) -> Vec<&[u8]> {
+fn split_lines(bytes: &[u8]) -> Vec<&[u8]> {
     bytes.split_inclusive(|byte| *byte == b'\n').collect()
 }
 
-/// Adds lines behind a sign, and says where the last one has no end.
-fn add(sign: &str, lines: &[&[u8]], output: &mut Vec<u8>) {
+/// Writes each line with `prefix` in front, and flags a missing final newline.
+fn write_lines(prefix: &str, lines: &[&[u8]], output: &mut Vec<u8>) {
     for line in lines {
-        output.extend(sign.bytes());
+        output.extend(prefix.bytes());
         output.extend(*line);
         if !line.ends_with(b"\n") {
             output.extend(b"\n\\ No newline at end of file\n");
@@ -214,56 +239,64 @@ fn add(sign: &str, lines: &[&[u8]], output: &mut Vec<u8>) {
     }
 }
 
-/// Adds the changes as commands of `ed`, with the lines.
-fn plain(changes: &[DiffOp], old: &[&[u8]], new: &[&[u8]], output: &mut Vec<u8>) {
-    let place = |range: &Range<usize>| match range.len() {
+/// Writes `changes` in the default format, where each change starts with a command such as `2,3c2`.
+fn write_normal_diff(changes: &[DiffOp], old: &[&[u8]], new: &[&[u8]], output: &mut Vec<u8>) {
+    let format_range = |range: &Range<usize>| match range.len() {
         0 => range.start.to_string(),
         1 => range.end.to_string(),
         _ => format!("{},{}", range.start + 1, range.end),
     };
+
     for change in changes {
-        let (tag, before, after) = change.as_tag_tuple();
-        let letter = match tag {
+        let (tag, old_range, new_range) = change.as_tag_tuple();
+        let command = match tag {
             DiffTag::Equal => continue,
             DiffTag::Delete => 'd',
             DiffTag::Insert => 'a',
             DiffTag::Replace => 'c',
         };
-        output.extend(format!("{}{letter}{}\n", place(&before), place(&after)).bytes());
-        add("< ", &old[before], output);
+        let header = format!(
+            "{}{command}{}\n",
+            format_range(&old_range),
+            format_range(&new_range)
+        );
+        output.extend(header.bytes());
+        write_lines("< ", &old[old_range], output);
         if tag == DiffTag::Replace {
             output.extend(b"---\n");
         }
-        add("> ", &new[after], output);
+        write_lines("> ", &new[new_range], output);
     }
 }
 
-/// Adds changes that are near each other, with the lines around them.
-fn unified(group: &[DiffOp], old: &[&[u8]], new: &[&[u8]], output: &mut Vec<u8>) {
-    let (Some(first), Some(last)) = (group.first(), group.last()) else {
+/// Writes an `@@` header followed by a group of nearby changes and their context lines.
+fn write_unified_hunk(hunk: &[DiffOp], old: &[&[u8]], new: &[&[u8]], output: &mut Vec<u8>) {
+    let (Some(first), Some(last)) = (hunk.first(), hunk.last()) else {
         return;
     };
-    let place = |range: Range<usize>| match range.len() {
+    let format_range = |range: Range<usize>| match range.len() {
         0 => format!("{},0", range.start),
         1 => range.end.to_string(),
         length => format!("{},{length}", range.start + 1),
     };
-    let before = place(first.old_range().start..last.old_range().end);
-    let after = place(first.new_range().start..last.new_range().end);
-    output.extend(format!("@@ -{before} +{after} @@\n").bytes());
-    for change in group {
-        let (tag, before, after) = change.as_tag_tuple();
+    let old_span = format_range(first.old_range().start..last.old_range().end);
+    let new_span = format_range(first.new_range().start..last.new_range().end);
+    output.extend(format!("@@ -{old_span} +{new_span} @@\n").bytes());
+
+    for change in hunk {
+        let (tag, old_range, new_range) = change.as_tag_tuple();
         if tag == DiffTag::Equal {
-            add(" ", &old[before], output);
+            write_lines(" ", &old[old_range], output);
         } else {
-            add("-", &old[before], output);
-            add("+", &new[after], output);
+            write_lines("-", &old[old_range], output);
+            write_lines("+", &new[new_range], output);
         }
     }
 }
 
-/// Returns when a file was changed, as the unified form has it.
-fn changed(file: &str, context: &ProgramContext) -> String {
+/// Formats a file's modification time for a unified diff header. Uses the current time if there's
+/// no such file, as with standard input.
+fn modification_time(file: &str, context: &ProgramContext) -> String {
     let entry = context.files().find(&context.resolve(file), "root");
     let time = entry.map_or(context.now(), |entry| entry.modified);
     format!(

@@ -1,4 +1,4 @@
-//! `head`: the beginning of each input.
+//! `head`: prints the first lines or bytes of each input.
 
 use serde::{Deserialize, Serialize};
 
@@ -12,19 +12,21 @@ use crate::{
     },
 };
 
-/// `head`.
 #[derive(Clone, Debug, Default, PartialEq, Serialize, Deserialize)]
 pub struct Head {
-    extent: HeadTailRange,
-    /// Lines or bytes of the present input that are still to come.
-    left: usize,
-    /// An input of which all but the end is meant.
-    kept: BufferedInput,
+    #[serde(rename = "extent")]
+    range: HeadTailRange,
+    /// The number of lines or bytes still to print from the current input.
+    #[serde(rename = "left")]
+    remaining: usize,
+    /// Holds the whole input if the count is negative, which means "all but the last N".
+    #[serde(rename = "kept")]
+    buffer: BufferedInput,
 }
 
 impl Filter for Head {
     const NAME: &'static str = "head";
-    // An input without end may have no line break either.
+    // An endless input might never contain a newline, so don't wait for complete lines.
     const BY_LINES: bool = false;
     const OPENS_FOLDERS: bool = true;
 
@@ -33,28 +35,29 @@ impl Filter for Head {
         arguments: &[String],
         context: &mut ProgramContext,
     ) -> Result<Vec<String>, i32> {
-        let (extent, options) = HeadTailRange::read(Self::NAME, arguments, &[], "z", context)?;
-        self.extent = extent;
+        let (range, options) = HeadTailRange::read(Self::NAME, arguments, &[], "z", context)?;
+        self.range = range;
         Ok(options.operands)
     }
 
     fn begin(&mut self, file: Option<&str>, context: &mut ProgramContext) {
-        self.extent.begin(file, context);
-        self.left = self.extent.count;
+        self.range.begin(file, context);
+        self.remaining = self.range.count;
     }
 
     fn take(&mut self, bytes: &[u8], context: &mut ProgramContext) -> Wants {
-        if self.extent.sign == Some('-') {
-            return self.kept.add(bytes, Self::NAME, context);
+        if self.range.sign == Some('-') {
+            return self.buffer.add(bytes, Self::NAME, context);
         }
-        let part = &bytes[..self.extent.first(self.left, bytes)];
+
+        let part = &bytes[..self.range.first(self.remaining, bytes)];
         context.write(part);
-        self.left -= if self.extent.is_bytes {
+        self.remaining -= if self.range.is_bytes {
             part.len()
         } else {
             part.iter().filter(|byte| **byte == b'\n').count()
         };
-        if self.left == 0 {
+        if self.remaining == 0 {
             Wants::Next
         } else {
             Wants::More
@@ -62,12 +65,12 @@ impl Filter for Head {
     }
 
     fn end(&mut self, context: &mut ProgramContext) {
-        let kept = std::mem::take(&mut self.kept).bytes.0;
-        context.write(&kept[..self.extent.last(&kept)]);
+        let input = std::mem::take(&mut self.buffer).bytes.0;
+        context.write(&input[..self.range.last(&input)]);
     }
 
     fn finish(&mut self, _context: &mut ProgramContext) -> i32 {
-        i32::from(self.kept.has_failed)
+        i32::from(self.buffer.has_failed)
     }
 
     fn complaint(&self, file: &str, error: FileError) -> (String, i32) {

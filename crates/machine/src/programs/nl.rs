@@ -1,4 +1,4 @@
-//! `nl`: numbers before lines.
+//! `nl`: numbers lines.
 
 use serde::{Deserialize, Serialize};
 
@@ -6,24 +6,28 @@ use crate::{
     kernel::context::ProgramContext,
     support::{
         filter::{Filter, Wants},
-        options::{parse, value},
+        options::{Options, parse, value},
     },
 };
 
-/// Columns that a number can take.
-const WIDTH_MAX: usize = 1000;
+/// Real options that aren't simulated, in the format that [`parse`] expects.
+const UNSUPPORTED_OPTIONS: &str =
+    "dfhlp footer-numbering header-numbering join-blank-lines no-renumber section-delimiter";
 
-/// `nl`.
+/// The widest line number field (`-w`) that the simulator supports.
+const MAX_WIDTH: usize = 1000;
+
 #[derive(Clone, Debug, Default, PartialEq, Serialize, Deserialize)]
 pub struct Nl {
-    /// Which lines have numbers: `a` all, `t` those with text, `n` none.
+    /// Which lines to number: `a` for all, `t` for nonempty lines, or `n` for none.
     style: char,
-    /// Where a number stands: `ln`, `rn` or `rz`.
+    /// How numbers are aligned: `ln` (left), `rn` (right), or `rz` (right, with leading zeros).
     format: String,
     separator: String,
     width: usize,
     step: i64,
-    next: i64,
+    #[serde(rename = "next")]
+    next_number: i64,
 }
 
 impl Filter for Nl {
@@ -34,7 +38,7 @@ impl Filter for Nl {
         arguments: &[String],
         context: &mut ProgramContext,
     ) -> Result<Vec<String>, i32> {
-        let known = [
+        let supported = [
             value('b', "body-numbering"),
             value('i', "line-increment"),
             value('n', "number-format"),
@@ -45,74 +49,41 @@ impl Filter for Nl {
         let options = parse(
             Self::NAME,
             arguments,
-            &known,
-            "dfhlp footer-numbering header-numbering join-blank-lines no-renumber section-delimiter",
+            &supported,
+            UNSUPPORTED_OPTIONS,
             context,
         )?;
-        let number = |letter, default| {
-            options
-                .get(letter)
-                .map_or(Some(default), |number| number.parse::<i64>().ok())
-        };
-        let wrong = |what: &str, letter| {
-            format!(
-                "invalid {what}: ‘{}’",
-                options.get(letter).unwrap_or_default()
-            )
-        };
-        self.separator = options.get('s').unwrap_or("\t").to_owned();
-        self.format = options.get('n').unwrap_or("rn").to_owned();
-        let result = match (
-            options.get('b').unwrap_or("t"),
-            number('i', 1),
-            number('v', 1),
-            number('w', 6),
-        ) {
-            (.., Some(width)) if width > WIDTH_MAX as i64 => {
-                return Err(
-                    context.report_unsupported(&format!("nl -w with a width over {WIDTH_MAX}"))
-                );
-            }
-            (style @ ("a" | "t" | "n"), Some(step), Some(next), Some(width @ 1..)) => {
-                (self.step, self.next) = (step, next);
-                self.style = char::from(style.as_bytes()[0]);
-                self.width = width as usize;
-                let is_known = matches!(&*self.format, "ln" | "rn" | "rz");
-                if is_known {
-                    Ok(())
-                } else {
-                    Err(wrong("line numbering format", 'n'))
-                }
-            }
-            (style, ..) if style.starts_with('p') => {
-                return Err(context.report_unsupported("nl -b p"));
-            }
-            (_, None, ..) => Err(wrong("line number increment", 'i')),
-            (_, _, None, _) => Err(wrong("starting line number", 'v')),
-            (_, _, _, None | Some(..1)) => Err(wrong("line number field width", 'w')),
-            _ => Err(wrong("body numbering style", 'b')),
-        };
-        result.map(|()| options.operands).map_err(|wrong| {
+        let width = parse_number(&options, 'w', 6);
+        if width.is_some_and(|width| width > MAX_WIDTH as i64) {
+            return Err(context.report_unsupported(&format!("nl -w with a width over {MAX_WIDTH}")));
+        }
+        if options.get('b').is_some_and(|style| style.starts_with('p')) {
+            return Err(context.report_unsupported("nl -b p"));
+        }
+
+        if let Err(message) = self.configure(&options, width) {
             context.error_line(&format!(
-                "nl: {wrong}\nTry 'nl --help' for more information."
+                "nl: {message}\nTry 'nl --help' for more information."
             ));
-            1
-        })
+            return Err(1);
+        }
+        Ok(options.operands)
     }
 
     fn take(&mut self, bytes: &[u8], context: &mut ProgramContext) -> Wants {
         let mut output = Vec::with_capacity(bytes.len() * 2);
         for line in bytes.split_inclusive(|byte| *byte == b'\n') {
             let line = line.strip_suffix(b"\n").unwrap_or(line);
-            if self.style == 'a' || self.style == 't' && !line.is_empty() {
-                let (number, width) = (self.next, self.width);
+            if self.style == 'a' || (self.style == 't' && !line.is_empty()) {
+                let number = self.next_number;
+                let width = self.width;
                 let number = match &*self.format {
                     "ln" => format!("{number:<width$}"),
                     "rz" => format!("{number:0>width$}"),
                     _ => format!("{number:>width$}"),
                 };
                 output.extend((number + &self.separator).bytes());
-                self.next = self.next.saturating_add(self.step);
+                self.next_number = self.next_number.saturating_add(self.step);
             } else {
                 output.extend(" ".repeat(self.width + self.separator.len()).bytes());
             }
@@ -121,5 +92,46 @@ impl Filter for Nl {
         }
         context.write(&output);
         Wants::More
+    }
+}
+
+impl Nl {
+    /// Applies the options, or returns an error message if they're invalid. `width` is `None` if
+    /// the value of `-w` isn't a number.
+    fn configure(&mut self, options: &Options, width: Option<i64>) -> Result<(), String> {
+        let invalid = |description: &str, letter| {
+            let value = options.get(letter).unwrap_or_default();
+            format!("invalid {description}: ‘{value}’")
+        };
+
+        self.step =
+            parse_number(options, 'i', 1).ok_or_else(|| invalid("line number increment", 'i'))?;
+        self.next_number =
+            parse_number(options, 'v', 1).ok_or_else(|| invalid("starting line number", 'v'))?;
+        self.width = match width {
+            Some(width @ 1..) => width as usize,
+            _ => return Err(invalid("line number field width", 'w')),
+        };
+        self.style = match options.get('b').unwrap_or("t") {
+            "a" => 'a',
+            "t" => 't',
+            "n" => 'n',
+            _ => return Err(invalid("body numbering style", 'b')),
+        };
+        self.format = match options.get('n').unwrap_or("rn") {
+            format @ ("ln" | "rn" | "rz") => format.to_owned(),
+            _ => return Err(invalid("line numbering format", 'n')),
+        };
+        self.separator = options.get('s').unwrap_or("\t").to_owned();
+        Ok(())
+    }
+}
+
+/// Returns an option's numeric value, `default` if the option is absent, or `None` if it isn't a
+/// number.
+fn parse_number(options: &Options, letter: char, default: i64) -> Option<i64> {
+    match options.get(letter) {
+        Some(text) => text.parse().ok(),
+        None => Some(default),
     }
 }

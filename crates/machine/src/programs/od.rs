@@ -1,4 +1,4 @@
-//! `od`: bytes as numbers or characters.
+//! `od`: dumps bytes in octal, hexadecimal, or decimal, or as characters.
 
 use serde::{Deserialize, Serialize};
 
@@ -10,31 +10,41 @@ use crate::{
     },
 };
 
-/// Bytes of a line.
-const COLUMNS: usize = 16;
+/// Real options that aren't simulated, in the format that [`parse`] expects.
+const UNSUPPORTED_OPTIONS: &str = "aDefFhHiIlLOsSwX strings traditional width";
 
-/// `od`.
+const BYTES_PER_LINE: usize = 16;
+
 #[derive(Clone, Debug, Default, PartialEq, Serialize, Deserialize)]
 pub struct Od {
-    /// How the place of a line is written: `o`, `x`, `d` or `n` for not at all.
+    /// The radix for offsets: `o`, `x`, or `d`. With `n`, offsets are omitted.
     radix: char,
-    forms: Vec<Form>,
-    skipped: usize,
+    #[serde(rename = "forms")]
+    types: Vec<OutputType>,
+    /// The number of input bytes to skip (`-j`).
+    #[serde(rename = "skipped")]
+    skip: usize,
+    /// The maximum number of bytes to dump (`-N`).
     length: Option<usize>,
-    shows_all: bool,
-    /// There is something to show, if only that it is empty.
-    has_begun: bool,
-    kept: BufferedInput,
+    /// Whether to print repeated lines instead of replacing them with `*` (`-v`).
+    #[serde(rename = "shows_all")]
+    shows_duplicates: bool,
+    /// Whether any input could be opened, even an empty one.
+    #[serde(rename = "has_begun")]
+    has_input: bool,
+    #[serde(rename = "kept")]
+    buffer: BufferedInput,
 }
 
-/// How bytes are shown.
+/// One output format, as selected by `-t`.
 #[derive(Clone, Copy, Debug, PartialEq, Serialize, Deserialize)]
-struct Form {
-    /// `o`, `x`, `d`, `u`, or `c` for characters.
+struct OutputType {
+    /// `o` for octal, `x` for hexadecimal, `d` for signed decimal, `u` for unsigned decimal, or `c`
+    /// for characters.
     kind: char,
-    /// Bytes of a number.
+    /// The number of bytes per value: 1, 2, 4, or 8.
     size: usize,
-    /// The text stands behind the line.
+    /// Whether each line ends with its printable characters (the `z` suffix).
     has_text: bool,
 }
 
@@ -48,7 +58,7 @@ impl Filter for Od {
         arguments: &[String],
         context: &mut ProgramContext,
     ) -> Result<Vec<String>, i32> {
-        let known = [
+        let supported = [
             value('A', "address-radix"),
             value('t', "format"),
             value('N', "read-bytes"),
@@ -63,21 +73,22 @@ impl Filter for Od {
         let options = parse(
             Self::NAME,
             arguments,
-            &known,
-            "aDefFhHiIlLOsSwX strings traditional width",
+            &supported,
+            UNSUPPORTED_OPTIONS,
             context,
         )?;
         self.radix = options
             .get('A')
             .and_then(|radix| radix.chars().next())
             .unwrap_or('o');
-        self.shows_all = options.has('v');
+        self.shows_duplicates = options.has('v');
         let number = |letter| options.get(letter).and_then(|number| number.parse().ok());
-        self.skipped = number('j').unwrap_or(0);
+        self.skip = number('j').unwrap_or(0);
         self.length = number('N');
-        for (letter, written) in &options.given {
-            let written = match letter {
-                't' => written.as_str(),
+
+        for (letter, argument) in &options.given {
+            let spec = match letter {
+                't' => argument.as_str(),
                 'b' => "o1",
                 'c' => "c",
                 'd' => "u2",
@@ -85,111 +96,123 @@ impl Filter for Od {
                 'x' => "x2",
                 _ => continue,
             };
-            let Some(forms) = forms(written) else {
-                return Err(context.report_unsupported(&format!("od -t {written}")));
+            let Some(types) = parse_types(spec) else {
+                return Err(context.report_unsupported(&format!("od -t {spec}")));
             };
-            self.forms.extend(forms);
+            self.types.extend(types);
         }
-        if self.forms.is_empty() {
-            self.forms.push(Form {
+        if self.types.is_empty() {
+            self.types.push(OutputType {
                 kind: 'o',
                 size: 2,
                 has_text: false,
             });
         }
-        if self
-            .forms
-            .iter()
-            .any(|form| form.size != self.forms[0].size)
-        {
+
+        let size = self.types[0].size;
+        if self.types.iter().any(|other| other.size != size) {
             return Err(context.report_unsupported("od with output types of different sizes"));
         }
         Ok(options.operands)
     }
 
     fn begin(&mut self, _file: Option<&str>, _context: &mut ProgramContext) {
-        self.has_begun = true;
+        self.has_input = true;
     }
 
     fn take(&mut self, bytes: &[u8], context: &mut ProgramContext) -> Wants {
-        self.kept
-            .add_up_to((self.skipped, self.length), bytes, Self::NAME, context)
+        self.buffer
+            .add_up_to((self.skip, self.length), bytes, Self::NAME, context)
     }
 
     fn finish(&mut self, context: &mut ProgramContext) -> i32 {
-        if self.kept.has_failed || !self.has_begun {
+        if self.buffer.has_failed || !self.has_input {
             return 1;
         }
-        let kept = std::mem::take(&mut self.kept.bytes.0);
-        let bytes = kept.get(self.skipped..).unwrap_or_default();
-        let bytes = &bytes[..self.length.unwrap_or(bytes.len()).min(bytes.len())];
-        let width = self.forms.iter().map(Form::width).max().unwrap_or(0);
-        let (mut output, mut before, mut is_repeated) = (String::new(), None, false);
-        for (index, line) in bytes.chunks(COLUMNS).enumerate() {
-            let is_same =
-                before.replace(line) == Some(line) && line.len() == COLUMNS && !self.shows_all;
-            if is_same {
-                output += if is_repeated { "" } else { "*\n" };
-                is_repeated = true;
-                continue;
-            }
-            is_repeated = false;
-            let place = self.place(self.skipped + index * COLUMNS);
-            for (number, form) in self.forms.iter().enumerate() {
-                output += &if number == 0 {
-                    place.clone()
-                } else {
-                    " ".repeat(place.len())
-                };
-                output += &form.row(line, width);
-                output.push('\n');
-            }
-        }
-        if self.radix != 'n' {
-            output += &(self.place(self.skipped + bytes.len()) + "\n");
-        }
-        context.print(&output);
+        let input = std::mem::take(&mut self.buffer.bytes.0);
+        let rest = input.get(self.skip..).unwrap_or_default();
+        let length = self.length.unwrap_or(usize::MAX).min(rest.len());
+        context.print(&self.dump(&rest[..length]));
         0
     }
 }
 
 impl Od {
-    fn place(&self, place: usize) -> String {
+    fn dump(&self, bytes: &[u8]) -> String {
+        let width = self.types.iter().map(OutputType::width).max().unwrap_or(0);
+        let mut output = String::new();
+        let mut previous_line = None;
+        let mut is_eliding = false;
+
+        for (index, line) in bytes.chunks(BYTES_PER_LINE).enumerate() {
+            let is_duplicate = previous_line == Some(line);
+            previous_line = Some(line);
+            if is_duplicate && line.len() == BYTES_PER_LINE && !self.shows_duplicates {
+                if !is_eliding {
+                    output += "*\n";
+                }
+                is_eliding = true;
+                continue;
+            }
+            is_eliding = false;
+
+            // Each type gets its own row, but only the first row shows the offset.
+            let mut prefix = self.format_offset(self.skip + index * BYTES_PER_LINE);
+            for output_type in &self.types {
+                output += &prefix;
+                output += &output_type.format_row(line, width);
+                output.push('\n');
+                prefix = " ".repeat(prefix.len());
+            }
+        }
+
+        if self.radix != 'n' {
+            output += &(self.format_offset(self.skip + bytes.len()) + "\n");
+        }
+        output
+    }
+
+    fn format_offset(&self, offset: usize) -> String {
         match self.radix {
             'n' => String::new(),
-            'x' => format!("{place:06x}"),
-            'd' => format!("{place:07}"),
-            _ => format!("{place:07o}"),
+            'x' => format!("{offset:06x}"),
+            'd' => format!("{offset:07}"),
+            _ => format!("{offset:07o}"),
         }
     }
 }
 
-/// Reads forms such as `x1z` or `o2`; `None` where one is not here.
-fn forms(written: &str) -> Option<Vec<Form>> {
-    let (mut forms, mut rest) = (Vec::new(), written);
-    while let Some(kind) = rest.chars().next() {
-        rest = &rest[kind.len_utf8()..];
-        let (size, after) = match rest.chars().next() {
-            _ if kind == 'c' => (1, rest),
-            Some(size @ ('1' | '2' | '4' | '8')) => (size.to_digit(10)? as usize, &rest[1..]),
-            Some('C') => (1, &rest[1..]),
-            _ => (4, rest),
+/// Parses a `-t` value such as `x1z` or `o2`. Returns `None` if it includes an unsupported type.
+fn parse_types(spec: &str) -> Option<Vec<OutputType>> {
+    let mut types = Vec::new();
+    let mut chars = spec.chars().peekable();
+    while let Some(kind) = chars.next() {
+        if !"oxduc".contains(kind) {
+            return None;
+        }
+        let size = if kind == 'c' {
+            1
+        } else {
+            match chars.next_if(|size| matches!(size, '1' | '2' | '4' | '8' | 'C')) {
+                Some('C') => 1,
+                Some(digit) => digit.to_digit(10)? as usize,
+                None => 4,
+            }
         };
-        let has_text = after.starts_with('z');
-        rest = after.strip_prefix('z').unwrap_or(after);
-        "oxduc".contains(kind).then_some(())?;
-        forms.push(Form {
+        let has_text = chars.next_if_eq(&'z').is_some();
+        types.push(OutputType {
             kind,
             size,
             has_text,
         });
     }
-    Some(forms)
+    Some(types)
 }
 
-impl Form {
-    /// Returns the columns of a value, without the blank before it.
+impl OutputType {
+    /// Returns the number of characters in the widest possible value.
     fn width(&self) -> usize {
+        // Each array has the widths for 1, 2, 4, and 8 bytes.
         let widths = match self.kind {
             'x' => [2, 4, 8, 16],
             'o' => [3, 6, 11, 22],
@@ -200,10 +223,10 @@ impl Form {
         widths[self.size.trailing_zeros() as usize]
     }
 
-    fn row(&self, line: &[u8], width: usize) -> String {
+    fn format_row(&self, line: &[u8], width: usize) -> String {
         let mut row: String = line
             .chunks(self.size)
-            .map(|bytes| format!(" {:>width$}", self.value(bytes)))
+            .map(|bytes| format!(" {:>width$}", self.format_value(bytes)))
             .collect();
         if self.has_text {
             let text = line.iter().map(|byte| {
@@ -213,13 +236,14 @@ impl Form {
                     '.'
                 }
             });
-            let columns = COLUMNS / self.size * (width + 1);
-            row = format!("{row:<columns$}  >{}<", text.collect::<String>());
+            let row_width = BYTES_PER_LINE / self.size * (width + 1);
+            row = format!("{row:<row_width$}  >{}<", text.collect::<String>());
         }
         row
     }
 
-    fn value(&self, bytes: &[u8]) -> String {
+    /// Formats `bytes` as a single little-endian value.
+    fn format_value(&self, bytes: &[u8]) -> String {
         let number = bytes
             .iter()
             .rev()
@@ -230,15 +254,17 @@ impl Form {
             'o' => format!("{number:0width$o}"),
             'u' => number.to_string(),
             'd' => {
-                let unused = 64 - 8 * self.size as u32;
-                ((number << unused) as i64 >> unused).to_string()
+                // Sign-extend the value to 64 bits.
+                let unused_bits = 64 - 8 * self.size as u32;
+                ((number << unused_bits) as i64 >> unused_bits).to_string()
             }
-            _ => character(bytes[0]),
+            _ => format_character(bytes[0]),
         }
     }
 }
 
-fn character(byte: u8) -> String {
+/// Formats a byte for `od -c`: as a printable character, a C escape, or three octal digits.
+fn format_character(byte: u8) -> String {
     let escape = match byte {
         0 => "\\0",
         7 => "\\a",

@@ -1,5 +1,8 @@
-//! `less` and `more`: text page by page. Each key comes as a line of its own; an empty one is Enter, which shows one
-//! more line, as in the real programs. Where the output is no terminal, they copy.
+//! `less` and `more`: show text one page at a time.
+//!
+//! Each key press arrives as its own input line. An empty line is Enter, which advances by one
+//! line, as in the real programs. If the output isn't a terminal, both programs just copy their
+//! input.
 
 use dojo_base::{
     console::Prompt,
@@ -22,59 +25,72 @@ use crate::{
     },
 };
 
-/// Size of the emulated screen. The last row has the prompt.
-const ROWS: usize = 24;
-const COLUMNS: usize = 80;
+/// Real options that aren't simulated, in the format that [`parse`] expects.
+const UNSUPPORTED_OPTIONS: &str = "abBcCdDfgGhjJkKLoOpPstTuUVwWxyz";
 
-/// `less`, or `more`.
+const SCREEN_ROWS: usize = 24;
+const SCREEN_COLUMNS: usize = 80;
+
+/// The rows available for text, since the prompt takes the last one.
+const PAGE_ROWS: usize = SCREEN_ROWS - 1;
+
+/// `more` if `IS_MORE` is true, and `less` otherwise. It reads all of its input before it shows the
+/// first page.
 #[derive(Clone, Debug, Default, PartialEq, Serialize, Deserialize)]
 pub struct Pager<const IS_MORE: bool> {
-    reads: FilterProgram<Pages<IS_MORE>>,
+    #[serde(rename = "reads")]
+    reader: FilterProgram<Pages<IS_MORE>>,
 }
 
-/// The text, and how far it was shown.
+/// The text being paged and the current position in it.
 #[derive(Clone, Debug, Default, PartialEq, Serialize, Deserialize)]
 struct Pages<const IS_MORE: bool> {
-    kept: BufferedInput,
-    /// The files, for the first prompt and for titles.
+    #[serde(rename = "kept")]
+    buffer: BufferedInput,
+    /// The names of the readable files, which appear in headings and in the first prompt.
     files: Vec<String>,
-    has_numbers: bool,
-    /// A text that fits on the screen needs no prompt.
-    ends_early: bool,
-    /// The number of the first line that was not shown yet.
-    next: usize,
-    /// What the next line of the keyboard is for; `None` while the input is read.
+    #[serde(rename = "has_numbers")]
+    shows_line_numbers: bool,
+    /// Whether to exit without prompting if the text fits on one screen.
+    #[serde(rename = "ends_early")]
+    quits_if_one_screen: bool,
+    /// The zero-based index of the first line below the current page.
+    #[serde(rename = "next")]
+    next_line: usize,
+    /// The prompt at the bottom of the screen, or `None` while the input is still being read.
     prompt: Option<String>,
-    /// The expression that was looked for last.
-    sought: String,
+    /// The most recent search pattern, which `n` repeats.
+    #[serde(rename = "sought")]
+    pattern: String,
     has_failed: bool,
 }
 
 impl<const IS_MORE: bool> Interactive for Pager<IS_MORE> {
     fn waiting(&self, view: View) -> Waiting {
-        match &self.reads.filter.prompt {
+        match &self.reader.filter.prompt {
             Some(prompt) => Waiting::Keyboard(Prompt::key(prompt)),
-            None => self.reads.waiting(view),
+            None => self.reader.waiting(view),
         }
     }
 }
 
 impl<const IS_MORE: bool> Run for Pager<IS_MORE> {
     fn handle(&mut self, event: Event, context: &mut ProgramContext) -> Outcome {
-        if self.reads.filter.prompt.is_some() {
+        if self.reader.filter.prompt.is_some() {
             return match event {
-                Event::Line(keys) => self.reads.filter.press(&keys, context),
+                Event::Line(keys) => self.reader.filter.handle_keys(&keys, context),
                 Event::Interrupt => Outcome::Ended(INTERRUPTED),
                 Event::EndOfInput => Outcome::Ended(0),
                 _ => Outcome::Running,
             };
         }
-        match self.reads.handle(event, context) {
+
+        match self.reader.handle(event, context) {
             Outcome::Ended(status) if context.streams.output != Sink::Terminal || status != 0 => {
-                context.write(&self.reads.filter.kept.bytes.0);
+                context.write(&self.reader.filter.buffer.bytes.0);
                 Outcome::Ended(status)
             }
-            Outcome::Ended(_) => self.reads.filter.turn(ROWS - 1, context),
+            Outcome::Ended(_) => self.reader.filter.advance(PAGE_ROWS, context),
             Outcome::Running => Outcome::Running,
         }
     }
@@ -89,21 +105,21 @@ impl<const IS_MORE: bool> Filter for Pages<IS_MORE> {
         arguments: &[String],
         context: &mut ProgramContext,
     ) -> Result<Vec<String>, i32> {
-        // Colours, long lines and the like are the same with and without these.
-        let letters = if IS_MORE { "dflpcsu" } else { "eEiIMmnQqrRSX" };
-        let mut known: Vec<_> = letters.chars().map(|letter| flag(letter, "")).collect();
+        // These options control things like color and long lines. They're accepted but ignored.
+        let ignored = if IS_MORE { "dflpcsu" } else { "eEiIMmnQqrRSX" };
+        let mut supported: Vec<_> = ignored.chars().map(|letter| flag(letter, "")).collect();
         if !IS_MORE {
-            known.extend([flag('N', "LINE-NUMBERS"), flag('F', "quit-if-one-screen")]);
+            supported.extend([flag('N', "LINE-NUMBERS"), flag('F', "quit-if-one-screen")]);
         }
         let options = parse(
             Self::NAME,
             arguments,
-            &known,
-            "abBcCdDfgGhjJkKLoOpPstTuUVwWxyz",
+            &supported,
+            UNSUPPORTED_OPTIONS,
             context,
         )?;
-        self.has_numbers = options.has('N');
-        self.ends_early = IS_MORE || options.has('F');
+        self.shows_line_numbers = options.has('N');
+        self.quits_if_one_screen = IS_MORE || options.has('F');
         if options.operands.is_empty() && context.streams.input == Source::Terminal {
             context.error_line(if IS_MORE {
                 "more: bad usage\nTry 'more --help' for more information."
@@ -112,9 +128,10 @@ impl<const IS_MORE: bool> Filter for Pages<IS_MORE> {
             });
             return Err(1);
         }
-        // Both say what is wrong with a file without their own name, and show the others.
+
+        // Both programs report unreadable files in their own format and still show the rest.
         let mut files = options.operands;
-        files.retain(|file| file == "-" || self.can_read(file, context));
+        files.retain(|file| file == "-" || self.check_readable(file, context));
         self.files.clone_from(&files);
         if files.is_empty() && self.has_failed {
             Err(1)
@@ -124,153 +141,162 @@ impl<const IS_MORE: bool> Filter for Pages<IS_MORE> {
     }
 
     fn begin(&mut self, file: Option<&str>, _context: &mut ProgramContext) {
-        if let Some(file) = file.filter(|_| IS_MORE && self.files.len() > 1) {
-            let line = ":".repeat(14);
-            self.kept
-                .bytes
-                .0
-                .extend(format!("{line}\n{file}\n{line}\n").bytes());
+        if IS_MORE
+            && self.files.len() > 1
+            && let Some(file) = file
+        {
+            let rule = ":".repeat(14);
+            let heading = format!("{rule}\n{file}\n{rule}\n");
+            self.buffer.bytes.0.extend(heading.bytes());
         }
     }
 
     fn take(&mut self, bytes: &[u8], context: &mut ProgramContext) -> Wants {
-        self.kept.add(bytes, Self::NAME, context)
+        self.buffer.add(bytes, Self::NAME, context)
     }
 
     fn finish(&mut self, _context: &mut ProgramContext) -> i32 {
-        i32::from(self.kept.has_failed)
+        i32::from(self.buffer.has_failed)
     }
 }
 
 impl<const IS_MORE: bool> Pages<IS_MORE> {
-    /// Returns true for a file that can be read, and says why another cannot.
-    fn can_read(&mut self, file: &str, context: &mut ProgramContext) -> bool {
+    /// Returns `true` if `file` is readable. Otherwise, prints an error and records the failure.
+    fn check_readable(&mut self, file: &str, context: &mut ProgramContext) -> bool {
         let Err(error) = context.read(file) else {
             return true;
         };
-        let words = match error {
+        let message = match error {
             FileError::IsAFolder if IS_MORE => format!("\n*** {file}: directory ***\n"),
             FileError::IsAFolder => format!("{file} is a directory"),
             _ if IS_MORE => format!("more: stat of {file} failed: {}", wording::linux(error)),
             _ => format!("{file}: {}", wording::linux(error)),
         };
-        context.error_line(&words);
+        context.error_line(&message);
         self.has_failed = true;
         false
     }
 
-    /// Shows lines that fill so many rows, and says what follows.
-    fn turn(&mut self, rows: usize, context: &mut ProgramContext) -> Outcome {
-        let text = String::from_utf8_lossy(&self.kept.bytes.0).into_owned();
-        let (is_first, mut left, mut shown) = (self.prompt.is_none(), rows, String::new());
-        let mut lines = text.lines().skip(self.next).peekable();
+    fn text(&self) -> String {
+        String::from_utf8_lossy(&self.buffer.bytes.0).into_owned()
+    }
+
+    /// Prints as many more lines as fit in `rows` screen rows, then prompts or exits.
+    fn advance(&mut self, rows: usize, context: &mut ProgramContext) -> Outcome {
+        let text = self.text();
+        let is_first_page = self.prompt.is_none();
+
+        let mut rows_left = rows;
+        let mut output = String::new();
+        let mut lines = text.lines().skip(self.next_line).peekable();
         while let Some(line) = lines.peek() {
-            let needed = line.chars().count().div_ceil(COLUMNS).max(1);
-            // A line that is longer than the screen is shown nevertheless.
-            if needed > left && left < rows || left == 0 {
+            let rows_needed = line.chars().count().div_ceil(SCREEN_COLUMNS).max(1);
+            // Always print the first line, even if it doesn't fit.
+            if rows_left == 0 || (rows_needed > rows_left && rows_left < rows) {
                 break;
             }
-            left = left.saturating_sub(needed);
-            self.next += 1;
-            shown += &if self.has_numbers {
-                format!("{:>7} {line}\n", self.next)
+            rows_left = rows_left.saturating_sub(rows_needed);
+            self.next_line += 1;
+            output += &if self.shows_line_numbers {
+                format!("{:>7} {line}\n", self.next_line)
             } else {
                 format!("{line}\n")
             };
             lines.next();
         }
-        let is_over = lines.peek().is_none();
-        context.print(&shown);
-        if is_over && (IS_MORE || is_first && self.ends_early) {
+        context.print(&output);
+
+        let is_at_end = lines.peek().is_none();
+        if is_at_end && (IS_MORE || (is_first_page && self.quits_if_one_screen)) {
             return Outcome::Ended(0);
         }
-        self.prompt = Some(self.next_prompt(&text, is_first, is_over));
+        self.prompt = Some(self.next_prompt(&text, is_first_page, is_at_end));
         Outcome::Running
     }
 
-    fn next_prompt(&self, text: &str, is_first: bool, is_over: bool) -> String {
+    fn next_prompt(&self, text: &str, is_first_page: bool, is_at_end: bool) -> String {
         let file = self.files.first().filter(|file| *file != "-");
         if IS_MORE {
-            let shown: usize = text
+            if file.is_none() {
+                return "--More--".to_owned();
+            }
+            let bytes_shown: usize = text
                 .split_inclusive('\n')
-                .take(self.next)
+                .take(self.next_line)
                 .map(str::len)
                 .sum();
-            return file.map_or("--More--".to_owned(), |_| {
-                format!("--More--({}%)", shown * 100 / text.len().max(1))
-            });
+            return format!("--More--({}%)", bytes_shown * 100 / text.len().max(1));
         }
-        match (file.filter(|_| is_first), is_over) {
-            (Some(file), true) => format!("{file} (END)"),
-            (Some(file), false) => file.clone(),
-            (None, true) => "(END)".to_owned(),
-            (None, false) => ":".to_owned(),
+
+        match file {
+            Some(file) if is_first_page && is_at_end => format!("{file} (END)"),
+            Some(file) if is_first_page => file.clone(),
+            _ if is_at_end => "(END)".to_owned(),
+            _ => ":".to_owned(),
         }
     }
 
-    /// Does what was asked for at the prompt.
-    fn press(&mut self, keys: &str, context: &mut ProgramContext) -> Outcome {
-        const PAGE: usize = ROWS - 1;
-        let back = |pages: usize, next: usize| next.saturating_sub(PAGE * pages);
+    /// Runs a command that was entered at the prompt.
+    fn handle_keys(&mut self, keys: &str, context: &mut ProgramContext) -> Outcome {
         match keys {
-            "" | "j" | "e" => return self.turn(1, context),
-            " " | "f" | "z" => return self.turn(PAGE, context),
-            "d" => return self.turn(PAGE / 2, context),
-            "q" | "Q" | ":q" | "ZZ" => return Outcome::Ended(0),
-            "b" => self.next = back(2, self.next),
-            "k" | "y" => self.next = back(1, self.next).saturating_sub(1),
-            "g" | "<" if !IS_MORE => self.next = 0,
+            "" | "j" | "e" => self.advance(1, context),
+            " " | "f" | "z" => self.advance(PAGE_ROWS, context),
+            "d" => self.advance(PAGE_ROWS / 2, context),
+            "q" | "Q" | ":q" | "ZZ" => Outcome::Ended(0),
+            "b" => self.jump_to(self.next_line.saturating_sub(2 * PAGE_ROWS), context),
+            "k" | "y" => self.jump_to(self.next_line.saturating_sub(PAGE_ROWS + 1), context),
+            "g" | "<" if !IS_MORE => self.jump_to(0, context),
             "G" | ">" if !IS_MORE => {
-                self.next = back(
-                    1,
-                    String::from_utf8_lossy(&self.kept.bytes.0).lines().count(),
-                )
+                let line_count = self.text().lines().count();
+                self.jump_to(line_count.saturating_sub(PAGE_ROWS), context)
             }
-            "n" => return self.seek(context),
+            "n" => self.search(context),
             _ => match keys.strip_prefix('/') {
-                Some(sought) => {
-                    if !sought.is_empty() {
-                        sought.clone_into(&mut self.sought);
+                Some(pattern) => {
+                    if !pattern.is_empty() {
+                        pattern.clone_into(&mut self.pattern);
                     }
-                    return self.seek(context);
+                    self.search(context)
                 }
-                None if keys.trim().is_empty() => return self.turn(PAGE, context),
-                // The real programs only beep.
-                None => return Outcome::Running,
+                None if keys.trim().is_empty() => self.advance(PAGE_ROWS, context),
+                // The real programs just beep at an unknown key.
+                None => Outcome::Running,
             },
         }
-        self.turn(PAGE, context)
     }
 
-    /// Shows the page that begins with the next line in which the expression is found.
-    fn seek(&mut self, context: &mut ProgramContext) -> Outcome {
-        let regex = translate(&self.sought, Syntax::Extended)
+    /// Shows the page that starts at the zero-based `line`.
+    fn jump_to(&mut self, line: usize, context: &mut ProgramContext) -> Outcome {
+        self.next_line = line;
+        self.advance(PAGE_ROWS, context)
+    }
+
+    /// Jumps to the next line that matches the search pattern.
+    fn search(&mut self, context: &mut ProgramContext) -> Outcome {
+        let regex = translate(&self.pattern, Syntax::Extended)
             .and_then(|expression| compile(&expression, false));
-        let text = String::from_utf8_lossy(&self.kept.bytes.0).into_owned();
-        // What is on the screen counts, but for its first line.
+        // `more` searches from below the current page, and `less` from the page's second line.
         let start = if IS_MORE {
-            self.next
+            self.next_line
         } else {
-            (self.next + 2).saturating_sub(ROWS)
+            (self.next_line + 1).saturating_sub(PAGE_ROWS)
         };
-        let found = regex.ok().and_then(|regex| {
-            text.lines()
+
+        let text = self.text();
+        if let Ok(regex) = regex
+            && let Some(offset) = text
+                .lines()
                 .skip(start)
                 .position(|line| regex.is_match(line))
-        });
-        match found {
-            Some(index) => {
-                self.next = start + index;
-                self.turn(ROWS - 1, context)
-            }
-            None => {
-                context.line(if IS_MORE {
-                    "\nPattern not found"
-                } else {
-                    "Pattern not found  (press RETURN)"
-                });
-                Outcome::Running
-            }
+        {
+            return self.jump_to(start + offset, context);
         }
+
+        context.line(if IS_MORE {
+            "\nPattern not found"
+        } else {
+            "Pattern not found  (press RETURN)"
+        });
+        Outcome::Running
     }
 }

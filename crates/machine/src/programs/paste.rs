@@ -1,4 +1,4 @@
-//! `paste`: the lines of several inputs side by side.
+//! `paste`: merges the lines of several inputs side by side.
 
 use std::collections::VecDeque;
 
@@ -13,14 +13,14 @@ use crate::{
     },
 };
 
-/// `paste`.
 #[derive(Clone, Debug, Default, PartialEq, Serialize, Deserialize)]
 pub struct Paste {
-    /// What stands between the lines, one after the other.
-    dividers: String,
-    /// The lines of each input become one.
+    /// The characters to put between cells, used in rotation (`-d`).
+    #[serde(rename = "dividers")]
+    delimiters: String,
+    /// Whether each input becomes a row instead of a column (`-s`).
     is_serial: bool,
-    /// The input of each column. Standard input can have several.
+    /// For each column, an index into `inputs`. Standard input can feed more than one column.
     columns: Vec<usize>,
     inputs: Vec<BufferedInput>,
 }
@@ -33,18 +33,26 @@ impl Filter for Paste {
         arguments: &[String],
         context: &mut ProgramContext,
     ) -> Result<Vec<String>, i32> {
-        let known = [value('d', "delimiters"), flag('s', "serial")];
-        let options = parse(Self::NAME, arguments, &known, "z zero-terminated", context)?;
-        let dividers = unescape(options.get('d').unwrap_or("\t"), Reader::Code).0;
-        self.dividers = String::from_utf8_lossy(&dividers).into_owned();
+        let supported = [value('d', "delimiters"), flag('s', "serial")];
+        let options = parse(
+            Self::NAME,
+            arguments,
+            &supported,
+            "z zero-terminated",
+            context,
+        )?;
+        let (delimiters, _) = unescape(options.get('d').unwrap_or("\t"), Reader::Code);
+        self.delimiters = String::from_utf8_lossy(&delimiters).into_owned();
         self.is_serial = options.has('s');
+
         let mut files: Vec<String> = Vec::new();
         for file in options.operands {
-            let earlier = files
-                .iter()
-                .position(|earlier| file == "-" && *earlier == file);
-            self.columns.push(earlier.unwrap_or(files.len()));
-            if earlier.is_none() {
+            if file == "-"
+                && let Some(index) = files.iter().position(|earlier| earlier == "-")
+            {
+                self.columns.push(index);
+            } else {
+                self.columns.push(files.len());
                 files.push(file);
             }
         }
@@ -76,32 +84,35 @@ impl Filter for Paste {
             .collect();
         let mut inputs: Vec<VecDeque<&str>> =
             texts.iter().map(|text| text.lines().collect()).collect();
-        let joined = |lines: Vec<&str>| {
-            let mut dividers = self.dividers.chars().cycle();
-            let mut text = String::new();
-            for (place, line) in lines.into_iter().enumerate() {
-                if place > 0 {
-                    // `\0` stands for nothing.
-                    text.extend(dividers.next().filter(|divider| *divider != '\0'));
-                }
-                text += line;
-            }
-            text + "\n"
-        };
+
         let mut output = String::new();
         if self.is_serial {
-            output.extend(inputs.into_iter().map(|lines| joined(lines.into())));
+            output.extend(inputs.into_iter().map(|lines| self.format_row(lines)));
         } else if self.columns.iter().all(|column| *column < inputs.len()) {
             while inputs.iter().any(|lines| !lines.is_empty()) {
-                output += &joined(
-                    self.columns
-                        .iter()
-                        .map(|column| inputs[*column].pop_front().unwrap_or(""))
-                        .collect(),
-                );
+                let cells = self
+                    .columns
+                    .iter()
+                    .map(|column| inputs[*column].pop_front().unwrap_or(""));
+                output += &self.format_row(cells);
             }
         }
         context.print(&output);
         i32::from(self.inputs.iter().any(|input| input.has_failed))
+    }
+}
+
+impl Paste {
+    fn format_row<'a>(&self, cells: impl IntoIterator<Item = &'a str>) -> String {
+        let mut delimiters = self.delimiters.chars().cycle();
+        let mut row = String::new();
+        for (index, cell) in cells.into_iter().enumerate() {
+            if index > 0 {
+                // In the delimiter list, `\0` means an empty delimiter.
+                row.extend(delimiters.next().filter(|delimiter| *delimiter != '\0'));
+            }
+            row += cell;
+        }
+        row + "\n"
     }
 }

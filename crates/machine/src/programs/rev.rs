@@ -1,4 +1,4 @@
-//! `rev`: each line backwards.
+//! `rev`: reverses the characters in each line.
 
 use serde::{Deserialize, Serialize};
 
@@ -12,7 +12,6 @@ use crate::{
     },
 };
 
-/// `rev`.
 #[derive(Clone, Debug, Default, PartialEq, Serialize, Deserialize)]
 pub struct Rev;
 

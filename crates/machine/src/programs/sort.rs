@@ -1,6 +1,9 @@
-//! `sort`: lines in an order. The order is that of the locale, unless the variables ask for that of bytes.
+//! `sort`: sorts lines.
+//!
+//! Text is compared using the locale's collation order, or byte by byte if the environment selects
+//! the `C` or `POSIX` locale.
 
-use std::cmp::Ordering;
+use std::{cmp::Ordering, ops::Range};
 
 use serde::{Deserialize, Serialize};
 
@@ -8,16 +11,19 @@ use crate::{
     files::FileError,
     kernel::context::ProgramContext,
     support::{
-        collation, decimal,
-        decimal::Decimal,
+        collation,
+        decimal::{self, Decimal},
         filter::{BufferedInput, Filter, Wants},
         options::{Opt, Options, flag, parse, value},
         wording,
     },
 };
 
-/// Exit status of everything that goes wrong.
-const TROUBLE: i32 = 2;
+/// The exit status for errors, since 1 means that `-c` found unsorted input.
+const EXIT_ERROR: i32 = 2;
+
+/// The size suffixes that `-h` recognizes, from smallest to largest.
+const SIZE_SUFFIXES: &[u8] = b"KMGTPEZY";
 
 const OPTIONS: &[Opt] = &[
     flag('b', "ignore-leading-blanks"),
@@ -37,49 +43,63 @@ const OPTIONS: &[Opt] = &[
     value('t', "field-separator"),
 ];
 
-/// Options that only the real one has.
-const OTHERS: &str = "gimMRSTz batch-size buffer-size debug files0-from general-numeric-sort ignore-nonprinting \
-                      month-sort parallel random-sort random-source sort temporary-directory zero-terminated";
+/// Real options that aren't simulated, in the format that [`parse`] expects.
+const UNSUPPORTED_OPTIONS: &str = "\
+    gimMRSTz batch-size buffer-size debug files0-from general-numeric-sort ignore-nonprinting \
+    month-sort parallel random-sort random-source sort temporary-directory zero-terminated";
 
-/// `sort`.
 #[derive(Clone, Debug, Default, PartialEq, Serialize, Deserialize)]
 pub struct Sort {
     keys: Vec<Key>,
-    /// Divides the fields; blanks do where there is none.
+    /// The field separator (`-t`). If it's `None`, fields are separated by spaces and tabs.
     separator: Option<u8>,
-    /// Whole lines that have the same keys are in reverse order, too.
+    /// Whether to reverse the whole-line comparison that breaks ties. Each key has its own flag.
     is_reversed: bool,
-    /// Lines with the same keys stay as they are.
+    /// Whether lines with equal keys stay in their input order (`-s`).
     is_stable: bool,
-    /// Of lines with the same keys only the first one stays.
+    /// Whether to keep only the first of several lines with equal keys (`-u`).
     is_unique: bool,
-    /// It only looks whether the lines are in order, and may say where they are not.
-    checks: Option<bool>,
+    /// Set if the input should be checked instead of sorted. The value is whether to report the
+    /// first line that's out of order, which `-c` does and `-C` doesn't.
+    #[serde(rename = "checks")]
+    check_mode: Option<bool>,
+    /// Whether to compare bytes instead of using the locale's collation order.
     by_bytes: bool,
-    output: Option<String>,
-    /// The file that is read, for the message of a check.
+    #[serde(rename = "output")]
+    output_file: Option<String>,
+    /// The name of the current input, for the message that `-c` prints.
     file: String,
-    lines: BufferedInput,
+    #[serde(rename = "lines")]
+    buffer: BufferedInput,
 }
 
-/// What lines are ordered by: from a field and a character, both counted from 1, to others.
+/// A sort key, as given to `-k`. Positions are 1-based (field, character) pairs, where character 0
+/// means the field's boundary.
 #[derive(Clone, Debug, Default, PartialEq, Serialize, Deserialize)]
 struct Key {
     from: (usize, usize),
+    /// The inclusive end of the key, or `None` for the end of the line.
     to: Option<(usize, usize)>,
-    /// Letters of options, as for the whole program.
+    /// The letters of the ordering options that apply to this key, such as `nr`.
     order: String,
 }
 
-/// Where a line belongs by one of the keys.
+/// The value of one key for one line, in a form that can be compared directly.
 #[derive(PartialEq, Eq, PartialOrd, Ord)]
 enum Rank {
     Bytes(Vec<u8>),
     Text(collation::CollationKey),
-    /// The unit, and the number in it.
+    /// The magnitude of the size suffix (0 without `-h`), followed by the number.
     Number(i32, Decimal),
-    /// What is no number, and the number behind it, again and again.
+    /// A version string, as pairs of text and the number that follows it.
     Version(Vec<(Vec<u8>, u128)>),
+}
+
+/// An input line with its precomputed sort keys.
+struct RankedLine<'a> {
+    ranks: Vec<Rank>,
+    /// The line, including its newline.
+    text: &'a [u8],
 }
 
 impl Filter for Sort {
@@ -90,14 +110,15 @@ impl Filter for Sort {
         arguments: &[String],
         context: &mut ProgramContext,
     ) -> Result<Vec<String>, i32> {
-        let options =
-            parse(Self::NAME, arguments, OPTIONS, OTHERS, context).map_err(|_| TROUBLE)?;
-        if let Err(wrong) = self.set(&options) {
-            context.error_line(&format!("sort: {wrong}"));
-            return Err(TROUBLE);
+        let options = parse(Self::NAME, arguments, OPTIONS, UNSUPPORTED_OPTIONS, context)
+            .map_err(|_| EXIT_ERROR)?;
+        if let Err(message) = self.configure(&options) {
+            context.error_line(&format!("sort: {message}"));
+            return Err(EXIT_ERROR);
         }
         self.by_bytes = collation::is_by_bytes(context);
-        // The real one looks at all files before it begins.
+
+        // The real `sort` checks that every file is readable before it starts.
         for file in options.operands.iter().filter(|file| *file != "-") {
             if let Err(error) = context.read(file) {
                 let problem = if error == FileError::IsAFolder {
@@ -109,7 +130,7 @@ impl Filter for Sort {
                     "sort: {problem}: {file}: {}",
                     wording::linux(error)
                 ));
-                return Err(TROUBLE);
+                return Err(EXIT_ERROR);
             }
         }
         Ok(options.operands)
@@ -120,38 +141,41 @@ impl Filter for Sort {
     }
 
     fn take(&mut self, bytes: &[u8], context: &mut ProgramContext) -> Wants {
-        self.lines.add(bytes, Self::NAME, context)
+        self.buffer.add(bytes, Self::NAME, context)
     }
 
     fn end(&mut self, _context: &mut ProgramContext) {
-        // The last line of one file does not join the first line of the next.
-        if self.lines.bytes.0.last().is_some_and(|last| *last != b'\n') {
-            self.lines.bytes.0.push(b'\n');
+        // Keep an unterminated last line from running into the next file's first line.
+        let bytes = &mut self.buffer.bytes.0;
+        if bytes.last().is_some_and(|last| *last != b'\n') {
+            bytes.push(b'\n');
         }
     }
 
     fn finish(&mut self, context: &mut ProgramContext) -> i32 {
-        if self.lines.has_failed {
-            return TROUBLE;
+        if self.buffer.has_failed {
+            return EXIT_ERROR;
         }
-        let bytes = std::mem::take(&mut self.lines.bytes.0);
-        let mut lines: Vec<(Vec<Rank>, &[u8])> = bytes
+
+        let input = std::mem::take(&mut self.buffer.bytes.0);
+        let mut lines: Vec<RankedLine> = input
             .split_inclusive(|byte| *byte == b'\n')
-            .map(|line| (self.ranks(line), line))
+            .map(|text| RankedLine {
+                ranks: self.ranks(text),
+                text,
+            })
             .collect();
-        if let Some(speaks) = self.checks {
-            return self.check(&lines, speaks, context);
+        if let Some(reports_disorder) = self.check_mode {
+            return self.check(&lines, reports_disorder, context);
         }
-        lines.sort_by(|one, other| self.compare(one, other));
+
+        lines.sort_by(|a, b| self.compare(a, b));
         if self.is_unique {
-            lines.dedup_by(|one, other| self.compare(one, other) == Ordering::Equal);
+            lines.dedup_by(|a, b| self.compare(a, b) == Ordering::Equal);
         }
-        let sorted: Vec<u8> = lines
-            .into_iter()
-            .flat_map(|(_, line)| line)
-            .copied()
-            .collect();
-        match &self.output {
+
+        let sorted: Vec<u8> = lines.iter().flat_map(|line| line.text).copied().collect();
+        match &self.output_file {
             None => context.write(&sorted),
             Some(file) => match context.open(file, false) {
                 Ok(sink) => context.write_to(&sink, &sorted),
@@ -160,7 +184,7 @@ impl Filter for Sort {
                         "sort: open failed: {file}: {}",
                         wording::linux(error)
                     ));
-                    return TROUBLE;
+                    return EXIT_ERROR;
                 }
             },
         }
@@ -169,23 +193,17 @@ impl Filter for Sort {
 }
 
 impl Sort {
-    /// Takes the options.
-    fn set(&mut self, options: &Options) -> Result<(), String> {
-        let order: String = options
-            .given
-            .iter()
-            .map(|(letter, _)| *letter)
-            .filter(|letter| is_order(*letter))
-            .collect();
+    /// Applies the options, or returns an error message if they're invalid.
+    fn configure(&mut self, options: &Options) -> Result<(), String> {
         self.is_reversed = options.has('r');
         self.is_stable = options.has('s');
         self.is_unique = options.has('u');
-        self.checks = if options.has('C') {
+        self.check_mode = if options.has('C') {
             Some(false)
         } else {
             options.has('c').then_some(true)
         };
-        self.output = options.get('o').map(str::to_owned);
+        self.output_file = options.get('o').map(str::to_owned);
         self.separator = match options.get('t').map(str::as_bytes) {
             None => None,
             Some([]) => return Err("empty tab".to_owned()),
@@ -197,8 +215,16 @@ impl Sort {
                 ));
             }
         };
-        for (_, written) in options.given.iter().filter(|(letter, _)| *letter == 'k') {
-            let mut key = Key::read(written)?;
+
+        // The global ordering options apply to every key that has none of its own.
+        let order: String = options
+            .given
+            .iter()
+            .map(|(letter, _)| *letter)
+            .filter(|letter| is_ordering_option(*letter))
+            .collect();
+        for (_, spec) in options.given.iter().filter(|(letter, _)| *letter == 'k') {
+            let mut key = Key::parse(spec)?;
             if key.order.is_empty() {
                 key.order.clone_from(&order);
             }
@@ -214,27 +240,29 @@ impl Sort {
         Ok(())
     }
 
+    /// Evaluates each key for `line`. Unless `-u` or `-s` is set, the whole line is added as a
+    /// final tiebreaker.
     fn ranks(&self, line: &[u8]) -> Vec<Rank> {
         let line = line.strip_suffix(b"\n").unwrap_or(line);
-        let whole = Key {
+        let whole_line = Key {
             from: (1, 1),
             ..Key::default()
         };
-        let last = Some(&whole).filter(|_| !self.is_unique && !self.is_stable);
+        let tiebreaker = (!self.is_unique && !self.is_stable).then_some(&whole_line);
         self.keys
             .iter()
-            .chain(last)
-            .map(|key| key.rank(key.part(line, self.separator), self.by_bytes))
+            .chain(tiebreaker)
+            .map(|key| key.rank(key.extract(line, self.separator), self.by_bytes))
             .collect()
     }
 
-    fn compare(&self, one: &(Vec<Rank>, &[u8]), other: &(Vec<Rank>, &[u8])) -> Ordering {
-        for (index, (one, other)) in one.0.iter().zip(&other.0).enumerate() {
+    fn compare(&self, a: &RankedLine, b: &RankedLine) -> Ordering {
+        for (index, (a, b)) in a.ranks.iter().zip(&b.ranks).enumerate() {
             let is_reversed = self
                 .keys
                 .get(index)
                 .map_or(self.is_reversed, |key| key.order.contains('r'));
-            match one.cmp(other) {
+            match a.cmp(b) {
                 Ordering::Equal => {}
                 order if is_reversed => return order.reverse(),
                 order => return order,
@@ -243,22 +271,24 @@ impl Sort {
         Ordering::Equal
     }
 
+    /// Checks whether `lines` are already sorted, and returns the exit status.
     fn check(
         &self,
-        lines: &[(Vec<Rank>, &[u8])],
-        speaks: bool,
+        lines: &[RankedLine],
+        reports_disorder: bool,
         context: &mut ProgramContext,
     ) -> i32 {
-        let is_wrong = |pair: &[(Vec<Rank>, &[u8])]| match self.compare(&pair[0], &pair[1]) {
+        let is_out_of_order = |pair: &[RankedLine]| match self.compare(&pair[0], &pair[1]) {
             Ordering::Less => false,
             Ordering::Equal => self.is_unique,
             Ordering::Greater => true,
         };
-        let Some(index) = lines.windows(2).position(is_wrong) else {
+        let Some(index) = lines.windows(2).position(is_out_of_order) else {
             return 0;
         };
-        if speaks {
-            let line = String::from_utf8_lossy(lines[index + 1].1);
+
+        if reports_disorder {
+            let line = String::from_utf8_lossy(lines[index + 1].text);
             context.error(&format!(
                 "sort: {}:{}: disorder: {line}",
                 self.file,
@@ -269,97 +299,98 @@ impl Sort {
     }
 }
 
-/// Returns true for an option that says how lines are compared.
-fn is_order(letter: char) -> bool {
+fn is_ordering_option(letter: char) -> bool {
     "bdfhnrV".contains(letter)
 }
 
 impl Key {
-    /// Reads a key such as `2`, `2,2n` or `1.3,1.5`.
-    fn read(written: &str) -> Result<Self, String> {
-        let position = |part: &str, problem: &str| {
-            let digits = part.trim_end_matches(is_order);
+    /// Parses a key such as `2`, `2,2n`, or `1.3,1.5`.
+    fn parse(spec: &str) -> Result<Self, String> {
+        let parse_position = |part: &str, error_prefix: &str| {
+            let digits = part.trim_end_matches(is_ordering_option);
             let (field, character) = digits.split_once('.').unwrap_or((digits, "0"));
             match (field.parse(), character.parse()) {
                 (Ok(0), _) => Err(format!(
-                    "field number is zero: invalid field specification ‘{written}’"
+                    "field number is zero: invalid field specification ‘{spec}’"
                 )),
                 (Ok(field), Ok(character)) => {
                     Ok(((field, character), part[digits.len()..].to_owned()))
                 }
-                _ => Err(format!("{problem}: invalid count at start of ‘{part}’")),
+                _ => Err(format!(
+                    "{error_prefix}: invalid count at start of ‘{part}’"
+                )),
             }
         };
-        let (from, to) = written
-            .split_once(',')
-            .map_or((written, None), |(from, to)| (from, Some(to)));
-        let (from, order) = position(from, "invalid number at field start")?;
+
+        let (start, end) = match spec.split_once(',') {
+            Some((start, end)) => (start, Some(end)),
+            None => (spec, None),
+        };
+        let (from, order) = parse_position(start, "invalid number at field start")?;
         let mut key = Self {
             from,
             to: None,
             order,
         };
-        if let Some(to) = to {
-            let (to, order) = position(to, "invalid number after ','")?;
+        if let Some(end) = end {
+            let (to, order) = parse_position(end, "invalid number after ','")?;
             key.to = Some(to);
             key.order += &order;
         }
         Ok(key)
     }
 
-    /// Returns the part of a line that the key means.
-    fn part<'a>(&self, line: &'a [u8], separator: Option<u8>) -> &'a [u8] {
-        let fields = fields(line, separator);
-        let start = |field: usize| {
-            let start = fields.get(field - 1).map_or(line.len(), |field| field.0);
-            let blanks = line[start..]
-                .iter()
-                .take_while(|byte| is_blank(**byte))
-                .count();
+    /// Returns the part of `line` that this key covers.
+    fn extract<'a>(&self, line: &'a [u8], separator: Option<u8>) -> &'a [u8] {
+        let fields = field_ranges(line, separator);
+        let field_start = |field: usize| {
+            let start = fields
+                .get(field - 1)
+                .map_or(line.len(), |range| range.start);
             if self.order.contains('b') {
-                start + blanks
+                let blanks = line[start..].iter().take_while(|byte| is_blank(**byte));
+                start + blanks.count()
             } else {
                 start
             }
         };
-        let from = start(self.from.0).saturating_add(self.from.1.saturating_sub(1));
-        let to = match self.to {
+
+        let (field, character) = self.from;
+        let start = field_start(field).saturating_add(character.saturating_sub(1));
+        let end = match self.to {
             None => line.len(),
-            Some((field, 0)) => fields.get(field - 1).map_or(line.len(), |field| field.1),
-            Some((field, character)) => start(field).saturating_add(character),
+            Some((field, 0)) => fields.get(field - 1).map_or(line.len(), |range| range.end),
+            Some((field, character)) => field_start(field).saturating_add(character),
         };
-        line.get(from..to.min(line.len())).unwrap_or_default()
+        line.get(start..end.min(line.len())).unwrap_or_default()
     }
 
-    fn rank(&self, part: &[u8], by_bytes: bool) -> Rank {
+    fn rank(&self, text: &[u8], by_bytes: bool) -> Rank {
         let has = |letter| self.order.contains(letter);
         if has('n') || has('h') {
-            let (number, rest) = decimal::read(part);
-            let units = b"KMGTPEZY";
-            let unit = rest.first().and_then(|letter| {
-                units
-                    .iter()
-                    .position(|unit| *unit == letter.to_ascii_uppercase())
-            });
-            let unit = unit
-                .filter(|_| has('h') && number != 0)
-                .map_or(0, |unit| unit as i32 + 1);
-            return Rank::Number(if number < 0 { -unit } else { unit }, number);
+            let (number, rest) = decimal::read(text);
+            let magnitude = if has('h') && number != 0 {
+                suffix_magnitude(rest)
+            } else {
+                0
+            };
+            return Rank::Number(if number < 0 { -magnitude } else { magnitude }, number);
         }
         if has('V') {
-            return Rank::Version(version(part));
+            return Rank::Version(split_version(text));
         }
-        let mut part = part.to_vec();
+
+        let mut text = text.to_vec();
         if has('d') {
-            part.retain(|byte| is_blank(*byte) || byte.is_ascii_alphanumeric());
+            text.retain(|byte| is_blank(*byte) || byte.is_ascii_alphanumeric());
         }
         if has('f') {
-            part.make_ascii_uppercase();
+            text.make_ascii_uppercase();
         }
         if by_bytes {
-            Rank::Bytes(part)
+            Rank::Bytes(text)
         } else {
-            Rank::Text(collation::place(&String::from_utf8_lossy(&part)))
+            Rank::Text(collation::place(&String::from_utf8_lossy(&text)))
         }
     }
 }
@@ -368,42 +399,54 @@ fn is_blank(byte: u8) -> bool {
     matches!(byte, b' ' | b'\t')
 }
 
-/// Returns start and end of each field of a line. Blanks that divide fields belong to the one behind them.
-fn fields(line: &[u8], separator: Option<u8>) -> Vec<(usize, usize)> {
+/// Returns 1 if `text` starts with `K`, 2 for `M`, and so on, or 0 if it has no size suffix.
+fn suffix_magnitude(text: &[u8]) -> i32 {
+    let Some(letter) = text.first() else {
+        return 0;
+    };
+    SIZE_SUFFIXES
+        .iter()
+        .position(|suffix| *suffix == letter.to_ascii_uppercase())
+        .map_or(0, |index| index as i32 + 1)
+}
+
+/// Returns the byte range of each field in `line`. Without a separator, a field includes the
+/// whitespace before it.
+fn field_ranges(line: &[u8], separator: Option<u8>) -> Vec<Range<usize>> {
     let mut start = 0;
-    let mut field = |part: &[u8], gap: usize| {
-        let field = (start, start + part.len());
-        start = field.1 + gap;
-        field
+    let mut next_range = |field: &[u8], separator_len: usize| {
+        let range = start..start + field.len();
+        start = range.end + separator_len;
+        range
     };
     match separator {
         Some(separator) => line
             .split(|byte| *byte == separator)
-            .map(|part| field(part, 1))
+            .map(|field| next_range(field, 1))
             .collect(),
         None => line
-            .chunk_by(|one, next| is_blank(*one) || !is_blank(*next))
-            .map(|part| field(part, 0))
+            .chunk_by(|byte, next| is_blank(*byte) || !is_blank(*next))
+            .map(|field| next_range(field, 0))
             .collect(),
     }
 }
 
-/// Divides a text into what is no number and the numbers behind it.
-fn version(text: &[u8]) -> Vec<(Vec<u8>, u128)> {
+/// Splits a version string into pairs of text and the number after it, so `v1.10` becomes
+/// `("v", 1)` and `(".", 10)`.
+fn split_version(version: &[u8]) -> Vec<(Vec<u8>, u128)> {
     let mut parts = Vec::new();
-    for piece in text.chunk_by(|one, next| !one.is_ascii_digit() || next.is_ascii_digit()) {
-        let (words, digits) = piece.split_at(
-            piece
-                .iter()
-                .take_while(|byte| !byte.is_ascii_digit())
-                .count(),
-        );
-        let add = |number: u128, digit: &u8| {
+    for part in version.chunk_by(|byte, next| !byte.is_ascii_digit() || next.is_ascii_digit()) {
+        let text_len = part
+            .iter()
+            .take_while(|byte| !byte.is_ascii_digit())
+            .count();
+        let (text, digits) = part.split_at(text_len);
+        let number = digits.iter().fold(0_u128, |number, digit| {
             number
                 .saturating_mul(10)
                 .saturating_add(u128::from(digit - b'0'))
-        };
-        parts.push((words.to_vec(), digits.iter().fold(0, add)));
+        });
+        parts.push((text.to_vec(), number));
     }
     parts
 }

@@ -1,4 +1,4 @@
-//! `sha256sum` and `md5sum`: digests of files, and whether files still have them.
+//! `sha256sum` and `md5sum`: compute and verify checksums.
 
 use dojo_base::bytes::to_hex;
 use md5::Md5;
@@ -14,22 +14,33 @@ use crate::{
     },
 };
 
-/// `sha256sum`, or `md5sum`, whose digests have 128 bits.
+const MD5_BITS: usize = 128;
+
+/// `md5sum` if `BITS` is 128, and `sha256sum` if it's 256.
 #[derive(Clone, Debug, Default, PartialEq, Serialize, Deserialize)]
 pub struct Sum<const BITS: usize> {
+    /// Whether the input is a list of checksums to verify (`-c`).
     checks: bool,
-    /// A check says nothing of files that are as they were, or nothing at all.
+    /// Whether to omit the `OK` line for files that match (`--quiet`).
     is_quiet: bool,
+    /// Whether to report the result only through the exit status (`--status`).
     is_silent: bool,
-    /// Stands before each name.
-    mark: char,
+    /// The character printed before each file name: `*` in binary mode, or a space in text mode.
+    #[serde(rename = "mark")]
+    mode_indicator: char,
+    /// The name of the current input.
     file: String,
-    kept: BufferedInput,
+    #[serde(rename = "kept")]
+    buffer: BufferedInput,
     has_failed: bool,
 }
 
 impl<const BITS: usize> Filter for Sum<BITS> {
-    const NAME: &'static str = if BITS == 128 { "md5sum" } else { "sha256sum" };
+    const NAME: &'static str = if BITS == MD5_BITS {
+        "md5sum"
+    } else {
+        "sha256sum"
+    };
     const BY_LINES: bool = false;
 
     fn start(
@@ -37,18 +48,18 @@ impl<const BITS: usize> Filter for Sum<BITS> {
         arguments: &[String],
         context: &mut ProgramContext,
     ) -> Result<Vec<String>, i32> {
-        let known = [
+        let supported = [
             flag('b', "binary"),
             flag('c', "check"),
             flag('t', "text"),
             flag('q', "quiet").only_named(),
             flag('s', "status").only_named(),
         ];
-        let options = parse(Self::NAME, arguments, &known, "w strict warn", context)?;
+        let options = parse(Self::NAME, arguments, &supported, "w strict warn", context)?;
         self.checks = options.has('c');
         self.is_quiet = options.has('q');
         self.is_silent = options.has('s');
-        self.mark = if options.has('b') { '*' } else { ' ' };
+        self.mode_indicator = if options.has('b') { '*' } else { ' ' };
         Ok(options.operands)
     }
 
@@ -57,59 +68,55 @@ impl<const BITS: usize> Filter for Sum<BITS> {
     }
 
     fn take(&mut self, bytes: &[u8], context: &mut ProgramContext) -> Wants {
-        self.kept.add(bytes, Self::NAME, context)
+        self.buffer.add(bytes, Self::NAME, context)
     }
 
     fn end(&mut self, context: &mut ProgramContext) {
-        let kept = std::mem::take(&mut self.kept.bytes.0);
+        let input = std::mem::take(&mut self.buffer.bytes.0);
         if self.checks {
-            self.check(&String::from_utf8_lossy(&kept), context);
+            self.check(&String::from_utf8_lossy(&input), context);
         } else {
-            context.line(&format!(
-                "{} {}{}",
-                digest(BITS, &kept),
-                self.mark,
-                self.file
-            ));
+            let digest = Self::hex_digest(&input);
+            context.line(&format!("{digest} {}{}", self.mode_indicator, self.file));
         }
     }
 
     fn finish(&mut self, _context: &mut ProgramContext) -> i32 {
-        i32::from(self.has_failed || self.kept.has_failed)
-    }
-}
-
-fn digest(bits: usize, bytes: &[u8]) -> String {
-    if bits == 128 {
-        to_hex(&Md5::digest(bytes))
-    } else {
-        to_hex(&Sha256::digest(bytes))
+        i32::from(self.has_failed || self.buffer.has_failed)
     }
 }
 
 impl<const BITS: usize> Sum<BITS> {
-    /// Compares the files of a list with the digests in it.
+    fn hex_digest(bytes: &[u8]) -> String {
+        if BITS == MD5_BITS {
+            to_hex(&Md5::digest(bytes))
+        } else {
+            to_hex(&Sha256::digest(bytes))
+        }
+    }
+
+    /// Splits a line of a checksum list into its digest and file name. Returns `None` if the line
+    /// is malformed.
+    fn parse_line(line: &str) -> Option<(&str, &str)> {
+        let (digest, rest) = line.trim_start_matches('\\').split_once(' ')?;
+        let file = rest.strip_prefix([' ', '*'])?;
+        let is_valid =
+            digest.len() == BITS / 4 && digest.bytes().all(|digit| digit.is_ascii_hexdigit());
+        is_valid.then_some((digest, file))
+    }
+
+    /// Verifies each file in a checksum list and prints the results.
     fn check(&mut self, list: &str, context: &mut ProgramContext) {
         let name = Self::NAME;
-        let is_digest = |word: &str| {
-            word.len() == BITS / 4 && word.bytes().all(|digit| digit.is_ascii_hexdigit())
-        };
-        let (mut listed, mut different, mut unreadable) = (0, 0, 0);
-        for line in list.lines() {
-            let Some((expected, file)) = line.trim_start_matches('\\').split_once(' ') else {
-                continue;
-            };
-            let Some(file) = file
-                .strip_prefix([' ', '*'])
-                .filter(|_| is_digest(expected))
-            else {
-                continue;
-            };
+        let mut listed = 0;
+        let mut mismatched = 0;
+        let mut unreadable = 0;
+        for (expected, file) in list.lines().filter_map(Self::parse_line) {
             listed += 1;
             let verdict = match context.read(file) {
-                Ok(bytes) if digest(BITS, bytes).eq_ignore_ascii_case(expected) => "OK",
+                Ok(bytes) if Self::hex_digest(bytes).eq_ignore_ascii_case(expected) => "OK",
                 Ok(_) => {
-                    different += 1;
+                    mismatched += 1;
                     "FAILED"
                 }
                 Err(error) => {
@@ -118,31 +125,42 @@ impl<const BITS: usize> Sum<BITS> {
                     "FAILED open or read"
                 }
             };
-            let is_told = !self.is_quiet || verdict != "OK";
-            if is_told && !self.is_silent {
+            let is_suppressed = self.is_silent || (self.is_quiet && verdict == "OK");
+            if !is_suppressed {
                 context.line(&format!("{file}: {verdict}"));
             }
         }
-        let plural =
-            |count, one: &'static str, many: &'static str| if count == 1 { one } else { many };
-        self.has_failed |= listed == 0 || different + unreadable > 0;
+        self.has_failed |= listed == 0 || mismatched + unreadable > 0;
+
         if listed == 0 {
-            let (file, kind) = (&self.file, if BITS == 128 { "MD5" } else { "SHA256" });
-            let file = if file == "-" { "standard input" } else { file };
+            let algorithm = if BITS == MD5_BITS { "MD5" } else { "SHA256" };
+            let file = if self.file == "-" {
+                "standard input"
+            } else {
+                &self.file
+            };
             context.error_line(&format!(
-                "{name}: {file}: no properly formatted {kind} checksum lines found"
+                "{name}: {file}: no properly formatted {algorithm} checksum lines found"
             ));
         }
         if unreadable > 0 && !self.is_silent {
-            let files = plural(unreadable, "listed file", "listed files");
+            let files = if unreadable == 1 {
+                "listed file"
+            } else {
+                "listed files"
+            };
             context.error_line(&format!(
                 "{name}: WARNING: {unreadable} {files} could not be read"
             ));
         }
-        if different > 0 && !self.is_silent {
-            let sums = plural(different, "computed checksum", "computed checksums");
+        if mismatched > 0 && !self.is_silent {
+            let checksums = if mismatched == 1 {
+                "computed checksum"
+            } else {
+                "computed checksums"
+            };
             context.error_line(&format!(
-                "{name}: WARNING: {different} {sums} did NOT match"
+                "{name}: WARNING: {mismatched} {checksums} did NOT match"
             ));
         }
     }

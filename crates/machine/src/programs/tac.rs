@@ -1,4 +1,4 @@
-//! `tac`: the lines of each input, the last one first.
+//! `tac`: prints the lines of each input in reverse order.
 
 use serde::{Deserialize, Serialize};
 
@@ -12,10 +12,13 @@ use crate::{
     },
 };
 
-/// `tac`.
+/// Real options that aren't simulated, in the format that [`parse`] expects.
+const UNSUPPORTED_OPTIONS: &str = "brs before regex separator";
+
 #[derive(Clone, Debug, Default, PartialEq, Serialize, Deserialize)]
 pub struct Tac {
-    kept: BufferedInput,
+    #[serde(rename = "kept")]
+    buffer: BufferedInput,
 }
 
 impl Filter for Tac {
@@ -26,38 +29,32 @@ impl Filter for Tac {
         arguments: &[String],
         context: &mut ProgramContext,
     ) -> Result<Vec<String>, i32> {
-        Ok(parse(
-            Self::NAME,
-            arguments,
-            &[],
-            "brs before regex separator",
-            context,
-        )?
-        .operands)
+        let options = parse(Self::NAME, arguments, &[], UNSUPPORTED_OPTIONS, context)?;
+        Ok(options.operands)
     }
 
     fn take(&mut self, bytes: &[u8], context: &mut ProgramContext) -> Wants {
-        self.kept.add(bytes, Self::NAME, context)
+        self.buffer.add(bytes, Self::NAME, context)
     }
 
     fn end(&mut self, context: &mut ProgramContext) {
-        let kept = std::mem::take(&mut self.kept).bytes.0;
-        let lines: Vec<&[u8]> = kept.split_inclusive(|byte| *byte == b'\n').rev().collect();
+        let input = std::mem::take(&mut self.buffer).bytes.0;
+        let lines: Vec<&[u8]> = input.split_inclusive(|byte| *byte == b'\n').rev().collect();
         context.write(&lines.concat());
     }
 
     fn finish(&mut self, _context: &mut ProgramContext) -> i32 {
-        i32::from(self.kept.has_failed)
+        i32::from(self.buffer.has_failed)
     }
 
     fn complaint(&self, file: &str, error: FileError) -> (String, i32) {
-        let words = match error {
+        let message = match error {
             FileError::IsAFolder => format!("{file}: read error: Invalid argument"),
             _ => format!(
                 "failed to open ‘{file}’ for reading: {}",
                 wording::linux(error)
             ),
         };
-        (words, 1)
+        (message, 1)
     }
 }

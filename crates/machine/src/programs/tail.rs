@@ -1,5 +1,7 @@
-//! `tail`: the end of each input. With `-f` it stays, and shows what has come since whenever Enter is pressed: a
-//! machine here writes nothing of its own accord.
+//! `tail`: prints the last lines or bytes of each input.
+//!
+//! With `-f`, it keeps running and prints any new data each time the user presses Enter. It doesn't
+//! poll, because an emulated machine never writes to files on its own.
 
 use dojo_base::{
     console::Prompt,
@@ -21,55 +23,61 @@ use crate::{
     },
 };
 
-/// `tail`.
 #[derive(Clone, Debug, Default, PartialEq, Serialize, Deserialize)]
 pub struct Tail {
-    reads: FilterProgram<End>,
-    /// The end of each file was shown, and what is written to them now is of interest.
-    follows: bool,
+    #[serde(rename = "reads")]
+    reader: FilterProgram<TailFilter>,
+    /// Whether the initial output is done and the program is now watching for new data.
+    #[serde(rename = "follows")]
+    is_following: bool,
 }
 
-/// The end of each input.
+/// The first phase of `tail`, which reads each input and prints the end of it.
 #[derive(Clone, Debug, Default, PartialEq, Serialize, Deserialize)]
-struct End {
-    extent: HeadTailRange,
-    kept: BufferedInput,
-    follows: bool,
-    /// The files that are read, with the bytes of each that were shown.
+struct TailFilter {
+    #[serde(rename = "extent")]
+    range: HeadTailRange,
+    #[serde(rename = "kept")]
+    buffer: BufferedInput,
+    /// Whether `-f` or `-F` was given along with at least one operand.
+    #[serde(rename = "follows")]
+    should_follow: bool,
+    /// The name of each file and the offset at which new data will start.
     files: Vec<(String, usize)>,
 }
 
 impl Interactive for Tail {
     fn waiting(&self, view: View) -> Waiting {
-        if self.follows {
+        if self.is_following {
             Waiting::Keyboard(Prompt::answer(""))
         } else {
-            self.reads.waiting(view)
+            self.reader.waiting(view)
         }
     }
 }
 
 impl Run for Tail {
     fn handle(&mut self, event: Event, context: &mut ProgramContext) -> Outcome {
-        if self.follows && matches!(event, Event::Line(_)) {
-            self.reads.filter.show_news(context);
+        if self.is_following && matches!(event, Event::Line(_)) {
+            self.reader.filter.print_appended(context);
             return Outcome::Running;
         }
-        let outcome = self.reads.handle(event, context);
-        let end = &self.reads.filter;
-        if self.follows || !end.follows || outcome == Outcome::Running {
+
+        let outcome = self.reader.handle(event, context);
+        let filter = &self.reader.filter;
+        if self.is_following || !filter.should_follow || outcome == Outcome::Running {
             return outcome;
         }
-        if end.files.is_empty() {
+        if filter.files.is_empty() {
             context.error_line("tail: no files remaining");
             return outcome;
         }
-        self.follows = true;
+        self.is_following = true;
         Outcome::Running
     }
 }
 
-impl Filter for End {
+impl Filter for TailFilter {
     const NAME: &'static str = "tail";
     const OPENS_FOLDERS: bool = true;
 
@@ -78,44 +86,44 @@ impl Filter for End {
         arguments: &[String],
         context: &mut ProgramContext,
     ) -> Result<Vec<String>, i32> {
-        let own = [
+        let extra_options = [
             flag('f', "follow"),
             flag('F', ""),
             flag('r', "retry").only_named(),
             value('s', "sleep-interval"),
         ];
-        let (extent, options) = HeadTailRange::read(Self::NAME, arguments, &own, "z", context)?;
-        self.extent = extent;
-        self.follows = (options.has('f') || options.has('F')) && !options.operands.is_empty();
+        let (range, options) =
+            HeadTailRange::read(Self::NAME, arguments, &extra_options, "z", context)?;
+        self.range = range;
+        self.should_follow = (options.has('f') || options.has('F')) && !options.operands.is_empty();
         Ok(options.operands)
     }
 
     fn begin(&mut self, file: Option<&str>, context: &mut ProgramContext) {
-        self.extent.begin(file, context);
+        self.range.begin(file, context);
         self.files.extend(file.map(|file| (file.to_owned(), 0)));
     }
 
     fn take(&mut self, bytes: &[u8], context: &mut ProgramContext) -> Wants {
-        self.kept.add(bytes, Self::NAME, context)
+        self.buffer.add(bytes, Self::NAME, context)
     }
 
     fn end(&mut self, context: &mut ProgramContext) {
-        let kept = std::mem::take(&mut self.kept).bytes.0;
-        let start = match self.extent.sign {
-            // The count is that of the first line or byte that is shown.
-            Some('+') => self
-                .extent
-                .first(self.extent.count.saturating_sub(1), &kept),
-            _ => self.extent.last(&kept),
+        let input = std::mem::take(&mut self.buffer).bytes.0;
+        let start = if self.range.sign == Some('+') {
+            // `+N` starts at line or byte N, counting from 1.
+            self.range.first(self.range.count.saturating_sub(1), &input)
+        } else {
+            self.range.last(&input)
         };
-        context.write(&kept[start..]);
-        if let Some((_, shown)) = self.files.last_mut() {
-            *shown = kept.len();
+        context.write(&input[start..]);
+        if let Some((_, offset)) = self.files.last_mut() {
+            *offset = input.len();
         }
     }
 
     fn finish(&mut self, _context: &mut ProgramContext) -> i32 {
-        i32::from(self.kept.has_failed)
+        i32::from(self.buffer.has_failed)
     }
 
     fn complaint(&self, file: &str, error: FileError) -> (String, i32) {
@@ -123,20 +131,16 @@ impl Filter for End {
     }
 }
 
-impl End {
-    /// Shows what was written to the files since.
-    fn show_news(&mut self, context: &mut ProgramContext) {
-        for (file, shown) in &mut self.files {
-            let news = context
-                .read(file)
-                .unwrap_or_default()
-                .get(*shown..)
-                .unwrap_or_default()
-                .to_vec();
-            if !news.is_empty() {
-                self.extent.begin(Some(file), context);
-                context.write(&news);
-                *shown += news.len();
+impl TailFilter {
+    /// Prints the data that's been appended to each file since it was last read.
+    fn print_appended(&mut self, context: &mut ProgramContext) {
+        for (file, offset) in &mut self.files {
+            let contents = context.read(file).unwrap_or_default();
+            let appended = contents.get(*offset..).unwrap_or_default().to_vec();
+            if !appended.is_empty() {
+                self.range.begin(Some(file), context);
+                context.write(&appended);
+                *offset += appended.len();
             }
         }
     }

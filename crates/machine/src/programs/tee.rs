@@ -1,4 +1,4 @@
-//! `tee`: standard input on standard output, and into files.
+//! `tee`: copies standard input to standard output and to files.
 
 use serde::{Deserialize, Serialize};
 
@@ -11,11 +11,10 @@ use crate::{
     },
 };
 
-/// `tee`.
 #[derive(Clone, Debug, Default, PartialEq, Serialize, Deserialize)]
 pub struct Tee {
     sinks: Vec<Sink>,
-    /// A file could not be opened.
+    /// Whether any of the files couldn't be opened.
     has_failed: bool,
 }
 
@@ -28,8 +27,8 @@ impl Filter for Tee {
         arguments: &[String],
         context: &mut ProgramContext,
     ) -> Result<Vec<String>, i32> {
-        let known = [flag('a', "append"), flag('i', "ignore-interrupts")];
-        let options = parse(Self::NAME, arguments, &known, "p", context)?;
+        let supported = [flag('a', "append"), flag('i', "ignore-interrupts")];
+        let options = parse(Self::NAME, arguments, &supported, "p", context)?;
         for file in &options.operands {
             match context.open(file, options.has('a')) {
                 Ok(sink) => self.sinks.push(sink),

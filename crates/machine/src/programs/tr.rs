@@ -1,4 +1,4 @@
-//! `tr`: replaces, removes or joins bytes.
+//! `tr`: translates, deletes, or squeezes bytes.
 
 use dojo_base::bytes::Bytes;
 use serde::{Deserialize, Serialize};
@@ -7,18 +7,23 @@ use crate::{
     kernel::context::ProgramContext,
     support::{
         filter::{Filter, Wants},
-        options::{flag, parse},
+        options::{Options, flag, parse},
     },
 };
 
-/// `tr`.
+/// The count in `[x*N]` is capped at the number of distinct byte values.
+const MAX_REPEAT: usize = 256;
+
 #[derive(Clone, Debug, Default, PartialEq, Serialize, Deserialize)]
 pub struct Tr {
-    /// What each byte becomes; nothing where bytes stay as they are.
+    /// The replacement for each of the 256 byte values, or empty if nothing is translated.
     table: Bytes,
-    removed: Bytes,
-    /// Of such a byte only one stays, where several follow each other.
-    joined: Bytes,
+    #[serde(rename = "removed")]
+    deleted: Bytes,
+    /// The bytes for which a run of repeats collapses to one (`-s`).
+    #[serde(rename = "joined")]
+    squeezed: Bytes,
+    /// The last byte of output, so that squeezing works across reads.
     last: Option<u8>,
 }
 
@@ -31,129 +36,139 @@ impl Filter for Tr {
         arguments: &[String],
         context: &mut ProgramContext,
     ) -> Result<Vec<String>, i32> {
-        let known = [
+        let supported = [
             flag('c', "complement"),
             flag('C', ""),
             flag('d', "delete"),
             flag('s', "squeeze-repeats"),
             flag('t', "truncate-set1"),
         ];
-        let options = parse(Self::NAME, arguments, &known, "", context)?;
-        let has = |letter| options.has(letter);
-        let result = match (&options.operands[..], has('d'), has('s')) {
-            ([], ..) => Err(usage("missing operand")),
-            ([one], true, true) => Err(usage(&missing(
-                one,
-                "Two strings must be given when both deleting and squeezing repeats.",
-            ))),
-            ([one], false, false) => Err(usage(&missing(
-                one,
-                "Two strings must be given when translating.",
-            ))),
-            ([_, other], true, false) => {
-                let why = "Only one string may be given when deleting without squeezing repeats.";
-                Err(usage(&format!("extra operand ‘{other}’\n{why}")))
-            }
-            ([_, _, other, ..], ..) => Err(usage(&format!("extra operand ‘{other}’"))),
-            ([first, rest @ ..], deletes, joins) => self.set(
-                first,
-                rest.first(),
-                has('c') || has('C'),
-                (deletes, joins, has('t')),
-            ),
-        };
-        result.map(|()| Vec::new()).map_err(|wrong| {
-            context.error_line(&format!("tr: {wrong}"));
-            1
-        })
+        let options = parse(Self::NAME, arguments, &supported, "", context)?;
+        if let Err(message) = self.configure(&options) {
+            context.error_line(&format!("tr: {message}"));
+            return Err(1);
+        }
+        Ok(Vec::new())
     }
 
     fn take(&mut self, bytes: &[u8], context: &mut ProgramContext) -> Wants {
-        let mut changed = Vec::with_capacity(bytes.len());
-        for byte in bytes.iter().filter(|byte| !self.removed.0.contains(byte)) {
-            let byte = self
-                .table
-                .0
-                .get(usize::from(*byte))
-                .copied()
-                .unwrap_or(*byte);
-            if self.last.replace(byte) != Some(byte) || !self.joined.0.contains(&byte) {
-                changed.push(byte);
+        let mut output = Vec::with_capacity(bytes.len());
+        for byte in bytes.iter().filter(|byte| !self.deleted.0.contains(byte)) {
+            let translated = *self.table.0.get(usize::from(*byte)).unwrap_or(byte);
+            if self.last != Some(translated) || !self.squeezed.0.contains(&translated) {
+                output.push(translated);
             }
+            self.last = Some(translated);
         }
-        context.write(&changed);
+        context.write(&output);
         Wants::More
     }
 }
 
 impl Tr {
-    /// Takes the sets, and whether bytes are removed, joined, and the first set is made as short as the second.
-    fn set(
-        &mut self,
-        first: &str,
-        second: Option<&String>,
-        is_inverted: bool,
-        (deletes, joins, shortens): (bool, bool, bool),
-    ) -> Result<(), String> {
-        let mut from = set(first, 0)?;
-        if is_inverted {
+    /// Applies the options and sets, or returns an error message if they're invalid.
+    fn configure(&mut self, options: &Options) -> Result<(), String> {
+        let deletes = options.has('d');
+        let squeezes = options.has('s');
+        let (first, second) = split_operands(&options.operands, deletes, squeezes)
+            .map_err(|message| format!("{message}\nTry 'tr --help' for more information."))?;
+
+        let mut from = parse_set(first, 0)?;
+        if options.has('c') || options.has('C') {
             from = (0..=u8::MAX).filter(|byte| !from.contains(byte)).collect();
         }
-        let to = second.map(|second| set(second, from.len())).transpose()?;
-        match to {
-            _ if deletes => {
-                self.removed = Bytes(from);
-                self.joined = Bytes(to.filter(|_| joins).unwrap_or_default());
+        let to = second
+            .map(|second| parse_set(second, from.len()))
+            .transpose()?;
+
+        if deletes {
+            self.deleted = Bytes(from);
+            if squeezes {
+                self.squeezed = Bytes(to.unwrap_or_default());
             }
-            None => self.joined = Bytes(from),
-            Some(mut to) => {
-                if shortens {
-                    from.truncate(to.len());
-                }
-                let Some(last) = to.last().copied().or(from.is_empty().then_some(0)) else {
-                    return Err("when not truncating set1, string2 must be non-empty".to_owned());
-                };
-                to.resize(from.len().max(to.len()), last);
-                let mut table: Vec<u8> = (0..=u8::MAX).collect();
-                from.iter()
-                    .zip(&to)
-                    .for_each(|(from, to)| table[usize::from(*from)] = *to);
-                self.table = Bytes(table);
-                self.joined = Bytes(if joins { to } else { Vec::new() });
-            }
+            return Ok(());
+        }
+        let Some(mut to) = to else {
+            self.squeezed = Bytes(from);
+            return Ok(());
+        };
+
+        if options.has('t') {
+            from.truncate(to.len());
+        }
+        if to.len() < from.len() {
+            // Pad the second set by repeating its last byte.
+            let Some(&last) = to.last() else {
+                return Err("when not truncating set1, string2 must be non-empty".to_owned());
+            };
+            to.resize(from.len(), last);
+        }
+
+        let mut table: Vec<u8> = (0..=u8::MAX).collect();
+        for (byte, replacement) in from.iter().zip(&to) {
+            table[usize::from(*byte)] = *replacement;
+        }
+        self.table = Bytes(table);
+        if squeezes {
+            self.squeezed = Bytes(to);
         }
         Ok(())
     }
 }
 
-fn usage(wrong: &str) -> String {
-    format!("{wrong}\nTry 'tr --help' for more information.")
+/// Returns the first and second sets, or an error message if the mode needs a different number of
+/// them.
+fn split_operands(
+    operands: &[String],
+    deletes: bool,
+    squeezes: bool,
+) -> Result<(&String, Option<&String>), String> {
+    let missing_after =
+        |first: &str, reason: &str| format!("missing operand after ‘{first}’\n{reason}");
+    match operands {
+        [] => Err("missing operand".to_owned()),
+        [first] if deletes && squeezes => Err(missing_after(
+            first,
+            "Two strings must be given when both deleting and squeezing repeats.",
+        )),
+        [first] if !deletes && !squeezes => Err(missing_after(
+            first,
+            "Two strings must be given when translating.",
+        )),
+        [_, extra] if deletes && !squeezes => {
+            let reason = "Only one string may be given when deleting without squeezing repeats.";
+            Err(format!("extra operand ‘{extra}’\n{reason}"))
+        }
+        [_, _, extra, ..] => Err(format!("extra operand ‘{extra}’")),
+        [first, rest @ ..] => Ok((first, rest.first())),
+    }
 }
 
-fn missing(one: &str, why: &str) -> String {
-    format!("missing operand after ‘{one}’\n{why}")
-}
-
-/// Returns the bytes of a set such as `a-z`, `[:upper:]` or `\n`. `[x*]` fills it up to a length.
-fn set(written: &str, length: usize) -> Result<Vec<u8>, String> {
-    let (mut set, mut rest) = (Vec::new(), written.as_bytes());
+/// Expands a set such as `a-z`, `[:upper:]`, or `\n` into its bytes. `[x*]` pads the set to
+/// `target_len`.
+fn parse_set(spec: &str, target_len: usize) -> Result<Vec<u8>, String> {
+    let mut set = Vec::new();
+    let mut rest = spec.as_bytes();
     while !rest.is_empty() {
-        if let Some((bytes, after)) = bracket(rest, length.saturating_sub(set.len()))? {
+        if let Some((bytes, after)) = parse_bracket(rest, target_len.saturating_sub(set.len()))? {
             set.extend(bytes);
             rest = after;
             continue;
         }
-        let (first, after) = character(rest);
+
+        let (first, after) = parse_byte(rest);
         rest = after;
         let Some(end) = after.strip_prefix(b"-").filter(|end| !end.is_empty()) else {
             set.push(first);
             continue;
         };
-        let (last, after) = character(end);
+
+        let (last, after) = parse_byte(end);
         if first > last {
-            let (first, last) = (char::from(first), char::from(last));
             return Err(format!(
-                "range-endpoints of ‘{first}-{last}’ are in reverse collating sequence order"
+                "range-endpoints of ‘{}-{}’ are in reverse collating sequence order",
+                char::from(first),
+                char::from(last)
             ));
         }
         set.extend(first..=last);
@@ -162,55 +177,56 @@ fn set(written: &str, length: usize) -> Result<Vec<u8>, String> {
     Ok(set)
 }
 
-/// Bytes of a set, and the text behind what was read.
-type Part<'a> = (Vec<u8>, &'a [u8]);
+/// The bytes that a bracket expression expands to, and the text that follows it.
+type Expansion<'a> = (Vec<u8>, &'a [u8]);
 
-/// Reads `[:class:]`, `[=x=]` or `[x*3]`; `None` where the set has something else here.
-fn bracket(text: &[u8], missing: usize) -> Result<Option<Part<'_>>, String> {
-    let Some(inner) = text.strip_prefix(b"[") else {
-        return Ok(None);
-    };
-    if let Some(name) = inner.strip_prefix(b":") {
-        let Some(end) = name.windows(2).position(|pair| pair == b":]") else {
-            return Ok(None);
-        };
-        let (name, after) = (&name[..end], &name[end + 2..]);
-        let wrong = || {
-            format!(
-                "invalid character class ‘{}’",
-                String::from_utf8_lossy(name)
-            )
-        };
-        let is_in = class(name).ok_or_else(wrong)?;
-        return Ok(Some(((0..=u8::MAX).filter(is_in).collect(), after)));
+/// Parses a leading `[:class:]`, `[=x=]`, or `[x*N]`, or returns `Ok(None)` if there isn't one. A
+/// missing or zero `N` defaults to `fill_count`.
+fn parse_bracket(text: &[u8], fill_count: usize) -> Result<Option<Expansion<'_>>, String> {
+    match text {
+        [b'[', b':', rest @ ..] => parse_class(rest),
+        [b'[', b'=', byte, b'=', b']', after @ ..] => Ok(Some((vec![*byte], after))),
+        [b'[', rest @ ..] if !rest.is_empty() => Ok(parse_repeat(rest, fill_count)),
+        _ => Ok(None),
     }
-    match inner {
-        [b'=', byte, b'=', b']', after @ ..] => return Ok(Some((vec![*byte], after))),
-        [] => return Ok(None),
-        _ => {}
-    }
-    let (byte, after) = character(inner);
-    let repeated = after.strip_prefix(b"*").and_then(|count| {
-        let end = count.iter().position(|byte| *byte == b']')?;
-        let count_text = std::str::from_utf8(&count[..end]).ok()?;
-        let number = if count_text.is_empty() {
-            0
-        } else {
-            count_text.parse::<usize>().ok()?
-        };
-        Some((
-            if number == 0 {
-                missing
-            } else {
-                number.min(256)
-            },
-            &count[end + 1..],
-        ))
-    });
-    Ok(repeated.map(|(count, after)| (vec![byte; count], after)))
 }
 
-fn class(name: &[u8]) -> Option<fn(&u8) -> bool> {
+/// Parses the rest of a character class after its opening `[:`.
+fn parse_class(text: &[u8]) -> Result<Option<Expansion<'_>>, String> {
+    let Some(end) = text.windows(2).position(|pair| pair == b":]") else {
+        return Ok(None);
+    };
+    let name = &text[..end];
+    let Some(is_member) = class_predicate(name) else {
+        return Err(format!(
+            "invalid character class ‘{}’",
+            String::from_utf8_lossy(name)
+        ));
+    };
+    Ok(Some((
+        (0..=u8::MAX).filter(is_member).collect(),
+        &text[end + 2..],
+    )))
+}
+
+/// Parses the rest of `[x*N]` after its opening bracket. `text` must not be empty.
+fn parse_repeat(text: &[u8], fill_count: usize) -> Option<Expansion<'_>> {
+    let (byte, after) = parse_byte(text);
+    let rest = after.strip_prefix(b"*")?;
+    let end = rest.iter().position(|byte| *byte == b']')?;
+    let requested = match std::str::from_utf8(&rest[..end]).ok()? {
+        "" => 0,
+        digits => digits.parse::<usize>().ok()?,
+    };
+    let count = if requested == 0 {
+        fill_count
+    } else {
+        requested.min(MAX_REPEAT)
+    };
+    Some((vec![byte; count], &rest[end + 1..]))
+}
+
+fn class_predicate(name: &[u8]) -> Option<fn(&u8) -> bool> {
     Some(match name {
         b"alnum" => u8::is_ascii_alphanumeric,
         b"alpha" => u8::is_ascii_alphabetic,
@@ -228,8 +244,9 @@ fn class(name: &[u8]) -> Option<fn(&u8) -> bool> {
     })
 }
 
-/// Reads a byte, which may be written with a backslash. The text is not empty.
-fn character(text: &[u8]) -> (u8, &[u8]) {
+/// Parses one literal byte or backslash escape, and returns it with the remaining text. `text` must
+/// not be empty.
+fn parse_byte(text: &[u8]) -> (u8, &[u8]) {
     let [b'\\', next, after @ ..] = text else {
         return (text[0], &text[1..]);
     };

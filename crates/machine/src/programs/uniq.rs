@@ -1,4 +1,4 @@
-//! `uniq`: lines that differ from the one before.
+//! `uniq`: collapses or reports adjacent duplicate lines.
 
 use dojo_base::bytes::Bytes;
 use serde::{Deserialize, Serialize};
@@ -8,25 +8,32 @@ use crate::{
     kernel::{context::ProgramContext, streams::Sink},
     support::{
         filter::{Filter, Wants},
-        options::{flag, parse, value},
+        options::{Options, flag, parse, value},
         wording,
     },
 };
 
-/// `uniq`.
+/// Real options that aren't simulated, in the format that [`parse`] expects.
+const UNSUPPORTED_OPTIONS: &str = "Dz all-repeated zero-terminated";
+
 #[derive(Clone, Debug, Default, PartialEq, Serialize, Deserialize)]
 pub struct Uniq {
-    counts: bool,
+    #[serde(rename = "counts")]
+    shows_counts: bool,
     ignores_case: bool,
-    /// Only lines that are there several times, or only once.
     only_repeated: bool,
-    only_single: bool,
-    /// Fields and characters that are not compared, and the number of those that are.
+    #[serde(rename = "only_single")]
+    only_unique: bool,
+    /// The number of fields (`-f`) and then bytes (`-s`) to skip before comparing.
     skipped: (usize, usize),
-    compared: Option<usize>,
+    /// The maximum number of bytes to compare (`-w`).
+    #[serde(rename = "compared")]
+    compare_limit: Option<usize>,
+    /// The output file, or `None` for standard output.
     output: Option<Sink>,
-    /// The last line, and how often it was there.
+    /// The first line in the current run of duplicates.
     line: Bytes,
+    /// The number of lines in the current run, or 0 before any input.
     count: usize,
 }
 
@@ -38,7 +45,7 @@ impl Filter for Uniq {
         arguments: &[String],
         context: &mut ProgramContext,
     ) -> Result<Vec<String>, i32> {
-        let known = [
+        let supported = [
             flag('c', "count"),
             flag('d', "repeated"),
             flag('u', "unique"),
@@ -50,45 +57,15 @@ impl Filter for Uniq {
         let options = parse(
             Self::NAME,
             arguments,
-            &known,
-            "Dz all-repeated zero-terminated",
+            &supported,
+            UNSUPPORTED_OPTIONS,
             context,
         )?;
-        self.counts = options.has('c');
-        self.only_repeated = options.has('d');
-        self.only_single = options.has('u');
-        self.ignores_case = options.has('i');
-        let number = |letter, what: &str| match options.get(letter).map(str::parse::<usize>) {
-            None => Ok(None),
-            Some(Ok(number)) => Ok(Some(number)),
-            Some(Err(_)) => Err(format!(
-                "{}: invalid number of {what}",
-                options.get(letter).unwrap_or_default()
-            )),
-        };
-        let numbers = || {
-            let skipped = (
-                number('f', "fields to skip")?,
-                number('s', "bytes to skip")?,
-            );
-            Ok((skipped, number('w', "bytes to compare")?))
-        };
-        let result = match &options.operands[..] {
-            [_, _, other, ..] => Err(format!(
-                "extra operand ‘{other}’\nTry 'uniq --help' for more information."
-            )),
-            _ => numbers(),
-        };
-        match result {
-            Ok((skipped, compared)) => {
-                self.skipped = (skipped.0.unwrap_or(0), skipped.1.unwrap_or(0));
-                self.compared = compared;
-            }
-            Err(wrong) => {
-                context.error_line(&format!("uniq: {wrong}"));
-                return Err(1);
-            }
+        if let Err(message) = self.configure(&options) {
+            context.error_line(&format!("uniq: {message}"));
+            return Err(1);
         }
+
         if let Some(file) = options.operands.get(1) {
             match context.open(file, false) {
                 Ok(sink) => self.output = Some(sink),
@@ -105,8 +82,8 @@ impl Filter for Uniq {
         let mut output = Vec::new();
         for line in bytes.split_inclusive(|byte| *byte == b'\n') {
             let line = line.strip_suffix(b"\n").unwrap_or(line);
-            if self.count == 0 || self.key(&self.line.0) != self.key(line) {
-                self.print(&mut output);
+            if self.count == 0 || self.comparison_key(&self.line.0) != self.comparison_key(line) {
+                self.format_run(&mut output);
                 self.line = Bytes(line.to_vec());
                 self.count = 0;
             }
@@ -118,25 +95,54 @@ impl Filter for Uniq {
 
     fn finish(&mut self, context: &mut ProgramContext) -> i32 {
         let mut output = Vec::new();
-        self.print(&mut output);
+        self.format_run(&mut output);
         self.write(&output, context);
         0
     }
 
     fn complaint(&self, file: &str, error: FileError) -> (String, i32) {
-        let words = match error {
+        let message = match error {
             FileError::IsAFolder => format!("error reading ‘{file}’"),
             _ => format!("{file}: {}", wording::linux(error)),
         };
-        (words, 1)
+        (message, 1)
     }
 }
 
 impl Uniq {
-    /// Returns the part of a line that is compared.
-    fn key(&self, line: &[u8]) -> Vec<u8> {
+    /// Applies the options, or returns an error message if they're invalid.
+    fn configure(&mut self, options: &Options) -> Result<(), String> {
+        if let Some(extra) = options.operands.get(2) {
+            return Err(format!(
+                "extra operand ‘{extra}’\nTry 'uniq --help' for more information."
+            ));
+        }
+
+        self.shows_counts = options.has('c');
+        self.only_repeated = options.has('d');
+        self.only_unique = options.has('u');
+        self.ignores_case = options.has('i');
+
+        let parse_count = |letter, description: &str| {
+            let Some(text) = options.get(letter) else {
+                return Ok(None);
+            };
+            text.parse::<usize>()
+                .map(Some)
+                .map_err(|_| format!("{text}: invalid number of {description}"))
+        };
+        let skipped_fields = parse_count('f', "fields to skip")?.unwrap_or(0);
+        let skipped_bytes = parse_count('s', "bytes to skip")?.unwrap_or(0);
+        self.skipped = (skipped_fields, skipped_bytes);
+        self.compare_limit = parse_count('w', "bytes to compare")?;
+        Ok(())
+    }
+
+    /// Returns the part of `line` that determines whether it's a duplicate.
+    fn comparison_key(&self, line: &[u8]) -> Vec<u8> {
+        let (skipped_fields, skipped_bytes) = self.skipped;
         let mut rest = line;
-        for _ in 0..self.skipped.0 {
+        for _ in 0..skipped_fields {
             rest = rest.trim_ascii_start();
             let end = rest
                 .iter()
@@ -144,8 +150,9 @@ impl Uniq {
                 .unwrap_or(rest.len());
             rest = &rest[end..];
         }
-        let rest = rest.get(self.skipped.1..).unwrap_or_default();
-        let key = &rest[..self.compared.unwrap_or(rest.len()).min(rest.len())];
+        rest = rest.get(skipped_bytes..).unwrap_or_default();
+
+        let key = &rest[..self.compare_limit.unwrap_or(rest.len()).min(rest.len())];
         if self.ignores_case {
             key.to_ascii_lowercase()
         } else {
@@ -153,14 +160,14 @@ impl Uniq {
         }
     }
 
-    /// Adds the last line to the output, if it belongs there.
-    fn print(&self, output: &mut Vec<u8>) {
-        let is_left_out =
-            self.only_repeated && self.count == 1 || self.only_single && self.count > 1;
-        if self.count == 0 || is_left_out {
+    /// Appends the current run's line to `output`, unless `-d` or `-u` excludes it.
+    fn format_run(&self, output: &mut Vec<u8>) {
+        let is_excluded =
+            (self.only_repeated && self.count == 1) || (self.only_unique && self.count > 1);
+        if self.count == 0 || is_excluded {
             return;
         }
-        if self.counts {
+        if self.shows_counts {
             output.extend(format!("{:>7} ", self.count).bytes());
         }
         output.extend(&self.line.0);

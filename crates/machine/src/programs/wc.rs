@@ -1,4 +1,4 @@
-//! `wc`: counts lines, words, characters and bytes.
+//! `wc`: counts lines, words, characters, and bytes.
 
 use serde::{Deserialize, Serialize};
 
@@ -10,20 +10,30 @@ use crate::{
     },
 };
 
-/// The counts in the order in which they are printed, by the letters of their options.
-const COUNTS: [char; 5] = ['l', 'w', 'm', 'c', 'L'];
+/// The option letter for each count, in output order. The arrays in [`Wc`] use the same order.
+const COUNT_OPTIONS: [char; 5] = ['l', 'w', 'm', 'c', 'L'];
 
-/// `wc`.
+/// The index of the `-L` count, which is a maximum instead of a sum.
+const LONGEST_LINE_INDEX: usize = 4;
+
+/// The column width to use when the size of the input isn't known in advance.
+const DEFAULT_WIDTH: usize = 7;
+
+const TAB_WIDTH: usize = 8;
+
 #[derive(Clone, Debug, Default, PartialEq, Serialize, Deserialize)]
 pub struct Wc {
-    shown: [bool; 5],
-    /// Columns of each number.
-    width: usize,
+    /// Which counts to print.
+    #[serde(rename = "shown")]
+    selected: [bool; 5],
+    #[serde(rename = "width")]
+    column_width: usize,
+    /// The name to print after the current input's counts.
     file: Option<String>,
     counts: [usize; 5],
     total: [usize; 5],
-    /// Inputs that were named.
-    inputs: usize,
+    #[serde(rename = "inputs")]
+    operand_count: usize,
 }
 
 impl Filter for Wc {
@@ -35,24 +45,25 @@ impl Filter for Wc {
         arguments: &[String],
         context: &mut ProgramContext,
     ) -> Result<Vec<String>, i32> {
-        let known = [
+        let supported = [
             flag('l', "lines"),
             flag('w', "words"),
             flag('m', "chars"),
             flag('c', "bytes"),
             flag('L', "max-line-length"),
         ];
-        let options = parse(Self::NAME, arguments, &known, "", context)?;
-        self.shown = COUNTS.map(|letter| options.has(letter));
-        if self.shown == [false; 5] {
-            self.shown = [true, true, false, true, false];
+        let options = parse(Self::NAME, arguments, &supported, "", context)?;
+        self.selected = COUNT_OPTIONS.map(|letter| options.has(letter));
+        if self.selected == [false; 5] {
+            self.selected = COUNT_OPTIONS.map(|letter| matches!(letter, 'l' | 'w' | 'c'));
         }
-        self.inputs = options.operands.len();
-        let is_single = self.inputs < 2 && self.shown.iter().filter(|shown| **shown).count() == 1;
-        self.width = if is_single {
+
+        self.operand_count = options.operands.len();
+        let selected_count = self.selected.iter().filter(|selected| **selected).count();
+        self.column_width = if self.operand_count < 2 && selected_count == 1 {
             1
         } else {
-            width(&options.operands, context)
+            column_width(&options.operands, context)
         };
         Ok(options.operands)
     }
@@ -60,41 +71,31 @@ impl Filter for Wc {
     fn begin(&mut self, file: Option<&str>, _context: &mut ProgramContext) {
         self.file = file
             .map(str::to_owned)
-            .or_else(|| (self.inputs > 0).then(|| "-".to_owned()));
+            .or_else(|| (self.operand_count > 0).then(|| "-".to_owned()));
         self.counts = [0; 5];
     }
 
     fn take(&mut self, bytes: &[u8], _context: &mut ProgramContext) -> Wants {
         let text = String::from_utf8_lossy(bytes);
-        let found = [
+        let counts = [
             bytes.iter().filter(|byte| **byte == b'\n').count(),
             text.split_ascii_whitespace().count(),
             text.chars().count(),
             bytes.len(),
+            text.lines().map(display_width).max().unwrap_or(0),
         ];
-        self.counts
-            .iter_mut()
-            .zip(found)
-            .for_each(|(count, found)| *count += found);
-        self.counts[4] = text.lines().map(columns).fold(self.counts[4], usize::max);
+        accumulate(&mut self.counts, counts);
         Wants::More
     }
 
     fn end(&mut self, context: &mut ProgramContext) {
         let file = self.file.take();
         self.print(self.counts, file.as_deref(), context);
-        for (index, count) in self.counts.into_iter().enumerate() {
-            let total = &mut self.total[index];
-            *total = if index == 4 {
-                count.max(*total)
-            } else {
-                *total + count
-            };
-        }
+        accumulate(&mut self.total, self.counts);
     }
 
     fn finish(&mut self, context: &mut ProgramContext) -> i32 {
-        if self.inputs > 1 {
+        if self.operand_count > 1 {
             self.print(self.total, Some("total"), context);
         }
         0
@@ -103,46 +104,57 @@ impl Filter for Wc {
 
 impl Wc {
     fn print(&self, counts: [usize; 5], name: Option<&str>, context: &mut ProgramContext) {
-        let shown = counts
-            .iter()
-            .zip(self.shown)
-            .filter(|(_, is_shown)| *is_shown);
-        let numbers = shown.map(|(count, _)| format!("{count:>width$}", width = self.width));
-        context.line(
-            &numbers
-                .chain(name.map(str::to_owned))
-                .collect::<Vec<_>>()
-                .join(" "),
-        );
+        let width = self.column_width;
+        let mut cells = Vec::new();
+        for (count, is_selected) in counts.into_iter().zip(self.selected) {
+            if is_selected {
+                cells.push(format!("{count:>width$}"));
+            }
+        }
+        cells.extend(name.map(str::to_owned));
+        context.line(&cells.join(" "));
     }
 }
 
-/// Returns the columns of the largest number that the sizes of the files allow; seven where one is no file.
-fn width(files: &[String], context: &ProgramContext) -> usize {
-    let size_of = |file: &String| match file.as_str() {
-        "-" => None,
-        file => match context.files().find(&context.resolve(file), &context.user) {
+fn accumulate(totals: &mut [usize; 5], counts: [usize; 5]) {
+    for (index, (total, count)) in totals.iter_mut().zip(counts).enumerate() {
+        if index == LONGEST_LINE_INDEX {
+            *total = count.max(*total);
+        } else {
+            *total += count;
+        }
+    }
+}
+
+/// Returns the number of digits in the combined size of the inputs, which no sum can exceed. Falls
+/// back to [`DEFAULT_WIDTH`] if any input isn't a regular file.
+fn column_width(files: &[String], context: &ProgramContext) -> usize {
+    let file_size = |file: &String| {
+        if file == "-" {
+            return None;
+        }
+        match context.files().find(&context.resolve(file), &context.user) {
             Ok(entry) if entry.is_folder() => None,
             Ok(entry) => Some(entry.size()),
             Err(_) => Some(0),
-        },
+        }
     };
-    let size = match (files, context.streams.input) {
-        // A pipe to which nobody writes is a file.
+    let total_size = match (files, context.streams.input) {
+        // A file that's redirected to standard input arrives as a pipe with no writer.
         ([], Source::Pipe(pipe)) if context.input_is_closed(pipe) => {
             Some(context.pipes.unread(pipe).len() as u64)
         }
         ([], _) => None,
-        _ => files.iter().map(size_of).sum(),
+        _ => files.iter().map(file_size).sum(),
     };
-    size.map_or(7, |size| size.to_string().len())
+    total_size.map_or(DEFAULT_WIDTH, |size| size.to_string().len())
 }
 
-/// Returns how many columns of a terminal a line takes.
-fn columns(line: &str) -> usize {
+/// Returns the number of terminal columns that `line` occupies once its tabs are expanded.
+fn display_width(line: &str) -> usize {
     line.chars().fold(0, |column, character| {
         if character == '\t' {
-            column / 8 * 8 + 8
+            (column / TAB_WIDTH + 1) * TAB_WIDTH
         } else {
             column + 1
         }

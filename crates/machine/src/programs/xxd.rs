@@ -1,4 +1,4 @@
-//! `xxd`: bytes in hexadecimal digits, and back.
+//! `xxd`: converts bytes to a hex dump and back.
 
 use dojo_base::bytes::{from_hex, to_hex};
 use serde::{Deserialize, Serialize};
@@ -12,25 +12,37 @@ use crate::{
     },
 };
 
-/// Exit status of a file that cannot be read.
-const TROUBLE: i32 = 2;
+const EXIT_INPUT_ERROR: i32 = 2;
+const EXIT_OUTPUT_ERROR: i32 = 3;
 
-/// Bytes of a line at most.
-const COLUMNS_MAX: usize = 256;
+/// The most bytes per line that `-c` allows, except with `-p` or `-r`.
+const MAX_COLUMNS: usize = 256;
 
-/// `xxd`.
+const DEFAULT_COLUMNS: usize = 16;
+const DEFAULT_PLAIN_COLUMNS: usize = 30;
+const DEFAULT_GROUP_SIZE: usize = 2;
+
 #[derive(Clone, Debug, Default, PartialEq, Serialize, Deserialize)]
 pub struct Xxd {
-    /// Only digits.
+    /// Whether the dump has only hex digits, without offsets or text (`-p`).
     is_plain: bool,
+    /// Whether to convert a dump back to bytes (`-r`).
     reverts: bool,
-    is_upper: bool,
+    #[serde(rename = "is_upper")]
+    is_uppercase: bool,
+    /// The number of bytes per line (`-c`).
     columns: Option<usize>,
-    group: Option<usize>,
+    /// The number of bytes between spaces (`-g`).
+    #[serde(rename = "group")]
+    group_size: Option<usize>,
+    /// The offset of the first byte to dump (`-s`).
     start: usize,
+    /// The maximum number of bytes to dump (`-l`).
     length: Option<usize>,
-    output: Option<String>,
-    kept: BufferedInput,
+    #[serde(rename = "output")]
+    output_file: Option<String>,
+    #[serde(rename = "kept")]
+    buffer: BufferedInput,
 }
 
 impl Filter for Xxd {
@@ -42,108 +54,110 @@ impl Filter for Xxd {
         arguments: &[String],
         context: &mut ProgramContext,
     ) -> Result<Vec<String>, i32> {
-        let (mut files, mut rest) = (Vec::new(), arguments.iter());
+        let mut files = Vec::new();
+        let mut rest = arguments.iter();
         while let Some(argument) = rest.next() {
-            let mut number = |letters: usize| {
-                let written = if argument.len() > letters {
-                    argument.get(letters..)
-                } else {
-                    rest.next().map(String::as_str)
-                };
-                let written = written.unwrap_or_default();
-                let hex = written.strip_prefix("0x");
-                hex.map_or_else(
-                    || written.parse().ok(),
-                    |digits| usize::from_str_radix(digits, 16).ok(),
-                )
+            // The value can be attached, as in `-c8`, or be the next argument.
+            let mut number = || match argument.get(2..)? {
+                "" => parse_number(rest.next()?),
+                attached => parse_number(attached),
             };
             match argument.as_str() {
                 "-" => files.push("-".to_owned()),
                 "-p" | "-ps" | "-plain" | "-postscript" => self.is_plain = true,
                 "-r" | "-revert" => self.reverts = true,
-                "-u" => self.is_upper = true,
-                option if option.starts_with("-c") => self.columns = number(2),
-                option if option.starts_with("-g") => self.group = number(2),
-                option if option.starts_with("-l") => self.length = number(2),
-                option if option.starts_with("-s") => self.start = number(2).unwrap_or(0),
+                "-u" => self.is_uppercase = true,
+                option if option.starts_with("-c") => self.columns = number(),
+                option if option.starts_with("-g") => self.group_size = number(),
+                option if option.starts_with("-l") => self.length = number(),
+                option if option.starts_with("-s") => self.start = number().unwrap_or(0),
                 option if option.starts_with('-') => {
                     return Err(context.report_unsupported(&format!("xxd {option}")));
                 }
                 file => files.push(file.to_owned()),
             }
         }
+
         if !self.is_plain
             && !self.reverts
-            && self.columns.is_some_and(|columns| columns > COLUMNS_MAX)
+            && self.columns.is_some_and(|columns| columns > MAX_COLUMNS)
         {
             context.error_line(&format!(
-                "xxd: invalid number of columns (max. {COLUMNS_MAX})."
+                "xxd: invalid number of columns (max. {MAX_COLUMNS})."
             ));
             return Err(1);
         }
-        self.output = files.get(1).cloned();
+        self.output_file = files.get(1).cloned();
         files.truncate(1);
         Ok(files)
     }
 
     fn take(&mut self, bytes: &[u8], context: &mut ProgramContext) -> Wants {
-        self.kept.add_up_to(
-            (self.start, self.length.filter(|_| !self.reverts)),
-            bytes,
-            Self::NAME,
-            context,
-        )
+        let limit = if self.reverts { None } else { self.length };
+        self.buffer
+            .add_up_to((self.start, limit), bytes, Self::NAME, context)
     }
 
     fn end(&mut self, context: &mut ProgramContext) {
-        let kept = std::mem::take(&mut self.kept.bytes.0);
-        let shown = match (self.reverts, self.is_plain) {
-            (true, _) => self.revert(&String::from_utf8_lossy(&kept)),
-            (false, true) => self.digits(self.part(&kept)).into_bytes(),
-            (false, false) => self.dump(self.part(&kept)).into_bytes(),
+        let input = std::mem::take(&mut self.buffer.bytes.0);
+        let output = if self.reverts {
+            self.revert(&String::from_utf8_lossy(&input))
+        } else if self.is_plain {
+            self.plain_dump(self.select(&input)).into_bytes()
+        } else {
+            self.dump(self.select(&input)).into_bytes()
         };
-        let Some(file) = &self.output else {
-            return context.write(&shown);
+
+        let Some(file) = &self.output_file else {
+            context.write(&output);
+            return;
         };
         match context.open(file, false) {
-            Ok(sink) => context.write_to(&sink, &shown),
+            Ok(sink) => context.write_to(&sink, &output),
             Err(error) => {
                 context.error_line(&format!("xxd: {file}: {}", wording::linux(error)));
-                self.kept.has_failed = true;
+                self.buffer.has_failed = true;
             }
         }
     }
 
     fn finish(&mut self, _context: &mut ProgramContext) -> i32 {
-        if self.kept.has_failed { 3 } else { 0 }
+        if self.buffer.has_failed {
+            EXIT_OUTPUT_ERROR
+        } else {
+            0
+        }
     }
 
     fn complaint(&self, file: &str, error: FileError) -> (String, i32) {
         match error {
-            FileError::IsAFolder => (wording::linux(error).to_owned(), TROUBLE),
-            _ => (format!("{file}: {}", wording::linux(error)), TROUBLE),
+            FileError::IsAFolder => (wording::linux(error).to_owned(), EXIT_INPUT_ERROR),
+            _ => (
+                format!("{file}: {}", wording::linux(error)),
+                EXIT_INPUT_ERROR,
+            ),
         }
     }
 }
 
 impl Xxd {
-    /// Returns the bytes that are meant.
-    fn part<'a>(&self, bytes: &'a [u8]) -> &'a [u8] {
+    /// Returns the part of the input that `-s` and `-l` select.
+    fn select<'a>(&self, bytes: &'a [u8]) -> &'a [u8] {
         let bytes = bytes.get(self.start..).unwrap_or_default();
         &bytes[..self.length.unwrap_or(bytes.len()).min(bytes.len())]
     }
 
     fn hex(&self, bytes: &[u8]) -> String {
         let digits = to_hex(bytes);
-        if self.is_upper {
+        if self.is_uppercase {
             digits.to_ascii_uppercase()
         } else {
             digits
         }
     }
 
-    fn digits(&self, bytes: &[u8]) -> String {
-        let columns = self.columns.unwrap_or(30).max(1);
+    fn plain_dump(&self, bytes: &[u8]) -> String {
+        let columns = self.columns.unwrap_or(DEFAULT_PLAIN_COLUMNS).max(1);
         bytes
             .chunks(columns)
             .map(|line| self.hex(line) + "\n")
@@ -151,15 +165,19 @@ impl Xxd {
     }
 
     fn dump(&self, bytes: &[u8]) -> String {
-        let columns = self.columns.unwrap_or(16).max(1);
-        let group = self.group.unwrap_or(2).clamp(1, columns);
-        let width = columns * 2 + columns.div_ceil(group);
+        let columns = self.columns.unwrap_or(DEFAULT_COLUMNS).max(1);
+        let group_size = self
+            .group_size
+            .unwrap_or(DEFAULT_GROUP_SIZE)
+            .clamp(1, columns);
+        let width = columns * 2 + columns.div_ceil(group_size);
+
         let row = |(index, line): (usize, &[u8])| {
             let digits: String = line
-                .chunks(group)
+                .chunks(group_size)
                 .map(|group| self.hex(group) + " ")
                 .collect();
-            let text: String = line.iter().map(|byte| shown(*byte)).collect();
+            let text: String = line.iter().map(|byte| printable_or_dot(*byte)).collect();
             format!(
                 "{:08x}: {digits:<width$} {text}\n",
                 self.start + index * columns
@@ -168,26 +186,33 @@ impl Xxd {
         bytes.chunks(columns).enumerate().map(row).collect()
     }
 
-    /// Returns the bytes that digits stand for. In a dump they are between the place and the text.
-    fn revert(&self, text: &str) -> Vec<u8> {
-        let digits = |line: &str| {
-            line.chars()
-                .filter(char::is_ascii_hexdigit)
-                .collect::<String>()
+    /// Decodes a dump back into bytes, ignoring any offset and text columns.
+    fn revert(&self, dump: &str) -> Vec<u8> {
+        let mut digits = if self.is_plain {
+            dump.to_owned()
+        } else {
+            dump.lines()
+                .filter_map(|line| line.split_once(": "))
+                .map(|(_, row)| row.split("  ").next().unwrap_or_default())
+                .collect()
         };
-        let written: String = match self.is_plain {
-            true => digits(text),
-            false => {
-                let rows = text.lines().filter_map(|line| line.split_once(": "));
-                rows.map(|(_, row)| digits(row.split("  ").next().unwrap_or_default()))
-                    .collect()
-            }
-        };
-        from_hex(&written[..written.len() / 2 * 2]).unwrap_or_default()
+        digits.retain(|character| character.is_ascii_hexdigit());
+
+        // Drop an unpaired final digit.
+        digits.truncate(digits.len() / 2 * 2);
+        from_hex(&digits).unwrap_or_default()
     }
 }
 
-fn shown(byte: u8) -> char {
+/// Parses a decimal number, or a hexadecimal one that starts with `0x`.
+fn parse_number(text: &str) -> Option<usize> {
+    match text.strip_prefix("0x") {
+        Some(digits) => usize::from_str_radix(digits, 16).ok(),
+        None => text.parse().ok(),
+    }
+}
+
+fn printable_or_dot(byte: u8) -> char {
     if matches!(byte, b' '..=b'~') {
         char::from(byte)
     } else {
