@@ -1,4 +1,4 @@
-//! `basename` and `dirname`: the parts of a path, whether there is such a file or not.
+//! `basename` and `dirname`: print part of a path. The path doesn't have to exist.
 
 use serde::{Deserialize, Serialize};
 
@@ -10,50 +10,48 @@ use crate::{
     },
 };
 
-/// `basename`.
 #[derive(Clone, Debug, Default, PartialEq, Serialize, Deserialize)]
 pub struct Basename;
 
 impl SimpleProgram for Basename {
     fn run(&self, arguments: &[String], context: &mut ProgramContext) -> i32 {
-        let known = [flag('a', "multiple"), value('s', "suffix")];
-        let options = match parse("basename", arguments, &known, "z zero", context) {
+        let supported = [flag('a', "multiple"), value('s', "suffix")];
+        let options = match parse("basename", arguments, &supported, "z zero", context) {
             Ok(options) => options,
             Err(status) => return status,
         };
+
         let mut names = &options.operands[..];
         let mut suffix = options.get('s').unwrap_or_default();
+        // Without options, the syntax is `basename NAME [SUFFIX]`.
         if options.given.is_empty() && names.len() > 1 {
             if let Some(extra) = names.get(2) {
-                let words =
-                    format!("extra operand ‘{extra}’\nTry 'basename --help' for more information.");
-                context.error_line(&format!("basename: {words}"));
+                context.error_line(&format!(
+                    "basename: extra operand ‘{extra}’\nTry 'basename --help' for more information."
+                ));
                 return 1;
             }
-            (names, suffix) = (&names[..1], &names[1]);
+            suffix = &names[1];
+            names = &names[..1];
         }
         if names.is_empty() {
             return missing_operand("basename", "operand", context);
         }
+
         for name in names {
-            let path = name.trim_end_matches('/');
-            let last = path.rsplit('/').next().unwrap_or_default();
-            let last = if path.len() < name.len() && path.is_empty() {
+            let trimmed = name.trim_end_matches('/');
+            let base = if trimmed.is_empty() && !name.is_empty() {
                 "/"
             } else {
-                last
+                trimmed.rsplit('/').next().unwrap_or_default()
             };
-            context.line(
-                last.strip_suffix(suffix)
-                    .filter(|rest| !rest.is_empty())
-                    .unwrap_or(last),
-            );
+            let stem = base.strip_suffix(suffix).filter(|stem| !stem.is_empty());
+            context.line(stem.unwrap_or(base));
         }
         0
     }
 }
 
-/// `dirname`.
 #[derive(Clone, Debug, Default, PartialEq, Serialize, Deserialize)]
 pub struct Dirname;
 
@@ -66,6 +64,7 @@ impl SimpleProgram for Dirname {
         if options.operands.is_empty() {
             return missing_operand("dirname", "operand", context);
         }
+
         for path in &options.operands {
             let folder = path
                 .trim_end_matches('/')

@@ -1,4 +1,4 @@
-//! `chmod`: changes who may do what with files (`docs/reference/host.md` 5).
+//! `chmod`: changes file permissions (`docs/reference/host.md` 5).
 
 use serde::{Deserialize, Serialize};
 
@@ -7,18 +7,17 @@ use crate::{
     support::{
         each_file::{FileWork, missing_operand, with_contents},
         options::{flag, parse},
-        permissions,
-        permissions::changed,
-        wording,
+        permissions, wording,
     },
 };
 
-/// `chmod`.
 #[derive(Clone, Debug, Default, PartialEq, Serialize, Deserialize)]
 pub struct Chmod {
+    /// The mode as typed, such as `600` or `u+x`.
     mode: String,
     verbose: bool,
-    says_changes: bool,
+    #[serde(rename = "says_changes")]
+    reports_changes: bool,
 }
 
 impl FileWork for Chmod {
@@ -29,33 +28,28 @@ impl FileWork for Chmod {
         arguments: &[String],
         context: &mut ProgramContext,
     ) -> Result<Vec<String>, i32> {
-        // `-x` is a mode here, and no option.
-        let is_mode = |word: &&String| {
-            word.len() > 1
-                && word.starts_with('-')
-                && word[1..].chars().all(|c| "rwxXst".contains(c))
-        };
-        let minus = arguments.iter().find(is_mode);
-        let others: Vec<String> = arguments
+        // A mode such as `-x` looks like an option, so set it aside before parsing the rest.
+        let (minus_modes, arguments): (Vec<String>, Vec<String>) = arguments
             .iter()
-            .filter(|word| !is_mode(word))
             .cloned()
-            .collect();
-        let known = [
+            .partition(|argument| is_minus_mode(argument));
+        let supported = [
             flag('R', "recursive"),
             flag('v', "verbose"),
             flag('c', "changes"),
             flag('f', "silent"),
         ];
-        let options = parse(Self::NAME, &others, &known, "", context)?;
-        (self.verbose, self.says_changes) =
-            (options.has('v'), options.has('v') || options.has('c'));
+        let options = parse(Self::NAME, &arguments, &supported, "", context)?;
+        self.verbose = options.has('v');
+        self.reports_changes = options.has('v') || options.has('c');
+
         let mut files = options.operands.clone();
-        let Some(mode) = minus
-            .cloned()
-            .or_else(|| (!files.is_empty()).then(|| files.remove(0)))
-        else {
-            return Err(missing_operand(Self::NAME, "operand", context));
+        let mode = match minus_modes.into_iter().next() {
+            Some(mode) => mode,
+            None if files.is_empty() => {
+                return Err(missing_operand(Self::NAME, "operand", context));
+            }
+            None => files.remove(0),
         };
         if files.is_empty() {
             return Err(missing_operand(
@@ -64,13 +58,14 @@ impl FileWork for Chmod {
                 context,
             ));
         }
-        if changed(&mode, 0, false).is_none() {
+        if permissions::changed(&mode, 0, false).is_none() {
             context.error_line(&format!(
                 "chmod: invalid mode: ‘{mode}’\nTry 'chmod --help' for more information."
             ));
             return Err(1);
         }
         self.mode = mode;
+
         Ok(if options.has('R') {
             with_contents(files, context)
         } else {
@@ -79,30 +74,45 @@ impl FileWork for Chmod {
     }
 
     fn work(&mut self, file: &str, context: &mut ProgramContext) -> Result<(), String> {
-        let (path, user) = (context.resolve(file), context.user.clone());
-        let entry = context.files().find(&path, &user);
-        let entry =
-            entry.map_err(|error| format!("cannot access ‘{file}’: {}", wording::linux(error)))?;
+        let path = context.resolve(file);
+        let user = context.user.clone();
+        let entry = context
+            .files()
+            .find(&path, &user)
+            .map_err(|error| format!("cannot access ‘{file}’: {}", wording::linux(error)))?;
         if user != "root" && entry.owner != user {
             return Err(format!(
                 "changing permissions of ‘{file}’: Operation not permitted"
             ));
         }
-        let (before, is_folder) = (entry.mode, entry.is_folder());
-        let after = changed(&self.mode, before, is_folder).unwrap_or(before);
+
+        let old_mode = entry.mode;
+        let new_mode =
+            permissions::changed(&self.mode, old_mode, entry.is_folder()).unwrap_or(old_mode);
         if let Some(entry) = context.files_mut().entry_mut(&path) {
-            entry.mode = after;
+            entry.mode = new_mode;
         }
-        let shown = |mode| format!("{mode:04o} ({})", permissions::shown(mode));
-        if before != after && self.says_changes {
+
+        let describe = |mode| format!("{mode:04o} ({})", permissions::shown(mode));
+        if old_mode != new_mode && self.reports_changes {
             context.line(&format!(
                 "mode of ‘{file}’ changed from {} to {}",
-                shown(before),
-                shown(after)
+                describe(old_mode),
+                describe(new_mode)
             ));
         } else if self.verbose {
-            context.line(&format!("mode of ‘{file}’ retained as {}", shown(before)));
+            context.line(&format!(
+                "mode of ‘{file}’ retained as {}",
+                describe(old_mode)
+            ));
         }
         Ok(())
     }
+}
+
+/// Returns `true` for a mode that starts with a minus sign, such as `-x` or `-rw`.
+fn is_minus_mode(argument: &str) -> bool {
+    argument
+        .strip_prefix('-')
+        .is_some_and(|letters| !letters.is_empty() && letters.chars().all(|c| "rwxXst".contains(c)))
 }

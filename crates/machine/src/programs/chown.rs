@@ -1,5 +1,6 @@
-//! `chown`: gives files to another user (`docs/reference/host.md` 5). The machines here have one name for owner and
-//! group.
+//! `chown`: changes the owner of files (`docs/reference/host.md` 5).
+//!
+//! The emulated file system doesn't track groups, so a file's group always matches its owner.
 
 use serde::{Deserialize, Serialize};
 
@@ -12,7 +13,6 @@ use crate::{
     },
 };
 
-/// `chown`.
 #[derive(Clone, Debug, Default, PartialEq, Serialize, Deserialize)]
 pub struct Chown {
     owner: String,
@@ -27,42 +27,46 @@ impl FileWork for Chown {
         arguments: &[String],
         context: &mut ProgramContext,
     ) -> Result<Vec<String>, i32> {
-        let known = [
+        let supported = [
             flag('R', "recursive"),
             flag('v', "verbose"),
             flag('c', "changes"),
             flag('f', "silent"),
         ];
-        let options = parse(Self::NAME, arguments, &known, "hHLP", context)?;
+        let options = parse(Self::NAME, arguments, &supported, "hHLP", context)?;
         self.verbose = options.has('v') || options.has('c');
+
         let mut files = options.operands.clone();
         if files.is_empty() {
             return Err(missing_operand(Self::NAME, "operand", context));
         }
-        let written = files.remove(0);
+        let spec = files.remove(0);
         if files.is_empty() {
             return Err(missing_operand(
                 Self::NAME,
-                &format!("operand after ‘{written}’"),
+                &format!("operand after ‘{spec}’"),
                 context,
             ));
         }
-        let (owner, group) = written.split_once([':', '.']).unwrap_or((&written, ""));
-        let is_known = |name: &str| context.user_number(name).is_some();
-        let wrong = match () {
-            () if !owner.is_empty() && !is_known(owner) && written.ends_with(':') => Some("spec"),
-            () if !owner.is_empty() && !is_known(owner) => Some("user"),
-            () if !group.is_empty() && !is_known(group) => Some("group"),
-            () => None,
+
+        let (owner, group) = spec.split_once([':', '.']).unwrap_or((&spec, ""));
+        let is_unknown = |name: &str| !name.is_empty() && context.user_number(name).is_none();
+        let invalid_part = if is_unknown(owner) {
+            Some(if spec.ends_with(':') { "spec" } else { "user" })
+        } else if is_unknown(group) {
+            Some("group")
+        } else {
+            None
         };
-        if let Some(wrong) = wrong {
-            context.error_line(&format!("chown: invalid {wrong}: ‘{written}’"));
+        if let Some(part) = invalid_part {
+            context.error_line(&format!("chown: invalid {part}: ‘{spec}’"));
             return Err(1);
         }
         if !group.is_empty() && group != owner {
             return Err(context.report_unsupported("chown with a group other than the user's own"));
         }
         owner.clone_into(&mut self.owner);
+
         Ok(if options.has('R') {
             with_contents(files, context)
         } else {
@@ -71,22 +75,25 @@ impl FileWork for Chown {
     }
 
     fn work(&mut self, file: &str, context: &mut ProgramContext) -> Result<(), String> {
-        let (path, user) = (context.resolve(file), context.user.clone());
-        let entry = context.files().find(&path, &user);
-        let entry =
-            entry.map_err(|error| format!("cannot access ‘{file}’: {}", wording::linux(error)))?;
-        let before = entry.owner.clone();
-        if user != "root" && (before != user || before != self.owner) {
+        let path = context.resolve(file);
+        let user = context.user.clone();
+        let entry = context
+            .files()
+            .find(&path, &user)
+            .map_err(|error| format!("cannot access ‘{file}’: {}", wording::linux(error)))?;
+        let old_owner = entry.owner.clone();
+        if user != "root" && (old_owner != user || old_owner != self.owner) {
             return Err(format!(
                 "changing ownership of ‘{file}’: Operation not permitted"
             ));
         }
+
         if let Some(entry) = context.files_mut().entry_mut(&path) {
             entry.owner.clone_from(&self.owner);
         }
-        if self.verbose && before != self.owner {
+        if self.verbose && old_owner != self.owner {
             context.line(&format!(
-                "changed ownership of ‘{file}’ from {before} to {}",
+                "changed ownership of ‘{file}’ from {old_owner} to {}",
                 self.owner
             ));
         }

@@ -1,4 +1,4 @@
-//! `cp`: copies files and folders (`docs/reference/host.md` 5).
+//! `cp`: copies files and directories (`docs/reference/host.md` 5).
 
 use serde::{Deserialize, Serialize};
 
@@ -13,19 +13,47 @@ use crate::{
     },
 };
 
-/// Options that only the real one has.
-const OTHERS: &str = "bdHlLPsSTuxZ attributes-only backup context dereference link no-dereference no-preserve \
-                      no-target-directory one-file-system parents reflink remove-destination sparse \
-                      strip-trailing-slashes suffix symbolic-link update";
+/// Real options that aren't simulated, in the format that [`parse`] expects.
+const UNSUPPORTED_OPTIONS: &str = "\
+    bdHlLPsSTuxZ attributes-only backup context dereference link no-dereference no-preserve \
+    no-target-directory one-file-system parents reflink remove-destination sparse \
+    strip-trailing-slashes suffix symbolic-link update";
 
-/// `cp`.
 #[derive(Clone, Debug, Default, PartialEq, Serialize, Deserialize)]
 pub struct Cp {
     target: Target,
     recursive: bool,
+    /// Whether copies keep the original's mode and modification time, and its owner if root runs
+    /// the command (`-p`).
     preserves: bool,
     force: bool,
     verbose: bool,
+}
+
+/// The source or destination of one copy.
+struct Location {
+    /// The path as it appears in messages.
+    name: String,
+    path: Path,
+}
+
+impl Location {
+    fn resolve(name: String, context: &ProgramContext) -> Self {
+        let path = context.resolve(&name);
+        Self { name, path }
+    }
+
+    /// Returns the location that's reached by following `components` from this directory.
+    fn join(&self, components: &[String]) -> Self {
+        let mut name = self.name.trim_end_matches('/').to_owned();
+        let mut path = self.path.clone();
+        for component in components {
+            name.push('/');
+            name.push_str(component);
+            path = path.join(component);
+        }
+        Self { name, path }
+    }
 }
 
 impl FileWork for Cp {
@@ -37,7 +65,7 @@ impl FileWork for Cp {
         arguments: &[String],
         context: &mut ProgramContext,
     ) -> Result<Vec<String>, i32> {
-        let known = [
+        let supported = [
             flag('r', "recursive"),
             flag('R', ""),
             flag('a', "archive"),
@@ -48,10 +76,17 @@ impl FileWork for Cp {
             flag('v', "verbose"),
             value('t', "target-directory"),
         ];
-        let options = parse(Self::NAME, arguments, &known, OTHERS, context)?;
+        let options = parse(
+            Self::NAME,
+            arguments,
+            &supported,
+            UNSUPPORTED_OPTIONS,
+            context,
+        )?;
         self.recursive = ['r', 'R', 'a'].iter().any(|letter| options.has(*letter));
         self.preserves = options.has('p') || options.has('a');
-        (self.force, self.verbose) = (options.has('f'), options.has('v'));
+        self.force = options.has('f');
+        self.verbose = options.has('v');
         self.target.start(Self::NAME, options, context)
     }
 
@@ -65,155 +100,164 @@ impl FileWork for Cp {
     }
 
     fn work(&mut self, file: &str, context: &mut ProgramContext) -> Result<(), String> {
-        let to = self.target.of(file);
-        let (from_path, to_path) = (context.resolve(file), context.resolve(&to));
-        let files = context.files();
-        if files.enter(&from_path, "root").is_err() {
-            return self.copy(file, &from_path, &to, &to_path, context);
+        let from = Location::resolve(file.to_owned(), context);
+        let to = Location::resolve(self.target.of(file), context);
+        let is_folder = context.files().enter(&from.path, "root").is_ok();
+        if !is_folder {
+            return self.copy_file(&from, &to, context);
         }
         if !self.recursive {
             return Err(format!("omitting directory ‘{file}’"));
         }
-        if to_path.parts().starts_with(from_path.parts()) {
+        if to.path.parts().starts_with(from.path.parts()) {
             return Err(format!(
-                "cannot copy a directory, ‘{file}’, into itself, ‘{to}’"
+                "cannot copy a directory, ‘{file}’, into itself, ‘{}’",
+                to.name
             ));
         }
-        let mut complaints = Vec::new();
-        for path in [from_path.clone()]
-            .into_iter()
-            .chain(files.below(&from_path))
-        {
-            let rest = &path.parts()[from_path.parts().len()..];
-            let into = rest
-                .iter()
-                .fold(to_path.clone(), |folder, name| folder.join(name));
-            let inner = |written: &str| {
-                [
-                    &[written.trim_end_matches('/')],
-                    &*rest.iter().map(String::as_str).collect::<Vec<_>>(),
-                ]
-                .concat()
-                .join("/")
-            };
-            let (shown, to_shown) = (inner(file), inner(&to));
-            let copied = match context
-                .files()
-                .find(&path, &context.user)
-                .is_ok_and(Entry::is_folder)
-            {
-                true => self.create_folder(&shown, &path, &to_shown, &into, context),
-                false => self.copy(&shown, &path, &to_shown, &into, context),
-            };
-            complaints.extend(copied.err());
-        }
-        if complaints.is_empty() {
-            Ok(())
-        } else {
-            Err(complaints.join("\ncp: "))
-        }
+        self.copy_tree(&from, &to, context)
     }
 }
 
 impl Cp {
-    fn create_folder(
+    /// Copies a directory recursively. Continues past failures and returns all their messages
+    /// together.
+    fn copy_tree(
         &self,
-        from: &str,
-        from_path: &Path,
-        to: &str,
-        path: &Path,
+        from: &Location,
+        to: &Location,
         context: &mut ProgramContext,
     ) -> Result<(), String> {
-        let (user, now) = (context.user.clone(), context.now());
+        let descendants = context.files().below(&from.path);
+        let mut errors = Vec::new();
+        for path in std::iter::once(from.path.clone()).chain(descendants) {
+            let relative = &path.parts()[from.path.parts().len()..];
+            let source = from.join(relative);
+            let destination = to.join(relative);
+            let entry = context.files().find(&path, &context.user);
+            let result = if entry.is_ok_and(Entry::is_folder) {
+                self.create_folder(&source, &destination, context)
+            } else {
+                self.copy_file(&source, &destination, context)
+            };
+            errors.extend(result.err());
+        }
+
+        if errors.is_empty() {
+            Ok(())
+        } else {
+            Err(errors.join("\ncp: "))
+        }
+    }
+
+    /// Creates the directory `to` with the same mode as `from`, unless it already exists.
+    fn create_folder(
+        &self,
+        from: &Location,
+        to: &Location,
+        context: &mut ProgramContext,
+    ) -> Result<(), String> {
+        let user = context.user.clone();
+        let now = context.now();
         let mode = context
             .files()
-            .find(from_path, "root")
+            .find(&from.path, "root")
             .map_or(0o755, |entry| entry.mode);
-        match context.files().find(path, &user).map(Entry::is_folder) {
-            Ok(true) => return Ok(()),
-            Ok(false) => {
-                return Err(format!(
-                    "cannot overwrite non-directory ‘{to}’ with directory ‘{from}’"
-                ));
+        if let Ok(existing) = context.files().find(&to.path, &user) {
+            if existing.is_folder() {
+                return Ok(());
             }
-            Err(_) => {}
+            return Err(format!(
+                "cannot overwrite non-directory ‘{}’ with directory ‘{}’",
+                to.name, from.name
+            ));
         }
-        let created = context.files_mut().create_folder(path, mode, &user, now);
-        created.map_err(|error| {
-            format!("cannot create directory ‘{to}’: {}", wording::linux(error))
-        })?;
-        self.finish(from, from_path, to, path, context);
+
+        context
+            .files_mut()
+            .create_folder(&to.path, mode, &user, now)
+            .map_err(|error| {
+                format!(
+                    "cannot create directory ‘{}’: {}",
+                    to.name,
+                    wording::linux(error)
+                )
+            })?;
+        self.finish_copy(from, to, context);
         Ok(())
     }
 
-    /// Copies a file.
-    fn copy(
+    fn copy_file(
         &self,
-        from: &str,
-        from_path: &Path,
-        to: &str,
-        to_path: &Path,
+        from: &Location,
+        to: &Location,
         context: &mut ProgramContext,
     ) -> Result<(), String> {
-        let (user, now) = (context.user.clone(), context.now());
-        let exists = context.files().find(to_path, &user).is_ok();
-        if from_path == to_path && exists {
-            return Err(format!("‘{from}’ and ‘{to}’ are the same file"));
+        let user = context.user.clone();
+        let now = context.now();
+        let exists = context.files().find(&to.path, &user).is_ok();
+        if from.path == to.path && exists {
+            return Err(format!(
+                "‘{}’ and ‘{}’ are the same file",
+                from.name, to.name
+            ));
         }
         if exists && self.target.keeps {
             return Ok(());
         }
-        if !exists && to.ends_with('/') && context.files().find(from_path, &user).is_ok() {
+        if !exists && to.name.ends_with('/') && context.files().find(&from.path, &user).is_ok() {
             return Err(format!(
-                "cannot create regular file ‘{to}’: Not a directory"
+                "cannot create regular file ‘{}’: Not a directory",
+                to.name
             ));
         }
+
         let files = context.files_mut();
-        let mut copied = files.copy(from_path, to_path, &user, now);
+        let mut result = files.copy(&from.path, &to.path, &user, now);
+        // With `-f`, a destination that isn't writable is removed and the copy is retried.
         if self.force
-            && matches!(copied, Err(CopyError::Target(_, FileError::Denied)))
-            && files.remove_as(to_path, &user).is_ok()
+            && matches!(result, Err(CopyError::Target(_, FileError::Denied)))
+            && files.remove_as(&to.path, &user).is_ok()
         {
-            copied = files.copy(from_path, to_path, &user, now);
+            result = files.copy(&from.path, &to.path, &user, now);
         }
-        copied.map_err(|error| match error {
-            CopyError::Source(FileError::Denied) => {
-                format!("cannot open ‘{from}’ for reading: Permission denied")
-            }
-            CopyError::Source(error) => format!("cannot stat ‘{from}’: {}", wording::linux(error)),
-            CopyError::Target(_, FileError::Full) => {
-                format!("error writing ‘{to}’: No space left on device")
-            }
-            CopyError::Target(_, error) => format!(
-                "cannot create regular file ‘{to}’: {}",
-                wording::linux(error)
-            ),
-        })?;
-        self.finish(from, from_path, to, to_path, context);
+        result.map_err(|error| copy_error_message(error, &from.name, &to.name))?;
+
+        self.finish_copy(from, to, context);
         Ok(())
     }
 
-    /// Gives a copy what it keeps of its source, and says what was done.
-    fn finish(
-        &self,
-        from: &str,
-        from_path: &Path,
-        to: &str,
-        to_path: &Path,
-        context: &mut ProgramContext,
-    ) {
-        let source = context.files().find(from_path, "root").cloned();
+    /// Preserves attributes (`-p`) and reports the copy (`-v`), if those options are set.
+    fn finish_copy(&self, from: &Location, to: &Location, context: &mut ProgramContext) {
+        let source = context.files().find(&from.path, "root").cloned();
         let is_root = context.user == "root";
         if self.preserves
-            && let (Ok(source), Some(copy)) = (source, context.files_mut().entry_mut(to_path))
+            && let (Ok(source), Some(copy)) = (source, context.files_mut().entry_mut(&to.path))
         {
-            (copy.mode, copy.modified) = (source.mode, source.modified);
+            copy.mode = source.mode;
+            copy.modified = source.modified;
             if is_root {
                 copy.owner = source.owner;
             }
         }
         if self.verbose {
-            context.line(&format!("‘{from}’ -> ‘{to}’"));
+            context.line(&format!("‘{}’ -> ‘{}’", from.name, to.name));
         }
+    }
+}
+
+fn copy_error_message(error: CopyError, from: &str, to: &str) -> String {
+    match error {
+        CopyError::Source(FileError::Denied) => {
+            format!("cannot open ‘{from}’ for reading: Permission denied")
+        }
+        CopyError::Source(error) => format!("cannot stat ‘{from}’: {}", wording::linux(error)),
+        CopyError::Target(_, FileError::Full) => {
+            format!("error writing ‘{to}’: No space left on device")
+        }
+        CopyError::Target(_, error) => format!(
+            "cannot create regular file ‘{to}’: {}",
+            wording::linux(error)
+        ),
     }
 }

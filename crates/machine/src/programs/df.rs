@@ -1,4 +1,4 @@
-//! `df`: how full the disk is. The disk is as large as what users of a machine may write.
+//! `df`: reports disk usage. The disk's size is the file system's [`QUOTA`].
 
 use serde::{Deserialize, Serialize};
 
@@ -12,26 +12,26 @@ use crate::{
     },
 };
 
-/// Options that only the real one has.
-const OTHERS: &str =
+/// Real options that aren't simulated, in the format that [`parse`] expects.
+const UNSUPPORTED_OPTIONS: &str =
     "aBilmPtx all block-size exclude-type inodes local output portability total type";
 
-/// `df`.
 #[derive(Clone, Debug, Default, PartialEq, Serialize, Deserialize)]
 pub struct Df;
 
 impl SimpleProgram for Df {
     fn run(&self, arguments: &[String], context: &mut ProgramContext) -> i32 {
-        let known = [
+        let supported = [
             flag('h', "human-readable"),
             flag('H', "si"),
             flag('k', ""),
             flag('T', "print-type"),
         ];
-        let options = match parse("df", arguments, &known, OTHERS, context) {
+        let options = match parse("df", arguments, &supported, UNSUPPORTED_OPTIONS, context) {
             Ok(options) => options,
             Err(status) => return status,
         };
+
         for file in &options.operands {
             let path = context.resolve(file);
             if !path.parts().is_empty()
@@ -41,39 +41,42 @@ impl SimpleProgram for Df {
                 return 1;
             }
         }
-        let used = context.files().used().min(QUOTA);
+
         let is_human = options.has('h') || options.has('H');
-        let shown = |bytes: usize| {
+        let format_size = |bytes: usize| {
             if is_human {
                 human(bytes as u64)
             } else {
                 bytes.div_ceil(1024).to_string()
             }
         };
-        let (size, free, percent) = (
-            shown(QUOTA),
-            shown(QUOTA - used),
-            (used * 100).div_ceil(QUOTA),
-        );
-        let titles = if is_human {
-            ["Size", "Avail"]
+        let used_bytes = context.files().used().min(QUOTA);
+        let size = format_size(QUOTA);
+        let used = format_size(used_bytes);
+        let free = format_size(QUOTA - used_bytes);
+        let percent = (used_bytes * 100).div_ceil(QUOTA);
+
+        let (size_heading, free_heading) = if is_human {
+            ("Size", "Avail")
         } else {
-            ["1K-blocks", "Available"]
+            ("1K-blocks", "Available")
         };
-        let (kind, kind_title) = if options.has('T') {
-            (" xfs ", " Type")
+        let (type_heading, fs_type) = if options.has('T') {
+            (" Type", " xfs ")
         } else {
             ("", "")
         };
-        let widths = titles.map(str::len).map(|width| width.max(5));
-        let used = shown(used);
+        let size_width = size_heading.len().max(5);
+        let free_width = free_heading.len().max(5);
+
         context.line(&format!(
-            "Filesystem    {kind_title} {:>3$} {:>5} {:>4$} Use% Mounted on",
-            titles[0], "Used", titles[1], widths[0], widths[1],
+            "Filesystem    {type_heading} {size_heading:>size_width$} {:>5} \
+             {free_heading:>free_width$} Use% Mounted on",
+            "Used",
         ));
         context.line(&format!(
-            "/dev/xvda1    {kind} {size:>0$} {used:>5} {free:>1$} {percent:>3}% /",
-            widths[0], widths[1]
+            "/dev/xvda1    {fs_type} {size:>size_width$} {used:>5} {free:>free_width$} \
+             {percent:>3}% /"
         ));
         0
     }

@@ -1,5 +1,7 @@
-//! `vi`, `vim`, `nano` and `notepad`: the editor of the front end, with what the real program says where a file cannot
-//! be saved (`docs/reference/host.md` 5).
+//! `vi`, `vim`, `nano`, and `notepad` (`docs/reference/host.md` 5).
+//!
+//! They all open the front end's own editor. If the file can't be saved, the learner sees the error
+//! that the real program would show.
 
 use dojo_base::{
     SIMULATOR,
@@ -16,19 +18,21 @@ use crate::{
     support::wording,
 };
 
-/// `vim`, and `vi`, which is the same program.
-pub type Vim = Editor<'v'>;
-/// `nano`.
-pub type Nano = Editor<'n'>;
-/// `notepad`.
-pub type Notepad = Editor<'w'>;
+const VIM: char = 'v';
+const NANO: char = 'n';
+const NOTEPAD: char = 'w';
 
-/// An editor. It waits until the front end has saved the file, or was left.
+pub type Vim = Editor<VIM>;
+pub type Nano = Editor<NANO>;
+pub type Notepad = Editor<NOTEPAD>;
+
+/// An editing session, which lasts until the learner saves the file or closes the editor. `KIND`
+/// selects the program to imitate.
 #[derive(Clone, Debug, Default, PartialEq, Serialize, Deserialize)]
 pub struct Editor<const KIND: char> {
-    /// The whole path of the file.
+    /// The absolute path of the file being edited.
     path: String,
-    /// The text in the editor, once the learner has typed there.
+    /// The unsaved text, or `None` if the learner hasn't typed anything yet.
     #[serde(default, skip_serializing_if = "Option::is_none")]
     draft: Option<String>,
 }
@@ -47,7 +51,7 @@ impl<const KIND: char> Run for Editor<KIND> {
     fn handle(&mut self, event: Event, context: &mut ProgramContext) -> Outcome {
         match event {
             Event::Started(arguments) => self.open(&arguments, context),
-            // A larger text fits neither into the file nor into the storage of a browser.
+            // A larger draft wouldn't fit in the file system or in browser storage.
             Event::Bytes(text) if text.len() <= QUOTA => {
                 self.draft = String::from_utf8(text).ok();
                 Outcome::Running
@@ -61,23 +65,31 @@ impl<const KIND: char> Run for Editor<KIND> {
 }
 
 impl<const KIND: char> Editor<KIND> {
+    const NAME: &'static str = match KIND {
+        VIM => "vim",
+        NANO => "nano",
+        _ => "notepad",
+    };
+
     fn open(&mut self, arguments: &[String], context: &mut ProgramContext) -> Outcome {
-        let Some(file) = arguments.iter().rfind(|word| !word.starts_with(['-', '+'])) else {
+        let Some(file) = arguments
+            .iter()
+            .rfind(|argument| !argument.starts_with(['-', '+']))
+        else {
             context.console.not_simulated(format!(
-                "The {SIMULATOR} editor needs a file name. Run the command again with the name of the file to edit."
+                "The {SIMULATOR} editor needs a file name. Run the command again with the name of \
+                 the file to edit."
             ));
             return Outcome::Ended(1);
         };
         let path = context.resolve(file);
         self.path = context.files().style().display(&path);
+
         let problem = match context.read(file) {
-            Ok(bytes) if std::str::from_utf8(bytes).is_ok_and(|text| !text.contains('\0')) => None,
-            Ok(_) => Some("The editor can only open text files.".to_owned()),
-            Err(FileError::Missing) => None,
-            Err(error) => Some(format!("{}.", wording::linux(error))),
-        };
-        let Some(problem) = problem else {
-            return Outcome::Running;
+            Ok(bytes) if is_text(bytes) => return Outcome::Running,
+            Err(FileError::Missing) => return Outcome::Running,
+            Ok(_) => "The editor can only open text files.".to_owned(),
+            Err(error) => format!("{}.", wording::linux(error)),
         };
         context
             .console
@@ -87,34 +99,31 @@ impl<const KIND: char> Editor<KIND> {
     }
 
     fn save(&self, mut text: Vec<u8>, context: &mut ProgramContext) -> Outcome {
-        // The editors of Linux end the last line.
-        if KIND != 'w' && text.last().is_some_and(|last| *last != b'\n') {
+        // The Linux editors add a final newline if it's missing.
+        if KIND != NOTEPAD && text.last().is_some_and(|last| *last != b'\n') {
             text.push(b'\n');
         }
-        let (path, user, now) = (
-            context.resolve(&self.path),
-            context.user.clone(),
-            context.now(),
-        );
+
+        let path = context.resolve(&self.path);
+        let user = context.user.clone();
+        let now = context.now();
         let Err(error) = context.files_mut().write_as(&path, text, &user, now) else {
             return Outcome::Ended(0);
         };
-        let (path, why) = (&self.path, wording::linux(error));
-        let words = match KIND {
-            'v' => format!("\"{path}\" E212: Can't open file for writing"),
-            'n' => format!("[ Error writing {path}: {why} ]"),
-            _ => format!("{path}\n{}", wording::DENIED),
+
+        let message = match KIND {
+            VIM => format!("\"{}\" E212: Can't open file for writing", self.path),
+            NANO => format!("[ Error writing {}: {} ]", self.path, wording::linux(error)),
+            _ => format!("{}\n{}", self.path, wording::DENIED),
         };
         context.console.notice(format!(
-            "{words}\nYour changes weren't saved. The editor is still open."
+            "{message}\nYour changes weren't saved. The editor is still open."
         ));
         context.refuse(Self::NAME, "no-permission");
         Outcome::Running
     }
+}
 
-    const NAME: &'static str = match KIND {
-        'v' => "vim",
-        'n' => "nano",
-        _ => "notepad",
-    };
+fn is_text(bytes: &[u8]) -> bool {
+    std::str::from_utf8(bytes).is_ok_and(|text| !text.contains('\0'))
 }

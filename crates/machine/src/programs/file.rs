@@ -1,4 +1,4 @@
-//! `file`: what kind of data a file holds.
+//! `file`: identifies the type of a file from its contents.
 
 use serde::{Deserialize, Serialize};
 
@@ -11,26 +11,45 @@ use crate::{
     },
 };
 
-/// `file`.
+/// Real options that aren't simulated, in the format that [`parse`] expects.
+const UNSUPPORTED_OPTIONS: &str = "cCeFfhiklLmnNprsvzZ0 mime";
+
+const USAGE: &str = "\
+Usage: file [-bchikLlNnprsvz0] [--apple] [--mime-encoding] [--mime-type]
+            [-e testname] [-F separator] [-f namefile] [-m magicfiles] file ...
+       file -C [-m magicfiles]
+       file [--help]";
+
+/// File types that are recognized by how they start, as (prefix, description) pairs.
+const SIGNATURES: [(&str, &str); 5] = [
+    ("-----BEGIN CERTIFICATE-----", "PEM certificate"),
+    ("-----BEGIN CERTIFICATE REQ", "PEM certificate request"),
+    ("-----BEGIN RSA PRIVATE", "PEM RSA private key"),
+    (
+        "#!/bin/bash",
+        "Bourne-Again shell script, ASCII text executable",
+    ),
+    ("#!/bin/sh", "POSIX shell script, ASCII text executable"),
+];
+
+/// A line with more bytes than this is reported as "very long".
+const LONG_LINE_THRESHOLD: usize = 300;
+
 #[derive(Clone, Debug, Default, PartialEq, Serialize, Deserialize)]
 pub struct File;
 
 impl SimpleProgram for File {
     fn run(&self, arguments: &[String], context: &mut ProgramContext) -> i32 {
-        let options = match parse(
-            "file",
-            arguments,
-            &[flag('b', "brief")],
-            "cCeFfhiklLmnNprsvzZ0 mime",
-            context,
-        ) {
+        let supported = [flag('b', "brief")];
+        let options = match parse("file", arguments, &supported, UNSUPPORTED_OPTIONS, context) {
             Ok(options) => options,
             Err(status) => return status,
         };
         if options.operands.is_empty() {
-            context.error_line("Usage: file [-bchikLlNnprsvz0] [--apple] [--mime-encoding] [--mime-type]\n            [-e testname] [-F separator] [-f namefile] [-m magicfiles] file ...\n       file -C [-m magicfiles]\n       file [--help]");
+            context.error_line(USAGE);
             return 1;
         }
+
         let width = options
             .operands
             .iter()
@@ -38,68 +57,66 @@ impl SimpleProgram for File {
             .max()
             .unwrap_or(0);
         for file in &options.operands {
-            let kind = match context.files().find(&context.resolve(file), &context.user) {
+            let description = match context.files().find(&context.resolve(file), &context.user) {
                 Err(error) => format!("cannot open ({})", wording::linux(error)),
                 Ok(entry) if entry.is_folder() => "directory".to_owned(),
                 Ok(entry) if matches!(entry.contents, Contents::Program { .. }) => {
                     return context.report_unsupported("running the file command on an executable");
                 }
                 Ok(_) => match context.read(file) {
-                    Ok(bytes) => kind(bytes),
+                    Ok(bytes) => describe(bytes),
                     Err(_) => "regular file, no read permission".to_owned(),
                 },
             };
-            let name = format!("{file}:");
-            context.line(&if options.has('b') {
-                kind
+            if options.has('b') {
+                context.line(&description);
             } else {
-                format!("{name:<width$} {kind}")
-            });
+                let label = format!("{file}:");
+                context.line(&format!("{label:<width$} {description}"));
+            }
         }
         0
     }
 }
 
-fn kind(bytes: &[u8]) -> String {
-    const BEGINNINGS: [(&str, &str); 5] = [
-        ("-----BEGIN CERTIFICATE-----", "PEM certificate"),
-        ("-----BEGIN CERTIFICATE REQ", "PEM certificate request"),
-        ("-----BEGIN RSA PRIVATE", "PEM RSA private key"),
-        (
-            "#!/bin/bash",
-            "Bourne-Again shell script, ASCII text executable",
-        ),
-        ("#!/bin/sh", "POSIX shell script, ASCII text executable"),
-    ];
+fn describe(bytes: &[u8]) -> String {
     let Ok(text) = std::str::from_utf8(bytes) else {
         return "data".to_owned();
     };
-    if let Some((_, kind)) = BEGINNINGS.iter().find(|(start, _)| text.starts_with(start)) {
-        return (*kind).to_owned();
+    if let Some((_, description)) = SIGNATURES
+        .iter()
+        .find(|(prefix, _)| text.starts_with(prefix))
+    {
+        return (*description).to_owned();
     }
-    let is_control =
+    if text.is_empty() {
+        return "empty".to_owned();
+    }
+    if text.len() == 1 {
+        return "very short file (no magic)".to_owned();
+    }
+    let is_binary =
         |character: char| character.is_control() && !"\t\n\r\x0c\x1b\x08\x07".contains(character);
-    let details = match () {
-        () if text.is_empty() => return "empty".to_owned(),
-        () if text.len() == 1 => return "very short file (no magic)".to_owned(),
-        () if text.contains(is_control) => return "data".to_owned(),
-        () if !text.contains('\n') => ", with no line terminators",
-        () if text.lines().count() == text.matches("\r\n").count() => {
-            ", with CRLF line terminators"
-        }
-        () => "",
+    if text.contains(is_binary) {
+        return "data".to_owned();
+    }
+
+    let encoding = if text.is_ascii() {
+        "ASCII"
+    } else {
+        "UTF-8 Unicode"
     };
-    let long = if text.lines().any(|line| line.len() > 300) {
+    let long_lines = if text.lines().any(|line| line.len() > LONG_LINE_THRESHOLD) {
         ", with very long lines"
     } else {
         ""
     };
-    format!(
-        "{} text{long}{details}",
-        if text.is_ascii() {
-            "ASCII"
-        } else {
-            "UTF-8 Unicode"
-        }
-    )
+    let terminators = if !text.contains('\n') {
+        ", with no line terminators"
+    } else if text.lines().count() == text.matches("\r\n").count() {
+        ", with CRLF line terminators"
+    } else {
+        ""
+    };
+    format!("{encoding} text{long_lines}{terminators}")
 }

@@ -1,6 +1,6 @@
-//! `ls`: what a folder of Linux looks like (`docs/reference/host.md` 5).
+//! `ls`: lists files and directories (`docs/reference/host.md` 5).
 
-use std::fmt::Write;
+use std::{cmp::Reverse, fmt::Write};
 
 use dojo_base::clock::LabTime;
 use serde::{Deserialize, Serialize};
@@ -9,7 +9,7 @@ use crate::{
     files::{Contents, Entry, FileError, Path},
     kernel::{context::ProgramContext, run::SimpleProgram, streams::Sink},
     support::{
-        collation::place,
+        collation,
         options::{Options, flag, parse, value},
         permissions,
         sizes::human,
@@ -17,25 +17,26 @@ use crate::{
     },
 };
 
-/// Options that only the real one has.
-const OTHERS: &str = "bBcDfgGHiIkLmnNopqQsTuUvwxXZ author block-size context dereference escape file-type format \
-                      full-time group-directories-first hide ignore ignore-backups indicator-style inode literal \
-                      no-group numeric-uid-gid quote-name quoting-style show-control-chars si size sort tabsize time \
-                      time-style width";
+/// Real options that aren't simulated, in the format that [`parse`] expects.
+const UNSUPPORTED_OPTIONS: &str = "\
+    bBcDfgGHiIkLmnNopqQsTuUvwxXZ author block-size context dereference escape file-type format \
+    full-time group-directories-first hide ignore ignore-backups indicator-style inode literal \
+    no-group numeric-uid-gid quote-name quoting-style show-control-chars si size sort tabsize time \
+    time-style width";
 
-/// `ls`.
 #[derive(Clone, Debug, Default, PartialEq, Serialize, Deserialize)]
 pub struct Ls;
 
-/// Columns of the emulated screen.
-const SCREEN: usize = 80;
+const SCREEN_WIDTH: usize = 80;
 
-/// Exit status after a serious mistake.
-const TROUBLE: i32 = 2;
+/// The number of spaces between columns.
+const COLUMN_GAP: usize = 2;
+
+const EXIT_ERROR: i32 = 2;
 
 impl SimpleProgram for Ls {
     fn run(&self, arguments: &[String], context: &mut ProgramContext) -> i32 {
-        let known = [
+        let supported = [
             flag('l', ""),
             flag('a', "all"),
             flag('A', "almost-all"),
@@ -48,144 +49,158 @@ impl SimpleProgram for Ls {
             flag('r', "reverse"),
             flag('F', "classify"),
             flag('C', ""),
-            // Colours are not shown.
+            // Accepted, but the output is never colored.
             value('\0', "color"),
         ];
-        // A colour needs no value.
+        // Drop a bare `--color` so that it doesn't take the next argument as its value.
         let arguments: Vec<String> = arguments
             .iter()
-            .filter(|word| *word != "--color")
+            .filter(|argument| *argument != "--color")
             .cloned()
             .collect();
-        let options = match parse("ls", &arguments, &known, OTHERS, context) {
+        let options = match parse("ls", &arguments, &supported, UNSUPPORTED_OPTIONS, context) {
             Ok(options) => options,
-            Err(1) => return TROUBLE,
+            Err(1) => return EXIT_ERROR,
             Err(status) => return status,
         };
-        let named = if options.operands.is_empty() {
+        let operands = if options.operands.is_empty() {
             vec![".".to_owned()]
         } else {
             options.operands.clone()
         };
+
         let mut listing = Listing {
             context,
             options,
-            text: String::new(),
-            complaints: String::new(),
+            output: String::new(),
+            errors: String::new(),
         };
-        listing.all(named);
-        let Listing {
-            text, complaints, ..
-        } = listing;
-        context.error(&complaints);
-        context.print(&text);
-        if complaints.is_empty() { 0 } else { TROUBLE }
+        listing.list_operands(operands);
+
+        let Listing { output, errors, .. } = listing;
+        context.error(&errors);
+        context.print(&output);
+        if errors.is_empty() { 0 } else { EXIT_ERROR }
     }
 }
 
+/// Collects the output and error messages of one `ls` command.
 struct Listing<'a, 'b> {
     context: &'a ProgramContext<'b>,
     options: Options,
-    text: String,
-    complaints: String,
+    output: String,
+    errors: String,
 }
 
 impl Listing<'_, '_> {
-    /// Lists files first, and then what is in each folder.
-    fn all(&mut self, named: Vec<String>) {
-        let (mut files, mut folders) = (Vec::new(), Vec::new());
-        for name in named {
+    /// Lists the operands that are files, followed by the contents of those that are directories.
+    fn list_operands(&mut self, operands: Vec<String>) {
+        let mut files = Vec::new();
+        let mut folders = Vec::new();
+        for name in operands {
             let path = self.context.resolve(&name);
-            let found = match path.parts() {
-                [] => Ok(self.dot(&name, &path)),
-                _ => self
-                    .context
+            let entry = if path.parts().is_empty() {
+                Ok(self.entry_named(&name, &path))
+            } else {
+                self.context
                     .files()
                     .find(&path, &self.context.user)
-                    .cloned(),
+                    .cloned()
             };
-            match found {
+            match entry {
                 Ok(entry) if entry.is_folder() && !self.options.has('d') => {
-                    folders.push((name, path))
+                    folders.push((name, path));
                 }
                 Ok(entry) => files.push(Entry { name, ..entry }),
                 Err(error) => {
-                    self.complain(&format!("cannot access {name}: {}", wording::linux(error)))
+                    self.add_error(&format!("cannot access {name}: {}", wording::linux(error)));
                 }
             }
         }
-        let is_titled =
-            files.len() + folders.len() > 1 || self.options.has('R') || !self.complaints.is_empty();
+        let has_headings =
+            files.len() + folders.len() > 1 || self.options.has('R') || !self.errors.is_empty();
+
         self.sort(&mut files);
-        let here = self.context.folder.clone();
-        self.text = self.names(&files.iter().collect::<Vec<_>>(), &here);
-        // The first one is at the end.
-        folders.sort_by_cached_key(|(name, _)| std::cmp::Reverse(place(name)));
+        self.output = self.format_entries(&files, &self.context.folder);
+
+        // The directories form a stack, so they're pushed in reverse order.
+        folders.sort_by_cached_key(|(name, _)| Reverse(collation::place(name)));
         while let Some((name, path)) = folders.pop() {
-            let mut entries = match self.context.files().list(&path, &self.context.user) {
-                Ok(entries) => entries.into_iter().cloned().collect::<Vec<_>>(),
-                Err(FileError::Denied) => {
-                    self.complain(&format!("cannot open directory {name}: Permission denied"));
-                    continue;
-                }
-                Err(error) => {
-                    self.complain(&format!("cannot access {name}: {}", wording::linux(error)));
-                    continue;
-                }
+            let Some(entries) = self.read_entries(&name, &path) else {
+                continue;
             };
-            entries.retain(|entry| {
-                self.options.has('a') || self.options.has('A') || !entry.name.starts_with('.')
-            });
-            if self.options.has('a') {
-                entries.extend([self.dot(".", &path), self.dot("..", &path.parent())]);
-            }
-            self.sort(&mut entries);
-            if is_titled {
-                let space = if self.text.is_empty() { "" } else { "\n" };
-                let _ = writeln!(self.text, "{space}{name}:");
+
+            if has_headings {
+                let separator = if self.output.is_empty() { "" } else { "\n" };
+                let _ = writeln!(self.output, "{separator}{name}:");
             }
             if self.options.has('l') {
-                let blocks: u64 = entries
+                // The total is in KiB, and files occupy whole 4 KiB blocks.
+                let total: u64 = entries
                     .iter()
                     .map(|entry| entry.size().div_ceil(4096) * 4)
                     .sum();
-                let _ = writeln!(self.text, "total {blocks}");
+                let _ = writeln!(self.output, "total {total}");
             }
-            self.text += &self.names(&entries.iter().collect::<Vec<_>>(), &path);
+            self.output += &self.format_entries(&entries, &path);
+
             if self.options.has('R') {
-                let inner = entries
-                    .iter()
-                    .filter(|entry| entry.is_folder() && !matches!(&*entry.name, "." | ".."));
-                let above = name.trim_end_matches('/');
-                folders.extend(
-                    inner
-                        .rev()
-                        .map(|entry| (format!("{above}/{}", entry.name), path.join(&entry.name))),
-                );
+                let parent = name.trim_end_matches('/');
+                for entry in entries.iter().rev() {
+                    if entry.is_folder() && !matches!(&*entry.name, "." | "..") {
+                        folders.push((format!("{parent}/{}", entry.name), path.join(&entry.name)));
+                    }
+                }
             }
         }
     }
 
-    fn complain(&mut self, words: &str) {
-        let _ = writeln!(self.complaints, "ls: {words}");
+    /// Returns the entries to show for a directory, in display order. If the directory can't be
+    /// read, records an error and returns `None`.
+    fn read_entries(&mut self, name: &str, path: &Path) -> Option<Vec<Entry>> {
+        let mut entries = match self.context.files().list(path, &self.context.user) {
+            Ok(entries) => entries.into_iter().cloned().collect::<Vec<_>>(),
+            Err(FileError::Denied) => {
+                self.add_error(&format!("cannot open directory {name}: Permission denied"));
+                return None;
+            }
+            Err(error) => {
+                self.add_error(&format!("cannot access {name}: {}", wording::linux(error)));
+                return None;
+            }
+        };
+
+        if self.options.has('a') {
+            entries.push(self.entry_named(".", path));
+            entries.push(self.entry_named("..", &path.parent()));
+        } else if !self.options.has('A') {
+            entries.retain(|entry| !entry.name.starts_with('.'));
+        }
+        self.sort(&mut entries);
+        Some(entries)
     }
 
-    /// Sorts entries by name, or as the options ask.
+    fn add_error(&mut self, message: &str) {
+        let _ = writeln!(self.errors, "ls: {message}");
+    }
+
+    /// Sorts by modification time (`-t`), size (`-S`), or name. Ties are broken by name.
     fn sort(&self, entries: &mut [Entry]) {
-        entries.sort_by_cached_key(|entry| place(&entry.name));
+        entries.sort_by_cached_key(|entry| collation::place(&entry.name));
         if self.options.has('t') {
-            entries.sort_by_key(|entry| std::cmp::Reverse(entry.modified));
+            entries.sort_by_key(|entry| Reverse(entry.modified));
         } else if self.options.has('S') {
-            entries.sort_by_key(|entry| std::cmp::Reverse(entry.size()));
+            entries.sort_by_key(|entry| Reverse(entry.size()));
         }
         if self.options.has('r') {
             entries.reverse();
         }
     }
 
-    /// Returns the entry of a folder under the name `.` or `..`.
-    fn dot(&self, name: &str, path: &Path) -> Entry {
-        let found = self.context.files().find(path, "root").ok().cloned();
+    /// Returns the entry for the directory at `path` under another name, such as `.` or `..`. The
+    /// root directory has no entry of its own, so it gets a made-up one.
+    fn entry_named(&self, name: &str, path: &Path) -> Entry {
+        let entry = self.context.files().find(path, "root").ok().cloned();
         let root = Entry {
             name: String::new(),
             contents: Contents::Folder,
@@ -195,127 +210,136 @@ impl Listing<'_, '_> {
         };
         Entry {
             name: name.to_owned(),
-            ..found.unwrap_or(root)
+            ..entry.unwrap_or(root)
         }
     }
 
-    /// Counts the names of a folder: its own, its `.`, and the `..` of each folder in it.
-    fn links(&self, entry: &Entry, folder: &Path) -> usize {
+    /// Counts the hard links to a directory: its name in `parent`, its own `.`, and the `..` in
+    /// each subdirectory.
+    fn link_count(&self, entry: &Entry, parent: &Path) -> usize {
         let files = self.context.files();
-        let path = files.style().resolve(folder, &entry.name);
-        let inside = files.list(&path, "root").unwrap_or_default();
-        2 + inside.iter().filter(|entry| entry.is_folder()).count()
+        let path = files.style().resolve(parent, &entry.name);
+        let children = files.list(&path, "root").unwrap_or_default();
+        2 + children.iter().filter(|entry| entry.is_folder()).count()
     }
 
-    /// Returns entries of a folder in the form that the options ask for. Names stand in columns on a terminal only.
-    fn names(&self, entries: &[&Entry], folder: &Path) -> String {
+    /// Formats entries in the layout that the options select. The default is columns on a terminal,
+    /// and one name per line elsewhere.
+    fn format_entries(&self, entries: &[Entry], parent: &Path) -> String {
         if self.options.has('l') {
-            return self.rows(entries, folder);
+            return self.format_long(entries, parent);
         }
-        let names: Vec<String> = entries.iter().map(|entry| self.name(entry)).collect();
-        let is_in_columns = self.context.streams.output == Sink::Terminal || self.options.has('C');
-        match is_in_columns && !self.options.has('1') {
-            true => columns(&names.iter().map(String::as_str).collect::<Vec<_>>()),
-            false => names.iter().map(|name| format!("{name}\n")).collect(),
+
+        let names: Vec<String> = entries
+            .iter()
+            .map(|entry| self.format_name(entry))
+            .collect();
+        let uses_columns = self.context.streams.output == Sink::Terminal || self.options.has('C');
+        if uses_columns && !self.options.has('1') {
+            format_columns(&names)
+        } else {
+            names.iter().map(|name| format!("{name}\n")).collect()
         }
     }
 
-    /// Returns the name of an entry, with a sign for its kind where that is asked for.
-    fn name(&self, entry: &Entry) -> String {
-        let sign = match entry {
-            _ if !self.options.has('F') => "",
-            entry if entry.is_folder() => "/",
-            entry if entry.mode & 0o111 != 0 => "*",
-            _ => "",
+    /// Returns an entry's name, followed by a type indicator if `-F` is set.
+    fn format_name(&self, entry: &Entry) -> String {
+        let indicator = if !self.options.has('F') {
+            ""
+        } else if entry.is_folder() {
+            "/"
+        } else if entry.mode & 0o111 != 0 {
+            "*"
+        } else {
+            ""
         };
-        format!("{}{sign}", entry.name)
+        format!("{}{indicator}", entry.name)
     }
 
-    /// Returns the rows of `ls -l`, each column as wide as its widest cell.
-    fn rows(&self, entries: &[&Entry], folder: &Path) -> String {
-        let size = |entry: &Entry| {
-            if self.options.has('h') {
-                human(entry.size())
-            } else {
-                entry.size().to_string()
-            }
-        };
-        let owners = entries
+    /// Formats entries for `ls -l`, with the owners and sizes aligned.
+    fn format_long(&self, entries: &[Entry], parent: &Path) -> String {
+        let owner_width = entries
             .iter()
             .map(|entry| entry.owner.len())
             .max()
             .unwrap_or(0);
-        let sizes = entries
+        let size_width = entries
             .iter()
-            .map(|entry| size(entry).len())
+            .map(|entry| self.format_size(entry).len())
             .max()
             .unwrap_or(0);
-        let mut rows = String::new();
+
+        let mut output = String::new();
         for entry in entries {
             let (kind, links) = if entry.is_folder() {
-                ('d', self.links(entry, folder))
+                ('d', self.link_count(entry, parent))
             } else {
                 ('-', 1)
             };
-            let (mode, owner, size, when) = (
-                permissions::shown(entry.mode),
-                &entry.owner,
-                size(entry),
-                self.when(entry.modified),
-            );
-            let name = self.name(entry);
+            let mode = permissions::shown(entry.mode);
+            let owner = &entry.owner;
+            let size = self.format_size(entry);
+            let time = self.format_time(entry.modified);
+            let name = self.format_name(entry);
             let _ = writeln!(
-                rows,
-                "{kind}{mode} {links} {owner:<owners$} {owner:<owners$} {size:>sizes$} {when} {name}"
+                output,
+                "{kind}{mode} {links} {owner:<owner_width$} {owner:<owner_width$} \
+                 {size:>size_width$} {time} {name}"
             );
         }
-        rows
+        output
     }
 
-    /// Returns month, day and time of day; the year instead of the time for a change more than half a year ago.
-    fn when(&self, modified: LabTime) -> String {
-        const HALF_A_YEAR_MICROS: u64 = 15_778_476 * 1_000_000;
-        let is_recent = self
+    fn format_size(&self, entry: &Entry) -> String {
+        if self.options.has('h') {
+            human(entry.size())
+        } else {
+            entry.size().to_string()
+        }
+    }
+
+    /// Formats a modification time. After six months, the year replaces the time of day.
+    fn format_time(&self, modified: LabTime) -> String {
+        const SIX_MONTHS_MICROS: u64 = 15_778_476 * 1_000_000;
+
+        let age = self
             .context
             .now()
             .micros()
-            .saturating_sub(modified.micros())
-            < HALF_A_YEAR_MICROS;
+            .saturating_sub(modified.micros());
+        let is_recent = age < SIX_MONTHS_MICROS;
         modified.format(if is_recent { "%b %e %R" } else { "%b %e  %Y" })
     }
 }
 
-/// Returns names in columns, filled downwards, in as few rows as the screen allows.
-fn columns(names: &[&str]) -> String {
+/// Arranges names in columns that read from top to bottom, using as few rows as the screen width
+/// allows.
+fn format_columns(names: &[String]) -> String {
     if names.is_empty() {
         return String::new();
     }
-    let width = |column: &[&str]| {
-        column
-            .iter()
-            .map(|name| name.chars().count())
-            .max()
-            .unwrap_or(0)
+
+    let column_width = |column: &[String]| {
+        let longest = column.iter().map(|name| name.chars().count()).max();
+        longest.unwrap_or(0) + COLUMN_GAP
     };
-    let fits = |rows: &usize| {
-        names
-            .chunks(*rows)
-            .map(|column| width(column) + 2)
-            .sum::<usize>()
-            <= SCREEN + 2
+    let fits = |row_count: &usize| {
+        let total_width: usize = names.chunks(*row_count).map(column_width).sum();
+        // The last column doesn't need a gap.
+        total_width <= SCREEN_WIDTH + COLUMN_GAP
     };
-    let rows = (1..=names.len()).find(fits).unwrap_or(names.len());
-    let columns: Vec<&[&str]> = names.chunks(rows).collect();
-    let mut text = String::new();
-    for row in 0..rows {
+    let row_count = (1..=names.len()).find(fits).unwrap_or(names.len());
+
+    let mut output = String::new();
+    for row in 0..row_count {
         let mut line = String::new();
-        for column in &columns {
+        for column in names.chunks(row_count) {
             if let Some(name) = column.get(row) {
-                let _ = write!(line, "{name:<width$}", width = width(column) + 2);
+                let _ = write!(line, "{name:<width$}", width = column_width(column));
             }
         }
-        text += line.trim_end();
-        text.push('\n');
+        output += line.trim_end();
+        output.push('\n');
     }
-    text
+    output
 }

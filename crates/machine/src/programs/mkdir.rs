@@ -1,4 +1,4 @@
-//! `mkdir`: creates folders (`docs/reference/host.md` 5).
+//! `mkdir`: creates directories (`docs/reference/host.md` 5).
 
 use serde::{Deserialize, Serialize};
 
@@ -11,9 +11,11 @@ use crate::{
     },
 };
 
-/// `mkdir`.
+const DEFAULT_MODE: u16 = 0o755;
+
 #[derive(Clone, Debug, Default, PartialEq, Serialize, Deserialize)]
 pub struct Mkdir {
+    /// The mode from `-m`. It doesn't apply to the parent directories that `-p` creates.
     mode: Option<u16>,
     with_parents: bool,
     verbose: bool,
@@ -27,17 +29,18 @@ impl FileWork for Mkdir {
         arguments: &[String],
         context: &mut ProgramContext,
     ) -> Result<Vec<String>, i32> {
-        let known = [
+        let supported = [
             flag('p', "parents"),
             flag('v', "verbose"),
             value('m', "mode"),
         ];
-        let options = parse(Self::NAME, arguments, &known, "Z", context)?;
-        (self.with_parents, self.verbose) = (options.has('p'), options.has('v'));
-        if let Some(written) = options.get('m') {
-            self.mode = permissions::changed(written, 0o777, true);
+        let options = parse(Self::NAME, arguments, &supported, "Z", context)?;
+        self.with_parents = options.has('p');
+        self.verbose = options.has('v');
+        if let Some(mode) = options.get('m') {
+            self.mode = permissions::changed(mode, 0o777, true);
             if self.mode.is_none() {
-                context.error_line(&format!("mkdir: invalid mode ‘{written}’"));
+                context.error_line(&format!("mkdir: invalid mode ‘{mode}’"));
                 return Err(1);
             }
         }
@@ -48,44 +51,37 @@ impl FileWork for Mkdir {
     }
 
     fn work(&mut self, file: &str, context: &mut ProgramContext) -> Result<(), String> {
-        let ends = file
-            .match_indices('/')
-            .map(|(at, _)| at)
-            .filter(|at| *at > 0 && self.with_parents);
-        let ends: Vec<usize> = ends.chain([file.len()]).collect();
-        for end in ends {
-            self.create(&file[..end], end == file.len(), context)?;
+        if self.with_parents {
+            for (end, _) in file.match_indices('/') {
+                if end > 0 {
+                    self.create(&file[..end], DEFAULT_MODE, context)?;
+                }
+            }
         }
-        Ok(())
+        self.create(file, self.mode.unwrap_or(DEFAULT_MODE), context)
     }
 }
 
 impl Mkdir {
-    fn create(
-        &self,
-        written: &str,
-        is_last: bool,
-        context: &mut ProgramContext,
-    ) -> Result<(), String> {
-        let (path, user, now) = (
-            context.resolve(written),
-            context.user.clone(),
-            context.now(),
-        );
-        let complaint = |words| Err(format!("cannot create directory ‘{written}’: {words}"));
+    fn create(&self, name: &str, mode: u16, context: &mut ProgramContext) -> Result<(), String> {
+        let path = context.resolve(name);
+        let user = context.user.clone();
+        let now = context.now();
+        let fail = |reason| Err(format!("cannot create directory ‘{name}’: {reason}"));
+
         let files = context.files_mut();
         if files.enter(&path, &user).is_ok() && self.with_parents {
             return Ok(());
         }
         if files.find(&path, &user).is_ok() || path.parts().is_empty() {
-            return complaint("File exists");
+            return fail("File exists");
         }
-        let mode = self.mode.filter(|_| is_last).unwrap_or(0o755);
         if let Err(error) = files.create_folder(&path, mode, &user, now) {
-            return complaint(wording::linux(error));
+            return fail(wording::linux(error));
         }
+
         if self.verbose {
-            context.line(&format!("mkdir: created directory ‘{written}’"));
+            context.line(&format!("mkdir: created directory ‘{name}’"));
         }
         Ok(())
     }

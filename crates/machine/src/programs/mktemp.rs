@@ -1,22 +1,21 @@
-//! `mktemp`: a new file or folder with a name that nothing has.
+//! `mktemp`: creates a file or directory with a unique name.
 
 use serde::{Deserialize, Serialize};
 
 use crate::{
     kernel::{context::ProgramContext, run::SimpleProgram},
     support::{
-        options::{flag, parse, perhaps, value},
+        options::{Options, flag, parse, perhaps, value},
         wording,
     },
 };
 
-/// `mktemp`.
 #[derive(Clone, Debug, Default, PartialEq, Serialize, Deserialize)]
 pub struct Mktemp;
 
 impl SimpleProgram for Mktemp {
     fn run(&self, arguments: &[String], context: &mut ProgramContext) -> i32 {
-        let known = [
+        let supported = [
             flag('d', "directory"),
             flag('u', "dry-run"),
             flag('q', "quiet"),
@@ -25,10 +24,12 @@ impl SimpleProgram for Mktemp {
             perhaps('p', "tmpdir"),
             value('S', "suffix").only_named(),
         ];
-        let options = match parse("mktemp", arguments, &known, "V", context) {
+        let options = match parse("mktemp", arguments, &supported, "V", context) {
             Ok(options) => options,
             Err(status) => return status,
         };
+
+        // The last run of X's in the template is replaced with random characters.
         let template = options
             .operands
             .first()
@@ -39,64 +40,82 @@ impl SimpleProgram for Mktemp {
             context.error_line(&format!("mktemp: too few X's in template ‘{template}’"));
             return 1;
         }
-        let is_inside = options.operands.is_empty() || options.has('t') || options.has('p');
-        let folder = options
-            .get('p')
-            .filter(|folder| !folder.is_empty())
-            .map(str::to_owned);
-        let folder = folder
-            .or_else(|| context.variable("TMPDIR"))
-            .unwrap_or_else(|| "/tmp".to_owned());
-        let folder = if is_inside {
-            format!("{}/", folder.trim_end_matches('/'))
-        } else {
-            String::new()
-        };
+        let prefix = path_prefix(&options, context);
         let suffix = options.get('S').unwrap_or_default();
-        let (user, now) = (context.user.clone(), context.now());
+        let user = context.user.clone();
+        let now = context.now();
+
         let mut seed = now.micros();
-        let (written, path) = loop {
-            // The numbers of a well-known generator.
-            seed = seed
-                .wrapping_mul(6_364_136_223_846_793_005)
-                .wrapping_add(1_442_695_040_888_963_407);
-            let letter = |place: usize| {
-                char::from_digit((seed >> (place * 5 % 60)) as u32 % 36, 36).unwrap_or('x')
-            };
-            let letters: String = (0..end - start).map(letter).collect();
-            let written = format!(
-                "{folder}{}{letters}{}{suffix}",
+        let (name, path) = loop {
+            let random = random_characters(&mut seed, end - start);
+            let name = format!(
+                "{prefix}{}{random}{}{suffix}",
                 &template[..start],
                 &template[end..]
             );
-            let path = context.resolve(&written);
+            let path = context.resolve(&name);
             if context.files().find(&path, "root").is_err() {
-                break (written, path);
+                break (name, path);
             }
         };
+
         let files = context.files_mut();
-        let made = match () {
-            () if options.has('u') => Ok(()),
-            () if options.has('d') => files.create_folder(&path, 0o700, &user, now),
-            () => files.write_as(&path, Vec::new(), &user, now),
+        let result = if options.has('u') {
+            Ok(())
+        } else if options.has('d') {
+            files.create_folder(&path, 0o700, &user, now)
+        } else {
+            files.write_as(&path, Vec::new(), &user, now)
         };
-        if let Err(error) = made {
+        if let Err(error) = result {
             let kind = if options.has('d') {
                 "directory"
             } else {
                 "file"
             };
-            let template = format!("{folder}{template}{suffix}");
-            let why = wording::linux(error);
+            let template = format!("{prefix}{template}{suffix}");
+            let reason = wording::linux(error);
             context.error_line(&format!(
-                "mktemp: failed to create {kind} via template ‘{template}’: {why}"
+                "mktemp: failed to create {kind} via template ‘{template}’: {reason}"
             ));
             return 1;
         }
         if let Some(entry) = files.entry_mut(&path).filter(|entry| !entry.is_folder()) {
             entry.mode = 0o600;
         }
-        context.line(&written);
+
+        context.line(&name);
         0
     }
+}
+
+/// Returns the temporary directory with a trailing slash, or an empty string if the template should
+/// be used as is.
+fn path_prefix(options: &Options, context: &ProgramContext) -> String {
+    let uses_temp_dir = options.operands.is_empty() || options.has('t') || options.has('p');
+    if !uses_temp_dir {
+        return String::new();
+    }
+
+    let temp_dir = match options.get('p') {
+        Some(path) if !path.is_empty() => path.to_owned(),
+        _ => context
+            .variable("TMPDIR")
+            .unwrap_or_else(|| "/tmp".to_owned()),
+    };
+    format!("{}/", temp_dir.trim_end_matches('/'))
+}
+
+/// Advances `seed` and derives `count` lowercase letters and digits from it.
+fn random_characters(seed: &mut u64, count: usize) -> String {
+    // These are the constants of Knuth's MMIX linear congruential generator.
+    *seed = seed
+        .wrapping_mul(6_364_136_223_846_793_005)
+        .wrapping_add(1_442_695_040_888_963_407);
+    (0..count)
+        .map(|index| {
+            let bits = (*seed >> (index * 5 % 60)) as u32;
+            char::from_digit(bits % 36, 36).unwrap_or('x')
+        })
+        .collect()
 }

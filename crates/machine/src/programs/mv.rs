@@ -1,4 +1,4 @@
-//! `mv`: moves files and folders, or gives them another name (`docs/reference/host.md` 5).
+//! `mv`: moves or renames files and directories (`docs/reference/host.md` 5).
 
 use serde::{Deserialize, Serialize};
 
@@ -14,7 +14,12 @@ use crate::{
     },
 };
 
-/// `mv`.
+/// Real options that aren't simulated, in the format that [`parse`] expects.
+const UNSUPPORTED_OPTIONS: &str =
+    "bSTuZ backup context no-target-directory strip-trailing-slashes suffix update";
+
+const WRITE_PERMISSION: u16 = 0o2;
+
 #[derive(Clone, Debug, Default, PartialEq, Serialize, Deserialize)]
 pub struct Mv {
     target: Target,
@@ -30,7 +35,7 @@ impl FileWork for Mv {
         arguments: &[String],
         context: &mut ProgramContext,
     ) -> Result<Vec<String>, i32> {
-        let known = [
+        let supported = [
             flag('f', "force"),
             flag('i', "interactive"),
             flag('n', "no-clobber"),
@@ -40,11 +45,12 @@ impl FileWork for Mv {
         let options = parse(
             Self::NAME,
             arguments,
-            &known,
-            "bSTuZ backup context no-target-directory strip-trailing-slashes suffix update",
+            &supported,
+            UNSUPPORTED_OPTIONS,
             context,
         )?;
-        (self.force, self.verbose) = (options.has('f'), options.has('v'));
+        self.force = options.has('f');
+        self.verbose = options.has('v');
         self.target.start(Self::NAME, options, context)
     }
 
@@ -57,12 +63,14 @@ impl FileWork for Mv {
         if let Some(question) = self.target.question(Self::NAME, file, context) {
             return Some(question);
         }
+
         let to = self.target.of(file);
         let entry = context
             .files()
             .find(&context.resolve(&to), &context.user)
             .ok()?;
-        let is_protected = !entry.allows(&context.user, 2) && is_at_terminal && !self.force;
+        let is_protected =
+            !entry.allows(&context.user, WRITE_PERMISSION) && is_at_terminal && !self.force;
         let mode = entry.mode;
         is_protected.then(|| {
             format!(
@@ -74,48 +82,54 @@ impl FileWork for Mv {
 
     fn work(&mut self, file: &str, context: &mut ProgramContext) -> Result<(), String> {
         let to = self.target.of(file);
-        let (from_path, to_path) = (context.resolve(file), context.resolve(&to));
+        let from_path = context.resolve(file);
+        let to_path = context.resolve(&to);
         let user = context.user.clone();
         let files = context.files();
         let from = files
             .find(&from_path, &user)
             .map_err(|error| format!("cannot stat ‘{file}’: {}", wording::linux(error)))?;
-        let (is_folder, is_to_folder) = (from.is_folder(), files.enter(&to_path, "root").is_ok());
-        match files.find(&to_path, &user).is_ok() {
-            _ if from_path == to_path => {
-                return Err(format!("‘{file}’ and ‘{to}’ are the same file"));
+        let source_is_folder = from.is_folder();
+        let target_is_folder = files.enter(&to_path, "root").is_ok();
+        let target_exists = files.find(&to_path, &user).is_ok();
+
+        if from_path == to_path {
+            return Err(format!("‘{file}’ and ‘{to}’ are the same file"));
+        }
+        if target_exists {
+            if self.target.keeps {
+                return Ok(());
             }
-            true if self.target.keeps => return Ok(()),
-            true if is_folder && !is_to_folder => {
+            if source_is_folder && !target_is_folder {
                 return Err(format!(
                     "cannot overwrite non-directory ‘{to}’ with directory ‘{file}’"
                 ));
             }
-            true if is_to_folder && !is_folder => {
+            if target_is_folder && !source_is_folder {
                 return Err(format!(
                     "cannot overwrite directory ‘{to}’ with non-directory"
                 ));
             }
-            _ if to_path.parts().starts_with(from_path.parts()) => {
-                return Err(format!(
-                    "cannot move ‘{file}’ to a subdirectory of itself, ‘{to}’"
-                ));
-            }
-            false if to.ends_with('/') && !is_folder => {
-                return Err(format!("cannot move ‘{file}’ to ‘{to}’: Not a directory"));
-            }
-            _ => {}
         }
+        if to_path.parts().starts_with(from_path.parts()) {
+            return Err(format!(
+                "cannot move ‘{file}’ to a subdirectory of itself, ‘{to}’"
+            ));
+        }
+        if !target_exists && to.ends_with('/') && !source_is_folder {
+            return Err(format!("cannot move ‘{file}’ to ‘{to}’: Not a directory"));
+        }
+
         context
             .files_mut()
             .rename(&from_path, &to_path, &user)
             .map_err(|error| {
-                let words = if error == FileError::IsAFolder {
+                let reason = if error == FileError::IsAFolder {
                     "Directory not empty"
                 } else {
                     wording::linux(error)
                 };
-                format!("cannot move ‘{file}’ to ‘{to}’: {words}")
+                format!("cannot move ‘{file}’ to ‘{to}’: {reason}")
             })?;
         if self.verbose {
             context.line(&format!("‘{file}’ -> ‘{to}’"));

@@ -1,10 +1,9 @@
-//! `pwd`: the working directory.
+//! `pwd`: prints the working directory.
 
 use serde::{Deserialize, Serialize};
 
 use crate::kernel::{context::ProgramContext, run::SimpleProgram};
 
-/// `pwd`.
 #[derive(Clone, Debug, Default, PartialEq, Serialize, Deserialize)]
 pub struct Pwd;
 

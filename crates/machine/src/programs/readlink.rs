@@ -1,4 +1,5 @@
-//! `readlink` and `realpath`: the whole path of a file. There are no links here.
+//! `readlink` and `realpath`: print a file's absolute path. The emulated file system has no
+//! symbolic links.
 
 use serde::{Deserialize, Serialize};
 
@@ -12,14 +13,18 @@ use crate::{
     },
 };
 
-/// `readlink`, or `realpath`, which says why it finds none.
+/// Real options that aren't simulated, in the format that [`parse`] expects.
+const UNSUPPORTED_OPTIONS: &str = "LPvz relative-to relative-base verbose zero";
+
+/// `realpath` if `IS_REALPATH` is true, and `readlink` otherwise. Only `realpath` prints an error
+/// for a path that it can't resolve.
 #[derive(Clone, Debug, Default, PartialEq, Serialize, Deserialize)]
 pub struct Readlink<const IS_REALPATH: bool>;
 
 impl<const IS_REALPATH: bool> SimpleProgram for Readlink<IS_REALPATH> {
     fn run(&self, arguments: &[String], context: &mut ProgramContext) -> i32 {
         let name = if IS_REALPATH { "realpath" } else { "readlink" };
-        let known = [
+        let supported = [
             flag('e', "canonicalize-existing"),
             flag('m', "canonicalize-missing"),
             flag('f', "canonicalize"),
@@ -27,29 +32,28 @@ impl<const IS_REALPATH: bool> SimpleProgram for Readlink<IS_REALPATH> {
             flag('s', "no-symlinks"),
             flag('n', "no-newline"),
         ];
-        let options = match parse(
-            name,
-            arguments,
-            &known,
-            "LPvz relative-to relative-base verbose zero",
-            context,
-        ) {
+        let options = match parse(name, arguments, &supported, UNSUPPORTED_OPTIONS, context) {
             Ok(options) => options,
             Err(status) => return status,
         };
         if options.operands.is_empty() {
             return missing_operand(name, "operand", context);
         }
+
         let mut status = 0;
         for file in &options.operands {
-            let (path, files, user) = (context.resolve(file), context.files(), &context.user);
-            let found = match () {
-                () if options.has('m') || path.parts().is_empty() => Ok(()),
-                () if options.has('e') => files.find(&path, user).map(drop),
-                () if IS_REALPATH || options.has('f') => files.enter(&path.parent(), user),
-                () => Err(FileError::Missing),
+            let path = context.resolve(file);
+            let result = if options.has('m') || path.parts().is_empty() {
+                Ok(())
+            } else if options.has('e') {
+                context.files().find(&path, &context.user).map(drop)
+            } else if IS_REALPATH || options.has('f') {
+                context.files().enter(&path.parent(), &context.user)
+            } else {
+                // Plain `readlink` succeeds only for a symbolic link.
+                Err(FileError::Missing)
             };
-            match found {
+            match result {
                 Ok(()) => {
                     let end = if options.has('n') && !IS_REALPATH {
                         ""

@@ -1,4 +1,4 @@
-//! `rm`: removes files, and folders with everything in them (`docs/reference/host.md` 5).
+//! `rm`: removes files and directories (`docs/reference/host.md` 5).
 
 use serde::{Deserialize, Serialize};
 
@@ -12,16 +12,21 @@ use crate::{
     },
 };
 
-/// `rm`.
+const WRITE_PERMISSION: u16 = 0o2;
+
 #[derive(Clone, Debug, Default, PartialEq, Serialize, Deserialize)]
 pub struct Rm {
     recursive: bool,
     force: bool,
-    asks: bool,
+    #[serde(rename = "asks")]
+    interactive: bool,
     verbose: bool,
+    /// Whether empty directories can be removed without `-r` (`-d`).
     empty_folders: bool,
-    /// What could not be removed. The folders above it stay, and nothing more is said about them.
-    kept: Vec<String>,
+    /// The paths that couldn't be removed. Their parent directories are skipped without another
+    /// error message.
+    #[serde(rename = "kept")]
+    failed: Vec<String>,
 }
 
 impl FileWork for Rm {
@@ -32,7 +37,7 @@ impl FileWork for Rm {
         arguments: &[String],
         context: &mut ProgramContext,
     ) -> Result<Vec<String>, i32> {
-        let known = [
+        let supported = [
             flag('r', "recursive"),
             flag('R', ""),
             flag('f', "force"),
@@ -40,23 +45,27 @@ impl FileWork for Rm {
             flag('v', "verbose"),
             flag('d', "dir"),
         ];
-        let options = parse(Self::NAME, arguments, &known, "I", context)?;
+        let options = parse(Self::NAME, arguments, &supported, "I", context)?;
         self.recursive = options.has('r') || options.has('R');
-        // The last one of the two counts.
+        self.verbose = options.has('v');
+        self.empty_folders = options.has('d');
+
+        // Whichever of `-f` and `-i` comes last wins.
         let last = options
             .given
             .iter()
             .rfind(|(letter, _)| "fi".contains(*letter))
             .map(|(letter, _)| *letter);
-        (self.force, self.asks) = (last == Some('f'), last == Some('i'));
-        (self.verbose, self.empty_folders) = (options.has('v'), options.has('d'));
+        self.force = last == Some('f');
+        self.interactive = last == Some('i');
+
         if options.operands.is_empty() && !options.has('f') {
             return Err(missing_operand(Self::NAME, "operand", context));
         }
         Ok(options
             .operands
             .iter()
-            .flat_map(|file| self.with_contents(file, context))
+            .flat_map(|file| self.expand_operand(file, context))
             .collect())
     }
 
@@ -70,91 +79,98 @@ impl FileWork for Rm {
             .files()
             .find(&context.resolve(file), &context.user)
             .ok()?;
-        let is_protected = !entry.allows(&context.user, 2) && is_at_terminal;
-        let is_left = entry.is_folder() && !self.recursive && !self.empty_folders;
+        if self.force || (entry.is_folder() && !self.removes_folders()) {
+            return None;
+        }
+
+        let is_protected = !entry.allows(&context.user, WRITE_PERMISSION) && is_at_terminal;
         let protected = if is_protected { "write-protected " } else { "" };
-        let asks = (self.asks || is_protected) && !self.force && !is_left;
-        asks.then(|| format!("rm: remove {protected}{} ‘{file}’? ", kind(entry)))
+        (self.interactive || is_protected)
+            .then(|| format!("rm: remove {protected}{} ‘{file}’? ", file_type(entry)))
     }
 
     fn work(&mut self, file: &str, context: &mut ProgramContext) -> Result<(), String> {
-        let (path, user) = (context.resolve(file), context.user.clone());
-        if self
-            .kept
-            .iter()
-            .any(|kept| kept.starts_with(&format!("{file}/")))
-        {
+        let path = context.resolve(file);
+        let user = context.user.clone();
+        let prefix = format!("{file}/");
+        if self.failed.iter().any(|failed| failed.starts_with(&prefix)) {
             return Err(String::new());
         }
-        if matches!(
-            file.trim_end_matches('/').rsplit('/').next(),
-            Some("." | "..")
-        ) {
+        if is_dot_or_dot_dot(file) {
             return Err(format!(
                 "refusing to remove ‘.’ or ‘..’ directory: skipping ‘{file}’"
             ));
         }
         if path.parts().is_empty() {
-            return Err(
-                "it is dangerous to operate recursively on ‘/’\nrm: use --no-preserve-root to override this failsafe"
-                    .to_owned(),
-            );
+            return Err("it is dangerous to operate recursively on ‘/’\n\
+                        rm: use --no-preserve-root to override this failsafe"
+                .to_owned());
         }
+
         let entry = context.files().find(&path, &user).cloned();
         let is_folder = entry.as_ref().is_ok_and(Entry::is_folder);
-        let removed = match entry {
-            Ok(_) if is_folder && !self.recursive && !self.empty_folders => {
-                Err(FileError::IsAFolder)
-            }
+        let result = match entry {
+            Ok(_) if is_folder && !self.removes_folders() => Err(FileError::IsAFolder),
             Ok(_) => context.files_mut().remove_as(&path, &user),
             Err(error) => Err(error),
         };
-        let words = match removed {
-            Ok(()) if self.verbose && is_folder => {
-                context.line(&format!("removed directory: ‘{file}’"));
-                return Ok(());
-            }
-            Ok(()) if self.verbose => {
-                context.line(&format!("removed ‘{file}’"));
-                return Ok(());
-            }
-            Ok(()) => return Ok(()),
-            Err(FileError::Missing | FileError::NotAFolder) if self.force => return Ok(()),
-            Err(FileError::IsAFolder) if self.recursive || self.empty_folders => {
-                "Directory not empty"
-            }
-            Err(error) => wording::linux(error),
-        };
-        self.kept.push(file.into());
-        Err(format!("cannot remove ‘{file}’: {words}"))
+        if let Err(error) = result {
+            let reason = match error {
+                FileError::Missing | FileError::NotAFolder if self.force => return Ok(()),
+                FileError::IsAFolder if self.removes_folders() => "Directory not empty",
+                _ => wording::linux(error),
+            };
+            self.failed.push(file.into());
+            return Err(format!("cannot remove ‘{file}’: {reason}"));
+        }
+
+        if self.verbose && is_folder {
+            context.line(&format!("removed directory: ‘{file}’"));
+        } else if self.verbose {
+            context.line(&format!("removed ‘{file}’"));
+        }
+        Ok(())
     }
 }
 
 impl Rm {
-    /// Returns a file, or a folder behind everything in it, as they are written.
-    fn with_contents(&self, file: &str, context: &ProgramContext) -> Vec<String> {
+    fn removes_folders(&self) -> bool {
+        self.recursive || self.empty_folders
+    }
+
+    /// Returns the paths to remove for one operand, with each directory after its contents.
+    fn expand_operand(&self, file: &str, context: &ProgramContext) -> Vec<String> {
         let path = context.resolve(file);
-        let name = file.trim_end_matches('/');
-        let is_special =
-            path.parts().is_empty() || matches!(name.rsplit('/').next(), Some("." | ".."));
-        let inside = if self.recursive && !is_special {
-            context.files().below(&path)
-        } else {
-            Vec::new()
-        };
-        let written = inside
-            .iter()
-            .rev()
-            .map(|inner| format!("{name}/{}", inner.parts()[path.parts().len()..].join("/")));
-        written.chain([file.to_owned()]).collect()
+        if !self.recursive || path.parts().is_empty() || is_dot_or_dot_dot(file) {
+            return vec![file.to_owned()];
+        }
+
+        let parent = file.trim_end_matches('/');
+        let mut paths = Vec::new();
+        for descendant in context.files().below(&path).iter().rev() {
+            let relative = descendant.parts()[path.parts().len()..].join("/");
+            paths.push(format!("{parent}/{relative}"));
+        }
+        paths.push(file.to_owned());
+        paths
     }
 }
 
-/// Returns what kind of file an entry is, in the words of a question.
-fn kind(entry: &Entry) -> &'static str {
-    match entry {
-        entry if entry.is_folder() => "directory",
-        entry if entry.size() == 0 => "regular empty file",
-        _ => "regular file",
+/// Returns `true` if the last component of `path` is `.` or `..`.
+fn is_dot_or_dot_dot(path: &str) -> bool {
+    matches!(
+        path.trim_end_matches('/').rsplit('/').next(),
+        Some("." | "..")
+    )
+}
+
+/// Describes an entry for the confirmation prompt.
+fn file_type(entry: &Entry) -> &'static str {
+    if entry.is_folder() {
+        "directory"
+    } else if entry.size() == 0 {
+        "regular empty file"
+    } else {
+        "regular file"
     }
 }

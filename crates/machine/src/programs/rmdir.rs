@@ -1,4 +1,4 @@
-//! `rmdir`: removes empty folders.
+//! `rmdir`: removes empty directories.
 
 use serde::{Deserialize, Serialize};
 
@@ -12,7 +12,6 @@ use crate::{
     },
 };
 
-/// `rmdir`.
 #[derive(Clone, Debug, Default, PartialEq, Serialize, Deserialize)]
 pub struct Rmdir {
     with_parents: bool,
@@ -27,14 +26,10 @@ impl FileWork for Rmdir {
         arguments: &[String],
         context: &mut ProgramContext,
     ) -> Result<Vec<String>, i32> {
-        let options = parse(
-            Self::NAME,
-            arguments,
-            &[flag('p', "parents"), flag('v', "verbose")],
-            "",
-            context,
-        )?;
-        (self.with_parents, self.verbose) = (options.has('p'), options.has('v'));
+        let supported = [flag('p', "parents"), flag('v', "verbose")];
+        let options = parse(Self::NAME, arguments, &supported, "", context)?;
+        self.with_parents = options.has('p');
+        self.verbose = options.has('v');
         if options.operands.is_empty() {
             return Err(missing_operand(Self::NAME, "operand", context));
         }
@@ -42,32 +37,32 @@ impl FileWork for Rmdir {
     }
 
     fn work(&mut self, file: &str, context: &mut ProgramContext) -> Result<(), String> {
-        let mut written = file.trim_end_matches('/');
+        let mut name = file.trim_end_matches('/');
         loop {
             if self.verbose {
-                context.line(&format!("rmdir: removing directory, ‘{written}’"));
+                context.line(&format!("rmdir: removing directory, ‘{name}’"));
             }
-            let (path, user) = (context.resolve(written), context.user.clone());
+
+            let path = context.resolve(name);
+            let user = context.user.clone();
             let files = context.files_mut();
-            let removed = match files.find(&path, &user) {
+            let result = match files.find(&path, &user) {
                 Ok(entry) if !entry.is_folder() => Err(FileError::NotAFolder),
                 Ok(_) => files.remove_as(&path, &user),
                 Err(error) => Err(error),
             };
-            removed.map_err(|error| {
-                let words = if error == FileError::IsAFolder {
+            if let Err(error) = result {
+                let reason = if error == FileError::IsAFolder {
                     "Directory not empty"
                 } else {
                     wording::linux(error)
                 };
-                format!("failed to remove ‘{written}’: {words}")
-            })?;
-            match written
-                .rsplit_once('/')
-                .filter(|(above, _)| self.with_parents && !above.is_empty())
-            {
-                Some((above, _)) => written = above,
-                None => return Ok(()),
+                return Err(format!("failed to remove ‘{name}’: {reason}"));
+            }
+
+            match name.rsplit_once('/') {
+                Some((parent, _)) if self.with_parents && !parent.is_empty() => name = parent,
+                _ => return Ok(()),
             }
         }
     }

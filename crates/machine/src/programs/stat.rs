@@ -1,4 +1,5 @@
-//! `stat`: what is known of a file, in a format.
+//! `stat`: prints file metadata in a format given by `-c` or `--printf`. The default layout isn't
+//! simulated.
 
 use serde::{Deserialize, Serialize};
 
@@ -13,20 +14,16 @@ use crate::{
     },
 };
 
-/// `stat`.
+/// Real options that aren't simulated, in the format that [`parse`] expects.
+const UNSUPPORTED_OPTIONS: &str = "fLt dereference file-system terse";
+
 #[derive(Clone, Debug, Default, PartialEq, Serialize, Deserialize)]
 pub struct Stat;
 
 impl SimpleProgram for Stat {
     fn run(&self, arguments: &[String], context: &mut ProgramContext) -> i32 {
-        let known = [value('c', "format"), value('p', "printf").only_named()];
-        let options = match parse(
-            "stat",
-            arguments,
-            &known,
-            "fLt dereference file-system terse",
-            context,
-        ) {
+        let supported = [value('c', "format"), value('p', "printf").only_named()];
+        let options = match parse("stat", arguments, &supported, UNSUPPORTED_OPTIONS, context) {
             Ok(options) => options,
             Err(status) => return status,
         };
@@ -40,10 +37,11 @@ impl SimpleProgram for Stat {
             'p' => String::from_utf8_lossy(&unescape(format, Reader::Code).0).into_owned(),
             _ => format!("{format}\n"),
         };
+
         let mut status = 0;
         for file in &options.operands {
             match context.files().find(&context.resolve(file), &context.user) {
-                Ok(entry) => match shown(&format, file, entry, context) {
+                Ok(entry) => match format_entry(&format, file, entry, context) {
                     Ok(text) => context.print(&text),
                     Err(letter) => {
                         return context
@@ -63,14 +61,15 @@ impl SimpleProgram for Stat {
     }
 }
 
-/// Returns a file in a format; the letter that is not known here where there is one.
-fn shown(
+/// Expands the `%` directives in `format`. If one isn't supported, returns its letter as the error.
+fn format_entry(
     format: &str,
     file: &str,
     entry: &Entry,
     context: &ProgramContext,
 ) -> Result<String, char> {
-    let (mut text, mut rest) = (String::new(), format.chars());
+    let mut text = String::new();
+    let mut rest = format.chars();
     while let Some(character) = rest.next() {
         if character != '%' {
             text.push(character);
@@ -84,12 +83,9 @@ fn shown(
                 if entry.is_folder() { 'd' } else { '-' },
                 permissions::shown(entry.mode)
             ),
-            'F' => match entry.size() {
-                _ if entry.is_folder() => "directory",
-                0 => "regular empty file",
-                _ => "regular file",
-            }
-            .to_owned(),
+            'F' if entry.is_folder() => "directory".to_owned(),
+            'F' if entry.size() == 0 => "regular empty file".to_owned(),
+            'F' => "regular file".to_owned(),
             'n' => file.to_owned(),
             'N' => format!("‘{file}’"),
             's' => entry.size().to_string(),

@@ -1,4 +1,4 @@
-//! `touch`: creates empty files, and changes the time of others.
+//! `touch`: updates the modification time of files, creating any that don't exist.
 
 use serde::{Deserialize, Serialize};
 
@@ -12,10 +12,15 @@ use crate::{
     },
 };
 
-/// `touch`.
+/// Real options that aren't simulated, in the format that [`parse`] expects.
+const UNSUPPORTED_OPTIONS: &str = "dhrt date no-dereference reference time";
+
+const WRITE_PERMISSION: u16 = 0o2;
+
 #[derive(Clone, Debug, Default, PartialEq, Serialize, Deserialize)]
 pub struct Touch {
-    creates_none: bool,
+    #[serde(rename = "creates_none")]
+    no_create: bool,
 }
 
 impl FileWork for Touch {
@@ -26,15 +31,15 @@ impl FileWork for Touch {
         arguments: &[String],
         context: &mut ProgramContext,
     ) -> Result<Vec<String>, i32> {
-        let known = [flag('c', "no-create"), flag('a', ""), flag('m', "")];
+        let supported = [flag('c', "no-create"), flag('a', ""), flag('m', "")];
         let options = parse(
             Self::NAME,
             arguments,
-            &known,
-            "dhrt date no-dereference reference time",
+            &supported,
+            UNSUPPORTED_OPTIONS,
             context,
         )?;
-        self.creates_none = options.has('c');
+        self.no_create = options.has('c');
         if options.operands.is_empty() {
             return Err(missing_operand(Self::NAME, "file operand", context));
         }
@@ -42,20 +47,23 @@ impl FileWork for Touch {
     }
 
     fn work(&mut self, file: &str, context: &mut ProgramContext) -> Result<(), String> {
-        let (path, user, now) = (context.resolve(file), context.user.clone(), context.now());
+        let path = context.resolve(file);
+        let user = context.user.clone();
+        let now = context.now();
+
         let files = context.files_mut();
-        let touched = match files.find(&path, &user) {
-            Ok(entry) if !entry.allows(&user, 2) => Err(FileError::Denied),
+        let result = match files.find(&path, &user) {
+            Ok(entry) if !entry.allows(&user, WRITE_PERMISSION) => Err(FileError::Denied),
             Ok(_) => {
                 if let Some(entry) = files.entry_mut(&path) {
                     entry.modified = now;
                 }
                 Ok(())
             }
-            Err(FileError::Missing) if self.creates_none => Ok(()),
+            Err(FileError::Missing) if self.no_create => Ok(()),
             Err(FileError::Missing) => files.write_as(&path, Vec::new(), &user, now),
             Err(error) => Err(error),
         };
-        touched.map_err(|error| format!("cannot touch ‘{file}’: {}", wording::linux(error)))
+        result.map_err(|error| format!("cannot touch ‘{file}’: {}", wording::linux(error)))
     }
 }

@@ -1,4 +1,5 @@
-//! `unzip`: unpacks an archive of the simulator (`docs/reference/host.md` 7.6).
+//! `unzip`: extracts an archive that the simulator provides (`docs/reference/host.md` 7.6). Real
+//! ZIP files aren't supported.
 
 use serde::{Deserialize, Serialize};
 
@@ -11,38 +12,42 @@ use crate::{
     system::archive,
 };
 
-/// `unzip`.
+const EXIT_NOT_FOUND: i32 = 9;
+const EXIT_WRITE_ERROR: i32 = 50;
+
 #[derive(Clone, Debug, Default, PartialEq, Serialize, Deserialize)]
 pub struct Unzip;
 
 impl SimpleProgram for Unzip {
     fn run(&self, arguments: &[String], context: &mut ProgramContext) -> i32 {
-        let known = [flag('o', ""), flag('q', ""), flag('j', ""), value('d', "")];
-        let options = match parse("unzip", arguments, &known, "aCfLlnPptuvxZz", context) {
+        let supported = [flag('o', ""), flag('q', ""), flag('j', ""), value('d', "")];
+        let options = match parse("unzip", arguments, &supported, "aCfLlnPptuvxZz", context) {
             Ok(options) => options,
             Err(status) => return status,
         };
-        let [given] = &options.operands[..] else {
+        let [operand] = &options.operands[..] else {
             return context
                 .report_unsupported("unzip with anything other than a single archive name");
         };
-        let Some(file) = [given.clone(), format!("{given}.zip")]
+
+        let Some(file) = [operand.clone(), format!("{operand}.zip")]
             .into_iter()
             .find(|file| context.read(file).is_ok())
         else {
             context.error_line(&format!(
-                "unzip:  cannot find or open {given}, {given}.zip or {given}.ZIP."
+                "unzip:  cannot find or open {operand}, {operand}.zip or {operand}.ZIP."
             ));
             context.refuse("unzip", "no-such-file");
-            return 9;
+            return EXIT_NOT_FOUND;
         };
         let Some((name, text)) = archive::member(&file, context) else {
             return context.report_unsupported("unzip for archives that don't come with this lab");
         };
-        let path = options.get('d').map_or_else(
-            || name.clone(),
-            |folder| format!("{}/{name}", folder.trim_end_matches('/')),
-        );
+
+        let path = match options.get('d') {
+            Some(folder) => format!("{}/{name}", folder.trim_end_matches('/')),
+            None => name,
+        };
         if !options.has('o') && context.read(&path).is_ok() {
             context.console.notice(format!(
                 "Overwrote {path}. On a real machine, unzip would ask you first."
@@ -51,7 +56,7 @@ impl SimpleProgram for Unzip {
         let (status, line) = match archive::unpack(&path, text, context) {
             Ok(()) => (0, format!("  inflating: {path}  ")),
             Err(error) => (
-                50,
+                EXIT_WRITE_ERROR,
                 format!(
                     "error:  cannot create {path}\n        {}",
                     wording::linux(error)
