@@ -1,4 +1,5 @@
-//! `curl`: loads a package of the simulator, or what an instance of AWS knows about itself.
+//! `curl`: downloads the simulator's packages and queries the emulated EC2 instance metadata
+//! service.
 
 use dojo_base::SIMULATOR;
 use serde::{Deserialize, Serialize};
@@ -12,26 +13,38 @@ use crate::{
     },
 };
 
-/// Options that only the real one has.
-const OTHERS: &str = "aAbBcCdDeEFgGiIjJkKlmMnNpPqQrRtTuUvwxyYzZ# cacert cert compressed connect-timeout cookie data \
-                      data-binary data-raw form get head include insecure key max-time noproxy proxy retry tlsv1.2 \
-                      upload-file user user-agent verbose write-out";
+/// Real options that aren't simulated, in the format that [`parse`] expects.
+const UNSUPPORTED_OPTIONS: &str = "\
+    aAbBcCdDeEFgGiIjJkKlmMnNpPqQrRtTuUvwxyYzZ# cacert cert compressed connect-timeout cookie data \
+    data-binary data-raw form get head include insecure key max-time noproxy proxy retry tlsv1.2 \
+    upload-file user user-agent verbose write-out";
 
-/// `curl`.
 #[derive(Clone, Debug, Default, PartialEq, Serialize, Deserialize)]
 pub struct Curl;
 
-/// The address at which an instance asks about itself.
-const METADATA: &str = "http://169.254.169.254/latest/";
+const METADATA_URL: &str = "http://169.254.169.254/latest/";
 
-const PROGRESS: &str =
+const EXIT_USAGE: i32 = 2;
+const EXIT_HTTP_ERROR: i32 = 22;
+const EXIT_WRITE_ERROR: i32 = 23;
+
+const ACCESS_DENIED_BODY: &str = "\
+    <?xml version=\"1.0\" encoding=\"UTF-8\"?>\n\
+    <Error><Code>AccessDenied</Code><Message>Access Denied</Message></Error>";
+
+const BINARY_OUTPUT_WARNING: &str = "\
+    Warning: Binary output can mess up your terminal. Use \"--output -\" to tell \n\
+    Warning: curl to output it to your terminal anyway, or consider \"--output \n\
+    Warning: <FILE>\" to save to a file.";
+
+const PROGRESS_METER: &str =
     "  % Total    % Received % Xferd  Average Speed   Time    Time     Time  Current
                                  Dload  Upload   Total   Spent    Left  Speed
 100 1935k  100 1935k    0     0  21.3M      0 --:--:-- --:--:-- --:--:-- 21.4M";
 
 impl SimpleProgram for Curl {
     fn run(&self, arguments: &[String], context: &mut ProgramContext) -> i32 {
-        let known = [
+        let supported = [
             flag('s', "silent"),
             flag('S', "show-error"),
             flag('f', "fail"),
@@ -41,58 +54,59 @@ impl SimpleProgram for Curl {
             value('X', "request"),
             value('H', "header"),
         ];
-        let options = match parse("curl", arguments, &known, OTHERS, context) {
-            Ok(options) => options,
-            Err(_) => return 2,
+        let Ok(options) = parse("curl", arguments, &supported, UNSUPPORTED_OPTIONS, context) else {
+            return EXIT_USAGE;
         };
-        let Some(address) = options.operands.first() else {
+        let Some(url) = options.operands.first() else {
             context.error_line("curl: try 'curl --help' or 'curl --manual' for more information");
-            return 2;
+            return EXIT_USAGE;
         };
-        if let Some(path) = address
-            .strip_prefix(METADATA)
-            .filter(|_| context.machine == MachineId::Instance)
+
+        if context.machine == MachineId::Instance
+            && let Some(path) = url.strip_prefix(METADATA_URL)
         {
-            let answer = about_instance(path, context);
-            context.print(&answer);
+            let response = instance_metadata(path, context);
+            context.print(&response);
             return 0;
         }
-        let package = match find(address, context) {
+
+        let package = match find(url, context) {
             Found::Package(package) => package,
-            Found::Unsupported => return say_not_here(address, context),
+            Found::Unsupported => return say_not_here(url, context),
             Found::Refused if options.has('f') => {
                 context.error_line("curl: (22) The requested URL returned error: 403");
-                return 22;
+                return EXIT_HTTP_ERROR;
             }
             Found::Refused => {
-                context.line("<?xml version=\"1.0\" encoding=\"UTF-8\"?>\n<Error><Code>AccessDenied</Code><Message>Access Denied</Message></Error>");
+                context.line(ACCESS_DENIED_BODY);
                 return 0;
             }
         };
-        let remote = address
-            .rsplit('/')
-            .next()
-            .filter(|_| options.has('O'))
-            .map(str::to_owned);
-        let Some(name) = options.get('o').map(str::to_owned).or(remote) else {
-            context.error_line("Warning: Binary output can mess up your terminal. Use \"--output -\" to tell \nWarning: curl to output it to your terminal anyway, or consider \"--output \nWarning: <FILE>\" to save to a file.");
-            return 23;
+
+        let name = match options.get('o') {
+            Some(name) => name,
+            None if options.has('O') => url.rsplit('/').next().unwrap_or_default(),
+            None => {
+                context.error_line(BINARY_OUTPUT_WARNING);
+                return EXIT_WRITE_ERROR;
+            }
         };
-        if let Err(why) = save(&name, package.file(), context) {
+        if let Err(reason) = save(name, package.file(), context) {
             context.error_line(&format!(
-                "Warning: Failed to create the file {name}: {why}\ncurl: (23) Failed writing body"
+                "Warning: Failed to create the file {name}: {reason}\n\
+                 curl: (23) Failed writing body"
             ));
-            return 23;
+            return EXIT_WRITE_ERROR;
         }
         if !options.has('s') {
-            context.error_line(PROGRESS);
+            context.error_line(PROGRESS_METER);
         }
         0
     }
 }
 
-/// Returns what the instance is told about itself.
-fn about_instance(path: &str, context: &ProgramContext) -> String {
+/// Returns the metadata service's response body for `path`, which is relative to [`METADATA_URL`].
+fn instance_metadata(path: &str, context: &ProgramContext) -> String {
     let machine = context.machine();
     match path.trim_start_matches("meta-data/").trim_end_matches('/') {
         "api/token" => format!("AQAEA{}==", SIMULATOR.replace(' ', "").repeat(7)),

@@ -1,5 +1,5 @@
-//! `dnf`, which `yum` is on Amazon Linux 2023, too: installs the packages of the simulator, and removes them
-//! (`docs/reference/host.md` 8.6).
+//! `dnf`: installs and removes the simulator's packages on Amazon Linux 2023, where `yum` also runs
+//! this program (`docs/reference/host.md` 8.6).
 
 use dojo_base::{
     console::Prompt,
@@ -7,7 +7,7 @@ use dojo_base::{
 };
 use serde::{Deserialize, Serialize};
 
-use super::yum::{ELSEWHERE, RULE};
+use super::yum::{HORIZONTAL_RULE, UNSUPPORTED_PACKAGES, is_yes};
 use crate::{
     kernel::{
         context::ProgramContext,
@@ -17,15 +17,18 @@ use crate::{
     system::packages::{Package, of_system},
 };
 
-/// `dnf`. It waits for an answer before it changes anything.
+/// Real options that aren't simulated, in the format that [`parse`] expects.
+const UNSUPPORTED_OPTIONS: &str = "cCdeRvx allowerasing disablerepo enablerepo nogpgcheck";
+
+/// A `dnf` transaction that's waiting for the user's confirmation.
 #[derive(Clone, Debug, Default, PartialEq, Serialize, Deserialize)]
 pub struct Dnf {
     removes: bool,
-    /// The name of the package.
+    /// The name of the package to install or remove.
     package: String,
 }
 
-const NOTHING: &str = "Dependencies resolved.\nNothing to do.\nComplete!";
+const NOTHING_TO_DO: &str = "Dependencies resolved.\nNothing to do.\nComplete!";
 
 impl Interactive for Dnf {
     fn waiting(&self, _view: View) -> Waiting {
@@ -36,13 +39,12 @@ impl Interactive for Dnf {
 impl Run for Dnf {
     fn handle(&mut self, event: Event, context: &mut ProgramContext) -> Outcome {
         match event {
-            Event::Started(arguments) => self
-                .begin(&arguments, context)
-                .map_or_else(Outcome::Ended, |()| Outcome::Running),
-            Event::Line(answer)
-                if ["y", "yes"].contains(&answer.trim().to_ascii_lowercase().as_str()) =>
-            {
-                self.change(context);
+            Event::Started(arguments) => match self.start(&arguments, context) {
+                Ok(()) => Outcome::Running,
+                Err(status) => Outcome::Ended(status),
+            },
+            Event::Line(answer) if is_yes(&answer) => {
+                self.run_transaction(context);
                 Outcome::Ended(0)
             }
             _ => Outcome::Ended(fail("Operation aborted.", context)),
@@ -50,26 +52,22 @@ impl Run for Dnf {
     }
 }
 
-fn fail(words: &str, context: &mut ProgramContext) -> i32 {
-    context.error_line(words);
+/// Prints an error message and returns the exit status for a failure.
+fn fail(message: &str, context: &mut ProgramContext) -> i32 {
+    context.error_line(message);
     1
 }
 
 impl Dnf {
-    /// Finds out what the arguments ask for, and shows it. Returns the exit status where there is nothing to answer.
-    fn begin(&mut self, arguments: &[String], context: &mut ProgramContext) -> Result<(), i32> {
-        let known = [flag('y', "assumeyes"), flag('q', "quiet")];
-        let options = parse(
-            "dnf",
-            arguments,
-            &known,
-            "cCdeRvx allowerasing disablerepo enablerepo nogpgcheck",
-            context,
-        )?;
-        let (command, names) = options
-            .operands
-            .split_first()
-            .map_or(("", &[][..]), |(first, rest)| (first, rest));
+    /// Parses the arguments and prints the planned transaction. Returns `Ok` if the user must
+    /// confirm it. Otherwise, returns the exit status as an `Err`, even when it's 0.
+    fn start(&mut self, arguments: &[String], context: &mut ProgramContext) -> Result<(), i32> {
+        let supported = [flag('y', "assumeyes"), flag('q', "quiet")];
+        let options = parse("dnf", arguments, &supported, UNSUPPORTED_OPTIONS, context)?;
+        let (command, names) = match options.operands.split_first() {
+            Some((command, names)) => (command.as_str(), names),
+            None => ("", &[][..]),
+        };
         match (command, names) {
             ("install" | "localinstall", [_, ..]) | ("update" | "upgrade", []) => {}
             ("remove" | "erase", [_, ..]) => self.removes = true,
@@ -77,48 +75,69 @@ impl Dnf {
         }
         if context.user != "root" {
             context.refuse("dnf", "permission-denied");
-            let words = "Error: This command has to be run with superuser privileges (under the root user on most systems).";
-            return Err(fail(words, context));
+            let message = "Error: This command has to be run with superuser privileges (under the \
+                           root user on most systems).";
+            return Err(fail(message, context));
         }
-        let found = names
+
+        let packages = names
             .iter()
-            .map(|name| self.find(name, context))
+            .map(|name| self.resolve_package(name, context))
             .collect::<Result<Vec<_>, _>>()?;
-        // The simulator has one package for this system.
-        let Some(package) = found.into_iter().flatten().next() else {
-            context.line(NOTHING);
+        // The simulator offers only one package for this operating system.
+        let Some(package) = packages.into_iter().flatten().next() else {
+            context.line(NOTHING_TO_DO);
             return Err(0);
         };
-        let (title, verb, source) = if self.removes {
-            ("Removing", "Remove ", "@@commandline")
-        } else {
-            ("Installing", "Install", "@commandline")
-        };
-        let row = |[name, arch, version, source, size]: [&str; 5]| {
-            format!(" {name:<18}{arch:<12}{version:<24}{source:<19}{size:>6}")
-        };
-        let (titles, row) = (
-            row(["Package", "Arch", "Version", "Repository", "Size"]),
-            row([package.name, "x86_64", package.version, source, "1.9 M"]),
-        );
-        let size = if self.removes {
-            "Freed space: 5.9 M"
-        } else {
-            "Total size: 1.9 M\nInstalled size: 5.9 M"
-        };
-        context.line(&format!(
-            "Dependencies resolved.\n{RULE}\n{titles}\n{RULE}\n{title}:\n{row}\n\nTransaction Summary\n{RULE}\n{verb}  1 Package\n\n{size}"
-        ));
+
+        context.line(&self.format_plan(package));
         package.name.clone_into(&mut self.package);
         if options.has('y') {
-            self.change(context);
+            self.run_transaction(context);
             return Err(0);
         }
         Ok(())
     }
 
-    /// Returns the package that a word names; `None` where there is nothing to do for it.
-    fn find(&self, name: &str, context: &mut ProgramContext) -> Result<Option<Package>, i32> {
+    /// Formats the table and summary that precede the confirmation prompt.
+    fn format_plan(&self, package: Package) -> String {
+        let (action, verb, repository) = if self.removes {
+            ("Removing", "Remove ", "@@commandline")
+        } else {
+            ("Installing", "Install", "@commandline")
+        };
+        let totals = if self.removes {
+            "Freed space: 5.9 M"
+        } else {
+            "Total size: 1.9 M\nInstalled size: 5.9 M"
+        };
+
+        let format_row = |[name, arch, version, repository, size]: [&str; 5]| {
+            format!(" {name:<18}{arch:<12}{version:<24}{repository:<19}{size:>6}")
+        };
+        let header = format_row(["Package", "Arch", "Version", "Repository", "Size"]);
+        let row = format_row([package.name, "x86_64", package.version, repository, "1.9 M"]);
+        format!(
+            "Dependencies resolved.\n\
+             {HORIZONTAL_RULE}\n\
+             {header}\n\
+             {HORIZONTAL_RULE}\n\
+             {action}:\n\
+             {row}\n\n\
+             Transaction Summary\n\
+             {HORIZONTAL_RULE}\n\
+             {verb}  1 Package\n\n\
+             {totals}"
+        )
+    }
+
+    /// Finds the package that a name, URL, or file refers to. Returns `Ok(None)` if it's already
+    /// installed or removed, or the exit status if it can't be installed.
+    fn resolve_package(
+        &self,
+        name: &str,
+        context: &mut ProgramContext,
+    ) -> Result<Option<Package>, i32> {
         if self.removes {
             let package = context.packages().find(|package| package.name == name);
             if package.is_none() {
@@ -128,19 +147,20 @@ impl Dnf {
             }
             return Ok(package);
         }
-        if ELSEWHERE
+        if UNSUPPORTED_PACKAGES
             .split_ascii_whitespace()
-            .any(|known| known == name)
+            .any(|unsupported| unsupported == name)
         {
             return Err(context.report_unsupported(&format!("dnf install {name}")));
         }
+
         let entry = context.files().find(&context.resolve(name), "root").ok();
         let package =
             Package::at(name, context).or_else(|| Package::in_file(&entry?.contents, context));
-        let full = match (
-            package,
-            of_system(context).iter().find(|(known, _)| *known == name),
-        ) {
+        let preinstalled = of_system(context)
+            .iter()
+            .find(|(package, _)| *package == name);
+        let full_name = match (package, preinstalled) {
             (Some(package), _) if context.packages().all(|installed| installed != package) => {
                 return Ok(Some(package));
             }
@@ -148,49 +168,58 @@ impl Dnf {
             (None, Some((_, version))) => format!("{name}-{version}.x86_64"),
             (None, None) if name.ends_with(".rpm") => {
                 context.refuse("dnf", "no-such-file");
-                return Err(fail(
-                    &format!("Can not load RPM file: {name}.\nCould not open: {name}"),
-                    context,
-                ));
+                let message = format!("Can not load RPM file: {name}.\nCould not open: {name}");
+                return Err(fail(&message, context));
             }
             (None, None) => {
                 context.refuse("dnf", "no-such-package");
-                return Err(fail(
-                    &format!(
-                        "No match for argument: {name}\nError: Unable to find a match: {name}"
-                    ),
-                    context,
-                ));
+                let message =
+                    format!("No match for argument: {name}\nError: Unable to find a match: {name}");
+                return Err(fail(&message, context));
             }
         };
-        context.line(&format!("Package {full} is already installed."));
+        context.line(&format!("Package {full_name} is already installed."));
         Ok(None)
     }
 
-    /// Does what was answered with yes.
-    fn change(&self, context: &mut ProgramContext) {
+    /// Installs or removes the package and prints the progress messages.
+    fn run_transaction(&self, context: &mut ProgramContext) {
         let Some(package) = Package::named(&self.package, context) else {
             return;
         };
-        let (full, now) = (package.full_name(), context.now());
-        let (first, doing, done) = if self.removes {
+        let full_name = package.full_name();
+        let now = context.now();
+
+        let (download, action, result) = if self.removes {
             ("", "Erasing", "Removed")
         } else {
             ("Downloading Packages:\n", "Installing", "Installed")
         };
-        let steps = [("Preparing", ""), (doing, &full), ("Verifying", &full)];
-        let steps: String = steps
+        let steps = [
+            ("Preparing", ""),
+            (action, &full_name),
+            ("Verifying", &full_name),
+        ];
+        let progress: String = steps
             .iter()
             .map(|(step, name)| format!("  {step:<17}: {name:<55}1/1 \n"))
             .collect();
         context.line(&format!(
-            "{first}Running transaction check\nTransaction check succeeded.\nRunning transaction test\nTransaction test succeeded.\nRunning transaction\n{steps}\n{done}:\n  {full:<78}\n\nComplete!"
+            "{download}Running transaction check\n\
+             Transaction check succeeded.\n\
+             Running transaction test\n\
+             Transaction test succeeded.\n\
+             Running transaction\n\
+             {progress}\n\
+             {result}:\n  {full_name:<78}\n\n\
+             Complete!"
         ));
+
         let machine = context.world.machine_mut(context.machine);
         if self.removes {
-            machine.uninstall(package)
+            machine.uninstall(package);
         } else {
-            machine.install(package, now)
+            machine.install(package, now);
         }
     }
 }

@@ -1,9 +1,8 @@
-//! `journalctl`: the log of the system, in which a daemon writes (`docs/reference/host.md` 3.6 and 10).
+//! `journalctl`: prints the system log (`docs/reference/host.md` 3.6 and 10).
+//!
+//! The log isn't stored. It's generated from the services that are currently running.
 
-use dojo_base::{
-    clock::LabTime,
-    program::{Event, Outcome},
-};
+use dojo_base::program::{Event, Outcome};
 use serde::{Deserialize, Serialize};
 
 use crate::{
@@ -14,11 +13,14 @@ use crate::{
     support::options::{flag, parse, value},
 };
 
-/// Options that only the real one has.
-const OTHERS: &str = "abcDFgkmMNopqStU all boot disk-usage dmesg list-boots output priority since until user utc \
-                      vacuum-size vacuum-time";
+/// Real options that aren't simulated, in the format that [`parse`] expects.
+const UNSUPPORTED_OPTIONS: &str = "\
+    abcDFgkmMNopqStU all boot disk-usage dmesg list-boots output priority since until user utc \
+    vacuum-size vacuum-time";
 
-/// `journalctl`. With `-f` it waits for more lines, until it is interrupted.
+const HEADER_TIME_FORMAT: &str = "%a %F %T UTC";
+
+/// With `-f`, this program keeps running until it's interrupted, but it never prints new entries.
 #[derive(Clone, Debug, Default, PartialEq, Serialize, Deserialize)]
 pub struct Journalctl;
 
@@ -27,7 +29,7 @@ impl Interactive for Journalctl {}
 impl Run for Journalctl {
     fn handle(&mut self, event: Event, context: &mut ProgramContext) -> Outcome {
         match event {
-            Event::Started(arguments) => match show(&arguments, context) {
+            Event::Started(arguments) => match print_log(&arguments, context) {
                 Ok(true) => Outcome::Running,
                 Ok(false) => Outcome::Ended(0),
                 Err(status) => Outcome::Ended(status),
@@ -39,9 +41,9 @@ impl Run for Journalctl {
     }
 }
 
-/// Shows the lines that the arguments ask for. Returns true if the program waits for more.
-fn show(arguments: &[String], context: &mut ProgramContext) -> Result<bool, i32> {
-    let known = [
+/// Prints the log entries that the arguments select. Returns `true` if `-f` was given.
+fn print_log(arguments: &[String], context: &mut ProgramContext) -> Result<bool, i32> {
+    let supported = [
         flag('f', "follow"),
         flag('e', "pager-end"),
         flag('x', "catalog"),
@@ -50,16 +52,23 @@ fn show(arguments: &[String], context: &mut ProgramContext) -> Result<bool, i32>
         value('u', "unit"),
         value('n', "lines"),
     ];
-    let options = parse("journalctl", arguments, &known, OTHERS, context)?;
+    let options = parse(
+        "journalctl",
+        arguments,
+        &supported,
+        UNSUPPORTED_OPTIONS,
+        context,
+    )?;
     let unit = options
         .get('u')
-        .map(|unit| unit.strip_suffix(".service").unwrap_or(unit).to_owned());
+        .map(|unit| unit.strip_suffix(".service").unwrap_or(unit));
+
     let machine = context.machine();
     let mut lines = Vec::new();
-    for service in context
-        .services()
-        .filter(|service| unit.as_ref().is_none_or(|unit| service.name == *unit))
-    {
+    for service in context.services() {
+        if unit.is_some_and(|unit| service.name != unit) {
+            continue;
+        }
         let Some(since) = machine.runs_since(service) else {
             continue;
         };
@@ -70,6 +79,7 @@ fn show(arguments: &[String], context: &mut ProgramContext) -> Result<bool, i32>
             lines.push((since, format!("{}[{}]: {line}", daemon.program, daemon.pid)));
         }
     }
+
     lines.sort_by_key(|(at, _)| *at);
     let count = options
         .get('n')
@@ -79,8 +89,10 @@ fn show(arguments: &[String], context: &mut ProgramContext) -> Result<bool, i32>
     if options.has('r') {
         lines.reverse();
     }
+
     let host = machine.host_name.clone();
-    let (first, last) = (full(context.machine().began), full(context.now()));
+    let first = machine.began.format(HEADER_TIME_FORMAT);
+    let last = context.now().format(HEADER_TIME_FORMAT);
     context.line(&format!("-- Logs begin at {first}, end at {last}. --"));
     if lines.is_empty() {
         context.line("-- No entries --");
@@ -89,9 +101,4 @@ fn show(arguments: &[String], context: &mut ProgramContext) -> Result<bool, i32>
         context.line(&format!("{} {host} {line}", at.format("%b %d %T")));
     }
     Ok(options.has('f'))
-}
-
-/// Returns a date as the first line of the log has it.
-fn full(at: LabTime) -> String {
-    at.format("%a %F %T UTC")
 }

@@ -1,4 +1,4 @@
-//! `mstsc`: Remote Desktop, the way from a learner's Windows computer to the client instance.
+//! `mstsc`: the Remote Desktop client, which connects a Windows laptop to the client instance.
 
 use dojo_base::{
     event::ToolEvent,
@@ -14,29 +14,33 @@ use crate::{
     system::machine::{MachineId, WINDOWS_ADDRESS},
 };
 
-/// `mstsc`.
 #[derive(Clone, Debug, Default, PartialEq, Serialize, Deserialize)]
 pub struct Mstsc;
 
 impl Run for Mstsc {
-    /// `mstsc /v:ADDRESS` opens the Windows instance, or a notice says what its window would say.
+    /// Logs in to the instance if `/v:` specifies its IP address. Otherwise, a notice stands in for
+    /// the dialog that the real program would show.
     fn handle(&mut self, event: Event, context: &mut ProgramContext) -> Outcome {
         let Event::Started(arguments) = event else {
             return Outcome::Ended(INTERRUPTED);
         };
-        let words = match arguments.first().and_then(|argument| target(argument)) {
+
+        let message = match arguments
+            .first()
+            .and_then(|argument| parse_address(argument))
+        {
             Some(WINDOWS_ADDRESS) => {
                 context.log_in(MachineId::Instance);
                 return Outcome::Running;
             }
             Some(_) => "Remote Desktop can't find that computer. Check the address and try again.",
             None => {
-                "On a real machine, Remote Desktop would ask which computer to connect to. In this lab, include the \
-                 computer's address in the command: mstsc /v:ADDRESS"
+                "On a real machine, Remote Desktop would ask which computer to connect to. In this \
+                 lab, include the computer's address in the command: mstsc /v:ADDRESS"
             }
         };
-        context.console.notice(words);
-        // Events have one name for the way to the client instance.
+        context.console.notice(message);
+        // Connection events use the name `ssh` on both operating systems.
         context
             .console
             .report(ToolEvent::refused("ssh", "ssh", "no-such-host"));
@@ -46,8 +50,8 @@ impl Run for Mstsc {
 
 impl Interactive for Mstsc {}
 
-/// Returns the computer that an argument names.
-fn target(argument: &str) -> Option<&str> {
-    let (switch, target) = argument.split_once(':')?;
-    switch.eq_ignore_ascii_case("/v").then_some(target)
+/// Extracts the address from a `/v:ADDRESS` argument.
+fn parse_address(argument: &str) -> Option<&str> {
+    let (switch, address) = argument.split_once(':')?;
+    switch.eq_ignore_ascii_case("/v").then_some(address)
 }

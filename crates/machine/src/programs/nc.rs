@@ -1,4 +1,5 @@
-//! `nc -z`: tests whether a port can be reached, in the words of Ncat 7.50 (`docs/reference/lifecycle.md` 8.3).
+//! `nc -z`: tests whether a port is reachable. The output matches Ncat 7.50
+//! (`docs/reference/lifecycle.md` 8.3).
 
 use dojo_base::{
     clock::LabTime,
@@ -7,7 +8,7 @@ use dojo_base::{
 use serde::{Deserialize, Serialize};
 
 use crate::{
-    Port,
+    MachineId, Port,
     kernel::{
         context::ProgramContext,
         run::{INTERRUPTED, Interactive, Run, View},
@@ -18,23 +19,26 @@ use crate::{
     },
 };
 
-/// Options that only the real one has.
-const OTHERS: &str = "6UCceGgmhdoxipslktuV listen udp ssl exec sh-exec keep-open idle-timeout source send-only recv-only \
-                      proxy help version";
+/// Real options that aren't simulated, in the format that [`parse`] expects.
+const UNSUPPORTED_OPTIONS: &str = "\
+    6UCceGgmhdoxipslktuV listen udp ssl exec sh-exec keep-open idle-timeout source send-only \
+    recv-only proxy help version";
 
-/// Microseconds after which a connection is given up, unless `-w` names another time.
-const PATIENCE: u64 = 10_000_000;
+const DEFAULT_TIMEOUT_MICROS: u64 = 10_000_000;
 
-/// `nc`, while it waits for an address that does not answer.
+const SSH_PORT: u16 = 22;
+
+/// A connection attempt that's waiting on an unresponsive host.
 #[derive(Clone, Debug, Default, PartialEq, Serialize, Deserialize)]
 pub struct Nc {
-    until: LabTime,
+    #[serde(rename = "until")]
+    deadline: LabTime,
     is_verbose: bool,
 }
 
 impl Interactive for Nc {
     fn waiting(&self, _view: View) -> Waiting {
-        Waiting::Time(self.until)
+        Waiting::Time(self.deadline)
     }
 }
 
@@ -45,8 +49,8 @@ impl Run for Nc {
                 .start(&arguments, context)
                 .unwrap_or_else(Outcome::Ended),
             Event::Interrupt => Outcome::Ended(INTERRUPTED),
-            Event::Time if context.now() >= self.until => {
-                self.tell("Connection timed out.", context);
+            Event::Time if context.now() >= self.deadline => {
+                self.log_verbose("Connection timed out.", context);
                 Outcome::Ended(1)
             }
             _ => Outcome::Running,
@@ -60,14 +64,14 @@ impl Nc {
         arguments: &[String],
         context: &mut ProgramContext,
     ) -> Result<Outcome, i32> {
-        let known = [
+        let supported = [
             flag('z', ""),
             flag('v', "verbose"),
             flag('n', "nodns"),
             flag('4', ""),
             value('w', "wait"),
         ];
-        let options = parse("nc", arguments, &known, OTHERS, context)?;
+        let options = parse("nc", arguments, &supported, UNSUPPORTED_OPTIONS, context)?;
         if !options.has('z') {
             return Err(context.report_unsupported("nc without -z"));
         }
@@ -79,63 +83,62 @@ impl Nc {
         let Ok(port) = port.parse::<u16>() else {
             return Err(quit(&format!("Invalid port number \"{port}\"."), context));
         };
-        let patience = match options
-            .get('w')
-            .map(|time| seconds(time).filter(|seconds| *seconds > 0))
-        {
-            None => PATIENCE,
-            Some(Some(seconds)) => in_micros(seconds),
-            Some(None) => {
+        let timeout_micros = match options.get('w').map(seconds) {
+            None => DEFAULT_TIMEOUT_MICROS,
+            Some(Some(timeout)) if timeout > 0 => in_micros(timeout),
+            Some(_) => {
                 return Err(quit(
                     "Invalid -w timeout (must be greater than 0).",
                     context,
                 ));
             }
         };
+
         self.is_verbose = options.has('v');
-        self.tell("Version 7.50 ( https://nmap.org/ncat )", context);
+        self.log_verbose("Version 7.50 ( https://nmap.org/ncat )", context);
         if host.parse::<std::net::Ipv4Addr>().is_err() && host != "localhost" {
             return Err(quit(
                 &format!("Could not resolve hostname \"{host}\": Name or service not known."),
                 context,
             ));
         }
-        let is_own =
+
+        let is_local =
             ["localhost", "127.0.0.1", &context.machine().address].contains(&host.as_str());
-        let found = match (is_own, port) {
-            (true, 22) => Port::Open,
-            (true, _) => Port::Closed,
-            (false, 22) if *host == context.world.machine(crate::MachineId::Instance).address => {
-                Port::Open
-            }
-            (false, _) => context.world.port(context.machine, host, port),
+        let is_instance = *host == context.world.machine(MachineId::Instance).address;
+        let state = if port == SSH_PORT && (is_local || is_instance) {
+            Port::Open
+        } else if is_local {
+            Port::Closed
+        } else {
+            context.world.port(context.machine, host, port)
         };
-        match found {
+        match state {
             Port::Open => {
-                self.tell(&format!("Connected to {host}:{port}."), context);
-                self.tell("0 bytes sent, 0 bytes received in 0.01 seconds.", context);
+                self.log_verbose(&format!("Connected to {host}:{port}."), context);
+                self.log_verbose("0 bytes sent, 0 bytes received in 0.01 seconds.", context);
                 Ok(Outcome::Ended(0))
             }
             Port::Closed => {
-                self.tell("Connection refused.", context);
+                self.log_verbose("Connection refused.", context);
                 Ok(Outcome::Ended(1))
             }
             Port::Silent => {
-                self.until = context.now().plus_micros(patience);
+                self.deadline = context.now().plus_micros(timeout_micros);
                 Ok(Outcome::Running)
             }
         }
     }
 
-    fn tell(&self, words: &str, context: &mut ProgramContext) {
+    fn log_verbose(&self, message: &str, context: &mut ProgramContext) {
         if self.is_verbose {
-            context.error_line(&format!("Ncat: {words}"));
+            context.error_line(&format!("Ncat: {message}"));
         }
     }
 }
 
-/// Says why no connection is tried, and returns the exit status.
-fn quit(why: &str, context: &mut ProgramContext) -> i32 {
-    context.error_line(&format!("Ncat: {why} QUITTING."));
+/// Prints a fatal error and returns the exit status.
+fn quit(message: &str, context: &mut ProgramContext) -> i32 {
+    context.error_line(&format!("Ncat: {message} QUITTING."));
     2
 }

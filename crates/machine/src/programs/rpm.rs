@@ -1,4 +1,4 @@
-//! `rpm`: which packages are installed, and what they have brought.
+//! `rpm -q`: lists installed packages and their files. The other modes of `rpm` aren't simulated.
 
 use serde::{Deserialize, Serialize};
 
@@ -8,70 +8,65 @@ use crate::{
     system::packages::{Package, of_system},
 };
 
-/// `rpm`.
 #[derive(Clone, Debug, Default, PartialEq, Serialize, Deserialize)]
 pub struct Rpm;
 
 impl SimpleProgram for Rpm {
     fn run(&self, arguments: &[String], context: &mut ProgramContext) -> i32 {
-        let known = [flag('q', "query"), flag('a', "all"), flag('l', "list")];
-        let options = match parse("rpm", arguments, &known, "ceFhiKpRUvV", context) {
+        let supported = [flag('q', "query"), flag('a', "all"), flag('l', "list")];
+        let options = match parse("rpm", arguments, &supported, "ceFhiKpRUvV", context) {
             Ok(options) => options,
             Err(status) => return status,
         };
         if !options.has('q') {
             return context.report_unsupported("rpm without -q");
         }
+
         let packages: Vec<Package> = context.packages().collect();
-        let names = packages
+        let mut installed: Vec<(&str, String)> = packages
             .iter()
-            .map(|package| (package.name, package.full_name()));
-        let of_system = of_system(context)
-            .iter()
-            .map(|(name, version)| (*name, format!("{name}-{version}.x86_64")));
-        let installed: Vec<(&str, String)> = names.chain(of_system).collect();
+            .map(|package| (package.name, package.full_name()))
+            .collect();
+        for (name, version) in of_system(context) {
+            installed.push((name, format!("{name}-{version}.x86_64")));
+        }
+
         if options.has('a') {
-            let is_meant = |name: &str| {
-                let mut wanted = options
-                    .operands
-                    .iter()
-                    .map(|pattern| pattern.trim_matches('*'));
-                options.operands.is_empty() || wanted.any(|wanted| name.contains(wanted))
-            };
-            installed
-                .iter()
-                .filter(|(name, _)| is_meant(name))
-                .for_each(|(_, full)| context.line(full));
+            for (name, full_name) in &installed {
+                let matches = |pattern: &String| name.contains(pattern.trim_matches('*'));
+                if options.operands.is_empty() || options.operands.iter().any(matches) {
+                    context.line(full_name);
+                }
+            }
             return 0;
         }
         if options.operands.is_empty() {
             context.error_line("rpm: no arguments given for query");
             return 1;
         }
-        let mut missing = 0;
-        for wanted in &options.operands {
-            let Some((name, full)) = installed
+
+        // The exit status is the number of packages that aren't installed.
+        let mut missing_count = 0;
+        for query in &options.operands {
+            let Some((name, full_name)) = installed
                 .iter()
-                .find(|(name, full)| name == wanted || full == wanted)
+                .find(|(name, full_name)| name == query || full_name == query)
             else {
-                context.line(&format!("package {wanted} is not installed"));
-                missing += 1;
+                context.line(&format!("package {query} is not installed"));
+                missing_count += 1;
                 continue;
             };
-            match packages
-                .iter()
-                .find(|package| package.name == *name)
-                .filter(|_| options.has('l'))
+            if options.has('l')
+                && let Some(package) = packages.iter().find(|package| package.name == *name)
             {
-                Some(package) => {
-                    for path in package.paths() {
-                        let path = context.files().style().display(&path);
-                        context.line(&path);
-                    }
+                for path in package.paths() {
+                    let path = context.files().style().display(&path);
+                    context.line(&path);
                 }
-                None => context.line(full),
+            } else {
+                context.line(full_name);
             }
         }
-        missing
+        missing_count
     }
 }

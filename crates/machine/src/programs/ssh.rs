@@ -1,7 +1,8 @@
-//! `ssh`: the way from the learner's own computer to the client instance.
+//! `ssh`: connects the laptop to the client instance.
 //!
-//! The host-key question comes once and before any key is tried, as with the real program; the answer is kept in
-//! `known_hosts`. Source: `docs/reference/README.md`, "The learner's own computer"; wording of OpenSSH 8.
+//! As in the real program, the host key prompt comes before authentication, and accepting the key
+//! saves it in `known_hosts` so that the prompt doesn't appear again. The messages match OpenSSH 8
+//! (`docs/reference/README.md`, "The learner's own computer").
 
 use dojo_base::{
     console::Prompt,
@@ -19,27 +20,35 @@ use crate::{
     system::machine::{LINUX_ADDRESS, MachineId},
 };
 
-/// `ssh`, while it asks whether to trust the host key.
+/// A connection that's waiting for the user to accept the host key.
 #[derive(Clone, Debug, Default, PartialEq, Serialize, Deserialize)]
 pub struct Ssh {
-    /// The key and the user are those of the instance.
-    admitted: bool,
+    /// Whether the instance will accept the user name and private key.
+    #[serde(rename = "admitted")]
+    is_authorized: bool,
+    /// Whether the user gave an invalid answer, which changes the prompt.
     asked_again: bool,
-    /// The key file that others may use, as it was typed, with its mode.
-    #[serde(default, skip_serializing_if = "Option::is_none")]
-    unprotected: Option<(String, u16)>,
+    /// The private key file's name and mode, if its permissions are too open for `ssh` to use it.
+    #[serde(
+        rename = "unprotected",
+        default,
+        skip_serializing_if = "Option::is_none"
+    )]
+    unprotected_key: Option<(String, u16)>,
 }
 
-/// Exit status of a connection that failed.
-const FAILED: i32 = 255;
+const EXIT_ERROR: i32 = 255;
 
 const KNOWN_HOSTS: &str = "/home/learner/.ssh/known_hosts";
-/// A host key made for this lab, and its fingerprint.
+
+/// The instance's public host key, which was generated for the simulator.
 const HOST_KEY: &str =
     "ssh-ed25519 AAAAC3NzaC1lZDI1NTE5AAAAIGXij7NGQPnjCNUZKh0+Q+Q1392rPN6gjwYfnlUmaot8";
-const FINGERPRINT: &str = "SHA256:TgzSvTwf0ly3JFTS599fQaWz8ivjE6RV2LFKs9XLC+k";
-const QUESTION: &str = "Are you sure you want to continue connecting (yes/no/[fingerprint])? ";
-/// What OpenSSH 8.9 prints for a command line it does not understand.
+const HOST_KEY_FINGERPRINT: &str = "SHA256:TgzSvTwf0ly3JFTS599fQaWz8ivjE6RV2LFKs9XLC+k";
+const HOST_KEY_PROMPT: &str =
+    "Are you sure you want to continue connecting (yes/no/[fingerprint])? ";
+
+/// The usage message of OpenSSH 8.9.
 const USAGE: &str = "\
 usage: ssh [-46AaCfGgKkMNnqsTtVvXxYy] [-B bind_interface]
            [-b bind_address] [-c cipher_spec] [-D [bind_address:]port]
@@ -49,17 +58,20 @@ usage: ssh [-46AaCfGgKkMNnqsTtVvXxYy] [-B bind_interface]
            [-Q query_option] [-R address] [-S ctl_path] [-W host:port]
            [-w local_tun[:remote_tun]] destination [command [argument ...]]";
 
-/// What the command line asks for.
 struct Options<'a> {
     user: Option<&'a str>,
     host: &'a str,
+    /// The path of the private key file (`-i`).
     key: Option<&'a str>,
 }
 
 impl<'a> Options<'a> {
-    /// Parses the arguments; `None` where `ssh` prints its usage.
+    /// Parses the arguments. Returns `None` if they're invalid or unsupported.
     fn parse(arguments: &'a [String]) -> Option<Self> {
-        let (mut user, mut host, mut key) = (None, None, None);
+        let mut user = None;
+        let mut host = None;
+        let mut key = None;
+
         let mut arguments = arguments.iter().map(String::as_str);
         while let Some(argument) = arguments.next() {
             match argument {
@@ -69,7 +81,10 @@ impl<'a> Options<'a> {
                 "-v" | "-4" => {}
                 option if option.starts_with('-') => return None,
                 destination if host.is_none() => match destination.rsplit_once('@') {
-                    Some((name, address)) => (user, host) = (Some(name), Some(address)),
+                    Some((name, address)) => {
+                        user = Some(name);
+                        host = Some(address);
+                    }
                     None => host = Some(destination),
                 },
                 _ => return None,
@@ -79,29 +94,29 @@ impl<'a> Options<'a> {
     }
 }
 
-/// An answer to the host-key question.
+/// The user's answer to the host key prompt.
 #[derive(Clone, Copy, PartialEq, Eq)]
 enum HostKeyAnswer {
     Yes,
     No,
-    /// It is not understood, and `ssh` asks again.
+    /// Any other input, which makes `ssh` prompt again.
     Invalid,
 }
 
 impl HostKeyAnswer {
-    /// Parses a line. The fingerprint itself means yes.
+    /// Parses an answer. Entering the correct fingerprint counts as yes.
     fn parse(line: &str) -> Self {
         let line = line.trim();
         match line.to_ascii_lowercase().as_str() {
             "yes" => Self::Yes,
             "no" => Self::No,
-            _ if line == FINGERPRINT => Self::Yes,
+            _ if line == HOST_KEY_FINGERPRINT => Self::Yes,
             _ => Self::Invalid,
         }
     }
 
-    /// Returns the word for events.
-    fn word(self) -> &'static str {
+    /// Returns the name that [`ToolEvent::PromptAnswered`] uses for this answer.
+    fn name(self) -> &'static str {
         match self {
             Self::Yes => "yes",
             Self::No => "no",
@@ -117,7 +132,7 @@ impl Run for Ssh {
             Event::Line(line) => self.answer(HostKeyAnswer::parse(&line), context),
             Event::EndOfInput => {
                 context.print("\n");
-                distrust(context)
+                reject_host_key(context)
             }
             Event::Interrupt => Outcome::Ended(INTERRUPTED),
             Event::Bytes(_)
@@ -131,12 +146,12 @@ impl Run for Ssh {
 
 impl Interactive for Ssh {
     fn waiting(&self, _view: View) -> Waiting {
-        let question = if self.asked_again {
+        let prompt = if self.asked_again {
             "Please type 'yes', 'no' or the fingerprint: "
         } else {
-            QUESTION
+            HOST_KEY_PROMPT
         };
-        Waiting::Line(Prompt::answer(question))
+        Waiting::Line(Prompt::answer(prompt))
     }
 
     fn input_kind(&self) -> Option<InputKind> {
@@ -148,7 +163,7 @@ impl Ssh {
     fn start(&mut self, arguments: &[String], context: &mut ProgramContext) -> Outcome {
         let Some(options) = Options::parse(arguments) else {
             context.error_line(USAGE);
-            return refused(context, "usage");
+            return fail(context, "usage");
         };
         if let Some(key) = options.key
             && context.read(key).is_err()
@@ -159,24 +174,26 @@ impl Ssh {
         }
         let host = options.host;
         if host != LINUX_ADDRESS {
-            return unreachable(host, context);
+            return report_unreachable(host, context);
         }
-        self.unprotected = options
+
+        self.unprotected_key = options
             .key
-            .and_then(|key| Some((key.to_owned(), open_mode(key, context)?)));
-        self.admitted = self.unprotected.is_none() && is_admitted(&options, context);
+            .and_then(|key| Some((key.to_owned(), unprotected_mode(key, context)?)));
+        self.is_authorized =
+            self.unprotected_key.is_none() && has_valid_credentials(&options, context);
+
         let laptop = context.machine();
-        if laptop
-            .files
-            .read(&PathStyle::Linux.path(KNOWN_HOSTS), &laptop.user)
-            .is_ok()
-        {
+        let known_hosts = PathStyle::Linux.path(KNOWN_HOSTS);
+        if laptop.files.read(&known_hosts, &laptop.user).is_ok() {
             return self.connect(context);
         }
         context.error_line(&format!(
             "The authenticity of host '{host} ({host})' can't be established."
         ));
-        context.error_line(&format!("ED25519 key fingerprint is {FINGERPRINT}."));
+        context.error_line(&format!(
+            "ED25519 key fingerprint is {HOST_KEY_FINGERPRINT}."
+        ));
         context.error_line("This key is not known by any other names");
         Outcome::Running
     }
@@ -184,11 +201,11 @@ impl Ssh {
     fn answer(&mut self, answer: HostKeyAnswer, context: &mut ProgramContext) -> Outcome {
         context.console.report(ToolEvent::PromptAnswered {
             prompt: InputKind::HostKey,
-            answer: answer.word(),
+            answer: answer.name(),
         });
         match answer {
-            HostKeyAnswer::Yes => self.trust(context),
-            HostKeyAnswer::No => distrust(context),
+            HostKeyAnswer::Yes => self.accept_host_key(context),
+            HostKeyAnswer::No => reject_host_key(context),
             HostKeyAnswer::Invalid => {
                 self.asked_again = true;
                 Outcome::Running
@@ -196,26 +213,28 @@ impl Ssh {
         }
     }
 
-    /// Adds the host to the known ones and connects.
-    fn trust(&self, context: &mut ProgramContext) -> Outcome {
+    /// Saves the host key in `known_hosts` and continues connecting.
+    fn accept_host_key(&self, context: &mut ProgramContext) -> Outcome {
         context.error_line(&format!(
             "Warning: Permanently added '{LINUX_ADDRESS}' (ED25519) to the list of known hosts."
         ));
         let line = format!("{LINUX_ADDRESS} {HOST_KEY}\n");
-        let (now, user) = (context.now(), context.machine().user.clone());
+        let now = context.now();
+        let user = context.machine().user.clone();
         context
             .files_mut()
             .put(KNOWN_HOSTS, Contents::text(line), &user, 0o600, now);
         self.connect(context)
     }
 
-    /// Opens the shell on the instance, or refuses somebody with another key or user.
+    /// Logs in to the instance, or reports why authentication failed.
     fn connect(&self, context: &mut ProgramContext) -> Outcome {
-        if self.admitted {
+        if self.is_authorized {
             context.log_in(MachineId::Instance);
             return Outcome::Running;
         }
-        if let Some((key, mode)) = &self.unprotected {
+
+        if let Some((key, mode)) = &self.unprotected_key {
             let rule = "@".repeat(59);
             context.error_line(&format!(
                 "{rule}\n@         WARNING: UNPROTECTED PRIVATE KEY FILE!          @\n{rule}\n\
@@ -225,19 +244,17 @@ impl Ssh {
             ));
         }
         context.error_line("Permission denied (publickey,gssapi-keyex,gssapi-with-mic).");
-        refused(
-            context,
-            if self.unprotected.is_some() {
-                "unprotected-key"
-            } else {
-                "permission-denied"
-            },
-        )
+        let reason = if self.unprotected_key.is_some() {
+            "unprotected-key"
+        } else {
+            "permission-denied"
+        };
+        fail(context, reason)
     }
 }
 
-/// Returns the mode of a key file that belongs to this user, if it gives others any right.
-fn open_mode(key: &str, context: &ProgramContext) -> Option<u16> {
+/// Returns the key file's mode if the current user owns the file and anyone else has access to it.
+fn unprotected_mode(key: &str, context: &ProgramContext) -> Option<u16> {
     let entry = context
         .files()
         .find(&context.resolve(key), &context.user)
@@ -245,45 +262,40 @@ fn open_mode(key: &str, context: &ProgramContext) -> Option<u16> {
     (entry.owner == context.user && entry.mode & 0o077 != 0).then_some(entry.mode & 0o777)
 }
 
-/// Returns true for the user of the instance with the key that it knows.
-fn is_admitted(options: &Options, context: &ProgramContext) -> bool {
+/// Returns `true` if the options name the instance's user and a copy of the right private key.
+fn has_valid_credentials(options: &Options, context: &ProgramContext) -> bool {
     let laptop = context.machine();
-    let known = laptop
-        .files
-        .read(
-            &laptop.home.join(context.world.extension().key_file),
-            &laptop.user,
-        )
-        .ok();
-    let given = options.key.and_then(|key| context.read(key).ok());
+    let key_path = laptop.home.join(context.world.extension().key_file);
+    let expected_key = laptop.files.read(&key_path, &laptop.user).ok();
+    let offered_key = options.key.and_then(|key| context.read(key).ok());
     options.user == Some(&context.world.machine(MachineId::Instance).user)
-        && given.is_some()
-        && given == known
+        && offered_key.is_some()
+        && offered_key == expected_key
 }
 
-fn distrust(context: &mut ProgramContext) -> Outcome {
+fn reject_host_key(context: &mut ProgramContext) -> Outcome {
     context.error_line("Host key verification failed.");
-    refused(context, "host-key")
+    fail(context, "host-key")
 }
 
-fn unreachable(host: &str, context: &mut ProgramContext) -> Outcome {
+fn report_unreachable(host: &str, context: &mut ProgramContext) -> Outcome {
     if host.parse::<std::net::Ipv4Addr>().is_ok() {
         context.error_line(&format!(
             "ssh: connect to host {host} port 22: Connection timed out"
         ));
-        refused(context, "timed-out")
+        fail(context, "timed-out")
     } else {
         context.error_line(&format!(
             "ssh: Could not resolve hostname {host}: Name or service not known"
         ));
-        refused(context, "no-such-host")
+        fail(context, "no-such-host")
     }
 }
 
-/// Reports why no connection came about, and ends.
-fn refused(context: &mut ProgramContext, reason: &'static str) -> Outcome {
+/// Reports the failed connection as an event that lessons can match, and exits.
+fn fail(context: &mut ProgramContext, reason: &'static str) -> Outcome {
     context
         .console
         .report(ToolEvent::refused("ssh", "ssh", reason));
-    Outcome::Ended(FAILED)
+    Outcome::Ended(EXIT_ERROR)
 }

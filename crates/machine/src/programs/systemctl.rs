@@ -1,4 +1,4 @@
-//! `systemctl`: starts and stops services, and tells about them (`docs/reference/host.md` 10).
+//! `systemctl`: starts, stops, enables, and inspects services (`docs/reference/host.md` 10).
 
 use dojo_base::clock::LabTime;
 use serde::{Deserialize, Serialize};
@@ -11,63 +11,75 @@ use crate::{
     system::services::Service,
 };
 
-/// `systemctl`.
+/// Real options that aren't simulated, in the format that [`parse`] expects.
+const UNSUPPORTED_OPTIONS: &str = "HMnoprs state failed";
+
 #[derive(Clone, Debug, Default, PartialEq, Serialize, Deserialize)]
 pub struct Systemctl;
 
-/// Exit status where there is no such service.
-const UNKNOWN: i32 = 5;
+const EXIT_NOT_RUNNING: i32 = 3;
+const EXIT_STATUS_UNKNOWN: i32 = 4;
+const EXIT_NO_PERMISSION: i32 = 4;
+const EXIT_NOT_INSTALLED: i32 = 5;
+
+/// A placeholder letter for `--now`, which has no short form.
+const NOW_OPTION: char = '\u{1}';
 
 impl SimpleProgram for Systemctl {
     fn run(&self, arguments: &[String], context: &mut ProgramContext) -> i32 {
-        let known = [
+        let supported = [
             flag('l', "full"),
             flag('q', "quiet"),
             flag('\0', "no-pager"),
-            flag('\u{1}', "now"),
+            flag(NOW_OPTION, "now"),
             value('t', "type"),
             flag('a', "all"),
         ];
         let options = match parse(
             "systemctl",
             arguments,
-            &known,
-            "HMnoprs state failed",
+            &supported,
+            UNSUPPORTED_OPTIONS,
             context,
         ) {
             Ok(options) => options,
             Err(status) => return status,
         };
-        match options.operands.split_first() {
-            None => context.report_unsupported("systemctl without a command"),
-            Some((command, _)) if command == "daemon-reload" => 0,
-            Some((command, _)) if command == "list-units" || command == "list-unit-files" => {
+        let Some((command, names)) = options.operands.split_first() else {
+            return context.report_unsupported("systemctl without a command");
+        };
+
+        match command.as_str() {
+            "daemon-reload" => 0,
+            "list-units" | "list-unit-files" => {
                 if options.get('t').is_some_and(|kind| kind != "service") {
                     return context.report_unsupported(&format!(
                         "systemctl {command} for unit types other than service"
                     ));
                 }
-                list(command == "list-units", options.has('a'), context)
+                if command == "list-units" {
+                    list_units(options.has('a'), context);
+                } else {
+                    list_unit_files(context);
+                }
+                0
             }
-            Some((command, [])) if command == "status" || MISSING.contains(&&**command) => {
-                context.report_unsupported(&format!("systemctl {command} without a service name"))
+            command if names.is_empty() => report_missing_service_name(command, context),
+            command => {
+                let mut status = 0;
+                for name in names {
+                    let name = name.strip_suffix(".service").unwrap_or(name);
+                    status =
+                        status.max(run_command(command, name, options.has(NOW_OPTION), context));
+                }
+                status
             }
-            Some((command, [])) if !COMMANDS.contains(&&**command) => unknown(command, context),
-            Some((command, [])) => {
-                context.error_line("Too few arguments.");
-                context.refuse(command, "usage");
-                1
-            }
-            Some((command, names)) => names.iter().fold(0, |status, name| {
-                let name = name.strip_suffix(".service").unwrap_or(name);
-                status.max(one(command, name, options.has('\u{1}'), context))
-            }),
         }
     }
 }
 
-/// The commands that need a service.
-const COMMANDS: [&str; 8] = [
+/// The supported commands that take a service name.
+const SERVICE_COMMANDS: [&str; 8] = [
     "disable",
     "enable",
     "is-active",
@@ -78,8 +90,8 @@ const COMMANDS: [&str; 8] = [
     "stop",
 ];
 
-/// The commands that only a real `systemctl` has.
-const MISSING: [&str; 18] = [
+/// Commands that the real `systemctl` has but that aren't simulated.
+const UNSUPPORTED_COMMANDS: [&str; 18] = [
     "cat",
     "daemon-reexec",
     "edit",
@@ -100,67 +112,94 @@ const MISSING: [&str; 18] = [
     "unmask",
 ];
 
-fn unknown(command: &str, context: &mut ProgramContext) -> i32 {
+fn report_missing_service_name(command: &str, context: &mut ProgramContext) -> i32 {
+    if command == "status" || UNSUPPORTED_COMMANDS.contains(&command) {
+        return context.report_unsupported(&format!("systemctl {command} without a service name"));
+    }
+    if !SERVICE_COMMANDS.contains(&command) {
+        return report_unknown_command(command, context);
+    }
+    context.error_line("Too few arguments.");
+    context.refuse(command, "usage");
+    1
+}
+
+fn report_unknown_command(command: &str, context: &mut ProgramContext) -> i32 {
     context.error_line(&format!("Unknown operation '{command}'."));
     1
 }
 
-/// Lists the services that are loaded, or the files of all.
-fn list(is_loaded: bool, shows_all: bool, context: &mut ProgramContext) -> i32 {
-    let services: Vec<&Service> = context.services().collect();
-    let (width, mut rows) = (if shows_all { 8 } else { 6 }, Vec::new());
-    for service in services {
-        let name = format!("{}.service", service.name);
-        let runs = context.machine().runs_since(service).is_some();
-        let state = if is_enabled(service, context) {
-            "enabled"
+/// Lists the running services, and also the stopped ones if `shows_all` is set.
+fn list_units(shows_all: bool, context: &mut ProgramContext) {
+    let width = if shows_all { 8 } else { 6 };
+    let mut rows = Vec::new();
+    for service in context.services() {
+        let (active, sub_state) = if context.machine().runs_since(service).is_some() {
+            ("active", "running")
+        } else if shows_all {
+            ("inactive", "dead")
         } else {
-            "disabled"
+            continue;
         };
-        if !is_loaded {
-            rows.push(format!("{name:<24} {state:<8}"));
-        } else if runs || shows_all {
-            let (active, now) = if runs {
-                ("active", "running")
-            } else {
-                ("inactive", "dead")
-            };
-            rows.push(format!(
-                "{name:<24} loaded {active:<width$} {now:<7} {}",
-                service.title
-            ));
-        }
+        let unit = format!("{}.service", service.name);
+        rows.push(format!(
+            "{unit:<24} loaded {active:<width$} {sub_state:<7} {}",
+            service.title
+        ));
     }
-    let title = match is_loaded {
-        true => format!(
-            "{:<24} LOAD   {:<width$} SUB     DESCRIPTION",
-            "UNIT", "ACTIVE"
-        ),
-        false => format!("{:<24} STATE   ", "UNIT FILE"),
-    };
-    context.line(&format!("{title}\n{}\n", rows.join("\n")));
+
+    let header = format!(
+        "{:<24} LOAD   {:<width$} SUB     DESCRIPTION",
+        "UNIT", "ACTIVE"
+    );
+    context.line(&format!("{header}\n{}\n", rows.join("\n")));
+
     let count = rows.len();
-    context.line(&match is_loaded {
-        true => format!("LOAD   = Reflects whether the unit definition was properly loaded.\nACTIVE = The high-level unit activation state, i.e. generalization of SUB.\nSUB    = The low-level unit activation state, values depend on unit type.\n\n{count} loaded units listed.{}\nTo show all installed unit files use 'systemctl list-unit-files'.", if shows_all { "" } else { " Pass --all to see loaded but inactive units, too." }),
-        false => format!("{count} unit files listed."),
-    });
-    0
+    let hint = if shows_all {
+        ""
+    } else {
+        " Pass --all to see loaded but inactive units, too."
+    };
+    context.line(&format!(
+        "LOAD   = Reflects whether the unit definition was properly loaded.\n\
+         ACTIVE = The high-level unit activation state, i.e. generalization of SUB.\n\
+         SUB    = The low-level unit activation state, values depend on unit type.\n\n\
+         {count} loaded units listed.{hint}\n\
+         To show all installed unit files use 'systemctl list-unit-files'."
+    ));
 }
 
-/// Does what a command asks with one service. Returns the exit status.
-fn one(command: &str, name: &str, also_now: bool, context: &mut ProgramContext) -> i32 {
+fn list_unit_files(context: &mut ProgramContext) {
+    let mut rows = Vec::new();
+    for service in context.services() {
+        let unit = format!("{}.service", service.name);
+        let state = enabled_label(is_enabled(service, context));
+        rows.push(format!("{unit:<24} {state:<8}"));
+    }
+
+    let header = format!("{:<24} STATE   ", "UNIT FILE");
+    context.line(&format!("{header}\n{}\n", rows.join("\n")));
+    context.line(&format!("{} unit files listed.", rows.len()));
+}
+
+/// Runs `command` on one service and returns the exit status. `applies_now` is the `--now` option.
+fn run_command(command: &str, name: &str, applies_now: bool, context: &mut ProgramContext) -> i32 {
     let service = context.service(name);
-    let since = service.and_then(|service| context.machine().runs_since(service));
+    let started_at = service.and_then(|service| context.machine().runs_since(service));
     match command {
         "start" | "stop" | "restart" | "enable" | "disable" => {}
-        "status" => return status(name, service, since, context),
+        "status" => return print_status(name, service, started_at, context),
         "is-active" => {
-            context.line(match (service, since) {
+            context.line(match (service, started_at) {
                 (Some(_), Some(_)) => "active",
                 (Some(_), None) => "inactive",
                 (None, _) => "unknown",
             });
-            return if since.is_some() { 0 } else { 3 };
+            return if started_at.is_some() {
+                0
+            } else {
+                EXIT_NOT_RUNNING
+            };
         }
         "is-enabled" => {
             let Some(service) = service else {
@@ -169,15 +208,16 @@ fn one(command: &str, name: &str, also_now: bool, context: &mut ProgramContext) 
                 ));
                 return 1;
             };
-            let is_enabled = is_enabled(service, context);
-            context.line(if is_enabled { "enabled" } else { "disabled" });
-            return i32::from(!is_enabled);
+            let enabled = is_enabled(service, context);
+            context.line(enabled_label(enabled));
+            return i32::from(!enabled);
         }
-        _ if MISSING.contains(&command) => {
+        _ if UNSUPPORTED_COMMANDS.contains(&command) => {
             return context.report_unsupported(&format!("systemctl {command}"));
         }
-        _ => return unknown(command, context),
+        _ => return report_unknown_command(command, context),
     }
+
     let Some(service) = service else {
         context.error_line(&match command {
             "stop" => format!("Failed to stop {name}.service: Unit {name}.service not loaded."),
@@ -187,31 +227,34 @@ fn one(command: &str, name: &str, also_now: bool, context: &mut ProgramContext) 
             _ => format!("Failed to {command} {name}.service: Unit not found."),
         });
         context.refuse("systemctl", "no-such-service");
-        return UNKNOWN;
+        return EXIT_NOT_INSTALLED;
     };
     if context.user != "root" {
         context.error_line(&format!(
-            "Failed to {command} {name}.service: Interactive authentication required.\nSee system logs and 'systemctl status {name}.service' for details."
+            "Failed to {command} {name}.service: Interactive authentication required.\n\
+             See system logs and 'systemctl status {name}.service' for details."
         ));
         context.refuse("systemctl", "permission-denied");
-        return 4;
+        return EXIT_NO_PERMISSION;
     }
+
     if command == "enable" || command == "disable" {
-        enable(service, command == "enable", context);
-        if !also_now {
+        set_enabled(service, command == "enable", context);
+        if !applies_now {
             return 0;
         }
     }
-    let runs = command != "stop" && command != "disable";
-    // A service that runs is not started again.
-    if since.is_none() || !runs || command == "restart" {
-        context.set_service(service, runs);
+    let should_run = command != "stop" && command != "disable";
+    // Starting a service that's already running has no effect.
+    if started_at.is_none() || !should_run || command == "restart" {
+        context.set_service(service, should_run);
     }
     0
 }
 
-/// Returns the path of the link that starts a service together with the machine.
-fn link(service: &Service) -> String {
+/// Returns the path of the symlink that makes a service start at boot. The emulated file system has
+/// no symlinks, so a regular file stands in for it.
+fn symlink_path(service: &Service) -> String {
     format!(
         "/etc/systemd/system/multi-user.target.wants/{}.service",
         service.name
@@ -222,59 +265,63 @@ fn is_enabled(service: &Service, context: &ProgramContext) -> bool {
     service.is_of_system()
         || context
             .files()
-            .find(&PathStyle::Linux.path(&link(service)), "root")
+            .find(&PathStyle::Linux.path(&symlink_path(service)), "root")
             .is_ok()
 }
 
-fn enable(service: &Service, enables: bool, context: &mut ProgramContext) {
-    if is_enabled(service, context) == enables || service.is_of_system() {
+fn enabled_label(enabled: bool) -> &'static str {
+    if enabled { "enabled" } else { "disabled" }
+}
+
+/// Creates or removes a service's symlink. The operating system's own services are always enabled.
+fn set_enabled(service: &Service, enabled: bool, context: &mut ProgramContext) {
+    if is_enabled(service, context) == enabled || service.is_of_system() {
         return;
     }
-    let (link, now) = (link(service), context.now());
-    if enables {
-        let unit = Contents::text(format!("[Unit]\nDescription={}\n", service.title));
-        context.files_mut().put(&link, unit, "root", 0o644, now);
-        let unit = format!("/usr/lib/systemd/system/{}.service", service.name);
-        context.error_line(&format!("Created symlink from {link} to {unit}."));
+
+    let link = symlink_path(service);
+    if enabled {
+        let now = context.now();
+        let contents = Contents::text(format!("[Unit]\nDescription={}\n", service.title));
+        context.files_mut().put(&link, contents, "root", 0o644, now);
+        let unit_path = format!("/usr/lib/systemd/system/{}.service", service.name);
+        context.error_line(&format!("Created symlink from {link} to {unit_path}."));
     } else {
-        // It is there, or the service would not be enabled.
+        // The service is enabled, so the link must exist.
         let _ = context.files_mut().remove(&PathStyle::Linux.path(&link));
         context.error_line(&format!("Removed symlink {link}."));
     }
 }
 
-fn status(
+fn print_status(
     name: &str,
     service: Option<&Service>,
-    since: Option<LabTime>,
+    started_at: Option<LabTime>,
     context: &mut ProgramContext,
 ) -> i32 {
     let Some(service) = service else {
         context.error_line(&format!("Unit {name}.service could not be found."));
-        return 4;
+        return EXIT_STATUS_UNKNOWN;
     };
-    let state = if is_enabled(service, context) {
-        "enabled"
-    } else {
-        "disabled"
-    };
-    let preset = if service.is_of_system() {
-        "enabled"
-    } else {
-        "disabled"
-    };
+
+    let state = enabled_label(is_enabled(service, context));
+    let preset = enabled_label(service.is_of_system());
     context.line(&format!("● {name}.service - {}", service.title));
-    context
-        .line(&format!("   Loaded: loaded (/usr/lib/systemd/system/{name}.service; {state}; vendor preset: {preset})"));
-    let Some(since) = since else {
-        context.line("   Active: inactive (dead)");
-        return 3;
-    };
-    let time = since.format("%a %F %T");
-    let ago = ago((context.now().micros() - since.micros()) / 1_000_000);
     context.line(&format!(
-        "   Active: active (running) since {time} UTC; {ago} ago"
+        "   Loaded: loaded (/usr/lib/systemd/system/{name}.service; {state}; \
+         vendor preset: {preset})"
     ));
+
+    let Some(started_at) = started_at else {
+        context.line("   Active: inactive (dead)");
+        return EXIT_NOT_RUNNING;
+    };
+    let time = started_at.format("%a %F %T");
+    let elapsed = format_elapsed((context.now().micros() - started_at.micros()) / 1_000_000);
+    context.line(&format!(
+        "   Active: active (running) since {time} UTC; {elapsed} ago"
+    ));
+
     if let Some(Daemon {
         program,
         command,
@@ -283,14 +330,16 @@ fn status(
     }) = service.daemon
     {
         context.line(&format!(
-            " Main PID: {pid} ({program})\n   CGroup: /system.slice/{name}.service\n           └─{pid} {command}"
+            " Main PID: {pid} ({program})
+   CGroup: /system.slice/{name}.service
+           └─{pid} {command}"
         ));
     }
     0
 }
 
-/// Returns a span of time as systemd shows it: `4s`, `2min 5s`, `1h 3min`.
-fn ago(seconds: u64) -> String {
+/// Formats a duration the way systemd does, such as `4s`, `2min 5s`, or `1h 3min`.
+fn format_elapsed(seconds: u64) -> String {
     match seconds {
         ..60 => format!("{seconds}s"),
         60..3600 => format!("{}min {}s", seconds / 60, seconds % 60),

@@ -1,4 +1,5 @@
-//! `wget`: downloads the simulator's packages (`docs/reference/host.md` 8.2). Nothing else of the Internet is here.
+//! `wget`: downloads the simulator's packages (`docs/reference/host.md` 8.2). No other URLs are
+//! reachable.
 
 use serde::{Deserialize, Serialize};
 
@@ -11,74 +12,91 @@ use crate::{
     },
 };
 
-/// Options that only the real one has.
-const OTHERS: &str = "aABbdDeFiIklLmnNoprRStTUwxX ca-certificate header input-file no-check-certificate no-clobber \
-                      post-data recursive spider timeout timestamping tries user user-agent";
+/// Real options that aren't simulated, in the format that [`parse`] expects.
+const UNSUPPORTED_OPTIONS: &str = "\
+    aABbdDeFiIklLmnNoprRStTUwxX ca-certificate header input-file no-check-certificate no-clobber \
+    post-data recursive spider timeout timestamping tries user user-agent";
 
-/// `wget`.
+const EXIT_USAGE: i32 = 2;
+const EXIT_IO_ERROR: i32 = 3;
+const EXIT_SERVER_ERROR: i32 = 8;
+
 #[derive(Clone, Debug, Default, PartialEq, Serialize, Deserialize)]
 pub struct Wget;
 
 impl SimpleProgram for Wget {
     fn run(&self, arguments: &[String], context: &mut ProgramContext) -> i32 {
-        let known = [
+        let supported = [
             flag('q', "quiet"),
             flag('\0', "no-verbose"),
             flag('c', "continue"),
             value('O', "output-document"),
             value('P', "directory-prefix"),
         ];
-        let options = match parse("wget", arguments, &known, OTHERS, context) {
-            Ok(options) => options,
-            Err(_) => return 2,
+        let Ok(options) = parse("wget", arguments, &supported, UNSUPPORTED_OPTIONS, context) else {
+            return EXIT_USAGE;
         };
-        let Some(address) = options.operands.first() else {
+        let Some(url) = options.operands.first() else {
             context.error_line(
-                "wget: missing URL\nUsage: wget [OPTION]... [URL]...\n\nTry `wget --help' for more options.",
+                "wget: missing URL\n\
+                 Usage: wget [OPTION]... [URL]...\n\n\
+                 Try `wget --help' for more options.",
             );
             return 1;
         };
-        let found = find(address, context);
-        if matches!(found, Found::Unsupported) {
-            return say_not_here(address, context);
+        let response = find(url, context);
+        if matches!(response, Found::Unsupported) {
+            return say_not_here(url, context);
         }
+
         let time = context.now().format("%F %T");
-        let say = |text: &str, context: &mut ProgramContext| {
-            if !options.has('q') && !options.has('\0') {
+        let is_quiet = options.has('q') || options.has('\0');
+        let log = |text: &str, context: &mut ProgramContext| {
+            if !is_quiet {
                 context.error(text);
             }
         };
-        say(
+        log(
             &format!(
-                "--{time}--  {address}\nResolving s3.amazonaws.com (s3.amazonaws.com)... 52.217.136.80\nConnecting to s3.amazonaws.com (s3.amazonaws.com)|52.217.136.80|:443... connected.\nHTTP request sent, awaiting response... "
+                "--{time}--  {url}\n\
+                 Resolving s3.amazonaws.com (s3.amazonaws.com)... 52.217.136.80\n\
+                 Connecting to s3.amazonaws.com (s3.amazonaws.com)|52.217.136.80|:443... \
+                 connected.\n\
+                 HTTP request sent, awaiting response... "
             ),
             context,
         );
-        let Found::Package(package) = found else {
-            say(
+        let Found::Package(package) = response else {
+            log(
                 &format!("403 Forbidden\n{time} ERROR 403: Forbidden.\n\n"),
                 context,
             );
             context.refuse("wget", "no-such-file");
-            return 8;
+            return EXIT_SERVER_ERROR;
         };
+
         let name = match options.get('O') {
             Some(name) => name.to_owned(),
-            None => free_name(options.get('P'), address, context),
+            None => unused_file_name(options.get('P'), url, context),
         };
-        if let Err(why) = save(&name, package.file(), context) {
-            say(
+        if let Err(reason) = save(&name, package.file(), context) {
+            log(
                 &format!("200 OK\nLength: {FILE_SIZE} (1.9M) [binary/octet-stream]\n"),
                 context,
             );
             context.error_line(&format!(
-                "{name}: {why}\n\nCannot write to ‘{name}’ ({why})."
+                "{name}: {reason}\n\nCannot write to ‘{name}’ ({reason})."
             ));
-            return 3;
+            return EXIT_IO_ERROR;
         }
-        say(
+        log(
             &format!(
-                "200 OK\nLength: {FILE_SIZE} (1.9M) [binary/octet-stream]\nSaving to: ‘{name}’\n\n100%[======================================>] 1,982,292   --.-K/s   in 0.01s   \n\n{time} (139 MB/s) - ‘{name}’ saved [{FILE_SIZE}/{FILE_SIZE}]\n\n"
+                "200 OK\n\
+                 Length: {FILE_SIZE} (1.9M) [binary/octet-stream]\n\
+                 Saving to: ‘{name}’\n\n\
+                 100%[======================================>] 1,982,292   --.-K/s   in 0.01s   \n\
+                 \n\
+                 {time} (139 MB/s) - ‘{name}’ saved [{FILE_SIZE}/{FILE_SIZE}]\n\n"
             ),
             context,
         );
@@ -86,23 +104,24 @@ impl SimpleProgram for Wget {
     }
 }
 
-/// Returns the name for a file of this address. One that is taken gets a number.
-fn free_name(folder: Option<&str>, address: &str, context: &ProgramContext) -> String {
-    let name = address.rsplit('/').next().unwrap_or_default();
-    let name = folder.map_or_else(
-        || name.to_owned(),
-        |folder| format!("{}/{name}", folder.trim_end_matches('/')),
-    );
-    let is_free = |name: &String| {
-        context
-            .files()
-            .find(&context.resolve(name), "root")
-            .is_err()
+/// Names a download after the last segment of its URL, adding `.1`, `.2`, and so on if that name is
+/// taken.
+fn unused_file_name(folder: Option<&str>, url: &str, context: &ProgramContext) -> String {
+    let file_name = url.rsplit('/').next().unwrap_or_default();
+    let base = match folder {
+        Some(folder) => format!("{}/{file_name}", folder.trim_end_matches('/')),
+        None => file_name.to_owned(),
     };
-    let numbered = (1..).map(|number| format!("{name}.{number}"));
-    [name.clone()]
-        .into_iter()
-        .chain(numbered)
-        .find(is_free)
-        .unwrap_or(name)
+
+    let mut name = base.clone();
+    let mut suffix = 0;
+    while context
+        .files()
+        .find(&context.resolve(&name), "root")
+        .is_ok()
+    {
+        suffix += 1;
+        name = format!("{base}.{suffix}");
+    }
+    name
 }

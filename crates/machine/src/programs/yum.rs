@@ -1,4 +1,5 @@
-//! `yum`: installs the packages of the simulator, and removes them (`docs/reference/host.md` 8.3).
+//! `yum`: installs and removes the simulator's packages (`docs/reference/host.md` 8.3). On Amazon
+//! Linux 2023, it runs `dnf` instead.
 
 use std::fmt::Write;
 
@@ -19,19 +20,41 @@ use crate::{
     system::packages::{OF_SYSTEM, Package},
 };
 
-/// `yum`. It waits for an answer before it changes anything.
+/// Real options that aren't simulated, in the format that [`parse`] expects.
+const UNSUPPORTED_OPTIONS: &str =
+    "cCdeRtvx disablerepo enablerepo exclude nogpgcheck releasever skip-broken";
+
+/// A `yum` transaction that's waiting for the user's confirmation.
 #[derive(Clone, Debug, Default, PartialEq, Serialize, Deserialize)]
 pub struct Yum {
     removes: bool,
-    /// The names of the packages.
+    /// The names of the packages to install or remove.
     packages: Vec<String>,
+}
+
+/// A package in a transaction.
+struct Selection {
+    package: Package,
+    /// The name, URL, or file that identified the package on the command line.
+    operand: String,
 }
 
 const PLUGINS: &str = "Loaded plugins: extras_suggestions, langpacks, priorities, update-motd";
 
-/// A line across the screen.
-pub(super) const RULE: &str =
+pub(super) const HORIZONTAL_RULE: &str =
     "================================================================================";
+
+/// Popular packages from the real Amazon Linux repositories, separated by spaces. Installing one
+/// shows a notice that it isn't simulated, instead of a misleading "not found" error.
+pub(super) const UNSUPPORTED_PACKAGES: &str = "\
+    docker gcc git htop httpd java-11-amazon-corretto make mariadb nginx nmap nmap-ncat openssl11 \
+    postgresql python3 python3-pip telnet tmux tree";
+
+const MIN_NAME_WIDTH: usize = 15;
+const MIN_REPOSITORY_WIDTH: usize = 34;
+
+/// Every package is reported as 5.9 MB.
+const PACKAGE_SIZE_TENTHS_MB: usize = 59;
 
 impl Interactive for Yum {
     fn waiting(&self, _view: View) -> Waiting {
@@ -53,18 +76,20 @@ impl Run for Yum {
                 Outcome::Running
             }
             Event::ProgramsEnded(status) => Outcome::Ended(status),
-            Event::Started(arguments) => match self.begin(&arguments, context) {
+            Event::Started(arguments) => match self.start(&arguments, context) {
                 Ok(()) => Outcome::Running,
                 Err(status) => Outcome::Ended(status),
             },
-            Event::Line(answer)
-                if ["y", "yes"].contains(&answer.trim().to_ascii_lowercase().as_str()) =>
-            {
-                self.change(context);
+            Event::Line(answer) if is_yes(&answer) => {
+                self.run_transaction(context);
                 Outcome::Ended(0)
             }
             Event::Line(_) | Event::EndOfInput => {
-                context.line("Exiting on user command\nYour transaction was saved, rerun it with:\n yum load-transaction /tmp/yum_save_tx.2023-05-12.14-02.yumtx");
+                context.line(
+                    "Exiting on user command\n\
+                     Your transaction was saved, rerun it with:\n \
+                     yum load-transaction /tmp/yum_save_tx.2023-05-12.14-02.yumtx",
+                );
                 Outcome::Ended(1)
             }
             _ => {
@@ -76,15 +101,11 @@ impl Run for Yum {
 }
 
 impl Yum {
-    /// Finds out what the arguments ask for, and shows it. Returns the exit status where there is nothing to answer.
-    fn begin(&mut self, arguments: &[String], context: &mut ProgramContext) -> Result<(), i32> {
-        let options = parse(
-            "yum",
-            arguments,
-            &[flag('y', "assumeyes"), flag('q', "quiet")],
-            "cCdeRtvx disablerepo enablerepo exclude nogpgcheck releasever skip-broken",
-            context,
-        )?;
+    /// Parses the arguments and prints the planned transaction. Returns `Ok` if the user must
+    /// confirm it. Otherwise, returns the exit status as an `Err`, even when it's 0.
+    fn start(&mut self, arguments: &[String], context: &mut ProgramContext) -> Result<(), i32> {
+        let supported = [flag('y', "assumeyes"), flag('q', "quiet")];
+        let options = parse("yum", arguments, &supported, UNSUPPORTED_OPTIONS, context)?;
         let Some((command, names)) = options.operands.split_first() else {
             context.error_line(&format!("{PLUGINS}\nYou need to give some command"));
             return Err(1);
@@ -108,6 +129,7 @@ impl Yum {
                 return Err(1);
             }
         }
+
         context.line(PLUGINS);
         if context.user != "root" {
             context.error_line("You need to be root to perform this command.");
@@ -118,129 +140,156 @@ impl Yum {
             context.error_line(&format!("Error: Need to pass a list of pkgs to {command}"));
             return Err(1);
         }
-        let mut found: Vec<(Package, String)> = Vec::new();
-        for name in names {
-            let package = if self.removes {
-                installed(name, context)
-            } else {
-                to_install(name, context)
-            };
-            found.extend(
-                package
-                    .filter(|package| found.iter().all(|(other, _)| other != package))
-                    .map(|package| (package, name.clone())),
-            );
+
+        let selections = self.select_packages(names, context);
+        if selections.is_empty() {
+            return Err(self.report_nothing_to_do(names, context));
         }
-        if found.is_empty() {
-            if self.removes {
-                context.line("No Packages marked for removal");
-                return Err(0);
-            }
-            let is_there = |name: &String| OF_SYSTEM.iter().any(|(known, _)| known == name);
-            let is_done = names.iter().all(is_there);
-            context.line(if is_done {
-                "Nothing to do"
-            } else {
-                "Error: Nothing to do"
-            });
-            return Err(i32::from(!is_done));
-        }
-        let text = self.plan(&found);
-        context.print(&text);
-        self.packages = found
+        context.print(&self.format_plan(&selections));
+        self.packages = selections
             .iter()
-            .map(|(package, _)| package.name.to_owned())
+            .map(|selection| selection.package.name.to_owned())
             .collect();
         if options.has('y') {
-            self.change(context);
+            self.run_transaction(context);
             return Err(0);
         }
         Ok(())
     }
 
-    /// Returns what will be done.
-    fn plan(&self, found: &[(Package, String)]) -> String {
-        let (will, title) = if self.removes {
-            ("erased", "Removing")
+    /// Finds the packages that `names` refer to, without duplicates.
+    fn select_packages(&self, names: &[String], context: &mut ProgramContext) -> Vec<Selection> {
+        let mut selections: Vec<Selection> = Vec::new();
+        for name in names {
+            let package = if self.removes {
+                package_to_remove(name, context)
+            } else {
+                package_to_install(name, context)
+            };
+            if let Some(package) = package
+                && selections
+                    .iter()
+                    .all(|selection| selection.package != package)
+            {
+                selections.push(Selection {
+                    package,
+                    operand: name.clone(),
+                });
+            }
+        }
+        selections
+    }
+
+    /// Prints the message for an empty transaction and returns the exit status.
+    fn report_nothing_to_do(&self, names: &[String], context: &mut ProgramContext) -> i32 {
+        let is_preinstalled = |name: &String| OF_SYSTEM.iter().any(|(package, _)| package == name);
+        if self.removes {
+            context.line("No Packages marked for removal");
+            0
+        } else if names.iter().all(is_preinstalled) {
+            context.line("Nothing to do");
+            0
         } else {
-            ("installed", "Installing")
+            context.line("Error: Nothing to do");
+            1
+        }
+    }
+
+    /// Formats the table and summary that precede the confirmation prompt.
+    fn format_plan(&self, selections: &[Selection]) -> String {
+        let (result, action, verb) = if self.removes {
+            ("erased", "Removing", "Remove ")
+        } else {
+            ("installed", "Installing", "Install")
         };
+
         let mut text = "Resolving Dependencies\n--> Running transaction check\n".to_owned();
-        // Writing to a text does not fail.
-        for (Package { name, version, .. }, _) in found {
+        for selection in selections {
+            let Package { name, version, .. } = selection.package;
             let _ = writeln!(
                 text,
-                "---> Package {name}.x86_64 0:{version} will be {will}"
+                "---> Package {name}.x86_64 0:{version} will be {result}"
             );
         }
-        let repository = |file: &str| match self.removes {
-            true => "installed".to_owned(),
-            false => format!(
-                "/{}",
-                file.rsplit('/')
-                    .next()
-                    .unwrap_or_default()
-                    .trim_end_matches(".rpm")
-            ),
-        };
-        let widest =
-            |lengths: &mut dyn Iterator<Item = usize>, least| lengths.max().unwrap_or(0).max(least);
-        let names = widest(&mut found.iter().map(|(package, _)| package.name.len()), 15);
-        let repositories = widest(
-            &mut found.iter().map(|(_, file)| repository(file).len()),
-            34,
-        );
-        let row = |name: &str, arch: &str, version: &str, repository: &str, size: &str| {
+
+        let name_width = selections
+            .iter()
+            .map(|selection| selection.package.name.len())
+            .fold(MIN_NAME_WIDTH, usize::max);
+        let repo_width = selections
+            .iter()
+            .map(|selection| self.repository(selection).len())
+            .fold(MIN_REPOSITORY_WIDTH, usize::max);
+        let format_row = |name: &str, arch: &str, version: &str, repo: &str, size: &str| {
             format!(
-                " {name:<names$}  {arch:<6}  {version:<11}  {repository:<repositories$}  {size:>5}\n"
+                " {name:<name_width$}  {arch:<6}  {version:<11}  {repo:<repo_width$}  {size:>5}\n"
             )
         };
-        let titles = row("Package", "Arch", "Version", "Repository", "Size");
+        let header = format_row("Package", "Arch", "Version", "Repository", "Size");
         let _ = write!(
             text,
-            "--> Finished Dependency Resolution\n\nDependencies Resolved\n\n{RULE}\n{titles}{RULE}\n{title}:\n"
+            "--> Finished Dependency Resolution\n\n\
+             Dependencies Resolved\n\n\
+             {HORIZONTAL_RULE}\n{header}{HORIZONTAL_RULE}\n{action}:\n"
         );
-        for (package, file) in found {
-            text += &row(
-                package.name,
+        for selection in selections {
+            let Package { name, version, .. } = selection.package;
+            text += &format_row(
+                name,
                 "x86_64",
-                package.version,
-                &repository(file),
+                version,
+                &self.repository(selection),
                 "5.9 M",
             );
         }
-        let (verb, count) = (
-            if self.removes { "Remove " } else { "Install" },
-            found.len(),
-        );
+
+        let count = selections.len();
         let packages = if count == 1 { "Package" } else { "Packages" };
         let _ = write!(
             text,
-            "\nTransaction Summary\n{RULE}\n{verb}  {count} {packages}\n\n"
+            "\nTransaction Summary\n{HORIZONTAL_RULE}\n{verb}  {count} {packages}\n\n"
         );
-        // Every package has 5.9 M.
-        let (whole, tenth) = (count * 59 / 10, count * 59 % 10);
+        let total_tenths = count * PACKAGE_SIZE_TENTHS_MB;
+        let whole = total_tenths / 10;
+        let tenths = total_tenths % 10;
         if !self.removes {
-            let _ = writeln!(text, "Total size: {whole}.{tenth} M");
+            let _ = writeln!(text, "Total size: {whole}.{tenths} M");
         }
-        let _ = writeln!(text, "Installed size: {whole}.{tenth} M");
+        let _ = writeln!(text, "Installed size: {whole}.{tenths} M");
         text
     }
 
-    /// Does what was answered with yes.
-    fn change(&self, context: &mut ProgramContext) {
-        let (now, id) = (context.now(), context.machine);
-        let mut packages: Vec<Package> = Vec::new();
-        for name in &self.packages {
-            packages.extend(Package::named(name, context));
+    /// Returns the text for the plan's Repository column.
+    fn repository(&self, selection: &Selection) -> String {
+        if self.removes {
+            return "installed".to_owned();
         }
-        let (doing, done) = if self.removes {
+        let file_name = selection.operand.rsplit('/').next().unwrap_or_default();
+        format!("/{}", file_name.trim_end_matches(".rpm"))
+    }
+
+    /// Installs or removes the packages and prints the progress messages.
+    fn run_transaction(&self, context: &mut ProgramContext) {
+        let now = context.now();
+        let packages: Vec<Package> = self
+            .packages
+            .iter()
+            .filter_map(|name| Package::named(name, context))
+            .collect();
+        let (action, result) = if self.removes {
             ("Erasing", "Removed")
         } else {
             ("Installing", "Installed")
         };
-        let mut text = "Downloading packages:\nRunning transaction check\nRunning transaction test\nTransaction test succeeded\nRunning transaction\n".to_owned();
-        for step in [doing, "Verifying"] {
+
+        let mut text = String::from(
+            "Downloading packages:\n\
+             Running transaction check\n\
+             Running transaction test\n\
+             Transaction test succeeded\n\
+             Running transaction\n",
+        );
+        for step in [action, "Verifying"] {
             for (index, package) in packages.iter().enumerate() {
                 let _ = writeln!(
                     text,
@@ -251,26 +300,28 @@ impl Yum {
                 );
             }
         }
-        let _ = write!(text, "\n{done}:\n");
-        for package in &packages {
-            let _ = writeln!(
-                text,
-                "{:<80}",
-                format!("  {}.x86_64 0:{}", package.name, package.version)
-            );
-            let machine = context.world.machine_mut(id);
+
+        let _ = write!(text, "\n{result}:\n");
+        for package in packages {
+            let line = format!("  {}.x86_64 0:{}", package.name, package.version);
+            let _ = writeln!(text, "{line:<80}");
+            let machine = context.world.machine_mut(context.machine);
             if self.removes {
-                machine.uninstall(*package)
+                machine.uninstall(package);
             } else {
-                machine.install(*package, now)
+                machine.install(package, now);
             }
         }
         context.print(&format!("{text}\nComplete!\n"));
     }
 }
 
-/// Returns an installed package that is to be removed.
-fn installed(name: &str, context: &mut ProgramContext) -> Option<Package> {
+pub(super) fn is_yes(answer: &str) -> bool {
+    matches!(answer.trim().to_ascii_lowercase().as_str(), "y" | "yes")
+}
+
+/// Finds an installed package by its short or full name. Prints a message if there's no match.
+fn package_to_remove(name: &str, context: &mut ProgramContext) -> Option<Package> {
     let package = context
         .packages()
         .find(|package| package.name == name || package.full_name() == name);
@@ -280,36 +331,36 @@ fn installed(name: &str, context: &mut ProgramContext) -> Option<Package> {
     package
 }
 
-/// Packages that the real source of Amazon Linux has and that people install.
-pub(super) const ELSEWHERE: &str = "docker gcc git htop httpd java-11-amazon-corretto make mariadb nginx nmap nmap-ncat openssl11 \
-                         postgresql python3 python3-pip telnet tmux tree";
-
-/// Returns the package in a file that is to be installed, and says what becomes of it.
-fn to_install(name: &str, context: &mut ProgramContext) -> Option<Package> {
-    if ELSEWHERE
+/// Returns the package in the RPM file or URL `name` if it needs to be installed. Either way,
+/// prints what was decided.
+fn package_to_install(name: &str, context: &mut ProgramContext) -> Option<Package> {
+    if UNSUPPORTED_PACKAGES
         .split_ascii_whitespace()
-        .any(|known| known == name)
+        .any(|unsupported| unsupported == name)
     {
         context.report_unsupported(&format!("yum install {name}"));
         return None;
     }
     if !name.ends_with(".rpm") {
-        context.line(&match OF_SYSTEM.iter().find(|(known, _)| *known == name) {
-            Some((_, version)) => {
-                format!("Package {name}-{version}.x86_64 already installed and latest version")
-            }
-            None => format!("No package {name} available."),
-        });
+        context.line(
+            &match OF_SYSTEM.iter().find(|(package, _)| *package == name) {
+                Some((_, version)) => {
+                    format!("Package {name}-{version}.x86_64 already installed and latest version")
+                }
+                None => format!("No package {name} available."),
+            },
+        );
         return None;
     }
-    let from_net = Package::at(name, context);
+
+    let from_url = Package::at(name, context);
     let entry = context.files().find(&context.resolve(name), "root").ok();
-    let Some(package) = from_net.or_else(|| Package::in_file(&entry?.contents, context)) else {
+    let Some(package) = from_url.or_else(|| Package::in_file(&entry?.contents, context)) else {
         context.line(&format!("Cannot open: {name}. Skipping."));
         return None;
     };
-    let full = package.full_name();
-    context.line(&format!("Examining {name}: {full}"));
+
+    context.line(&format!("Examining {name}: {}", package.full_name()));
     if context.packages().any(|installed| installed == package) {
         context.line(&format!("{name}: does not update installed package."));
         return None;
