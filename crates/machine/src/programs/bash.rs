@@ -1,4 +1,5 @@
-//! `bash` and `sh`: a shell that carries out a script, or takes lines (`docs/reference/host.md` 4).
+//! `bash` and `sh`: start a new shell, either interactive or to run a script
+//! (`docs/reference/host.md` 4).
 
 use dojo_base::{
     bytes::Bytes,
@@ -17,30 +18,31 @@ use crate::{
     support::wording,
 };
 
-/// `bash`. It gathers a script that comes over standard input, or waits for the shell that it has started.
+/// A launcher that starts a [`Shell`] as a child process and exits with its status.
 #[derive(Clone, Debug, Default, PartialEq, Serialize, Deserialize)]
 pub struct Bash {
+    /// The script read from standard input so far. It runs once the input ends.
     script: Bytes,
-    /// The arguments of that script.
+    /// The positional parameters for a script read from standard input.
     arguments: Vec<String>,
 }
 
-/// Options that change nothing that is seen here.
-const WITHOUT_EFFECT: &[&str] = &["--norc", "--noprofile", "--posix"];
+/// Options that are accepted but make no difference in the simulator.
+const IGNORED_OPTIONS: &[&str] = &["--norc", "--noprofile", "--posix"];
 
-/// Bytes of a script that comes over standard input.
-const SCRIPT_MAX: usize = 1 << 24;
+/// The size limit for a script read from standard input.
+const MAX_SCRIPT_BYTES: usize = 1 << 24;
 
 impl Interactive for Bash {}
 
 impl Run for Bash {
     fn handle(&mut self, event: Event, context: &mut ProgramContext) -> Outcome {
         match event {
-            Event::Started(arguments) => match self.begin(&arguments, context) {
+            Event::Started(arguments) => match self.start(&arguments, context) {
                 Ok(()) => Outcome::Running,
                 Err(status) => Outcome::Ended(status),
             },
-            Event::Bytes(bytes) if self.script.0.len() + bytes.len() > SCRIPT_MAX => {
+            Event::Bytes(bytes) if self.script.0.len() + bytes.len() > MAX_SCRIPT_BYTES => {
                 context.error_line("bash: xrealloc: cannot allocate memory");
                 Outcome::Ended(2)
             }
@@ -61,75 +63,83 @@ impl Run for Bash {
 }
 
 impl Bash {
-    /// Starts the shell that the arguments ask for; the exit status where they cannot be followed.
-    fn begin(&mut self, mut words: &[String], context: &mut ProgramContext) -> Result<(), i32> {
-        let (mut is_login, mut takes_lines, mut options) = (false, false, String::new());
-        let shell = loop {
-            let Some((word, rest)) = words.split_first() else {
+    /// Parses the arguments and starts a shell, unless the script must first be read from standard
+    /// input. On failure, prints an error and returns the exit status.
+    fn start(&mut self, mut arguments: &[String], context: &mut ProgramContext) -> Result<(), i32> {
+        let mut is_login = false;
+        let mut reads_stdin = false;
+        let mut set_options = String::new();
+
+        let script_shell = loop {
+            let Some((argument, rest)) = arguments.split_first() else {
                 break None;
             };
-            // `-ec` is `-e -c`.
-            let letters = word
+
+            // These options can be combined, so `-ec` means `-e -c`.
+            let letters = argument
                 .strip_prefix('-')
-                .filter(|letters| letters.chars().all(|c| "ceux".contains(c)));
-            let letters = letters.unwrap_or_default();
-            options.extend(letters.chars().filter(|letter| *letter != 'c'));
-            match word.as_str() {
-                _ if letters.contains('c') => {
-                    let Some((command, rest)) = rest.split_first() else {
-                        context.error_line("bash: -c: option requires an argument");
-                        return Err(2);
-                    };
-                    // The first word behind the command is the name of the script.
-                    let name = rest.first().map_or("bash", |name| name);
-                    words = rest.get(1..).unwrap_or_default();
-                    break Some(Shell::for_script(name, command, context));
-                }
+                .filter(|letters| letters.chars().all(|c| "ceux".contains(c)))
+                .unwrap_or_default();
+            set_options.extend(letters.chars().filter(|letter| *letter != 'c'));
+            if letters.contains('c') {
+                let Some((command, rest)) = rest.split_first() else {
+                    context.error_line("bash: -c: option requires an argument");
+                    return Err(2);
+                };
+                // The first argument after the command becomes `$0`.
+                let name = rest.first().map_or("bash", |name| name);
+                arguments = rest.get(1..).unwrap_or_default();
+                break Some(Shell::for_script(name, command, context));
+            }
+
+            match argument.as_str() {
                 "-l" | "--login" => is_login = true,
-                "-i" | "-s" => takes_lines = true,
-                _ if !letters.is_empty() => {}
-                option if WITHOUT_EFFECT.contains(&option) => {}
-                "-n" | "-v" => return Err(context.report_unsupported(&format!("bash {word}"))),
+                "-i" | "-s" => reads_stdin = true,
+                "-n" | "-v" => return Err(context.report_unsupported(&format!("bash {argument}"))),
+                option if !letters.is_empty() || IGNORED_OPTIONS.contains(&option) => {}
                 option if option.starts_with(['-', '+']) => {
                     context.error_line(&format!("bash: {option}: invalid option"));
                     return Err(2);
                 }
-                _ if takes_lines => break None,
+                _ if reads_stdin => break None,
                 file => {
-                    let shell = read_script(file, context)?;
-                    words = rest;
+                    let shell = load_script(file, context)?;
+                    arguments = rest;
                     break Some(shell);
                 }
             }
-            words = rest;
+            arguments = rest;
         };
-        let shell = match shell {
+
+        let shell = match script_shell {
             Some(mut shell) => {
-                shell.switch_on(options);
+                shell.switch_on(set_options);
                 shell
             }
             None if context.streams.input != Source::Terminal => {
-                self.arguments = words.to_vec();
+                self.arguments = arguments.to_vec();
                 return Ok(());
             }
             None if is_login => Shell::for_user(context),
             None => Shell::for_lines(context),
         };
-        context.start_shell(shell, words.to_vec(), None);
+        context.start_shell(shell, arguments.to_vec(), None);
         Ok(())
     }
 }
 
-/// Returns a shell for the script in a file; the exit status where it cannot be read.
-fn read_script(file: &str, context: &mut ProgramContext) -> Result<Shell, i32> {
-    let (complaint, status) = match context.read(file).map(std::str::from_utf8) {
+/// Creates a shell that will run the script in `file`. If the file is unreadable or binary, prints
+/// an error and returns the exit status.
+fn load_script(file: &str, context: &mut ProgramContext) -> Result<Shell, i32> {
+    let (message, status) = match context.read(file).map(std::str::from_utf8) {
+        // ELF executables start with 0x7F.
         Ok(Ok(text)) if !text.starts_with('\u{7f}') => {
             return Ok(Shell::for_script(file, text, context));
         }
         Ok(_) => ("cannot execute binary file", 126),
         Err(error) => (wording::linux(error), NotStarted::File(error).status()),
     };
-    context.error_line(&format!("bash: {file}: {complaint}"));
+    context.error_line(&format!("bash: {file}: {message}"));
     context.refuse("bash", "no-such-file");
     Err(status)
 }

@@ -1,11 +1,10 @@
-//! `clear` of Linux and `cls` of Windows: an empty screen.
+//! `clear` on Linux and `cls` on Windows: clear the screen.
 
 use dojo_base::console::Effect;
 use serde::{Deserialize, Serialize};
 
 use crate::kernel::{context::ProgramContext, run::SimpleProgram};
 
-/// `clear`, or `cls`.
 #[derive(Clone, Debug, Default, PartialEq, Serialize, Deserialize)]
 pub struct Clear;
 

@@ -1,4 +1,5 @@
-//! `date`: the time of the lab, which begins on the same day for everybody (`docs/reference/README.md`, "Data").
+//! `date`: prints the simulated time, which starts on the same day for every learner
+//! (`docs/reference/README.md`, "Data").
 
 use dojo_base::clock::strftime;
 use serde::{Deserialize, Serialize};
@@ -9,13 +10,21 @@ use crate::{
     support::options::{flag, parse, perhaps, value},
 };
 
-/// `date`.
+/// The precisions that `-I` and `--rfc-3339` accept, each with the format for the time of day.
+const PRECISIONS: [(&str, &str); 5] = [
+    ("hours", "%H"),
+    ("minutes", "%H:%M"),
+    ("date", ""),
+    ("seconds", "%T"),
+    ("ns", "%T,%N"),
+];
+
 #[derive(Clone, Debug, Default, PartialEq, Serialize, Deserialize)]
 pub struct Date;
 
 impl SimpleProgram for Date {
     fn run(&self, arguments: &[String], context: &mut ProgramContext) -> i32 {
-        let known = [
+        let supported = [
             flag('u', "utc"),
             flag('R', "rfc-2822"),
             perhaps('I', "iso-8601"),
@@ -23,32 +32,34 @@ impl SimpleProgram for Date {
             flag('u', "universal"),
             value('3', "rfc-3339").only_named(),
         ];
-        let options = match parse("date", arguments, &known, "frs file reference set", context) {
+        let options = match parse(
+            "date",
+            arguments,
+            &supported,
+            "frs file reference set",
+            context,
+        ) {
             Ok(options) => options,
             Err(status) => return status,
         };
+
         let mut date = context.now().utc();
-        if let Some(written) = options.get('d') {
-            let Some(meant) = meant(written, date) else {
-                return context.report_unsupported(&format!("date -d {written}"));
+        if let Some(text) = options.get('d') {
+            let Some(parsed) = parse_date(text, date) else {
+                return context.report_unsupported(&format!("date -d {text}"));
             };
-            date = meant;
+            date = parsed;
         }
-        // How exact the time is, as `-I` and `--rfc-3339` have it.
-        let exact = options.get('I').or(options.get('3')).unwrap_or_default();
-        let exact = if exact.is_empty() { "date" } else { exact };
-        const FORMATS: [(&str, &str); 5] = [
-            ("hours", "%H"),
-            ("minutes", "%H:%M"),
-            ("date", ""),
-            ("seconds", "%T"),
-            ("ns", "%T,%N"),
-        ];
-        let Some((_, time)) = FORMATS
+
+        let precision = match options.get('I').or(options.get('3')) {
+            None | Some("") => "date",
+            Some(precision) => precision,
+        };
+        let Some((_, time)) = PRECISIONS
             .into_iter()
-            .find(|(name, _)| name.starts_with(exact))
+            .find(|(name, _)| name.starts_with(precision))
         else {
-            return context.report_unsupported(&format!("date with the precision {exact}"));
+            return context.report_unsupported(&format!("date with the precision {precision}"));
         };
         let format = match options.operands.first() {
             Some(format) if format.starts_with('+') => &format[1..],
@@ -62,69 +73,66 @@ impl SimpleProgram for Date {
             None if options.has('R') => "%a, %d %b %Y %T %z",
             None => "%a %b %e %T %Z %Y",
         };
+
         let micros = if options.has('d') {
             0
         } else {
             context.now().subsecond_micros()
         };
-        let shown = formatted(format, date, micros);
-        context.line(&shown);
+        context.line(&format_date(format, date, micros));
         0
     }
 }
 
-/// Returns the date that a text such as `@0`, `tomorrow` or `2 days ago` means; `None` where it has another form.
-fn meant(written: &str, now: OffsetDateTime) -> Option<OffsetDateTime> {
-    if let Some(seconds) = written.strip_prefix('@') {
+/// Parses a `-d` value such as `@0`, `tomorrow`, or `2 days ago`. Returns `None` if the syntax
+/// isn't supported or the date is out of range.
+fn parse_date(text: &str, now: OffsetDateTime) -> Option<OffsetDateTime> {
+    if let Some(seconds) = text.strip_prefix('@') {
         return OffsetDateTime::from_unix_timestamp(seconds.parse().ok()?).ok();
     }
-    let words: Vec<&str> = written.split_whitespace().collect();
-    let (days, seconds) = match words[..] {
-        ["now" | "today"] => (0, 0),
-        ["tomorrow"] => (1, 0),
-        ["yesterday"] => (-1, 0),
-        [count, unit, ref rest @ ..] if rest.is_empty() || rest == ["ago"] => {
-            let count: i64 = count.parse::<i32>().ok()?.into();
-            let count = if rest.is_empty() { count } else { -count };
-            match unit.trim_end_matches('s') {
-                "week" => (7 * count, 0),
-                "day" => (count, 0),
-                "hour" => (0, 3600 * count),
-                "minute" | "min" => (0, 60 * count),
-                "second" | "sec" => (0, count),
-                _ => return None,
-            }
-        }
+
+    let words: Vec<&str> = text.split_whitespace().collect();
+    let offset = match words[..] {
+        ["now" | "today"] => Duration::ZERO,
+        ["tomorrow"] => Duration::days(1),
+        ["yesterday"] => Duration::days(-1),
+        [count, unit] => parse_offset(count, unit)?,
+        [count, unit, "ago"] => -parse_offset(count, unit)?,
         _ => return None,
     };
-    now.checked_add(Duration::days(days))?
-        .checked_add(Duration::seconds(seconds))
+    now.checked_add(offset)
 }
 
-/// Returns a date in a format of `date`.
-fn formatted(format: &str, date: OffsetDateTime, micros: u64) -> String {
-    let (mut shown, mut rest) = (String::new(), format.chars());
+fn parse_offset(count: &str, unit: &str) -> Option<Duration> {
+    // Limiting the count to an `i32` keeps the duration from overflowing.
+    let count = i64::from(count.parse::<i32>().ok()?);
+    match unit.trim_end_matches('s') {
+        "week" => Some(Duration::weeks(count)),
+        "day" => Some(Duration::days(count)),
+        "hour" => Some(Duration::hours(count)),
+        "minute" | "min" => Some(Duration::minutes(count)),
+        "second" | "sec" => Some(Duration::seconds(count)),
+        _ => None,
+    }
+}
+
+/// Expands the `%` directives in `format`. `micros` is the fraction of a second, which `%N` prints.
+fn format_date(format: &str, date: OffsetDateTime, micros: u64) -> String {
+    let mut output = String::new();
+    let mut rest = format.chars();
     while let Some(character) = rest.next() {
         if character != '%' {
-            shown.push(character);
+            output.push(character);
             continue;
         }
-        let letter = rest.next().unwrap_or('%');
-        if let '-' | '_' | '0' | '^' = letter {
-            let whole = formatted(&format!("%{}", rest.next().unwrap_or('%')), date, micros);
-            let value = whole.trim_start_matches(['0', ' ']);
-            let value = if value.is_empty() { "0" } else { value };
-            let filled = whole.len() - value.len();
-            shown += &match letter {
-                '-' => value.to_owned(),
-                '^' => whole.to_uppercase(),
-                _ => letter.to_string().replace('_', " ").repeat(filled) + value,
-            };
-            continue;
-        }
-        shown += &match letter {
+
+        output += &match rest.next().unwrap_or('%') {
+            modifier @ ('-' | '_' | '0' | '^') => {
+                let directive = format!("%{}", rest.next().unwrap_or('%'));
+                apply_modifier(modifier, &format_date(&directive, date, micros))
+            }
             'N' => format!("{micros:06}000"),
-            // The crate `time` counts from 1 here.
+            // The `time` crate's `%w` counts from 1, but `date` counts from 0.
             'w' => date.weekday().number_days_from_sunday().to_string(),
             'Z' => "UTC".to_owned(),
             ':' if rest.as_str().starts_with('z') => {
@@ -132,10 +140,25 @@ fn formatted(format: &str, date: OffsetDateTime, micros: u64) -> String {
                 "+00:00".to_owned()
             }
             letter => {
-                let written = format!("%{letter}");
-                strftime(date, &written).unwrap_or(written)
+                let directive = format!("%{letter}");
+                strftime(date, &directive).unwrap_or(directive)
             }
         };
     }
-    shown
+    output
+}
+
+/// Changes the padding or case of a formatted field, as in `%-d`, `%_d`, `%0e`, or `%^b`.
+fn apply_modifier(modifier: char, field: &str) -> String {
+    let value = match field.trim_start_matches(['0', ' ']) {
+        "" => "0",
+        value => value,
+    };
+    let padding = field.len() - value.len();
+    match modifier {
+        '-' => value.to_owned(),
+        '^' => field.to_uppercase(),
+        '_' => " ".repeat(padding) + value,
+        _ => "0".repeat(padding) + value,
+    }
 }

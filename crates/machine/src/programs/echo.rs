@@ -1,4 +1,4 @@
-//! `echo`: its arguments on standard output (`docs/reference/host.md` 5).
+//! `echo`: prints its arguments (`docs/reference/host.md` 5).
 
 use serde::{Deserialize, Serialize};
 
@@ -7,30 +7,38 @@ use crate::{
     support::escapes::{Reader, unescape},
 };
 
-/// `echo`.
 #[derive(Clone, Debug, Default, PartialEq, Serialize, Deserialize)]
 pub struct Echo;
 
 impl SimpleProgram for Echo {
     fn run(&self, arguments: &[String], context: &mut ProgramContext) -> i32 {
-        let is_option = |word: &&String| {
-            word.strip_prefix('-').is_some_and(|letters| {
-                !letters.is_empty() && letters.bytes().all(|letter| b"neE".contains(&letter))
-            })
-        };
-        let options = arguments.iter().take_while(is_option).count();
-        let letters = arguments[..options].concat();
-        let text = arguments[options..].join(" ");
-        let has_escapes = letters.rfind('e') > letters.rfind('E');
-        let (text, goes_on) = if has_escapes {
+        let option_count = arguments
+            .iter()
+            .take_while(|argument| is_option(argument))
+            .count();
+        let letters = arguments[..option_count].concat();
+        let text = arguments[option_count..].join(" ");
+
+        // Whichever of `-e` and `-E` comes last wins. A `\c` escape ends the output early.
+        let expands_escapes = letters.rfind('e') > letters.rfind('E');
+        let (output, continues) = if expands_escapes {
             unescape(&text, Reader::Echo)
         } else {
             (text.into_bytes(), true)
         };
-        context.write(&text);
-        if goes_on && !letters.contains('n') {
+
+        context.write(&output);
+        if continues && !letters.contains('n') {
             context.print("\n");
         }
         0
     }
+}
+
+/// Returns `true` for any combination of `-n`, `-e`, and `-E`. Other arguments that start with a
+/// dash are printed as text.
+fn is_option(argument: &str) -> bool {
+    argument.strip_prefix('-').is_some_and(|letters| {
+        !letters.is_empty() && letters.bytes().all(|letter| b"neE".contains(&letter))
+    })
 }

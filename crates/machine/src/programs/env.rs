@@ -1,46 +1,52 @@
-//! `env`: the environment variables, or a program with others.
+//! `env`: prints the environment, or runs a command in a modified one.
 
 use serde::{Deserialize, Serialize};
 
 use crate::{
-    kernel::{context::ProgramContext, launch, run::SimpleProgram},
+    kernel::{
+        context::{ProgramContext, Variables},
+        launch,
+        run::SimpleProgram,
+    },
     support::options::{flag, parse_before_command, value},
 };
 
-/// `env`.
 #[derive(Clone, Debug, Default, PartialEq, Serialize, Deserialize)]
 pub struct Env;
 
 impl SimpleProgram for Env {
     fn run(&self, arguments: &[String], context: &mut ProgramContext) -> i32 {
-        let known = [flag('i', "ignore-environment"), value('u', "unset")];
-        let options = match parse_before_command("env", arguments, &known, "0 null", context) {
+        let supported = [flag('i', "ignore-environment"), value('u', "unset")];
+        let options = match parse_before_command("env", arguments, &supported, "0 null", context) {
             Ok(options) => options,
             Err(status) => return status,
         };
+
         let mut variables = if options.has('i') {
-            Default::default()
+            Variables::new()
         } else {
             context.all_variables()
         };
-        options
-            .given
-            .iter()
-            .for_each(|(_, name)| _ = variables.remove(name));
-        let assigned = options
-            .operands
-            .iter()
-            .take_while(|word| word.contains('='))
-            .count();
-        let (assignments, command) = options.operands.split_at(assigned);
-        let assignments = assignments.iter().filter_map(|word| word.split_once('='));
-        variables.extend(assignments.map(|(name, value)| (name.to_owned(), value.to_owned())));
+        // Only `-u` has a value, which is the name of a variable to unset.
+        for (_, name) in &options.given {
+            variables.remove(name);
+        }
+
+        let mut command = &options.operands[..];
+        while let Some((first, rest)) = command.split_first()
+            && let Some((name, value)) = first.split_once('=')
+        {
+            variables.insert(name.to_owned(), value.to_owned());
+            command = rest;
+        }
         if command.is_empty() {
-            variables
-                .iter()
-                .for_each(|(name, value)| context.line(&format!("{name}={value}")));
+            for (name, value) in &variables {
+                context.line(&format!("{name}={value}"));
+            }
             return 0;
         }
+
+        // Keep the system's default variables from replacing the ones that were just removed.
         context.clear_env |= !options.given.is_empty();
         let user = Some(context.user.clone());
         launch::start(
@@ -48,7 +54,7 @@ impl SimpleProgram for Env {
             user,
             variables.into_iter().collect(),
             context,
-            |name, why| format!("env: {name}: {}", why.words()),
+            |name, error| format!("env: {name}: {}", error.words()),
         )
     }
 }

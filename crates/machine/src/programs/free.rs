@@ -1,4 +1,4 @@
-//! `free`: the memory of a machine.
+//! `free`: reports memory usage. The numbers never change.
 
 use serde::{Deserialize, Serialize};
 
@@ -7,16 +7,18 @@ use crate::{
     support::options::{flag, parse},
 };
 
-/// `free`.
+/// Real options that aren't simulated, in the format that [`parse`] expects.
+const UNSUPPORTED_OPTIONS: &str = "clsw count seconds si wide";
+
 #[derive(Clone, Debug, Default, PartialEq, Serialize, Deserialize)]
 pub struct Free;
 
-/// Total, used, free, shared, cached and available memory in KB, as on a small instance.
+/// Total, used, free, shared, cached, and available memory in KiB, typical of a small instance.
 const MEMORY: [u64; 6] = [983_148, 72_104, 594_164, 408, 316_880, 770_660];
 
 impl SimpleProgram for Free {
     fn run(&self, arguments: &[String], context: &mut ProgramContext) -> i32 {
-        let known = [
+        let supported = [
             flag('b', "bytes"),
             flag('k', "kilo"),
             flag('m', "mega"),
@@ -24,17 +26,12 @@ impl SimpleProgram for Free {
             flag('h', "human"),
             flag('t', "total"),
         ];
-        let options = match parse(
-            "free",
-            arguments,
-            &known,
-            "clsw count seconds si wide",
-            context,
-        ) {
+        let options = match parse("free", arguments, &supported, UNSUPPORTED_OPTIONS, context) {
             Ok(options) => options,
             Err(status) => return status,
         };
-        let shown = |kilobytes: u64| match options.given.last() {
+
+        let format_size = |kilobytes: u64| match options.given.last() {
             Some(('b', _)) => (kilobytes * 1024).to_string(),
             Some(('m', _)) => (kilobytes / 1024).to_string(),
             Some(('g', _)) => (kilobytes / 1_048_576).to_string(),
@@ -43,16 +40,14 @@ impl SimpleProgram for Free {
             Some(('h', _)) => format!("{}M", kilobytes / 1024),
             _ => kilobytes.to_string(),
         };
-        let row = |title: &str, numbers: &[u64]| {
-            let numbers: String = numbers
+        let row = |label: &str, sizes: &[u64]| {
+            let cells: String = sizes
                 .iter()
-                .map(|number| format!("{:>12}", shown(*number)))
+                .map(|size| format!("{:>12}", format_size(*size)))
                 .collect();
-            format!(
-                "{title:<7}{}",
-                numbers.strip_prefix(' ').unwrap_or(&numbers)
-            )
+            format!("{label:<7}{}", cells.strip_prefix(' ').unwrap_or(&cells))
         };
+
         context.line(
             "              total        used        free      shared  buff/cache   available",
         );

@@ -1,4 +1,4 @@
-//! `hostname`: the name of a machine (`docs/reference/host.md` 2).
+//! `hostname`: prints the machine's name or IP address (`docs/reference/host.md` 2).
 
 use serde::{Deserialize, Serialize};
 
@@ -7,19 +7,18 @@ use crate::{
     support::options::{flag, parse},
 };
 
-/// `hostname`.
 #[derive(Clone, Debug, Default, PartialEq, Serialize, Deserialize)]
 pub struct Hostname;
 
 impl SimpleProgram for Hostname {
     fn run(&self, arguments: &[String], context: &mut ProgramContext) -> i32 {
-        let known = [
+        let supported = [
             flag('s', "short"),
             flag('f', "fqdn"),
             flag('i', "ip-address"),
             flag('I', "all-ip-addresses"),
         ];
-        let options = match parse("hostname", arguments, &known, "aAbdFyv", context) {
+        let options = match parse("hostname", arguments, &supported, "aAbdFyv", context) {
             Ok(options) => options,
             Err(status) => return status,
         };
@@ -30,12 +29,16 @@ impl SimpleProgram for Hostname {
             context.error_line("hostname: you must be root to change the host name");
             return 1;
         }
+
         let machine = context.machine();
-        let line = match () {
-            () if options.has('s') => machine.host_name.clone(),
-            () if options.has('i') => machine.address.clone(),
-            () if options.has('I') => format!("{} ", machine.address),
-            () => machine.full_host_name(),
+        let line = if options.has('s') {
+            machine.host_name.clone()
+        } else if options.has('i') {
+            machine.address.clone()
+        } else if options.has('I') {
+            format!("{} ", machine.address)
+        } else {
+            machine.full_host_name()
         };
         context.line(&line);
         0

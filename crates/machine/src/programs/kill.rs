@@ -1,14 +1,12 @@
-//! `kill`: ends a program by its number. The only one that a learner can end in this way is a daemon.
+//! `kill`: stops a process by ID. Only daemons actually stop, and the signal is ignored.
 
 use serde::{Deserialize, Serialize};
 
 use crate::{
-    Daemon,
     kernel::{context::ProgramContext, run::SimpleProgram},
     system::running,
 };
 
-/// `kill`.
 #[derive(Clone, Debug, Default, PartialEq, Serialize, Deserialize)]
 pub struct Kill;
 
@@ -17,42 +15,43 @@ const USAGE: &str =
 
 impl SimpleProgram for Kill {
     fn run(&self, arguments: &[String], context: &mut ProgramContext) -> i32 {
-        let numbers: Vec<&String> = arguments
+        let pids: Vec<&String> = arguments
             .iter()
-            .filter(|word| !word.starts_with('-'))
+            .filter(|argument| !argument.starts_with('-'))
             .collect();
-        if numbers.is_empty() {
+        if pids.is_empty() {
             context.error_line(USAGE);
             return 2;
         }
+
         let mut status = 0;
-        for written in numbers {
-            let rows = running::rows(context);
-            let found = written
-                .parse()
-                .ok()
-                .map(|number: u32| rows.iter().find(|row| row.number == number));
-            let may_end = |row: &running::Row| context.user == "root" || context.user == row.user;
-            let complaint = match found {
-                None => format!("{written}: arguments must be process or job IDs"),
-                Some(None) => format!("({written}) - No such process"),
-                Some(Some(row)) if !may_end(row) => {
-                    format!("({written}) - Operation not permitted")
-                }
-                Some(Some(row)) => {
-                    let is_meant = |daemon: Daemon| daemon.pid == row.number;
-                    if let Some(service) = context
-                        .services()
-                        .find(|service| service.daemon.is_some_and(is_meant))
-                    {
-                        context.set_service(service, false);
-                    }
-                    continue;
-                }
-            };
-            context.complain(&format!("kill: {complaint}"));
-            status = 1;
+        for pid in pids {
+            if let Err(message) = kill_process(pid, context) {
+                context.complain(&format!("kill: {message}"));
+                status = 1;
+            }
         }
         status
     }
+}
+
+fn kill_process(argument: &str, context: &mut ProgramContext) -> Result<(), String> {
+    let Ok(pid) = argument.parse::<u32>() else {
+        return Err(format!("{argument}: arguments must be process or job IDs"));
+    };
+    let processes = running::rows(context);
+    let Some(process) = processes.iter().find(|process| process.number == pid) else {
+        return Err(format!("({argument}) - No such process"));
+    };
+    if context.user != "root" && context.user != process.user {
+        return Err(format!("({argument}) - Operation not permitted"));
+    }
+
+    let service = context
+        .services()
+        .find(|service| service.daemon.is_some_and(|daemon| daemon.pid == pid));
+    if let Some(service) = service {
+        context.set_service(service, false);
+    }
+    Ok(())
 }

@@ -1,11 +1,12 @@
-//! `man`: the simulator has no manual pages, and says so.
+//! `man`: tells the learner that the simulator doesn't include man pages.
 
 use dojo_base::SIMULATOR;
 use serde::{Deserialize, Serialize};
 
 use crate::kernel::{context::ProgramContext, run::SimpleProgram};
 
-/// `man`.
+const EXIT_NOT_FOUND: i32 = 16;
+
 #[derive(Clone, Debug, Default, PartialEq, Serialize, Deserialize)]
 pub struct Man;
 
@@ -17,10 +18,12 @@ impl SimpleProgram for Man {
         };
         if context.path_of(name).is_none() && !context.is_built_in(name) {
             context.error_line(&format!("No manual entry for {name}"));
-            return 16;
+            return EXIT_NOT_FOUND;
         }
+
         context.console.not_simulated(format!(
-            "{SIMULATOR} doesn't include the man page for {name}. Each lesson explains the commands it uses."
+            "{SIMULATOR} doesn't include the man page for {name}. Each lesson explains the \
+             commands it uses."
         ));
         0
     }

@@ -1,4 +1,4 @@
-//! `nohup`: a program that goes on after its terminal has closed. What it prints goes into a file.
+//! `nohup`: runs a command with its input and output redirected away from the terminal.
 
 use serde::{Deserialize, Serialize};
 
@@ -9,7 +9,9 @@ use crate::kernel::{
     streams::{Sink, Source},
 };
 
-/// `nohup`.
+/// The exit status when `nohup` itself fails, as opposed to the command.
+const EXIT_ERROR: i32 = 125;
+
 #[derive(Clone, Debug, Default, PartialEq, Serialize, Deserialize)]
 pub struct Nohup;
 
@@ -17,32 +19,32 @@ impl SimpleProgram for Nohup {
     fn run(&self, arguments: &[String], context: &mut ProgramContext) -> i32 {
         if arguments.is_empty() {
             context.error_line("nohup: missing operand\nTry 'nohup --help' for more information.");
-            return 125;
+            return EXIT_ERROR;
         }
-        let ignores = context.streams.input == Source::Terminal;
-        let to_file = context.streams.output == Sink::Terminal;
-        if to_file {
-            match context.open("nohup.out", true) {
-                Ok(sink) => context.streams.output = sink,
-                Err(_) => {
-                    context.error_line("nohup: failed to open ‘nohup.out’: Permission denied");
-                    return 125;
-                }
-            }
+
+        let ignores_input = context.streams.input == Source::Terminal;
+        let redirects_output = context.streams.output == Sink::Terminal;
+        if redirects_output {
+            let Ok(sink) = context.open("nohup.out", true) else {
+                context.error_line("nohup: failed to open ‘nohup.out’: Permission denied");
+                return EXIT_ERROR;
+            };
+            context.streams.output = sink;
         }
-        match (ignores, to_file) {
+        match (ignores_input, redirects_output) {
             (true, true) => {
-                context.error_line("nohup: ignoring input and appending output to ‘nohup.out’")
+                context.error_line("nohup: ignoring input and appending output to ‘nohup.out’");
             }
             (true, false) => context.error_line("nohup: ignoring input"),
             (false, true) => context.error_line("nohup: appending output to ‘nohup.out’"),
             (false, false) => {}
         }
-        if ignores {
+        if ignores_input {
             context.streams.input = Source::Pipe(context.pipes.open(Vec::new()));
         }
-        launch::start(arguments, None, Vec::new(), context, |name, why| {
-            format!("nohup: failed to run command ‘{name}’: {}", why.words())
+
+        launch::start(arguments, None, Vec::new(), context, |name, error| {
+            format!("nohup: failed to run command ‘{name}’: {}", error.words())
         })
     }
 }

@@ -1,10 +1,9 @@
-//! `printenv`: the values of environment variables.
+//! `printenv`: prints the named environment variables, or all of them.
 
 use serde::{Deserialize, Serialize};
 
 use crate::kernel::{context::ProgramContext, run::SimpleProgram};
 
-/// `printenv`.
 #[derive(Clone, Debug, Default, PartialEq, Serialize, Deserialize)]
 pub struct Printenv;
 
@@ -12,15 +11,19 @@ impl SimpleProgram for Printenv {
     fn run(&self, arguments: &[String], context: &mut ProgramContext) -> i32 {
         let variables = context.all_variables();
         if arguments.is_empty() {
-            variables
-                .iter()
-                .for_each(|(name, value)| context.line(&format!("{name}={value}")));
+            for (name, value) in &variables {
+                context.line(&format!("{name}={value}"));
+            }
+            return 0;
         }
-        let found: Vec<_> = arguments
-            .iter()
-            .filter_map(|name| variables.get(name))
-            .collect();
-        found.iter().for_each(|value| context.line(value));
-        i32::from(found.len() < arguments.len())
+
+        let mut status = 0;
+        for name in arguments {
+            match variables.get(name) {
+                Some(value) => context.line(value),
+                None => status = 1,
+            }
+        }
+        status
     }
 }

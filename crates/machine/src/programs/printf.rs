@@ -1,4 +1,5 @@
-//! `printf`: arguments in a format. It is a part of bash, and complains as it does.
+//! `printf`: formats and prints its arguments. This imitates the Bash builtin, so error messages
+//! start with the shell's name.
 
 use serde::{Deserialize, Serialize};
 
@@ -13,7 +14,6 @@ use crate::{
 
 const USAGE: &str = "printf: usage: printf [-v var] format [arguments]";
 
-/// `printf`.
 #[derive(Clone, Debug, Default, PartialEq, Serialize, Deserialize)]
 pub struct Printf;
 
@@ -36,137 +36,142 @@ impl SimpleProgram for Printf {
                 return 2;
             }
         };
-        let mut printing = Printing {
+
+        let mut printer = Printer {
             arguments,
             output: Vec::new(),
-            complaints: Vec::new(),
+            messages: Vec::new(),
         };
-        let end = loop {
-            let before = printing.arguments.len();
-            let end = printing.once(format);
-            // The format is used again for as long as it takes arguments.
-            if end.is_err() || printing.arguments.is_empty() || printing.arguments.len() == before {
-                break end;
-            }
-        };
-        let Printing {
-            output, complaints, ..
-        } = printing;
-        complaints
-            .iter()
-            .for_each(|words| context.complain(&format!("printf: {words}")));
+        let result = printer.print_all(format);
+
+        let Printer {
+            output, messages, ..
+        } = printer;
+        for message in &messages {
+            context.complain(&format!("printf: {message}"));
+        }
         context.write(&output);
-        match end {
-            Err(End::Unsupported(letter)) => {
+        match result {
+            Err(Stop::Unsupported(letter)) => {
                 context.report_unsupported(&format!("printf %{letter}"))
             }
-            Err(End::TooWide) => context.report_unsupported(TOO_WIDE),
-            Err(End::Wrong) => 1,
-            _ => i32::from(complaints.iter().any(|words| !words.starts_with("warning"))),
+            Err(Stop::TooWide) => context.report_unsupported(TOO_WIDE),
+            Err(Stop::InvalidFormat) => 1,
+            Ok(()) | Err(Stop::Requested) => i32::from(
+                messages
+                    .iter()
+                    .any(|message| !message.starts_with("warning")),
+            ),
         }
     }
 }
 
-/// Why nothing more is printed.
-enum End {
-    /// `\c` in an argument.
-    Asked,
-    /// The format is wrong.
-    Wrong,
-    /// A real `printf` has this conversion.
+/// The reason that printing stopped early.
+enum Stop {
+    /// A `%b` argument contained `\c`.
+    Requested,
+    InvalidFormat,
+    /// The conversion is valid in the real `printf` but isn't simulated.
     Unsupported(char),
-    /// A width or precision is over the limit.
+    /// A width or precision exceeds the simulator's limit.
     TooWide,
 }
 
-struct Printing<'a> {
-    /// The arguments that were not printed yet.
+struct Printer<'a> {
+    /// The arguments that haven't been consumed yet.
     arguments: &'a [String],
     output: Vec<u8>,
-    complaints: Vec<String>,
+    /// Errors and warnings for standard error.
+    messages: Vec<String>,
 }
 
-impl Printing<'_> {
-    fn argument(&mut self) -> Option<&str> {
+impl Printer<'_> {
+    fn next_argument(&mut self) -> Option<&str> {
         let (first, rest) = self.arguments.split_first()?;
         self.arguments = rest;
         Some(first)
     }
 
-    /// Prints the format once.
-    fn once(&mut self, format: &str) -> Result<(), End> {
+    /// Applies `format` repeatedly until the arguments run out or a pass consumes none of them.
+    fn print_all(&mut self, format: &str) -> Result<(), Stop> {
+        loop {
+            let count_before = self.arguments.len();
+            self.print_once(format)?;
+            if self.arguments.is_empty() || self.arguments.len() == count_before {
+                return Ok(());
+            }
+        }
+    }
+
+    fn print_once(&mut self, format: &str) -> Result<(), Stop> {
         let mut rest = format;
-        while let Some(at) = rest.find('%') {
-            self.output.extend(unescape(&rest[..at], Reader::Code).0);
-            let written = &rest[at..];
-            if let Some(after) = written.strip_prefix("%%") {
+        while let Some(start) = rest.find('%') {
+            self.output.extend(unescape(&rest[..start], Reader::Code).0);
+            let directive = &rest[start..];
+            if let Some(after) = directive.strip_prefix("%%") {
                 self.output.push(b'%');
                 rest = after;
                 continue;
             }
-            let (conversion, after) = Conversion::read(&written[1..], || self.integer());
+
+            let (conversion, after) = Conversion::read(&directive[1..], || self.next_integer());
             if conversion.is_too_wide() {
-                return Err(End::TooWide);
+                return Err(Stop::TooWide);
             }
             rest = after;
-            let shown = match conversion.letter {
-                's' => conversion.text(self.argument().unwrap_or_default()),
-                'c' => conversion.text(
-                    &self
-                        .argument()
-                        .unwrap_or_default()
-                        .chars()
-                        .take(1)
-                        .collect::<String>(),
-                ),
-                'q' => conversion.text(&quoted(self.argument().unwrap_or_default())),
-                'd' | 'i' | 'u' | 'x' | 'X' | 'o' => conversion.integer(self.integer()),
-                'f' | 'F' => conversion.decimal(self.decimal()),
+
+            let formatted = match conversion.letter {
+                's' => conversion.text(self.next_argument().unwrap_or_default()),
+                'c' => {
+                    let argument = self.next_argument().unwrap_or_default();
+                    conversion.text(&argument.chars().take(1).collect::<String>())
+                }
+                'q' => conversion.text(&shell_quote(self.next_argument().unwrap_or_default())),
+                'd' | 'i' | 'u' | 'x' | 'X' | 'o' => conversion.integer(self.next_integer()),
+                'f' | 'F' => conversion.decimal(self.next_decimal()),
                 'b' => {
-                    let (text, goes_on) =
-                        unescape(self.argument().unwrap_or_default(), Reader::Argument);
-                    self.output.extend(text);
-                    if goes_on {
+                    let (bytes, continues) =
+                        unescape(self.next_argument().unwrap_or_default(), Reader::Argument);
+                    self.output.extend(bytes);
+                    if continues {
                         continue;
                     }
-                    return Err(End::Asked);
+                    return Err(Stop::Requested);
                 }
                 letter @ ('e' | 'E' | 'g' | 'G' | 'a' | 'A' | '(' | 'n') => {
-                    return Err(End::Unsupported(letter));
+                    return Err(Stop::Unsupported(letter));
                 }
                 '\0' => {
-                    self.complaints
-                        .push(format!("`{written}': missing format character"));
-                    return Err(End::Wrong);
+                    self.messages
+                        .push(format!("`{directive}': missing format character"));
+                    return Err(Stop::InvalidFormat);
                 }
                 letter => {
-                    self.complaints
+                    self.messages
                         .push(format!("`{letter}': invalid format character"));
-                    return Err(End::Wrong);
+                    return Err(Stop::InvalidFormat);
                 }
             };
-            self.output.extend(shown.bytes());
+            self.output.extend(formatted.bytes());
         }
         self.output.extend(unescape(rest, Reader::Code).0);
         Ok(())
     }
 
-    /// Takes an argument as an integer: decimal, `0x1f`, `017`, or the code of a character as `'a`.
-    fn integer(&mut self) -> i64 {
-        let Some(written) = self.argument().map(str::to_owned) else {
+    /// Consumes an argument as an integer. It can be decimal, hexadecimal (`0x1f`), octal (`017`),
+    /// or a character code (`'a`).
+    fn next_integer(&mut self) -> i64 {
+        let Some(argument) = self.next_argument().map(str::to_owned) else {
             return 0;
         };
-        if let Some(character) = written.strip_prefix(['\'', '"']) {
-            return character
+        if let Some(quoted) = argument.strip_prefix(['\'', '"']) {
+            return quoted
                 .chars()
                 .next()
                 .map_or(0, |character| i64::from(u32::from(character)));
         }
-        let text = written.trim_start();
-        let (is_negative, text) = text
-            .strip_prefix('-')
-            .map_or((false, text), |text| (true, text));
-        let text = text.strip_prefix('+').unwrap_or(text);
+
+        let (is_negative, text) = split_sign(argument.trim_start());
         let (radix, digits) = match text.strip_prefix("0x").or_else(|| text.strip_prefix("0X")) {
             Some(digits) => (16, digits),
             None if text.starts_with('0') => (8, text),
@@ -175,10 +180,11 @@ impl Printing<'_> {
         let end = digits
             .find(|digit: char| !digit.is_digit(radix))
             .unwrap_or(digits.len());
-        if end < digits.len() || text.is_empty() && !written.is_empty() {
-            self.complaints.push(format!("{written}: invalid number"));
+        if end < digits.len() || (text.is_empty() && !argument.is_empty()) {
+            self.messages.push(format!("{argument}: invalid number"));
         }
-        let number = digits[..end]
+
+        let magnitude = digits[..end]
             .chars()
             .filter_map(|digit| digit.to_digit(radix))
             .fold(0_i128, |number, digit| {
@@ -186,35 +192,46 @@ impl Printing<'_> {
                     .saturating_mul(i128::from(radix))
                     .saturating_add(i128::from(digit))
             });
-        let number = if is_negative { -number } else { number };
+        let number = if is_negative { -magnitude } else { magnitude };
         i64::try_from(number).unwrap_or_else(|_| {
-            self.complaints
-                .push(format!("warning: {written}: Numerical result out of range"));
+            self.messages.push(format!(
+                "warning: {argument}: Numerical result out of range"
+            ));
             if is_negative { i64::MIN } else { i64::MAX }
         })
     }
 
-    fn decimal(&mut self) -> decimal::Decimal {
-        let written = self.argument().unwrap_or("0").to_owned();
-        let (number, rest) = decimal::read(written.as_bytes());
-        if !rest.is_empty() || !written.bytes().any(|byte| byte.is_ascii_digit()) {
-            self.complaints.push(format!("{written}: invalid number"));
+    fn next_decimal(&mut self) -> decimal::Decimal {
+        let argument = self.next_argument().unwrap_or("0").to_owned();
+        let (number, rest) = decimal::read(argument.as_bytes());
+        if !rest.is_empty() || !argument.bytes().any(|byte| byte.is_ascii_digit()) {
+            self.messages.push(format!("{argument}: invalid number"));
         }
         number
     }
 }
 
-/// Returns a text as bash would have to read it.
-fn quoted(text: &str) -> String {
+/// Returns whether a number is negative, along with the text after its sign.
+fn split_sign(text: &str) -> (bool, &str) {
+    let rest = text.strip_prefix('-').unwrap_or(text);
+    (
+        text.starts_with('-'),
+        rest.strip_prefix('+').unwrap_or(rest),
+    )
+}
+
+/// Escapes `text` so that Bash would read it as a single word, as `%q` does.
+fn shell_quote(text: &str) -> String {
     if text.is_empty() {
         return "''".to_owned();
     }
-    let is_plain = |letter: char| letter.is_alphanumeric() || "_-./:=@%+".contains(letter);
-    text.chars().fold(String::new(), |mut quoted, letter| {
-        if !is_plain(letter) {
+
+    let mut quoted = String::new();
+    for character in text.chars() {
+        if !character.is_alphanumeric() && !"_-./:=@%+".contains(character) {
             quoted.push('\\');
         }
-        quoted.push(letter);
-        quoted
-    })
+        quoted.push(character);
+    }
+    quoted
 }

@@ -1,84 +1,103 @@
-//! `ps`: what runs on a machine: a few programs of the system, a daemon, and what the learner runs.
+//! `ps`: lists a few system processes, any running daemons, the login shell, and `ps` itself.
 
 use serde::{Deserialize, Serialize};
 
 use crate::{
     kernel::{context::ProgramContext, run::SimpleProgram},
-    system::running::{Row, rows},
+    system::running::{self, Row},
 };
 
-/// `ps`.
+const PS_PID: u32 = 3241;
+
+/// The login shell's process ID, which must match the one in [`running::rows`].
+const SHELL_PID: u32 = 3187;
+
 #[derive(Clone, Debug, Default, PartialEq, Serialize, Deserialize)]
 pub struct Ps;
 
 impl SimpleProgram for Ps {
     fn run(&self, arguments: &[String], context: &mut ProgramContext) -> i32 {
-        let letters: String = arguments
-            .iter()
-            .flat_map(|word| word.trim_start_matches('-').chars())
-            .collect();
         if let Some(option) = arguments
             .iter()
-            .find(|word| word.contains(|c: char| !"-aAefuxwl".contains(c)))
+            .find(|argument| argument.contains(|c: char| !"-aAefuxwl".contains(c)))
         {
             return context.report_unsupported(&format!("ps {option}"));
         }
-        let mut rows = rows(context);
-        let command = [&["ps".to_owned()], arguments].concat().join(" ");
-        let user = context.user.clone();
-        rows.push(Row {
-            user,
-            number: 3241,
-            parent: 3187,
+        let letters = arguments.concat();
+
+        let mut processes = running::rows(context);
+        processes.push(Row {
+            user: context.user.clone(),
+            number: PS_PID,
+            parent: SHELL_PID,
             terminal: "pts/0",
-            command,
+            command: [&["ps".to_owned()], arguments].concat().join(" "),
         });
-        let is_all = letters.contains(['e', 'A', 'a', 'x']);
-        rows.retain(|row| is_all || row.terminal != "?");
-        let started = context.now().format("%R");
-        let (title, form): (_, &dyn Fn(&Row) -> String) = match () {
-            () if letters.contains('u') => (
-                "USER       PID %CPU %MEM    VSZ   RSS TTY      STAT START   TIME COMMAND",
-                &|row| {
-                    let Row {
-                        user,
-                        number,
-                        terminal,
-                        command,
-                        ..
-                    } = row;
-                    format!(
-                        "{user:<8} {number:>5}  0.0  0.4 124048  4012 {terminal:<8} S    {started}   0:00 {command}"
-                    )
-                },
+        let shows_all = letters.contains(['e', 'A', 'a', 'x']);
+        if !shows_all {
+            processes.retain(|process| process.terminal != "?");
+        }
+
+        let layout = if letters.contains('u') {
+            Layout::User
+        } else if letters.contains('f') {
+            Layout::Full
+        } else {
+            Layout::Short
+        };
+        let start_time = context.now().format("%R");
+        context.line(layout.header());
+        for process in &processes {
+            context.line(&layout.format_row(process, &start_time));
+        }
+        0
+    }
+}
+
+/// The set of columns to print.
+#[derive(Clone, Copy)]
+enum Layout {
+    /// The columns of `ps u`.
+    User,
+    /// The columns of `ps -f`.
+    Full,
+    Short,
+}
+
+impl Layout {
+    fn header(self) -> &'static str {
+        match self {
+            Self::User => {
+                "USER       PID %CPU %MEM    VSZ   RSS TTY      STAT START   TIME COMMAND"
+            }
+            Self::Full => "UID        PID  PPID  C STIME TTY          TIME CMD",
+            Self::Short => "  PID TTY          TIME CMD",
+        }
+    }
+
+    fn format_row(self, process: &Row, start_time: &str) -> String {
+        let user = &process.user;
+        let pid = process.number;
+        let ppid = process.parent;
+        let tty = process.terminal;
+        let command = &process.command;
+        match self {
+            Self::User => format!(
+                "{user:<8} {pid:>5}  0.0  0.4 124048  4012 {tty:<8} S    {start_time}   0:00 \
+                 {command}"
             ),
-            () if letters.contains('f') => (
-                "UID        PID  PPID  C STIME TTY          TIME CMD",
-                &|row| {
-                    let Row {
-                        user,
-                        number,
-                        parent,
-                        terminal,
-                        command,
-                    } = row;
-                    format!(
-                        "{user:<8} {number:>5} {parent:>5}  0 {started} {terminal:<8} 00:00:00 {command}"
-                    )
-                },
-            ),
-            () => ("  PID TTY          TIME CMD", &|row| {
-                let program = row.command.split(' ').next().unwrap_or_default();
+            Self::Full => {
+                format!("{user:<8} {pid:>5} {ppid:>5}  0 {start_time} {tty:<8} 00:00:00 {command}")
+            }
+            Self::Short => {
+                let program = command.split(' ').next().unwrap_or_default();
                 let name = program
                     .rsplit('/')
                     .next()
                     .unwrap_or_default()
                     .trim_start_matches('-');
-                format!("{:>5} {:<8} 00:00:00 {name}", row.number, row.terminal)
-            }),
-        };
-        context.line(title);
-        rows.iter().for_each(|row| context.line(&form(row)));
-        0
+                format!("{pid:>5} {tty:<8} 00:00:00 {name}")
+            }
+        }
     }
 }

@@ -1,4 +1,4 @@
-//! `seq`: numbers from one to another.
+//! `seq`: prints a sequence of numbers.
 
 use dojo_base::program::{Event, Outcome, Waiting};
 use serde::{Deserialize, Serialize};
@@ -10,27 +10,30 @@ use crate::{
     },
     support::{
         conversion::{Conversion, TOO_WIDE},
-        decimal,
-        decimal::Decimal,
-        options::{flag, parse, value},
+        decimal::{self, Decimal},
+        options::{Options, flag, parse, value},
     },
 };
 
-/// Numbers of a turn.
-const TURN: usize = 512;
+/// How many numbers to print before yielding to other processes.
+const NUMBERS_PER_TURN: usize = 512;
 
-/// `seq`. Its numbers are counted in the smallest digit that was written.
+const MAX_DECIMAL_PLACES: usize = 9;
+
+/// A sequence in progress. To avoid rounding errors, `next`, `step`, and `last` are in units of the
+/// last decimal place, so 1.25 is stored as 125.
 #[derive(Clone, Debug, Default, PartialEq, Serialize, Deserialize)]
 pub struct Seq {
     next: i64,
     step: i64,
     last: i64,
-    /// Digits behind the point.
-    places: usize,
-    /// What stands before, in and after the place of the number.
+    #[serde(rename = "places")]
+    decimal_places: usize,
+    /// The text before the number, the `printf` conversion without its `%`, and the text after.
     format: (String, String, String),
     separator: String,
-    has_begun: bool,
+    #[serde(rename = "has_begun")]
+    has_printed: bool,
 }
 
 impl Interactive for Seq {
@@ -50,139 +53,152 @@ impl Run for Seq {
             Event::Interrupt => return Outcome::Ended(INTERRUPTED),
             _ => {}
         }
-        self.count(context)
+        self.print_batch(context)
     }
 }
 
 impl Seq {
     fn start(&mut self, arguments: &[String], context: &mut ProgramContext) -> Result<(), i32> {
-        let known = [
+        let supported = [
             value('f', "format"),
             value('s', "separator"),
             flag('w', "equal-width"),
         ];
-        // A negative number is no option.
-        let is_number = |word: &String| {
-            word.strip_prefix('-')
-                .is_some_and(|word| decimal::parse(word).is_some())
+        // Stop parsing options at the first negative number, which would look like one.
+        let is_negative_number = |argument: &String| {
+            argument
+                .strip_prefix('-')
+                .is_some_and(|digits| decimal::parse(digits).is_some())
         };
-        let (before, numbers) = arguments.split_at(
-            arguments
-                .iter()
-                .position(is_number)
-                .unwrap_or(arguments.len()),
-        );
-        let options = parse("seq", before, &known, "", context)?;
-        let numbers: Vec<&String> = options.operands.iter().chain(numbers).collect();
-        self.separator = options.get('s').unwrap_or("\n").to_owned();
-        let result = self
-            .set(&numbers)
-            .map_err(|wrong| wrong + "\nTry 'seq --help' for more information.");
-        let result = result.and_then(|width| match options.get('f') {
-            Some(format) => self.set_format(format),
-            None => {
-                let conversion = if options.has('w') {
-                    format!("0{width}f")
-                } else {
-                    "f".to_owned()
-                };
-                self.format.1 = conversion;
-                Ok(())
-            }
-        });
-        result.map_err(|wrong| {
-            context.error_line(&format!("seq: {wrong}"));
-            1
-        })
+        let options_end = arguments
+            .iter()
+            .position(is_negative_number)
+            .unwrap_or(arguments.len());
+        let (leading, trailing) = arguments.split_at(options_end);
+        let options = parse("seq", leading, &supported, "", context)?;
+        let numbers: Vec<&str> = options
+            .operands
+            .iter()
+            .chain(trailing)
+            .map(String::as_str)
+            .collect();
+
+        if let Err(message) = self.configure(&options, &numbers) {
+            context.error_line(&format!("seq: {message}"));
+            return Err(1);
+        }
+        Ok(())
     }
 
-    /// Takes first number, step and last number, and returns the columns of the widest.
-    fn set(&mut self, numbers: &[&String]) -> Result<usize, String> {
-        let one = "1".to_owned();
-        let [first, step, last] = match numbers {
-            [] => return Err("missing operand".to_owned()),
-            [last] => [&one, &one, *last],
-            [first, last] => [*first, &one, *last],
-            [first, step, last] => [*first, *step, *last],
-            [_, _, _, other, ..] => return Err(format!("extra operand ‘{other}’")),
+    fn configure(&mut self, options: &Options, numbers: &[&str]) -> Result<(), String> {
+        self.separator = options.get('s').unwrap_or("\n").to_owned();
+        self.set_range(numbers)
+            .map_err(|message| message + "\nTry 'seq --help' for more information.")?;
+        if let Some(format) = options.get('f') {
+            return self.set_format(format);
+        }
+
+        self.format.1 = if options.has('w') {
+            let first_width = self.format_number(self.next, "f").len();
+            let last_width = self.format_number(self.last, "f").len();
+            format!("0{}f", first_width.max(last_width))
+        } else {
+            "f".to_owned()
         };
-        let places = |number: &str| {
+        Ok(())
+    }
+
+    /// Parses the operands, which have the form `[FIRST [STEP]] LAST`.
+    fn set_range(&mut self, numbers: &[&str]) -> Result<(), String> {
+        let (first, step, last) = match *numbers {
+            [] => return Err("missing operand".to_owned()),
+            [last] => ("1", "1", last),
+            [first, last] => (first, "1", last),
+            [first, step, last] => (first, step, last),
+            [_, _, _, extra, ..] => return Err(format!("extra operand ‘{extra}’")),
+        };
+        let count_places = |number: &str| {
             number
                 .split_once('.')
-                .map_or(0, |(_, places)| places.len().min(9))
+                .map_or(0, |(_, fraction)| fraction.len().min(MAX_DECIMAL_PLACES))
         };
-        self.places = places(first).max(places(step));
-        let unit = decimal::ONE / Decimal::from(10_u64.pow(self.places as u32));
-        for (number, place) in [
-            (first, &mut self.next),
-            (step, &mut self.step),
-            (last, &mut self.last),
-        ] {
-            let exact =
-                decimal::parse(number).and_then(|exact| i64::try_from(exact.div_euclid(unit)).ok());
-            *place = exact.ok_or_else(|| format!("invalid floating point argument: {number}"))?;
-        }
+        self.decimal_places = count_places(first).max(count_places(step));
+
+        self.next = self.parse_number(first)?;
+        self.step = self.parse_number(step)?;
+        self.last = self.parse_number(last)?;
         if self.step == 0 {
             return Err(format!("invalid Zero increment value: ‘{step}’"));
         }
-        Ok([self.next, self.last]
-            .map(|number| self.show(number, "f").len())
-            .into_iter()
-            .max()
-            .unwrap_or(0))
+        Ok(())
     }
 
     fn set_format(&mut self, format: &str) -> Result<(), String> {
-        let Some((before, rest)) = format.split_once('%') else {
+        let Some((prefix, rest)) = format.split_once('%') else {
             return Err(format!("format ‘{format}’ has no % directive"));
         };
-        let (conversion, after) = Conversion::read(rest, || 0);
+        let (conversion, suffix) = Conversion::read(rest, || 0);
+        if conversion.is_too_wide() {
+            return Err(format!("{TOO_WIDE} are not supported"));
+        }
         match conversion.letter {
-            _ if conversion.is_too_wide() => return Err(format!("{TOO_WIDE} are not supported")),
             'f' | 'g' => {}
             '\0' => return Err(format!("format ‘{format}’ ends in %")),
             letter => return Err(format!("format ‘{format}’ has unknown %{letter} directive")),
         }
-        let written = &rest[..rest.len() - after.len()];
-        self.format = (before.to_owned(), written.to_owned(), after.to_owned());
+
+        let spec = &rest[..rest.len() - suffix.len()];
+        self.format = (prefix.to_owned(), spec.to_owned(), suffix.to_owned());
         Ok(())
     }
 
-    fn show(&self, number: i64, conversion: &str) -> String {
-        let unit = decimal::ONE / Decimal::from(10_u64.pow(self.places as u32));
-        let (mut conversion, _) = Conversion::read(conversion, || 0);
-        if conversion.precision.is_none() || conversion.letter == 'g' {
-            conversion.precision = Some(self.places);
-        }
-        conversion.decimal(Decimal::from(number) * unit)
+    /// Returns the value of the last decimal place, such as 0.01.
+    fn unit(&self) -> Decimal {
+        decimal::ONE / Decimal::from(10_u64.pow(self.decimal_places as u32))
     }
 
-    /// Prints the numbers of a turn.
-    fn count(&mut self, context: &mut ProgramContext) -> Outcome {
+    fn parse_number(&self, text: &str) -> Result<i64, String> {
+        decimal::parse(text)
+            .and_then(|number| i64::try_from(number.div_euclid(self.unit())).ok())
+            .ok_or_else(|| format!("invalid floating point argument: {text}"))
+    }
+
+    fn format_number(&self, number: i64, spec: &str) -> String {
+        let (mut conversion, _) = Conversion::read(spec, || 0);
+        if conversion.precision.is_none() || conversion.letter == 'g' {
+            conversion.precision = Some(self.decimal_places);
+        }
+        conversion.decimal(Decimal::from(number) * self.unit())
+    }
+
+    fn print_batch(&mut self, context: &mut ProgramContext) -> Outcome {
         let mut output = String::new();
-        for _ in 0..TURN {
-            let is_over = if self.step > 0 {
+        for _ in 0..NUMBERS_PER_TURN {
+            let is_finished = if self.step > 0 {
                 self.next > self.last
             } else {
                 self.next < self.last
             };
-            if is_over {
-                if self.has_begun {
+            if is_finished {
+                if self.has_printed {
                     output.push('\n');
                 }
                 context.print(&output);
                 return Outcome::Ended(0);
             }
-            if std::mem::replace(&mut self.has_begun, true) {
+
+            if self.has_printed {
                 output += &self.separator;
             }
-            let (before, conversion, after) = &self.format;
-            output += &format!("{before}{}{after}", self.show(self.next, conversion));
-            let Some(next) = self.next.checked_add(self.step) else {
-                self.last = if self.step > 0 { i64::MIN } else { i64::MAX };
-                continue;
-            };
-            self.next = next;
+            self.has_printed = true;
+            let (prefix, spec, suffix) = &self.format;
+            output += &format!("{prefix}{}{suffix}", self.format_number(self.next, spec));
+
+            match self.next.checked_add(self.step) {
+                Some(next) => self.next = next,
+                // On overflow, move the limit so that the next iteration ends the sequence.
+                None => self.last = if self.step > 0 { i64::MIN } else { i64::MAX },
+            }
         }
         context.print(&output);
         Outcome::Running

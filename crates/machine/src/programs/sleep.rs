@@ -1,4 +1,4 @@
-//! `sleep`: waits.
+//! `sleep`: waits for a span of simulated time.
 
 use dojo_base::{
     clock::LabTime,
@@ -18,7 +18,6 @@ use crate::{
     },
 };
 
-/// `sleep`.
 #[derive(Clone, Debug, Default, PartialEq, Serialize, Deserialize)]
 pub struct Sleep {
     until: LabTime,
@@ -33,7 +32,7 @@ impl Interactive for Sleep {
 impl Run for Sleep {
     fn handle(&mut self, event: Event, context: &mut ProgramContext) -> Outcome {
         match event {
-            Event::Started(arguments) => match micros(&arguments, context) {
+            Event::Started(arguments) => match total_micros(&arguments, context) {
                 Ok(0) => Outcome::Ended(0),
                 Ok(micros) => {
                     self.until = context.now().plus_micros(micros);
@@ -48,25 +47,30 @@ impl Run for Sleep {
     }
 }
 
-/// Returns the sum of the times that were asked for.
-fn micros(arguments: &[String], context: &mut ProgramContext) -> Result<u64, i32> {
-    let times = parse("sleep", arguments, &[], "", context)?.operands;
-    let wrong = match times
-        .iter()
-        .find(|time| seconds(time).is_none_or(|seconds| seconds < 0))
-    {
-        None if times.is_empty() => "missing operand".to_owned(),
-        None => {
-            let sum = times
-                .iter()
-                .filter_map(|time| seconds(time))
-                .fold(0, Decimal::saturating_add);
-            return Ok(in_micros(sum));
-        }
-        Some(time) => format!("invalid time interval ‘{time}’"),
-    };
+/// Adds up the durations in the arguments. If they're missing or invalid, prints an error and
+/// returns the exit status.
+fn total_micros(arguments: &[String], context: &mut ProgramContext) -> Result<u64, i32> {
+    let durations = parse("sleep", arguments, &[], "", context)?.operands;
+    if durations.is_empty() {
+        return Err(usage_error("missing operand", context));
+    }
+
+    let mut total: Decimal = 0;
+    for duration in &durations {
+        let Some(length) = seconds(duration).filter(|length| *length >= 0) else {
+            return Err(usage_error(
+                &format!("invalid time interval ‘{duration}’"),
+                context,
+            ));
+        };
+        total = total.saturating_add(length);
+    }
+    Ok(in_micros(total))
+}
+
+fn usage_error(message: &str, context: &mut ProgramContext) -> i32 {
     context.error_line(&format!(
-        "sleep: {wrong}\nTry 'sleep --help' for more information."
+        "sleep: {message}\nTry 'sleep --help' for more information."
     ));
-    Err(1)
+    1
 }

@@ -1,9 +1,12 @@
-//! `su`: a shell of another user, for whoever knows the password of that user. No account here has one, so only root
-//! gets through.
+//! `su`: starts a shell as another user.
+//!
+//! No account has a password, so this works only for root. Everyone else is prompted for a password
+//! and then rejected.
 
 use dojo_base::{
     console::Prompt,
     program::{Event, Outcome, Waiting},
+    saved::Value,
 };
 use serde::{Deserialize, Serialize};
 
@@ -16,7 +19,6 @@ use crate::{
     support::options::{flag, parse, value},
 };
 
-/// `su`. It waits for a password, or for the shell that it has started.
 #[derive(Clone, Debug, Default, PartialEq, Serialize, Deserialize)]
 pub struct Su;
 
@@ -29,7 +31,7 @@ impl Interactive for Su {
 impl Run for Su {
     fn handle(&mut self, event: Event, context: &mut ProgramContext) -> Outcome {
         match event {
-            Event::Started(arguments) => begin(&arguments, context),
+            Event::Started(arguments) => start(&arguments, context),
             Event::ProgramsEnded(status) => Outcome::Ended(status),
             Event::Line(_) | Event::EndOfInput => {
                 context.error_line("\nsu: Authentication failure");
@@ -41,19 +43,21 @@ impl Run for Su {
     }
 }
 
-fn begin(arguments: &[String], context: &mut ProgramContext) -> Outcome {
-    let known = [
+fn start(arguments: &[String], context: &mut ProgramContext) -> Outcome {
+    let supported = [
         flag('l', "login"),
         value('c', "command"),
         flag('m', "preserve-environment"),
         flag('p', ""),
     ];
-    let options = match parse("su", arguments, &known, "fgGs", context) {
+    let options = match parse("su", arguments, &supported, "fgGs", context) {
         Ok(options) => options,
         Err(status) => return Outcome::Ended(status),
     };
+
+    // A lone `-` means the same as `-l`.
     let (dashes, names): (Vec<&String>, Vec<&String>) =
-        options.operands.iter().partition(|word| *word == "-");
+        options.operands.iter().partition(|operand| *operand == "-");
     let is_login = options.has('l') || !dashes.is_empty();
     let user = names.first().map_or("root", |name| name).to_owned();
     if context.user_number(&user).is_none() {
@@ -61,10 +65,14 @@ fn begin(arguments: &[String], context: &mut ProgramContext) -> Outcome {
         return Outcome::Ended(1);
     }
     if context.user != "root" {
+        // Wait at the password prompt.
         return Outcome::Running;
     }
+
     if is_login {
-        (context.variables, context.derived, context.clear_env) = Default::default();
+        context.variables.clear();
+        context.derived = Value::default();
+        context.clear_env = false;
         context.folder = context.machine().home_of(&user);
     }
     let shell = match options.get('c') {

@@ -1,6 +1,7 @@
-//! `sudo`: runs the rest of its line as root, or as another user (`docs/reference/host.md` 4). Everybody here may do
-//! that without a password.
+//! `sudo`: runs a command as root or another user (`docs/reference/host.md` 4). Every account can
+//! use it without a password.
 
+use dojo_base::saved::Value;
 use serde::{Deserialize, Serialize};
 
 use crate::{
@@ -13,7 +14,9 @@ use crate::{
     support::options::{Options, flag, parse_before_command, value},
 };
 
-/// `sudo`.
+/// Real options that aren't simulated, in the format that [`parse_before_command`] expects.
+const UNSUPPORTED_OPTIONS: &str = "AbCeghKlpPrtTUV group list";
+
 #[derive(Clone, Debug, Default, PartialEq, Serialize, Deserialize)]
 pub struct Sudo;
 
@@ -29,7 +32,7 @@ usage: sudo -e [-AknS] [-r role] [-t type] [-C num] [-g group] [-h host] [-p
 
 impl SimpleProgram for Sudo {
     fn run(&self, arguments: &[String], context: &mut ProgramContext) -> i32 {
-        let known = [
+        let supported = [
             flag('i', "login"),
             flag('s', "shell"),
             flag('E', "preserve-env"),
@@ -40,30 +43,13 @@ impl SimpleProgram for Sudo {
             flag('v', "validate"),
             value('u', "user"),
         ];
-        let mut options = match parse_before_command(
-            "sudo",
-            arguments,
-            &known,
-            "AbCeghKlpPrtTUV group list",
-            context,
-        ) {
-            Ok(options) => options,
-            Err(status) => return status,
-        };
-        let is_assignment =
-            |word: &String| !word.starts_with(['=', '/', '.']) && word.contains('=');
-        let assigned = options
-            .operands
-            .iter()
-            .take_while(|word| is_assignment(word))
-            .count();
-        let words = options.operands.drain(..assigned);
-        let mut variables: Variables = words
-            .filter_map(|word| {
-                word.split_once('=')
-                    .map(|(name, value)| (name.into(), value.into()))
-            })
-            .collect();
+        let mut options =
+            match parse_before_command("sudo", arguments, &supported, UNSUPPORTED_OPTIONS, context)
+            {
+                Ok(options) => options,
+                Err(status) => return status,
+            };
+        let mut variables = take_assignments(&mut options.operands);
         let user = options.get('u').unwrap_or("root").to_owned();
         if context.user_number(&user).is_none() {
             context.error_line(&format!(
@@ -71,14 +57,18 @@ impl SimpleProgram for Sudo {
             ));
             return 1;
         }
+
+        // The command gets a fresh environment unless `-E` is set.
         if options.has('E') {
             variables = std::mem::take(&mut context.variables)
                 .into_iter()
                 .chain(variables)
                 .collect();
         }
-        (context.variables, context.derived) = Default::default();
+        context.variables.clear();
+        context.derived = Value::default();
         context.clear_env &= options.has('E');
+
         if options.has('i') || options.has('s') {
             start_shell(&options, user, variables, context);
             return 0;
@@ -91,20 +81,35 @@ impl SimpleProgram for Sudo {
             context.refuse("sudo", "usage");
             return 1;
         }
-        let complaint = |name: &str, _| format!("sudo: {name}: command not found");
-        // Why a command was not started is not told apart here: the status is 1.
-        launch::start(
+
+        let status = launch::start(
             &options.operands,
             Some(user),
             variables.into_iter().collect(),
             context,
-            complaint,
-        )
-        .min(1)
+            |name, _| format!("sudo: {name}: command not found"),
+        );
+        // Any failure to start the command exits with 1, whatever the cause.
+        status.min(1)
     }
 }
 
-/// Starts a shell of the user, which carries out the command if there is one.
+/// Removes the leading `NAME=value` operands and returns them as variables.
+fn take_assignments(operands: &mut Vec<String>) -> Variables {
+    let count = operands
+        .iter()
+        .take_while(|operand| !operand.starts_with(['=', '/', '.']) && operand.contains('='))
+        .count();
+    operands
+        .drain(..count)
+        .filter_map(|assignment| {
+            let (name, value) = assignment.split_once('=')?;
+            Some((name.into(), value.into()))
+        })
+        .collect()
+}
+
+/// Starts a shell as `user` for `-i` or `-s`. The shell is interactive unless there's a command.
 fn start_shell(
     options: &Options,
     user: String,

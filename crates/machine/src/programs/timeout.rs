@@ -1,4 +1,4 @@
-//! `timeout`: ends a program that takes too long.
+//! `timeout`: runs a command with a time limit.
 
 use dojo_base::{
     clock::LabTime,
@@ -18,17 +18,18 @@ use crate::{
     },
 };
 
-/// `timeout`. It waits for the program, or until that has no time left.
+/// Real options that aren't simulated, in the format that [`parse_before_command`] expects.
+const UNSUPPORTED_OPTIONS: &str = " foreground preserve-status";
+
 #[derive(Clone, Debug, Default, PartialEq, Serialize, Deserialize)]
 pub struct Timeout {
     until: LabTime,
 }
 
-/// Exit status where there was too little time.
-const TOO_LATE: i32 = 124;
+const EXIT_TIMED_OUT: i32 = 124;
 
-/// Exit status where the arguments cannot be followed.
-const WRONG: i32 = 125;
+/// The exit status when `timeout` itself fails, as opposed to the command.
+const EXIT_ERROR: i32 = 125;
 
 impl Interactive for Timeout {
     fn deadline(&self) -> Option<LabTime> {
@@ -39,9 +40,9 @@ impl Interactive for Timeout {
 impl Run for Timeout {
     fn handle(&mut self, event: Event, context: &mut ProgramContext) -> Outcome {
         match event {
-            Event::Started(arguments) => Outcome::Ended(self.begin(&arguments, context)),
+            Event::Started(arguments) => Outcome::Ended(self.start(&arguments, context)),
             Event::ProgramsEnded(status) => Outcome::Ended(status),
-            Event::Time if context.now() >= self.until => Outcome::Ended(TOO_LATE),
+            Event::Time if context.now() >= self.until => Outcome::Ended(EXIT_TIMED_OUT),
             Event::Interrupt => Outcome::Ended(INTERRUPTED),
             _ => Outcome::Running,
         }
@@ -49,40 +50,39 @@ impl Run for Timeout {
 }
 
 impl Timeout {
-    /// Starts the program. Returns the exit status where there is none.
-    fn begin(&mut self, arguments: &[String], context: &mut ProgramContext) -> i32 {
-        let known = [value('k', "kill-after"), value('s', "signal")];
+    /// Starts the command. The returned exit status is used only if the command couldn't be
+    /// started.
+    fn start(&mut self, arguments: &[String], context: &mut ProgramContext) -> i32 {
+        let supported = [value('k', "kill-after"), value('s', "signal")];
         let Ok(options) = parse_before_command(
             "timeout",
             arguments,
-            &known,
-            " foreground preserve-status",
+            &supported,
+            UNSUPPORTED_OPTIONS,
             context,
         ) else {
-            return WRONG;
+            return EXIT_ERROR;
         };
-        let wrong = match &options.operands[..] {
-            [] | [_] => {
-                context.error_line("Try 'timeout --help' for more information.");
-                return WRONG;
-            }
-            [time, command @ ..] => match duration::micros_of(time) {
-                Some(micros) => {
-                    // No time at all means any time.
-                    self.until =
-                        context
-                            .now()
-                            .plus_micros(if micros == 0 { u64::MAX } else { micros });
-                    return launch::start(command, None, Vec::new(), context, |name, why| {
-                        format!("timeout: failed to run command ‘{name}’: {}", why.words())
-                    });
-                }
-                None => format!("invalid time interval ‘{time}’"),
-            },
+        if options.operands.len() < 2 {
+            context.error_line("Try 'timeout --help' for more information.");
+            return EXIT_ERROR;
+        }
+
+        let time = &options.operands[0];
+        let Some(micros) = duration::micros_of(time) else {
+            context.error_line(&format!(
+                "timeout: invalid time interval ‘{time}’\n\
+                 Try 'timeout --help' for more information."
+            ));
+            return EXIT_ERROR;
         };
-        context.error_line(&format!(
-            "timeout: {wrong}\nTry 'timeout --help' for more information."
-        ));
-        WRONG
+        // A duration of zero disables the timeout.
+        let limit = if micros == 0 { u64::MAX } else { micros };
+        self.until = context.now().plus_micros(limit);
+
+        let command = &options.operands[1..];
+        launch::start(command, None, Vec::new(), context, |name, error| {
+            format!("timeout: failed to run command ‘{name}’: {}", error.words())
+        })
     }
 }

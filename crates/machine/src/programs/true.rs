@@ -1,10 +1,9 @@
-//! `true` and `false`: nothing but an exit status.
+//! `true` and `false`: do nothing and exit with 0 or 1.
 
 use serde::{Deserialize, Serialize};
 
 use crate::kernel::{context::ProgramContext, run::SimpleProgram};
 
-/// `true`.
 #[derive(Clone, Debug, Default, PartialEq, Serialize, Deserialize)]
 pub struct True;
 
@@ -14,7 +13,6 @@ impl SimpleProgram for True {
     }
 }
 
-/// `false`.
 #[derive(Clone, Debug, Default, PartialEq, Serialize, Deserialize)]
 pub struct False;
 

@@ -1,4 +1,4 @@
-//! `uname`: which system runs on a machine.
+//! `uname`: prints information about the kernel and hardware.
 
 use dojo_base::versions::AmazonLinux;
 use serde::{Deserialize, Serialize};
@@ -8,13 +8,12 @@ use crate::{
     support::options::{flag, parse},
 };
 
-/// `uname`.
 #[derive(Clone, Debug, Default, PartialEq, Serialize, Deserialize)]
 pub struct Uname;
 
 impl SimpleProgram for Uname {
     fn run(&self, arguments: &[String], context: &mut ProgramContext) -> i32 {
-        let known = [
+        let supported = [
             flag('a', "all"),
             flag('s', "kernel-name"),
             flag('n', "nodename"),
@@ -25,11 +24,12 @@ impl SimpleProgram for Uname {
             flag('i', "hardware-platform"),
             flag('o', "operating-system"),
         ];
-        let options = match parse("uname", arguments, &known, "", context) {
+        let options = match parse("uname", arguments, &supported, "", context) {
             Ok(options) => options,
             Err(status) => return status,
         };
-        let name = context.machine().full_host_name();
+
+        let host_name = context.machine().full_host_name();
         let (release, version) = match context.machine().era.versions().linux {
             AmazonLinux::V2 => (
                 "5.10.178-162.673.amzn2.x86_64",
@@ -40,9 +40,9 @@ impl SimpleProgram for Uname {
                 "#1 SMP PREEMPT_DYNAMIC Tue Feb 24 16:35:42 UTC 2026",
             ),
         };
-        let all = [
+        let fields = [
             ('s', "Linux"),
-            ('n', &name),
+            ('n', &host_name),
             ('r', release),
             ('v', version),
             ('m', "x86_64"),
@@ -50,14 +50,16 @@ impl SimpleProgram for Uname {
             ('i', "x86_64"),
             ('o', "GNU/Linux"),
         ];
-        let is_shown = |letter| {
-            options.has('a') || options.has(letter) || options.given.is_empty() && letter == 's'
+
+        let is_selected = |letter| {
+            options.has('a') || options.has(letter) || (options.given.is_empty() && letter == 's')
         };
-        let shown = all
+        let selected: Vec<&str> = fields
             .iter()
-            .filter(|(letter, _)| is_shown(*letter))
-            .map(|(_, word)| *word);
-        context.line(&shown.collect::<Vec<_>>().join(" "));
+            .filter(|(letter, _)| is_selected(*letter))
+            .map(|(_, field)| *field)
+            .collect();
+        context.line(&selected.join(" "));
         0
     }
 }

@@ -1,26 +1,29 @@
-//! `uptime`: for how long a machine has run.
+//! `uptime`: prints how long the machine has been running.
 
 use serde::{Deserialize, Serialize};
 
 use crate::kernel::{context::ProgramContext, run::SimpleProgram};
 
-/// `uptime`.
 #[derive(Clone, Debug, Default, PartialEq, Serialize, Deserialize)]
 pub struct Uptime;
 
-/// Minutes for which the machines have run when a lab begins.
-const MINUTES_BEFORE: u64 = 21;
+/// How long a machine has already been running when the lab starts.
+const INITIAL_UPTIME_MINUTES: u64 = 21;
+
+const MICROS_PER_MINUTE: u64 = 60_000_000;
+const MINUTES_PER_DAY: u64 = 24 * 60;
 
 impl SimpleProgram for Uptime {
     fn run(&self, _arguments: &[String], context: &mut ProgramContext) -> i32 {
         let now = context.now();
-        let minutes = MINUTES_BEFORE
-            + now
-                .micros()
-                .saturating_sub(context.machine().began.micros())
-                / 60_000_000;
-        let (days, hours, minutes) = (minutes / 1440, minutes / 60 % 24, minutes % 60);
-        let days = match days {
+        let elapsed_micros = now
+            .micros()
+            .saturating_sub(context.machine().began.micros());
+        let total_minutes = INITIAL_UPTIME_MINUTES + elapsed_micros / MICROS_PER_MINUTE;
+        let hours = total_minutes / 60 % 24;
+        let minutes = total_minutes % 60;
+
+        let days = match total_minutes / MINUTES_PER_DAY {
             0 => String::new(),
             1 => "1 day, ".to_owned(),
             days => format!("{days} days, "),

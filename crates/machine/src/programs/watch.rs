@@ -1,4 +1,4 @@
-//! `watch`: runs a command again and again, each time on a cleared screen, until Ctrl-C.
+//! `watch`: runs a command repeatedly until Ctrl-C, clearing the screen each time.
 
 use dojo_base::{
     clock::LabTime,
@@ -19,34 +19,39 @@ use crate::{
     },
 };
 
-/// `watch`.
+/// Real options that aren't simulated, in the format that [`parse_before_command`] expects.
+const UNSUPPORTED_OPTIONS: &str = "bcegptx chgexit errexit exec no-title";
+
 #[derive(Clone, Debug, Default, PartialEq, Serialize, Deserialize)]
 pub struct Watch {
     command: String,
-    /// Microseconds between two runs.
-    interval: u64,
-    next: LabTime,
+    /// The delay between the end of one run and the start of the next.
+    #[serde(rename = "interval")]
+    interval_micros: u64,
+    #[serde(rename = "next")]
+    next_run: LabTime,
 }
 
-/// The shortest interval in microseconds.
-const INTERVAL_MIN: u64 = 100_000;
+const MICROS_PER_TENTH_SECOND: u64 = 100_000;
+const MIN_INTERVAL_MICROS: u64 = MICROS_PER_TENTH_SECOND;
 
 impl Interactive for Watch {
     fn waiting(&self, _view: View) -> Waiting {
-        Waiting::Time(self.next)
+        Waiting::Time(self.next_run)
     }
 }
 
 impl Run for Watch {
     fn handle(&mut self, event: Event, context: &mut ProgramContext) -> Outcome {
         match event {
-            Event::Started(arguments) => match self.read(&arguments, context) {
-                Ok(()) => self.show(context),
+            Event::Started(arguments) => match self.configure(&arguments, context) {
+                Ok(()) => self.refresh(context),
                 Err(status) => return Outcome::Ended(status),
             },
-            Event::Time if context.now() >= self.next => self.show(context),
+            Event::Time if context.now() >= self.next_run => self.refresh(context),
             Event::ProgramsEnded(_) => {
-                self.next = context.now().plus_micros(self.interval.max(INTERVAL_MIN))
+                let delay = self.interval_micros.max(MIN_INTERVAL_MICROS);
+                self.next_run = context.now().plus_micros(delay);
             }
             Event::Interrupt => return Outcome::Ended(0),
             _ => {}
@@ -56,47 +61,43 @@ impl Run for Watch {
 }
 
 impl Watch {
-    fn read(&mut self, arguments: &[String], context: &mut ProgramContext) -> Result<(), i32> {
-        let known = [value('n', "interval"), flag('d', "differences")];
-        let options = parse_before_command(
-            "watch",
-            arguments,
-            &known,
-            "bcegptx chgexit errexit exec no-title",
-            context,
-        )?;
+    fn configure(&mut self, arguments: &[String], context: &mut ProgramContext) -> Result<(), i32> {
+        let supported = [value('n', "interval"), flag('d', "differences")];
+        let options =
+            parse_before_command("watch", arguments, &supported, UNSUPPORTED_OPTIONS, context)?;
         let interval = options.get('n').unwrap_or("2");
-        let complaint = match micros_of(interval) {
-            None => format!("watch: failed to parse argument: '{interval}'"),
-            Some(_) if options.operands.is_empty() => {
-                "\nUsage:\n watch [options] command".to_owned()
-            }
-            Some(micros) => {
-                (self.command, self.interval) =
-                    (options.operands.join(" "), micros.max(INTERVAL_MIN));
-                return Ok(());
-            }
+        let Some(micros) = micros_of(interval) else {
+            context.error_line(&format!("watch: failed to parse argument: '{interval}'"));
+            return Err(1);
         };
-        context.error_line(&complaint);
-        Err(1)
+        if options.operands.is_empty() {
+            context.error_line("\nUsage:\n watch [options] command");
+            return Err(1);
+        }
+
+        self.command = options.operands.join(" ");
+        self.interval_micros = micros.max(MIN_INTERVAL_MICROS);
+        Ok(())
     }
 
-    fn show(&self, context: &mut ProgramContext) {
-        let tenths = self.interval / INTERVAL_MIN;
+    /// Clears the screen, prints the header, and starts the command.
+    fn refresh(&self, context: &mut ProgramContext) {
+        let tenths = self.interval_micros / MICROS_PER_TENTH_SECOND;
         let title = format!("Every {}.{}s: {}", tenths / 10, tenths % 10, self.command);
         context.console.ask(Effect::Clear);
         context.line(&format!(
             "{title:<54.54}  {}\n",
             context.now().format("%a %b %e %T %Y")
         ));
-        // The real one reads the output from a pipe, so no program pages it.
+
+        // The real `watch` reads the output through a pipe, so the command never starts a pager.
         let command = [
             "sh".to_owned(),
             "-c".to_owned(),
             format!("{{ {}\n}} </dev/null | cat", self.command),
         ];
-        launch::start(&command, None, Vec::new(), context, |name, why| {
-            format!("watch: {name}: {}", why.words())
+        launch::start(&command, None, Vec::new(), context, |name, error| {
+            format!("watch: {name}: {}", error.words())
         });
     }
 }

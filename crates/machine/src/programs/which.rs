@@ -1,24 +1,25 @@
-//! `which`: the path of the program that a name starts.
+//! `which`: prints the full path of a command.
 
 use serde::{Deserialize, Serialize};
 
 use crate::kernel::{context::ProgramContext, run::SimpleProgram};
 
-/// `which`.
 #[derive(Clone, Debug, Default, PartialEq, Serialize, Deserialize)]
 pub struct Which;
 
 impl SimpleProgram for Which {
     fn run(&self, arguments: &[String], context: &mut ProgramContext) -> i32 {
         let mut status = 0;
-        for name in arguments.iter().filter(|word| !word.starts_with('-')) {
-            match context.path_of(name) {
-                Some(path) => context.line(&path),
-                None => {
-                    let path = context.variable("PATH").unwrap_or_default();
-                    context.error_line(&format!("/usr/bin/which: no {name} in ({path})"));
-                    status = 1;
-                }
+        for name in arguments
+            .iter()
+            .filter(|argument| !argument.starts_with('-'))
+        {
+            if let Some(path) = context.path_of(name) {
+                context.line(&path);
+            } else {
+                let search_path = context.variable("PATH").unwrap_or_default();
+                context.error_line(&format!("/usr/bin/which: no {name} in ({search_path})"));
+                status = 1;
             }
         }
         status

@@ -1,4 +1,4 @@
-//! `who`: who has logged in.
+//! `who`: lists logged-in users. The learner is always the only one.
 
 use serde::{Deserialize, Serialize};
 
@@ -7,7 +7,6 @@ use crate::{
     system::machine::LEARNER_ADDRESS,
 };
 
-/// `who`.
 #[derive(Clone, Debug, Default, PartialEq, Serialize, Deserialize)]
 pub struct Who;
 

@@ -1,10 +1,9 @@
-//! `whoami`: who types here.
+//! `whoami`: prints the current user's name.
 
 use serde::{Deserialize, Serialize};
 
 use crate::kernel::{context::ProgramContext, run::SimpleProgram};
 
-/// `whoami`.
 #[derive(Clone, Debug, Default, PartialEq, Serialize, Deserialize)]
 pub struct Whoami;
 
@@ -16,6 +15,7 @@ impl SimpleProgram for Whoami {
             ));
             return 1;
         }
+
         let user = context.user.clone();
         context.line(&user);
         0

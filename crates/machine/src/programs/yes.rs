@@ -1,4 +1,4 @@
-//! `yes`: a line again and again, until nobody reads it or somebody presses Ctrl-C.
+//! `yes`: prints a line repeatedly until its output is closed or the user presses Ctrl-C.
 
 use dojo_base::program::{Event, Outcome, Waiting};
 use serde::{Deserialize, Serialize};
@@ -8,10 +8,9 @@ use crate::kernel::{
     run::{INTERRUPTED, Interactive, Run, View},
 };
 
-/// Bytes of a turn.
-const TURN: usize = 2048;
+/// Roughly how many bytes to print before yielding to other processes.
+const BYTES_PER_TURN: usize = 2048;
 
-/// `yes`.
 #[derive(Clone, Debug, Default, PartialEq, Serialize, Deserialize)]
 pub struct Yes {
     line: String,
@@ -26,10 +25,10 @@ impl Interactive for Yes {
 impl Run for Yes {
     fn handle(&mut self, event: Event, context: &mut ProgramContext) -> Outcome {
         match event {
-            Event::Started(words) if words.is_empty() => self.line = "y\n".into(),
-            Event::Started(words) => self.line = words.join(" ") + "\n",
+            Event::Started(arguments) if arguments.is_empty() => self.line = "y\n".into(),
+            Event::Started(arguments) => self.line = arguments.join(" ") + "\n",
             Event::Interrupt => return Outcome::Ended(INTERRUPTED),
-            _ => context.print(&self.line.repeat(TURN.div_ceil(self.line.len()))),
+            _ => context.print(&self.line.repeat(BYTES_PER_TURN.div_ceil(self.line.len()))),
         }
         Outcome::Running
     }
