@@ -1,0 +1,87 @@
+//! The syntax tree of an `awk` program.
+
+use regex_lite::Regex;
+
+/// A `pattern { action }` pair. A program is a list of rules.
+pub struct Rule {
+    pub pattern: Pattern,
+    /// `None` if the rule has no action, in which case it prints each matching record.
+    pub action: Option<Vec<Statement>>,
+}
+
+/// Determines when a rule runs.
+pub enum Pattern {
+    Begin,
+    End,
+    /// An omitted pattern, which matches every record.
+    Always,
+    When(Expression),
+    /// `start, end`: matches from a record where `start` is true through the next one where `end`
+    /// is true.
+    Range(Expression, Expression),
+}
+
+pub enum Statement {
+    Print(Vec<Expression>),
+    Printf(Vec<Expression>),
+    Expression(Expression),
+    /// The condition, the `if` branch, and the `else` branch, which may be empty.
+    If(Expression, Vec<Statement>, Vec<Statement>),
+    /// A `while`, `do`-`while`, or C-style `for` loop.
+    Loop {
+        condition: Expression,
+        /// The third clause of a `for` loop, which runs after each iteration.
+        update: Option<Box<Statement>>,
+        body: Vec<Statement>,
+        /// `false` for a `do`-`while` loop, which runs its body before it tests the condition.
+        tests_first: bool,
+    },
+    /// `for (key in array)`.
+    ForIn {
+        key: LValue,
+        array: String,
+        body: Vec<Statement>,
+    },
+    /// `delete array[key]`, or `delete array` if there's no key.
+    Delete(String, Option<Expression>),
+    Break,
+    Continue,
+    Next,
+    Exit(Option<Expression>),
+}
+
+pub enum Expression {
+    Number(f64),
+    String(String),
+    /// A `/pattern/` literal. When it's used as a value, it tests the current record.
+    Regex(Regex),
+    LValue(LValue),
+    /// `target = value`, or a compound assignment such as `target += value` if there's an operator.
+    Assign(LValue, Option<char>, Box<Expression>),
+    /// `++` (with a `delta` of 1) or `--` (with a `delta` of -1).
+    Increment {
+        target: LValue,
+        delta: f64,
+        is_prefix: bool,
+    },
+    /// An operator such as `"<="` with its operands. The empty string is concatenation.
+    Binary(&'static str, Box<Expression>, Box<Expression>),
+    Not(Box<Expression>),
+    Negate(Box<Expression>),
+    /// `condition ? a : b`.
+    Conditional(Box<[Expression; 3]>),
+    Call(&'static str, Vec<Expression>),
+    /// `key in array`.
+    In(Box<Expression>, String),
+    /// A comma-separated list, as in `array[i, j]`. Its value is the items joined by `SUBSEP`.
+    List(Vec<Expression>),
+}
+
+/// An expression that can be assigned to.
+pub enum LValue {
+    Variable(String),
+    /// `array[key]`.
+    Element(String, Box<Expression>),
+    /// `$index`.
+    Field(Box<Expression>),
+}
