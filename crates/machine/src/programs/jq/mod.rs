@@ -1,16 +1,24 @@
-//! `jq`: values of JSON, changed by a filter (`docs/reference/host.md` 5). It is the `jq` 1.5 of Amazon Linux 2.
+//! `jq`, the JSON processor, modeled on jq 1.5 in Amazon Linux 2 (`docs/reference/host.md` 5).
+//!
+//! [`Jq`] handles the command line, reads input values with [`json`], and runs the [`filter`] on
+//! each one. Built-in functions are written either in Rust ([`functions`]) or in jq's own language
+//! (`prelude.jq`), and [`operations`] has the semantics of comparison, arithmetic, and indexing.
+//!
+//! A parsed filter can't be serialized, so `Jq` keeps the filter's source and parses it again for
+//! each input value.
 
 mod filter;
 mod functions;
 mod json;
+mod operations;
 
 use serde::{Deserialize, Serialize};
 use serde_json::Value;
 
 use self::{
-    filter::Stop,
-    functions::is_true,
-    json::{COMPACT, LineColumn, NoValue, Reader, Style, write},
+    filter::Unwind,
+    json::{COMPACT, Position, ReadError, Reader, Style, to_json},
+    operations::is_true,
 };
 use crate::{
     files::FileError,
@@ -21,35 +29,56 @@ use crate::{
     },
 };
 
-/// Exit status where the arguments or a file are wrong.
-const USAGE: i32 = 2;
-/// Exit status where the filter is wrong.
-const COMPILE: i32 = 3;
-/// Exit status where the input is no JSON, and of `-e` where there was no result.
-const NO_JSON: i32 = 4;
-/// Exit status where the filter has ended with an error.
-const ERROR: i32 = 5;
-/// Exit status of a program that was aborted.
-const ABORTED: i32 = 134;
+/// The exit status for invalid arguments or an unreadable file.
+const EXIT_USAGE: i32 = 2;
+const EXIT_COMPILE_ERROR: i32 = 3;
+/// The exit status if the input isn't valid JSON, or if `-e` is set and there were no results.
+const EXIT_NO_JSON: i32 = 4;
+const EXIT_RUNTIME_ERROR: i32 = 5;
+/// The exit status after running out of memory, as if the process were killed by `SIGABRT`.
+const EXIT_ABORTED: i32 = 134;
 
-/// Bytes of input that are kept.
-const KEPT_MAX: usize = 16 << 20;
+/// The most unparsed input that can be buffered, in bytes.
+const MAX_INPUT_LEN: usize = 16 << 20;
 
-/// `jq`.
+/// The supported long options, with their short forms.
+const LONG_OPTIONS: [(&str, char); 8] = [
+    ("compact-output", 'c'),
+    ("exit-status", 'e'),
+    ("join-output", 'j'),
+    ("monochrome-output", 'M'),
+    ("null-input", 'n'),
+    ("raw-output", 'r'),
+    ("slurp", 's'),
+    ("sort-keys", 'S'),
+];
+const SHORT_OPTIONS: &str = "cejMnrsS";
+
+const UNSUPPORTED_LONG_OPTIONS: &str = "\
+    args ascii-output color-output from-file help indent jsonargs raw-input rawfile seq slurpfile \
+    stream tab unbuffered version";
+const UNSUPPORTED_SHORT_OPTIONS: &str = "aCfhR";
+
 #[derive(Clone, Debug, Default, PartialEq, Serialize, Deserialize)]
 pub struct Jq {
+    /// The filter's source, or `None` if the command line has no filter, which means `.`.
     filter: Option<String>,
-    /// Variables by name, with their values as JSON.
+    /// The variables from `--arg` and `--argjson`: each name with its `$`, and the value as JSON.
     arguments: Vec<(String, String)>,
-    /// The letters of the options.
-    options: String,
-    /// The input that is read now.
+    /// The short forms of the options that are set, such as `"rc"`.
+    #[serde(rename = "options")]
+    flags: String,
+    /// The name of the current input, for error messages.
     file: String,
-    /// What was not read yet, and where it begins: line and column.
-    rest: String,
-    place: (usize, usize),
-    /// Whether the last result was something else than `null` and `false`.
-    last: Option<bool>,
+    /// Input that hasn't been parsed into values yet.
+    #[serde(rename = "rest")]
+    pending_input: String,
+    /// The line and column where `pending_input` starts, counted as in [`Position`].
+    #[serde(rename = "place")]
+    position: (usize, usize),
+    /// Whether the most recent result was truthy, for `-e`. `None` until there's a result.
+    #[serde(rename = "last")]
+    last_was_true: Option<bool>,
     status: i32,
 }
 
@@ -61,11 +90,12 @@ impl Filter for Jq {
         arguments: &[String],
         context: &mut ProgramContext,
     ) -> Result<Vec<String>, i32> {
-        let files = self.read_arguments(arguments, context)?;
-        if let Err(stop) = filter::read(self.written(), |_| ()) {
-            return Err(self.refuse(stop, "", context));
+        let files = self.parse_arguments(arguments, context)?;
+        if let Err(unwind) = filter::with_parsed(self.filter_source(), |_| ()) {
+            return Err(self.report_error(unwind, "", context));
         }
-        if self.has('n') {
+
+        if self.has_flag('n') {
             self.run(Value::Null, "<unknown>", context);
             return Err(self.finish(context));
         }
@@ -77,113 +107,79 @@ impl Filter for Jq {
     }
 
     fn take(&mut self, bytes: &[u8], context: &mut ProgramContext) -> Wants {
-        self.rest += &String::from_utf8_lossy(bytes);
-        if self.rest.len() > KEPT_MAX {
-            self.status = self.refuse(Stop::Memory, "", context);
+        self.pending_input += &String::from_utf8_lossy(bytes);
+        if self.pending_input.len() > MAX_INPUT_LEN {
+            self.status = self.report_error(Unwind::OutOfMemory, "", context);
             return Wants::Nothing;
         }
-        if self.has('s') {
+
+        // `--slurp` needs all of the input before the filter can run.
+        if self.has_flag('s') {
             Wants::More
         } else {
-            self.read(false, context)
+            self.process_input(false, context)
         }
     }
 
     fn finish(&mut self, context: &mut ProgramContext) -> i32 {
-        self.read(true, context);
-        match self.last {
-            _ if self.status != 0 || !self.has('e') => self.status,
-            None => NO_JSON,
+        self.process_input(true, context);
+        if self.status != 0 || !self.has_flag('e') {
+            return self.status;
+        }
+        match self.last_was_true {
+            None => EXIT_NO_JSON,
             Some(is_true) => i32::from(!is_true),
         }
     }
 
     fn complaint(&self, file: &str, error: FileError) -> (String, i32) {
-        let words = match error {
+        let message = match error {
             FileError::IsAFolder => String::new(),
             error => format!(
                 "error: Could not open file {file}: {}",
                 wording::linux(error)
             ),
         };
-        (words, USAGE)
+        (message, EXIT_USAGE)
     }
 }
 
 impl Jq {
-    fn has(&self, letter: char) -> bool {
-        self.options.contains(letter)
+    fn has_flag(&self, letter: char) -> bool {
+        self.flags.contains(letter)
     }
 
-    fn written(&self) -> &str {
-        self.filter.as_ref().map_or(".", |filter| filter)
+    fn filter_source(&self) -> &str {
+        self.filter.as_deref().unwrap_or(".")
     }
 
-    /// Reads the arguments. Returns the files.
-    fn read_arguments(
+    /// Records the options and the filter, and returns the input files.
+    fn parse_arguments(
         &mut self,
         arguments: &[String],
         context: &mut ProgramContext,
     ) -> Result<Vec<String>, i32> {
-        const LONG: [(&str, char); 8] = [
-            ("compact-output", 'c'),
-            ("exit-status", 'e'),
-            ("join-output", 'j'),
-            ("monochrome-output", 'M'),
-            ("null-input", 'n'),
-            ("raw-output", 'r'),
-            ("slurp", 's'),
-            ("sort-keys", 'S'),
-        ];
-        const MISSING: &str = "args ascii-output color-output from-file help indent jsonargs raw-input rawfile seq \
-                               slurpfile stream tab unbuffered version";
         let mut files = Vec::new();
         let mut rest = arguments.iter();
         while let Some(argument) = rest.next() {
-            if let Some(name @ ("arg" | "argjson")) = argument.strip_prefix("--") {
-                let Some((variable, value)) = rest.next().zip(rest.next()) else {
-                    let words =
-                        format!("--{name} takes two parameters (e.g. --{name} varname value)");
-                    return Err(complain(&words, context));
+            if let Some(option @ ("arg" | "argjson")) = argument.strip_prefix("--") {
+                let Some((name, value)) = rest.next().zip(rest.next()) else {
+                    let message =
+                        format!("--{option} takes two parameters (e.g. --{option} varname value)");
+                    return Err(report_usage_error(&message, context));
                 };
-                let value = if name == "arg" {
-                    write(&value.as_str().into(), COMPACT)
+                let json = if option == "arg" {
+                    to_json(&value.as_str().into(), COMPACT)
                 } else {
                     value.clone()
                 };
-                let mut reader = Reader {
-                    rest: &value,
-                    place: LineColumn::default(),
-                    is_end: true,
-                };
-                if reader.next().is_err() {
-                    return Err(complain(
-                        &format!("Invalid JSON text passed to --{name}"),
-                        context,
-                    ));
+                if json::parse_first(&json).is_err() {
+                    let message = format!("Invalid JSON text passed to --{option}");
+                    return Err(report_usage_error(&message, context));
                 }
-                self.arguments.push((format!("${variable}"), value));
-            } else if let Some(name) = argument.strip_prefix("--").filter(|name| !name.is_empty()) {
-                match LONG.iter().find(|(own, _)| *own == name) {
-                    Some((_, letter)) => self.options.push(*letter),
-                    None if MISSING.split_whitespace().any(|own| own == name) => {
-                        return Err(context.report_unsupported(&format!("jq {argument}")));
-                    }
-                    None => return Err(complain(&format!("Unknown option {argument}"), context)),
-                }
-            } else if let Some(letters) = argument
-                .strip_prefix('-')
-                .filter(|letters| !letters.is_empty())
-            {
-                match letters.chars().find(|letter| !"cejMnrsS".contains(*letter)) {
-                    None => self.options += letters,
-                    Some(letter) if "aCfhR".contains(letter) => {
-                        return Err(context.report_unsupported(&format!("jq -{letter}")));
-                    }
-                    Some(_) => {
-                        return Err(complain(&format!("Unknown option {argument}"), context));
-                    }
-                }
+                self.arguments.push((format!("${name}"), json));
+            } else if argument.starts_with('-') && argument != "-" {
+                self.parse_flags(argument, context)?;
             } else if self.filter.is_none() {
                 self.filter = Some(argument.as_str().into());
             } else {
@@ -193,136 +189,169 @@ impl Jq {
         Ok(files)
     }
 
-    /// Reads the values that are there, and runs the filter on each, or on all of them at the end.
-    fn read(&mut self, is_end: bool, context: &mut ProgramContext) -> Wants {
-        let text = std::mem::take(&mut self.rest);
-        let place = LineColumn {
-            line: self.place.0,
-            column: self.place.1,
-        };
+    /// Records one long option, or a group of short options such as `-rc`.
+    fn parse_flags(&mut self, argument: &str, context: &mut ProgramContext) -> Result<(), i32> {
+        if let Some(name) = argument.strip_prefix("--").filter(|name| !name.is_empty()) {
+            if let Some((_, letter)) = LONG_OPTIONS.iter().find(|(long, _)| *long == name) {
+                self.flags.push(*letter);
+                return Ok(());
+            }
+            if UNSUPPORTED_LONG_OPTIONS
+                .split_whitespace()
+                .any(|long| long == name)
+            {
+                return Err(context.report_unsupported(&format!("jq {argument}")));
+            }
+        } else {
+            let letters = &argument[1..];
+            let Some(letter) = letters
+                .chars()
+                .find(|letter| !SHORT_OPTIONS.contains(*letter))
+            else {
+                self.flags += letters;
+                return Ok(());
+            };
+            if UNSUPPORTED_SHORT_OPTIONS.contains(letter) {
+                return Err(context.report_unsupported(&format!("jq -{letter}")));
+            }
+        }
+        Err(report_usage_error(
+            &format!("Unknown option {argument}"),
+            context,
+        ))
+    }
+
+    /// Runs the filter on each complete value in the pending input. With `--slurp`, runs it once on
+    /// an array of all the values. `is_eof` means that no more input will follow.
+    fn process_input(&mut self, is_eof: bool, context: &mut ProgramContext) -> Wants {
+        let text = std::mem::take(&mut self.pending_input);
+        let (line, column) = self.position;
         let mut reader = Reader {
             rest: &text,
-            place,
-            is_end,
+            position: Position { line, column },
+            is_eof,
         };
-        let mut all = Vec::new();
+
+        let mut slurped = Vec::new();
         loop {
             match reader.next() {
-                Ok(value) if self.has('s') => all.push(value),
+                Ok(value) if self.has_flag('s') => slurped.push(value),
                 Ok(value) => {
-                    let line = reader.place.line + usize::from(reader.rest.contains('\n'));
-                    let place = format!("{}:{line}", self.file);
-                    self.run(value, &place, context);
-                    if self.status == COMPILE || context.broken_pipe {
+                    let line = reader.position.line + usize::from(reader.rest.contains('\n'));
+                    let location = format!("{}:{line}", self.file);
+                    self.run(value, &location, context);
+                    if self.status == EXIT_COMPILE_ERROR || context.broken_pipe {
                         return Wants::Nothing;
                     }
                 }
-                Err(NoValue::End) => break,
-                Err(NoValue::Mistake(words)) => {
-                    context.error_line(&format!("parse error: {words}"));
-                    self.status = NO_JSON;
+                Err(ReadError::Incomplete) => break,
+                Err(ReadError::Syntax(message)) => {
+                    context.error_line(&format!("parse error: {message}"));
+                    self.status = EXIT_NO_JSON;
                     return Wants::Nothing;
                 }
             }
         }
-        if is_end && self.has('s') && !self.has('n') {
-            let place = format!("{}:{}", self.file, reader.place.line);
-            self.run(all.into(), &place, context);
+        if is_eof && self.has_flag('s') && !self.has_flag('n') {
+            let location = format!("{}:{}", self.file, reader.position.line);
+            self.run(slurped.into(), &location, context);
         }
-        self.place = (reader.place.line, reader.place.column);
-        self.rest = reader.rest.into();
+
+        self.position = (reader.position.line, reader.position.column);
+        self.pending_input = reader.rest.into();
         Wants::More
     }
 
-    /// Runs the filter on a value, and prints the results.
-    fn run(&mut self, value: Value, place: &str, context: &mut ProgramContext) {
+    /// Runs the filter on `value` and prints the results. `location` identifies the value in error
+    /// messages, as in `<stdin>:1`.
+    fn run(&mut self, value: Value, location: &str, context: &mut ProgramContext) {
         let style = Style {
-            is_pretty: !self.has('c'),
-            is_sorted: self.has('S'),
+            is_pretty: !self.has_flag('c'),
+            is_sorted: self.has_flag('S'),
         };
-        let (is_raw, end) = (
-            self.has('r') || self.has('j'),
-            if self.has('j') { "" } else { "\n" },
-        );
-        // The argument was checked at the start, so only a damaged record has a wrong one.
-        let value_of = |text: &str| {
-            Reader {
-                rest: text,
-                place: LineColumn::default(),
-                is_end: true,
-            }
-            .next()
-            .unwrap_or_default()
-        };
+        let is_raw = self.has_flag('r') || self.has_flag('j');
+        let terminator = if self.has_flag('j') { "" } else { "\n" };
+
+        // `start` validated the arguments, so parsing fails only if the saved state is corrupt.
         let arguments: Vec<_> = self
             .arguments
             .iter()
-            .map(|(name, text)| (name.clone(), value_of(text)))
+            .map(|(name, text)| (name.clone(), json::parse_first(text).unwrap_or_default()))
             .collect();
-        let (mut last, mut output) = (self.last, String::new());
-        let ended = filter::read(self.written(), |filter| {
+
+        let mut last_was_true = self.last_was_true;
+        let mut output = String::new();
+        let outcome = filter::with_parsed(self.filter_source(), |filter| {
             filter.run(value, &arguments, &context.variables, &mut |result| {
-                last = Some(is_true(&result));
+                last_was_true = Some(is_true(&result));
                 output += &match &result {
                     Value::String(text) if is_raw => text.clone(),
-                    other => write(other, style),
+                    other => to_json(other, style),
                 };
-                output += end;
+                output += terminator;
             })
         });
-        self.last = last;
+        self.last_was_true = last_was_true;
         context.print(&output);
-        self.status = match ended {
-            Ok(Ok(())) | Ok(Err(Stop::Error(Value::Null))) => 0,
-            Ok(Err(stop)) | Err(stop) => self.refuse(stop, place, context),
+
+        self.status = match outcome {
+            Ok(Ok(()) | Err(Unwind::Error(Value::Null))) => 0,
+            Ok(Err(unwind)) | Err(unwind) => self.report_error(unwind, location, context),
         };
     }
 
-    /// Says why a filter has not run to its end. Returns the exit status.
-    fn refuse(&self, stop: Stop, place: &str, context: &mut ProgramContext) -> i32 {
-        let compile = |words: String, context: &mut ProgramContext| {
-            context.error_line(&format!("jq: error: {words}\njq: 1 compile error"));
-            COMPILE
+    /// Prints the message for a filter that failed, and returns the exit status. `location` is
+    /// empty if the filter wasn't running on an input value, as with a syntax error.
+    fn report_error(&self, unwind: Unwind, location: &str, context: &mut ProgramContext) -> i32 {
+        let report_compile_error = |message: String, context: &mut ProgramContext| {
+            context.error_line(&format!("jq: error: {message}\njq: 1 compile error"));
+            EXIT_COMPILE_ERROR
         };
-        let written = self.written();
-        match stop {
-            Stop::Unsupported(what) => context.report_unsupported(&what),
-            Stop::Undefined(name) => compile(
-                format!("{name} is not defined at <top-level>, line 1:\n{written}"),
+        let source = self.filter_source();
+
+        match unwind {
+            Unwind::Unsupported(feature) => context.report_unsupported(&feature),
+            Unwind::Undefined(name) => report_compile_error(
+                format!("{name} is not defined at <top-level>, line 1:\n{source}"),
                 context,
             ),
-            Stop::Error(Value::String(words)) if place.is_empty() => {
-                let blanks = " ".repeat(written.chars().count().saturating_sub(1));
-                let words = format!(
-                    "{words} (Unix shell quoting issues?) at <top-level>, line 1:\n{written}{blanks}"
+            Unwind::Error(Value::String(message)) if location.is_empty() => {
+                let padding = " ".repeat(source.chars().count().saturating_sub(1));
+                let message = format!(
+                    "{message} (Unix shell quoting issues?) at <top-level>, line 1:\n\
+                     {source}{padding}"
                 );
-                compile(words, context)
+                report_compile_error(message, context)
             }
-            Stop::Error(Value::String(words)) => {
-                context.error_line(&format!("jq: error (at {place}): {words}"));
-                ERROR
+            Unwind::Error(Value::String(message)) => {
+                context.error_line(&format!("jq: error (at {location}): {message}"));
+                EXIT_RUNTIME_ERROR
             }
-            Stop::Error(value) => {
-                let value = write(&value, COMPACT);
-                context.error_line(&format!("jq: error (at {place}) (not a string): {value}"));
-                ERROR
+            Unwind::Error(value) => {
+                let value = to_json(&value, COMPACT);
+                context.error_line(&format!(
+                    "jq: error (at {location}) (not a string): {value}"
+                ));
+                EXIT_RUNTIME_ERROR
             }
-            Stop::Memory => {
+            Unwind::OutOfMemory => {
                 context.error_line("error: cannot allocate memory");
-                ABORTED
+                EXIT_ABORTED
             }
-            Stop::Break(_) | Stop::Passed => {
-                context.error_line(&format!("jq: error (at {place}): break"));
-                ERROR
+            Unwind::Break(_) | Unwind::Aborted => {
+                context.error_line(&format!("jq: error (at {location}): break"));
+                EXIT_RUNTIME_ERROR
             }
         }
     }
 }
 
-/// Says what is wrong with the arguments. Returns the exit status.
-fn complain(words: &str, context: &mut ProgramContext) -> i32 {
+/// Prints `message` with a pointer to jq's help, and returns the exit status.
+fn report_usage_error(message: &str, context: &mut ProgramContext) -> i32 {
     context.error_line(&format!(
-        "jq: {words}\nUse jq --help for help with command-line options,\nor see the jq manpage, or online docs  at https://stedolan.github.io/jq"
+        "jq: {message}\n\
+         Use jq --help for help with command-line options,\n\
+         or see the jq manpage, or online docs  at https://stedolan.github.io/jq"
     ));
-    USAGE
+    EXIT_USAGE
 }

@@ -1,311 +1,350 @@
-//! How a filter of `jq` follows paths, names values, and calls functions.
+//! The parts of the `jq` interpreter that handle destructuring, paths, and function calls.
 
 use super::*;
 
-impl Run<'_> {
-    /// Gives names to a value, or to its parts.
+impl Interpreter<'_> {
+    /// Destructures `value` with a pattern such as `[$a, $b]`, and returns `scope` extended with
+    /// the pattern's variables.
     pub(super) fn bind<'t>(
         &self,
         pattern: &'t Pattern<&'t str>,
         value: &Value,
         scope: &Scope<'t>,
-    ) -> Result<Scope<'t>, Stop> {
+    ) -> Result<Scope<'t>, Unwind> {
         match pattern {
-            Pattern::Var(name) => Ok(with(name, Meaning::Value(value.clone()), scope)),
+            Pattern::Var(name) => Ok(extend_scope(name, BindingKind::Value(value.clone()), scope)),
             Pattern::Arr(patterns) => {
-                patterns
-                    .iter()
-                    .enumerate()
-                    .try_fold(scope.clone(), |scope, (place, pattern)| {
-                        self.bind(
-                            pattern,
-                            &index(value.clone(), &number(place as f64))?,
-                            &scope,
-                        )
-                    })
+                let mut scope = scope.clone();
+                for (position, pattern) in patterns.iter().enumerate() {
+                    let element = index(value.clone(), &number(position as f64))?;
+                    scope = self.bind(pattern, &element, &scope)?;
+                }
+                Ok(scope)
             }
             Pattern::Obj(patterns) => {
-                patterns
-                    .iter()
-                    .try_fold(scope.clone(), |scope, (key, pattern)| {
-                        let key = self
-                            .values(key, Item::plain(value.clone()), &scope)?
-                            .pop()
-                            .unwrap_or_default();
-                        self.bind(pattern, &index(value.clone(), &key)?, &scope)
-                    })
+                let mut scope = scope.clone();
+                for (key, pattern) in patterns {
+                    let key = self
+                        .collect_values(key, Item::untracked(value.clone()), &scope)?
+                        .pop()
+                        .unwrap_or_default();
+                    scope = self.bind(pattern, &index(value.clone(), &key)?, &scope)?;
+                }
+                Ok(scope)
             }
         }
     }
 
-    /// Follows the parts of a path such as `.a[0][]`.
-    pub(super) fn path<'t>(
+    /// Follows the `parts` of a path such as `.a[0][]`, starting from `item`. Expressions inside
+    /// the brackets are evaluated on `origin`.
+    pub(super) fn follow_path<'t>(
         &self,
         parts: &'t [(Part<Term<'t>>, Opt)],
         item: Item,
         origin: &Item,
         scope: &Scope<'t>,
-        out: Out,
-    ) -> Flow {
+        emit: Emit,
+    ) -> EvalResult {
         let Some(((part, optional), rest)) = parts.split_first() else {
-            return out(item);
+            return emit(item);
         };
+
         let is_optional = matches!(optional, Opt::Optional);
-        let key_of = |term: &'t Option<Term<'t>>| match term {
+        let eval_bound = |term: &'t Option<Term<'t>>| match term {
             None => Ok(vec![Value::Null]),
-            Some(term) => self.values(term, self.copy(origin)?, scope),
+            Some(term) => self.collect_values(term, self.copy(origin)?, scope),
         };
         let keys = match part {
             Part::Range(None, None) => {
                 if is_optional && !matches!(item.value, Value::Array(_) | Value::Object(_)) {
                     return Ok(());
                 }
-                return each(item, &mut |child| {
-                    self.deeper(|| self.path(rest, child, origin, scope, out))
+                return iterate(item, &mut |child| {
+                    self.nested(|| self.follow_path(rest, child, origin, scope, emit))
                 });
             }
-            Part::Index(term) => self.values(term, self.copy(origin)?, scope)?,
-            Part::Range(start, end) => {
-                let (starts, ends) = (key_of(start)?, key_of(end)?);
-                let key =
-                    |start: &Value, end: &Value| serde_json::json!({"start": start, "end": end});
-                ends.iter()
-                    .flat_map(|end| starts.iter().map(move |start| key(start, end)))
-                    .collect()
-            }
+            Part::Index(term) => self.collect_values(term, self.copy(origin)?, scope)?,
+            Part::Range(start, end) => slice_keys(&eval_bound(start)?, &eval_bound(end)?),
         };
+
         let Item { mut value, path } = item;
         let count = keys.len();
-        for (place, key) in keys.into_iter().enumerate() {
-            let from = if place + 1 == count {
+        for (position, key) in keys.into_iter().enumerate() {
+            // Indexing consumes the container, so every key but the last needs its own copy.
+            let container = if position + 1 == count {
                 value.take()
             } else {
-                self.copy(&Item::plain(value.clone()))?.value
+                self.copy_value(&value)?.value
             };
-            match index(from, &key) {
+            match index(container, &key) {
                 Ok(found) => {
                     let child = Item::child(&path, &key, found)?;
-                    self.deeper(|| self.path(rest, child, origin, scope, out))?;
+                    self.nested(|| self.follow_path(rest, child, origin, scope, emit))?;
                 }
                 Err(_) if is_optional => {}
-                Err(words) => return Err(words.into()),
+                Err(message) => return Err(message.into()),
             }
         }
         Ok(())
     }
 
+    /// Calls the innermost function or filter argument that has this name and number of arguments,
+    /// or a built-in function if there isn't one.
     pub(super) fn call<'t>(
         &self,
         name: &'t str,
         arguments: &'t [Term<'t>],
         input: Item,
         scope: &Scope<'t>,
-        out: Out,
-    ) -> Flow {
+        emit: Emit,
+    ) -> EvalResult {
         let mut next = scope;
-        while let Some(named) = next {
-            match &named.means {
-                Meaning::Argument(term, scope) if named.name == name && arguments.is_empty() => {
-                    return self.run(term, input, scope, out);
-                }
-                Meaning::Function(function)
-                    if named.name == name && function.args.len() == arguments.len() =>
+        while let Some(binding) = next {
+            match &binding.kind {
+                BindingKind::Argument(term, scope)
+                    if binding.name == name && arguments.is_empty() =>
                 {
-                    return self.call_function(function, arguments, input, (scope, next), out);
+                    return self.eval(term, input, scope, emit);
                 }
-                _ => next = &named.outer,
+                BindingKind::Function(function)
+                    if binding.name == name && function.args.len() == arguments.len() =>
+                {
+                    return self.call_function(function, arguments, input, scope, next, emit);
+                }
+                _ => next = &binding.outer,
             }
         }
-        self.call_own(name, arguments, input, scope, out)
+        self.call_builtin(name, arguments, input, scope, emit)
     }
 
-    /// Calls a function that is not written in the language.
-    pub(super) fn call_own<'t>(
+    /// Calls a function that's implemented in Rust. The ones that need the interpreter are handled
+    /// here, and the rest are looked up in [`functions`].
+    fn call_builtin<'t>(
         &self,
         name: &'t str,
         arguments: &'t [Term<'t>],
         input: Item,
         scope: &Scope<'t>,
-        out: Out,
-    ) -> Flow {
-        let made = input.made(Value::Null);
+        emit: Emit,
+    ) -> EvalResult {
+        let template = input.template();
         match (name, arguments) {
-            ("null", []) => out(made),
-            ("true" | "false", []) => out(made.made((name == "true").into())),
+            ("null", []) => emit(template),
+            ("true" | "false", []) => emit(template.derive((name == "true").into())),
             ("empty", []) => Ok(()),
-            ("error", []) => Err(Stop::Error(input.value)),
+            ("error", []) => Err(Unwind::Error(input.value)),
             ("error", [message]) => {
-                self.run(message, Item::plain(input.value), scope, &mut |item| {
-                    Err(Stop::Error(item.value))
+                self.eval(message, Item::untracked(input.value), scope, &mut |item| {
+                    Err(Unwind::Error(item.value))
                 })
             }
-            ("env", []) => out(made.made(self.environment())),
+            ("env", []) => emit(template.derive(self.environment_object())),
             ("path", [term]) => self
-                .paths(term, input.value, scope)?
+                .collect_paths(term, input.value, scope)?
                 .into_iter()
-                .try_for_each(|path| out(made.made(path))),
-            ("getpath", [path]) if !matches!(input.path, Path::Unasked) => self.run(
-                path,
-                Item::plain(self.copy(&input)?.value),
-                scope,
-                &mut |keys| {
+                .try_for_each(|path| emit(template.derive(path))),
+            ("getpath", [path]) if !matches!(input.path, Path::Untracked) => {
+                self.eval(path, self.copy_untracked(&input)?, scope, &mut |keys| {
                     let keys = keys.value.as_array().cloned().unwrap_or_default();
                     let item = self.copy(&input)?;
-                    out(keys.iter().try_fold(item, |item, key| {
+                    emit(keys.iter().try_fold(item, |item, key| {
                         Item::child(&item.path, key, index(item.value, key)?)
                     })?)
-                },
-            ),
-            ("range", [from, to]) => self.both(from, to, &input, scope, &mut |from, to| {
-                let (Some(mut next), Some(end)) = (from.as_f64(), to.as_f64()) else {
-                    return Err("Range bounds must be numeric".to_owned().into());
-                };
-                while next < end {
-                    self.spend(1)?;
-                    out(made.made(number(next)))?;
-                    next += 1.0;
-                }
-                Ok(())
-            }),
-            ("limit", [count, term]) => self.run(
-                count,
-                Item::plain(self.copy(&input)?.value),
-                scope,
-                &mut |count| {
-                    let mut left = count.value.as_f64().unwrap_or_default();
-                    if left <= 0.0 {
-                        return self.run(term, self.copy(&input)?, scope, out);
+                })
+            }
+            ("range", [from, to]) => {
+                self.for_each_pair(from, to, &input, scope, &mut |from, to| {
+                    let Some((mut next, end)) = from.as_f64().zip(to.as_f64()) else {
+                        return Err("Range bounds must be numeric".to_owned().into());
+                    };
+                    while next < end {
+                        self.charge(1)?;
+                        emit(template.derive(number(next)))?;
+                        next += 1.0;
                     }
-                    self.labels.set(self.labels.get() + 1);
-                    let label = self.labels.get();
-                    let flow = self.run(term, self.copy(&input)?, scope, &mut |item| {
-                        left -= 1.0;
-                        out(item)?;
-                        if left <= 0.0 {
-                            Err(Stop::Break(label))
+                    Ok(())
+                })
+            }
+            ("limit", [count, term]) => {
+                self.eval(count, self.copy_untracked(&input)?, scope, &mut |count| {
+                    let mut remaining = count.value.as_f64().unwrap_or_default();
+                    // A limit that isn't positive lets every result through.
+                    if remaining <= 0.0 {
+                        return self.eval(term, self.copy(&input)?, scope, emit);
+                    }
+
+                    let label = self.new_label();
+                    let result = self.eval(term, self.copy(&input)?, scope, &mut |item| {
+                        remaining -= 1.0;
+                        emit(item)?;
+                        if remaining <= 0.0 {
+                            Err(Unwind::Break(label))
                         } else {
                             Ok(())
                         }
                     });
-                    if flow == Err(Stop::Break(label)) {
+                    if result == Err(Unwind::Break(label)) {
                         Ok(())
                     } else {
-                        flow
+                        result
                     }
-                },
-            ),
-            // As a function of the language this would wait for itself once for each turn.
+                })
+            }
+            // These are loops because a recursive definition would use up `MAX_DEPTH`.
             ("until" | "while", [condition, update]) => {
-                let mut state = Item::plain(input.value);
+                let mut state = Item::untracked(input.value);
                 loop {
-                    let is_so = self
-                        .values(condition, self.copy(&state)?, scope)?
+                    let is_met = self
+                        .collect_values(condition, self.copy(&state)?, scope)?
                         .last()
                         .is_some_and(is_true);
-                    match (name, is_so) {
-                        ("until", true) => return out(made.made(state.value)),
+                    match (name, is_met) {
+                        ("until", true) => return emit(template.derive(state.value)),
                         ("while", false) => return Ok(()),
-                        ("while", true) => out(made.made(self.copy(&state)?.value))?,
+                        ("while", true) => emit(template.derive(self.copy(&state)?.value))?,
                         _ => {}
                     }
-                    let Some(next) = self.values(update, state, scope)?.pop() else {
+                    let Some(next) = self.collect_values(update, state, scope)?.pop() else {
                         return Ok(());
                     };
                     check_depth(&next)?;
-                    state = Item::plain(next);
+                    state = Item::untracked(next);
                 }
             }
             ("sort_by" | "group_by", [term]) => {
                 let Value::Array(array) = input.value else {
-                    return Err(format!(
-                        "{} cannot be sorted, as it is not an array",
-                        shown(&input.value)
-                    )
-                    .into());
+                    return Err(unsortable_error(&input.value));
                 };
                 let mut keyed = Vec::with_capacity(array.len());
                 for value in array {
-                    let key = self.values(term, self.copy(&Item::plain(value.clone()))?, scope)?;
+                    let key = self.collect_values(term, self.copy_value(&value)?, scope)?;
                     keyed.push((Value::from(key), value));
                 }
-                keyed.sort_by(|(one, _), (other, _)| compare(one, other));
-                let groups = keyed.chunk_by(|(one, _), (other, _)| compare(one, other).is_eq());
-                let values = |group: &[(Value, Value)]| {
-                    group
-                        .iter()
-                        .map(|(_, value)| value.clone())
-                        .collect::<Value>()
-                };
-                let result = if name == "sort_by" {
-                    values(&keyed)
-                } else {
-                    groups.map(values).collect()
-                };
-                out(made.made(result))
+                emit(template.derive(sort_by_keys(keyed, name == "group_by")))
             }
-            _ => match functions::find(name, arguments.len()) {
-                Some(_) => self.call_plain(name, arguments, Vec::new(), &input, scope, out),
-                None if functions::is_missing(name) => {
-                    Err(Stop::Unsupported(format!("the {name} function in jq")))
-                }
-                None if name.starts_with('@') => {
-                    Err(format!("{} is not a valid format", &name[1..]).into())
-                }
-                None => Err(Stop::Undefined(format!("{name}/{}", arguments.len()))),
-            },
+            _ if functions::find(name, arguments.len()).is_some() => {
+                self.call_with_values(name, arguments, Vec::new(), &input, scope, emit)
+            }
+            _ => Err(unknown_function_error(name, arguments.len())),
         }
     }
 
-    /// Calls a function that is written in the language. Its arguments become names one after the other; `inner` is
-    /// what it may name so far, itself included.
-    pub(super) fn call_function<'t>(
+    /// Calls a function that's defined with `def`, binding one of the remaining `arguments` per
+    /// recursive call.
+    ///
+    /// The arguments are evaluated in `caller_scope`. `body_scope` has the function itself and the
+    /// parameters that have been bound so far.
+    fn call_function<'t>(
         &self,
         function: &'t Def<&'t str>,
         arguments: &'t [Term<'t>],
         input: Item,
-        (scope, inner): (&Scope<'t>, &Scope<'t>),
-        out: Out,
-    ) -> Flow {
+        caller_scope: &Scope<'t>,
+        body_scope: &Scope<'t>,
+        emit: Emit,
+    ) -> EvalResult {
         let Some((argument, rest)) = arguments.split_first() else {
-            return self.run(&function.body, input, inner, out);
+            return self.eval(&function.body, input, body_scope, emit);
         };
+
         let name = function.args[function.args.len() - arguments.len()];
         if !name.starts_with('$') {
-            let inner = with(name, Meaning::Argument(argument, scope.clone()), inner);
-            return self.call_function(function, rest, input, (scope, &inner), out);
+            let body_scope = extend_scope(
+                name,
+                BindingKind::Argument(argument, caller_scope.clone()),
+                body_scope,
+            );
+            return self.call_function(function, rest, input, caller_scope, &body_scope, emit);
         }
-        self.run(
+
+        // A `$` parameter takes a value, so the function runs once for each result of the argument.
+        self.eval(
             argument,
-            Item::plain(self.input_of(argument, &input)?.value),
-            scope,
+            self.input_for(argument, &input)?,
+            caller_scope,
             &mut |item| {
-                let inner = with(name, Meaning::Value(item.value), inner);
-                self.call_function(function, rest, self.copy(&input)?, (scope, &inner), out)
+                let body_scope = extend_scope(name, BindingKind::Value(item.value), body_scope);
+                self.call_function(
+                    function,
+                    rest,
+                    self.copy(&input)?,
+                    caller_scope,
+                    &body_scope,
+                    emit,
+                )
             },
         )
     }
 
-    /// Calls a function on values with every combination of its arguments.
-    pub(super) fn call_plain<'t>(
+    /// Calls one of the [`functions`] with every combination of its arguments' results. `values`
+    /// holds the arguments that have been evaluated so far.
+    fn call_with_values<'t>(
         &self,
         name: &str,
         arguments: &'t [Term<'t>],
         values: Vec<Value>,
         input: &Item,
         scope: &Scope<'t>,
-        out: Out,
-    ) -> Flow {
+        emit: Emit,
+    ) -> EvalResult {
         match arguments.split_first() {
-            None => out(input.made(plain(name, self.copy(input)?.value, &values)?)),
-            Some((argument, rest)) => self.run(
+            None => emit(input.derive(apply_function(name, self.copy(input)?.value, &values)?)),
+            Some((argument, rest)) => self.eval(
                 argument,
-                Item::plain(self.input_of(argument, input)?.value),
+                self.input_for(argument, input)?,
                 scope,
                 &mut |item| {
                     let values = values.iter().cloned().chain([item.value]).collect();
-                    self.call_plain(name, rest, values, input, scope, out)
+                    self.call_with_values(name, rest, values, input, scope, emit)
                 },
             ),
         }
+    }
+}
+
+/// Builds the key for each combination of slice bounds. A slice's key is an object with `start` and
+/// `end`, as it is in jq's paths.
+fn slice_keys(starts: &[Value], ends: &[Value]) -> Vec<Value> {
+    let mut keys = Vec::new();
+    for end in ends {
+        for start in starts {
+            keys.push(serde_json::json!({ "start": start, "end": end }));
+        }
+    }
+    keys
+}
+
+/// Sorts `(key, value)` pairs by key, and returns an array of the values. If `is_grouped` is set,
+/// values with equal keys are collected into nested arrays.
+fn sort_by_keys(mut keyed: Vec<(Value, Value)>, is_grouped: bool) -> Value {
+    let to_array = |pairs: &[(Value, Value)]| -> Value {
+        pairs.iter().map(|(_, value)| value.clone()).collect()
+    };
+
+    keyed.sort_by(|(left, _), (right, _)| compare(left, right));
+    if !is_grouped {
+        return to_array(&keyed);
+    }
+    keyed
+        .chunk_by(|(left, _), (right, _)| compare(left, right).is_eq())
+        .map(to_array)
+        .collect()
+}
+
+fn unsortable_error(value: &Value) -> Unwind {
+    format!(
+        "{} cannot be sorted, as it is not an array",
+        describe(value)
+    )
+    .into()
+}
+
+fn unknown_function_error(name: &str, arity: usize) -> Unwind {
+    if functions::is_unsupported(name) {
+        Unwind::Unsupported(format!("the {name} function in jq"))
+    } else if let Some(format) = name.strip_prefix('@') {
+        format!("{format} is not a valid format").into()
+    } else {
+        Unwind::Undefined(format!("{name}/{arity}"))
     }
 }

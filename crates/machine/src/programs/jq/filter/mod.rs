@@ -1,374 +1,345 @@
-//! Runs a filter of `jq`. The crate `jaq-core` reads it; it would run it, too, but without a bound for time and memory,
-//! and with other messages.
+//! The interpreter for `jq` filters.
+//!
+//! `jaq-core` parses the filter (see [`with_parsed`]). It could run the filter too, but it has no
+//! limits on time or memory, and its error messages differ from jq's.
+//!
+//! A filter can produce any number of results, so each evaluation function passes its results to an
+//! [`Emit`] callback, which runs the rest of the pipeline. Every stage of a pipeline is therefore
+//! on the stack at once. [`MAX_DEPTH`] bounds the recursion, and the stack frames have to stay
+//! small enough for that depth to fit in a debug build.
 
 mod calls;
+mod parsing;
 #[cfg(test)]
 mod prelude_tests;
 
 use std::{
     cell::{Cell, OnceCell},
+    cmp::Ordering,
     rc::Rc,
 };
 
 use jaq_core::{
     load::{
-        Lexer, Parser,
-        lex::{StrPart, Tok, Token},
-        parse::{self, BinaryOp, Def, Expect, Pattern},
+        lex::StrPart,
+        parse::{self, BinaryOp, Def, Pattern},
     },
     ops::{Cmp, Math},
     path::{Opt, Part},
 };
 use serde_json::{Map, Value};
 
+pub use self::parsing::with_parsed;
 use super::{
-    functions::{self, calculate, compare, index, is_true, shown},
+    functions,
     json::{self, number},
+    operations::{calculate, compare, describe, index, is_true, to_text},
 };
 use crate::kernel::context::Variables;
 
-/// Longest filter.
-const LENGTH_MAX: usize = 1000;
+/// The maximum amount of work for one input value. Evaluating a term costs one step, and copying a
+/// value costs its [`weight`].
+const MAX_STEPS: usize = 1_000_000;
 
-/// Brackets, words and signs that can be within each other. That bounds how deep the parser goes.
-const OPEN_MAX: usize = 60;
+/// The maximum number of evaluations that can be in progress at once, which bounds stack use.
+const MAX_DEPTH: usize = 150;
 
-/// Values that a filter may copy or make for one input.
-const STEPS_MAX: usize = 1_000_000;
-
-/// Filters that may wait for each other.
-const DEPTH_MAX: usize = 150;
-
-/// The functions that are written in the language itself.
+/// The built-in functions that are written in jq's own language.
 const PRELUDE: &str = include_str!("../prelude.jq");
 
 type Term<'t> = parse::Term<&'t str>;
-type Flow = Result<(), Stop>;
-type Out<'o> = &'o mut dyn FnMut(Item) -> Flow;
+type EvalResult = Result<(), Unwind>;
 
-/// Why a filter has ended early.
+/// A callback that receives each result of a filter as it's produced.
+type Emit<'e> = &'e mut dyn FnMut(Item) -> EvalResult;
+
+/// An error or control flow that ends a filter early.
 #[derive(Clone, Debug, PartialEq)]
-pub enum Stop {
-    /// With an error, which is a value.
+pub enum Unwind {
+    /// A jq error, which can be any value and which `try` can catch.
     Error(Value),
-    /// It has used a function or variable that does not exist.
+    /// The filter used a function or variable that isn't defined.
     Undefined(String),
-    /// A real `jq` has this.
+    /// The filter uses a feature that the simulator lacks. The string describes it for the notice.
     Unsupported(String),
-    /// It needs too much memory or time.
-    Memory,
-    /// `break` to the label with this number.
+    /// The filter exceeded a limit on size, steps, or depth.
+    OutOfMemory,
+    /// A `break` to the label with this number.
     Break(usize),
-    /// Something that is kept elsewhere.
-    Passed,
+    /// An [`Emit`] callback stopped the filter, after storing the real outcome elsewhere.
+    Aborted,
 }
 
-impl From<String> for Stop {
-    fn from(words: String) -> Self {
-        Self::Error(words.into())
+impl From<String> for Unwind {
+    fn from(message: String) -> Self {
+        Self::Error(message.into())
     }
 }
 
-/// A value on its way through a filter.
+/// A value that's passing through a filter, with its location in the input.
 #[derive(Clone, Debug, Default)]
 struct Item {
     value: Value,
     path: Path,
 }
 
-/// Where a value comes from.
+/// A value's location in the input. It's tracked only inside `path(f)` and on the left side of an
+/// assignment.
 #[derive(Clone, Debug, Default)]
 enum Path {
-    /// Nobody asks.
     #[default]
-    Unasked,
-    /// The keys from the beginning.
+    Untracked,
+    /// The keys and indexes that lead from the input to the value.
     Keys(Vec<Value>),
-    /// It was made, so it has none.
-    Made,
+    /// Paths are being tracked, but the value was computed, so it doesn't have one.
+    Computed,
 }
 
 impl Item {
-    fn plain(value: Value) -> Self {
+    fn untracked(value: Value) -> Self {
         Self {
             value,
-            path: Path::Unasked,
+            path: Path::Untracked,
         }
     }
 
-    /// Returns the item that was made from this one.
-    fn made(&self, value: Value) -> Self {
-        let path = if matches!(self.path, Path::Unasked) {
-            Path::Unasked
+    /// Wraps a `value` that was computed from this item.
+    fn derive(&self, value: Value) -> Self {
+        let path = if matches!(self.path, Path::Untracked) {
+            Path::Untracked
         } else {
-            Path::Made
+            Path::Computed
         };
         Self { value, path }
     }
 
-    /// Returns the item that is under a key of this one.
-    fn child(path: &Path, key: &Value, value: Value) -> Result<Self, Stop> {
-        let path = match path {
-            Path::Unasked => Path::Unasked,
+    /// Returns a `null` item that can [`derive`](Self::derive) results after this one has moved.
+    fn template(&self) -> Self {
+        self.derive(Value::Null)
+    }
+
+    /// Wraps the `value` that was found under `key` in the container at `parent`. Fails if paths
+    /// are being tracked and the container doesn't have one.
+    fn child(parent: &Path, key: &Value, value: Value) -> Result<Self, Unwind> {
+        let path = match parent {
+            Path::Untracked => Path::Untracked,
             Path::Keys(keys) => Path::Keys(keys.iter().chain([key]).cloned().collect()),
-            Path::Made => {
-                return Err(format!(
-                    "Invalid path expression with result {}",
-                    functions::text(&value)
-                )
-                .into());
-            }
+            Path::Computed => return Err(invalid_path_error(&value)),
         };
         Ok(Self { value, path })
     }
 }
 
-/// What a filter may name, the newest first.
-type Scope<'t> = Option<Rc<Named<'t>>>;
+fn invalid_path_error(value: &Value) -> Unwind {
+    format!("Invalid path expression with result {}", to_text(value)).into()
+}
 
-struct Named<'t> {
+/// The names that are visible to a term, as a linked list that starts with the innermost.
+type Scope<'t> = Option<Rc<Binding<'t>>>;
+
+struct Binding<'t> {
     name: &'t str,
-    means: Meaning<'t>,
+    kind: BindingKind<'t>,
     outer: Scope<'t>,
 }
 
-enum Meaning<'t> {
-    /// A variable, or the number of a label.
+enum BindingKind<'t> {
+    /// A variable's value, or a label's number.
     Value(Value),
-    /// An argument of a function, with what it may name.
+    /// A filter that was passed to a function, with the caller's scope to evaluate it in.
     Argument(&'t Term<'t>, Scope<'t>),
-    /// A function. It may name itself.
+    /// A function. Its body sees the scope from this binding outward, so it can call itself.
     Function(&'t Def<&'t str>),
 }
 
-fn with<'t>(name: &'t str, means: Meaning<'t>, outer: &Scope<'t>) -> Scope<'t> {
-    Some(Rc::new(Named {
+fn extend_scope<'t>(name: &'t str, kind: BindingKind<'t>, outer: &Scope<'t>) -> Scope<'t> {
+    Some(Rc::new(Binding {
         name,
-        means,
+        kind,
         outer: outer.clone(),
     }))
 }
 
-/// Reads a filter and gives it to a function.
-///
-/// # Errors
-/// What a real `jq` says of a mistake in it, before the filter itself.
-pub fn read<T>(written: &str, run: impl FnOnce(&Filter) -> T) -> Result<T, Stop> {
-    let brackets = written.chars().scan(0usize, |depth, character| {
-        match character {
-            '(' | '[' | '{' => *depth += 1,
-            ')' | ']' | '}' => *depth = depth.saturating_sub(1),
-            _ => {}
-        }
-        Some(*depth)
-    });
-    let others = ["-", "as", "def", "if", "label", "reduce", "try"];
-    let open = brackets.max().unwrap_or(0)
-        + others
-            .iter()
-            .map(|opener| written.matches(opener).count())
-            .sum::<usize>();
-    if written.len() > LENGTH_MAX || open > OPEN_MAX {
-        return Err(Stop::Unsupported(
-            "jq filters this long or complex".to_owned(),
-        ));
-    }
-    let prelude = jaq_core::load::parse(PRELUDE, |parser| parser.defs()).unwrap_or_default();
-    if written.trim().is_empty() {
-        return Ok(run(&Filter {
-            term: &Term::Id,
-            prelude: &prelude,
-        }));
-    }
-    let wrong = |found: &str| Stop::Error(format!("syntax error, unexpected {found}").into());
-    let tokens = Lexer::new(written).lex().map_err(|mistakes| {
-        let rest = mistakes.first().map_or("", |(_, rest)| rest);
-        wrong(if rest.is_empty() {
-            "$end"
-        } else {
-            "INVALID_CHARACTER"
-        })
-    })?;
-    let term =
-        Parser::new(&tokens)
-            .parse(|parser| parser.term())
-            .map_err(|mistakes| match mistakes.first() {
-                Some((Expect::Nothing, found)) => {
-                    wrong(&format!("{}, expecting $end", name_of(*found)))
-                }
-                Some((_, found)) => wrong(&name_of(*found)),
-                None => wrong("$end"),
-            })?;
-    Ok(run(&Filter {
-        term: &term,
-        prelude: &prelude,
-    }))
-}
-
-/// Returns what messages call a token.
-fn name_of(token: Option<&Token<&str>>) -> String {
-    match token {
-        None => "$end".to_owned(),
-        Some(Token(
-            "and" | "or" | "if" | "then" | "else" | "elif" | "end" | "as" | "def" | "reduce"
-            | "try",
-            Tok::Word,
-        )) => token.map_or("", |token| token.0).to_owned(),
-        Some(Token(_, Tok::Word)) => "IDENT".to_owned(),
-        Some(Token(_, Tok::Num)) => "LITERAL".to_owned(),
-        Some(Token(_, Tok::Str(_))) => "QQSTRING_START".to_owned(),
-        Some(Token(_, Tok::Fmt)) => "FORMAT".to_owned(),
-        Some(Token(written, Tok::Sym)) if written.len() > 1 && written.starts_with('.') => {
-            "FIELD".to_owned()
-        }
-        Some(Token(written, _)) => format!("'{}'", written.chars().next().unwrap_or(' ')),
-    }
-}
-
-/// A filter that was read.
+/// A parsed filter, together with the prelude's definitions.
 pub struct Filter<'t> {
     term: &'t Term<'t>,
     prelude: &'t [Def<&'t str>],
 }
 
 impl Filter<'_> {
-    /// Runs the filter on a value, and hands each result on as soon as it is there.
+    /// Runs the filter on `input`, and passes each result to `emit` as soon as it's produced.
     ///
-    /// # Errors
-    /// [`Stop`].
+    /// `arguments` are the variables from `--arg` and `--argjson`, with `$` in their names, and
+    /// `environment` supplies `$ENV`.
     pub fn run(
         &self,
         input: Value,
         arguments: &[(String, Value)],
-        variables: &Variables,
-        out: &mut dyn FnMut(Value),
-    ) -> Result<(), Stop> {
-        let run = Run {
-            variables,
+        environment: &Variables,
+        emit: &mut dyn FnMut(Value),
+    ) -> Result<(), Unwind> {
+        let interpreter = Interpreter {
+            environment,
             steps: Cell::default(),
             depth: Cell::default(),
-            labels: Cell::default(),
+            label_count: Cell::default(),
         };
+
         let mut scope = None;
         for function in self.prelude {
-            scope = with(function.name, Meaning::Function(function), &scope);
+            scope = extend_scope(function.name, BindingKind::Function(function), &scope);
         }
         for (name, value) in arguments {
-            scope = with(name, Meaning::Value(value.clone()), &scope);
+            scope = extend_scope(name, BindingKind::Value(value.clone()), &scope);
         }
-        run.run(self.term, Item::plain(input), &scope, &mut |item| {
-            out(item.value);
+
+        interpreter.eval(self.term, Item::untracked(input), &scope, &mut |item| {
+            emit(item.value);
             Ok(())
         })
     }
 }
 
-/// A run on one value.
-struct Run<'r> {
-    variables: &'r Variables,
+/// The state for running a filter on one input. The counters are `Cell`s because nested [`Emit`]
+/// callbacks all borrow the interpreter at once.
+struct Interpreter<'r> {
+    environment: &'r Variables,
     steps: Cell<usize>,
     depth: Cell<usize>,
-    labels: Cell<usize>,
+    label_count: Cell<usize>,
 }
 
-impl Run<'_> {
-    fn spend(&self, steps: usize) -> Flow {
+impl Interpreter<'_> {
+    /// Adds `steps` to the work done so far, and fails if the total exceeds [`MAX_STEPS`].
+    fn charge(&self, steps: usize) -> EvalResult {
         self.steps.set(self.steps.get().saturating_add(steps));
-        if self.steps.get() > STEPS_MAX {
-            Err(Stop::Memory)
+        if self.steps.get() > MAX_STEPS {
+            Err(Unwind::OutOfMemory)
         } else {
             Ok(())
         }
     }
 
-    /// Returns a copy, and counts how large it is.
-    fn copy(&self, item: &Item) -> Result<Item, Stop> {
-        self.spend(size(&item.value))?;
+    /// Clones `item`, and charges for its size.
+    fn copy(&self, item: &Item) -> Result<Item, Unwind> {
+        self.charge(weight(&item.value))?;
         Ok(item.clone())
     }
 
-    /// Returns an input for a filter that may not need one.
-    fn input_of(&self, term: &Term, item: &Item) -> Result<Item, Stop> {
-        match is_constant(term) {
-            true => Ok(item.made(Value::Null)),
-            false => self.copy(item),
+    /// Clones `value` into an untracked item, and charges for its size.
+    fn copy_value(&self, value: &Value) -> Result<Item, Unwind> {
+        self.charge(weight(value))?;
+        Ok(Item::untracked(value.clone()))
+    }
+
+    /// Copies the value of `item` without its path, and charges for its size.
+    fn copy_untracked(&self, item: &Item) -> Result<Item, Unwind> {
+        self.copy_value(&item.value)
+    }
+
+    /// Copies `item` as an untracked input for `term`. If `term` ignores its input, this returns
+    /// `null` to avoid the cost of the copy.
+    fn input_for(&self, term: &Term, item: &Item) -> Result<Item, Unwind> {
+        if is_constant(term) {
+            Ok(Item::untracked(Value::Null))
+        } else {
+            self.copy_untracked(item)
         }
     }
 
-    /// Goes one step deeper, if that is not too deep.
-    fn deeper(&self, run: impl FnOnce() -> Flow) -> Flow {
-        self.spend(1)?;
-        if self.depth.get() >= DEPTH_MAX {
-            return Err(Stop::Memory);
+    /// Returns a number that no other label in this run has.
+    fn new_label(&self) -> usize {
+        self.label_count.set(self.label_count.get() + 1);
+        self.label_count.get()
+    }
+
+    /// Calls `run` one level deeper, or fails if that would exceed [`MAX_DEPTH`].
+    fn nested(&self, run: impl FnOnce() -> EvalResult) -> EvalResult {
+        self.charge(1)?;
+        if self.depth.get() >= MAX_DEPTH {
+            return Err(Unwind::OutOfMemory);
         }
         self.depth.set(self.depth.get() + 1);
-        let flow = run();
+        let result = run();
         self.depth.set(self.depth.get() - 1);
-        flow
+        result
     }
 
-    fn run<'t>(&self, term: &'t Term<'t>, input: Item, scope: &Scope<'t>, out: Out) -> Flow {
-        self.deeper(|| self.run_term(term, input, scope, out))
+    fn eval<'t>(
+        &self,
+        term: &'t Term<'t>,
+        input: Item,
+        scope: &Scope<'t>,
+        emit: Emit,
+    ) -> EvalResult {
+        self.nested(|| self.eval_term(term, input, scope, emit))
     }
 
-    /// Each kind of term has a function of its own, so that filters that wait for each other need little of the stack.
-    fn run_term<'t>(&self, term: &'t Term<'t>, input: Item, scope: &Scope<'t>, out: Out) -> Flow {
+    /// Dispatches on the kind of term. Anything complex is in a separate method, which keeps this
+    /// function's stack frame small.
+    fn eval_term<'t>(
+        &self,
+        term: &'t Term<'t>,
+        input: Item,
+        scope: &Scope<'t>,
+        emit: Emit,
+    ) -> EvalResult {
         match term {
-            Term::Id => out(input),
-            Term::Recurse => self.recurse(input, out),
-            Term::Num(digits) => out(input.made(number(digits.parse().unwrap_or_default()))),
+            Term::Id => emit(input),
+            Term::Recurse => self.recurse(input, emit),
+            Term::Num(digits) => emit(input.derive(number(digits.parse().unwrap_or_default()))),
             Term::Str(format, parts) => self.string(
                 format.unwrap_or("@text"),
                 parts,
                 String::new(),
                 &input,
                 scope,
-                out,
+                emit,
             ),
-            Term::Arr(term) => self.array(term.as_deref(), input, scope, out),
-            Term::Obj(entries) => self.object(entries, Map::new(), &input, scope, out),
-            Term::Neg(term) => self.negate(term, input, scope, out),
+            Term::Arr(term) => self.array(term.as_deref(), input, scope, emit),
+            Term::Obj(entries) => self.object(entries, Map::new(), &input, scope, emit),
+            Term::Neg(term) => self.negate(term, input, scope, emit),
             Term::BinOp(left, BinaryOp::Pipe(None), right) => {
-                self.run(left, input, scope, &mut |item| {
-                    self.run(right, item, scope, out)
+                self.eval(left, input, scope, &mut |item| {
+                    self.eval(right, item, scope, emit)
                 })
             }
             Term::BinOp(left, BinaryOp::Comma, right) => {
-                self.run(left, self.copy(&input)?, scope, out)?;
-                self.run(right, input, scope, out)
+                self.eval(left, self.copy(&input)?, scope, emit)?;
+                self.eval(right, input, scope, emit)
             }
             Term::BinOp(left, operator, right) => {
-                self.operation(left, operator, right, input, scope, out)
+                self.operation(left, operator, right, input, scope, emit)
             }
-            Term::Label(name, term) => self.label(name, term, input, scope, out),
+            Term::Label(name, term) => self.label(name, term, input, scope, emit),
             Term::Break(name) => match self.variable(name, scope)?.as_u64() {
-                Some(label) => Err(Stop::Break(label as usize)),
-                None => Err(Stop::Undefined(format!("$*label-{}", &name[1..]))),
+                Some(label) => Err(Unwind::Break(label as usize)),
+                None => Err(Unwind::Undefined(format!("$*label-{}", &name[1..]))),
             },
             Term::Fold("reduce", source, pattern, arguments) if arguments.len() == 2 => {
-                self.reduce(source, pattern, arguments, input, scope, out)
+                self.reduce(source, pattern, arguments, input, scope, emit)
             }
-            Term::Fold(name, ..) => Err(Stop::Unsupported(format!("{name} in jq"))),
+            Term::Fold(name, ..) => Err(Unwind::Unsupported(format!("{name} in jq"))),
             Term::TryCatch(term, catch) => {
-                self.try_catch(term, catch.as_deref(), input, scope, out)
+                self.try_catch(term, catch.as_deref(), input, scope, emit)
             }
             Term::IfThenElse(branches, otherwise) => {
-                self.branch(branches, otherwise.as_deref(), input, scope, out)
+                self.branch(branches, otherwise.as_deref(), input, scope, emit)
             }
             Term::Def(functions, term) => {
-                let name = |scope, function: &'t Def<_>| {
-                    with(function.name, Meaning::Function(function), &scope)
+                let define = |scope, function: &'t Def<_>| {
+                    extend_scope(function.name, BindingKind::Function(function), &scope)
                 };
-                self.run(
+                self.eval(
                     term,
                     input,
-                    &functions.iter().fold(scope.clone(), name),
-                    out,
+                    &functions.iter().fold(scope.clone(), define),
+                    emit,
                 )
             }
-            Term::Call(name, arguments) => self.call(name, arguments, input, scope, out),
-            Term::Var(name) => out(input.made(self.variable(name, scope)?)),
-            Term::Path(term, path) => self.whole_path(term, &path.0, input, scope, out),
+            Term::Call(name, arguments) => self.call(name, arguments, input, scope, emit),
+            Term::Var(name) => emit(input.derive(self.variable(name, scope)?)),
+            Term::Path(term, path) => self.eval_path(term, &path.0, input, scope, emit),
         }
     }
 
@@ -377,21 +348,27 @@ impl Run<'_> {
         term: Option<&'t Term<'t>>,
         input: Item,
         scope: &Scope<'t>,
-        out: Out,
-    ) -> Flow {
-        let made = input.made(Value::Null);
+        emit: Emit,
+    ) -> EvalResult {
+        let template = input.template();
         let values = match term {
             None => Vec::new(),
-            Some(term) => self.values(term, Item::plain(input.value), scope)?,
+            Some(term) => self.collect_values(term, Item::untracked(input.value), scope)?,
         };
-        out(made.made(values.into()))
+        emit(template.derive(values.into()))
     }
 
-    fn negate<'t>(&self, term: &'t Term<'t>, input: Item, scope: &Scope<'t>, out: Out) -> Flow {
-        let made = input.made(Value::Null);
-        self.run(term, input, scope, &mut |item| match item.value.as_f64() {
-            Some(value) => out(made.made(number(-value))),
-            None => Err(format!("{} cannot be negated", shown(&item.value)).into()),
+    fn negate<'t>(
+        &self,
+        term: &'t Term<'t>,
+        input: Item,
+        scope: &Scope<'t>,
+        emit: Emit,
+    ) -> EvalResult {
+        let template = input.template();
+        self.eval(term, input, scope, &mut |item| match item.value.as_f64() {
+            Some(value) => emit(template.derive(number(-value))),
+            None => Err(format!("{} cannot be negated", describe(&item.value)).into()),
         })
     }
 
@@ -401,21 +378,22 @@ impl Run<'_> {
         term: &'t Term<'t>,
         input: Item,
         scope: &Scope<'t>,
-        out: Out,
-    ) -> Flow {
-        self.labels.set(self.labels.get() + 1);
-        let label = self.labels.get();
-        match self.run(
+        emit: Emit,
+    ) -> EvalResult {
+        let label = self.new_label();
+        match self.eval(
             term,
             input,
-            &with(name, Meaning::Value(label.into()), scope),
-            out,
+            &extend_scope(name, BindingKind::Value(label.into()), scope),
+            emit,
         ) {
-            Err(Stop::Break(to)) if to == label => Ok(()),
+            Err(Unwind::Break(target)) if target == label => Ok(()),
             other => other,
         }
     }
 
+    /// Evaluates `reduce source as pattern (init; update)`, where `arguments` holds `init` and
+    /// `update`.
     fn reduce<'t>(
         &self,
         source: &'t Term<'t>,
@@ -423,25 +401,25 @@ impl Run<'_> {
         arguments: &'t [Term<'t>],
         input: Item,
         scope: &Scope<'t>,
-        out: Out,
-    ) -> Flow {
-        let source = self.values(source, Item::plain(self.copy(&input)?.value), scope)?;
-        let made = input.made(Value::Null);
-        self.run(
+        emit: Emit,
+    ) -> EvalResult {
+        let source = self.collect_values(source, self.copy_untracked(&input)?, scope)?;
+        let template = input.template();
+        self.eval(
             &arguments[0],
-            Item::plain(input.value),
+            Item::untracked(input.value),
             scope,
-            &mut |start| {
-                let mut state = start.value;
+            &mut |init| {
+                let mut state = init.value;
                 for value in &source {
                     let scope = self.bind(pattern, value, scope)?;
                     state = self
-                        .values(&arguments[1], Item::plain(state), &scope)?
+                        .collect_values(&arguments[1], Item::untracked(state), &scope)?
                         .pop()
                         .unwrap_or_default();
                     check_depth(&state)?;
                 }
-                out(made.made(state))
+                emit(template.derive(state))
             },
         )
     }
@@ -452,180 +430,194 @@ impl Run<'_> {
         catch: Option<&'t Term<'t>>,
         input: Item,
         scope: &Scope<'t>,
-        out: Out,
-    ) -> Flow {
-        let made = input.made(Value::Null);
-        match (self.try_to(term, input, scope, out)?, catch) {
-            (Some(error), Some(catch)) => self.run(catch, made.made(error), scope, out),
+        emit: Emit,
+    ) -> EvalResult {
+        let template = input.template();
+        match (self.catch_error(term, input, scope, emit)?, catch) {
+            (Some(error), Some(catch)) => self.eval(catch, template.derive(error), scope, emit),
             _ => Ok(()),
         }
     }
 
-    fn whole_path<'t>(
+    /// Evaluates `term` followed by a path, as in `f.a[0]`.
+    fn eval_path<'t>(
         &self,
         term: &'t Term<'t>,
         parts: &'t [(Part<Term<'t>>, Opt)],
         input: Item,
         scope: &Scope<'t>,
-        out: Out,
-    ) -> Flow {
-        let is_plain = parts.iter().all(|(part, _)| match part {
+        emit: Emit,
+    ) -> EvalResult {
+        // In `.a[f]`, `f` runs on the original input, so keep a copy unless every key is constant.
+        let has_constant_keys = parts.iter().all(|(part, _)| match part {
             Part::Index(key) => is_constant(key),
             Part::Range(start, end) => start.iter().chain(end).all(is_constant),
         });
-        let origin = if is_plain {
+        let origin = if has_constant_keys {
             Item::default()
         } else {
-            Item::plain(self.copy(&input)?.value)
+            self.copy_untracked(&input)?
         };
-        self.run(term, input, scope, &mut |item| {
-            self.path(parts, item, &origin, scope, out)
+
+        self.eval(term, input, scope, &mut |item| {
+            self.follow_path(parts, item, &origin, scope, emit)
         })
     }
 
-    /// Returns all results of a filter.
-    fn values<'t>(
+    fn collect_values<'t>(
         &self,
         term: &'t Term<'t>,
         input: Item,
         scope: &Scope<'t>,
-    ) -> Result<Vec<Value>, Stop> {
+    ) -> Result<Vec<Value>, Unwind> {
         let mut values = Vec::new();
-        self.run(term, input, scope, &mut |item| {
+        self.eval(term, input, scope, &mut |item| {
             values.push(item.value);
-            self.spend(1)
+            self.charge(1)
         })?;
         Ok(values)
     }
 
-    /// Runs a filter up to its first error, which it returns. An error of what comes after it is none of its own.
-    fn try_to<'t>(
+    /// Evaluates `term` and returns the value of the error that it raises, if any. Errors from
+    /// `emit` belong to a later stage of the pipeline, so they propagate instead of being caught.
+    fn catch_error<'t>(
         &self,
         term: &'t Term<'t>,
         input: Item,
         scope: &Scope<'t>,
-        out: Out,
-    ) -> Result<Option<Value>, Stop> {
-        let later = OnceCell::new();
-        let flow = self.run(term, input, scope, &mut |item| {
-            out(item).map_err(|stop| {
-                let _ = later.set(stop);
-                Stop::Passed
+        emit: Emit,
+    ) -> Result<Option<Value>, Unwind> {
+        let downstream_error = OnceCell::new();
+        let result = self.eval(term, input, scope, &mut |item| {
+            emit(item).map_err(|unwind| {
+                let _ = downstream_error.set(unwind);
+                Unwind::Aborted
             })
         });
-        match (later.into_inner(), flow) {
-            (Some(stop), _) => Err(stop),
-            (None, Err(Stop::Error(error))) => Ok(Some(error)),
-            (None, flow) => flow.map(|()| None),
+
+        match (downstream_error.into_inner(), result) {
+            (Some(unwind), _) => Err(unwind),
+            (None, Err(Unwind::Error(error))) => Ok(Some(error)),
+            (None, result) => result.map(|()| None),
         }
     }
 
-    fn variable(&self, name: &str, scope: &Scope) -> Result<Value, Stop> {
+    fn variable(&self, name: &str, scope: &Scope) -> Result<Value, Unwind> {
         let mut next = scope;
-        while let Some(named) = next {
-            match &named.means {
-                Meaning::Value(value) if named.name == name => return Ok(value.clone()),
-                _ => next = &named.outer,
+        while let Some(binding) = next {
+            match &binding.kind {
+                BindingKind::Value(value) if binding.name == name => return Ok(value.clone()),
+                _ => next = &binding.outer,
             }
         }
         match name {
-            "$ENV" => Ok(self.environment()),
-            _ => Err(Stop::Undefined(name.to_owned())),
+            "$ENV" => Ok(self.environment_object()),
+            _ => Err(Unwind::Undefined(name.to_owned())),
         }
     }
 
-    fn environment(&self) -> Value {
-        self.variables
+    fn environment_object(&self) -> Value {
+        self.environment
             .iter()
             .map(|(name, value)| (name.clone(), Value::from(&**value)))
             .collect()
     }
 
-    fn recurse(&self, item: Item, out: Out) -> Flow {
-        out(self.copy(&item)?)?;
+    /// Evaluates `..`, which emits `item` and then everything inside it, depth first.
+    fn recurse(&self, item: Item, emit: Emit) -> EvalResult {
+        emit(self.copy(&item)?)?;
         match item.value {
-            Value::Array(_) | Value::Object(_) => each(item, &mut |child| self.recurse(child, out)),
+            Value::Array(_) | Value::Object(_) => {
+                iterate(item, &mut |child| self.recurse(child, emit))
+            }
             _ => Ok(()),
         }
     }
 
+    /// Evaluates the remaining `parts` of a string literal and appends them to `prefix`. Each
+    /// interpolated value goes through `format`, such as `@csv`.
     fn string<'t>(
         &self,
         format: &str,
         parts: &'t [StrPart<&'t str, Term<'t>>],
-        before: String,
+        prefix: String,
         input: &Item,
         scope: &Scope<'t>,
-        out: Out,
-    ) -> Flow {
+        emit: Emit,
+    ) -> EvalResult {
         match parts.split_first() {
-            None => out(input.made(before.into())),
+            None => emit(input.derive(prefix.into())),
             Some((StrPart::Str(text), rest)) => {
-                self.deeper(|| self.string(format, rest, before + text, input, scope, out))
+                self.nested(|| self.string(format, rest, prefix + text, input, scope, emit))
             }
-            Some((StrPart::Char(character), rest)) => self.deeper(|| {
+            Some((StrPart::Char(character), rest)) => self.nested(|| {
                 self.string(
                     format,
                     rest,
-                    format!("{before}{character}"),
+                    format!("{prefix}{character}"),
                     input,
                     scope,
-                    out,
+                    emit,
                 )
             }),
-            Some((StrPart::Term(term), rest)) => self.run(
-                term,
-                Item::plain(self.copy(input)?.value),
-                scope,
-                &mut |item| {
-                    let text = plain(format, item.value, &[])?;
+            Some((StrPart::Term(term), rest)) => {
+                self.eval(term, self.copy_untracked(input)?, scope, &mut |item| {
+                    let text = apply_function(format, item.value, &[])?;
                     self.string(
                         format,
                         rest,
-                        before.clone() + &functions::text(&text),
+                        prefix.clone() + &to_text(&text),
                         input,
                         scope,
-                        out,
+                        emit,
                     )
-                },
-            ),
+                })
+            }
         }
     }
 
+    /// Evaluates the remaining `entries` of an object literal and adds them to `partial`. It emits
+    /// one object for each combination of keys and values.
     fn object<'t>(
         &self,
         entries: &'t [(Term<'t>, Option<Term<'t>>)],
-        before: Map<String, Value>,
+        partial: Map<String, Value>,
         input: &Item,
         scope: &Scope<'t>,
-        out: Out,
-    ) -> Flow {
+        emit: Emit,
+    ) -> EvalResult {
         let Some(((key, value), rest)) = entries.split_first() else {
-            return out(input.made(before.into()));
+            return emit(input.derive(partial.into()));
         };
-        let plain_input = |term| Ok::<_, Stop>(Item::plain(self.input_of(term, input)?.value));
-        self.run(key, plain_input(key)?, scope, &mut |found| {
-            let (name, of_variable) = match (key, value) {
-                (Term::Var(name), None) => (name[1..].to_owned(), Some(found.value)),
-                _ => match found.value {
+
+        self.eval(key, self.input_for(key, input)?, scope, &mut |key_item| {
+            let (name, variable_value) = match (key, value) {
+                // `{$x}` is short for `{x: $x}`.
+                (Term::Var(name), None) => (name[1..].to_owned(), Some(key_item.value)),
+                _ => match key_item.value {
                     Value::String(name) => (name, None),
                     other => {
-                        let words = format!("Object keys must be strings, not {}", shown(&other));
-                        return Err(words.into());
+                        let message =
+                            format!("Object keys must be strings, not {}", describe(&other));
+                        return Err(message.into());
                     }
                 },
             };
+
             let mut add = |value: Value| {
-                let mut object = before.clone();
+                let mut object = partial.clone();
                 object.insert(name.clone(), value);
-                self.spend(object.len())?;
-                self.deeper(|| self.object(rest, object, input, scope, out))
+                self.charge(object.len())?;
+                self.nested(|| self.object(rest, object, input, scope, emit))
             };
-            match (of_variable, value) {
+            match (variable_value, value) {
                 (Some(value), _) => add(value),
                 (None, Some(term)) => {
-                    self.run(term, plain_input(term)?, scope, &mut |item| add(item.value))
+                    self.eval(term, self.input_for(term, input)?, scope, &mut |item| {
+                        add(item.value)
+                    })
                 }
+                // `{a}` is short for `{a: .a}`.
                 (None, None) => add(index(self.copy(input)?.value, &name.as_str().into())?),
             }
         })
@@ -638,156 +630,145 @@ impl Run<'_> {
         right: &'t Term<'t>,
         input: Item,
         scope: &Scope<'t>,
-        out: Out,
-    ) -> Flow {
-        let made = input.made(Value::Null);
+        emit: Emit,
+    ) -> EvalResult {
+        let template = input.template();
         match operator {
-            // Both have been carried out already.
+            // `eval_term` handles these two itself.
             BinaryOp::Pipe(None) | BinaryOp::Comma => Ok(()),
             BinaryOp::Pipe(Some(pattern)) => {
-                let source = Item::plain(self.input_of(left, &input)?.value);
-                self.run(left, source, scope, &mut |item| {
+                let source = self.input_for(left, &input)?;
+                self.eval(left, source, scope, &mut |item| {
                     let scope = self.bind(pattern, &item.value, scope)?;
-                    self.run(right, self.copy(&input)?, &scope, out)
+                    self.eval(right, self.copy(&input)?, &scope, emit)
                 })
             }
             BinaryOp::Alt => {
-                let mut has_found = false;
-                self.try_to(
-                    left,
-                    self.copy(&input)?,
-                    scope,
-                    &mut |item| match is_true(&item.value) {
-                        true => {
-                            has_found = true;
-                            out(item)
-                        }
-                        false => Ok(()),
-                    },
-                )?;
-                if has_found {
+                let mut has_truthy_result = false;
+                self.catch_error(left, self.copy(&input)?, scope, &mut |item| {
+                    if !is_true(&item.value) {
+                        return Ok(());
+                    }
+                    has_truthy_result = true;
+                    emit(item)
+                })?;
+                if has_truthy_result {
                     Ok(())
                 } else {
-                    self.run(right, input, scope, out)
+                    self.eval(right, input, scope, emit)
                 }
             }
             BinaryOp::Or | BinaryOp::And => {
-                let decides = matches!(operator, BinaryOp::Or);
-                self.run(
-                    left,
-                    Item::plain(self.copy(&input)?.value),
-                    scope,
-                    &mut |item| {
-                        if is_true(&item.value) == decides {
-                            return out(made.made(decides.into()));
-                        }
-                        let input = Item::plain(self.input_of(right, &input)?.value);
-                        self.run(right, input, scope, &mut |item| {
-                            out(made.made(is_true(&item.value).into()))
-                        })
-                    },
-                )
-            }
-            BinaryOp::Math(operator) => {
-                self.both(left, right, &input, scope, &mut |left, right| {
-                    out(made.made(calculate(left, sign(*operator), right)?))
+                let short_circuit_value = matches!(operator, BinaryOp::Or);
+                self.eval(left, self.copy_untracked(&input)?, scope, &mut |item| {
+                    if is_true(&item.value) == short_circuit_value {
+                        return emit(template.derive(short_circuit_value.into()));
+                    }
+                    let input = self.input_for(right, &input)?;
+                    self.eval(right, input, scope, &mut |item| {
+                        emit(template.derive(is_true(&item.value).into()))
+                    })
                 })
             }
-            BinaryOp::Cmp(operator) => self.both(left, right, &input, scope, &mut |left, right| {
-                let order = compare(&left, &right);
-                let is_so = match operator {
-                    Cmp::Lt => order.is_lt(),
-                    Cmp::Le => order.is_le(),
-                    Cmp::Gt => order.is_gt(),
-                    Cmp::Ge => order.is_ge(),
-                    Cmp::Eq => order.is_eq(),
-                    Cmp::Ne => order.is_ne(),
-                };
-                out(made.made(is_so.into()))
-            }),
+            BinaryOp::Math(operator) => {
+                self.for_each_pair(left, right, &input, scope, &mut |left, right| {
+                    emit(template.derive(calculate(left, operator_symbol(*operator), right)?))
+                })
+            }
+            BinaryOp::Cmp(operator) => {
+                self.for_each_pair(left, right, &input, scope, &mut |left, right| {
+                    let result = is_satisfied(*operator, compare(&left, &right));
+                    emit(template.derive(result.into()))
+                })
+            }
             BinaryOp::Update => {
-                let change = |old: Value| {
+                // `|=` uses only the first result of its right side.
+                let transform = |old: Value| {
                     let mut new = None;
-                    let flow = self.run(right, Item::plain(old), scope, &mut |item| {
+                    let result = self.eval(right, Item::untracked(old), scope, &mut |item| {
                         new = Some(item.value);
-                        Err(Stop::Passed)
+                        Err(Unwind::Aborted)
                     });
                     if new.is_none() {
-                        flow.map(|()| None)
+                        result.map(|()| None)
                     } else {
                         Ok(new)
                     }
                 };
-                out(made.made(self.update(left, &input, scope, &change)?))
+                emit(template.derive(self.update(left, &input, scope, &transform)?))
             }
             BinaryOp::Assign | BinaryOp::UpdateMath(_) | BinaryOp::UpdateAlt => {
-                let source = Item::plain(self.input_of(right, &input)?.value);
-                self.run(right, source, scope, &mut |item| {
-                    let change = |old: Value| match operator {
-                        BinaryOp::UpdateMath(operator) => {
-                            Ok(Some(calculate(old, sign(*operator), item.value.clone())?))
-                        }
+                let source = self.input_for(right, &input)?;
+                self.eval(right, source, scope, &mut |item| {
+                    let transform = |old: Value| match operator {
+                        BinaryOp::UpdateMath(operator) => Ok(Some(calculate(
+                            old,
+                            operator_symbol(*operator),
+                            item.value.clone(),
+                        )?)),
                         BinaryOp::UpdateAlt if is_true(&old) => Ok(Some(old)),
                         _ => Ok(Some(self.copy(&item)?.value)),
                     };
-                    out(made.made(self.update(left, &input, scope, &change)?))
+                    emit(template.derive(self.update(left, &input, scope, &transform)?))
                 })
             }
         }
     }
 
-    /// Runs two filters and hands on every pair of results.
-    fn both<'t>(
+    /// Evaluates both terms on `input`, and calls `emit` with every combination of their results.
+    /// As in jq, `right` is the outer loop.
+    fn for_each_pair<'t>(
         &self,
         left: &'t Term<'t>,
         right: &'t Term<'t>,
         input: &Item,
         scope: &Scope<'t>,
-        out: &mut dyn FnMut(Value, Value) -> Flow,
-    ) -> Flow {
-        self.run(
+        emit: &mut dyn FnMut(Value, Value) -> EvalResult,
+    ) -> EvalResult {
+        self.eval(
             right,
-            Item::plain(self.input_of(right, input)?.value),
+            self.input_for(right, input)?,
             scope,
-            &mut |other| {
-                let input = Item::plain(self.input_of(left, input)?.value);
-                self.run(left, input, scope, &mut |item| {
-                    out(item.value, self.copy(&other)?.value)
+            &mut |right_item| {
+                let input = self.input_for(left, input)?;
+                self.eval(left, input, scope, &mut |left_item| {
+                    emit(left_item.value, self.copy(&right_item)?.value)
                 })
             },
         )
     }
 
-    /// Changes what a filter points to. What becomes nothing is deleted.
+    /// Returns a copy of `input` with `transform` applied at each path that `paths` selects. If
+    /// `transform` returns `None`, the path is deleted.
     fn update<'t>(
         &self,
         paths: &'t Term<'t>,
         input: &Item,
         scope: &Scope<'t>,
-        change: &dyn Fn(Value) -> Result<Option<Value>, Stop>,
-    ) -> Result<Value, Stop> {
+        transform: &dyn Fn(Value) -> Result<Option<Value>, Unwind>,
+    ) -> Result<Value, Unwind> {
         let mut value = self.copy(input)?.value;
         let mut deleted = Vec::new();
-        for path in self.paths(paths, self.copy(input)?.value, scope)? {
-            self.spend(size(&value))?;
-            let old = plain("getpath", value.clone(), std::slice::from_ref(&path))?;
-            match change(old)? {
-                Some(new) => value = plain("setpath", value, &[path, new])?,
+        for path in self.collect_paths(paths, self.copy(input)?.value, scope)? {
+            self.charge(weight(&value))?;
+            let old = apply_function("getpath", value.clone(), std::slice::from_ref(&path))?;
+            match transform(old)? {
+                Some(new) => value = apply_function("setpath", value, &[path, new])?,
                 None => deleted.push(path),
             }
         }
-        plain("delpaths", value, &[deleted.into()])
+        apply_function("delpaths", value, &[deleted.into()])
     }
 
-    /// Returns the paths of the results of a filter.
-    fn paths<'t>(
+    /// Evaluates `path(term)`: returns the path to each result, as an array of keys.
+    fn collect_paths<'t>(
         &self,
         term: &'t Term<'t>,
         input: Value,
         scope: &Scope<'t>,
-    ) -> Result<Vec<Value>, Stop> {
+    ) -> Result<Vec<Value>, Unwind> {
         let mut paths = Vec::new();
-        self.run(
+        self.eval(
             term,
             Item {
                 value: input,
@@ -797,46 +778,48 @@ impl Run<'_> {
             &mut |item| match item.path {
                 Path::Keys(keys) => {
                     paths.push(keys.into());
-                    self.spend(1)
+                    self.charge(1)
                 }
-                _ => Err(format!(
-                    "Invalid path expression with result {}",
-                    functions::text(&item.value)
-                )
-                .into()),
+                _ => Err(invalid_path_error(&item.value)),
             },
         )?;
         Ok(paths)
     }
 
+    /// Evaluates an `if` expression. `branches` holds the conditions and bodies of the `if` and
+    /// `elif` clauses that haven't been tried yet.
     fn branch<'t>(
         &self,
         branches: &'t [(Term<'t>, Term<'t>)],
         otherwise: Option<&'t Term<'t>>,
         input: Item,
         scope: &Scope<'t>,
-        out: Out,
-    ) -> Flow {
+        emit: Emit,
+    ) -> EvalResult {
         let Some(((condition, then), rest)) = branches.split_first() else {
             return match otherwise {
-                Some(term) => self.run(term, input, scope, out),
-                None => out(input),
+                Some(term) => self.eval(term, input, scope, emit),
+                None => emit(input),
             };
         };
-        self.run(
+        self.eval(
             condition,
-            Item::plain(self.copy(&input)?.value),
+            self.copy_untracked(&input)?,
             scope,
-            &mut |item| match is_true(&item.value) {
-                true => self.run(then, self.copy(&input)?, scope, out),
-                false => self.branch(rest, otherwise, self.copy(&input)?, scope, out),
+            &mut |item| {
+                if is_true(&item.value) {
+                    self.eval(then, self.copy(&input)?, scope, emit)
+                } else {
+                    self.branch(rest, otherwise, self.copy(&input)?, scope, emit)
+                }
             },
         )
     }
 }
 
-/// Calls a function on values.
-fn plain(name: &str, input: Value, arguments: &[Value]) -> Result<Value, Stop> {
+/// Calls one of the [`functions`] with arguments that have already been evaluated. Only a string
+/// format such as `@foo` can reach here with an unknown name.
+fn apply_function(name: &str, input: Value, arguments: &[Value]) -> Result<Value, Unwind> {
     match functions::find(name, arguments.len()) {
         Some(function) => {
             let value = function(input, arguments)?;
@@ -847,8 +830,8 @@ fn plain(name: &str, input: Value, arguments: &[Value]) -> Result<Value, Stop> {
     }
 }
 
-/// Stops at a value with too many others within each other, which would need too much of the stack.
-fn check_depth(value: &Value) -> Flow {
+/// Fails if `value` is nested so deeply that processing it recursively could overflow the stack.
+fn check_depth(value: &Value) -> EvalResult {
     fn is_deeper(value: &Value, levels: usize) -> bool {
         match value {
             Value::Array(array) => {
@@ -860,29 +843,35 @@ fn check_depth(value: &Value) -> Flow {
             _ => false,
         }
     }
-    if is_deeper(value, json::DEPTH_MAX) {
-        Err(Stop::Memory)
+
+    if is_deeper(value, json::MAX_DEPTH) {
+        Err(Unwind::OutOfMemory)
     } else {
         Ok(())
     }
 }
 
-/// Hands on every element of an array or object.
-fn each(item: Item, out: Out) -> Flow {
+/// Evaluates `.[]`, which emits each element of an array or each value of an object.
+fn iterate(item: Item, emit: Emit) -> EvalResult {
     let path = item.path;
     match item.value {
-        Value::Array(array) => array
-            .into_iter()
-            .enumerate()
-            .try_for_each(|(place, value)| out(Item::child(&path, &number(place as f64), value)?)),
-        Value::Object(object) => object
-            .into_iter()
-            .try_for_each(|(key, value)| out(Item::child(&path, &key.into(), value)?)),
-        other => Err(format!("Cannot iterate over {}", shown(&other)).into()),
+        Value::Array(array) => {
+            for (position, value) in array.into_iter().enumerate() {
+                emit(Item::child(&path, &number(position as f64), value)?)?;
+            }
+            Ok(())
+        }
+        Value::Object(object) => {
+            for (key, value) in object {
+                emit(Item::child(&path, &key.into(), value)?)?;
+            }
+            Ok(())
+        }
+        other => Err(format!("Cannot iterate over {}", describe(&other)).into()),
     }
 }
 
-/// Returns true for a filter that does not look at its input.
+/// Returns `true` if `term` is a simple literal or a variable, so it ignores its input.
 fn is_constant(term: &Term) -> bool {
     match term {
         Term::Num(_) | Term::Var(_) => true,
@@ -891,17 +880,35 @@ fn is_constant(term: &Term) -> bool {
     }
 }
 
-/// Returns about how much memory a value has, in small values.
-fn size(value: &Value) -> usize {
+/// Estimates the memory that `value` uses, in units of one scalar.
+fn weight(value: &Value) -> usize {
+    const STRING_BYTES_PER_UNIT: usize = 32;
+
     match value {
-        Value::String(text) => 1 + text.len() / 32,
-        Value::Array(array) => 1 + array.iter().map(size).sum::<usize>(),
-        Value::Object(object) => 1 + object.values().map(|value| 1 + size(value)).sum::<usize>(),
+        Value::String(text) => 1 + text.len() / STRING_BYTES_PER_UNIT,
+        Value::Array(array) => 1 + array.iter().map(weight).sum::<usize>(),
+        Value::Object(object) => {
+            1 + object
+                .values()
+                .map(|value| 1 + weight(value))
+                .sum::<usize>()
+        }
         _ => 1,
     }
 }
 
-fn sign(operator: Math) -> char {
+fn is_satisfied(operator: Cmp, order: Ordering) -> bool {
+    match operator {
+        Cmp::Lt => order.is_lt(),
+        Cmp::Le => order.is_le(),
+        Cmp::Gt => order.is_gt(),
+        Cmp::Ge => order.is_ge(),
+        Cmp::Eq => order.is_eq(),
+        Cmp::Ne => order.is_ne(),
+    }
+}
+
+fn operator_symbol(operator: Math) -> char {
     match operator {
         Math::Add => '+',
         Math::Sub => '-',
@@ -913,22 +920,22 @@ fn sign(operator: Math) -> char {
 
 #[cfg(test)]
 mod tests {
-    use super::*;
+    use super::{parsing::MAX_NESTING, *};
 
-    fn run(written: &str) -> Result<(), Stop> {
-        read(written, |filter| {
+    fn run(source: &str) -> Result<(), Unwind> {
+        with_parsed(source, |filter| {
             filter.run(Value::Null, &[], &Variables::new(), &mut |_| {})
         })?
     }
 
     #[test]
-    fn the_functions_in_the_language_itself_can_be_read() {
+    fn prelude_parses() {
         assert!(jaq_core::load::parse(PRELUDE, |parser| parser.defs()).is_some());
     }
 
     #[test]
-    fn every_filter_ends() {
-        for written in [
+    fn runaway_filters_run_out_of_memory() {
+        for source in [
             "def f: f; f".to_owned(),
             "def f: [f]; f".to_owned(),
             "def f: ., f; f".to_owned(),
@@ -940,14 +947,15 @@ mod tests {
             "[recurse([.])]".to_owned(),
             "reduce range(1e12) as $x (0; . + 1)".to_owned(),
         ] {
-            assert_eq!(run(&written), Err(Stop::Memory), "{written}");
+            assert_eq!(run(&source), Err(Unwind::OutOfMemory), "{source}");
         }
     }
 
     #[test]
-    fn a_filter_may_be_deep() {
-        let deep = |open: &str, close: &str| open.repeat(OPEN_MAX) + "1" + &close.repeat(OPEN_MAX);
-        for written in [
+    fn deeply_nested_filters_do_not_overflow_the_stack() {
+        let deep =
+            |open: &str, close: &str| open.repeat(MAX_NESTING) + "1" + &close.repeat(MAX_NESTING);
+        for source in [
             deep("(", ")"),
             deep("[", "]"),
             deep("{a:", "}"),
@@ -964,10 +972,10 @@ mod tests {
             format!("\"{}\"", r"\n".repeat(490)),
             format!("{{a{}}}", ",a".repeat(490)),
         ] {
-            let ended = run(&written);
+            let result = run(&source);
             assert!(
-                matches!(ended, Ok(()) | Err(Stop::Memory | Stop::Error(_))),
-                "{ended:?} {written}"
+                matches!(result, Ok(()) | Err(Unwind::OutOfMemory | Unwind::Error(_))),
+                "{result:?} {source}"
             );
         }
     }

@@ -1,14 +1,14 @@
-//! Tests of the functions in `prelude.jq`.
+//! Tests for the functions in `prelude.jq`.
 
 use serde_json::json;
 
 use super::*;
 
-fn results(filter: &str, input: &Value) -> Result<Vec<Value>, Stop> {
+fn results(filter: &str, input: &Value) -> Result<Vec<Value>, Unwind> {
     let mut results = Vec::new();
-    read(filter, |filter| {
+    with_parsed(filter, |filter| {
         filter.run(input.clone(), &[], &Variables::new(), &mut |value| {
-            results.push(value)
+            results.push(value);
         })
     })??;
     Ok(results)
@@ -24,7 +24,8 @@ fn test_takes_a_pattern_with_or_without_flags() {
     );
 }
 
-/// A function sees only itself and the ones above it, so a definition in the wrong place fails only when it's called.
+/// A function can call only itself and the ones above it, and a misplaced definition doesn't cause
+/// an error until it's called.
 #[test]
 fn no_function_calls_one_that_is_defined_later() {
     let prelude = jaq_core::load::parse(PRELUDE, |parser| parser.defs()).unwrap();
@@ -40,7 +41,7 @@ fn no_function_calls_one_that_is_defined_later() {
             for input in &inputs {
                 let outcome = results(&format!("limit(3; {call})"), input);
                 assert!(
-                    !matches!(outcome, Err(Stop::Undefined(_) | Stop::Unsupported(_))),
+                    !matches!(outcome, Err(Unwind::Undefined(_) | Unwind::Unsupported(_))),
                     "{call}: {outcome:?}"
                 );
             }

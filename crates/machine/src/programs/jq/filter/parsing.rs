@@ -1,0 +1,108 @@
+//! Parses a `jq` filter with `jaq-core`, and translates its syntax errors into jq's wording.
+
+use jaq_core::load::{
+    Lexer, Parser,
+    lex::{Tok, Token},
+    parse::Expect,
+};
+
+use super::{Filter, PRELUDE, Term, Unwind};
+
+/// The maximum length of a filter, in bytes.
+const MAX_FILTER_LEN: usize = 1000;
+
+/// The limit on [`estimate_nesting`], which bounds the parser's stack use.
+pub(super) const MAX_NESTING: usize = 60;
+
+/// Parses `source` and calls `use_filter` with the result. A blank filter is the same as `.`.
+///
+/// The filter goes to a callback because it borrows from values that are local to this function.
+///
+/// # Errors
+/// Returns [`Unwind::Error`] with the start of jq's message if there's a syntax error, or
+/// [`Unwind::Unsupported`] if the filter is too long or too deeply nested.
+pub fn with_parsed<T>(source: &str, use_filter: impl FnOnce(&Filter) -> T) -> Result<T, Unwind> {
+    if source.len() > MAX_FILTER_LEN || estimate_nesting(source) > MAX_NESTING {
+        return Err(Unwind::Unsupported(
+            "jq filters this long or complex".to_owned(),
+        ));
+    }
+
+    let prelude = jaq_core::load::parse(PRELUDE, |parser| parser.defs()).unwrap_or_default();
+    if source.trim().is_empty() {
+        return Ok(use_filter(&Filter {
+            term: &Term::Id,
+            prelude: &prelude,
+        }));
+    }
+
+    let tokens = Lexer::new(source).lex().map_err(|errors| {
+        let rest = errors.first().map_or("", |(_, rest)| rest);
+        unexpected(if rest.is_empty() {
+            "$end"
+        } else {
+            "INVALID_CHARACTER"
+        })
+    })?;
+    let term = Parser::new(&tokens)
+        .parse(|parser| parser.term())
+        .map_err(|errors| match errors.first() {
+            Some((Expect::Nothing, token)) => {
+                unexpected(&format!("{}, expecting $end", token_name(*token)))
+            }
+            Some((_, token)) => unexpected(&token_name(*token)),
+            None => unexpected("$end"),
+        })?;
+
+    Ok(use_filter(&Filter {
+        term: &term,
+        prelude: &prelude,
+    }))
+}
+
+/// Estimates how deeply the parser will recurse: the deepest nesting of brackets, plus one for each
+/// occurrence of a keyword or operator that can nest without brackets.
+fn estimate_nesting(source: &str) -> usize {
+    const NESTING_TOKENS: [&str; 7] = ["-", "as", "def", "if", "label", "reduce", "try"];
+
+    let mut depth = 0usize;
+    let mut max_depth = 0;
+    for character in source.chars() {
+        match character {
+            '(' | '[' | '{' => depth += 1,
+            ')' | ']' | '}' => depth = depth.saturating_sub(1),
+            _ => {}
+        }
+        max_depth = max_depth.max(depth);
+    }
+
+    let token_count: usize = NESTING_TOKENS
+        .iter()
+        .map(|token| source.matches(token).count())
+        .sum();
+    max_depth + token_count
+}
+
+fn unexpected(token: &str) -> Unwind {
+    Unwind::Error(format!("syntax error, unexpected {token}").into())
+}
+
+/// Returns the name that jq's syntax errors use for a token, such as `IDENT`.
+fn token_name(token: Option<&Token<&str>>) -> String {
+    let Some(Token(text, kind)) = token else {
+        return "$end".to_owned();
+    };
+    match (*text, kind) {
+        (
+            "and" | "or" | "if" | "then" | "else" | "elif" | "end" | "as" | "def" | "reduce"
+            | "try",
+            Tok::Word,
+        ) => (*text).to_owned(),
+        (_, Tok::Word) => "IDENT".to_owned(),
+        (_, Tok::Num) => "LITERAL".to_owned(),
+        (_, Tok::Str(_)) => "QQSTRING_START".to_owned(),
+        (_, Tok::Fmt) => "FORMAT".to_owned(),
+        (_, Tok::Sym) if text.len() > 1 && text.starts_with('.') => "FIELD".to_owned(),
+        _ => format!("'{}'", text.chars().next().unwrap_or(' ')),
+    }
+}

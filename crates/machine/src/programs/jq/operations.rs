@@ -1,0 +1,342 @@
+//! How `jq` compares, combines, indexes, and modifies JSON values. Errors hold jq's messages.
+
+use std::cmp::Ordering;
+
+use serde_json::{Map, Value, json};
+
+use super::json::{COMPACT, MAX_DEPTH, number, to_json};
+
+/// The longest string that concatenation or repetition can produce, in bytes.
+const MAX_STRING_LEN: usize = 16 << 20;
+
+/// The longest array that assigning to an index can produce.
+const MAX_ARRAY_LEN: usize = MAX_STRING_LEN / 100;
+
+/// The most bytes of a value's JSON that an error message includes, counting any `...`.
+const MAX_EXCERPT_LEN: usize = 14;
+
+/// Returns `true` for every value except `null` and `false`.
+pub fn is_true(value: &Value) -> bool {
+    !matches!(value, Value::Null | Value::Bool(false))
+}
+
+pub fn type_name(value: &Value) -> &'static str {
+    match value {
+        Value::Null => "null",
+        Value::Bool(_) => "boolean",
+        Value::Number(_) => "number",
+        Value::String(_) => "string",
+        Value::Array(_) => "array",
+        Value::Object(_) => "object",
+    }
+}
+
+/// Describes a value for an error message, as in `string ("abc")`. Long values are truncated.
+pub fn describe(value: &Value) -> String {
+    let mut excerpt = to_json(value, COMPACT);
+    if excerpt.len() > MAX_EXCERPT_LEN {
+        let end = excerpt.floor_char_boundary(MAX_EXCERPT_LEN - "...".len());
+        excerpt = format!("{}...", &excerpt[..end]);
+    }
+    format!("{} ({excerpt})", type_name(value))
+}
+
+/// Converts a value as `tostring` does: a string is unchanged, and anything else becomes JSON.
+pub fn to_text(value: &Value) -> String {
+    value
+        .as_str()
+        .map_or_else(|| to_json(value, COMPACT), str::to_owned)
+}
+
+/// Compares two values in jq's sort order. Objects compare by their sorted keys first, and then by
+/// their values.
+pub fn compare(left: &Value, right: &Value) -> Ordering {
+    match (left, right) {
+        (Value::Number(left), Value::Number(right)) => left
+            .as_f64()
+            .partial_cmp(&right.as_f64())
+            .unwrap_or(Ordering::Equal),
+        (Value::String(left), Value::String(right)) => left.cmp(right),
+        (Value::Array(left), Value::Array(right)) => {
+            first_difference(left.iter().zip(right)).then(left.len().cmp(&right.len()))
+        }
+        (Value::Object(left), Value::Object(right)) => {
+            let keys = sorted_keys(left);
+            keys.cmp(&sorted_keys(right))
+                .then_with(|| first_difference(keys.iter().map(|key| (&left[*key], &right[*key]))))
+        }
+        (left, right) => type_rank(left).cmp(&type_rank(right)),
+    }
+}
+
+/// Returns the ordering of the first pair whose values aren't equal.
+fn first_difference<'a>(pairs: impl Iterator<Item = (&'a Value, &'a Value)>) -> Ordering {
+    for (left, right) in pairs {
+        let order = compare(left, right);
+        if order.is_ne() {
+            return order;
+        }
+    }
+    Ordering::Equal
+}
+
+fn sorted_keys(object: &Map<String, Value>) -> Vec<&String> {
+    let mut keys: Vec<&String> = object.keys().collect();
+    keys.sort_unstable();
+    keys
+}
+
+/// Determines how values of different types sort relative to each other.
+fn type_rank(value: &Value) -> u8 {
+    match value {
+        Value::Null => 0,
+        Value::Bool(false) => 1,
+        Value::Bool(true) => 2,
+        Value::Number(_) => 3,
+        Value::String(_) => 4,
+        Value::Array(_) => 5,
+        Value::Object(_) => 6,
+    }
+}
+
+/// Splits `text` into an array of strings. An empty separator splits it into characters.
+pub fn split(text: &str, separator: &str) -> Value {
+    match (text, separator) {
+        ("", _) => json!([]),
+        (text, "") => text
+            .chars()
+            .map(|character| Value::from(character.to_string()))
+            .collect(),
+        (text, separator) => text.split(separator).map(Value::from).collect(),
+    }
+}
+
+/// Applies `+`, `-`, `*`, `/`, or `%`, each of which is also defined for some non-numeric types.
+pub fn calculate(left: Value, operator: char, right: Value) -> Result<Value, String> {
+    match (left, operator, right) {
+        (Value::Null, '+', other) | (other, '+', Value::Null) => Ok(other),
+        (Value::String(left), '+', Value::String(right))
+            if left.len() + right.len() <= MAX_STRING_LEN =>
+        {
+            Ok((left + &right).into())
+        }
+        (Value::Array(mut left), '+', Value::Array(right)) => {
+            left.extend(right);
+            Ok(left.into())
+        }
+        (Value::Object(mut left), '+', Value::Object(right)) => {
+            left.extend(right);
+            Ok(left.into())
+        }
+        (Value::Array(mut left), '-', Value::Array(right)) => {
+            left.retain(|value| !right.iter().any(|other| compare(value, other).is_eq()));
+            Ok(left.into())
+        }
+        (Value::Object(left), '*', Value::Object(right)) => Ok(Value::Object(merge(left, right))),
+        (Value::String(text), '/', Value::String(separator)) => Ok(split(&text, &separator)),
+        (Value::String(text), '*', Value::Number(times)) => {
+            let times = times.as_f64().unwrap_or_default();
+            if times <= 0.0 {
+                Ok(Value::Null)
+            } else if times * text.len() as f64 <= MAX_STRING_LEN as f64 {
+                Ok(text.repeat(times.ceil() as usize).into())
+            } else {
+                Err("Repeat string result too long".to_owned())
+            }
+        }
+        (Value::Number(left), _, Value::Number(right)) => {
+            let a = left.as_f64().unwrap_or_default();
+            let b = right.as_f64().unwrap_or_default();
+            let is_divisor_zero = if operator == '%' {
+                b.trunc() == 0.0
+            } else {
+                b == 0.0
+            };
+            Ok(number(match operator {
+                '+' => a + b,
+                '-' => a - b,
+                '*' => a * b,
+                _ if is_divisor_zero => {
+                    let message = operand_error(&left.into(), operator, &right.into());
+                    return Err(message + " because the divisor is zero");
+                }
+                // Adding zero turns -0 into 0.
+                '%' => (a.trunc() % b.trunc().abs()) + 0.0,
+                _ => a / b,
+            }))
+        }
+        (left, _, right) => Err(operand_error(&left, operator, &right)),
+    }
+}
+
+fn operand_error(left: &Value, operator: char, right: &Value) -> String {
+    let verb = match operator {
+        '+' => "added",
+        '-' => "subtracted",
+        '*' => "multiplied",
+        _ => "divided",
+    };
+    format!(
+        "{} and {} cannot be {verb}",
+        describe(left),
+        describe(right)
+    )
+}
+
+/// Merges two objects recursively. If a key conflicts, the value from `right` wins.
+fn merge(mut left: Map<String, Value>, right: Map<String, Value>) -> Map<String, Value> {
+    for (key, value) in right {
+        let merged = match (left.get_mut(&key).map(Value::take), value) {
+            (Some(Value::Object(left)), Value::Object(right)) => Value::Object(merge(left, right)),
+            (_, value) => value,
+        };
+        left.insert(key, merged);
+    }
+    left
+}
+
+/// Converts a jq index, where negative numbers count from the end, into an offset. Returns `None`
+/// if it's before the start. The offset may be past the end.
+fn resolve_index(key: f64, length: usize) -> Option<usize> {
+    let key = key.floor();
+    let position = if key < 0.0 { key + length as f64 } else { key };
+    (position >= 0.0).then_some(position as usize)
+}
+
+/// Returns `value[key]`, which is `null` if the key doesn't exist. A key that's an object with
+/// `start` and `end` selects a slice.
+pub fn index(value: Value, key: &Value) -> Result<Value, String> {
+    match (value, key) {
+        (Value::Object(mut object), Value::String(key)) => {
+            Ok(object.swap_remove(key).unwrap_or_default())
+        }
+        (Value::Array(mut array), Value::Number(key)) => {
+            let position = resolve_index(key.as_f64().unwrap_or_default(), array.len());
+            Ok(position
+                .and_then(|position| array.get_mut(position))
+                .map(Value::take)
+                .unwrap_or_default())
+        }
+        (Value::Null, Value::String(_) | Value::Number(_) | Value::Null) => Ok(Value::Null),
+        (value, Value::Object(bounds)) if bounds.contains_key("start") => {
+            slice(value, &bounds["start"], &bounds["end"])
+        }
+        (value, key) => Err(cannot_index(&value, key)),
+    }
+}
+
+pub fn cannot_index(value: &Value, key: &Value) -> String {
+    match key {
+        Value::String(key) => format!("Cannot index {} with string \"{key}\"", type_name(value)),
+        key => format!("Cannot index {} with {}", type_name(value), type_name(key)),
+    }
+}
+
+/// Returns `value[start:end]` for an array or a string. A `null` bound is open-ended.
+fn slice(value: Value, start: &Value, end: &Value) -> Result<Value, String> {
+    let length = match &value {
+        Value::Null => return Ok(Value::Null),
+        Value::Array(array) => array.len(),
+        Value::String(text) => text.chars().count(),
+        value => return Err(format!("Cannot index {} with object", type_name(value))),
+    };
+
+    let resolve_bound = |bound: &Value, default: usize| match bound {
+        Value::Null => Ok(default),
+        Value::Number(number) => {
+            let number = number.as_f64().unwrap_or_default();
+            Ok(resolve_index(number, length).unwrap_or(0).min(length))
+        }
+        _ => Err("Start and end indices of an array slice must be numbers".to_owned()),
+    };
+    let start = resolve_bound(start, 0)?;
+    let end = resolve_bound(end, length)?;
+
+    let count = end.saturating_sub(start);
+    Ok(match value {
+        Value::Array(array) => array.into_iter().skip(start).take(count).collect(),
+        value => to_text(&value)
+            .chars()
+            .skip(start)
+            .take(count)
+            .collect::<String>()
+            .into(),
+    })
+}
+
+/// Returns `value` with `new` stored at `path`, creating any missing objects and arrays on the way.
+pub fn set_path(value: Value, path: &[Value], new: Value) -> Result<Value, String> {
+    let Some((key, rest)) = path.split_first() else {
+        return Ok(new);
+    };
+    if path.len() > MAX_DEPTH {
+        return Err("Path too deep".to_owned());
+    }
+
+    match (value, key) {
+        (value @ (Value::Null | Value::Object(_)), Value::String(key)) => {
+            let mut object = if let Value::Object(object) = value {
+                object
+            } else {
+                Map::new()
+            };
+            let inner = object.get_mut(key).map(Value::take).unwrap_or_default();
+            object.insert(key.clone(), set_path(inner, rest, new)?);
+            Ok(object.into())
+        }
+        (value @ (Value::Null | Value::Array(_)), Value::Number(key)) => {
+            let mut array = if let Value::Array(array) = value {
+                array
+            } else {
+                Vec::new()
+            };
+            let position = resolve_index(key.as_f64().unwrap_or_default(), array.len())
+                .ok_or("Out of bounds negative array index")?;
+            if position >= MAX_ARRAY_LEN {
+                return Err("Array index too large".to_owned());
+            }
+            if position >= array.len() {
+                array.resize(position + 1, Value::Null);
+            }
+            array[position] = set_path(array[position].take(), rest, new)?;
+            Ok(array.into())
+        }
+        (_, Value::Object(_)) => {
+            Err("A slice of an array can only be assigned another array".to_owned())
+        }
+        (value, key) => Err(cannot_index(&value, key)),
+    }
+}
+
+/// Returns `value` with the element at `path` removed, if it exists.
+pub fn delete_path(value: Value, path: &[Value]) -> Result<Value, String> {
+    let Some((key, rest)) = path.split_first() else {
+        return Ok(Value::Null);
+    };
+    match (value, key) {
+        (Value::Null, _) => Ok(Value::Null),
+        (Value::Object(mut object), Value::String(key)) => {
+            if rest.is_empty() {
+                object.shift_remove(key);
+            } else if let Some(inner) = object.get_mut(key) {
+                *inner = delete_path(inner.take(), rest)?;
+            }
+            Ok(object.into())
+        }
+        (Value::Array(mut array), Value::Number(key)) => {
+            let position = resolve_index(key.as_f64().unwrap_or_default(), array.len())
+                .filter(|position| *position < array.len());
+            match position {
+                Some(position) if rest.is_empty() => drop(array.remove(position)),
+                Some(position) => array[position] = delete_path(array[position].take(), rest)?,
+                None => {}
+            }
+            Ok(array.into())
+        }
+        (value, key) => Err(format!(
+            "Cannot delete field at {} index of {}",
+            type_name(key),
+            type_name(&value)
+        )),
+    }
+}
