@@ -1,4 +1,8 @@
-//! `sed`: lines, changed by a script (`docs/reference/host.md` 5).
+//! `sed`, the stream editor, modeled on GNU sed (`docs/reference/host.md` 5).
+//!
+//! [`Sed`] runs one *cycle* per line: it reads the line into the pattern space, runs the commands
+//! that [`script`] parsed, and prints the result. A `$` address and the `n` and `N` commands depend
+//! on input that may not have arrived yet, so a cycle can pause at any command and resume later.
 
 mod script;
 
@@ -11,69 +15,83 @@ use dojo_base::bytes::Bytes;
 use regex_lite::Regex;
 use serde::{Deserialize, Serialize};
 
-use self::script::{Action, Address, End, Lines, Mistake, Part, SedCommand, Substitution};
+use self::script::{
+    Action, Address, Command, ParseError, RangeEnd, ReplacementPart, Selector, Substitution,
+};
 use crate::{
     files::FileError,
     kernel::context::ProgramContext,
     support::{
         expression::compile,
         filter::{Filter, Wants},
-        options::{Options, flag, parse, perhaps, usage, value},
+        options::{flag, parse, perhaps, usage, value},
         wording,
     },
 };
 
-/// Exit status where the work could not be finished.
-const PANIC: i32 = 4;
+const EXIT_UNREADABLE_INPUT: i32 = 2;
 
-/// Bytes that a line can grow to.
-const LINE_MAX: usize = 16 << 20;
+/// The exit status for an I/O error or another serious failure.
+const EXIT_IO_ERROR: i32 = 4;
 
-/// `sed`.
+/// The maximum size of the pattern space, in bytes.
+const MAX_LINE_LEN: usize = 16 << 20;
+
 #[derive(Clone, Debug, Default, PartialEq, Serialize, Deserialize)]
 pub struct Sed {
+    /// The script's source, which is parsed again for each batch of input.
     script: String,
     is_extended: bool,
-    /// It prints only what the script prints.
+    /// Whether to skip printing the pattern space at the end of each cycle (`-n`).
     is_quiet: bool,
-    /// Each file has a last line, and numbers of its own.
+    /// Whether line numbers and `$` refer to each file instead of the combined input (`-s`).
     is_separate: bool,
-    /// It changes the files. A copy of each keeps this ending, if there is one.
-    edits: Option<String>,
-    /// The file that is read now.
+    /// `Some` when editing in place (`-i`). The string is the backup file's suffix, and it's empty
+    /// if there's no backup.
+    #[serde(rename = "edits")]
+    in_place_suffix: Option<String>,
+    /// The path of the current input file, or `-` for standard input.
     file: String,
-    /// Lines that were not read yet, with their line breaks.
-    lines: VecDeque<String>,
-    /// Number of the last line that was read.
-    number: usize,
-    /// The line that the commands change; `None` between two lines.
-    line: Option<String>,
-    /// The line has no line break.
-    is_open: bool,
-    /// The next command for the line.
-    at: usize,
-    /// The next command has waited for a line, and is for this one.
-    is_chosen: bool,
-    /// Commands in the middle of their lines, with the number of the last one.
-    ranges: BTreeMap<usize, usize>,
-    /// The last expression that was used: an empty one stands for it.
+    /// Input lines that haven't been processed yet, including their newlines.
+    #[serde(rename = "lines")]
+    pending_lines: VecDeque<String>,
+    #[serde(rename = "number")]
+    line_number: usize,
+    /// The text that the commands operate on, or `None` between cycles.
+    #[serde(rename = "line")]
+    pattern_space: Option<String>,
+    /// Whether the current input line had no trailing newline.
+    #[serde(rename = "is_open")]
+    lacks_newline: bool,
+    /// The index of the next command to run in this cycle.
+    #[serde(rename = "at")]
+    command_index: usize,
+    /// Set if the next command's address matched before the cycle paused, so it isn't tested again.
+    #[serde(rename = "is_chosen")]
+    is_command_selected: bool,
+    /// Maps the index of each command whose range has started to the number of the range's last
+    /// line. That's `usize::MAX` if the range ends at a pattern or `$`.
+    #[serde(rename = "ranges")]
+    active_ranges: BTreeMap<usize, usize>,
+    /// The source of the most recently used regular expression, which an empty pattern refers to.
     #[serde(default)]
     last_regex: String,
-    /// Texts that follow the line.
+    /// Text that `a` commands have queued to print after the current line.
     appended: Vec<String>,
     output: Bytes,
-    /// The output has ended without a line break.
-    is_output_open: bool,
+    /// Whether the last output had no trailing newline, so one is needed before any more output.
+    #[serde(rename = "is_output_open")]
+    output_lacks_newline: bool,
     status: i32,
 }
 
-/// What follows after the commands for a line.
-enum After {
-    /// The next line.
+/// Why [`Sed::run_cycle`] returned.
+enum CycleEnd {
+    /// The cycle finished normally.
     NextLine,
-    /// More input has to come first.
+    /// The cycle is paused, because it needs more input or the pattern space has grown too large.
     Wait,
-    /// The end.
+    /// The script ran `q` or `Q`.
     Quit,
 }
 
@@ -85,7 +103,7 @@ impl Filter for Sed {
         arguments: &[String],
         context: &mut ProgramContext,
     ) -> Result<Vec<String>, i32> {
-        let known = [
+        let supported = [
             flag('n', "quiet"),
             flag('n', "silent"),
             value('e', "expression"),
@@ -95,12 +113,11 @@ impl Filter for Sed {
             flag('s', "separate"),
             flag('u', "unbuffered"),
         ];
-        let Options {
-            given,
-            mut operands,
-        } = parse(Self::NAME, arguments, &known, "flz", context)?;
-        let has = |letter| given.iter().any(|(given, _)| *given == letter);
-        let mut scripts: Vec<String> = given
+        let options = parse(Self::NAME, arguments, &supported, "flz", context)?;
+
+        let mut operands = options.operands.clone();
+        let mut scripts: Vec<String> = options
+            .given
             .iter()
             .filter(|(letter, _)| *letter == 'e')
             .map(|(_, script)| script.clone())
@@ -112,26 +129,30 @@ impl Filter for Sed {
             }
             scripts.push(operands.remove(0));
         }
-        (self.is_quiet, self.is_extended) = (has('n'), has('E') || has('r'));
-        self.edits = given
-            .iter()
-            .rfind(|(letter, _)| *letter == 'i')
-            .map(|(_, ending)| ending.clone());
-        self.is_separate = has('s') || self.edits.is_some();
-        match script::read(&scripts.join("\n"), self.is_extended) {
-            Ok(_) => self.script = scripts.join("\n"),
-            Err(Mistake::Unsupported(what)) => return Err(context.report_unsupported(&what)),
-            Err(Mistake::At(at, words)) => {
-                let (expression, at) = place(&scripts, at);
+
+        self.is_quiet = options.has('n');
+        self.is_extended = options.has('E') || options.has('r');
+        self.in_place_suffix = options.get('i').map(str::to_owned);
+        self.is_separate = options.has('s') || self.in_place_suffix.is_some();
+
+        let source = scripts.join("\n");
+        match script::parse(&source, self.is_extended) {
+            Ok(_) => self.script = source,
+            Err(ParseError::Unsupported(feature)) => {
+                return Err(context.report_unsupported(&feature));
+            }
+            Err(ParseError::Syntax(offset, message)) => {
+                let (expression, column) = locate_error(&scripts, offset);
                 context.error_line(&format!(
-                    "sed: -e expression #{expression}, char {at}: {words}"
+                    "sed: -e expression #{expression}, char {column}: {message}"
                 ));
                 return Err(1);
             }
         }
-        if self.edits.is_some() && operands.is_empty() {
+
+        if self.in_place_suffix.is_some() && operands.is_empty() {
             context.error_line("sed: no input files");
-            return Err(PANIC);
+            return Err(EXIT_IO_ERROR);
         }
         Ok(operands)
     }
@@ -139,7 +160,7 @@ impl Filter for Sed {
     fn begin(&mut self, file: Option<&str>, _context: &mut ProgramContext) {
         self.file = file.unwrap_or("-").into();
         if self.is_separate {
-            self.number = 0;
+            self.line_number = 0;
         }
     }
 
@@ -149,11 +170,11 @@ impl Filter for Sed {
 
     fn take(&mut self, bytes: &[u8], context: &mut ProgramContext) -> Wants {
         let text = String::from_utf8_lossy(bytes);
-        self.lines
+        self.pending_lines
             .extend(text.split_inclusive('\n').map(String::from));
         let wants = self.run(false, context);
         if wants == Wants::Nothing {
-            self.save(context);
+            self.write_in_place(context);
         }
         wants
     }
@@ -161,7 +182,7 @@ impl Filter for Sed {
     fn end(&mut self, context: &mut ProgramContext) {
         if self.is_separate {
             self.run(true, context);
-            self.save(context);
+            self.write_in_place(context);
         }
     }
 
@@ -172,240 +193,267 @@ impl Filter for Sed {
 
     fn complaint(&self, file: &str, error: FileError) -> (String, i32) {
         match error {
-            FileError::IsAFolder if self.edits.is_some() => {
-                (format!("couldn't edit {file}: not a regular file"), PANIC)
-            }
+            FileError::IsAFolder if self.in_place_suffix.is_some() => (
+                format!("couldn't edit {file}: not a regular file"),
+                EXIT_IO_ERROR,
+            ),
             FileError::IsAFolder => (
                 format!("read error on {file}: {}", wording::linux(error)),
-                PANIC,
+                EXIT_IO_ERROR,
             ),
-            error => (format!("can't read {file}: {}", wording::linux(error)), 2),
+            error => (
+                format!("can't read {file}: {}", wording::linux(error)),
+                EXIT_UNREADABLE_INPUT,
+            ),
         }
     }
 }
 
 impl Sed {
-    /// Carries out the script for the lines that are there. The last of them may be the last of the input.
-    fn run(&mut self, is_end: bool, context: &mut ProgramContext) -> Wants {
-        // The script was checked at the start, so only a damaged record has a wrong one.
-        let Ok(script) = script::read(&self.script, self.is_extended) else {
+    /// Runs the script on the pending lines. `is_eof` means that no more lines will follow them.
+    fn run(&mut self, is_eof: bool, context: &mut ProgramContext) -> Wants {
+        // `start` validated the script, so parsing fails only if the saved state is corrupt.
+        let Ok(script) = script::parse(&self.script, self.is_extended) else {
             return Wants::Nothing;
         };
+
         let mut wants = Wants::More;
-        while self.line.is_some() || self.read_line() {
-            match self.carry_out(&script, is_end) {
-                After::NextLine => {}
-                After::Wait => break,
-                After::Quit => {
-                    self.lines.clear();
+        while self.pattern_space.is_some() || self.read_line() {
+            match self.run_cycle(&script, is_eof) {
+                CycleEnd::NextLine => {}
+                CycleEnd::Wait => break,
+                CycleEnd::Quit => {
+                    self.pending_lines.clear();
                     wants = Wants::Nothing;
                 }
             }
         }
-        if self.edits.is_none() {
+
+        if self.in_place_suffix.is_none() {
             context.write(&std::mem::take(&mut self.output.0));
         }
-        if self.line.as_ref().is_some_and(|line| line.len() > LINE_MAX) {
+        if self
+            .pattern_space
+            .as_ref()
+            .is_some_and(|line| line.len() > MAX_LINE_LEN)
+        {
             context.error_line("sed: couldn't re-allocate memory");
-            (self.line, self.status) = (None, PANIC);
+            self.pattern_space = None;
+            self.status = EXIT_IO_ERROR;
             return Wants::Nothing;
         }
         wants
     }
 
-    /// Reads the next line. Returns false if none is there.
+    /// Moves the next pending line into the pattern space. Returns `false` if there isn't one.
     fn read_line(&mut self) -> bool {
-        let Some(mut line) = self.lines.pop_front() else {
+        let Some(mut line) = self.pending_lines.pop_front() else {
             return false;
         };
-        self.is_open = !line.ends_with('\n');
-        line.truncate(line.len() - usize::from(!self.is_open));
-        self.number += 1;
-        self.line = Some(line);
+        self.lacks_newline = !line.ends_with('\n');
+        if !self.lacks_newline {
+            line.pop();
+        }
+        self.line_number += 1;
+        self.pattern_space = Some(line);
         true
     }
 
-    /// Carries out the commands for the present line.
-    fn carry_out(&mut self, script: &[SedCommand], is_end: bool) -> After {
-        let mut prints = !self.is_quiet;
-        let mut after = After::NextLine;
-        while let Some(command) = script.get(self.at) {
-            if !std::mem::take(&mut self.is_chosen) {
-                let Some(is_chosen) = self.is_for_line(command, is_end) else {
-                    return After::Wait;
+    /// Runs the script on the pattern space, starting from `command_index`.
+    fn run_cycle(&mut self, script: &[Command], is_eof: bool) -> CycleEnd {
+        let mut auto_print = !self.is_quiet;
+        let mut cycle_end = CycleEnd::NextLine;
+        while let Some(command) = script.get(self.command_index) {
+            if !std::mem::take(&mut self.is_command_selected) {
+                let Some(is_selected) = self.selects(command, is_eof) else {
+                    return CycleEnd::Wait;
                 };
-                if is_chosen == command.is_negated {
-                    self.at = if let Action::Block(end) = command.action {
+                if is_selected == command.is_negated {
+                    self.command_index = if let Action::Block(end) = command.action {
                         end
                     } else {
-                        self.at + 1
+                        self.command_index + 1
                     };
                     continue;
                 }
             }
+
             match &command.action {
                 Action::Block(_) => {}
                 Action::Substitute(substitution) => {
                     if !self.substitute(substitution) {
-                        return After::Wait;
+                        return CycleEnd::Wait;
                     }
                 }
                 Action::Delete => {
-                    prints = false;
+                    auto_print = false;
                     break;
                 }
                 Action::Print => self.print_line(),
-                Action::PrintNumber => self.print(&self.number.to_string(), false),
-                Action::Quit {
-                    status,
-                    prints: is_printed,
-                } => {
-                    (self.status, after) = (*status, After::Quit);
-                    prints &= is_printed;
+                Action::PrintLineNumber => self.print(&self.line_number.to_string(), false),
+                Action::Quit { status, prints } => {
+                    self.status = *status;
+                    cycle_end = CycleEnd::Quit;
+                    auto_print &= prints;
                     break;
                 }
                 Action::Append(text) => self.appended.push(text.as_str().into()),
                 Action::Insert(text) => self.print(text, false),
                 Action::Change(text) => {
-                    if !self.ranges.contains_key(&self.at) {
+                    // For a range, print the text only once, at the last line.
+                    if !self.active_ranges.contains_key(&self.command_index) {
                         self.print(text, false);
                     }
-                    prints = false;
+                    auto_print = false;
                     break;
                 }
-                Action::Translate(pairs) => {
-                    let replace = |from| {
-                        pairs
-                            .iter()
-                            .find(|(own, _)| *own == from)
-                            .map_or(from, |(_, to)| *to)
-                    };
-                    self.line = self
-                        .line
-                        .take()
-                        .map(|line| line.chars().map(replace).collect::<String>());
+                Action::Transliterate(pairs) => {
+                    if let Some(line) = &mut self.pattern_space {
+                        *line = transliterate(line, pairs);
+                    }
                 }
-                Action::Next | Action::Join if self.lines.is_empty() && is_end => break,
-                Action::Next | Action::Join if self.lines.is_empty() => {
-                    self.is_chosen = true;
-                    return After::Wait;
+                Action::Next | Action::AppendNext if self.pending_lines.is_empty() && is_eof => {
+                    break;
+                }
+                Action::Next | Action::AppendNext if self.pending_lines.is_empty() => {
+                    self.is_command_selected = true;
+                    return CycleEnd::Wait;
                 }
                 Action::Next => {
-                    if prints {
+                    if auto_print {
                         self.print_line();
                     }
                     self.print_appended();
                     self.read_line();
                 }
-                Action::Join => {
+                Action::AppendNext => {
                     self.print_appended();
-                    let before = self.line.take().unwrap_or_default();
+                    let previous = self.pattern_space.take().unwrap_or_default();
                     self.read_line();
-                    self.line = self.line.take().map(|line| format!("{before}\n{}", line));
+                    self.pattern_space = self
+                        .pattern_space
+                        .take()
+                        .map(|line| format!("{previous}\n{line}"));
                 }
             }
-            self.at += 1;
+            self.command_index += 1;
         }
-        if prints {
+
+        if auto_print {
             self.print_line();
         }
         self.print_appended();
-        (self.line, self.at) = (None, 0);
-        after
+        self.pattern_space = None;
+        self.command_index = 0;
+        cycle_end
     }
 
-    /// Returns true if a command is for the present line; `None` where that is not known before more input comes.
-    fn is_for_line(&mut self, command: &SedCommand, is_end: bool) -> Option<bool> {
-        let (start, end) = match &command.lines {
+    /// Tests a command's addresses against the current line, and opens or closes its range. Returns
+    /// `None` if the result depends on whether more input is coming.
+    fn selects(&mut self, command: &Command, is_eof: bool) -> Option<bool> {
+        let (start, end) = match &command.selector {
             None => return Some(true),
-            Some(Lines::One(address)) => return self.is_at(address, is_end),
-            Some(Lines::Range(start, end)) => (start, end),
+            Some(Selector::Single(address)) => return self.matches_address(address, is_eof),
+            Some(Selector::Range(start, end)) => (start, end),
         };
-        if let Some(last) = self.ranges.get(&self.at).copied() {
-            let is_last =
-                self.number >= last || matches!(end, End::Matches(regex) if self.matches(regex));
+
+        if let Some(last) = self.active_ranges.get(&self.command_index).copied() {
+            let is_last = self.line_number >= last
+                || matches!(end, RangeEnd::Regex(regex) if self.matches(regex));
             if is_last {
-                self.ranges.remove(&self.at);
+                self.active_ranges.remove(&self.command_index);
             }
-            return Some(self.number <= last);
+            return Some(self.line_number <= last);
         }
-        if !self.is_at(start, is_end)? {
+
+        if !self.matches_address(start, is_eof)? {
             return Some(false);
         }
         let last = match end {
-            End::Number(number) => *number,
-            End::After(count) => self.number.saturating_add(*count),
-            End::Last | End::Matches(_) => usize::MAX,
+            RangeEnd::Number(number) => *number,
+            RangeEnd::Offset(count) => self.line_number.saturating_add(*count),
+            RangeEnd::Last | RangeEnd::Regex(_) => usize::MAX,
         };
-        if last > self.number {
-            self.ranges.insert(self.at, last);
+        if last > self.line_number {
+            self.active_ranges.insert(self.command_index, last);
         }
         Some(true)
     }
 
-    fn is_at(&mut self, address: &Address, is_end: bool) -> Option<bool> {
+    /// Returns `None` if the address is `$` and it isn't known yet whether this is the last line.
+    fn matches_address(&mut self, address: &Address, is_eof: bool) -> Option<bool> {
         Some(match address {
-            Address::Number(number) => self.number == *number,
-            Address::Last if self.lines.is_empty() && !is_end => return None,
-            Address::Last => self.lines.is_empty(),
-            Address::Matches(regex) => self.matches(regex),
-            Address::Every { first, step: 0 } => self.number == *first,
-            Address::Every { first, step } => {
-                self.number >= *first && (self.number - first).is_multiple_of(*step)
+            Address::Number(number) => self.line_number == *number,
+            Address::Last if self.pending_lines.is_empty() && !is_eof => return None,
+            Address::Last => self.pending_lines.is_empty(),
+            Address::Regex(regex) => self.matches(regex),
+            Address::Step { first, step: 0 } => self.line_number == *first,
+            Address::Step { first, step } => {
+                self.line_number >= *first && (self.line_number - first).is_multiple_of(*step)
             }
         })
     }
 
     fn matches(&mut self, regex: &Regex) -> bool {
-        self.used(regex)
-            .is_match(self.line.as_ref().map_or("", |line| &**line))
+        self.resolve_regex(regex)
+            .is_match(self.pattern_space.as_deref().unwrap_or(""))
     }
 
-    /// Returns the expression that is meant, which is now the last one.
-    fn used<'r>(&mut self, regex: &'r Regex) -> Cow<'r, Regex> {
+    /// Returns the most recently used regular expression if `regex` is empty. Otherwise, returns
+    /// `regex` and records it as the most recent.
+    fn resolve_regex<'r>(&mut self, regex: &'r Regex) -> Cow<'r, Regex> {
         if regex.as_str().is_empty() {
-            // The expression was checked at the start, so only a damaged record has a wrong one.
+            // The saved pattern has compiled before, so this fails only if the state is corrupt.
             return compile(&self.last_regex, false).map_or(Cow::Borrowed(regex), Cow::Owned);
         }
-        if &*self.last_regex != regex.as_str() {
+        if self.last_regex != regex.as_str() {
             self.last_regex = regex.as_str().into();
         }
         Cow::Borrowed(regex)
     }
 
-    /// Replaces what matches in the line. Returns false if the line becomes too long.
+    /// Runs an `s` command. Returns `false` if the pattern space grows past [`MAX_LINE_LEN`].
     fn substitute(&mut self, substitution: &Substitution) -> bool {
         let Substitution {
             regex,
-            by,
-            first,
-            all,
+            replacement,
+            occurrence,
+            is_global,
             prints,
         } = substitution;
-        let regex = self.used(regex);
-        let line = self.line.take().unwrap_or_default();
-        let (mut changed, mut end) = (String::new(), None);
-        let count = if *all { usize::MAX } else { 1 };
-        for captures in regex.captures_iter(&line).skip(first - 1).take(count) {
-            let found = captures.get(0).map_or(0..0, |found| found.range());
-            changed += &line[end.unwrap_or(0)..found.start];
-            for part in by {
-                changed += match part {
-                    Part::Text(text) => text,
-                    Part::Group(group) => captures.get(*group).map_or("", |found| found.as_str()),
+        let regex = self.resolve_regex(regex);
+        let line = self.pattern_space.take().unwrap_or_default();
+
+        let max_replacements = if *is_global { usize::MAX } else { 1 };
+        let mut result = String::new();
+        let mut last_end = None;
+        for captures in regex
+            .captures_iter(&line)
+            .skip(occurrence - 1)
+            .take(max_replacements)
+        {
+            let range = captures.get(0).map_or(0..0, |found| found.range());
+            result += &line[last_end.unwrap_or(0)..range.start];
+            for part in replacement {
+                result += match part {
+                    ReplacementPart::Text(text) => text,
+                    ReplacementPart::Group(group) => {
+                        captures.get(*group).map_or("", |found| found.as_str())
+                    }
                 };
             }
-            end = Some(found.end);
-            if changed.len() > LINE_MAX {
-                self.line = Some(changed);
+            last_end = Some(range.end);
+            if result.len() > MAX_LINE_LEN {
+                self.pattern_space = Some(result);
                 return false;
             }
         }
-        let Some(end) = end else {
-            self.line = Some(line);
+
+        let Some(end) = last_end else {
+            self.pattern_space = Some(line);
             return true;
         };
-        self.line = Some(changed + &line[end..]);
+        self.pattern_space = Some(result + &line[end..]);
         if *prints {
             self.print_line();
         }
@@ -413,9 +461,9 @@ impl Sed {
     }
 
     fn print_line(&mut self) {
-        let line = self.line.take().unwrap_or_default();
-        self.print(&line, self.is_open);
-        self.line = Some(line);
+        let line = self.pattern_space.take().unwrap_or_default();
+        self.print(&line, self.lacks_newline);
+        self.pattern_space = Some(line);
     }
 
     fn print_appended(&mut self) {
@@ -424,65 +472,82 @@ impl Sed {
         }
     }
 
-    /// Writes a line, without a line break if it `is_open`. The next one comes after a line break nevertheless.
-    fn print(&mut self, text: &str, is_open: bool) {
-        if std::mem::replace(&mut self.is_output_open, is_open) {
+    /// Appends a line to the output. If `lacks_newline` is set, the newline is held back unless
+    /// more output follows.
+    fn print(&mut self, text: &str, lacks_newline: bool) {
+        if std::mem::replace(&mut self.output_lacks_newline, lacks_newline) {
             self.output.0.push(b'\n');
         }
         self.output.0.extend_from_slice(text.as_bytes());
-        if !is_open {
+        if !lacks_newline {
             self.output.0.push(b'\n');
         }
     }
 
-    /// Writes the changed file in place of the old one.
-    fn save(&mut self, context: &mut ProgramContext) {
-        let Some(ending) = &self.edits else { return };
-        let (bytes, path) = (
-            std::mem::take(&mut self.output.0),
-            context.resolve(&self.file),
-        );
-        self.is_output_open = false;
-        let (user, now) = (context.user.clone(), context.now());
-        // A real sed writes a new file in the folder first.
+    /// With `-i`, replaces the current file with the output, after saving a backup if one was
+    /// requested. Otherwise, does nothing.
+    fn write_in_place(&mut self, context: &mut ProgramContext) {
+        let Some(suffix) = &self.in_place_suffix else {
+            return;
+        };
+        let bytes = std::mem::take(&mut self.output.0);
+        self.output_lacks_newline = false;
+        let path = context.resolve(&self.file);
+        let user = context.user.clone();
+        let now = context.now();
+
+        // GNU sed writes a temporary file first, so the directory has to be writable.
         let folder = self.file.rsplit_once('/').map_or(".", |(folder, _)| folder);
-        let new = path.parent().join("sedlNfc0b");
-        if !context.files().may_write(&new, &user) {
+        let temporary_path = path.parent().join("sedlNfc0b");
+        if !context.files().may_write(&temporary_path, &user) {
             context.error_line(&format!(
                 "sed: couldn't open temporary file {folder}/sedlNfc0b: Permission denied"
             ));
-            self.status = PANIC;
+            self.status = EXIT_IO_ERROR;
             return;
         }
-        let copy = path
+
+        let backup_path = path
             .parent()
-            .join(&format!("{}{ending}", path.name().unwrap_or_default()));
+            .join(&format!("{}{suffix}", path.name().unwrap_or_default()));
         let files = context.files_mut();
-        let copied = if ending.is_empty() {
+        let backup = if suffix.is_empty() {
             Ok(())
         } else {
             files
-                .copy(&path, &copy, &user, now)
+                .copy(&path, &backup_path, &user, now)
                 .map_err(|_| FileError::Denied)
         };
-        if let Err(error) = copied.and_then(|()| files.write(&path, bytes, &user, now)) {
+        if let Err(error) = backup.and_then(|()| files.write(&path, bytes, &user, now)) {
             context.error_line(&format!(
                 "sed: cannot rename {folder}/sedlNfc0b: {}",
                 wording::linux(error)
             ));
-            self.status = PANIC;
+            self.status = EXIT_IO_ERROR;
         }
     }
 }
 
-/// Returns the number of the expression, and the place in it, for a place in all of them.
-fn place(scripts: &[String], mut at: usize) -> (usize, usize) {
+fn transliterate(line: &str, pairs: &[(char, char)]) -> String {
+    line.chars()
+        .map(|character| {
+            pairs
+                .iter()
+                .find(|(from, _)| *from == character)
+                .map_or(character, |(_, to)| *to)
+        })
+        .collect()
+}
+
+/// Converts a character offset in the combined script into the 1-based number of the `-e`
+/// expression that contains it, and the offset within that expression.
+fn locate_error(scripts: &[String], mut offset: usize) -> (usize, usize) {
     for (index, script) in scripts.iter().enumerate() {
         let length = script.chars().count();
-        if at <= length {
-            return (index + 1, at);
+        if offset <= length {
+            return (index + 1, offset);
         }
-        at -= length + 1;
+        offset -= length + 1;
     }
     (scripts.len(), 0)
 }

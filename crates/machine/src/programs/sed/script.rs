@@ -1,299 +1,297 @@
-//! The script of `sed`, read into commands.
+//! Parses a `sed` script into a flat list of [`Command`]s, with GNU sed's error messages.
 
 use regex_lite::Regex;
 
 use crate::support::expression::{Syntax, Wrong, compile, translate};
 
-/// One command of a script.
-pub struct SedCommand {
-    /// The lines that it is for; `None` for all.
-    pub lines: Option<Lines>,
-    /// It is for the other lines instead.
+pub struct Command {
+    /// The lines that the command applies to, or `None` for every line.
+    pub selector: Option<Selector>,
+    /// Set by `!`, which applies the command to the lines that aren't selected.
     pub is_negated: bool,
     pub action: Action,
 }
 
-/// The lines that a command is for.
-pub enum Lines {
-    One(Address),
-    /// From a line up to another.
-    Range(Address, End),
+/// The address or address range in front of a command.
+pub enum Selector {
+    Single(Address),
+    /// `start,end`, which includes both lines.
+    Range(Address, RangeEnd),
 }
 
-/// The address of a line.
 pub enum Address {
     Number(usize),
-    /// The last line of the input.
+    /// `$`, the last line of input.
     Last,
-    /// An empty expression is the last one that was used.
-    Matches(Regex),
-    /// Every so many lines from a first one: `1~2`.
-    Every {
+    /// `/pattern/`. An empty pattern stands for the most recently used one.
+    Regex(Regex),
+    /// `first~step`. For example, `1~2` selects the odd-numbered lines.
+    Step {
         first: usize,
         step: usize,
     },
 }
 
-/// The end of a range of lines.
-pub enum End {
+pub enum RangeEnd {
     Number(usize),
     Last,
-    Matches(Regex),
-    /// So many lines after the first one: `+2`.
-    After(usize),
+    Regex(Regex),
+    /// `+N`, the line that's `N` lines after the start of the range.
+    Offset(usize),
 }
 
-/// What a command does.
 pub enum Action {
-    /// The commands up to this one, in braces.
+    /// `{`, with the index of the first command after its closing `}`.
     Block(usize),
     Substitute(Substitution),
     Delete,
     Print,
-    PrintNumber,
-    /// Ends the program with a status. `Q` does not print the line.
+    PrintLineNumber,
+    /// `q`, which prints the pattern space before exiting, or `Q`, which doesn't.
     Quit {
         status: i32,
         prints: bool,
     },
-    /// Text after the line.
+    /// `a`, which prints text after the current line.
     Append(String),
-    /// Text before the line.
+    /// `i`, which prints text before the current line.
     Insert(String),
-    /// Text instead of the line.
+    /// `c`, which prints text instead of the selected lines.
     Change(String),
-    /// Each character of one text becomes that of the other.
-    Translate(Vec<(char, char)>),
-    /// Goes on with the next line.
+    /// `y`, with pairs of a character and its replacement.
+    Transliterate(Vec<(char, char)>),
+    /// `n`, which replaces the pattern space with the next line.
     Next,
-    /// Adds the next line to this one.
-    Join,
+    /// `N`, which appends the next line to the pattern space.
+    AppendNext,
 }
 
-/// `s`.
+/// The arguments and flags of an `s` command.
 pub struct Substitution {
     pub regex: Regex,
-    pub by: Vec<Part>,
-    /// The first match that is replaced, from 1.
-    pub first: usize,
-    /// All later ones are, too.
-    pub all: bool,
+    pub replacement: Vec<ReplacementPart>,
+    /// Which match to replace, counting from 1.
+    pub occurrence: usize,
+    /// Whether to replace every later match too (the `g` flag).
+    pub is_global: bool,
+    /// Whether to print the pattern space if anything was replaced (the `p` flag).
     pub prints: bool,
 }
 
-/// A part of what replaces a match.
 #[derive(Clone, Debug, PartialEq, Eq)]
-pub enum Part {
+pub enum ReplacementPart {
     Text(String),
-    /// What a group has matched; 0 for the whole match.
+    /// The text of a capture group, where 0 is the whole match.
     Group(usize),
 }
 
-/// Why a script cannot run.
 #[derive(Clone, Debug, PartialEq, Eq)]
-pub enum Mistake {
-    /// It has a mistake after so many characters, in the words of GNU.
-    At(usize, String),
-    /// A real `sed` has this.
+pub enum ParseError {
+    /// A syntax error: the number of characters that had been read, and GNU sed's message.
+    Syntax(usize, String),
+    /// The script uses a feature that the simulator lacks. The string describes it for the notice.
     Unsupported(String),
 }
 
-type Read<T> = Result<T, Mistake>;
+type ParseResult<T> = Result<T, ParseError>;
 
-/// Reads a script.
-///
-/// # Errors
-/// [`Mistake`].
-pub fn read(script: &str, is_extended: bool) -> Read<Vec<SedCommand>> {
+pub fn parse(script: &str, is_extended: bool) -> ParseResult<Vec<Command>> {
     let syntax = if is_extended {
         Syntax::Extended
     } else {
         Syntax::Basic
     };
-    let characters = script.chars().collect();
-    let mut reader = Reader {
-        characters,
-        at: 0,
+    let mut parser = Parser {
+        characters: script.chars().collect(),
+        position: 0,
         syntax,
         last_regex: None,
         commands: Vec::new(),
-        blocks: Vec::new(),
+        open_blocks: Vec::new(),
     };
-    while reader.command()? {}
-    match reader.blocks.is_empty() {
-        true => Ok(reader.commands),
-        false => Err(Mistake::At(0, "unmatched `{'".to_owned())),
+    while parser.command()? {}
+
+    if !parser.open_blocks.is_empty() {
+        return Err(ParseError::Syntax(0, "unmatched `{'".to_owned()));
     }
+    Ok(parser.commands)
 }
 
-struct Reader {
+struct Parser {
     characters: Vec<char>,
-    /// Characters that were read.
-    at: usize,
+    /// The index of the next character. Errors report this position, so the parser sometimes skips
+    /// the offending character before it fails.
+    position: usize,
     syntax: Syntax,
-    /// The last expression, which an empty one repeats.
+    /// The most recent non-empty pattern, which an empty pattern refers to.
     last_regex: Option<Regex>,
-    commands: Vec<SedCommand>,
-    /// The commands whose braces are open.
-    blocks: Vec<usize>,
+    commands: Vec<Command>,
+    /// The indexes in `commands` of each `{` that hasn't been closed yet.
+    open_blocks: Vec<usize>,
 }
 
-impl Reader {
-    fn wrong<T>(&self, words: impl Into<String>) -> Read<T> {
-        Err(Mistake::At(self.at, words.into()))
+impl Parser {
+    fn syntax_error<T>(&self, message: impl Into<String>) -> ParseResult<T> {
+        Err(ParseError::Syntax(self.position, message.into()))
     }
 
     fn peek(&self) -> Option<char> {
-        self.characters.get(self.at).copied()
+        self.characters.get(self.position).copied()
     }
 
     fn next(&mut self) -> Option<char> {
         let character = self.peek()?;
-        self.at += 1;
+        self.position += 1;
         Some(character)
     }
 
-    fn skip(&mut self, is_skipped: impl Fn(char) -> bool) {
-        while self.peek().is_some_and(&is_skipped) {
-            self.at += 1;
+    /// Consumes the next character if it's `expected`. Returns `true` if it did.
+    fn eat(&mut self, expected: char) -> bool {
+        let is_next = self.peek() == Some(expected);
+        if is_next {
+            self.position += 1;
+        }
+        is_next
+    }
+
+    fn skip_while(&mut self, predicate: impl Fn(char) -> bool) {
+        while self.peek().is_some_and(&predicate) {
+            self.position += 1;
         }
     }
 
-    fn skip_blanks(&mut self) {
-        self.skip(|character| character != '\n' && character.is_ascii_whitespace());
+    fn skip_spaces(&mut self) {
+        self.skip_while(|character| character != '\n' && character.is_ascii_whitespace());
     }
 
     fn number(&mut self) -> Option<usize> {
-        let start = self.at;
-        self.skip(|character| character.is_ascii_digit());
-        let digits: String = self.characters[start..self.at].iter().collect();
+        let start = self.position;
+        self.skip_while(|character| character.is_ascii_digit());
+        let digits: String = self.characters[start..self.position].iter().collect();
         (!digits.is_empty()).then(|| digits.parse().unwrap_or(usize::MAX))
     }
 
-    /// Reads one command. Returns false at the end.
-    fn command(&mut self) -> Read<bool> {
-        self.skip(|character| character == ';' || character.is_ascii_whitespace());
+    /// Parses the next command, comment, or `}`. Returns `false` at the end of the script.
+    fn command(&mut self) -> ParseResult<bool> {
+        self.skip_while(|character| character == ';' || character.is_ascii_whitespace());
         if self.peek().is_none() {
             return Ok(false);
         }
-        let lines = self.lines()?;
-        self.skip_blanks();
+
+        let selector = self.selector()?;
+        self.skip_spaces();
         let is_negated = self.peek() == Some('!');
-        self.skip(|character| character == '!' || character == ' ');
+        self.skip_while(|character| character == '!' || character == ' ');
+
         let Some(name) = self.next() else {
-            return self.wrong("missing command");
+            return self.syntax_error("missing command");
         };
         match name {
-            '#' if lines.is_some() => return self.wrong("comments don't accept any addresses"),
+            '#' if selector.is_some() => {
+                return self.syntax_error("comments don't accept any addresses");
+            }
             '#' => {
-                self.skip(|character| character != '\n');
+                self.skip_while(|character| character != '\n');
                 return Ok(true);
             }
-            '}' if lines.is_some() => return self.wrong("} doesn't want any addresses"),
+            '}' if selector.is_some() => return self.syntax_error("} doesn't want any addresses"),
             '}' => {
-                let Some(block) = self.blocks.pop() else {
-                    return self.wrong("unexpected `}'");
+                let Some(block) = self.open_blocks.pop() else {
+                    return self.syntax_error("unexpected `}'");
                 };
                 self.commands[block].action = Action::Block(self.commands.len());
                 self.end_command()?;
                 return Ok(true);
             }
-            'q' | 'Q' | '=' if matches!(lines, Some(Lines::Range(..))) && name != '=' => {
-                return self.wrong("command only uses one address");
+            'q' | 'Q' if matches!(selector, Some(Selector::Range(..))) => {
+                return self.syntax_error("command only uses one address");
             }
-            '{' => self.blocks.push(self.commands.len()),
+            '{' => self.open_blocks.push(self.commands.len()),
             _ => {}
         }
+
         let action = self.action(name)?;
-        self.commands.push(SedCommand {
-            lines,
+        self.commands.push(Command {
+            selector,
             is_negated,
             action,
         });
         Ok(true)
     }
 
-    fn lines(&mut self) -> Read<Option<Lines>> {
+    fn selector(&mut self) -> ParseResult<Option<Selector>> {
         let Some(first) = self.address()? else {
             return Ok(None);
         };
-        self.skip_blanks();
-        let lines = match self.peek() {
-            Some(',') => {
-                self.at += 1;
-                self.skip_blanks();
-                Lines::Range(first, self.end()?)
-            }
-            _ => Lines::One(first),
+        self.skip_spaces();
+        let selector = if self.eat(',') {
+            self.skip_spaces();
+            Selector::Range(first, self.range_end()?)
+        } else {
+            Selector::Single(first)
         };
-        match lines {
-            Lines::Range(Address::Number(0), End::Matches(_)) => Err(Mistake::Unsupported(
-                "the 0,/…/ address range in sed".to_owned(),
-            )),
-            Lines::One(Address::Number(0)) | Lines::Range(Address::Number(0), _) => {
-                self.at += 1;
-                self.wrong("invalid usage of line address 0")
+
+        match selector {
+            Selector::Range(Address::Number(0), RangeEnd::Regex(_)) => Err(
+                ParseError::Unsupported("the 0,/…/ address range in sed".to_owned()),
+            ),
+            Selector::Single(Address::Number(0)) | Selector::Range(Address::Number(0), _) => {
+                self.position += 1;
+                self.syntax_error("invalid usage of line address 0")
             }
-            lines => Ok(Some(lines)),
+            selector => Ok(Some(selector)),
         }
     }
 
-    fn address(&mut self) -> Read<Option<Address>> {
-        Ok(Some(match self.peek() {
-            Some('$') => {
-                self.at += 1;
-                Address::Last
-            }
-            Some('/' | '\\') => Address::Matches(self.address_regex()?),
-            _ => {
-                let Some(first) = self.number() else {
-                    return Ok(None);
-                };
-                match self.peek() {
-                    Some('~') => {
-                        self.at += 1;
-                        Address::Every {
-                            first,
-                            step: self.number().unwrap_or(0),
-                        }
-                    }
-                    _ => Address::Number(first),
-                }
-            }
-        }))
+    fn address(&mut self) -> ParseResult<Option<Address>> {
+        if self.eat('$') {
+            return Ok(Some(Address::Last));
+        }
+        if matches!(self.peek(), Some('/' | '\\')) {
+            return Ok(Some(Address::Regex(self.address_regex()?)));
+        }
+
+        let Some(first) = self.number() else {
+            return Ok(None);
+        };
+        if self.eat('~') {
+            let step = self.number().unwrap_or(0);
+            return Ok(Some(Address::Step { first, step }));
+        }
+        Ok(Some(Address::Number(first)))
     }
 
-    fn end(&mut self) -> Read<End> {
-        if self.peek() == Some('+') {
-            self.at += 1;
-            return Ok(End::After(self.number().unwrap_or(0)));
+    fn range_end(&mut self) -> ParseResult<RangeEnd> {
+        if self.eat('+') {
+            return Ok(RangeEnd::Offset(self.number().unwrap_or(0)));
         }
         Ok(match self.address()? {
-            Some(Address::Number(number)) => End::Number(number),
-            Some(Address::Last) => End::Last,
-            Some(Address::Matches(regex)) => End::Matches(regex),
-            Some(Address::Every { .. }) | None => {
-                self.at += 1;
-                return self.wrong("unexpected `,'");
+            Some(Address::Number(number)) => RangeEnd::Number(number),
+            Some(Address::Last) => RangeEnd::Last,
+            Some(Address::Regex(regex)) => RangeEnd::Regex(regex),
+            Some(Address::Step { .. }) | None => {
+                self.position += 1;
+                return self.syntax_error("unexpected `,'");
             }
         })
     }
 
-    fn address_regex(&mut self) -> Read<Regex> {
+    /// Parses `/pattern/`, or `\cpatternc` with any delimiter `c`, and an optional `I` flag.
+    fn address_regex(&mut self) -> ParseResult<Regex> {
         let delimiter = match self.next() {
             Some('\\') => self.next(),
             delimiter => delimiter,
         };
-        let Some(written) = delimiter.and_then(|delimiter| self.until(delimiter, true)) else {
-            return self.wrong("unterminated address regex");
+        let Some(pattern) = delimiter.and_then(|delimiter| self.delimited(delimiter, true)) else {
+            return self.syntax_error("unterminated address regex");
         };
-        let ignores_case = self.peek() == Some('I');
-        self.at += usize::from(ignores_case);
-        self.regex(&written, ignores_case)
+        let ignores_case = self.eat('I');
+        self.regex(&pattern, ignores_case)
     }
 
-    /// Reads up to a delimiter, which may stand in the text after a backslash. `None` where there is no delimiter.
-    fn until(&mut self, delimiter: char, is_regex: bool) -> Option<String> {
+    /// Consumes text through the next unescaped `delimiter`, or returns `None` if there isn't one.
+    /// If `is_regex` is set, `\n` and `\t` are expanded too.
+    fn delimited(&mut self, delimiter: char, is_regex: bool) -> Option<String> {
         let mut text = String::new();
         loop {
             match self.next()? {
@@ -309,42 +307,56 @@ impl Reader {
         }
     }
 
-    fn regex(&mut self, written: &str, ignores_case: bool) -> Read<Regex> {
-        if written.is_empty() && self.last_regex.is_none() {
-            return Err(Mistake::At(0, "no previous regular expression".to_owned()));
+    /// Consumes the `/first/second/` part of an `s` or `y` command, with any delimiter. Returns
+    /// `None` if it's unterminated.
+    fn delimited_pair(&mut self, is_second_regex: bool) -> Option<(String, String)> {
+        let delimiter = self.next()?;
+        let first = self.delimited(delimiter, true)?;
+        let second = self.delimited(delimiter, is_second_regex)?;
+        Some((first, second))
+    }
+
+    fn regex(&mut self, pattern: &str, ignores_case: bool) -> ParseResult<Regex> {
+        if pattern.is_empty() && self.last_regex.is_none() {
+            return Err(ParseError::Syntax(
+                0,
+                "no previous regular expression".to_owned(),
+            ));
         }
-        // The text of the expression is all that is known of it later.
+
+        // Use an inline flag, because only the pattern's source is saved for later reuse.
         let flags = if ignores_case { "(?i)" } else { "" };
-        let translated = translate(written, self.syntax);
+        let translated = translate(pattern, self.syntax);
         match translated.and_then(|expression| compile(&format!("{flags}{expression}"), false)) {
             Ok(regex) => {
-                if !written.is_empty() {
+                if !pattern.is_empty() {
                     self.last_regex = Some(regex.clone());
                 }
                 Ok(regex)
             }
-            Err(Wrong::Invalid(words)) => self.wrong(words),
-            Err(Wrong::Unsupported) => Err(Mistake::Unsupported(
+            Err(Wrong::Invalid(message)) => self.syntax_error(message),
+            Err(Wrong::Unsupported) => Err(ParseError::Unsupported(
                 r"sed patterns with backreferences such as \1".to_owned(),
             )),
         }
     }
 
-    fn action(&mut self, name: char) -> Read<Action> {
+    fn action(&mut self, name: char) -> ParseResult<Action> {
         let action = match name {
+            // The real index is filled in at the closing `}`.
             '{' => return Ok(Action::Block(0)),
             's' => Action::Substitute(self.substitution()?),
-            'y' => Action::Translate(self.translation()?),
+            'y' => Action::Transliterate(self.transliteration()?),
             'd' => Action::Delete,
             'p' => Action::Print,
-            '=' => Action::PrintNumber,
+            '=' => Action::PrintLineNumber,
             'n' => Action::Next,
-            'N' => Action::Join,
+            'N' => Action::AppendNext,
             'a' => return self.text().map(Action::Append),
             'i' => return self.text().map(Action::Insert),
             'c' => return self.text().map(Action::Change),
             'q' | 'Q' => {
-                self.skip_blanks();
+                self.skip_spaces();
                 let status = self.number().map_or(0, |status| i32::from(status as u8));
                 Action::Quit {
                     status,
@@ -353,46 +365,47 @@ impl Reader {
             }
             ':' | 'b' | 't' | 'T' | 'D' | 'P' | 'h' | 'H' | 'g' | 'G' | 'x' | 'l' | 'r' | 'R'
             | 'w' | 'W' | 'e' | 'F' | 'v' | 'z' => {
-                return Err(Mistake::Unsupported(format!("the {name} command in sed")));
+                return Err(ParseError::Unsupported(format!(
+                    "the {name} command in sed"
+                )));
             }
-            _ => return self.wrong(format!("unknown command: `{name}'")),
+            _ => return self.syntax_error(format!("unknown command: `{name}'")),
         };
         self.end_command()?;
         Ok(action)
     }
 
-    /// Checks that a command ends here.
-    fn end_command(&mut self) -> Read<()> {
-        self.skip_blanks();
+    /// Consumes the `;` or newline after a command, and fails if other text comes first.
+    fn end_command(&mut self) -> ParseResult<()> {
+        self.skip_spaces();
         match self.peek() {
             None | Some('#' | '}') => Ok(()),
-            Some(character) => {
-                self.at += 1;
-                if matches!(character, ';' | '\n') {
-                    Ok(())
-                } else {
-                    self.wrong("extra characters after command")
-                }
+            Some(';' | '\n') => {
+                self.position += 1;
+                Ok(())
+            }
+            Some(_) => {
+                self.position += 1;
+                self.syntax_error("extra characters after command")
             }
         }
     }
 
-    /// Reads the text of `a`, `i` and `c`, up to the end of its last line.
-    fn text(&mut self) -> Read<String> {
-        self.skip_blanks();
+    /// Parses the text argument of `a`, `i`, or `c`, which ends at the first unescaped newline.
+    fn text(&mut self) -> ParseResult<String> {
+        self.skip_spaces();
         if self.peek().is_none() {
-            return self.wrong("expected \\ after `a', `c' or `i'");
+            return self.syntax_error("expected \\ after `a', `c' or `i'");
         }
-        if self.peek() == Some('\\') {
-            self.at += 1;
-            let start = self.at;
-            self.skip_blanks();
-            // Blanks after the backslash belong to the text, unless the line ends there.
-            match self.peek() {
-                Some('\n') => self.at += 1,
-                _ => self.at = start,
+        if self.eat('\\') {
+            // Spaces after the backslash are part of the text, unless nothing else is on the line.
+            let start = self.position;
+            self.skip_spaces();
+            if !self.eat('\n') {
+                self.position = start;
             }
         }
+
         let mut text = String::new();
         loop {
             match self.next() {
@@ -409,87 +422,93 @@ impl Reader {
         Ok(text)
     }
 
-    fn substitution(&mut self) -> Read<Substitution> {
-        let both = self.next().and_then(|delimiter| {
-            Some((self.until(delimiter, true)?, self.until(delimiter, false)?))
-        });
-        let Some((written, by)) = both else {
-            return self.wrong("unterminated `s' command");
+    fn substitution(&mut self) -> ParseResult<Substitution> {
+        let Some((pattern, replacement)) = self.delimited_pair(false) else {
+            return self.syntax_error("unterminated `s' command");
         };
-        let (mut first, mut all, mut prints, mut ignores_case) = (None, false, false, false);
+
+        let mut occurrence = None;
+        let mut is_global = false;
+        let mut prints = false;
+        let mut ignores_case = false;
         loop {
             match self.peek() {
-                Some('g') if all => {
-                    self.at += 1;
-                    return self.wrong("multiple `g' options to `s' command");
+                Some('g') if is_global => {
+                    self.position += 1;
+                    return self.syntax_error("multiple `g' options to `s' command");
                 }
-                Some('g') => all = true,
+                Some('g') => is_global = true,
                 Some('p') => prints = true,
                 Some('i' | 'I') => ignores_case = true,
                 Some('0'..='9') => {
-                    first = self.number();
-                    if first == Some(0) {
-                        return self.wrong("number option to `s' command may not be zero");
+                    occurrence = self.number();
+                    if occurrence == Some(0) {
+                        return self.syntax_error("number option to `s' command may not be zero");
                     }
                     continue;
                 }
                 Some(other @ ('e' | 'm' | 'M' | 'w')) => {
-                    return Err(Mistake::Unsupported(format!(
+                    return Err(ParseError::Unsupported(format!(
                         "the {other} flag of sed's s command"
                     )));
                 }
                 None | Some('#' | '}' | ';' | '\n' | ' ') => break,
                 Some(_) => {
-                    self.at += 1;
-                    return self.wrong("unknown option to `s'");
+                    self.position += 1;
+                    return self.syntax_error("unknown option to `s'");
                 }
             }
-            self.at += 1;
+            self.position += 1;
         }
-        let regex = self.regex(&written, ignores_case)?;
-        let by = parts(&by)?;
-        // An empty expression stands for another one, which has the groups.
-        let groups = self.last_regex.as_ref().map_or(1, Regex::captures_len);
-        if let Some(group) = by.iter().find_map(|part| match part {
-            Part::Group(group) if *group >= groups => Some(group),
-            _ => None,
-        }) {
-            return self.wrong(format!("invalid reference \\{group} on `s' command's RHS"));
+
+        let regex = self.regex(&pattern, ignores_case)?;
+        let replacement = parse_replacement(&replacement)?;
+
+        // Check against `last_regex`, since an empty pattern uses the previous pattern's groups.
+        let group_count = self.last_regex.as_ref().map_or(1, Regex::captures_len);
+        for part in &replacement {
+            if let ReplacementPart::Group(group) = part
+                && *group >= group_count
+            {
+                return self
+                    .syntax_error(format!("invalid reference \\{group} on `s' command's RHS"));
+            }
         }
+
         Ok(Substitution {
             regex,
-            by,
-            first: first.unwrap_or(1),
-            all,
+            replacement,
+            occurrence: occurrence.unwrap_or(1),
+            is_global,
             prints,
         })
     }
 
-    fn translation(&mut self) -> Read<Vec<(char, char)>> {
-        let both = self.next().and_then(|delimiter| {
-            Some((self.until(delimiter, true)?, self.until(delimiter, true)?))
-        });
-        let Some((from, to)) = both else {
-            return self.wrong("unterminated `y' command");
+    fn transliteration(&mut self) -> ParseResult<Vec<(char, char)>> {
+        let Some((from, to)) = self.delimited_pair(true) else {
+            return self.syntax_error("unterminated `y' command");
         };
-        let [from, to] = [from, to].map(|text| text.replace(r"\\", r"\"));
+        let from = from.replace(r"\\", r"\");
+        let to = to.replace(r"\\", r"\");
         if from.chars().count() != to.chars().count() {
-            return self.wrong("strings for `y' command are different lengths");
+            return self.syntax_error("strings for `y' command are different lengths");
         }
         Ok(from.chars().zip(to.chars()).collect())
     }
 }
 
-/// Reads what replaces a match.
-fn parts(written: &str) -> Read<Vec<Part>> {
-    let (mut parts, mut text, mut rest) = (Vec::new(), String::new(), written.chars());
+/// Splits the replacement of an `s` command into literal text and references to groups.
+fn parse_replacement(source: &str) -> ParseResult<Vec<ReplacementPart>> {
+    let mut parts = Vec::new();
+    let mut text = String::new();
+    let mut rest = source.chars();
     while let Some(character) = rest.next() {
         let group = match character {
             '&' => 0,
             '\\' => match rest.next() {
                 Some(digit @ '0'..='9') => digit as usize - '0' as usize,
                 Some(letter @ ('L' | 'U' | 'l' | 'u' | 'E')) => {
-                    return Err(Mistake::Unsupported(format!(
+                    return Err(ParseError::Unsupported(format!(
                         "the \\{letter} escape in sed"
                     )));
                 }
@@ -511,8 +530,11 @@ fn parts(written: &str) -> Read<Vec<Part>> {
                 continue;
             }
         };
-        parts.extend([Part::Text(std::mem::take(&mut text)), Part::Group(group)]);
+        parts.extend([
+            ReplacementPart::Text(std::mem::take(&mut text)),
+            ReplacementPart::Group(group),
+        ]);
     }
-    parts.push(Part::Text(text));
+    parts.push(ReplacementPart::Text(text));
     Ok(parts)
 }
