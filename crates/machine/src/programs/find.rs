@@ -1,4 +1,8 @@
-//! `find`: files below a folder, and what is to be done with each.
+//! `find`, which walks directory trees and evaluates an expression for each file.
+//!
+//! `-exec` has to wait for another process, so evaluation can be suspended partway through a file.
+//! To resume, `find` evaluates the expression again from the start, using the recorded result of
+//! each action that has already run.
 
 use std::collections::VecDeque;
 
@@ -17,60 +21,72 @@ use crate::{
     support::{walk::below, wording},
 };
 
-/// `find`.
 #[derive(Clone, Debug, Default, PartialEq, Serialize, Deserialize)]
 pub struct Find {
-    /// The conditions and actions, as typed.
+    /// The arguments that follow the starting paths. They're parsed again after each command.
     expression: Vec<String>,
-    /// The files that are left.
-    found: VecDeque<File>,
-    /// How the actions for the first of them have ended so far.
-    done: Vec<bool>,
-    /// Files for the commands that take many at once, by the place of the command.
-    gathered: Vec<(usize, String)>,
+    /// The files that haven't been fully processed. The first is the current file.
+    #[serde(rename = "found")]
+    pending: VecDeque<File>,
+    /// Whether each action that has already run for the current file succeeded.
+    #[serde(rename = "done")]
+    action_results: Vec<bool>,
+    /// The paths collected for `-exec ... {} +`, each with its command's index in `expression`.
+    #[serde(rename = "gathered")]
+    batched_paths: Vec<(usize, String)>,
     status: i32,
 }
 
-/// A file or folder that was found.
+/// A file or directory that the walk reached.
 #[derive(Clone, Debug, Default, PartialEq, Serialize, Deserialize)]
 struct File {
-    written: String,
+    /// The path as `find` prints it, which begins with the starting path as the user typed it.
+    #[serde(rename = "written")]
+    path: String,
     depth: usize,
-    /// Nobody may see it, or there is none.
+    /// Set if the file doesn't exist or the user can't reach it.
     is_missing: bool,
-    /// Why it could not be read.
-    complaint: Option<String>,
+    /// The error to report if the file couldn't be found or the directory couldn't be listed.
+    #[serde(rename = "complaint")]
+    error: Option<String>,
 }
 
-/// Conditions of a real `find` that are not here.
-const MISSING: &str = "amin anewer atime cmin cnewer ctime daystart delete depth executable false fls follow fprint \
-                       fprint0 fprintf fstype gid group ilname inum ipath iregex links lname ls mmin mount mtime newer \
-                       nogroup noleaf nouser ok okdir perm printf prune quit readable regex regextype samefile size true \
-                       uid used wholename writable xdev xtype execdir L P H O";
+/// GNU `find`'s tests, actions, and options that aren't implemented, without their leading `-`.
+const UNSUPPORTED_NAMES: &str = "\
+    amin anewer atime cmin cnewer ctime daystart delete depth executable false fls follow fprint \
+    fprint0 fprintf fstype gid group ilname inum ipath iregex links lname ls mmin mount mtime \
+    newer nogroup noleaf nouser ok okdir perm printf prune quit readable regex regextype samefile \
+    size true uid used wholename writable xdev xtype execdir L P H O";
 
-/// A condition or an action.
-enum Test {
+/// A node in a `find` expression: a test, an action, or an operator.
+enum Predicate {
+    /// `-name`, `-iname`, or `-path`.
     Name {
         pattern: Pattern,
         is_path: bool,
         ignores_case: bool,
     },
-    Kind(char),
+    Type(char),
     User(String),
     Empty,
-    MinimumDepth(usize),
+    MinDepth(usize),
     Always,
+    /// `-print` or `-print0`, with the character that follows each path.
     Print(char),
-    /// A command, and its place in the expression if it takes many files at once.
-    Run(Vec<String>, Option<usize>),
-    Not(Box<Test>),
-    And(Box<Test>, Box<Test>),
-    Or(Box<Test>, Box<Test>),
+    /// `-exec command ;`, which runs the command for each file.
+    Exec(Vec<String>),
+    /// `-exec command {} +`, which runs the command once at the end. This holds the command's index
+    /// in the expression.
+    ExecBatch(usize),
+    Not(Box<Predicate>),
+    And(Box<Predicate>, Box<Predicate>),
+    Or(Box<Predicate>, Box<Predicate>),
 }
 
-/// Why there is no expression.
-enum Mistake {
-    Wrong(String),
+enum ParseError {
+    /// The expression is malformed. The string is GNU `find`'s error message.
+    Invalid(String),
+    /// The expression uses a feature that the simulator lacks.
     Unsupported(String),
 }
 
@@ -87,7 +103,7 @@ impl Run for Find {
             Event::ProgramsEnded(INTERRUPTED) | Event::Interrupt => {
                 return Outcome::Ended(INTERRUPTED);
             }
-            Event::ProgramsEnded(status) => self.done.push(status == 0),
+            Event::ProgramsEnded(status) => self.action_results.push(status == 0),
             _ => return Outcome::Running,
         }
         self.proceed(context)
@@ -95,362 +111,421 @@ impl Run for Find {
 }
 
 impl Find {
+    /// Validates the expression and lists every file under the starting paths.
     fn start(&mut self, arguments: &[String], context: &mut ProgramContext) -> Result<(), i32> {
-        let is_expression = |word: &String| {
-            word.len() > 1 && word.starts_with('-') || ["(", "!"].contains(&&**word)
-        };
-        let count = arguments
+        let starts_expression =
+            |word: &String| (word.len() > 1 && word.starts_with('-')) || word == "(" || word == "!";
+        let root_count = arguments
             .iter()
-            .position(is_expression)
+            .position(starts_expression)
             .unwrap_or(arguments.len());
-        let (starts, expression) = arguments.split_at(count);
+        let (roots, expression) = arguments.split_at(root_count);
+
         self.expression = expression.to_vec();
-        let mut reader = Reader::new(expression);
-        if let Err(mistake) = reader.read() {
-            return Err(match mistake {
-                Mistake::Unsupported(what) => context.report_unsupported(&what),
-                Mistake::Wrong(words) => {
-                    context.error_line(&format!("find: {words}"));
-                    context.refuse("find", "usage");
-                    1
-                }
-            });
+        let mut parser = Parser::new(expression);
+        match parser.parse() {
+            Ok(_) => {}
+            Err(ParseError::Unsupported(feature)) => {
+                return Err(context.report_unsupported(&feature));
+            }
+            Err(ParseError::Invalid(message)) => {
+                context.error_line(&format!("find: {message}"));
+                context.refuse("find", "usage");
+                return Err(1);
+            }
         }
-        let here = [".".to_owned()];
-        for start in if starts.is_empty() { &here } else { starts } {
-            for found in below(start, reader.depth_max, context) {
+
+        let default_roots = [".".to_owned()];
+        let roots = if roots.is_empty() {
+            &default_roots
+        } else {
+            roots
+        };
+        for root in roots {
+            for found in below(root, parser.max_depth, context) {
                 let path = context.resolve(&found.written);
                 let exists =
                     path.parts().is_empty() || context.files().find(&path, &context.user).is_ok();
-                self.found.push_back(File {
-                    written: found.written,
+                self.pending.push_back(File {
+                    path: found.written,
                     depth: found.depth,
                     is_missing: !exists,
-                    complaint: found.failure.map(|error| wording::linux(error).to_owned()),
+                    error: found.failure.map(|error| wording::linux(error).to_owned()),
                 });
             }
         }
         Ok(())
     }
 
-    /// Goes through the files, up to the next command.
+    /// Processes files until there's a command to wait for or nothing is left to do.
     fn proceed(&mut self, context: &mut ProgramContext) -> Outcome {
-        let expression = self.expression.clone();
-        let Ok(test) = Reader::new(&expression).read() else {
+        let Ok(predicate) = Parser::new(&self.expression).parse() else {
             return Outcome::Ended(1);
         };
-        while let Some(File {
-            written,
-            depth,
-            is_missing,
-            complaint,
-        }) = self.found.front().cloned()
-        {
-            if !is_missing
-                && self
-                    .check(&test, &written, depth, &mut 0, context)
-                    .is_none()
-            {
+
+        while let Some(file) = self.pending.front().cloned() {
+            if !file.is_missing && self.evaluate(&predicate, &file, &mut 0, context).is_none() {
                 return Outcome::Running;
             }
-            if let Some(words) = complaint {
-                context.error_line(&format!("find: ‘{}’: {words}", written));
+            if let Some(message) = file.error {
+                context.error_line(&format!("find: ‘{}’: {message}", file.path));
                 self.status = 1;
             }
-            self.found.pop_front();
-            self.done.clear();
+            self.pending.pop_front();
+            self.action_results.clear();
         }
-        match self.gathered.first().map(|(place, _)| *place) {
-            Some(place) => {
-                let (files, others): (Vec<_>, Vec<_>) =
-                    self.gathered.drain(..).partition(|(own, _)| *own == place);
-                self.gathered = others;
-                let words = expression[place..]
-                    .iter()
-                    .take_while(|word| *word != "{}")
-                    .cloned();
-                let command: Vec<String> = words
-                    .chain(files.into_iter().map(|(_, file)| file))
-                    .collect();
-                match start(&command, context) {
-                    true => Outcome::Running,
-                    false => self.proceed(context),
-                }
+
+        while let Some(command) = self.take_batched_command() {
+            if launch_command(&command, context) {
+                return Outcome::Running;
             }
-            None => Outcome::Ended(self.status),
         }
+        Outcome::Ended(self.status)
     }
 
-    /// Returns true if a file meets a condition; `None` where a command has to run first. Actions before `at` are done.
-    fn check(
+    /// Builds the next `-exec ... {} +` command line from the paths that were collected for it.
+    fn take_batched_command(&mut self) -> Option<Vec<String>> {
+        let command_index = self.batched_paths.first()?.0;
+        let (batch, remaining): (Vec<_>, Vec<_>) = self
+            .batched_paths
+            .drain(..)
+            .partition(|(index, _)| *index == command_index);
+        self.batched_paths = remaining;
+
+        let command = self.expression[command_index..]
+            .iter()
+            .take_while(|word| *word != "{}")
+            .cloned()
+            .chain(batch.into_iter().map(|(_, path)| path))
+            .collect();
+        Some(command)
+    }
+
+    /// Evaluates `predicate` for `file`. Returns `None` if it launched a command and has to wait.
+    ///
+    /// `action_count` counts the actions reached in this pass. An action that already has an entry
+    /// in `action_results` doesn't run again.
+    fn evaluate(
         &mut self,
-        test: &Test,
-        written: &str,
-        depth: usize,
-        at: &mut usize,
+        predicate: &Predicate,
+        file: &File,
+        action_count: &mut usize,
         context: &mut ProgramContext,
     ) -> Option<bool> {
-        let path = context.resolve(written);
+        let path = context.resolve(&file.path);
         let entry = context.files().find(&path, &context.user).ok();
         let is_folder = entry.is_none_or(Entry::is_folder);
-        let is_met = match test {
-            Test::Always => true,
-            Test::Name {
+
+        let is_match = match predicate {
+            Predicate::Always => true,
+            Predicate::Name {
                 pattern,
                 is_path,
                 ignores_case,
             } => {
-                let name = written
-                    .trim_end_matches('/')
-                    .rsplit('/')
-                    .next()
-                    .filter(|name| !name.is_empty())
-                    .unwrap_or("/");
-                let name = if *is_path { written } else { name };
-                pattern.matches(&if *ignores_case {
-                    name.to_lowercase()
+                let name = if *is_path {
+                    &file.path
                 } else {
-                    name.to_owned()
-                })
+                    base_name(&file.path)
+                };
+                if *ignores_case {
+                    pattern.matches(&name.to_lowercase())
+                } else {
+                    pattern.matches(name)
+                }
             }
-            Test::Kind(kind) => *kind == if is_folder { 'd' } else { 'f' },
-            Test::User(user) => entry.map_or("root", |entry| &entry.owner) == user,
-            Test::Empty if is_folder => context
+            Predicate::Type(letter) => *letter == if is_folder { 'd' } else { 'f' },
+            Predicate::User(user) => entry.map_or("root", |entry| &entry.owner) == user,
+            Predicate::Empty if is_folder => context
                 .files()
                 .list(&path, &context.user)
                 .is_ok_and(|entries| entries.is_empty()),
-            Test::Empty => entry.is_some_and(|entry| {
+            Predicate::Empty => entry.is_some_and(|entry| {
                 entry.size() == 0 && !matches!(entry.contents, Contents::Folder)
             }),
-            Test::MinimumDepth(least) => depth >= *least,
-            Test::Not(test) => !self.check(test, written, depth, at, context)?,
-            Test::And(one, other) => {
-                self.check(one, written, depth, at, context)?
-                    && self.check(other, written, depth, at, context)?
+            Predicate::MinDepth(min_depth) => file.depth >= *min_depth,
+            Predicate::Not(inner) => !self.evaluate(inner, file, action_count, context)?,
+            Predicate::And(left, right) => {
+                self.evaluate(left, file, action_count, context)?
+                    && self.evaluate(right, file, action_count, context)?
             }
-            Test::Or(one, other) => {
-                self.check(one, written, depth, at, context)?
-                    || self.check(other, written, depth, at, context)?
+            Predicate::Or(left, right) => {
+                self.evaluate(left, file, action_count, context)?
+                    || self.evaluate(right, file, action_count, context)?
             }
-            Test::Print(_) | Test::Run(..) => {
-                *at += 1;
-                if self.done.len() < *at {
-                    self.act(test, written, context)?;
+            Predicate::Print(_) | Predicate::Exec(_) | Predicate::ExecBatch(_) => {
+                *action_count += 1;
+                if self.action_results.len() < *action_count {
+                    self.run_action(predicate, &file.path, context)?;
                 }
-                self.done[*at - 1]
+                self.action_results[*action_count - 1]
             }
         };
-        Some(is_met)
+        Some(is_match)
     }
 
-    /// Does something with a file. Returns `None` where a command runs.
-    fn act(&mut self, action: &Test, written: &str, context: &mut ProgramContext) -> Option<()> {
-        let succeeds = match action {
-            Test::Print(end) => {
-                context.print(&format!("{written}{end}"));
+    /// Runs an action and records its result. Returns `None` if it launched a command, in which
+    /// case the result is recorded when the command exits.
+    fn run_action(
+        &mut self,
+        action: &Predicate,
+        path: &str,
+        context: &mut ProgramContext,
+    ) -> Option<()> {
+        let succeeded = match action {
+            Predicate::Print(terminator) => {
+                context.print(&format!("{path}{terminator}"));
                 true
             }
-            Test::Run(_, Some(place)) => {
-                self.gathered.push((*place, written.into()));
+            Predicate::ExecBatch(command_index) => {
+                self.batched_paths.push((*command_index, path.into()));
                 true
             }
-            Test::Run(command, None) => {
-                let command: Vec<String> = command
+            Predicate::Exec(template) => {
+                let command: Vec<String> = template
                     .iter()
-                    .map(|word| word.replace("{}", written))
+                    .map(|word| word.replace("{}", path))
                     .collect();
-                if start(&command, context) {
+                if launch_command(&command, context) {
                     return None;
                 }
                 false
             }
             _ => true,
         };
-        self.done.push(succeeds);
+        self.action_results.push(succeeded);
         Some(())
     }
 }
 
-/// Starts a command. Returns false if that cannot be started, which was said then.
-fn start(command: &[String], context: &mut ProgramContext) -> bool {
-    let complaint = |name: &str, why: NotStarted| match why {
+/// Returns the last component of `path`, or `/` for the root directory.
+fn base_name(path: &str) -> &str {
+    path.trim_end_matches('/')
+        .rsplit('/')
+        .next()
+        .filter(|name| !name.is_empty())
+        .unwrap_or("/")
+}
+
+/// Launches `command`, or prints an error and returns `false` if it can't be started.
+fn launch_command(command: &[String], context: &mut ProgramContext) -> bool {
+    let describe_failure = |name: &str, reason: NotStarted| match reason {
         NotStarted::File(error) => format!("find: ‘{name}’: {}", wording::linux(error)),
         _ => format!("find: ‘{name}’: No such file or directory"),
     };
-    launch::start(command, None, Vec::new(), context, complaint);
+    launch::start(command, None, Vec::new(), context, describe_failure);
     context.launch.is_some()
 }
 
-/// Conditions within each other.
-const DEPTH_MAX: usize = 50;
+/// The maximum nesting of parentheses and `!`, which bounds the parser's stack use.
+const MAX_NESTING: usize = 50;
 
-/// Reads an expression.
-struct Reader<'a> {
+/// A recursive descent parser for `find` expressions.
+struct Parser<'a> {
     words: &'a [String],
-    at: usize,
-    depth: usize,
-    depth_max: usize,
+    position: usize,
+    nesting: usize,
+    /// The value of `-maxdepth`, which limits the walk instead of testing each file.
+    max_depth: usize,
     has_action: bool,
 }
 
-impl<'a> Reader<'a> {
+impl<'a> Parser<'a> {
     fn new(words: &'a [String]) -> Self {
         Self {
             words,
-            at: 0,
-            depth: 0,
-            depth_max: usize::MAX,
+            position: 0,
+            nesting: 0,
+            max_depth: usize::MAX,
             has_action: false,
         }
     }
 
-    fn read(&mut self) -> Result<Test, Mistake> {
-        let test = if self.words.is_empty() {
-            Test::Always
+    /// Parses the whole expression, and appends `-print` if it has no action.
+    fn parse(&mut self) -> Result<Predicate, ParseError> {
+        let predicate = if self.words.is_empty() {
+            Predicate::Always
         } else {
-            self.any()?
+            self.or_expression()?
         };
-        match self.words.get(self.at) {
-            Some(_) => Err(Mistake::Wrong(
+        match self.peek() {
+            Some(_) => Err(ParseError::Invalid(
                 "invalid expression; you have too many ')'".to_owned(),
             )),
-            None if self.has_action => Ok(test),
-            None => Ok(Test::And(Box::new(test), Box::new(Test::Print('\n')))),
+            None if self.has_action => Ok(predicate),
+            None => Ok(Predicate::And(
+                Box::new(predicate),
+                Box::new(Predicate::Print('\n')),
+            )),
         }
     }
 
-    fn takes(&mut self, words: &[&str]) -> bool {
-        let is_there = self
-            .words
-            .get(self.at)
-            .is_some_and(|word| words.contains(&&**word));
-        self.at += usize::from(is_there);
-        is_there
+    fn peek(&self) -> Option<&'a str> {
+        self.words.get(self.position).map(String::as_str)
     }
 
-    fn any(&mut self) -> Result<Test, Mistake> {
-        let mut test = self.all()?;
-        while self.takes(&["-o", "-or"]) {
-            test = Test::Or(Box::new(test), Box::new(self.all()?));
+    /// Consumes the next word if it's one of `spellings`. Returns `true` if it did.
+    fn eat(&mut self, spellings: &[&str]) -> bool {
+        let is_next = self.peek().is_some_and(|word| spellings.contains(&word));
+        if is_next {
+            self.position += 1;
         }
-        Ok(test)
+        is_next
     }
 
-    fn all(&mut self) -> Result<Test, Mistake> {
-        let mut test = self.one()?;
-        while self.takes(&["-a", "-and"])
+    fn or_expression(&mut self) -> Result<Predicate, ParseError> {
+        let mut predicate = self.and_expression()?;
+        while self.eat(&["-o", "-or"]) {
+            predicate = Predicate::Or(Box::new(predicate), Box::new(self.and_expression()?));
+        }
+        Ok(predicate)
+    }
+
+    fn and_expression(&mut self) -> Result<Predicate, ParseError> {
+        let mut predicate = self.primary()?;
+        // Adjacent predicates are joined by an implicit `-a`.
+        while self.eat(&["-a", "-and"])
             || self
-                .words
-                .get(self.at)
-                .is_some_and(|word| ![")", "-o", "-or"].contains(&&**word))
+                .peek()
+                .is_some_and(|word| !matches!(word, ")" | "-o" | "-or"))
         {
-            test = Test::And(Box::new(test), Box::new(self.one()?));
+            predicate = Predicate::And(Box::new(predicate), Box::new(self.primary()?));
         }
-        Ok(test)
+        Ok(predicate)
     }
 
-    fn argument(&mut self, name: &str) -> Result<&'a str, Mistake> {
-        self.at += 1;
-        let argument = self.words.get(self.at - 1).map(String::as_str);
-        argument.ok_or_else(|| Mistake::Wrong(format!("missing argument to `{name}'")))
+    /// Consumes the required argument of the predicate called `name`.
+    fn argument(&mut self, name: &str) -> Result<&'a str, ParseError> {
+        let argument = self.peek();
+        self.position += 1;
+        argument.ok_or_else(|| ParseError::Invalid(format!("missing argument to `{name}'")))
     }
 
-    fn one(&mut self) -> Result<Test, Mistake> {
-        self.depth += 1;
-        if self.depth > DEPTH_MAX {
-            return Err(Mistake::Unsupported(
+    fn primary(&mut self) -> Result<Predicate, ParseError> {
+        self.nesting += 1;
+        if self.nesting > MAX_NESTING {
+            return Err(ParseError::Unsupported(
                 "find expressions nested this deeply".to_owned(),
             ));
         }
-        let Some(name) = self.words.get(self.at).map(String::as_str) else {
-            return Err(Mistake::Wrong(
+
+        let Some(name) = self.peek() else {
+            return Err(ParseError::Invalid(
                 "invalid expression; I was expecting to find something after it.".to_owned(),
             ));
         };
-        self.at += 1;
-        let test = match name {
-            "!" | "-not" => Test::Not(Box::new(self.one()?)),
+        self.position += 1;
+
+        let predicate = match name {
+            "!" | "-not" => Predicate::Not(Box::new(self.primary()?)),
             "(" => {
-                let test = self.any()?;
-                if !self.takes(&[")"]) {
-                    let words = "invalid expression; I was expecting to find a ')' somewhere but did not see one.";
-                    return Err(Mistake::Wrong(words.to_owned()));
+                let predicate = self.or_expression()?;
+                if !self.eat(&[")"]) {
+                    let message = "invalid expression; I was expecting to find a ')' somewhere \
+                                   but did not see one.";
+                    return Err(ParseError::Invalid(message.to_owned()));
                 }
-                test
+                predicate
             }
+            _ => self.test_or_action(name)?,
+        };
+        self.nesting -= 1;
+        Ok(predicate)
+    }
+
+    /// Parses the arguments of the test, action, or option called `name`.
+    fn test_or_action(&mut self, name: &str) -> Result<Predicate, ParseError> {
+        Ok(match name {
             "-name" | "-iname" | "-path" => {
-                let (written, ignores_case) = (self.argument(name)?, name == "-iname");
+                let glob = self.argument(name)?;
+                let ignores_case = name == "-iname";
                 let pattern = Pattern::new(&if ignores_case {
-                    written.to_lowercase()
+                    glob.to_lowercase()
                 } else {
-                    written.to_owned()
+                    glob.to_owned()
                 });
-                Test::Name {
+                Predicate::Name {
                     pattern,
                     is_path: name == "-path",
                     ignores_case,
                 }
             }
             "-type" => match self.argument(name)? {
-                "f" => Test::Kind('f'),
-                "d" => Test::Kind('d'),
-                // There are no links, pipes and devices.
-                "b" | "c" | "l" | "p" | "s" => Test::Kind('l'),
+                "f" => Predicate::Type('f'),
+                "d" => Predicate::Type('d'),
+                // The file system has no links, pipes, sockets, or devices, so these never match.
+                "b" | "c" | "l" | "p" | "s" => Predicate::Type('l'),
                 other => {
-                    return Err(Mistake::Wrong(format!(
+                    return Err(ParseError::Invalid(format!(
                         "Unknown argument to -type: {other}"
                     )));
                 }
             },
-            "-user" => Test::User(self.argument(name)?.to_owned()),
-            "-empty" => Test::Empty,
+            "-user" => Predicate::User(self.argument(name)?.to_owned()),
+            "-empty" => Predicate::Empty,
             "-maxdepth" | "-mindepth" => {
-                let written = self.argument(name)?;
-                let words = format!(
-                    "Expected a positive decimal integer argument to {name}, but got ‘{written}’"
-                );
-                let depth = written.parse().map_err(|_| Mistake::Wrong(words))?;
+                let argument = self.argument(name)?;
+                let Ok(depth) = argument.parse() else {
+                    return Err(ParseError::Invalid(format!(
+                        "Expected a positive decimal integer argument to {name}, \
+                         but got ‘{argument}’"
+                    )));
+                };
                 if name == "-mindepth" {
-                    Test::MinimumDepth(depth)
+                    Predicate::MinDepth(depth)
                 } else {
-                    self.depth_max = depth;
-                    Test::Always
+                    self.max_depth = depth;
+                    Predicate::Always
                 }
             }
             "-print" | "-print0" => {
                 self.has_action = true;
-                Test::Print(if name == "-print" { '\n' } else { '\0' })
+                Predicate::Print(if name == "-print" { '\n' } else { '\0' })
             }
             "-exec" => {
                 self.has_action = true;
-                let (start, words) = (self.at, &self.words[self.at..]);
-                let is_end = |index: &usize| {
-                    words[*index] == ";"
-                        || *index > 0 && words[*index] == "+" && words[index - 1] == "{}"
-                };
-                let end = (0..words.len()).find(is_end).filter(|end| *end > 0);
-                let end =
-                    end.ok_or_else(|| Mistake::Wrong("missing argument to `-exec'".to_owned()))?;
-                self.at += end + 1;
-                Test::Run(words[..end].to_vec(), (words[end] == "+").then_some(start))
+                self.exec()?
             }
-            other
-                if MISSING
-                    .split_whitespace()
-                    .any(|word| other.strip_prefix('-') == Some(word)) =>
-            {
-                return Err(Mistake::Unsupported(format!("find {other}")));
+            other if is_unsupported(other) => {
+                return Err(ParseError::Unsupported(format!("find {other}")));
             }
             other if other.starts_with('-') => {
-                return Err(Mistake::Wrong(format!("unknown predicate `{other}'")));
+                return Err(ParseError::Invalid(format!("unknown predicate `{other}'")));
             }
             other => {
-                return Err(Mistake::Wrong(format!(
+                return Err(ParseError::Invalid(format!(
                     "paths must precede expression: {other}"
                 )));
             }
-        };
-        self.depth -= 1;
-        Ok(test)
+        })
     }
+
+    /// Parses the command after `-exec`, through its closing `;` or `{} +`.
+    fn exec(&mut self) -> Result<Predicate, ParseError> {
+        let command_index = self.position;
+        let words = &self.words[command_index..];
+        let is_terminator = |index: usize| {
+            words[index] == ";" || (index > 0 && words[index] == "+" && words[index - 1] == "{}")
+        };
+        let Some(end @ 1..) = (0..words.len()).find(|index| is_terminator(*index)) else {
+            return Err(ParseError::Invalid(
+                "missing argument to `-exec'".to_owned(),
+            ));
+        };
+
+        self.position += end + 1;
+        Ok(if words[end] == "+" {
+            Predicate::ExecBatch(command_index)
+        } else {
+            Predicate::Exec(words[..end].to_vec())
+        })
+    }
+}
+
+fn is_unsupported(word: &str) -> bool {
+    word.strip_prefix('-').is_some_and(|name| {
+        UNSUPPORTED_NAMES
+            .split_whitespace()
+            .any(|unsupported| unsupported == name)
+    })
 }

@@ -1,4 +1,7 @@
-//! `grep`, `egrep` and `fgrep`: the lines that match (`docs/reference/host.md` 5).
+//! `grep`, `egrep`, and `fgrep`, which print the lines that match a pattern
+//! (`docs/reference/host.md` 5).
+//!
+//! A line is *selected* if it matches or, with `-v`, if it doesn't.
 
 use std::collections::VecDeque;
 
@@ -19,68 +22,86 @@ use crate::{
     },
 };
 
-/// Exit status after a mistake.
-const TROUBLE: i32 = 2;
+/// The exit status for an error. Status 1 only means that no lines were selected.
+const EXIT_ERROR: i32 = 2;
 
-/// `grep`.
+// These options have only long names, so arbitrary characters identify them in `Options`.
+const INCLUDE: char = '+';
+const EXCLUDE: char = '-';
+const EXCLUDE_DIR: char = '/';
+
 #[derive(Clone, Debug, Default, PartialEq, Serialize, Deserialize)]
 pub struct Grep {
-    /// The expression, in the syntax of `regex-lite`.
-    expression: String,
+    /// All of the patterns, combined into one regular expression in `regex-lite` syntax.
+    #[serde(rename = "expression")]
+    regex_source: String,
     ignores_case: bool,
-    /// It wants the lines that do not match.
+    /// Whether to select the lines that don't match (`-v`).
     is_inverted: bool,
-    shows: Shows,
-    has_names: bool,
-    has_numbers: bool,
-    /// It says nothing of files that it cannot read.
+    #[serde(rename = "shows")]
+    output_mode: OutputMode,
+    #[serde(rename = "has_names")]
+    prints_file_names: bool,
+    #[serde(rename = "has_numbers")]
+    prints_line_numbers: bool,
+    /// Whether to suppress errors about unreadable files (`-s`).
     is_silent: bool,
-    /// Binary files are searched like others.
-    is_text: bool,
-    /// Lines that are shown before and after one that is wanted.
+    #[serde(rename = "is_text")]
+    treats_binary_as_text: bool,
+    /// The number of context lines to print before and after each selected line.
     context: (usize, usize),
-    /// Lines that are wanted of each input; `None` for all.
-    limit: Option<usize>,
-    /// True once a line was wanted.
-    has_found: bool,
-    /// True once something was shown, so that a gap in the lines is marked.
-    has_shown: bool,
-    input: Input,
+    /// The most lines to select from each file (`-m`).
+    #[serde(rename = "limit")]
+    max_count: Option<usize>,
+    /// Whether a line has been selected in any file, which determines the exit status.
+    #[serde(rename = "has_found")]
+    has_selected: bool,
+    /// Whether any line has been printed, so that the next group of context lines needs a `--`.
+    #[serde(rename = "has_shown")]
+    has_printed: bool,
+    #[serde(rename = "input")]
+    file: FileState,
 }
 
-/// What is written for a line that is wanted.
 #[derive(Clone, Copy, Debug, Default, PartialEq, Eq, Serialize, Deserialize)]
 #[serde(rename_all = "lowercase")]
-enum Shows {
-    /// The line.
+enum OutputMode {
+    /// Print each selected line.
     #[default]
     Lines,
-    /// Every part of it that matches.
+    /// Print only the matching parts of each line (`-o`).
     Matches,
-    /// Nothing, but the number of such lines at the end of the input.
+    /// Print the number of selected lines in each file (`-c`).
     Count,
-    /// The name of the input.
-    Name,
-    /// Nothing, but the name of an input without such a line.
-    NameWithout,
-    /// Nothing.
-    Nothing,
+    /// Print the name of each file that has a selected line (`-l`).
+    #[serde(rename = "name")]
+    FilesWithMatches,
+    /// Print the name of each file that has no selected lines (`-L`).
+    #[serde(rename = "namewithout")]
+    FilesWithoutMatch,
+    /// Print nothing, and exit at the first selected line (`-q`).
+    #[serde(rename = "nothing")]
+    Quiet,
 }
 
-/// The input that is read now.
+/// The progress of the search through the current file.
 #[derive(Clone, Debug, Default, PartialEq, Serialize, Deserialize)]
-struct Input {
+struct FileState {
     name: String,
-    /// Number of the last line that was read.
-    number: usize,
-    /// Lines that were wanted.
-    found: usize,
-    /// The last lines, none of which was shown.
-    before: VecDeque<Bytes>,
-    /// Lines that are still to be shown.
-    after: usize,
-    /// Number of the last line that was shown.
-    shown: usize,
+    /// The 1-based number of the line that was read most recently.
+    #[serde(rename = "number")]
+    line_number: usize,
+    #[serde(rename = "found")]
+    selected_count: usize,
+    /// The most recent unprinted lines, which become context if the next line is selected.
+    #[serde(rename = "before")]
+    leading_context: VecDeque<Bytes>,
+    /// How many more lines to print as context after the last selected line.
+    #[serde(rename = "after")]
+    trailing_remaining: usize,
+    /// The number of the line that was printed most recently, or 0 if none has been.
+    #[serde(rename = "shown")]
+    last_printed_line: usize,
 }
 
 impl Filter for Grep {
@@ -91,76 +112,72 @@ impl Filter for Grep {
         arguments: &[String],
         context: &mut ProgramContext,
     ) -> Result<Vec<String>, i32> {
-        let options = options(arguments, context)?;
+        let options = parse_options(arguments, context)?;
         let mut operands = options.operands.clone();
-        let mut patterns: Vec<String> = all(&options, 'e').map(str::to_owned).collect();
+        let mut patterns: Vec<String> = option_values(&options, 'e').map(str::to_owned).collect();
         if patterns.is_empty() {
             if operands.is_empty() {
                 let usage = usage(Self::NAME);
                 context.error_line(&format!("{usage}Try 'grep --help' for more information."));
-                return Err(TROUBLE);
+                return Err(EXIT_ERROR);
             }
             patterns.push(operands.remove(0));
         }
-        if let Err(wrong) = self.read_numbers(&options) {
-            return Err(refuse(&wrong, context));
+
+        if let Err(message) = self.parse_numeric_options(&options) {
+            return Err(report_error(&message, context));
         }
-        self.expression = match expression(&patterns.join("\n"), &options) {
-            Ok(expression) => expression,
-            Err(Wrong::Invalid(wrong)) => return Err(refuse(wrong, context)),
+        self.regex_source = match build_regex_source(&patterns.join("\n"), &options) {
+            Ok(source) => source,
+            Err(Wrong::Invalid(message)) => return Err(report_error(message, context)),
             Err(Wrong::Unsupported) => {
                 return Err(context.report_unsupported(r"grep backreferences such as \1"));
             }
         };
+
         self.ignores_case = options.has('i') || options.has('y');
         self.is_inverted = options.has('v');
-        self.has_numbers = options.has('n');
-        (self.is_silent, self.is_text) = (options.has('s'), options.has('a'));
-        self.shows = match () {
-            () if options.has('q') => Shows::Nothing,
-            () if options.has('l') => Shows::Name,
-            () if options.has('L') => Shows::NameWithout,
-            () if options.has('c') => Shows::Count,
-            () if options.has('o') => Shows::Matches,
-            () => Shows::Lines,
-        };
+        self.prints_line_numbers = options.has('n');
+        self.is_silent = options.has('s');
+        self.treats_binary_as_text = options.has('a');
+        self.output_mode = output_mode(&options);
+
         let is_recursive = options.has('r') || options.has('R');
         let files = if is_recursive {
-            files_below(&operands, &options, context)
+            files_to_search(&operands, &options, context)
         } else {
             operands.clone()
         };
         if is_recursive && files.is_empty() {
             return Err(1);
         }
-        let named = options
-            .given
-            .iter()
-            .rfind(|(letter, _)| "hH".contains(*letter));
-        self.has_names = named.map_or(files.len() > 1 || files != operands, |(letter, _)| {
-            *letter == 'H'
-        });
+
+        self.prints_file_names = match last_of(&options, "hH") {
+            Some(letter) => letter == 'H',
+            None => files.len() > 1 || files != operands,
+        };
         Ok(files)
     }
 
     fn begin(&mut self, file: Option<&str>, _context: &mut ProgramContext) {
-        self.input = Input {
+        self.file = FileState {
             name: file.unwrap_or("(standard input)").into(),
-            ..Input::default()
+            ..FileState::default()
         };
     }
 
     fn take(&mut self, bytes: &[u8], context: &mut ProgramContext) -> Wants {
-        // The expression was checked at the start, so only a damaged record has a wrong one.
-        let Ok(regex) = compile(&self.expression, self.ignores_case) else {
+        // `start` validated the patterns, so compiling fails only if the saved state is corrupt.
+        let Ok(regex) = compile(&self.regex_source, self.ignores_case) else {
             return Wants::Nothing;
         };
-        let is_binary = !self.is_text && bytes.contains(&0);
+
+        let is_binary = !self.treats_binary_as_text && bytes.contains(&0);
         let mut output = Vec::new();
         let mut wants = Wants::More;
         for line in bytes.split_inclusive(|byte| *byte == b'\n') {
             let line = line.strip_suffix(b"\n").unwrap_or(line);
-            wants = self.line(line, &regex, is_binary, &mut output);
+            wants = self.process_line(line, &regex, is_binary, &mut output);
             if wants != Wants::More {
                 break;
             }
@@ -170,145 +187,170 @@ impl Filter for Grep {
     }
 
     fn end(&mut self, context: &mut ProgramContext) {
-        let Input { name, found, .. } = &self.input;
-        match self.shows {
-            Shows::Count if self.has_names => context.line(&format!("{}:{found}", name)),
-            Shows::Count => context.line(&found.to_string()),
-            Shows::NameWithout if *found == 0 => context.line(name),
+        let FileState {
+            name,
+            selected_count,
+            ..
+        } = &self.file;
+        match self.output_mode {
+            OutputMode::Count if self.prints_file_names => {
+                context.line(&format!("{name}:{selected_count}"));
+            }
+            OutputMode::Count => context.line(&selected_count.to_string()),
+            OutputMode::FilesWithoutMatch if *selected_count == 0 => context.line(name),
             _ => {}
         }
     }
 
     fn finish(&mut self, _context: &mut ProgramContext) -> i32 {
-        i32::from(!self.has_found)
+        i32::from(!self.has_selected)
     }
 
     fn complaint(&self, file: &str, error: FileError) -> (String, i32) {
-        let words = if self.is_silent {
+        let message = if self.is_silent {
             String::new()
         } else {
             format!("{file}: {}", wording::linux(error))
         };
-        (words, TROUBLE)
+        (message, EXIT_ERROR)
     }
 }
 
 impl Grep {
-    /// Reads the options with a number. Returns what is wrong with one.
-    fn read_numbers(&mut self, options: &Options) -> Result<(), String> {
+    /// Parses `-A`, `-B`, `-C`, and `-m`. Fails with GNU's message if a value isn't a number.
+    fn parse_numeric_options(&mut self, options: &Options) -> Result<(), String> {
         let number = |letter| {
             options
                 .get(letter)
                 .map(|text| text.parse().map_err(|_| text))
                 .transpose()
         };
-        let lines = |letter| {
+        let context_length = |letter| {
             number(letter).map_err(|text| format!("{text}: invalid context length argument"))
         };
-        let around = lines('C')?;
-        self.context = (
-            lines('B')?.or(around).unwrap_or(0),
-            lines('A')?.or(around).unwrap_or(0),
-        );
-        self.limit = number('m').map_err(|_| "invalid max count")?;
+
+        let around = context_length('C')?;
+        let before = context_length('B')?.or(around).unwrap_or(0);
+        let after = context_length('A')?.or(around).unwrap_or(0);
+        self.context = (before, after);
+        self.max_count = number('m').map_err(|_| "invalid max count")?;
         Ok(())
     }
 
-    fn line(&mut self, line: &[u8], regex: &Regex, is_binary: bool, output: &mut Vec<u8>) -> Wants {
-        self.input.number += 1;
+    fn process_line(
+        &mut self,
+        line: &[u8],
+        regex: &Regex,
+        is_binary: bool,
+        output: &mut Vec<u8>,
+    ) -> Wants {
+        self.file.line_number += 1;
         let text = String::from_utf8_lossy(line);
         if regex.is_match(&text) == self.is_inverted {
-            return self.other_line(line, output);
+            return self.skip_line(line, output);
         }
-        if self.limit == Some(self.input.found) {
+        if self.max_count == Some(self.file.selected_count) {
             return Wants::Next;
         }
-        self.has_found = true;
-        self.input.found += 1;
-        match self.shows {
-            Shows::Nothing => return Wants::Nothing,
-            Shows::NameWithout => return Wants::Next,
-            Shows::Name => {
-                output.extend(format!("{}\n", self.input.name).bytes());
+
+        self.has_selected = true;
+        self.file.selected_count += 1;
+        match self.output_mode {
+            OutputMode::Quiet => return Wants::Nothing,
+            OutputMode::FilesWithoutMatch => return Wants::Next,
+            OutputMode::FilesWithMatches => {
+                output.extend(format!("{}\n", self.file.name).bytes());
                 return Wants::Next;
             }
-            Shows::Count => {}
-            Shows::Lines | Shows::Matches if is_binary => {
-                output.extend(format!("Binary file {} matches\n", self.input.name).bytes());
+            OutputMode::Count => {}
+            OutputMode::Lines | OutputMode::Matches if is_binary => {
+                output.extend(format!("Binary file {} matches\n", self.file.name).bytes());
                 return Wants::Next;
             }
-            Shows::Lines => {
-                let before = std::mem::take(&mut self.input.before);
-                for (index, earlier) in before.iter().enumerate() {
-                    self.show(
-                        self.input.number - before.len() + index,
-                        '-',
-                        &earlier.0,
+            OutputMode::Lines => {
+                let leading = std::mem::take(&mut self.file.leading_context);
+                for (index, context_line) in leading.iter().enumerate() {
+                    let number = self.file.line_number - leading.len() + index;
+                    self.print_line(number, '-', &context_line.0, output);
+                }
+                self.print_line(self.file.line_number, ':', line, output);
+            }
+            OutputMode::Matches if self.is_inverted => {}
+            OutputMode::Matches => {
+                for found in regex.find_iter(&text).filter(|found| !found.is_empty()) {
+                    self.print_line(
+                        self.file.line_number,
+                        ':',
+                        found.as_str().as_bytes(),
                         output,
                     );
                 }
-                self.show(self.input.number, ':', line, output);
-            }
-            Shows::Matches if self.is_inverted => {}
-            Shows::Matches => {
-                for found in regex.find_iter(&text).filter(|found| !found.is_empty()) {
-                    self.show(self.input.number, ':', found.as_str().as_bytes(), output);
-                }
             }
         }
-        self.input.after = self.context.1;
+
+        self.file.trailing_remaining = self.context.1;
         self.wants_more()
     }
 
-    /// Takes a line that is not wanted, but may be near one that is.
-    fn other_line(&mut self, line: &[u8], output: &mut Vec<u8>) -> Wants {
-        if self.shows != Shows::Lines {
+    /// Handles a line that isn't selected, which may still be printed as context.
+    fn skip_line(&mut self, line: &[u8], output: &mut Vec<u8>) -> Wants {
+        if self.output_mode != OutputMode::Lines {
             return self.wants_more();
         }
-        if self.input.after > 0 {
-            self.input.after -= 1;
-            self.show(self.input.number, '-', line, output);
+        if self.file.trailing_remaining > 0 {
+            self.file.trailing_remaining -= 1;
+            self.print_line(self.file.line_number, '-', line, output);
             return self.wants_more();
         }
-        self.input.before.push_back(Bytes(line.to_vec()));
-        if self.input.before.len() > self.context.0 {
-            self.input.before.pop_front();
+
+        self.file.leading_context.push_back(Bytes(line.to_vec()));
+        if self.file.leading_context.len() > self.context.0 {
+            self.file.leading_context.pop_front();
         }
         Wants::More
     }
 
     fn wants_more(&self) -> Wants {
-        let is_done =
-            self.limit.is_some_and(|limit| self.input.found >= limit) && self.input.after == 0;
+        let is_done = self
+            .max_count
+            .is_some_and(|limit| self.file.selected_count >= limit)
+            && self.file.trailing_remaining == 0;
         if is_done { Wants::Next } else { Wants::More }
     }
 
-    /// Writes a line, or a part of it, with what the options put before it.
-    fn show(&mut self, number: usize, divider: char, text: &[u8], output: &mut Vec<u8>) {
-        let has_gap = self.has_shown && (self.input.shown == 0 || number > self.input.shown + 1);
-        if has_gap && self.context != (0, 0) && self.shows == Shows::Lines {
+    /// Appends `text` to `output`, prefixed with the file name and line number if they're enabled.
+    /// `separator` is `:` for a selected line and `-` for a context line.
+    fn print_line(&mut self, number: usize, separator: char, text: &[u8], output: &mut Vec<u8>) {
+        let has_gap = self.has_printed
+            && (self.file.last_printed_line == 0 || number > self.file.last_printed_line + 1);
+        if has_gap && self.context != (0, 0) && self.output_mode == OutputMode::Lines {
             output.extend(b"--\n");
         }
-        (self.has_shown, self.input.shown) = (true, number);
-        if self.has_names {
-            output.extend(format!("{}{divider}", self.input.name).bytes());
+        self.has_printed = true;
+        self.file.last_printed_line = number;
+
+        if self.prints_file_names {
+            output.extend(format!("{}{separator}", self.file.name).bytes());
         }
-        if self.has_numbers {
-            output.extend(format!("{number}{divider}").bytes());
+        if self.prints_line_numbers {
+            output.extend(format!("{number}{separator}").bytes());
         }
         output.extend(text);
         output.push(b'\n');
     }
 }
 
-/// Says what is wrong. Returns the exit status.
-fn refuse(wrong: &str, context: &mut ProgramContext) -> i32 {
-    context.error_line(&format!("grep: {wrong}"));
-    TROUBLE
+/// Prints an error message and returns the exit status.
+fn report_error(message: &str, context: &mut ProgramContext) -> i32 {
+    context.error_line(&format!("grep: {message}"));
+    EXIT_ERROR
 }
 
-fn options(arguments: &[String], context: &mut ProgramContext) -> Result<Options, i32> {
-    let known = [
+fn parse_options(arguments: &[String], context: &mut ProgramContext) -> Result<Options, i32> {
+    const UNSUPPORTED: &str = "\
+        bdDfIPTuUVzZ0123456789 binary binary-files byte-offset devices directories exclude-from \
+        file initial-tab label line-buffered null null-data perl-regexp unix-byte-offsets";
+    let supported = [
         flag('E', "extended-regexp"),
         flag('F', "fixed-strings"),
         flag('G', "basic-regexp"),
@@ -334,122 +376,174 @@ fn options(arguments: &[String], context: &mut ProgramContext) -> Result<Options
         value('C', "context"),
         flag('a', "text"),
         flag('r', "recursive"),
-        // There are no links that it would follow.
+        // The file system has no symbolic links, so `-R` is the same as `-r`.
         flag('R', "dereference-recursive"),
-        // The terminal shows no colours of programs.
+        // Accepted but ignored, because the terminal doesn't show programs' colors.
         perhaps('#', "color"),
         perhaps('#', "colour"),
-        value('+', "include").only_named(),
-        value('-', "exclude").only_named(),
-        value('/', "exclude-dir").only_named(),
+        value(INCLUDE, "include").only_named(),
+        value(EXCLUDE, "exclude").only_named(),
+        value(EXCLUDE_DIR, "exclude-dir").only_named(),
     ];
-    const OTHERS: &str = "bdDfIPTuUVzZ0123456789 binary binary-files byte-offset devices directories exclude-from file \
-                          initial-tab label line-buffered null null-data perl-regexp unix-byte-offsets";
-    let parsed = parse(Grep::NAME, arguments, &known, OTHERS, context);
-    parsed.map_err(|status| if status == 1 { TROUBLE } else { status })
+    parse(Grep::NAME, arguments, &supported, UNSUPPORTED, context)
+        .map_err(|status| if status == 1 { EXIT_ERROR } else { status })
 }
 
-/// Returns the files that are named, and those below the folders that are named.
-fn files_below(operands: &[String], options: &Options, context: &ProgramContext) -> Vec<String> {
-    let (is_here, here) = (operands.is_empty(), [".".to_owned()]);
-    let starts = if is_here { &here } else { operands };
-    let fits = |letter, name: &str| {
-        all(options, letter).any(|pattern| Pattern::new(pattern).matches(name))
+fn output_mode(options: &Options) -> OutputMode {
+    if options.has('q') {
+        OutputMode::Quiet
+    } else if options.has('l') {
+        OutputMode::FilesWithMatches
+    } else if options.has('L') {
+        OutputMode::FilesWithoutMatch
+    } else if options.has('c') {
+        OutputMode::Count
+    } else if options.has('o') {
+        OutputMode::Matches
+    } else {
+        OutputMode::Lines
+    }
+}
+
+/// Lists the files for a recursive search of `operands`, or of the working directory if there are
+/// none. Paths that can't be read stay in the list so that their errors are reported.
+fn files_to_search(
+    operands: &[String],
+    options: &Options,
+    context: &ProgramContext,
+) -> Vec<String> {
+    let is_default_root = operands.is_empty();
+    let default_roots = [".".to_owned()];
+    let roots = if is_default_root {
+        &default_roots
+    } else {
+        operands
     };
-    let is_wanted = |found: &Found| {
-        let mut folders: Vec<&str> = found.written.split('/').collect();
-        let name = folders.pop().unwrap_or_default();
-        let below = folders
-            .len()
-            .saturating_sub(found.depth.saturating_sub(usize::from(is_here)));
-        let is_left_out =
-            fits('-', name) || folders[below..].iter().any(|folder| fits('/', folder));
-        found.failure.is_some() || (!options.has('+') || fits('+', name)) && !is_left_out
-    };
-    let is_read = |found: &Found| {
+
+    let mut files = Vec::new();
+    for found in roots
+        .iter()
+        .flat_map(|root| below(root, usize::MAX, context))
+    {
         let is_folder = context
             .files()
             .enter(&context.resolve(&found.written), "root")
             .is_ok();
-        found.failure.is_some() || !is_folder
-    };
-    let found = starts
-        .iter()
-        .flat_map(|start| below(start, usize::MAX, context))
-        .filter(is_read)
-        .filter(is_wanted);
-    found
-        .map(|found| {
-            if is_here {
-                found.written.replacen("./", "", 1)
-            } else {
-                found.written
-            }
-        })
-        .collect()
+        if found.failure.is_none() && (is_folder || is_excluded(&found, is_default_root, options)) {
+            continue;
+        }
+
+        files.push(if is_default_root {
+            found.written.replacen("./", "", 1)
+        } else {
+            found.written
+        });
+    }
+    files
 }
 
-/// Returns all values of an option.
-fn all(options: &Options, letter: char) -> impl Iterator<Item = &str> {
+/// Returns `true` if `--include`, `--exclude`, or `--exclude-dir` rules out a file.
+fn is_excluded(found: &Found, is_default_root: bool, options: &Options) -> bool {
+    let matches_option = |option, name: &str| {
+        option_values(options, option).any(|glob| Pattern::new(glob).matches(name))
+    };
+
+    let mut parents: Vec<&str> = found.written.split('/').collect();
+    let name = parents.pop().unwrap_or_default();
+
+    // `--exclude-dir` applies to the root of the search and everything below it, but not to the
+    // implicit `.` that's searched when there are no operands.
+    let checked_count = if is_default_root {
+        found.depth.saturating_sub(1)
+    } else {
+        found.depth
+    };
+    let checked_parents = &parents[parents.len().saturating_sub(checked_count)..];
+
+    (options.has(INCLUDE) && !matches_option(INCLUDE, name))
+        || matches_option(EXCLUDE, name)
+        || checked_parents
+            .iter()
+            .any(|parent| matches_option(EXCLUDE_DIR, parent))
+}
+
+/// Returns every value of a repeatable option, in command-line order.
+fn option_values(options: &Options, option: char) -> impl Iterator<Item = &str> {
     options
         .given
         .iter()
-        .filter(move |(given, _)| *given == letter)
+        .filter(move |(letter, _)| *letter == option)
         .map(|(_, value)| value.as_str())
 }
 
-/// Returns the expression for patterns, one a line.
-fn expression(patterns: &str, options: &Options) -> Result<String, Wrong> {
-    let syntax = match options
+/// Returns whichever of the conflicting options in `letters` comes last on the command line.
+fn last_of(options: &Options, letters: &str) -> Option<char> {
+    options
         .given
         .iter()
-        .rfind(|(letter, _)| "EFG".contains(*letter))
-    {
-        Some(('E', _)) => Syntax::Extended,
-        Some(('F', _)) => Syntax::Fixed,
+        .map(|(letter, _)| *letter)
+        .rfind(|letter| letters.contains(*letter))
+}
+
+/// Translates newline-separated `patterns` into one `regex-lite` expression, and checks that it
+/// compiles.
+fn build_regex_source(patterns: &str, options: &Options) -> Result<String, Wrong> {
+    let syntax = match last_of(options, "EFG") {
+        Some('E') => Syntax::Extended,
+        Some('F') => Syntax::Fixed,
         _ => Syntax::Basic,
     };
-    if syntax != Syntax::Fixed && has_lone_class(patterns) {
+    if syntax != Syntax::Fixed && has_bare_character_class(patterns) {
         return Err(Wrong::Invalid(
             "character class syntax is [[:space:]], not [:space:]",
         ));
     }
+
     let translated = patterns
         .split('\n')
         .map(|pattern| translate(pattern, syntax))
         .collect::<Result<_, _>>()?;
-    let any = any_of(translated);
-    let expression = match () {
-        () if options.has('x') => format!("^(?:{any})$"),
-        () if options.has('w') => format!(r"\b{{start-half}}(?:{any})\b{{end-half}}"),
-        () => any,
+    let alternation = any_of(translated);
+    let source = if options.has('x') {
+        format!("^(?:{alternation})$")
+    } else if options.has('w') {
+        format!(r"\b{{start-half}}(?:{alternation})\b{{end-half}}")
+    } else {
+        alternation
     };
-    compile(&expression, false).map(|_| expression)
+
+    compile(&source, false)?;
+    Ok(source)
 }
 
-/// Returns true for `[:space:]` outside of other brackets. Only `grep` minds: the others look for these letters.
-fn has_lone_class(pattern: &str) -> bool {
-    pattern.match_indices('[').any(|(at, _)| {
-        let (before, inside) = (&pattern[..at], pattern[at + 1..].trim_start_matches('^'));
-        let is_inside = before.rfind('[') > before.rfind(']') || before.ends_with('\\');
-        let name = inside
+/// Returns `true` if `pattern` has a class such as `[:space:]` outside of a bracket expression.
+/// Only `grep` rejects that mistake. Other programs treat it as a set of literal characters.
+fn has_bare_character_class(pattern: &str) -> bool {
+    pattern.match_indices('[').any(|(offset, _)| {
+        let before = &pattern[..offset];
+        let is_nested = before.rfind('[') > before.rfind(']');
+        if is_nested || before.ends_with('\\') {
+            return false;
+        }
+
+        pattern[offset + 1..]
+            .trim_start_matches('^')
             .strip_prefix(':')
-            .and_then(|rest| Some(rest.split_once(":]")?.0));
-        !is_inside
-            && name.is_some_and(|name| {
-                name.bytes().all(|letter| letter.is_ascii_alphabetic()) && !name.is_empty()
+            .and_then(|rest| rest.split_once(":]"))
+            .is_some_and(|(name, _)| {
+                !name.is_empty() && name.bytes().all(|byte| byte.is_ascii_alphabetic())
             })
     })
 }
 
-/// `egrep` and `fgrep`: `grep` with an option.
+/// An alias that runs `grep` with an extra option: `egrep` adds `-E`, and `fgrep` adds `-F`.
 #[derive(Clone, Debug, Default, PartialEq, Serialize, Deserialize)]
 pub struct With<const OPTION: char>;
 
 impl<const OPTION: char> SimpleProgram for With<OPTION> {
     fn run(&self, arguments: &[String], context: &mut ProgramContext) -> i32 {
-        let words = ["grep".to_owned(), format!("-{OPTION}")];
-        let command: Vec<String> = words.into_iter().chain(arguments.iter().cloned()).collect();
+        let mut command = vec!["grep".to_owned(), format!("-{OPTION}")];
+        command.extend_from_slice(arguments);
         launch::start(&command, None, Vec::new(), context, |name, _| {
             name.to_owned()
         })

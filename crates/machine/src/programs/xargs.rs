@@ -1,4 +1,7 @@
-//! `xargs`: runs a command with words from standard input.
+//! `xargs`, which runs a command with arguments that it reads from standard input.
+//!
+//! It buffers all of its input, splits it into batches of arguments, and then runs the command once
+//! for each batch.
 
 use std::collections::VecDeque;
 
@@ -15,34 +18,43 @@ use crate::{
     },
     support::{
         filter::{BufferedInput, Wants},
-        options::{Options, flag, parse_before_command, perhaps, value},
+        options::{flag, parse_before_command, perhaps, value},
         wording,
     },
 };
 
-/// Exit status where a command has failed.
-const COMMAND_FAILED: i32 = 123;
+/// The exit status if any invocation of the command fails.
+const EXIT_COMMAND_FAILED: i32 = 123;
 
-/// Characters of a command line.
-const LINE_MAX: usize = 131_072;
+/// The limit on the total length of the arguments in one batch, in bytes.
+const MAX_COMMAND_LEN: usize = 131_072;
 
-/// `xargs`.
+/// The value of [`Xargs::max_arguments`] that represents `-L 1`: each input line is one batch.
+const ONE_LINE_PER_BATCH: usize = 0;
+
 #[derive(Clone, Debug, Default, PartialEq, Serialize, Deserialize)]
 pub struct Xargs {
     command: Vec<String>,
-    /// Words that each command takes at most.
-    count: Option<usize>,
-    /// What a line of the input replaces.
-    replaced: Option<String>,
-    /// What divides the words, where that is one character.
-    divider: Option<char>,
-    /// It runs no command without words.
-    needs_words: bool,
-    /// It says what it runs.
-    tells: bool,
+    /// The most arguments in one batch (`-n`), or [`ONE_LINE_PER_BATCH`].
+    #[serde(rename = "count")]
+    max_arguments: Option<usize>,
+    /// The string in `command` that each input line replaces (`-I`).
+    #[serde(rename = "replaced")]
+    placeholder: Option<String>,
+    /// The character that separates arguments (`-d` or `-0`). If it's `None`, whitespace separates
+    /// them, and quotes and backslashes are special.
+    #[serde(rename = "divider")]
+    delimiter: Option<char>,
+    /// Whether to skip running the command if the input has no arguments (`-r`).
+    #[serde(rename = "needs_words")]
+    skips_empty_input: bool,
+    /// Whether to print each command line before running it (`-t`).
+    #[serde(rename = "tells")]
+    is_verbose: bool,
     input: BufferedInput,
-    /// The command lines that are left.
-    lines: VecDeque<Vec<String>>,
+    /// The arguments for each invocation that hasn't started yet.
+    #[serde(rename = "lines")]
+    batches: VecDeque<Vec<String>>,
     status: i32,
 }
 
@@ -62,24 +74,24 @@ impl Run for Xargs {
             Event::Line(line) => self.handle(Event::Bytes((line + "\n").into_bytes()), context),
             Event::EndOfInput => {
                 context.report_invalid_utf_8("xargs", &self.input.bytes.0);
-                if let Err(kind) = self.divide() {
+                if let Err(kind) = self.build_batches() {
                     context.error_line(&format!(
-                        "xargs: unmatched {kind} quote; by default quotes are special to xargs unless you use the -0 option"
+                        "xargs: unmatched {kind} quote; by default quotes are special to xargs \
+                         unless you use the -0 option"
                     ));
                     return Outcome::Ended(1);
                 }
-                // The commands have nothing to read.
+
+                // Give the commands an empty standard input.
                 context.streams.input = Source::Pipe(context.pipes.open(Vec::new()));
-                self.proceed(context)
+                self.run_next(context)
             }
             Event::ProgramsEnded(INTERRUPTED) | Event::Interrupt => Outcome::Ended(INTERRUPTED),
             Event::ProgramsEnded(status) => {
-                self.status = if status == 0 {
-                    self.status
-                } else {
-                    COMMAND_FAILED
-                };
-                self.proceed(context)
+                if status != 0 {
+                    self.status = EXIT_COMMAND_FAILED;
+                }
+                self.run_next(context)
             }
             Event::Time | Event::File(_) | Event::Job(_) => Outcome::Running,
         }
@@ -88,7 +100,7 @@ impl Run for Xargs {
 
 impl Xargs {
     fn start(&mut self, arguments: &[String], context: &mut ProgramContext) -> Result<(), i32> {
-        let known = [
+        let supported = [
             flag('0', "null"),
             value('d', "delimiter"),
             value('I', ""),
@@ -101,48 +113,44 @@ impl Xargs {
         let options = parse_before_command(
             "xargs",
             arguments,
-            &known,
+            &supported,
             "aeElopPsx arg-file eof exit interactive max-chars max-procs show-limits",
             context,
         )?;
-        let Options { operands, .. } = &options;
-        let command = if operands.is_empty() {
-            &["echo".to_owned()]
+
+        self.command = if options.operands.is_empty() {
+            vec!["echo".to_owned()]
         } else {
-            &operands[..]
+            options.operands.clone()
         };
-        self.command = command.to_vec();
-        self.replaced = match (options.get('I'), options.get('i')) {
-            (Some(written), _) | (None, Some(written)) if !written.is_empty() => {
-                Some(written.into())
+        self.placeholder = match (options.get('I'), options.get('i')) {
+            (Some(placeholder), _) | (None, Some(placeholder)) if !placeholder.is_empty() => {
+                Some(placeholder.into())
             }
             (None, Some(_)) => Some("{}".into()),
             _ => None,
         };
-        let divider = options.get('d').map(|written| match written {
-            r"\n" => '\n',
-            r"\t" => '\t',
-            other => other.chars().next().unwrap_or(' '),
-        });
-        self.divider = if options.has('0') {
+        self.delimiter = if options.has('0') {
             Some('\0')
         } else {
-            divider
+            options.get('d').map(parse_delimiter)
         };
+
         if options.has('L') && options.get('L') != Some("1") {
             return Err(context.report_unsupported("xargs -L with more than one line"));
         }
-        self.needs_words = options.has('r') || self.replaced.is_some();
-        self.tells = options.has('t');
+        self.skips_empty_input = options.has('r') || self.placeholder.is_some();
+        self.is_verbose = options.has('t');
+
         if options.has('L') {
-            // A line is a command line of its own, in which the words are divided as ever.
-            self.count = Some(0);
+            self.max_arguments = Some(ONE_LINE_PER_BATCH);
         }
-        if let Some(written) = options.get('n') {
-            self.count = written.parse().ok().filter(|count| *count > 0);
-            if self.count.is_none() {
+        if let Some(argument) = options.get('n') {
+            self.max_arguments = argument.parse().ok().filter(|count| *count > 0);
+            if self.max_arguments.is_none() {
                 context.error_line(&format!(
-                    "xargs: invalid number \"{written}\" for -n option\nTry 'xargs --help' for more information."
+                    "xargs: invalid number \"{argument}\" for -n option\n\
+                     Try 'xargs --help' for more information."
                 ));
                 return Err(1);
             }
@@ -150,72 +158,70 @@ impl Xargs {
         Ok(())
     }
 
-    /// Divides the input into command lines. Returns the kind of a quote that has no end.
-    fn divide(&mut self) -> Result<(), &'static str> {
+    /// Splits the buffered input into batches of arguments.
+    ///
+    /// # Errors
+    /// Fails with `"single"` or `"double"` if the input has an unmatched quote of that kind.
+    fn build_batches(&mut self) -> Result<(), &'static str> {
         let bytes = std::mem::take(&mut self.input).bytes.0;
         let text = String::from_utf8_lossy(&bytes);
-        let by_line = self.replaced.is_some() || self.count == Some(0);
-        let pieces: Vec<&str> = match self.divider {
-            Some(divider) => text
-                .strip_suffix(divider)
+        let is_by_line =
+            self.placeholder.is_some() || self.max_arguments == Some(ONE_LINE_PER_BATCH);
+        let records: Vec<&str> = match self.delimiter {
+            Some(delimiter) => text
+                .strip_suffix(delimiter)
                 .unwrap_or(&text)
-                .split(divider)
+                .split(delimiter)
                 .collect(),
-            None if by_line => text.lines().collect(),
+            None if is_by_line => text.lines().collect(),
             None => vec![&text],
         };
-        let mut groups = Vec::new();
-        for piece in pieces.into_iter().filter(|piece| !piece.is_empty()) {
-            groups.push(match self.divider {
-                Some(_) => vec![piece.to_owned()],
-                None => words(piece, self.replaced.is_some())?,
+
+        let mut batches = Vec::new();
+        for record in records.into_iter().filter(|record| !record.is_empty()) {
+            batches.push(match self.delimiter {
+                Some(_) => vec![record.to_owned()],
+                None => split_words(record, self.placeholder.is_some())?,
             });
         }
-        if by_line {
-            groups.retain(|words| !words.is_empty());
+        if is_by_line {
+            batches.retain(|batch| !batch.is_empty());
         } else {
-            let (words, count) = (groups.concat(), self.count.unwrap_or(usize::MAX));
-            groups = Vec::new();
-            let mut length = 0;
-            for word in words {
-                length += word.len() + 1;
-                match groups.last_mut() {
-                    Some(group) if group.len() < count && length < LINE_MAX => group.push(word),
-                    _ => {
-                        length = word.len();
-                        groups.push(vec![word]);
-                    }
-                }
-            }
+            batches = pack(batches.concat(), self.max_arguments.unwrap_or(usize::MAX));
         }
-        if groups.is_empty() && !self.needs_words {
-            groups.push(Vec::new());
+
+        if batches.is_empty() && !self.skips_empty_input {
+            batches.push(Vec::new());
         }
-        self.lines = groups.into();
+        self.batches = batches.into();
         Ok(())
     }
 
-    /// Starts the next command.
-    fn proceed(&mut self, context: &mut ProgramContext) -> Outcome {
-        let Some(words) = self.lines.pop_front() else {
+    /// Launches the command with the next batch, or exits if there are none left.
+    fn run_next(&mut self, context: &mut ProgramContext) -> Outcome {
+        let Some(batch) = self.batches.pop_front() else {
             return Outcome::Ended(self.status);
         };
-        let own = self.command.iter();
-        let command: Vec<String> = match &self.replaced {
-            Some(replaced) => {
-                let line = words.first().map_or("", |line| line);
-                own.map(|word| word.replace(&**replaced, line)).collect()
+
+        let command: Vec<String> = match &self.placeholder {
+            Some(placeholder) => {
+                let line = batch.first().map_or("", String::as_str);
+                self.command
+                    .iter()
+                    .map(|word| word.replace(placeholder, line))
+                    .collect()
             }
-            None => own.chain(&words).cloned().collect(),
+            None => self.command.iter().chain(&batch).cloned().collect(),
         };
-        if self.tells {
+        if self.is_verbose {
             context.error_line(&command.join(" "));
         }
-        let complaint = |name: &str, why: NotStarted| match why {
+
+        let describe_failure = |name: &str, reason: NotStarted| match reason {
             NotStarted::File(error) => format!("xargs: {name}: {}", wording::linux(error)),
             _ => format!("xargs: {name}: No such file or directory"),
         };
-        let status = launch::start(&command, None, Vec::new(), context, complaint);
+        let status = launch::start(&command, None, Vec::new(), context, describe_failure);
         if context.launch.is_some() {
             Outcome::Running
         } else {
@@ -224,24 +230,53 @@ impl Xargs {
     }
 }
 
-/// Divides a text into words, with its quotes and backslashes read. A line that is taken as a whole is one word,
-/// without the blanks before it. Returns the kind of a quote that has no end.
-fn words(text: &str, is_one: bool) -> Result<Vec<String>, &'static str> {
-    let (mut words, mut word, mut rest) = (Vec::new(), None::<String>, text.trim_start().chars());
+fn parse_delimiter(argument: &str) -> char {
+    match argument {
+        r"\n" => '\n',
+        r"\t" => '\t',
+        other => other.chars().next().unwrap_or(' '),
+    }
+}
+
+/// Packs `words` into as few batches as `max_arguments` and [`MAX_COMMAND_LEN`] allow.
+fn pack(words: Vec<String>, max_arguments: usize) -> Vec<Vec<String>> {
+    let mut batches: Vec<Vec<String>> = Vec::new();
+    let mut length = 0;
+    for word in words {
+        length += word.len() + 1;
+        match batches.last_mut() {
+            Some(batch) if batch.len() < max_arguments && length < MAX_COMMAND_LEN => {
+                batch.push(word);
+            }
+            _ => {
+                length = word.len();
+                batches.push(vec![word]);
+            }
+        }
+    }
+    batches
+}
+
+/// Splits `text` at whitespace, honoring quotes and backslashes. If `keeps_whitespace` is set, the
+/// result is a single word with only its leading whitespace removed.
+///
+/// # Errors
+/// Fails with `"single"` or `"double"` if there's an unmatched quote of that kind.
+fn split_words(text: &str, keeps_whitespace: bool) -> Result<Vec<String>, &'static str> {
+    let mut words = Vec::new();
+    let mut word: Option<String> = None;
+    let mut rest = text.trim_start().chars();
     while let Some(character) = rest.next() {
         match character {
             '\'' | '"' => {
-                let inside = rest.as_str();
-                let (quoted, after) = inside.split_once(character).ok_or(if character == '"' {
-                    "double"
-                } else {
-                    "single"
-                })?;
+                let Some((quoted, after)) = rest.as_str().split_once(character) else {
+                    return Err(if character == '"' { "double" } else { "single" });
+                };
                 *word.get_or_insert_default() += quoted;
                 rest = after.chars();
             }
             '\\' => word.get_or_insert_default().extend(rest.next()),
-            blank if blank.is_whitespace() && !is_one => words.extend(word.take()),
+            space if space.is_whitespace() && !keeps_whitespace => words.extend(word.take()),
             other => word.get_or_insert_default().push(other),
         }
     }
