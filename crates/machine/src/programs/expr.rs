@@ -1,6 +1,4 @@
-//! `expr`: calculations and comparisons of words.
-
-use std::cmp::Ordering;
+//! `expr`, which evaluates its arguments as an arithmetic, comparison, or string expression.
 
 use serde::{Deserialize, Serialize};
 
@@ -9,13 +7,13 @@ use crate::{
     support::expression::{Syntax, compile, translate},
 };
 
-/// Exit status of an expression that makes no sense.
-const TROUBLE: i32 = 2;
+/// The exit status for an invalid expression.
+const EXIT_INVALID: i32 = 2;
 
-/// Expressions within expressions. Each needs stack.
-const DEPTH_MAX: usize = 100;
+/// The maximum nesting of operands, which bounds the evaluator's stack use.
+const MAX_DEPTH: usize = 100;
 
-/// Operators from the weakest to the strongest.
+/// Binary operators, from lowest to highest precedence.
 const OPERATORS: [&[&str]; 6] = [
     &["|"],
     &["&"],
@@ -25,7 +23,8 @@ const OPERATORS: [&[&str]; 6] = [
     &[":"],
 ];
 
-/// `expr`.
+const SYNTAX_ERROR: &str = "syntax error";
+
 #[derive(Clone, Debug, Default, PartialEq, Serialize, Deserialize)]
 pub struct Expr;
 
@@ -33,64 +32,63 @@ impl SimpleProgram for Expr {
     fn run(&self, arguments: &[String], context: &mut ProgramContext) -> i32 {
         if arguments.is_empty() {
             context.error_line("expr: missing operand\nTry 'expr --help' for more information.");
-            return TROUBLE;
+            return EXIT_INVALID;
         }
-        let mut rest = Rest {
-            words: arguments,
-            depth: 0,
-        };
-        let result = rest.value(0).and_then(|value| {
-            if rest.words.is_empty() {
-                Ok(value)
-            } else {
-                Err(SYNTAX)
-            }
-        });
-        match result {
+
+        match evaluate(arguments) {
             Ok(value) => {
                 context.line(&value);
-                i32::from(is_nothing(&value))
+                i32::from(is_null_or_zero(&value))
             }
-            Err(wrong) => {
-                context.error_line(&format!("expr: {wrong}"));
-                TROUBLE
+            Err(message) => {
+                context.error_line(&format!("expr: {message}"));
+                EXIT_INVALID
             }
         }
     }
 }
 
-const SYNTAX: &str = "syntax error";
+fn evaluate(tokens: &[String]) -> Result<String, &'static str> {
+    let mut evaluator = Evaluator { tokens, depth: 0 };
+    let value = evaluator.binary(0)?;
+    if !evaluator.tokens.is_empty() {
+        return Err(SYNTAX_ERROR);
+    }
+    Ok(value)
+}
 
-fn is_nothing(value: &str) -> bool {
+/// Returns `true` for the values that `expr` treats as false.
+fn is_null_or_zero(value: &str) -> bool {
     value.is_empty() || value.parse() == Ok(0)
 }
 
-/// The words that were not read yet.
-struct Rest<'a> {
-    words: &'a [String],
+/// A recursive descent parser that computes the result as it goes.
+struct Evaluator<'a> {
+    /// The arguments that haven't been consumed yet.
+    tokens: &'a [String],
     depth: usize,
 }
 
-impl<'a> Rest<'a> {
+impl<'a> Evaluator<'a> {
     fn next(&mut self) -> Result<&'a str, &'static str> {
-        let (next, rest) = self.words.split_first().ok_or(SYNTAX)?;
-        self.words = rest;
+        let (next, rest) = self.tokens.split_first().ok_or(SYNTAX_ERROR)?;
+        self.tokens = rest;
         Ok(next)
     }
 
-    /// Reads operands with operators that are as strong as this level, or stronger.
-    fn value(&mut self, level: usize) -> Result<String, &'static str> {
+    /// Evaluates an expression whose operators are at index `level` or later in [`OPERATORS`].
+    fn binary(&mut self, level: usize) -> Result<String, &'static str> {
         let Some(operators) = OPERATORS.get(level) else {
             return self.operand();
         };
-        let mut left = self.value(level + 1)?;
+        let mut left = self.binary(level + 1)?;
         while let Some(operator) = self
-            .words
+            .tokens
             .first()
-            .filter(|word| operators.contains(&word.as_str()))
+            .filter(|token| operators.contains(&token.as_str()))
         {
             self.next()?;
-            let right = self.value(level + 1)?;
+            let right = self.binary(level + 1)?;
             left = apply(operator, left, &right)?;
         }
         Ok(left)
@@ -98,89 +96,96 @@ impl<'a> Rest<'a> {
 
     fn operand(&mut self) -> Result<String, &'static str> {
         self.depth += 1;
-        if self.depth > DEPTH_MAX {
-            return Err(SYNTAX);
+        if self.depth > MAX_DEPTH {
+            return Err(SYNTAX_ERROR);
         }
-        let operand = self.function();
+        let operand = self.primary();
         self.depth -= 1;
         operand
     }
 
-    /// Reads a word, an expression in brackets, or a function with its operands.
-    fn function(&mut self) -> Result<String, &'static str> {
+    /// Evaluates a literal, a parenthesized expression, or a function such as `length`.
+    fn primary(&mut self) -> Result<String, &'static str> {
         match self.next()? {
             "(" => {
-                let value = self.value(0)?;
+                let value = self.binary(0)?;
                 if self.next()? == ")" {
                     Ok(value)
                 } else {
-                    Err(SYNTAX)
+                    Err(SYNTAX_ERROR)
                 }
             }
-            ")" => Err(SYNTAX),
+            ")" => Err(SYNTAX_ERROR),
+            // `+` makes the next token a literal, even if it's a keyword or an operator.
             "+" => self.next().map(str::to_owned),
-            "length" if !self.words.is_empty() => Ok(self.operand()?.chars().count().to_string()),
-            "match" if !self.words.is_empty() => {
+            "length" if !self.tokens.is_empty() => Ok(self.operand()?.chars().count().to_string()),
+            "match" if !self.tokens.is_empty() => {
                 let text = self.operand()?;
-                matched(&text, &self.operand()?)
+                match_pattern(&text, &self.operand()?)
             }
-            "index" if !self.words.is_empty() => {
-                let (text, letters) = (self.operand()?, self.operand()?);
-                Ok(text
-                    .chars()
-                    .position(|letter| letters.contains(letter))
-                    .map_or(0, |at| at + 1)
-                    .to_string())
+            "index" if !self.tokens.is_empty() => {
+                let text = self.operand()?;
+                let characters = self.operand()?;
+                Ok(index(&text, &characters).to_string())
             }
-            "substr" if !self.words.is_empty() => {
-                let (text, start, length) = (self.operand()?, self.operand()?, self.operand()?);
-                Ok(match (start.parse::<usize>(), length.parse::<usize>()) {
-                    (Ok(start @ 1..), Ok(length)) => {
-                        text.chars().skip(start - 1).take(length).collect()
-                    }
-                    _ => String::new(),
-                })
+            "substr" if !self.tokens.is_empty() => {
+                let text = self.operand()?;
+                let start = self.operand()?;
+                let length = self.operand()?;
+                Ok(substring(&text, &start, &length))
             }
-            word => Ok(word.to_owned()),
+            literal => Ok(literal.to_owned()),
         }
     }
 }
 
-fn apply(operator: &str, left: String, right: &str) -> Result<String, &'static str> {
-    let numbers = || Some((left.parse::<i64>().ok()?, right.parse::<i64>().ok()?));
-    let truth = |holds: bool| Ok(i32::from(holds).to_string());
-    let order = || {
-        numbers().map_or_else(
-            || left.as_str().cmp(right),
-            |(left, right)| left.cmp(&right),
-        )
-    };
-    match operator {
-        "|" if !is_nothing(&left) => return Ok(left),
-        "|" => {
-            return Ok(if is_nothing(right) {
-                "0".to_owned()
-            } else {
-                right.to_owned()
-            });
-        }
-        "&" => {
-            return Ok(if is_nothing(&left) || is_nothing(right) {
-                "0".to_owned()
-            } else {
-                left
-            });
-        }
-        "<" => return truth(order() == Ordering::Less),
-        "<=" => return truth(order() != Ordering::Greater),
-        "=" | "==" => return truth(order() == Ordering::Equal),
-        "!=" => return truth(order() != Ordering::Equal),
-        ">=" => return truth(order() != Ordering::Less),
-        ">" => return truth(order() == Ordering::Greater),
-        ":" => return matched(&left, right),
-        _ => {}
+/// Returns the 1-based position of the first of `characters` to appear in `text`, or 0 if none do.
+fn index(text: &str, characters: &str) -> usize {
+    text.chars()
+        .position(|character| characters.contains(character))
+        .map_or(0, |position| position + 1)
+}
+
+/// Implements `substr`, where `start` is 1-based. Invalid numbers produce an empty string.
+fn substring(text: &str, start: &str, length: &str) -> String {
+    match (start.parse::<usize>(), length.parse::<usize>()) {
+        (Ok(start @ 1..), Ok(length)) => text.chars().skip(start - 1).take(length).collect(),
+        _ => String::new(),
     }
-    let (left, right) = numbers().ok_or("non-integer argument")?;
+}
+
+fn apply(operator: &str, left: String, right: &str) -> Result<String, &'static str> {
+    let integers = parse_integers(&left, right);
+    let order = match integers {
+        Some((left, right)) => left.cmp(&right),
+        None => left.as_str().cmp(right),
+    };
+    let boolean = |is_true: bool| Ok(i32::from(is_true).to_string());
+
+    match operator {
+        "|" if !is_null_or_zero(&left) => Ok(left),
+        "|" if !is_null_or_zero(right) => Ok(right.to_owned()),
+        "&" if !is_null_or_zero(&left) && !is_null_or_zero(right) => Ok(left),
+        "|" | "&" => Ok("0".to_owned()),
+        "<" => boolean(order.is_lt()),
+        "<=" => boolean(order.is_le()),
+        "=" | "==" => boolean(order.is_eq()),
+        "!=" => boolean(order.is_ne()),
+        ">=" => boolean(order.is_ge()),
+        ">" => boolean(order.is_gt()),
+        ":" => match_pattern(&left, right),
+        _ => {
+            let (left, right) = integers.ok_or("non-integer argument")?;
+            calculate(left, operator, right)
+        }
+    }
+}
+
+fn parse_integers(left: &str, right: &str) -> Option<(i64, i64)> {
+    Some((left.parse().ok()?, right.parse().ok()?))
+}
+
+fn calculate(left: i64, operator: &str, right: i64) -> Result<String, &'static str> {
     let result = match operator {
         "+" => left.checked_add(right),
         "-" => left.checked_sub(right),
@@ -194,19 +199,21 @@ fn apply(operator: &str, left: String, right: &str) -> Result<String, &'static s
         .ok_or("Numerical result out of range")
 }
 
-/// Returns the first group of an expression at the beginning of a text, or else how many characters match.
-fn matched(text: &str, expression: &str) -> Result<String, &'static str> {
-    let written = format!("^{}", expression.strip_prefix('^').unwrap_or(expression));
-    let regex =
-        translate(&written, Syntax::Basic).and_then(|expression| compile(&expression, false));
-    let regex = regex.map_err(|_| "Invalid regular expression")?;
-    let found = regex.captures(text);
-    Ok(match (regex.captures_len(), found) {
-        (1, found) => found
-            .map_or(0, |found| found[0].chars().count())
-            .to_string(),
-        (_, found) => found
-            .and_then(|found| found.get(1))
-            .map_or_else(String::new, |group| group.as_str().to_owned()),
-    })
+/// Matches `pattern` at the start of `text`. Returns the text of the first group, or the number of
+/// characters matched if the pattern has no groups.
+fn match_pattern(text: &str, pattern: &str) -> Result<String, &'static str> {
+    let anchored = format!("^{}", pattern.strip_prefix('^').unwrap_or(pattern));
+    let regex = translate(&anchored, Syntax::Basic)
+        .and_then(|translated| compile(&translated, false))
+        .map_err(|_| "Invalid regular expression")?;
+
+    let captures = regex.captures(text);
+    let has_groups = regex.captures_len() > 1;
+    if has_groups {
+        let group = captures.and_then(|captures| captures.get(1));
+        Ok(group.map_or_else(String::new, |group| group.as_str().to_owned()))
+    } else {
+        let length = captures.map_or(0, |captures| captures[0].chars().count());
+        Ok(length.to_string())
+    }
 }

@@ -1,4 +1,5 @@
-//! `test` and `[`: conditions. Both are a part of bash, and complain as it does.
+//! `test` and `[`, which evaluate a condition. Both are Bash builtins, so they report errors in
+//! Bash's format.
 
 use std::cmp::Ordering;
 
@@ -17,13 +18,17 @@ use crate::{
     },
 };
 
-/// Words of a condition. Real ones have a handful; the parser needs stack for each.
-const WORDS_MAX: usize = 100;
+/// The most arguments that a condition can have, which bounds the parser's stack use. Realistic
+/// conditions have only a handful.
+const MAX_ARGUMENTS: usize = 100;
 
-/// Exit status of a condition that makes no sense.
-const TROUBLE: i32 = 2;
+/// The exit status for an invalid condition.
+const EXIT_INVALID: i32 = 2;
 
-/// `test`.
+const READ_PERMISSION: u16 = 4;
+const WRITE_PERMISSION: u16 = 2;
+const EXECUTE_PERMISSION: u16 = 1;
+
 #[derive(Clone, Debug, Default, PartialEq, Serialize, Deserialize)]
 pub struct Test;
 
@@ -33,7 +38,7 @@ impl SimpleProgram for Test {
     }
 }
 
-/// `[`.
+/// The `[` command, which is `test` with a required closing `]`.
 #[derive(Clone, Debug, Default, PartialEq, Serialize, Deserialize)]
 pub struct Bracket;
 
@@ -43,156 +48,173 @@ impl SimpleProgram for Bracket {
             Some((last, condition)) if last == "]" => status("[", condition, context),
             _ => {
                 context.complain("[: missing `]'");
-                TROUBLE
+                EXIT_INVALID
             }
         }
     }
 }
 
-/// Returns the exit status of a condition.
-pub fn status(name: &str, words: &[String], context: &mut ProgramContext) -> i32 {
-    let tree = if words.len() > WORDS_MAX {
+/// Evaluates a condition and returns the exit status: 0 if it's true, 1 if it's false, or 2 if it's
+/// invalid. `name` is the command to blame in error messages.
+pub fn status(name: &str, arguments: &[String], context: &mut ProgramContext) -> i32 {
+    let tree = if arguments.len() > MAX_ARGUMENTS {
         None
     } else {
-        parse(words).ok()
+        parse(arguments).ok()
     };
     let result = tree
-        .ok_or_else(|| complaint(words))
-        .and_then(|tree| holds(&tree, context));
+        .ok_or_else(|| syntax_error(arguments))
+        .and_then(|tree| evaluate(&tree, context));
+
     match result {
-        Ok(holds) => i32::from(!holds),
-        Err(Problem::Wrong(words)) => {
-            context.complain(&format!("{name}: {words}"));
-            TROUBLE
+        Ok(is_true) => i32::from(!is_true),
+        Err(TestError::Invalid(message)) => {
+            context.complain(&format!("{name}: {message}"));
+            EXIT_INVALID
         }
-        Err(Problem::Unsupported(operator)) => {
+        Err(TestError::Unsupported(operator)) => {
             context.report_unsupported(&format!("{name} {operator}"))
         }
     }
 }
 
-/// Why a condition has no result.
-enum Problem {
-    /// It makes no sense, in the words of bash.
-    Wrong(String),
-    /// A real bash has this operator.
+enum TestError {
+    /// The condition is malformed. The string is Bash's error message.
+    Invalid(String),
+    /// Bash supports this operator, but the simulator doesn't.
     Unsupported(UnaryPredicate),
 }
 
-/// Returns what bash says of words that are no condition.
-fn complaint(words: &[String]) -> Problem {
-    Problem::Wrong(match words {
+/// Picks Bash's error message for arguments that can't be parsed as a condition.
+fn syntax_error(arguments: &[String]) -> TestError {
+    TestError::Invalid(match arguments {
         [operator, _] => format!("{operator}: unary operator expected"),
         [_, operator, _] => format!("{operator}: binary operator expected"),
         _ => "too many arguments".to_owned(),
     })
 }
 
-fn holds(tree: &TestExpr, context: &ProgramContext) -> Result<bool, Problem> {
+fn evaluate(tree: &TestExpr, context: &ProgramContext) -> Result<bool, TestError> {
     Ok(match tree {
         TestExpr::False => false,
         TestExpr::Literal(text) => !text.is_empty(),
-        // Both sides are calculated, so that a wrong number is found in either.
-        TestExpr::And(left, right) => holds(left, context)? & holds(right, context)?,
-        TestExpr::Or(left, right) => holds(left, context)? | holds(right, context)?,
-        TestExpr::Not(inner) => !holds(inner, context)?,
-        TestExpr::Parenthesized(inner) => holds(inner, context)?,
-        TestExpr::UnaryTest(operator, operand) => one(operator, operand, context)?,
-        TestExpr::BinaryTest(operator, left, right) => two(operator, left, right, context)?,
+        // Don't short-circuit, so that an invalid integer on either side is reported.
+        TestExpr::And(left, right) => evaluate(left, context)? & evaluate(right, context)?,
+        TestExpr::Or(left, right) => evaluate(left, context)? | evaluate(right, context)?,
+        TestExpr::Not(inner) => !evaluate(inner, context)?,
+        TestExpr::Parenthesized(inner) => evaluate(inner, context)?,
+        TestExpr::UnaryTest(operator, operand) => unary_test(operator, operand, context)?,
+        TestExpr::BinaryTest(operator, left, right) => binary_test(operator, left, right, context)?,
     })
 }
 
-fn one(
+fn unary_test(
     operator: &UnaryPredicate,
     operand: &str,
     context: &ProgramContext,
-) -> Result<bool, Problem> {
-    use UnaryPredicate as Is;
+) -> Result<bool, TestError> {
+    use UnaryPredicate as Unary;
     let user = &context.user;
-    let file = |has: fn(&Entry, &str) -> bool| {
-        find(operand, context).is_some_and(|entry| has(entry, user))
+    let entry_is = |predicate: fn(&Entry, &str) -> bool| {
+        find_entry(operand, context).is_some_and(|entry| predicate(entry, user))
     };
+
     Ok(match operator {
-        Is::StringHasZeroLength => operand.is_empty(),
-        Is::StringHasNonZeroLength => !operand.is_empty(),
-        Is::FileExists => exists(operand, context),
-        Is::FileExistsAndIsDir => is_root(operand, context) || file(|entry, _| entry.is_folder()),
-        Is::FileExistsAndIsRegularFile => file(|entry, _| !entry.is_folder()),
-        Is::FileExistsAndIsReadable => file(|entry, user| entry.allows(user, 4)),
-        Is::FileExistsAndIsWritable => file(|entry, user| entry.allows(user, 2)),
-        Is::FileExistsAndIsExecutable => file(|entry, user| entry.allows(user, 1)),
-        Is::FileExistsAndIsNotZeroLength => file(|entry, _| entry.size() > 0),
-        Is::FileExistsAndOwnedByEffectiveUserId | Is::FileExistsAndOwnedByEffectiveGroupId => {
-            file(|entry, user| entry.owner == user)
+        Unary::StringHasZeroLength => operand.is_empty(),
+        Unary::StringHasNonZeroLength => !operand.is_empty(),
+        Unary::FileExists => exists(operand, context),
+        Unary::FileExistsAndIsDir => {
+            is_root(operand, context) || entry_is(|entry, _| entry.is_folder())
         }
-        Is::FdIsOpenTerminal => match number(operand)? {
+        Unary::FileExistsAndIsRegularFile => entry_is(|entry, _| !entry.is_folder()),
+        Unary::FileExistsAndIsReadable => {
+            entry_is(|entry, user| entry.allows(user, READ_PERMISSION))
+        }
+        Unary::FileExistsAndIsWritable => {
+            entry_is(|entry, user| entry.allows(user, WRITE_PERMISSION))
+        }
+        Unary::FileExistsAndIsExecutable => {
+            entry_is(|entry, user| entry.allows(user, EXECUTE_PERMISSION))
+        }
+        Unary::FileExistsAndIsNotZeroLength => entry_is(|entry, _| entry.size() > 0),
+        Unary::FileExistsAndOwnedByEffectiveUserId
+        | Unary::FileExistsAndOwnedByEffectiveGroupId => {
+            entry_is(|entry, user| entry.owner == user)
+        }
+        Unary::FdIsOpenTerminal => match parse_integer(operand)? {
             0 => context.streams.input == Source::Terminal,
             1 => context.streams.output == Sink::Terminal,
             2 => context.streams.errors == Sink::Terminal,
             _ => false,
         },
-        // A machine has only plain files and folders here.
-        Is::FileExistsAndIsBlockSpecialFile
-        | Is::FileExistsAndIsCharSpecialFile
-        | Is::FileExistsAndIsFifo
-        | Is::FileExistsAndIsSocket
-        | Is::FileExistsAndIsSymlink
-        | Is::FileExistsAndIsSetgid
-        | Is::FileExistsAndIsSetuid
-        | Is::FileExistsAndHasStickyBit => false,
-        Is::FileExistsAndModifiedSinceLastRead
-        | Is::ShellOptionEnabled
-        | Is::ShellVariableIsSetAndAssigned
-        | Is::ShellVariableIsSetAndNameRef => return Err(Problem::Unsupported(operator.clone())),
+        // The emulated file system has only ordinary files and directories.
+        Unary::FileExistsAndIsBlockSpecialFile
+        | Unary::FileExistsAndIsCharSpecialFile
+        | Unary::FileExistsAndIsFifo
+        | Unary::FileExistsAndIsSocket
+        | Unary::FileExistsAndIsSymlink
+        | Unary::FileExistsAndIsSetgid
+        | Unary::FileExistsAndIsSetuid
+        | Unary::FileExistsAndHasStickyBit => false,
+        Unary::FileExistsAndModifiedSinceLastRead
+        | Unary::ShellOptionEnabled
+        | Unary::ShellVariableIsSetAndAssigned
+        | Unary::ShellVariableIsSetAndNameRef => {
+            return Err(TestError::Unsupported(operator.clone()));
+        }
     })
 }
 
-fn two(
+fn binary_test(
     operator: &BinaryPredicate,
     left: &str,
     right: &str,
     context: &ProgramContext,
-) -> Result<bool, Problem> {
-    use BinaryPredicate as Are;
-    let numbers = || Ok(number(left)?.cmp(&number(right)?));
-    let changed = |path| find(path, context).map(|entry| entry.modified);
+) -> Result<bool, TestError> {
+    use BinaryPredicate as Binary;
+    let compare_integers = || Ok(parse_integer(left)?.cmp(&parse_integer(right)?));
+    let modified = |path| find_entry(path, context).map(|entry| entry.modified);
+
     Ok(match operator {
-        Are::ArithmeticEqualTo => numbers()? == Ordering::Equal,
-        Are::ArithmeticNotEqualTo => numbers()? != Ordering::Equal,
-        Are::ArithmeticLessThan => numbers()? == Ordering::Less,
-        Are::ArithmeticLessThanOrEqualTo => numbers()? != Ordering::Greater,
-        Are::ArithmeticGreaterThan => numbers()? == Ordering::Greater,
-        Are::ArithmeticGreaterThanOrEqualTo => numbers()? != Ordering::Less,
-        Are::StringDoesNotExactlyMatchString => left != right,
-        Are::LeftSortsBeforeRight => left < right,
-        Are::LeftSortsAfterRight => left > right,
-        Are::LeftFileIsNewerOrExistsWhenRightDoesNot => changed(left) > changed(right),
-        Are::LeftFileIsOlderOrDoesNotExistWhenRightDoes => changed(left) < changed(right),
-        Are::FilesReferToSameDeviceAndInodeNumbers => {
+        Binary::ArithmeticEqualTo => compare_integers()? == Ordering::Equal,
+        Binary::ArithmeticNotEqualTo => compare_integers()? != Ordering::Equal,
+        Binary::ArithmeticLessThan => compare_integers()? == Ordering::Less,
+        Binary::ArithmeticLessThanOrEqualTo => compare_integers()? != Ordering::Greater,
+        Binary::ArithmeticGreaterThan => compare_integers()? == Ordering::Greater,
+        Binary::ArithmeticGreaterThanOrEqualTo => compare_integers()? != Ordering::Less,
+        Binary::StringDoesNotExactlyMatchString => left != right,
+        Binary::LeftSortsBeforeRight => left < right,
+        Binary::LeftSortsAfterRight => left > right,
+        Binary::LeftFileIsNewerOrExistsWhenRightDoesNot => modified(left) > modified(right),
+        Binary::LeftFileIsOlderOrDoesNotExistWhenRightDoes => modified(left) < modified(right),
+        Binary::FilesReferToSameDeviceAndInodeNumbers => {
             exists(left, context) && context.resolve(left) == context.resolve(right)
         }
-        // The others are operators of `[[`.
+        // That leaves `=` and `==`, plus the operators that are valid only inside `[[`.
         _ => left == right,
     })
 }
 
-fn number(text: &str) -> Result<i64, Problem> {
+fn parse_integer(text: &str) -> Result<i64, TestError> {
     text.trim()
         .parse()
-        .map_err(|_| Problem::Wrong(format!("{text}: integer expression expected")))
+        .map_err(|_| TestError::Invalid(format!("{text}: integer expression expected")))
 }
 
-fn find<'a>(path: &str, context: &'a ProgramContext) -> Option<&'a Entry> {
+fn find_entry<'a>(path: &str, context: &'a ProgramContext) -> Option<&'a Entry> {
+    if path.is_empty() {
+        return None;
+    }
     context
         .files()
         .find(&context.resolve(path), &context.user)
         .ok()
-        .filter(|_| !path.is_empty())
 }
 
-/// Returns true for anything that is there, also for what has no entry.
+/// Returns `true` if `path` exists. That includes `/` and devices such as `/dev/null`, which have
+/// no entry in the file system.
 fn exists(path: &str, context: &ProgramContext) -> bool {
-    find(path, context).is_some()
+    find_entry(path, context).is_some()
         || path == "/dev/null"
         || context.is_random(path)
         || is_root(path, context)
