@@ -1,53 +1,56 @@
-//! Calculations of bash: `$((…))`, `((…))` and `let`.
+//! Integer arithmetic for Bash's `$((...))`, `((...))`, and `let`, and for cmd's `set /a`.
 
 use brush_parser::ast::{
-    ArithmeticExpr as Tree, ArithmeticTarget, BinaryOperator, UnaryAssignmentOperator,
-    UnaryOperator,
+    ArithmeticExpr, ArithmeticTarget, BinaryOperator, UnaryAssignmentOperator, UnaryOperator,
 };
 
-use super::expansion::{Expansion, Halt};
+use super::bash::{Expander, Halt};
 
-/// Opening brackets that a calculation may have.
-const BRACKETS_MAX: usize = 12;
+/// The maximum number of opening parentheses in an expression.
+const PARENTHESES_MAX: usize = 12;
 
-/// Signs that a calculation may have. The parser calls itself for each.
-const SIGNS_MAX: usize = 150;
+/// The maximum number of punctuation characters in an expression. The parser recurses for each
+/// operator, so this protects the stack.
+const PUNCTUATION_MAX: usize = 150;
 
-/// Returns the result of a calculation.
+/// Evaluates an expression with 64-bit wrapping arithmetic. An empty expression is 0.
 ///
 /// # Errors
-/// [`Halt::Refused`] in the words of bash.
-pub fn calculate(text: &str, expansion: &mut Expansion) -> Result<i64, Halt> {
+///
+/// Returns [`Halt::Error`] with Bash's message for a syntax error, division by zero, or negative
+/// exponent, and [`Halt::Unsupported`] if the expression is too complex or uses an array.
+pub fn evaluate(text: &str, expander: &mut Expander) -> Result<i64, Halt> {
     let text = text.trim();
     if text.is_empty() {
         return Ok(0);
     }
-    if text.matches('(').count() > BRACKETS_MAX {
+    if text.matches('(').count() > PARENTHESES_MAX {
         return Err(Halt::Unsupported(format!(
-            "arithmetic with more than {BRACKETS_MAX} pairs of parentheses"
+            "arithmetic with more than {PARENTHESES_MAX} pairs of parentheses"
         )));
     }
-    if text.bytes().filter(u8::is_ascii_punctuation).count() > SIGNS_MAX {
+    if text.bytes().filter(u8::is_ascii_punctuation).count() > PUNCTUATION_MAX {
         return Err(Halt::Unsupported(
             "arithmetic with this many operators".to_owned(),
         ));
     }
-    let wrong = || {
-        Halt::Refused(format!(
+
+    let Ok(expression) = brush_parser::arithmetic::parse(text) else {
+        return Err(Halt::Error(format!(
             "{text}: syntax error: operand expected (error token is \"{text}\")"
-        ))
+        )));
     };
-    let tree = brush_parser::arithmetic::parse(text).map_err(|_| wrong())?;
-    result(&tree, text, expansion)
+    evaluate_node(&expression, text, expander)
 }
 
-fn result(tree: &Tree, text: &str, expansion: &mut Expansion) -> Result<i64, Halt> {
-    let mut of = |tree: &Tree| result(tree, text, expansion);
-    Ok(match tree {
-        Tree::Literal(number) => *number,
-        Tree::Reference(target) => value(target, expansion)?,
-        Tree::UnaryOp(operator, operand) => {
-            let number = of(operand)?;
+/// Evaluates a subexpression. `text` is the whole expression, which error messages quote.
+fn evaluate_node(node: &ArithmeticExpr, text: &str, expander: &mut Expander) -> Result<i64, Halt> {
+    let mut eval = |node: &ArithmeticExpr| evaluate_node(node, text, expander);
+    Ok(match node {
+        ArithmeticExpr::Literal(number) => *number,
+        ArithmeticExpr::Reference(target) => read_variable(target, expander)?,
+        ArithmeticExpr::UnaryOp(operator, operand) => {
+            let number = eval(operand)?;
             match operator {
                 UnaryOperator::UnaryPlus => number,
                 UnaryOperator::UnaryMinus => number.wrapping_neg(),
@@ -55,61 +58,60 @@ fn result(tree: &Tree, text: &str, expansion: &mut Expansion) -> Result<i64, Hal
                 UnaryOperator::LogicalNot => i64::from(number == 0),
             }
         }
-        Tree::BinaryOp(BinaryOperator::LogicalAnd, left, right) => {
-            i64::from(of(left)? != 0 && of(right)? != 0)
+        ArithmeticExpr::BinaryOp(BinaryOperator::LogicalAnd, left, right) => {
+            i64::from(eval(left)? != 0 && eval(right)? != 0)
         }
-        Tree::BinaryOp(BinaryOperator::LogicalOr, left, right) => {
-            i64::from(of(left)? != 0 || of(right)? != 0)
+        ArithmeticExpr::BinaryOp(BinaryOperator::LogicalOr, left, right) => {
+            i64::from(eval(left)? != 0 || eval(right)? != 0)
         }
-        Tree::BinaryOp(operator, left, right) => {
-            let (left, right) = (of(left)?, of(right)?);
-            apply(operator, left, right, text)?
+        ArithmeticExpr::BinaryOp(operator, left, right) => {
+            apply(operator, eval(left)?, eval(right)?, text)?
         }
-        Tree::Conditional(condition, yes, no) => {
-            if of(condition)? != 0 {
-                of(yes)?
+        ArithmeticExpr::Conditional(condition, if_true, if_false) => {
+            if eval(condition)? != 0 {
+                eval(if_true)?
             } else {
-                of(no)?
+                eval(if_false)?
             }
         }
-        Tree::Assignment(target, operand) => {
-            let number = of(operand)?;
-            assign(target, number, expansion)?
+        ArithmeticExpr::Assignment(target, operand) => {
+            let number = eval(operand)?;
+            assign(target, number, expander)?
         }
-        Tree::BinaryAssignment(operator, target, operand) => {
-            let right = of(operand)?;
-            let number = apply(operator, value(target, expansion)?, right, text)?;
-            assign(target, number, expansion)?
+        ArithmeticExpr::BinaryAssignment(operator, target, operand) => {
+            let right = eval(operand)?;
+            let number = apply(operator, read_variable(target, expander)?, right, text)?;
+            assign(target, number, expander)?
         }
-        Tree::UnaryAssignment(operator, target) => {
-            let before = value(target, expansion)?;
-            let (step, is_after) = match operator {
+        ArithmeticExpr::UnaryAssignment(operator, target) => {
+            let old = read_variable(target, expander)?;
+            let (delta, is_postfix) = match operator {
                 UnaryAssignmentOperator::PrefixIncrement => (1, false),
                 UnaryAssignmentOperator::PrefixDecrement => (-1, false),
                 UnaryAssignmentOperator::PostfixIncrement => (1, true),
                 UnaryAssignmentOperator::PostfixDecrement => (-1, true),
             };
-            let now = assign(target, before.wrapping_add(step), expansion)?;
-            if is_after { before } else { now }
+            let new = assign(target, old.wrapping_add(delta), expander)?;
+            if is_postfix { old } else { new }
         }
     })
 }
 
 fn apply(operator: &BinaryOperator, left: i64, right: i64, text: &str) -> Result<i64, Halt> {
-    let by_zero = || {
-        Halt::Refused(format!(
-            "{text}: division by 0 (error token is \"{right}\")"
-        ))
-    };
+    // A shift uses only the low six bits of its count.
     let shift = (right & 63) as u32;
     Ok(match operator {
         BinaryOperator::Power => {
             let exponent = u32::try_from(right)
-                .map_err(|_| Halt::Refused(format!("{text}: exponent less than 0")))?;
+                .map_err(|_| Halt::Error(format!("{text}: exponent less than 0")))?;
             left.wrapping_pow(exponent)
         }
         BinaryOperator::Multiply => left.wrapping_mul(right),
-        BinaryOperator::Divide | BinaryOperator::Modulo if right == 0 => return Err(by_zero()),
+        BinaryOperator::Divide | BinaryOperator::Modulo if right == 0 => {
+            return Err(Halt::Error(format!(
+                "{text}: division by 0 (error token is \"{right}\")"
+            )));
+        }
         BinaryOperator::Divide => left.wrapping_div(right),
         BinaryOperator::Modulo => left.wrapping_rem(right),
         BinaryOperator::Comma => right,
@@ -131,24 +133,25 @@ fn apply(operator: &BinaryOperator, left: i64, right: i64, text: &str) -> Result
     })
 }
 
-/// Returns the number that a variable has; 0 where it has none.
-fn value(target: &ArithmeticTarget, expansion: &Expansion) -> Result<i64, Halt> {
-    let name = name(target)?;
-    let text = expansion
+/// Returns a variable's value, or 0 if it's unset or isn't a decimal number.
+fn read_variable(target: &ArithmeticTarget, expander: &Expander) -> Result<i64, Halt> {
+    let name = variable_name(target)?;
+    let text = expander
         .shell
-        .value(name, expansion.context)
+        .variable(name, expander.context)
         .unwrap_or_default();
     Ok(text.trim().parse().unwrap_or(0))
 }
 
-fn assign(target: &ArithmeticTarget, number: i64, expansion: &mut Expansion) -> Result<i64, Halt> {
-    expansion
+fn assign(target: &ArithmeticTarget, number: i64, expander: &mut Expander) -> Result<i64, Halt> {
+    let name = variable_name(target)?;
+    expander
         .shell
-        .set_for_now(name(target)?, &number.to_string(), expansion.context);
+        .set_tentatively(name, &number.to_string(), expander.context);
     Ok(number)
 }
 
-fn name(target: &ArithmeticTarget) -> Result<&str, Halt> {
+fn variable_name(target: &ArithmeticTarget) -> Result<&str, Halt> {
     match target {
         ArithmeticTarget::Variable(name) => Ok(name),
         ArithmeticTarget::ArrayElement(..) => Err(Halt::Unsupported("arrays".to_owned())),

@@ -1,4 +1,4 @@
-//! Completion of the last word of a line: commands for the first word, files for the others.
+//! Tab completion of command names and file paths.
 
 use crate::{
     Extension,
@@ -7,70 +7,69 @@ use crate::{
     system::{flavour::Flavour, machine::Machine},
 };
 
-/// Returns the completions of a line.
+/// Returns the possible replacements for the last word of `line`.
 pub(super) fn complete(
     line: &str,
     folder: &Path,
     machine: &Machine,
     extension: &Extension,
 ) -> Vec<String> {
-    let start = line.rfind([' ', '"']).map_or(0, |index| index + 1);
-    let word = &line[start..];
-    let separators: &[char] = if machine.flavour == Flavour::Windows {
-        &['\\', '/']
-    } else {
-        &['/']
+    let word_start = line.rfind([' ', '"']).map_or(0, |index| index + 1);
+    let (before, word) = line.split_at(word_start);
+
+    let separators: &[char] = match machine.flavour {
+        Flavour::Windows => &['\\', '/'],
+        Flavour::Linux => &['/'],
     };
-    let stem = word.rfind(separators).map_or(0, |index| index + 1);
-    // Behind an operator or `sudo`, a command begins again.
-    let before = line[..start].trim_end();
-    let begins =
-        before.is_empty() || before.ends_with(['|', '&', ';', '(']) || before.ends_with("sudo");
-    let is_command = begins && stem == 0 && !word.is_empty();
-    let commands = if is_command {
-        installed::completions(extension, machine.flavour, word)
-    } else {
-        Vec::new()
-    };
-    let files = match machine.flavour {
-        // A Linux shell runs nothing from the current folder; cmd does.
-        Flavour::Linux if is_command => Vec::new(),
-        _ => files(word.split_at(stem), folder, machine),
-    };
-    files
-        .into_iter()
-        .chain(commands.into_iter().map(str::to_owned))
-        .collect()
+    let name_start = word.rfind(separators).map_or(0, |index| index + 1);
+    let (parent, prefix) = word.split_at(name_start);
+
+    let is_command = expects_command(before) && parent.is_empty() && !word.is_empty();
+    let mut completions = Vec::new();
+    // Unlike cmd, Bash doesn't look for commands in the working directory.
+    if !is_command || machine.flavour == Flavour::Windows {
+        completions.extend(complete_path(parent, prefix, folder, machine));
+    }
+    if is_command {
+        let commands = installed::completions(extension, machine.flavour, word);
+        completions.extend(commands.into_iter().map(str::to_owned));
+    }
+    completions
 }
 
-/// Returns the files that begin with a name in the folder above it.
-fn files((above, name): (&str, &str), folder: &Path, machine: &Machine) -> Vec<String> {
+/// Returns `true` if the word that follows `text` is a command name.
+fn expects_command(text: &str) -> bool {
+    let text = text.trim_end();
+    text.is_empty() || text.ends_with(['|', '&', ';', '(']) || text.ends_with("sudo")
+}
+
+/// Returns the paths in `parent` whose file names start with `prefix`. `parent` is the directory as
+/// the user typed it, so it's either empty or ends with a separator.
+fn complete_path(parent: &str, prefix: &str, folder: &Path, machine: &Machine) -> Vec<String> {
     let style = machine.files.style();
-    let listed = machine
+    let entries = machine
         .files
-        .list(&style.resolve(folder, above), &machine.user)
+        .list(&style.resolve(folder, parent), &machine.user)
         .unwrap_or_default();
-    let separator = if style == PathStyle::Windows {
-        '\\'
-    } else {
-        '/'
+    let separator = match style {
+        PathStyle::Linux => '/',
+        PathStyle::Windows => '\\',
     };
-    let is_meant = |entry: &&Entry| match style {
-        PathStyle::Linux => entry.name.starts_with(name),
+
+    let has_prefix = |entry: &&Entry| match style {
+        PathStyle::Linux => entry.name.starts_with(prefix),
         PathStyle::Windows => entry
             .name
-            .get(..name.len())
-            .is_some_and(|start| start.eq_ignore_ascii_case(name)),
+            .get(..prefix.len())
+            .is_some_and(|start| start.eq_ignore_ascii_case(prefix)),
     };
-    let is_shown = |entry: &&Entry| !entry.name.starts_with('.') || name.starts_with('.');
-    let written = |entry: &Entry| match &entry.contents {
-        Contents::Folder => format!("{above}{}{separator}", entry.name),
-        _ => format!("{above}{}", entry.name),
-    };
-    listed
+    entries
         .into_iter()
-        .filter(is_meant)
-        .filter(is_shown)
-        .map(written)
+        .filter(has_prefix)
+        .filter(|entry| !entry.name.starts_with('.') || prefix.starts_with('.'))
+        .map(|entry| match &entry.contents {
+            Contents::Folder => format!("{parent}{}{separator}", entry.name),
+            _ => format!("{parent}{}", entry.name),
+        })
         .collect()
 }

@@ -1,15 +1,20 @@
-//! The shells of the machines: bash and cmd. This module has what they share: the current folder, the status of the
-//! last command, and how a line is completed.
+//! The shells: Bash on Linux, and cmd and PowerShell on Windows.
+//!
+//! A [`Shell`] is one shell process. It has the state that every shell needs, such as the working
+//! directory and the last exit status, along with the state of both interpreters, [`bash`] and
+//! [`cmd`]. The machine's operating system determines which one handles events. PowerShell is a
+//! mode of the cmd interpreter.
+//!
+//! Neither interpreter keeps its position on the Rust call stack, so a shell can be saved in the
+//! middle of a command. That means the serialized names of the types in this module, including
+//! parsed commands, are part of the save format.
 
 mod arithmetic;
 mod bash;
-mod built_ins;
 mod cmd;
 mod completion;
-mod expansion;
-mod grammar;
 mod pattern;
-mod steps;
+mod redirection;
 
 use dojo_base::{
     console::Console,
@@ -22,7 +27,7 @@ pub use self::pattern::Pattern;
 use self::{bash::Bash, cmd::Cmd};
 use crate::{
     Code, World,
-    files::{Contents, FileError, Path},
+    files::{FileError, Path},
     kernel::{
         context::{ProgramContext, Variables},
         installed::is_real,
@@ -35,42 +40,41 @@ use crate::{
     },
 };
 
-/// A shell on one machine.
+/// The state of a shell process.
 #[derive(Clone, Debug, PartialEq, Serialize, Deserialize)]
 pub struct Shell {
     #[serde(rename = "place")]
     machine: MachineId,
     flavour: Flavour,
     folder: Path,
+    /// The previous working directory, which `cd -` returns to.
     last_folder: Option<Path>,
     /// Exit status of the last command.
     status: i32,
-    /// Who runs the program that it has started, in records of earlier versions.
+    /// The user that the shell's child process runs as. Only older saves have this field.
     #[serde(default, skip_serializing)]
     program_user: Option<String>,
-    /// The empty line that cmd prints between the end of a command and its next prompt (`docs/reference/host.md` 16)
-    /// was not printed yet.
+    /// Whether cmd still has to print the blank line that separates a command's output from the
+    /// next prompt (`docs/reference/host.md` 16).
     #[serde(rename = "owes_line")]
     newline_pending: bool,
-    /// What the simulator derives from the environment variables ([`World::variable_set`]).
+    /// State that the simulator derives from environment variables. See [`World::variable_set`].
     #[serde(
         rename = "environment",
         default,
         skip_serializing_if = "Value::is_null"
     )]
     derived: Value,
-    /// What only bash has.
     #[serde(default, skip_serializing_if = "Bash::is_new")]
     bash: Box<Bash>,
-    /// What only cmd has.
     #[serde(default, skip_serializing_if = "Cmd::is_new")]
     cmd: Box<Cmd>,
 }
 
-/// The code of bash.
+/// The entry point of the Bash interpreter.
 pub const BASH: Code = Code::shell(Flavour::Linux, bash::handle);
 
-/// The code of cmd and PowerShell.
+/// The entry point of the cmd interpreter, which also runs PowerShell.
 pub const CMD: Code = Code::shell(Flavour::Windows, cmd::handle);
 
 impl Interactive for Shell {
@@ -85,11 +89,11 @@ impl Interactive for Shell {
     }
 
     fn input_kind(&self) -> Option<InputKind> {
-        Some(if self.bash.has_unfinished() {
-            InputKind::Rest
+        if self.bash.has_pending_input() {
+            Some(InputKind::Rest)
         } else {
-            InputKind::Command
-        })
+            Some(InputKind::Command)
+        }
     }
 
     fn complete(&self, line: &str, view: View) -> Vec<String> {
@@ -103,7 +107,7 @@ impl Interactive for Shell {
 }
 
 impl Shell {
-    /// Returns a shell of a machine's user, in which somebody has logged in.
+    /// Creates the shell that the machine's default user gets after logging in.
     pub fn new(machine: &Machine) -> Self {
         Self {
             machine: machine.id,
@@ -119,48 +123,47 @@ impl Shell {
         }
     }
 
-    /// Returns a shell that a running program starts in its own folder, with its variables.
-    fn below(context: &ProgramContext) -> Self {
-        let derived = context.derived.clone();
+    /// Creates a shell that inherits the running program's working directory and environment.
+    fn child_of(context: &ProgramContext) -> Self {
         let mut shell = Self {
             folder: context.folder.clone(),
-            derived,
+            derived: context.derived.clone(),
             ..Self::new(context.machine())
         };
         shell.bash.inherit(context.variables.clone());
         shell
     }
 
-    /// Returns a shell that carries out a script of this name and ends.
+    /// Creates a Bash shell that runs the script `text` and exits. `name` becomes `$0`.
     pub fn for_script(name: &str, text: &str, context: &ProgramContext) -> Self {
-        let mut shell = Self::below(context);
+        let mut shell = Self::child_of(context);
         shell.bash.become_script(name, text);
         shell
     }
 
-    /// Switches on options of bash, each of which has a letter.
+    /// Replaces Bash's `set` options with one option per letter, such as `"ex"` for `bash -ex`.
     pub fn switch_on(&mut self, letters: String) {
         self.bash.options = letters;
     }
 
-    /// Returns a shell that waits for lines, and is no login shell.
+    /// Creates an interactive Bash shell that isn't a login shell.
     pub fn for_lines(context: &ProgramContext) -> Self {
-        let mut shell = Self::below(context);
+        let mut shell = Self::child_of(context);
         shell.bash.become_interactive();
         shell
     }
 
-    /// Returns a login shell of another user of the machine, as `su -` starts it.
+    /// Creates a login shell for a user who's already on the machine, as `su -` does.
     pub fn for_user(context: &ProgramContext) -> Self {
-        let mut shell = Self::below(context);
-        shell.bash.become_login_of_user();
+        let mut shell = Self::child_of(context);
+        shell.bash.become_user_login();
         shell
     }
 
-    /// Takes variables that the program which starts it has set for it.
+    /// Adds environment variables that the parent process set for this shell.
     pub fn inherit(&mut self, variables: Vec<(String, String)>, world: &dyn World) {
         for (name, value) in &variables {
-            self.derive(name, value, world);
+            self.update_derived(name, value, world);
         }
         match self.flavour {
             Flavour::Linux => self.bash.inherit(variables),
@@ -168,41 +171,39 @@ impl Shell {
         }
     }
 
-    /// Returns the system whose shell it is.
     pub fn flavour(&self) -> Flavour {
         self.flavour
     }
 
-    /// Returns true while it is PowerShell.
     pub fn is_powershell(&self) -> bool {
         self.cmd.is_powershell()
     }
 
-    /// Returns the machine that the shell runs on.
     pub fn machine(&self) -> MachineId {
         self.machine
     }
 
-    /// Returns the lines in the history of bash, oldest first. A subshell has only a copy, which does not count.
+    /// Returns the lines in Bash's history, oldest first. Subshells report none, since their
+    /// history is only a copy of their parent's.
     pub fn history(&self) -> impl Iterator<Item = &str> {
-        self.bash
-            .history
-            .iter()
-            .filter(|_| self.bash.is_interactive())
+        let history = self.bash.is_interactive().then_some(&self.bash.history);
+        history
+            .into_iter()
+            .flatten()
             .flat_map(|command| command.lines())
     }
 
-    /// Returns the current folder.
+    /// Returns the working directory.
     pub fn folder(&self) -> &Path {
         &self.folder
     }
 
-    /// Returns true for the shell that somebody got by logging in on the client instance.
+    /// Returns `true` if this is the shell that was started by logging in to the client instance.
     pub fn is_login(&self) -> bool {
         self.machine == MachineId::Instance && self.bash.is_login() && self.cmd.is_login()
     }
 
-    /// Returns the environment variables of the programs that it starts.
+    /// Returns the variables that the shell passes to the programs it starts.
     pub fn exported(&self) -> Variables {
         match self.flavour {
             Flavour::Linux => self.bash.exported(),
@@ -210,63 +211,68 @@ impl Shell {
         }
     }
 
-    /// Returns what the simulator has derived from them.
+    /// Returns the state that the simulator has derived from the shell's environment variables.
     pub fn derived(&self) -> &Value {
         &self.derived
     }
 
-    /// Removes a variable of bash. Returns true if it was there.
+    /// Removes a Bash variable, returning `true` if it was set.
     pub fn remove_variable(&mut self, name: &str) -> bool {
         self.bash.variables.remove(name).is_some()
     }
 
-    /// Takes who runs the program that it has started, which earlier versions have kept here.
+    /// Takes the user that the shell's child process runs as, which older saves store in the shell.
     pub fn take_program_user(&mut self) -> Option<String> {
         self.program_user.take()
     }
 
-    /// Returns true if the shell reads this pipe now, or will again.
+    /// Returns `true` if the shell is capturing output through `pipe`, or will read from it again
+    /// once a redirection ends.
     pub fn reads(&self, pipe: PipeId) -> bool {
         self.bash.captures(pipe)
             || self.cmd.captures(pipe)
             || self
-                .kept_streams()
+                .saved_streams()
                 .any(|streams| streams.input == Source::Pipe(pipe))
     }
 
-    /// Returns true if the shell will write to this pipe again.
+    /// Returns `true` if the shell's output will go to `pipe` again once a redirection ends.
     pub fn will_write_to(&self, pipe: PipeId) -> bool {
-        self.kept_streams().any(|streams| streams.write_to(pipe))
+        self.saved_streams().any(|streams| streams.write_to(pipe))
     }
 
-    /// Returns the streams that the shell will have again.
-    fn kept_streams(&self) -> impl Iterator<Item = &Streams> {
-        self.bash.kept_streams().chain(self.cmd.kept_streams())
+    /// Returns the streams that the shell will restore as its active redirections end.
+    fn saved_streams(&self) -> impl Iterator<Item = &Streams> {
+        self.bash.saved_streams().chain(self.cmd.saved_streams())
     }
 
-    /// Tells the simulator of an environment variable.
-    fn derive(&mut self, name: &str, value: &str, world: &dyn World) {
+    /// Notifies the simulator that an environment variable changed.
+    fn update_derived(&mut self, name: &str, value: &str, world: &dyn World) {
         world.variable_set(name, value, &mut self.derived);
     }
 
-    /// Prints the empty line of cmd, if it was not printed yet. A screen that was just cleared needs none.
+    /// Prints the blank line that cmd puts before its prompt, if one is due. It's skipped when the
+    /// screen was just cleared.
     pub fn print_pending_newline(&mut self, console: &mut Console) {
-        if self.cmd.is_idle() && std::mem::take(&mut self.newline_pending) && !console.is_cleared()
-        {
+        if !self.cmd.is_idle() {
+            return;
+        }
+        let was_pending = std::mem::take(&mut self.newline_pending);
+        if was_pending && !console.is_cleared() {
             console.print("\n");
         }
     }
 
-    /// Moves to a folder.
-    fn enter(&mut self, folder: &Path, context: &ProgramContext) -> Result<(), FileError> {
+    /// Changes the working directory and remembers the previous one.
+    fn change_folder(&mut self, folder: &Path, context: &ProgramContext) -> Result<(), FileError> {
         let files = context.files();
         files.enter(folder, &context.user)?;
         self.last_folder = Some(std::mem::replace(&mut self.folder, files.spelled(folder)));
         Ok(())
     }
 
-    /// Takes the status of a command that was refused, and reports it.
-    fn refuse(
+    /// Sets the exit status and reports a rejection event for `command`. This prints nothing.
+    fn reject(
         &mut self,
         command: &str,
         reason: &'static str,
@@ -277,25 +283,18 @@ impl Shell {
         context.refuse(command, reason);
     }
 
-    /// Says that a real machine has this and the simulated one does not.
+    /// Shows a notice that `name` isn't simulated, and sets the exit status.
     fn report_unsupported(&mut self, name: &str, context: &mut ProgramContext) {
         self.status = context.report_unsupported(name);
     }
 
-    /// Says that only the learner's own computer has this program.
+    /// Shows a notice that `name` is only available on the laptop, and sets the exit status.
     fn report_other_machine(&mut self, name: &str, context: &mut ProgramContext) {
         self.status = context.report_other_machine(name);
     }
 
-    fn is_real(&self, name: &str) -> bool {
+    /// Returns `true` if `name` is a command that a real machine has but the simulator doesn't.
+    fn is_unsimulated(&self, name: &str) -> bool {
         is_real(self.flavour, name)
-    }
-}
-
-/// Returns the name of the program that a file holds, where it holds one.
-fn program_in(contents: &Contents) -> Option<&str> {
-    match contents {
-        Contents::Program { name, .. } => Some(name),
-        _ => None,
     }
 }

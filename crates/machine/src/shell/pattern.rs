@@ -1,141 +1,149 @@
-//! Patterns of bash: `*`, `?` and `[…]`, in names of files and in texts.
+//! Bash's glob patterns (`*`, `?`, and `[...]`), for matching both strings and file names.
 
-use regex_lite::Regex;
+use brush_parser::pattern::pattern_to_regex_str;
+use regex_lite::{NoExpand, Regex};
 
 use crate::{kernel::context::ProgramContext, support::collation::place};
 
-/// A pattern. A backslash makes the next character stand for itself.
+/// A glob pattern, in which a backslash escapes the next character. An invalid pattern matches
+/// nothing.
 pub struct Pattern {
-    written: String,
+    source: String,
+}
+
+/// Which match to use when a pattern matches more than one prefix or suffix.
+#[derive(Clone, Copy, PartialEq, Eq)]
+pub enum MatchLength {
+    Shortest,
+    Longest,
 }
 
 impl Pattern {
-    /// Returns a pattern.
-    pub fn new(written: &str) -> Self {
+    pub fn new(source: &str) -> Self {
         Self {
-            written: written.to_owned(),
+            source: source.to_owned(),
         }
     }
 
-    /// Returns the regular expression for the whole of a text; `None` where the pattern has no meaning.
-    fn regex(written: &str) -> Option<Regex> {
-        let expression = brush_parser::pattern::pattern_to_regex_str(written, false).ok()?;
-        Regex::new(&format!("^(?s:{expression})$")).ok()
-    }
-
-    /// Returns true if the pattern matches the whole of a text.
+    /// Returns `true` if the pattern matches all of `text`.
     pub fn matches(&self, text: &str) -> bool {
-        Self::regex(&self.written).is_some_and(|regex| regex.is_match(text))
+        anchored_regex(&self.source).is_some_and(|regex| regex.is_match(text))
     }
 
-    /// Returns a text without the shortest or longest end that matches.
-    pub fn without_end(&self, text: &str, longest: bool) -> String {
-        let Some(regex) = Self::regex(&self.written) else {
+    /// Removes a matching suffix from `text`, as `${name%pattern}` and `${name%%pattern}` do.
+    pub fn remove_suffix(&self, text: &str, length: MatchLength) -> String {
+        let Some(regex) = anchored_regex(&self.source) else {
             return text.to_owned();
         };
-        let mut starts: Vec<usize> = text
-            .char_indices()
-            .map(|(index, _)| index)
-            .chain([text.len()])
-            .collect();
-        if !longest {
-            starts.reverse();
-        }
-        let start = starts
-            .into_iter()
-            .find(|start| regex.is_match(&text[*start..]));
+        let is_match = |start: &usize| regex.is_match(&text[*start..]);
+        let start = match length {
+            MatchLength::Shortest => char_boundaries(text).rfind(is_match),
+            MatchLength::Longest => char_boundaries(text).find(is_match),
+        };
         text[..start.unwrap_or(text.len())].to_owned()
     }
 
-    /// Returns a text without the shortest or longest start that matches.
-    pub fn without_start(&self, text: &str, longest: bool) -> String {
-        let Some(regex) = Self::regex(&self.written) else {
+    /// Removes a matching prefix from `text`, as `${name#pattern}` and `${name##pattern}` do.
+    pub fn remove_prefix(&self, text: &str, length: MatchLength) -> String {
+        let Some(regex) = anchored_regex(&self.source) else {
             return text.to_owned();
         };
-        let mut ends: Vec<usize> = text
-            .char_indices()
-            .map(|(index, _)| index)
-            .chain([text.len()])
-            .collect();
-        if longest {
-            ends.reverse();
-        }
-        let end = ends.into_iter().find(|end| regex.is_match(&text[..*end]));
+        let is_match = |end: &usize| regex.is_match(&text[..*end]);
+        let end = match length {
+            MatchLength::Shortest => char_boundaries(text).find(is_match),
+            MatchLength::Longest => char_boundaries(text).rfind(is_match),
+        };
         text[end.unwrap_or(0)..].to_owned()
     }
 
-    /// Returns a text with the first match replaced, or all of them.
-    pub fn replace(&self, text: &str, by: &str, all: bool) -> String {
-        let expression = brush_parser::pattern::pattern_to_regex_str(&self.written, false);
-        let Some(regex) = expression
-            .ok()
-            .and_then(|expression| Regex::new(&format!("(?s:{expression})")).ok())
-        else {
+    /// Replaces the first match in `text`, or every match if `all` is `true`.
+    pub fn replace(&self, text: &str, replacement: &str, all: bool) -> String {
+        let Some(regex) = unanchored_regex(&self.source) else {
             return text.to_owned();
         };
-        let by = regex_lite::NoExpand(by);
         if all {
-            regex.replace_all(text, by).into_owned()
+            regex.replace_all(text, NoExpand(replacement)).into_owned()
         } else {
-            regex.replace(text, by).into_owned()
+            regex.replace(text, NoExpand(replacement)).into_owned()
         }
     }
 
-    /// Returns the paths of the files that match, as they are typed, in the order of `ls`.
-    pub fn files(&self, context: &ProgramContext) -> Vec<String> {
-        let (root, written) = match self.written.strip_prefix('/') {
+    /// Returns the matching paths in the order that `ls` would list them. A relative pattern yields
+    /// relative paths, and a trailing slash limits the results to directories.
+    pub fn glob(&self, context: &ProgramContext) -> Vec<String> {
+        let (root, relative) = match self.source.strip_prefix('/') {
             Some(rest) => ("/", rest),
-            None => ("", &*self.written),
+            None => ("", self.source.as_str()),
         };
-        let parts = written.split('/').filter(|part| !part.is_empty());
-        let mut found = vec![root.to_owned()];
-        for part in parts {
-            found = found
+
+        let mut paths = vec![root.to_owned()];
+        for component in relative.split('/').filter(|part| !part.is_empty()) {
+            paths = paths
                 .iter()
-                .flat_map(|above| inside(above, part, context))
+                .flat_map(|parent| glob_component(parent, component, context))
                 .collect();
         }
-        if written.ends_with('/') {
-            found.retain(|path| {
-                context
-                    .files()
-                    .enter(&context.resolve(path), "root")
-                    .is_ok()
-            });
-            found.iter_mut().for_each(|path| path.push('/'));
+
+        if relative.ends_with('/') {
+            let files = context.files();
+            paths.retain(|path| files.enter(&context.resolve(path), "root").is_ok());
+            for path in &mut paths {
+                path.push('/');
+            }
         }
-        found.sort_by_cached_key(|path| place(path));
-        found
+        paths.sort_by_cached_key(|path| place(path));
+        paths
     }
 }
 
-/// Returns the paths in a folder that match one part of a pattern.
-fn inside(above: &str, part: &str, context: &ProgramContext) -> Vec<String> {
+/// Compiles a glob pattern to a regex that has to match a whole string.
+fn anchored_regex(pattern: &str) -> Option<Regex> {
+    let expression = pattern_to_regex_str(pattern, false).ok()?;
+    Regex::new(&format!("^(?s:{expression})$")).ok()
+}
+
+/// Compiles a glob pattern to a regex that can match anywhere in a string.
+fn unanchored_regex(pattern: &str) -> Option<Regex> {
+    let expression = pattern_to_regex_str(pattern, false).ok()?;
+    Regex::new(&format!("(?s:{expression})")).ok()
+}
+
+/// Returns every byte offset at which `text` can be split, including both ends.
+fn char_boundaries(text: &str) -> impl DoubleEndedIterator<Item = usize> {
+    text.char_indices()
+        .map(|(index, _)| index)
+        .chain([text.len()])
+}
+
+/// Returns the paths in the directory `parent` that match one slash-separated part of a pattern.
+fn glob_component(parent: &str, component: &str, context: &ProgramContext) -> Vec<String> {
     let files = context.files();
-    let join = |name: &str| match above {
-        "" | "/" => format!("{above}{name}"),
-        above => format!("{above}/{name}"),
+    let join = |name: &str| match parent {
+        "" | "/" => format!("{parent}{name}"),
+        _ => format!("{parent}/{name}"),
     };
-    let plain = part.replace('\\', "");
-    if !part.contains(['*', '?', '[']) || plain == "." || plain == ".." {
-        let path = join(&plain);
+
+    let literal = component.replace('\\', "");
+    if !component.contains(['*', '?', '[']) || literal == "." || literal == ".." {
+        let path = join(&literal);
         let exists = files.find(&context.resolve(&path), &context.user).is_ok();
-        return if exists || plain.starts_with('.') {
+        return if exists || literal.starts_with('.') {
             vec![path]
         } else {
             Vec::new()
         };
     }
-    let Some(regex) = Pattern::regex(part) else {
+
+    let Some(regex) = anchored_regex(component) else {
         return Vec::new();
     };
-    let listed = files
-        .list(&context.resolve(above), &context.user)
-        .unwrap_or_default();
-    let names = listed.into_iter().map(|entry| &*entry.name);
-    let is_shown = |name: &&str| !name.starts_with('.') || part.starts_with('.');
-    names
-        .filter(is_shown)
+    let includes_hidden = component.starts_with('.');
+    files
+        .list(&context.resolve(parent), &context.user)
+        .unwrap_or_default()
+        .into_iter()
+        .map(|entry| &*entry.name)
+        .filter(|name| includes_hidden || !name.starts_with('.'))
         .filter(|name| regex.is_match(name))
         .map(join)
         .collect()

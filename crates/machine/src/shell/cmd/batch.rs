@@ -1,101 +1,105 @@
-//! Batch files: their lines, labels and arguments.
+//! Runs batch files, including `goto` and `call :label`.
 
-use std::rc::Rc;
+use std::{iter, rc::Rc};
 
 use super::{
-    Interpreter,
-    grammar::{self, Problem},
+    Interpreter, expansion,
+    parser::{self, ParseError},
     state::{Batch, Task},
-    value, words,
+    variable, words,
 };
 
-/// Batch files that may call each other.
-const CALLS_MAX: usize = 100;
+/// The maximum nesting depth of batch files and `call :label` subroutines.
+const CALL_DEPTH_MAX: usize = 100;
 
 impl Interpreter<'_, '_> {
-    /// Begins a batch file. One that `call` has started comes back; any other replaces that which has started it.
-    pub fn begin_batch(&mut self, name: &str, path: String, text: &str, tail: &str) {
-        if !std::mem::take(&mut self.is_called) && self.shell.cmd.batch().is_some() {
-            self.replace_batch();
+    /// Starts the batch file at `path`, whose contents are `text`. `name` and `tail` are the
+    /// command as it was typed. Unless it was started with `call`, it replaces the current batch
+    /// file.
+    pub fn start_batch(&mut self, name: &str, path: String, text: &str, tail: &str) {
+        let was_called = std::mem::take(&mut self.in_call);
+        if !was_called && self.shell.cmd.is_in_batch() {
+            self.end_batch_keeping_streams();
         }
-        let arguments = [path].into_iter().chain(words::written(tail)).collect();
+        let arguments = iter::once(path)
+            .chain(words::split_keeping_quotes(tail))
+            .collect();
         let lines = text.lines().map(String::from).collect();
-        self.enter_batch(name, lines, 0, arguments);
+        self.push_batch(name, lines, 0, arguments);
     }
 
-    /// Gives up the present batch file for the next one, which writes to where this command does.
-    fn replace_batch(&mut self) {
+    /// Ends the current batch file, but leaves the current command's redirections in place for the
+    /// file that replaces it.
+    fn end_batch_keeping_streams(&mut self) {
         let streams = self.context.streams.clone();
-        if let Some(batch) = self.leave_commands() {
+        if let Some(batch) = self.unwind_to_batch() {
             self.end_batch(batch);
         }
-        let before = std::mem::replace(&mut self.context.streams, streams);
-        if !matches!(self.shell.cmd.tasks.last(), Some(Task::Streams(_))) {
-            self.push(Task::Streams(before));
+        let outer = std::mem::replace(&mut self.context.streams, streams);
+        if !matches!(self.shell.cmd.tasks.last(), Some(Task::RestoreStreams(_))) {
+            self.push(Task::RestoreStreams(outer));
         }
     }
 
-    fn enter_batch(
-        &mut self,
-        name: &str,
-        lines: Rc<[String]>,
-        next: usize,
-        arguments: Vec<String>,
-    ) {
-        let is_batch = |task: &&Task| matches!(task, Task::Batch(_));
-        if self.shell.cmd.tasks.iter().filter(is_batch).count() < CALLS_MAX {
-            let (was_quiet, was_delayed) = (self.shell.cmd.is_quiet, self.shell.cmd.is_delayed);
-            let name = name.into();
-            return self.push(Task::Batch(Batch {
-                name,
-                lines,
-                next,
-                arguments,
-                was_quiet,
-                was_delayed,
-                variables: None,
-            }));
+    /// Schedules `lines` to run from index `next`, or aborts if calls are nested too deeply.
+    fn push_batch(&mut self, name: &str, lines: Rc<[String]>, next: usize, arguments: Vec<String>) {
+        if self.shell.cmd.batch_depth() >= CALL_DEPTH_MAX {
+            self.abort();
+            let message = format!(
+                "******  B A T C H   R E C U R S I O N  exceeds STACK limits ******\n\
+                 Recursion Count={CALL_DEPTH_MAX}, Stack Usage=90 percent\n\
+                 ******       B A T C H   PROCESSING IS   A B O R T E D       ******"
+            );
+            self.fail("", "syntax", 1, &message);
+            return;
         }
-        self.stop();
-        let words = format!(
-            "******  B A T C H   R E C U R S I O N  exceeds STACK limits ******\n\
-             Recursion Count={CALLS_MAX}, Stack Usage=90 percent\n\
-             ******       B A T C H   PROCESSING IS   A B O R T E D       ******"
-        );
-        self.fail("", "syntax", 1, &words);
+
+        self.push(Task::Batch(Batch {
+            name: name.into(),
+            lines,
+            next,
+            arguments,
+            saved_echo_off: self.shell.cmd.echo_off,
+            saved_delayed_expansion: self.shell.cmd.delayed_expansion,
+            saved_variables: None,
+        }));
     }
 
-    /// Leaves a batch file. What it has changed for itself is as before.
+    /// Undoes the effects of `echo off` and `setlocal` in a batch file that has finished.
     pub fn end_batch(&mut self, batch: Batch) {
-        (self.shell.cmd.is_quiet, self.shell.cmd.is_delayed) = (batch.was_quiet, batch.was_delayed);
-        if let Some(variables) = batch.variables {
+        self.shell.cmd.echo_off = batch.saved_echo_off;
+        self.shell.cmd.delayed_expansion = batch.saved_delayed_expansion;
+        if let Some(variables) = batch.saved_variables {
             self.shell.cmd.variables = variables;
         }
     }
 
-    /// Begins the next command of a batch file, which may have several lines.
-    pub fn next_line(&mut self, mut batch: Batch) {
+    /// Schedules the next command in a batch file, which can span several lines. Ends the file if
+    /// there are no more commands or the next one has a syntax error.
+    pub fn continue_batch(&mut self, mut batch: Batch) {
         let mut text = String::new();
         while let Some(line) = batch.lines.get(batch.next) {
             batch.next += 1;
-            if text.is_empty() && (line.trim().is_empty() || line.trim_start().starts_with(':')) {
+            if text.is_empty() && (line.trim().is_empty() || is_label(line)) {
                 continue;
             }
-            text += &words::percent(line, Some((&batch.name, &batch.arguments)), |name| {
-                value(self.shell, name, self.context)
-            });
-            match grammar::parse(&text) {
-                Err(Problem::Unfinished) if batch.next < batch.lines.len() => text.push('\n'),
+
+            text +=
+                &expansion::expand_percent(line, Some((&batch.name, &batch.arguments)), |name| {
+                    variable(self.shell, name, self.context)
+                });
+            match parser::parse(&text) {
                 Ok(node) => {
                     if !text.trim_start().starts_with('@') {
-                        self.show(&text);
+                        self.echo_command(&text);
                     }
                     self.push(Task::Batch(batch));
-                    return self.push(Task::Run(node));
+                    self.push(Task::Run(node));
+                    return;
                 }
-                // Such a line ends a batch file.
-                Err(problem) => {
-                    self.report(problem);
+                Err(ParseError::Incomplete) if batch.next < batch.lines.len() => text.push('\n'),
+                Err(error) => {
+                    self.report_parse_error(error);
                     break;
                 }
             }
@@ -103,82 +107,78 @@ impl Interpreter<'_, '_> {
         self.end_batch(batch);
     }
 
-    /// Shows a command behind the prompt before it is carried out, unless `echo off` says otherwise.
-    pub fn show(&mut self, text: &str) {
-        if !self.shell.cmd.is_quiet {
-            let folder = self.context.files().style().display(&self.shell.folder);
+    /// Prints the prompt followed by a command that's about to run, unless echo is off.
+    pub fn echo_command(&mut self, text: &str) {
+        if !self.shell.cmd.echo_off {
+            let folder = self.display_folder();
             self.context.line(&format!("\n{folder}>{}", text.trim()));
         }
     }
 
-    /// `goto`: goes on at a label. The search begins behind the present line. At the prompt it does nothing.
-    pub fn go_to(&mut self, label: &str) {
-        let Some(mut batch) = self.leave_commands() else {
+    /// Jumps to a label in the current batch file. At the prompt, this only discards the rest of
+    /// the command line.
+    pub fn run_goto(&mut self, label: &str) {
+        let Some(mut batch) = self.unwind_to_batch() else {
             return;
         };
         if label.eq_ignore_ascii_case(":eof") {
-            return self.end_batch(batch);
-        }
-        match place(&batch, label) {
-            Some(next) => {
-                batch.next = next;
-                self.push(Task::Batch(batch));
-            }
-            None => {
-                let label = label.trim_start_matches(':');
-                self.end_batch(batch);
-                self.fail(
-                    "goto",
-                    "usage",
-                    1,
-                    &format!("The system cannot find the batch label specified - {label}"),
-                );
-            }
+            self.end_batch(batch);
+        } else if let Some(next) = find_label(&batch, label) {
+            batch.next = next;
+            self.push(Task::Batch(batch));
+        } else {
+            self.end_batch(batch);
+            self.report_missing_label("goto", label);
         }
     }
 
-    /// `call :label`: carries out the lines behind a label, and comes back.
+    /// Runs the lines after `label` as a subroutine, with `tail` as its arguments.
     pub fn call_label(&mut self, label: &str, tail: &str) {
-        let Some(batch) = self.shell.cmd.batch() else {
-            return self.fail(
-                "call",
-                "usage",
-                1,
-                "Invalid attempt to call batch label outside of batch script.",
-            );
+        let Some(batch) = self.shell.cmd.current_batch() else {
+            let message = "Invalid attempt to call batch label outside of batch script.";
+            self.fail("call", "usage", 1, message);
+            return;
         };
+        let Some(next) = find_label(batch, label) else {
+            self.report_missing_label("call", label);
+            return;
+        };
+
         let path = batch.arguments.first().cloned();
-        let arguments = path.into_iter().chain(words::written(tail)).collect();
-        match place(batch, label) {
-            Some(next) => {
-                let lines = batch.lines.clone();
-                self.enter_batch(label, lines, next, arguments);
-            }
-            None => {
-                let label = label.trim_start_matches(':');
-                self.fail(
-                    "call",
-                    "usage",
-                    1,
-                    &format!("The system cannot find the batch label specified - {label}"),
-                );
-            }
-        }
+        let arguments = path
+            .into_iter()
+            .chain(words::split_keeping_quotes(tail))
+            .collect();
+        let lines = Rc::clone(&batch.lines);
+        self.push_batch(label, lines, next, arguments);
+    }
+
+    fn report_missing_label(&mut self, command: &str, label: &str) {
+        let name = label.trim_start_matches(':');
+        let message = format!("The system cannot find the batch label specified - {name}");
+        self.fail(command, "usage", 1, &message);
     }
 }
 
-/// Returns the line behind a label.
-fn place(batch: &Batch, label: &str) -> Option<usize> {
-    let label = label.trim_start_matches(':');
-    let is_label = |line: &str| {
-        let name = line.trim_start().strip_prefix(':')?;
-        let name = &name[..name.find([' ', '\t', ':', '&']).unwrap_or(name.len())];
-        name.eq_ignore_ascii_case(label).then_some(())
-    };
+/// Returns `true` if `line` is a label. That includes `::` comments.
+pub fn is_label(line: &str) -> bool {
+    label_name(line).is_some()
+}
+
+fn label_name(line: &str) -> Option<&str> {
+    let rest = line.trim_start().strip_prefix(':')?;
+    rest.split([' ', '\t', ':', '&']).next()
+}
+
+/// Returns the index of the line after `label`. The search starts at the batch file's next line and
+/// wraps around.
+fn find_label(batch: &Batch, label: &str) -> Option<usize> {
+    let target = label.trim_start_matches(':');
     let count = batch.lines.len();
-    let order = (batch.next..count).chain(0..batch.next.min(count));
-    order
-        .into_iter()
-        .find(|line| is_label(&batch.lines[*line]).is_some())
-        .map(|line| line + 1)
+    (batch.next..count)
+        .chain(0..batch.next.min(count))
+        .find(|&index| {
+            label_name(&batch.lines[index]).is_some_and(|name| name.eq_ignore_ascii_case(target))
+        })
+        .map(|index| index + 1)
 }

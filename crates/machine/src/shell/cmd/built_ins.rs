@@ -1,56 +1,68 @@
-//! The commands that cmd carries out itself, because they change it or read their line in a way of their own
-//! (`docs/reference/host.md` 14.4). Others that are a part of a real cmd, such as `dir`, are programs here.
+//! The cmd built-ins that change the shell's state or parse their own command line
+//! (`docs/reference/host.md` 14.4).
+//!
+//! Other built-ins of the real shell, such as `dir`, are implemented as ordinary programs. In this
+//! module, `tail` is the text that follows the command's name.
 
 use super::{
-    Interpreter,
-    grammar::{LINE_MAX, Problem},
-    set,
-    state::{Purpose, Question},
-    value,
-    words::{self, CmdLine},
+    Interpreter, expansion,
+    parser::{LINE_MAX, ParseError},
+    set_variable,
+    state::{Mode, PendingPrompt},
+    variable,
+    words::{CommandLine, strip_prefix_ignoring_case},
 };
 use crate::{
     files::FileError,
-    shell::{arithmetic, expansion::Halt},
+    shell::{
+        arithmetic,
+        bash::{Expander, Halt},
+    },
     support::wording::{DENIED, NO_PATH, SYNTAX},
 };
 
+/// The `%ERRORLEVEL%` after `set /a` divides by zero.
+const DIVIDE_BY_ZERO_STATUS: i32 = 1_073_750_993;
+
+/// The `%ERRORLEVEL%` after any other error in `set /a`.
+const MISSING_OPERAND_STATUS: i32 = 1_073_750_988;
+
 impl Interpreter<'_, '_> {
-    /// Carries out a simple command.
-    pub fn command(&mut self, text: &str) {
-        let text = self.replaced(text.strip_prefix('@').unwrap_or(text));
+    /// Expands a simple command, then runs it as a built-in or starts the program that it names.
+    pub fn run_command(&mut self, text: &str) {
+        let text = self.expand_at_run_time(text.strip_prefix('@').unwrap_or(text));
         if text.len() > LINE_MAX {
-            return self.report(Problem::TooLong);
+            self.report_parse_error(ParseError::TooLong);
+            return;
         }
-        let line = CmdLine::new(&text);
+
+        let line = CommandLine::new(&text);
         let name = if line.quoted {
             String::new()
         } else {
             line.command.to_ascii_lowercase()
         };
         let tail = line.tail.trim_matches([' ', '\t']);
-        // A command that fails says so again.
+
+        // Commands succeed unless they report a failure.
         self.shell.cmd.has_failed = false;
-        match &*name {
+        match name.as_str() {
             "" if !line.quoted => {}
             "c:" => {}
             drive if drive.len() == 2 && drive.ends_with(':') => {
-                self.fail(
-                    drive,
-                    "no-such-file",
-                    1,
-                    "The system cannot find the drive specified.",
-                );
+                let message = "The system cannot find the drive specified.";
+                self.fail(drive, "no-such-file", 1, message);
             }
-            own if tail == "/?" && self.context.is_built_in(own) => self
-                .shell
-                .report_unsupported(&format!("{name} /?"), self.context),
-            "cd" | "chdir" => self.change_folder(tail),
+            command if tail == "/?" && self.context.is_built_in(command) => {
+                self.shell
+                    .report_unsupported(&format!("{command} /?"), self.context);
+            }
+            "cd" | "chdir" => self.run_cd(tail),
             "pushd" => {
-                let before = self.shell.folder.clone();
-                self.change_folder(tail);
+                let previous = self.shell.folder.clone();
+                self.run_cd(tail);
                 if !self.shell.cmd.has_failed {
-                    self.shell.cmd.folders.push(before);
+                    self.shell.cmd.folders.push(previous);
                 }
             }
             "popd" => {
@@ -58,239 +70,231 @@ impl Interpreter<'_, '_> {
                     self.shell.folder = folder;
                 }
             }
-            "echo" => self.echo(&line.tail),
-            "set" => self.set(line.tail.trim_start_matches([' ', '\t'])),
+            "echo" => self.run_echo(&line.tail),
+            "set" => self.run_set(line.tail.trim_start_matches([' ', '\t'])),
             "path" if tail.is_empty() => {
-                let path = value(self.shell, "path", self.context).unwrap_or_default();
+                let path = variable(self.shell, "path", self.context).unwrap_or_default();
                 self.context.line(&format!("PATH={path}"));
             }
-            "path" => set(
+            "path" => set_variable(
                 self.shell,
                 "Path",
                 tail.trim_start_matches('='),
                 self.context,
             ),
             "rem" | "title" | "color" => {}
-            "pause" => self.shell.cmd.question = Some(Question::Key),
-            "goto" => self.go_to(tail),
+            "pause" => self.shell.cmd.pending_prompt = Some(PendingPrompt::Pause),
+            "goto" => self.run_goto(tail),
             "shift" => {
-                if let Some(batch) = self
-                    .shell
-                    .cmd
-                    .batch()
-                    .filter(|batch| batch.arguments.len() > 1)
+                if let Some(batch) = self.shell.cmd.current_batch()
+                    && batch.arguments.len() > 1
                 {
                     batch.arguments.remove(1);
                 }
             }
-            "setlocal" => self.set_local(tail),
-            "endlocal" => {
-                let before = self
-                    .shell
-                    .cmd
-                    .batch()
-                    .and_then(|batch| Some((batch.variables.take()?, batch.was_delayed)));
-                if let Some(before) = before {
-                    (self.shell.cmd.variables, self.shell.cmd.is_delayed) = before;
-                }
-            }
-            "call" => self.call(tail),
-            "exit" => self.exit(tail),
-            _ => self.start(&line),
+            "setlocal" => self.run_setlocal(tail),
+            "endlocal" => self.run_endlocal(),
+            "call" => self.run_call(tail),
+            "exit" => self.run_exit(tail),
+            _ => self.start_program(&line),
         }
     }
 
-    /// Changes the folder: the rest of the line, quotes or not. Without anything it prints the present one.
-    fn change_folder(&mut self, tail: &str) {
-        let target = tail
+    /// Changes the working directory, or prints it if there's no argument. All of `tail` is the
+    /// path, so a path with spaces doesn't need quotes.
+    fn run_cd(&mut self, tail: &str) {
+        let unquoted = tail
             .strip_prefix("/d ")
             .or_else(|| tail.strip_prefix("/D "))
             .unwrap_or(tail)
             .replace('"', "");
-        let target = target.trim();
+        let target = unquoted.trim();
         if target.is_empty() || target.eq_ignore_ascii_case("c:") {
-            let folder = self.context.files().style().display(&self.shell.folder);
-            return self.context.line(&folder);
+            let folder = self.display_folder();
+            self.context.line(&folder);
+            return;
         }
-        let folder = self
-            .context
-            .files()
-            .style()
-            .resolve(&self.shell.folder, target);
-        if let Err(error) = self.shell.enter(&folder, self.context) {
-            let words = match error {
+
+        let style = self.context.files().style();
+        let folder = style.resolve(&self.shell.folder, target);
+        if let Err(error) = self.shell.change_folder(&folder, self.context) {
+            let message = match error {
                 FileError::NotAFolder => "The directory name is invalid.",
                 FileError::Missing | FileError::IsAFolder => NO_PATH,
                 _ => DENIED,
             };
-            self.fail("cd", "no-such-file", 1, words);
+            self.fail("cd", "no-such-file", 1, message);
         }
     }
 
-    /// Prints the rest of the line behind the sign that follows the command, or says whether lines are shown.
-    fn echo(&mut self, tail: &str) {
-        let text = tail.get(1..).unwrap_or_default();
-        let is_quiet = &mut self.shell.cmd.is_quiet;
+    /// Prints a message, turns command echoing on or off, or reports which it is. The first
+    /// character of `tail` is the delimiter after `echo`, which isn't printed.
+    fn run_echo(&mut self, tail: &str) {
         match tail.trim().to_ascii_lowercase().as_str() {
-            "on" => *is_quiet = false,
-            "off" => *is_quiet = true,
+            "on" => self.shell.cmd.echo_off = false,
+            "off" => self.shell.cmd.echo_off = true,
             "" => {
-                let state = if *is_quiet { "off" } else { "on" };
+                let state = if self.shell.cmd.echo_off { "off" } else { "on" };
                 self.context.line(&format!("ECHO is {state}."));
             }
-            _ => self.context.line(text),
+            _ => self.context.line(tail.get(1..).unwrap_or_default()),
         }
     }
 
-    /// Lists variables, or sets one to the rest of the line.
-    fn set(&mut self, tail: &str) {
-        match tail.get(..2).map(str::to_ascii_lowercase).as_deref() {
-            Some("/p") => return self.ask(&tail[2..]),
-            Some("/a") => return self.calculate(&tail[2..]),
-            _ => {}
-        }
-        match within_quotes(tail).split_once('=') {
-            Some(("", _)) => self.fail("set", "usage", 1, SYNTAX),
-            Some((name, value)) => set(self.shell, name, value, self.context),
-            None => self.list_variables(within_quotes(tail).trim()),
+    fn run_set(&mut self, tail: &str) {
+        match tail.get(..2) {
+            Some("/p" | "/P") => self.prompt_for_variable(&tail[2..]),
+            Some("/a" | "/A") => self.evaluate_arithmetic(&tail[2..]),
+            _ => {
+                let assignment = strip_outer_quotes(tail);
+                match assignment.split_once('=') {
+                    Some(("", _)) => self.fail("set", "usage", 1, SYNTAX),
+                    Some((name, value)) => set_variable(self.shell, name, value, self.context),
+                    None => self.list_variables(assignment.trim()),
+                }
+            }
         }
     }
 
-    /// Lists the variables whose names begin in this way.
-    fn list_variables(&mut self, start: &str) {
+    /// Prints the variables whose names start with `prefix`, ignoring case.
+    fn list_variables(&mut self, prefix: &str) {
         let mut names: Vec<String> = self.context.all_variables().into_keys().collect();
         names.extend(self.shell.cmd.variables.keys().cloned());
         names.sort_by_key(|name| name.to_ascii_lowercase());
-        names.dedup_by(|one, other| one.eq_ignore_ascii_case(other));
-        let is_meant = |name: &String| {
-            name.get(..start.len())
-                .is_some_and(|found| found.eq_ignore_ascii_case(start))
-        };
-        let found: Vec<String> = names
-            .into_iter()
-            .filter(is_meant)
+        names.dedup_by(|a, b| a.eq_ignore_ascii_case(b));
+
+        let lines: Vec<String> = names
+            .iter()
+            .filter(|name| strip_prefix_ignoring_case(name, prefix).is_some())
             .filter_map(|name| {
-                value(self.shell, &name, self.context).map(|value| format!("{name}={value}"))
+                let value = variable(self.shell, name, self.context)?;
+                Some(format!("{name}={value}"))
             })
             .collect();
-        if found.is_empty() {
-            let what = "Environment variable";
-            return self.fail("set", "usage", 1, &format!("{what} {start} not defined"));
+        if lines.is_empty() {
+            let message = format!("Environment variable {prefix} not defined");
+            self.fail("set", "usage", 1, &message);
+        } else {
+            self.context.line(&lines.join("\n"));
         }
-        self.context.line(&found.join("\n"));
     }
 
-    /// `set /p`: asks for the value of a variable.
-    fn ask(&mut self, tail: &str) {
-        match within_quotes(tail.trim_start()).split_once('=') {
+    /// Runs `set /p NAME=prompt`.
+    fn prompt_for_variable(&mut self, tail: &str) {
+        match strip_outer_quotes(tail.trim_start()).split_once('=') {
             Some((name, prompt)) if !name.is_empty() => {
-                self.shell.cmd.question = Some(Question::Variable(
-                    name.to_owned(),
-                    within_quotes(prompt).into(),
-                ));
+                let text = strip_outer_quotes(prompt).to_owned();
+                self.shell.cmd.pending_prompt =
+                    Some(PendingPrompt::Variable(name.to_owned(), text));
             }
             _ => self.fail("set", "usage", 1, SYNTAX),
         }
     }
 
-    /// `set /a`: calculates. At the prompt it prints the result.
-    fn calculate(&mut self, tail: &str) {
-        let text = tail.replace('"', "");
-        match arithmetic::calculate(&text, &mut self.shell.expansion(self.context)) {
-            Ok(number) if self.shell.cmd.batch().is_none() => {
-                self.context.print(&number.to_string())
+    /// Runs `set /a`, which prints its result only outside a batch file.
+    fn evaluate_arithmetic(&mut self, tail: &str) {
+        let expression = tail.replace('"', "");
+        match arithmetic::evaluate(&expression, &mut Expander::new(self.shell, self.context)) {
+            Ok(number) => {
+                if !self.shell.cmd.is_in_batch() {
+                    self.context.print(&number.to_string());
+                }
             }
-            Ok(_) => {}
-            Err(Halt::Refused(words)) if words.contains("division by 0") => {
-                self.fail("set", "usage", 1073750993, "Divide by zero error.");
+            Err(Halt::Error(message)) if message.contains("division by 0") => {
+                self.fail(
+                    "set",
+                    "usage",
+                    DIVIDE_BY_ZERO_STATUS,
+                    "Divide by zero error.",
+                );
             }
-            Err(_) => self.fail("set", "usage", 1073750988, "Missing operand."),
+            Err(_) => self.fail("set", "usage", MISSING_OPERAND_STATUS, "Missing operand."),
         }
     }
 
-    /// Keeps the variables as they are, for the end of the batch file.
-    fn set_local(&mut self, tail: &str) {
-        let variables = self.shell.cmd.variables.clone();
-        if let Some(batch) = self.shell.cmd.batch() {
-            batch.variables.get_or_insert(variables);
-            let is_delayed = tail.split_whitespace().rev().find_map(delays);
-            self.shell.cmd.is_delayed = is_delayed.unwrap_or(self.shell.cmd.is_delayed);
+    /// Saves the variables so that `endlocal` or the end of the batch file can restore them. Only
+    /// one level is saved per batch file, and the command has no effect at the prompt.
+    fn run_setlocal(&mut self, tail: &str) {
+        let cmd = &mut self.shell.cmd;
+        let variables = cmd.variables.clone();
+        let Some(batch) = cmd.current_batch() else {
+            return;
+        };
+        batch.saved_variables.get_or_insert(variables);
+
+        for option in tail.split_whitespace() {
+            match option.to_ascii_lowercase().as_str() {
+                "enabledelayedexpansion" => cmd.delayed_expansion = true,
+                "disabledelayedexpansion" => cmd.delayed_expansion = false,
+                _ => {}
+            }
         }
     }
 
-    /// Carries out a command, a batch file or the lines behind a label, and comes back.
-    fn call(&mut self, tail: &str) {
-        let batch = self
-            .shell
-            .cmd
-            .batch()
-            .map(|batch| (batch.name.clone(), batch.arguments.clone()));
-        let arguments = batch
+    fn run_endlocal(&mut self) {
+        let cmd = &mut self.shell.cmd;
+        if let Some(batch) = cmd.current_batch()
+            && let Some(variables) = batch.saved_variables.take()
+        {
+            cmd.delayed_expansion = batch.saved_delayed_expansion;
+            cmd.variables = variables;
+        }
+    }
+
+    /// Runs a command, batch file, or label, and then returns to the caller. `call` expands `%`
+    /// variables a second time.
+    fn run_call(&mut self, tail: &str) {
+        let batch = self.shell.cmd.current_batch().cloned();
+        let parameters = batch
             .as_ref()
-            .map(|(name, arguments)| (&**name, arguments.as_slice()));
-        let text = words::percent(tail, arguments, |name| {
-            value(self.shell, name, self.context)
+            .map(|batch| (batch.name.as_str(), batch.arguments.as_slice()));
+        let text = expansion::expand_percent(tail, parameters, |name| {
+            variable(self.shell, name, self.context)
         });
+
         if text.starts_with(':') {
             let (label, tail) = text.split_at(text.find([' ', '\t']).unwrap_or(text.len()));
-            return self.call_label(label, tail);
+            self.call_label(label, tail);
+            return;
         }
-        // Each `call` in front of another one would need more of the stack.
-        let mut text = text.trim_start();
-        while let Some(rest) = text
-            .get(..5)
-            .filter(|word| word.eq_ignore_ascii_case("call "))
-            .map(|_| &text[5..])
+
+        // Strip repeated `call` keywords here, since recursing on each could overflow the stack.
+        let mut command = text.trim_start();
+        while let Some(rest) = strip_prefix_ignoring_case(command, "call ") {
+            command = rest.trim_start();
+        }
+        self.in_call = true;
+        self.run_command(command);
+        self.in_call = false;
+    }
+
+    /// Exits the shell. With `/b`, exits only the current batch file if there is one.
+    fn run_exit(&mut self, tail: &str) {
+        let after_switch = strip_prefix_ignoring_case(tail, "/b");
+        let status = after_switch.unwrap_or(tail).trim().parse().ok();
+
+        if after_switch.is_some()
+            && let Some(batch) = self.unwind_to_batch()
         {
-            text = rest.trim_start();
+            self.end_batch(batch);
+            self.shell.status = status.unwrap_or(self.shell.status);
+            self.shell.cmd.has_failed = self.shell.status != 0;
+            return;
         }
-        self.is_called = true;
-        self.command(text);
-        self.is_called = false;
-    }
 
-    /// Ends the shell, or with `/b` the batch file, with a number as its status.
-    fn exit(&mut self, tail: &str) {
-        let (is_batch, number) = match tail.get(..2) {
-            Some("/b" | "/B") => (true, &tail[2..]),
-            _ => (false, tail),
+        let default_status = match self.shell.cmd.mode {
+            Mode::OneShot => self.shell.status,
+            Mode::Login | Mode::Interactive => 0,
         };
-        let status = number.trim().parse().ok();
-        match if is_batch {
-            self.leave_commands()
-        } else {
-            None
-        } {
-            Some(batch) => {
-                self.end_batch(batch);
-                self.shell.status = status.unwrap_or(self.shell.status);
-                self.shell.cmd.has_failed = self.shell.status != 0;
-            }
-            None => {
-                self.ends = Some(
-                    status.unwrap_or(if self.shell.cmd.purpose == Purpose::Tasks {
-                        self.shell.status
-                    } else {
-                        0
-                    }),
-                )
-            }
-        }
+        self.exit_status = Some(status.unwrap_or(default_status));
     }
 }
 
-/// Returns what an option of `setlocal` says about `!NAME!`.
-fn delays(option: &str) -> Option<bool> {
-    match option.to_ascii_lowercase().as_str() {
-        "enabledelayedexpansion" => Some(true),
-        "disabledelayedexpansion" => Some(false),
-        _ => None,
-    }
-}
-
-/// Returns what stands between the first and the last quote of a text that begins with one; else the text.
-fn within_quotes(text: &str) -> &str {
-    text.strip_prefix('"').map_or(text, |rest| {
-        rest.rsplit_once('"').map_or(rest, |(quoted, _)| quoted)
-    })
+/// If `text` starts with a quote, returns what's between that quote and the last one. Otherwise,
+/// returns `text` unchanged.
+fn strip_outer_quotes(text: &str) -> &str {
+    let Some(rest) = text.strip_prefix('"') else {
+        return text;
+    };
+    rest.rsplit_once('"').map_or(rest, |(quoted, _)| quoted)
 }

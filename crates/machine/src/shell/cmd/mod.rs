@@ -1,15 +1,18 @@
-//! cmd on Windows Server 2019, and the part of PowerShell that the guides use. Source: `docs/reference/host.md` 14.
+//! cmd on Windows Server 2019, and the subset of PowerShell that the guides use
+//! (`docs/reference/host.md` 14).
 //!
-//! A line becomes a tree, and the tree a stack of tasks. Each task puts those on the stack that follow from it, until a
-//! program needs time or somebody has to answer. The stack is a part of the shell's state, so that a lab can be saved
-//! in the middle of a batch file.
+//! Both shells parse a line into a [`Node`] and push it onto a stack of [`Task`]s. The
+//! [`Interpreter`] pops and runs tasks, which can push more, until it has to wait for a program or
+//! for the user. The stack is part of [`Cmd`], so a lab can be saved in the middle of a batch file.
 
+mod ast;
 mod batch;
 mod built_ins;
-mod grammar;
+mod expansion;
+mod for_loop;
+mod parser;
 mod powershell;
 mod programs;
-mod repetition;
 mod state;
 mod words;
 
@@ -17,62 +20,59 @@ use dojo_base::{
     SIMULATOR,
     program::{Event, Outcome},
 };
-pub(super) use state::Cmd;
 
+pub(super) use self::state::Cmd;
 use self::{
-    grammar::{Condition, Join, Node, Problem, Test},
-    state::{Batch, Purpose, Question, Task},
+    ast::{Condition, ListOperator, Node, Test},
+    parser::ParseError,
+    state::{Batch, Mode, PendingPrompt, Task},
 };
-use super::{Shell, grammar::Redirection, steps};
+use super::{
+    Shell,
+    redirection::{Redirection, sink_mut},
+};
 use crate::{
-    files::FileError,
+    files::{FileError, Path},
     kernel::{
         context::{Launch, ProgramContext, Stage},
         program::Program,
         run::INTERRUPTED,
-        streams::{Sink, Source, Streams},
+        streams::{PipeId, Sink, Source, Streams},
     },
-    support::{
-        wording,
-        wording::{NO_PATH, SYNTAX},
-    },
+    support::wording::{self, NO_PATH, SYNTAX},
 };
 
-/// Tasks of a turn.
-const TASKS: usize = 500;
+/// The number of tasks that the shell runs before it yields, so that Ctrl-C can stop a busy loop.
+const TASKS_PER_TURN: usize = 500;
 
-/// Handles an event.
+/// Handles an event, then runs the shell until it has to wait again or exits.
 pub(super) fn handle(shell: &mut Shell, event: Event, context: &mut ProgramContext) -> Outcome {
-    let mut interpreter = Interpreter {
-        shell,
-        context,
-        ends: None,
-        is_called: false,
-    };
+    let mut interpreter = Interpreter::new(shell, context);
     match event {
-        Event::Line(line) => match interpreter.shell.cmd.question.take() {
-            Some(question) => interpreter.take_answer(question, Some(&line)),
-            None => interpreter.take_line(&line),
+        Event::Line(line) => match interpreter.shell.cmd.pending_prompt.take() {
+            Some(prompt) => interpreter.handle_answer(prompt, Some(&line)),
+            None => interpreter.handle_line(&line),
         },
-        Event::EndOfInput => match interpreter.shell.cmd.question.take() {
-            Some(question) => interpreter.take_answer(question, None),
-            None => {
+        Event::EndOfInput => {
+            let Some(prompt) = interpreter.shell.cmd.pending_prompt.take() else {
                 interpreter.context.print("\n");
                 return Outcome::Ended(0);
-            }
-        },
-        Event::ProgramsEnded(status) => interpreter.take_status(status),
+            };
+            interpreter.handle_answer(prompt, None);
+        }
+        Event::ProgramsEnded(status) => interpreter.handle_child_exit(status),
         Event::Interrupt => interpreter.interrupt(),
-        Event::Time => interpreter.shell.cmd.has_turn = false,
+        Event::Time => interpreter.shell.cmd.has_yielded = false,
         Event::Started(_) | Event::Bytes(_) | Event::File(_) | Event::Job(_) => {}
     }
-    interpreter.proceed()
+    interpreter.resume()
 }
 
-/// Returns the value of a variable; `None` where it is not set.
-pub(super) fn value(shell: &Shell, name: &str, context: &ProgramContext) -> Option<String> {
-    if let Some(own) = shell.cmd.own(name) {
-        return Some(own.clone()).filter(|value| !value.is_empty());
+/// Returns the value of an environment variable, or of a dynamic one such as `%CD%`. Returns `None`
+/// if it's unset.
+pub(super) fn variable(shell: &Shell, name: &str, context: &ProgramContext) -> Option<String> {
+    if let Some(value) = shell.cmd.get(name) {
+        return (!value.is_empty()).then(|| value.to_owned());
     }
     match name.to_ascii_lowercase().as_str() {
         "cd" => Some(context.files().style().display(&shell.folder)),
@@ -84,127 +84,142 @@ pub(super) fn value(shell: &Shell, name: &str, context: &ProgramContext) -> Opti
     }
 }
 
-/// Sets a variable, or removes it where the value is empty.
-pub(super) fn set(shell: &mut Shell, name: &str, value: &str, context: &ProgramContext) {
+/// Sets an environment variable. An empty value unsets it.
+pub(super) fn set_variable(shell: &mut Shell, name: &str, value: &str, context: &ProgramContext) {
     shell.cmd.set(name, value);
-    shell.derive(&name.to_ascii_uppercase(), value, context.world);
+    shell.update_derived(&name.to_ascii_uppercase(), value, context.world);
 }
 
-/// A shell while it handles an event.
+/// Runs a shell's tasks in response to one event. Anything that has to outlive the event belongs in
+/// [`Cmd`].
 struct Interpreter<'a, 'b> {
     shell: &'a mut Shell,
     context: &'a mut ProgramContext<'b>,
-    /// The shell ends with this status.
-    ends: Option<i32>,
-    /// `call` has started the present command.
-    is_called: bool,
+    /// The status to exit with, once `exit` has run.
+    exit_status: Option<i32>,
+    /// Whether the current command was started by `call`.
+    in_call: bool,
 }
 
-impl Interpreter<'_, '_> {
-    /// Carries out tasks, as many as a turn has.
-    fn proceed(&mut self) -> Outcome {
-        for _ in 0..TASKS {
-            if let Some(status) = self.ends {
+impl<'a, 'b> Interpreter<'a, 'b> {
+    fn new(shell: &'a mut Shell, context: &'a mut ProgramContext<'b>) -> Self {
+        Self {
+            shell,
+            context,
+            exit_status: None,
+            in_call: false,
+        }
+    }
+
+    /// Runs tasks until the shell has to wait, runs out of work, or uses up its turn.
+    fn resume(&mut self) -> Outcome {
+        for _ in 0..TASKS_PER_TURN {
+            if let Some(status) = self.exit_status {
                 return Outcome::Ended(status);
             }
-            let waits = self.context.launch.is_some() || self.shell.cmd.question.is_some();
-            if waits || self.context.broken_pipe {
+            let is_waiting =
+                self.context.launch.is_some() || self.shell.cmd.pending_prompt.is_some();
+            if is_waiting || self.context.broken_pipe {
                 return Outcome::Running;
             }
             match self.shell.cmd.tasks.pop() {
-                Some(task) => self.carry_out(task),
-                None if self.shell.cmd.purpose == Purpose::Tasks => {
+                Some(task) => self.run_task(task),
+                None if self.shell.cmd.mode == Mode::OneShot => {
                     return Outcome::Ended(self.shell.status);
                 }
                 None => return Outcome::Running,
             }
         }
-        self.shell.cmd.has_turn = true;
+        self.shell.cmd.has_yielded = true;
         Outcome::Running
     }
 
+    /// Schedules `task` to run before everything that's already on the stack.
     fn push(&mut self, task: Task) {
         self.shell.cmd.tasks.push(task);
     }
 
-    fn carry_out(&mut self, task: Task) {
+    fn run_task(&mut self, task: Task) {
         match task {
-            Task::Run(node) => self.run(node),
-            Task::Rest(join, mut rest) => {
-                let goes_on = match join {
-                    Join::Always => true,
-                    Join::Succeeding => !self.shell.cmd.has_failed,
-                    Join::Failing => self.shell.cmd.has_failed,
+            Task::Run(node) => self.run_node(node),
+            Task::ContinueList(operator, remaining) => {
+                let should_continue = match operator {
+                    ListOperator::Sequence => true,
+                    ListOperator::And => !self.shell.cmd.has_failed,
+                    ListOperator::Or => self.shell.cmd.has_failed,
                 };
-                if let Some(next) = rest.pop().filter(|_| goes_on) {
-                    self.push(Task::Rest(join, rest));
-                    self.push(Task::Run(next));
+                if should_continue {
+                    self.push_next_in_list(operator, remaining);
                 }
             }
-            Task::Streams(streams) => self.context.streams = streams,
-            Task::Repeat(repetition) => self.next_round(repetition),
-            Task::Lines {
+            Task::RestoreStreams(streams) => self.context.streams = streams,
+            Task::ContinueLoop(for_loop) => self.next_iteration(for_loop),
+            Task::LoopOverOutput {
                 pipe,
-                division,
+                options,
                 variable,
                 body,
             } => {
                 let output = self.context.pipes.take(pipe);
-                self.repeat_for_lines(&String::from_utf8_lossy(&output), &division, variable, body);
+                self.loop_over_lines(&String::from_utf8_lossy(&output), &options, variable, body);
             }
-            Task::Assign(name, pipe) => self.take_output(&name, pipe),
-            Task::Batch(batch) => self.next_line(batch),
+            Task::AssignOutput(name, pipe) => self.assign_output(&name, pipe),
+            Task::Batch(batch) => self.continue_batch(batch),
         }
     }
 
-    fn run(&mut self, node: Node) {
+    /// Schedules the next command in a list. `remaining` is in reverse order.
+    fn push_next_in_list(&mut self, operator: ListOperator, mut remaining: Vec<Node>) {
+        if let Some(next) = remaining.pop() {
+            self.push(Task::ContinueList(operator, remaining));
+            self.push(Task::Run(next));
+        }
+    }
+
+    fn run_node(&mut self, node: Node) {
         match node {
-            Node::Command(text) if self.shell.cmd.powershell.is_some() => {
-                self.powershell_command(&text)
+            Node::Command(text) if self.shell.cmd.is_powershell() => {
+                self.run_powershell_command(&text);
             }
-            Node::Command(text) => self.command(&text),
-            Node::List(join, mut commands) => {
+            Node::Command(text) => self.run_command(&text),
+            Node::List(operator, mut commands) => {
                 commands.reverse();
-                if let Some(first) = commands.pop() {
-                    self.push(Task::Rest(join, commands));
-                    self.push(Task::Run(first));
-                }
+                self.push_next_in_list(operator, commands);
             }
-            Node::Pipe(commands) => self.pipe(commands),
-            Node::Redirected(node, redirections) => {
-                if let Some(streams) = self.redirected(&redirections) {
-                    let before = std::mem::replace(&mut self.context.streams, streams);
-                    self.push(Task::Streams(before));
+            Node::Pipe(commands) => self.start_pipeline(commands),
+            Node::Redirected(node, redirections) => match self.open_redirections(&redirections) {
+                Ok(streams) => {
+                    let outer = std::mem::replace(&mut self.context.streams, streams);
+                    self.push(Task::RestoreStreams(outer));
                     self.push(Task::Run(*node));
                 }
-            }
+                Err(message) => self.fail("", "no-such-file", 1, message),
+            },
             Node::If {
                 condition,
                 then,
                 otherwise,
             } => {
-                let chosen = if self.holds(&condition) {
-                    Some(then)
-                } else {
-                    otherwise
-                };
-                if let Some(node) = chosen {
-                    self.push(Task::Run(*node));
+                if self.evaluate_condition(&condition) {
+                    self.push(Task::Run(*then));
+                } else if let Some(otherwise) = otherwise {
+                    self.push(Task::Run(*otherwise));
                 }
             }
             Node::For {
-                over,
+                kind,
                 variable,
                 set,
                 body,
-            } => self.begin_loop(over, variable, &set, *body),
+            } => self.start_for_loop(kind, variable, &set, *body),
         }
     }
 
-    /// Returns a shell that carries out a part of what this one does.
-    fn part(&self, node: Node, streams: Streams) -> Stage {
+    /// Prepares a copy of this shell that runs `node` as a child process.
+    fn subshell(&self, node: Node, streams: Streams) -> Stage {
         let mut shell = self.shell.clone();
-        (shell.cmd.purpose, shell.cmd.tasks) = (Purpose::Tasks, vec![Task::Run(node)]);
+        shell.cmd.mode = Mode::OneShot;
+        shell.cmd.tasks = vec![Task::Run(node)];
         Stage {
             program: Program::Shell(shell),
             arguments: Vec::new(),
@@ -214,8 +229,20 @@ impl Interpreter<'_, '_> {
         }
     }
 
-    fn pipe(&mut self, commands: Vec<Node>) {
-        let (mut input, count) = (self.context.streams.input, commands.len());
+    /// Launches `node` in a subshell and returns the pipe that collects its output.
+    fn capture_output(&mut self, node: Node) -> PipeId {
+        let pipe = self.context.pipes.open(Vec::new());
+        let streams = Streams {
+            output: Sink::Pipe(pipe),
+            ..self.context.streams.clone()
+        };
+        self.context.launch = Some(Launch::Programs(vec![self.subshell(node, streams)]));
+        pipe
+    }
+
+    fn start_pipeline(&mut self, commands: Vec<Node>) {
+        let count = commands.len();
+        let mut input = self.context.streams.input;
         let mut stages = Vec::with_capacity(count);
         for (index, command) in commands.into_iter().enumerate() {
             let mut streams = Streams {
@@ -224,233 +251,251 @@ impl Interpreter<'_, '_> {
             };
             if index + 1 < count {
                 let pipe = self.context.pipes.open(Vec::new());
-                (streams.output, input) = (Sink::Pipe(pipe), Source::Pipe(pipe));
+                streams.output = Sink::Pipe(pipe);
+                input = Source::Pipe(pipe);
             }
-            stages.push(self.part(command, streams));
+            stages.push(self.subshell(command, streams));
         }
         self.context.launch = Some(Launch::Programs(stages));
     }
 
-    /// Returns the streams of a command with redirections; `None` where one fails, which it says.
-    fn redirected(&mut self, redirections: &[Redirection]) -> Option<Streams> {
+    /// Returns the shell's streams with `redirections` applied, or cmd's error message if a file
+    /// can't be opened.
+    fn open_redirections(&mut self, redirections: &[Redirection]) -> Result<Streams, &'static str> {
         let mut streams = self.context.streams.clone();
         for redirection in redirections {
-            let failure = match redirection {
+            match redirection {
                 Redirection::Read(file) => {
-                    match self.context.read(&self.plain(file)).map(<[u8]>::to_vec) {
-                        Ok(bytes) => {
-                            streams.input = Source::Pipe(self.context.pipes.open(bytes));
-                            continue;
-                        }
-                        Err(error) => wording::windows(error),
-                    }
+                    let path = self.expand_word(file);
+                    let bytes = self.context.read(&path).map_err(wording::windows)?.to_vec();
+                    streams.input = Source::Pipe(self.context.pipes.open(bytes));
                 }
                 Redirection::Write {
-                    streams: which,
+                    streams: descriptors,
                     file,
                     appends,
                 } => {
-                    let file = self.plain(file);
-                    match self.context.open(&file, *appends) {
-                        Ok(sink) => {
-                            which.iter().for_each(|stream| {
-                                *steps::output(&mut streams, *stream) = sink.clone()
-                            });
-                            continue;
-                        }
-                        Err(FileError::Missing) => NO_PATH,
-                        Err(error) => wording::windows(error),
+                    let path = self.expand_word(file);
+                    let sink = match self.context.open(&path, *appends) {
+                        Ok(sink) => sink,
+                        Err(FileError::Missing) => return Err(NO_PATH),
+                        Err(error) => return Err(wording::windows(error)),
+                    };
+                    for descriptor in descriptors {
+                        *sink_mut(&mut streams, *descriptor) = sink.clone();
                     }
                 }
-                Redirection::Same { stream, of } => {
-                    let same = steps::output(&mut streams, *of).clone();
-                    *steps::output(&mut streams, *stream) = same;
-                    continue;
+                Redirection::Duplicate { stream, target } => {
+                    let sink = sink_mut(&mut streams, *target).clone();
+                    *sink_mut(&mut streams, *stream) = sink;
                 }
-                Redirection::Document { .. } | Redirection::Word(_) => continue,
-            };
-            self.fail("", "no-such-file", 1, failure);
-            return None;
+                // Only Bash has these.
+                Redirection::HereDocument { .. } | Redirection::HereString(_) => {}
+            }
         }
-        Some(streams)
+        Ok(streams)
     }
 
-    /// Returns a text with the variables replaced that are looked up when it is carried out: those of `for`, and
-    /// `!NAME!`.
-    fn replaced(&self, text: &str) -> String {
-        let text = words::letters(text, &self.shell.cmd.letters);
-        match self.shell.cmd.is_delayed {
-            true => words::delayed(&text, |name| value(self.shell, name, self.context)),
-            false => text,
+    /// Expands the variables that cmd resolves when a command runs rather than when it's parsed:
+    /// `for` variables and, with delayed expansion, `!NAME!`.
+    fn expand_at_run_time(&self, text: &str) -> String {
+        let text = expansion::expand_for_variables(text, &self.shell.cmd.for_variables);
+        if self.shell.cmd.delayed_expansion {
+            expansion::expand_delayed(&text, |name| variable(self.shell, name, self.context))
+        } else {
+            text
         }
     }
 
-    /// Returns a word with its variables replaced, and without quotes.
-    fn plain(&self, word: &str) -> String {
-        if self.shell.cmd.powershell.is_some() {
-            return self.powershell_word(word);
+    /// Expands the variables in a single word and removes its quotes.
+    fn expand_word(&self, word: &str) -> String {
+        if self.shell.cmd.is_powershell() {
+            return self.expand_powershell_word(word);
         }
-        self.replaced(word).replace('"', "")
+        self.expand_at_run_time(word).replace('"', "")
     }
 
-    /// Returns true if a condition holds.
-    fn holds(&self, condition: &Condition) -> bool {
-        let holds = match &condition.test {
-            Test::Exist(path) => self.exists(&self.plain(path)),
+    /// Formats the working directory as the prompt shows it.
+    fn display_folder(&self) -> String {
+        self.context.files().style().display(&self.shell.folder)
+    }
+
+    fn evaluate_condition(&self, condition: &Condition) -> bool {
+        let result = match &condition.test {
+            Test::Exist(path) => self.exists(&self.expand_word(path)),
             Test::ErrorLevel(level) => self
-                .plain(level)
+                .expand_word(level)
                 .parse()
                 .is_ok_and(|level| self.shell.status >= level),
-            Test::Defined(name) => value(self.shell, &self.plain(name), self.context).is_some(),
+            Test::Defined(name) => {
+                variable(self.shell, &self.expand_word(name), self.context).is_some()
+            }
             Test::Compare(left, operator, right) => {
-                let text = |word: &str| {
-                    let word = self.replaced(word);
-                    if condition.ignores_case {
-                        word.to_lowercase()
-                    } else {
-                        word
-                    }
-                };
-                let (left, right) = (text(left), text(right));
-                let order = match (left.parse::<i64>(), right.parse::<i64>()) {
-                    (Ok(left), Ok(right)) if operator != "==" => left.cmp(&right),
-                    _ => left.cmp(&right),
-                };
-                match &**operator {
-                    "==" | "equ" => order.is_eq(),
-                    "neq" => order.is_ne(),
-                    "lss" => order.is_lt(),
-                    "leq" => order.is_le(),
-                    "gtr" => order.is_gt(),
-                    _ => order.is_ge(),
+                let left = self.expand_at_run_time(left);
+                let right = self.expand_at_run_time(right);
+                if condition.ignores_case {
+                    compare(&left.to_lowercase(), operator, &right.to_lowercase())
+                } else {
+                    compare(&left, operator, &right)
                 }
             }
         };
-        holds != condition.is_negated
+        result != condition.is_negated
     }
 
-    /// Returns true if there is a file or folder at a path, which may have `*` and `?` in its last part.
-    fn exists(&self, written: &str) -> bool {
-        let path = self.context.resolve(written);
-        self.context
-            .files()
-            .enter(&path, &self.context.user)
-            .is_ok()
-            || !self.context.matching(written).is_empty()
+    /// Returns `true` if a file or directory matches `pattern`, whose last component can have
+    /// wildcards.
+    fn exists(&self, pattern: &str) -> bool {
+        self.can_enter(&self.context.resolve(pattern)) || !self.context.matching(pattern).is_empty()
     }
 
-    /// Takes a line that was typed at the prompt.
-    fn take_line(&mut self, line: &str) {
-        if self.shell.cmd.powershell.is_some() {
-            return self.take_powershell_line(line);
-        }
-        let before = self.shell.cmd.unfinished.take();
-        self.shell.newline_pending = before.is_some() || !line.trim().is_empty();
-        if !self.shell.newline_pending || line.trim_start().starts_with(':') {
+    /// Returns `true` if `path` is a directory that the current user can enter.
+    fn can_enter(&self, path: &Path) -> bool {
+        self.context.files().enter(path, &self.context.user).is_ok()
+    }
+
+    /// Handles a line entered at the prompt, and schedules the command if it's now complete.
+    fn handle_line(&mut self, line: &str) {
+        if self.shell.cmd.is_powershell() {
+            self.handle_powershell_line(line);
             return;
         }
-        let line = words::percent(line, None, |name| value(self.shell, name, self.context));
-        let text = before.map_or(line.clone(), |before| format!("{}\n{line}", before));
-        match grammar::parse(&text) {
+
+        let pending = self.shell.cmd.pending_input.take();
+        let is_blank = pending.is_none() && line.trim().is_empty();
+        self.shell.newline_pending = !is_blank;
+        if is_blank || batch::is_label(line) {
+            return;
+        }
+
+        let line =
+            expansion::expand_percent(line, None, |name| variable(self.shell, name, self.context));
+        let text = match pending {
+            Some(pending) => format!("{pending}\n{line}"),
+            None => line,
+        };
+        match parser::parse(&text) {
             Ok(node) => self.push(Task::Run(node)),
-            Err(Problem::Unfinished) => self.shell.cmd.unfinished = Some(text),
-            Err(problem) => self.report(problem),
+            Err(ParseError::Incomplete) => self.shell.cmd.pending_input = Some(text),
+            Err(error) => self.report_parse_error(error),
         }
     }
 
-    /// Says why a line cannot be carried out.
-    fn report(&mut self, problem: Problem) {
-        match problem {
-            Problem::Unexpected(word) => {
-                self.fail(
-                    "",
-                    "syntax",
-                    255,
-                    &format!("{word} was unexpected at this time."),
-                );
+    fn report_parse_error(&mut self, error: ParseError) {
+        match error {
+            ParseError::Unexpected(token) => {
+                let message = format!("{token} was unexpected at this time.");
+                self.fail("", "syntax", 255, &message);
             }
-            Problem::Unfinished | Problem::Syntax => self.fail("", "syntax", 255, SYNTAX),
-            Problem::TooLong => self.fail("", "syntax", 1, "The input line is too long."),
-            Problem::Unsupported(what) => {
-                let words = format!(
-                    "{SIMULATOR} doesn't simulate {what} in Command Prompt. Nothing was run."
-                );
-                self.context.console.not_simulated(words);
-                self.shell.refuse("", "not-yet", 1, self.context);
-                self.shell.cmd.has_failed = true;
+            ParseError::Incomplete | ParseError::Syntax => self.fail("", "syntax", 255, SYNTAX),
+            ParseError::TooLong => self.fail("", "syntax", 1, "The input line is too long."),
+            ParseError::Unsupported(feature) => {
+                self.context.console.not_simulated(format!(
+                    "{SIMULATOR} doesn't simulate {feature} in Command Prompt. Nothing was run."
+                ));
+                self.reject("", "not-yet", 1);
             }
         }
     }
 
-    /// Says why a command has failed.
-    fn fail(&mut self, command: &str, reason: &'static str, status: i32, words: &str) {
-        self.context.error_line(words);
-        self.shell.refuse(command, reason, status, self.context);
+    /// Prints `message` to standard error, then fails the command as [`Self::reject`] does.
+    fn fail(&mut self, command: &str, reason: &'static str, status: i32, message: &str) {
+        self.context.error_line(message);
+        self.reject(command, reason, status);
+    }
+
+    /// Marks the current command as failed, sets `%ERRORLEVEL%`, and reports a rejection event.
+    fn reject(&mut self, command: &str, reason: &'static str, status: i32) {
+        self.shell.reject(command, reason, status, self.context);
         self.shell.cmd.has_failed = true;
     }
 
-    /// Takes the status of programs that have ended.
-    fn take_status(&mut self, status: i32) {
-        (self.shell.status, self.shell.cmd.has_failed) = (status, status != 0);
+    fn handle_child_exit(&mut self, status: i32) {
+        self.shell.status = status;
+        self.shell.cmd.has_failed = status != 0;
         if status == INTERRUPTED {
             self.interrupt();
         }
     }
 
-    /// Gives up what is carried out. In a batch file cmd asks whether that is meant.
+    /// Handles Ctrl-C. In a batch file, cmd prompts for confirmation first, and a second Ctrl-C at
+    /// that prompt counts as yes.
     fn interrupt(&mut self) {
-        let asks = self.shell.cmd.question != Some(Question::Terminate)
-            && self.shell.cmd.batch().is_some();
-        (
-            self.shell.status,
-            self.shell.cmd.unfinished,
-            self.shell.cmd.has_turn,
-        ) = (INTERRUPTED, None, false);
-        self.shell.cmd.question = None;
-        if asks {
-            self.shell.cmd.question = Some(Question::Terminate);
+        let cmd = &mut self.shell.cmd;
+        let previous_prompt = cmd.pending_prompt.take();
+        cmd.pending_input = None;
+        cmd.has_yielded = false;
+        self.shell.status = INTERRUPTED;
+
+        if cmd.is_in_batch() && previous_prompt != Some(PendingPrompt::Terminate) {
+            cmd.pending_prompt = Some(PendingPrompt::Terminate);
         } else {
-            self.stop();
+            self.abort();
         }
     }
 
-    /// Takes the answer to a question; `None` where the input has ended.
-    fn take_answer(&mut self, question: Question, line: Option<&str>) {
-        match question {
-            Question::Variable(name, _) => match line.filter(|line| !line.is_empty()) {
-                Some(line) => {
-                    set(self.shell, &name, line, self.context);
+    /// Handles the answer to one of the shell's own prompts. `answer` is `None` at end of input.
+    fn handle_answer(&mut self, prompt: PendingPrompt, answer: Option<&str>) {
+        match prompt {
+            PendingPrompt::Variable(name, _) => match answer {
+                None | Some("") => {
+                    self.shell.status = 1;
+                    self.shell.cmd.has_failed = true;
+                }
+                Some(value) => {
+                    set_variable(self.shell, &name, value, self.context);
                     self.shell.cmd.has_failed = false;
                 }
-                None => (self.shell.status, self.shell.cmd.has_failed) = (1, true),
             },
-            Question::Key => {}
-            Question::Terminate
-                if line.is_none_or(|line| line.trim_start().starts_with(['y', 'Y'])) =>
-            {
-                self.stop()
+            PendingPrompt::Pause => {}
+            PendingPrompt::Terminate => {
+                if answer.is_none_or(|answer| answer.trim_start().starts_with(['y', 'Y'])) {
+                    self.abort();
+                }
             }
-            Question::Terminate => {}
         }
     }
 
-    /// Gives up all tasks.
-    fn stop(&mut self) {
-        while let Some(batch) = self.leave_commands() {
+    /// Discards every task and ends every running batch file.
+    fn abort(&mut self) {
+        while let Some(batch) = self.unwind_to_batch() {
             self.end_batch(batch);
         }
     }
 
-    /// Gives up all tasks of the innermost batch file, and returns it.
-    fn leave_commands(&mut self) -> Option<Batch> {
+    /// Pops tasks up to and including the innermost batch file, and returns that file. Streams and
+    /// `for` variables are restored along the way. Outside a batch file, this empties the stack.
+    fn unwind_to_batch(&mut self) -> Option<Batch> {
         while let Some(task) = self.shell.cmd.tasks.pop() {
             match task {
                 Task::Batch(batch) => return Some(batch),
-                Task::Streams(streams) => self.context.streams = streams,
-                Task::Repeat(repetition) => self.shell.cmd.letters = repetition.before,
-                Task::Run(_) | Task::Rest(..) | Task::Lines { .. } | Task::Assign(..) => {}
+                Task::RestoreStreams(streams) => self.context.streams = streams,
+                Task::ContinueLoop(for_loop) => {
+                    self.shell.cmd.for_variables = for_loop.saved_variables;
+                }
+                Task::Run(_)
+                | Task::ContinueList(..)
+                | Task::LoopOverOutput { .. }
+                | Task::AssignOutput(..) => {}
             }
         }
         None
+    }
+}
+
+/// Evaluates a comparison in an `if`. Operators other than `==` compare numerically when both sides
+/// are integers.
+fn compare(left: &str, operator: &str, right: &str) -> bool {
+    let order = match (left.parse::<i64>(), right.parse::<i64>()) {
+        (Ok(left), Ok(right)) if operator != "==" => left.cmp(&right),
+        _ => left.cmp(right),
+    };
+    match operator {
+        "==" | "equ" => order.is_eq(),
+        "neq" => order.is_ne(),
+        "lss" => order.is_lt(),
+        "leq" => order.is_le(),
+        "gtr" => order.is_gt(),
+        _ => order.is_ge(),
     }
 }

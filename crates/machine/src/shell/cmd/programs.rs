@@ -1,291 +1,313 @@
-//! How cmd finds and starts what a command names: a program by its name or its path, a batch file, or another shell.
+//! Finds and starts what a cmd command names: a program, a batch file, or another shell.
 
 use super::{
     Interpreter,
-    grammar::{self, Node},
-    state::{Cmd, PowerShell, Purpose, Task},
-    value,
-    words::CmdLine,
+    ast::Node,
+    parser,
+    state::{Cmd, Mode, PowerShell, Task},
+    variable,
+    words::{CommandLine, SplitRules, strip_enclosing},
 };
 use crate::{
     files::{Contents, Path},
     kernel::{
         context::{Launch, Stage},
-        installed,
+        installed::{self, Installed},
         program::Program,
     },
     programs::registry,
-    shell::{Shell, program_in},
+    shell::Shell,
     support::wording::NO_PATH,
 };
 
-/// The endings that a name may lack, in the order in which they are tried.
-const ENDINGS: [&str; 5] = ["", ".com", ".exe", ".bat", ".cmd"];
+/// The extensions that are tried, in order, when looking for the file that a command names.
+const EXTENSIONS: [&str; 5] = ["", ".com", ".exe", ".bat", ".cmd"];
 
-/// Exit status of a command that nothing has.
-const UNKNOWN: i32 = 9009;
+/// The `%ERRORLEVEL%` after a command that isn't recognized.
+const NOT_RECOGNIZED_STATUS: i32 = 9009;
 
-/// The first lines of a cmd that another program has started.
-const BANNER: &str = "Microsoft Windows [Version 10.0.17763.4252]\n(c) 2018 Microsoft Corporation. All rights reserved.\n";
+/// The switches that `cmd` accepts before `/c` or `/k`. Only `/q` and `/v:on` have an effect.
+const CMD_SWITCHES: [&str; 7] = ["/a", "/d", "/e:on", "/q", "/s", "/u", "/v:on"];
 
-/// The first lines of PowerShell.
+const CMD_BANNER: &str = "Microsoft Windows [Version 10.0.17763.4252]\n\
+                          (c) 2018 Microsoft Corporation. All rights reserved.\n";
+
 const POWERSHELL_BANNER: &str =
     "Windows PowerShell\nCopyright (C) Microsoft Corporation. All rights reserved.\n";
 
 impl Interpreter<'_, '_> {
-    /// Starts a program, or says why not.
-    pub fn start(&mut self, line: &CmdLine) {
+    /// Starts the program that `line` names, or reports why it can't run.
+    pub fn start_program(&mut self, line: &CommandLine) {
         let name = line.command.to_ascii_lowercase();
+        let tail = line.tail.trim();
         match name.strip_suffix(".exe").unwrap_or(&name) {
-            "cmd" => return self.start_cmd(line.tail.trim()),
-            "powershell" => return self.start_powershell(line.tail.trim()),
-            "start" if !line.quoted => return self.start_window(line.tail.trim()),
-            "timeout" => return self.wait(&line.arguments(true)),
+            "cmd" => return self.start_cmd(tail),
+            "powershell" => return self.start_powershell(tail),
+            "start" if !line.quoted => return self.run_start(tail),
+            "timeout" => return self.run_timeout(&line.arguments(SplitRules::Program)),
             _ => {}
         }
-        let (flavour, machine) = (self.context.flavour(), self.context.machine);
-        let find = |name: &str, quoted| {
-            installed::find(
-                self.context.world.extension(),
-                name,
-                flavour,
-                machine,
-                quoted,
-            )
+
+        let program = self
+            .find_installed(&name, line.quoted)
+            .or_else(|| self.find_installed(name.strip_suffix(".exe")?, true));
+        let Some(program) = program else {
+            self.start_file(line);
+            return;
         };
-        let found = find(&name, line.quoted).or_else(|| find(name.strip_suffix(".exe")?, true));
-        match found {
-            Some(_) if line.tail.trim() == "/?" => self
-                .shell
-                .report_unsupported(&format!("{name} /?"), self.context),
-            Some(found) => {
-                let is_find = found.id == "windows-find";
-                let mut arguments = line.arguments(!found.is_built_in() && !is_find);
-                // In a batch file these two replace files without a question.
-                if matches!(&*name, "copy" | "move") && self.shell.cmd.batch().is_some() {
-                    arguments.insert(0, "/y".to_owned());
-                }
-                if is_find && !line.tail.contains('"') {
-                    arguments.retain(|argument| argument.starts_with('/'));
-                }
-                self.launch(Program::new(found), arguments);
-            }
-            None => self.start_file(line),
+        if tail == "/?" {
+            self.shell
+                .report_unsupported(&format!("{name} /?"), self.context);
+            return;
         }
+
+        let is_find = program.id == "windows-find";
+        let mut arguments = if program.is_built_in() || is_find {
+            line.arguments(SplitRules::BuiltIn)
+        } else {
+            line.arguments(SplitRules::Program)
+        };
+        // In a batch file, `copy` and `move` overwrite files without prompting.
+        if matches!(name.as_str(), "copy" | "move") && self.shell.cmd.is_in_batch() {
+            arguments.insert(0, "/y".to_owned());
+        }
+        // `find` requires quotes around its search string, so drop an unquoted one.
+        if is_find && !tail.contains('"') {
+            arguments.retain(|argument| argument.starts_with('/'));
+        }
+        self.launch(Program::new(program), arguments);
     }
 
+    /// Looks up an emulated program by name. A `quoted` name can't refer to one of cmd's built-ins.
+    pub fn find_installed(&self, name: &str, quoted: bool) -> Option<&'static Installed> {
+        let context = &self.context;
+        installed::find(
+            context.world.extension(),
+            name,
+            context.flavour(),
+            context.machine,
+            quoted,
+        )
+    }
+
+    /// Asks the kernel to start `program` with the shell's current streams.
     pub fn launch(&mut self, program: Program, arguments: Vec<String>) {
-        let streams = self.context.streams.clone();
         let stage = Stage {
             program,
             arguments,
             user: None,
-            streams,
+            streams: self.context.streams.clone(),
             variables: Vec::new(),
         };
         self.context.launch = Some(Launch::Programs(vec![stage]));
     }
 
-    /// `timeout`: waits for some seconds.
-    fn wait(&mut self, arguments: &[String]) {
-        let number = arguments.iter().find(|word| word.parse::<u32>().is_ok());
-        let Some(number) = number else {
-            return self.fail(
-                "timeout",
-                "usage",
-                1,
-                "ERROR: Invalid syntax.\nType \"TIMEOUT /?\" for usage.",
-            );
-        };
-        let has_keys = !arguments
+    /// Launches the program that an executable file stands for, or shows a notice if it isn't
+    /// simulated.
+    pub fn launch_executable(&mut self, name: &str, arguments: Vec<String>) {
+        match installed::find_file(self.context.world.extension(), name) {
+            Some(program) => self.launch(Program::new(program), arguments),
+            None => self.shell.report_unsupported(name, self.context),
+        }
+    }
+
+    /// Runs `timeout` by printing its message and starting `sleep`.
+    fn run_timeout(&mut self, arguments: &[String]) {
+        let Some(seconds) = arguments
             .iter()
-            .any(|word| word.eq_ignore_ascii_case("/nobreak"));
-        let how = if has_keys {
-            "press a key to continue ..."
-        } else {
+            .find(|argument| argument.parse::<u32>().is_ok())
+        else {
+            let message = "ERROR: Invalid syntax.\nType \"TIMEOUT /?\" for usage.";
+            self.fail("timeout", "usage", 1, message);
+            return;
+        };
+
+        let ignores_keys = arguments
+            .iter()
+            .any(|argument| argument.eq_ignore_ascii_case("/nobreak"));
+        let hint = if ignores_keys {
             "press CTRL+C to quit ..."
+        } else {
+            "press a key to continue ..."
         };
         self.context
-            .line(&format!("\nWaiting for {number} seconds, {how}"));
-        self.launch(Program::new(registry::by_id("sleep")), vec![number.clone()]);
+            .line(&format!("\nWaiting for {seconds} seconds, {hint}"));
+        self.launch(
+            Program::new(registry::by_id("sleep")),
+            vec![seconds.clone()],
+        );
     }
 
-    /// Starts a program or a batch file by its path, or from the folders of `%PATH%`.
-    fn start_file(&mut self, line: &CmdLine) {
+    /// Starts an executable or batch file from the file system.
+    fn start_file(&mut self, line: &CommandLine) {
         let Some((path, contents)) = self.find_file(&line.command) else {
-            return self.say_unknown(line);
+            self.report_unknown_command(line);
+            return;
         };
-        if let Some(name) = program_in(&contents) {
-            return match installed::find_file(self.context.world.extension(), name) {
-                Some(found) => self.launch(Program::new(found), line.arguments(true)),
-                None => self.shell.report_unsupported(name, self.context),
-            };
+        if let Contents::Program { name, .. } = &contents {
+            self.launch_executable(name, line.arguments(SplitRules::Program));
+            return;
         }
+
         let path = self.context.files().style().display(&path);
-        let text = String::from_utf8_lossy(contents.bytes()).into_owned();
-        match path
+        let extension = path
             .rsplit_once('.')
-            .map(|(_, ending)| ending.to_ascii_lowercase())
-            .as_deref()
-        {
-            Some("bat" | "cmd") => self.begin_batch(&line.command, path, &text, &line.tail),
-            // Windows opens any other file with the program for its kind.
-            _ => self.shell.report_unsupported(
-                &format!("opening {} in its default app", line.command),
-                self.context,
-            ),
+            .map(|(_, extension)| extension.to_ascii_lowercase());
+        if matches!(extension.as_deref(), Some("bat" | "cmd")) {
+            let text = String::from_utf8_lossy(contents.bytes());
+            self.start_batch(&line.command, path, &text, &line.tail);
+        } else {
+            let feature = format!("opening {} in its default app", line.command);
+            self.shell.report_unsupported(&feature, self.context);
         }
     }
 
+    /// Finds the file that `command` names. A bare name is looked up in the working directory and
+    /// then in `%PATH%`.
     pub fn find_file(&self, command: &str) -> Option<(Path, Contents)> {
-        let (style, user) = (self.context.files().style(), &self.context.user);
+        let files = self.context.files();
+        let style = files.style();
         let mut folders = vec![self.shell.folder.clone()];
-        if !command.contains(['\\', '/', ':']) {
-            let path = value(self.shell, "path", self.context).unwrap_or_default();
+        if !is_path(command) {
+            let search_path = variable(self.shell, "path", self.context).unwrap_or_default();
             folders.extend(
-                path.split(';')
+                search_path
+                    .split(';')
                     .filter(|folder| !folder.is_empty())
                     .map(|folder| style.path(folder)),
             );
         }
-        let in_folder = |folder: &Path| {
-            ENDINGS.iter().find_map(|ending| {
-                let path = style.resolve(folder, &format!("{command}{ending}"));
-                let entry = self
-                    .context
-                    .files()
-                    .find(&path, user)
-                    .ok()
-                    .filter(|entry| !entry.is_folder())?;
-                Some((path, entry.contents.clone()))
-            })
-        };
-        folders.iter().find_map(in_folder)
-    }
 
-    /// Answers an unknown command.
-    fn say_unknown(&mut self, line: &CmdLine) {
-        let (command, name) = (&line.command, line.command.to_ascii_lowercase());
-        self.shell.cmd.has_failed = true;
-        if self
-            .shell
-            .is_real(name.strip_suffix(".exe").unwrap_or(&name))
-        {
-            return self.shell.report_unsupported(command, self.context);
-        }
-        if self.context.is_on_other_machine(&name) {
-            return self.shell.report_other_machine(command, self.context);
-        }
-        let folder = self.context.resolve(command).parent();
-        if command.contains('\\')
-            && self
-                .context
-                .files()
-                .enter(&folder, &self.context.user)
-                .is_err()
-        {
-            return self.fail(command, "command-not-found", 1, NO_PATH);
-        }
-        let quote = if line.quoted { "\"" } else { "" };
-        let words = format!(
-            "'{quote}{command}{quote}' is not recognized as an internal or external command,\noperable program or batch file."
-        );
-        self.fail(command, "command-not-found", UNKNOWN, &words);
-    }
-
-    /// Starts another cmd: for lines, or for the command behind `/c`.
-    pub fn start_cmd(&mut self, tail: &str) {
-        let mut shell = self.below();
-        let mut tail = tail;
-        while let Some((option, rest)) = tail.split_once(' ')
-            && let option = option.to_ascii_lowercase()
-            && ["/a", "/d", "/e:on", "/q", "/s", "/u", "/v:on"].contains(&&*option)
-        {
-            shell.cmd.is_quiet |= option == "/q";
-            shell.cmd.is_delayed |= option == "/v:on";
-            tail = rest.trim_start();
-        }
-        match tail.get(..2).map(str::to_ascii_lowercase).as_deref() {
-            Some("/c") => shell.cmd.purpose = Purpose::Tasks,
-            Some("/k") => {}
-            _ => {
-                self.context.line(BANNER);
-                return self.launch(Program::Shell(shell), Vec::new());
+        for folder in &folders {
+            for extension in EXTENSIONS {
+                let path = style.resolve(folder, &format!("{command}{extension}"));
+                if let Ok(entry) = files.find(&path, &self.context.user)
+                    && !entry.is_folder()
+                {
+                    return Some((path, entry.contents.clone()));
+                }
             }
         }
-        match grammar::parse(self.command_behind(tail[2..].trim())) {
+        None
+    }
+
+    /// Prints cmd's error for a command that wasn't found, or shows a notice if it would have
+    /// worked on a real machine or on the laptop.
+    fn report_unknown_command(&mut self, line: &CommandLine) {
+        let command = &line.command;
+        let name = command.to_ascii_lowercase();
+        self.shell.cmd.has_failed = true;
+
+        if self
+            .shell
+            .is_unsimulated(name.strip_suffix(".exe").unwrap_or(&name))
+        {
+            self.shell.report_unsupported(command, self.context);
+        } else if self.context.is_on_other_machine(&name) {
+            self.shell.report_other_machine(command, self.context);
+        } else if command.contains('\\') && !self.can_enter(&self.context.resolve(command).parent())
+        {
+            self.fail(command, "command-not-found", 1, NO_PATH);
+        } else {
+            let quote = if line.quoted { "\"" } else { "" };
+            let message = format!(
+                "'{quote}{command}{quote}' is not recognized as an internal or external command,\n\
+                 operable program or batch file."
+            );
+            self.fail(
+                command,
+                "command-not-found",
+                NOT_RECOGNIZED_STATUS,
+                &message,
+            );
+        }
+    }
+
+    /// Starts a nested cmd. It's interactive unless `tail` has `/c`.
+    pub fn start_cmd(&mut self, mut tail: &str) {
+        let mut shell = self.child_shell();
+        while let Some((word, rest)) = tail.split_once(' ') {
+            let switch = word.to_ascii_lowercase();
+            if !CMD_SWITCHES.contains(&switch.as_str()) {
+                break;
+            }
+            shell.cmd.echo_off |= switch == "/q";
+            shell.cmd.delayed_expansion |= switch == "/v:on";
+            tail = rest.trim_start();
+        }
+
+        match tail.get(..2) {
+            Some("/c" | "/C") => shell.cmd.mode = Mode::OneShot,
+            Some("/k" | "/K") => {}
+            _ => {
+                self.context.line(CMD_BANNER);
+                self.launch(Program::Shell(shell), Vec::new());
+                return;
+            }
+        }
+        match parser::parse(self.unquote_cmd_argument(tail[2..].trim())) {
             Ok(node) => {
                 shell.cmd.tasks.push(Task::Run(node));
                 self.launch(Program::Shell(shell), Vec::new());
             }
-            Err(problem) => self.report(problem),
+            Err(error) => self.report_parse_error(error),
         }
     }
 
-    /// Starts PowerShell: for lines, or for the command behind `-Command`.
-    pub fn start_powershell(&mut self, tail: &str) {
-        let mut shell = self.below();
-        shell.cmd.powershell = Some(PowerShell::default());
-        let mut rest = tail;
+    /// Starts PowerShell. It's interactive unless `tail` has a command.
+    pub fn start_powershell(&mut self, mut tail: &str) {
         let command = loop {
-            let (option, behind) = rest.split_once([' ', '\t']).unwrap_or((rest, ""));
-            match option.to_ascii_lowercase().as_str() {
+            let (word, rest) = tail.split_once([' ', '\t']).unwrap_or((tail, ""));
+            match word.to_ascii_lowercase().as_str() {
                 "" => break None,
-                "-command" | "-c" | "/c" => break Some(behind.trim()),
+                "-command" | "-c" | "/c" => break Some(rest.trim()),
                 "-noprofile" | "-nologo" | "-noninteractive" | "-noexit" => {
-                    rest = behind.trim_start()
+                    tail = rest.trim_start();
                 }
                 "-executionpolicy" | "-ep" => {
-                    rest = behind
+                    tail = rest
                         .trim_start()
                         .split_once(' ')
-                        .map_or("", |(_, rest)| rest)
+                        .map_or("", |(_policy, rest)| rest);
                 }
                 option if option.starts_with('-') => {
-                    return self
-                        .shell
+                    self.shell
                         .report_unsupported(&format!("powershell {option}"), self.context);
+                    return;
                 }
-                _ => break Some(rest),
+                _ => break Some(tail),
             }
         };
-        match command {
-            None => self.context.line(POWERSHELL_BANNER),
-            Some(command) => {
-                shell.cmd.purpose = Purpose::Tasks;
-                let inner = command
-                    .strip_prefix('"')
-                    .and_then(|command| command.strip_suffix('"'));
-                let command = inner.unwrap_or(command).replace("\\\"", "\"");
-                let mut below = Interpreter {
-                    shell: &mut shell,
-                    context: self.context,
-                    ends: None,
-                    is_called: false,
-                };
-                below.run_powershell(command, true);
-            }
+
+        let mut shell = self.child_shell();
+        shell.cmd.powershell = Some(PowerShell::default());
+        if let Some(command) = command {
+            shell.cmd.mode = Mode::OneShot;
+            let text = strip_enclosing(command, '"')
+                .unwrap_or(command)
+                .replace("\\\"", "\"");
+            Interpreter::new(&mut shell, self.context).schedule_powershell(text, true);
+        } else {
+            self.context.line(POWERSHELL_BANNER);
         }
         self.launch(Program::Shell(shell), Vec::new());
     }
 
-    /// Returns the command behind `/c`: without its outer quotes, unless these only hold the path of a program.
-    fn command_behind<'a>(&self, text: &'a str) -> &'a str {
-        let inner = text
-            .strip_prefix('"')
-            .and_then(|text| text.strip_suffix('"'));
-        match inner {
+    /// Removes the outer quotes from the command after `/c` or `/k`, unless they enclose nothing
+    /// but the path of a file.
+    fn unquote_cmd_argument<'a>(&self, text: &'a str) -> &'a str {
+        match strip_enclosing(text, '"') {
             Some(inner) if inner.contains('"') || self.find_file(inner).is_none() => inner,
             _ => text,
         }
     }
 
-    /// Returns a shell below this one, with its folder and its variables.
-    fn below(&self) -> Shell {
+    /// Creates an interactive cmd that inherits this shell's working directory and environment.
+    fn child_shell(&self) -> Shell {
         let mut shell = self.shell.clone();
         let variables = std::mem::take(&mut shell.cmd.variables);
         *shell.cmd = Cmd {
-            purpose: Purpose::Lines,
+            mode: Mode::Interactive,
             variables,
             ..Cmd::default()
         };
@@ -293,26 +315,28 @@ impl Interpreter<'_, '_> {
         shell
     }
 
-    /// `start`: a command in a window of its own, which is this terminal here.
-    fn start_window(&mut self, tail: &str) {
+    /// Runs the command after `start` in the current terminal, since the lab can't open a window.
+    fn run_start(&mut self, mut tail: &str) {
         self.context.console.notice(
-            "On a real Windows machine, the start command opens a new window. In this lab, your command runs in the \
-             current terminal instead.",
+            "On a real Windows machine, the start command opens a new window. In this lab, your \
+             command runs in the current terminal instead.",
         );
-        let mut rest = tail;
-        if let Some((_, behind)) = rest
-            .strip_prefix('"')
-            .and_then(|title| title.split_once('"'))
-        {
-            rest = behind.trim_start();
+
+        if let Some((_title, rest)) = tail.strip_prefix('"').and_then(|text| text.split_once('"')) {
+            tail = rest.trim_start();
         }
-        while rest.starts_with('/') {
-            rest = rest
+        while tail.starts_with('/') {
+            tail = tail
                 .split_once([' ', '\t'])
-                .map_or("", |(_, behind)| behind.trim_start());
+                .map_or("", |(_switch, rest)| rest.trim_start());
         }
-        if !rest.is_empty() {
-            self.push(Task::Run(Node::Command(rest.into())));
+        if !tail.is_empty() {
+            self.push(Task::Run(Node::Command(tail.into())));
         }
     }
+}
+
+/// Returns `true` if `command` includes a drive or directory, rather than being a bare name.
+pub fn is_path(command: &str) -> bool {
+    command.contains(['\\', '/', ':'])
 }

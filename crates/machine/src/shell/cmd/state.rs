@@ -1,4 +1,4 @@
-//! The state of cmd and of PowerShell: plain values, so that a lab can be saved at any moment.
+//! The saved state of cmd and PowerShell, including the commands that are still running.
 
 use std::{
     collections::{BTreeMap, VecDeque},
@@ -9,8 +9,8 @@ use dojo_base::{console::Prompt, program::Waiting};
 use serde::{Deserialize, Serialize};
 
 use super::{
-    grammar::{Join, Node},
-    words::Letters,
+    ast::{ListOperator, Node},
+    expansion::ForVariables,
 };
 use crate::{
     files::Path,
@@ -20,195 +20,147 @@ use crate::{
     },
 };
 
-/// What a shell is there for.
-#[derive(Clone, Copy, Debug, Default, PartialEq, Eq, Serialize, Deserialize)]
-#[serde(rename_all = "lowercase")]
-pub enum Purpose {
-    /// Somebody has logged in.
-    #[default]
-    Login,
-    /// It takes lines, and was started by another program.
-    Lines,
-    /// It carries out its tasks, and ends.
-    Tasks,
-}
-
-/// Something that is left to do.
-#[derive(Clone, Debug, PartialEq, Serialize, Deserialize)]
-#[serde(rename_all = "lowercase")]
-pub enum Task {
-    /// Carries out a tree.
-    Run(Node),
-    /// The rest of a list, the last command first.
-    Rest(Join, Vec<Node>),
-    /// The shell has these streams again.
-    Streams(Streams),
-    /// The next round of a loop.
-    Repeat(Repetition),
-    /// A loop over the lines that a command writes to a pipe.
-    Lines {
-        pipe: PipeId,
-        division: Division,
-        variable: char,
-        body: Node,
-    },
-    /// A variable of PowerShell takes what a command writes to a pipe.
-    Assign(String, PipeId),
-    /// The rest of a batch file.
-    Batch(Batch),
-}
-
-/// A batch file that is carried out, and how far.
-#[derive(Clone, Debug, PartialEq, Serialize, Deserialize)]
-pub struct Batch {
-    /// What has started it, as it was typed.
-    pub name: String,
-    pub lines: Rc<[String]>,
-    pub next: usize,
-    /// Its path, and what was typed behind it.
-    pub arguments: Vec<String>,
-    /// Lines were not shown before it began.
-    pub was_quiet: bool,
-    /// `!NAME!` was replaced before it began, or before `setlocal`.
-    #[serde(default, skip_serializing_if = "std::ops::Not::not")]
-    pub was_delayed: bool,
-    /// The variables before `setlocal`.
-    #[serde(default, skip_serializing_if = "Option::is_none")]
-    pub variables: Option<BTreeMap<String, String>>,
-}
-
-/// A question that the shell itself asks.
-#[derive(Clone, Debug, PartialEq, Serialize, Deserialize)]
-#[serde(rename_all = "lowercase")]
-pub enum Question {
-    /// `set /p`: the variable, and the prompt.
-    Variable(String, String),
-    /// `pause`
-    Key,
-    /// Ctrl-C in a batch file.
-    Terminate,
-}
-
-/// The state of cmd.
+/// The part of a shell's state that's specific to Windows.
 #[derive(Clone, Debug, Default, PartialEq, Serialize, Deserialize)]
 #[serde(default)]
 pub struct Cmd {
-    pub purpose: Purpose,
-    /// The variables that were set, by name. An empty one was removed.
+    #[serde(rename = "purpose")]
+    pub mode: Mode,
+    /// The environment variables that have been set in this shell. An empty value means that the
+    /// variable was unset, which also hides a system variable with the same name.
     pub variables: BTreeMap<String, String>,
-    /// The variables of `for`.
-    pub letters: Letters,
-    /// Lines that are not a whole command yet.
-    pub unfinished: Option<String>,
-    /// What is left to do; the next task is the last one.
+    #[serde(rename = "letters")]
+    pub for_variables: ForVariables,
+    /// Lines that don't form a complete command yet.
+    #[serde(rename = "unfinished")]
+    pub pending_input: Option<String>,
+    /// The stack of remaining work, with the next task last.
     pub tasks: Vec<Task>,
-    pub question: Option<Question>,
-    /// The folders of `pushd`.
+    #[serde(rename = "question")]
+    pub pending_prompt: Option<PendingPrompt>,
+    /// The directory stack for `pushd` and `popd`.
     pub folders: Vec<Path>,
-    /// Neither the prompt nor the lines of a batch file are shown.
-    pub is_quiet: bool,
-    /// `!NAME!` is replaced.
-    #[serde(skip_serializing_if = "std::ops::Not::not")]
-    pub is_delayed: bool,
-    /// The last command has failed. That is not always in the status, which is `%ERRORLEVEL%`.
+    /// Whether `echo off` is in effect, which hides the prompt and the commands in batch files.
+    #[serde(rename = "is_quiet")]
+    pub echo_off: bool,
+    /// Whether `!NAME!` is expanded.
+    #[serde(rename = "is_delayed", skip_serializing_if = "std::ops::Not::not")]
+    pub delayed_expansion: bool,
+    /// Whether the last command failed, which is what `&&` and `||` test. It's separate from
+    /// `%ERRORLEVEL%` because many built-ins leave that unchanged when they succeed.
     pub has_failed: bool,
-    /// There is more to do at the next turn.
-    pub has_turn: bool,
-    /// The shell is PowerShell.
+    /// Whether the shell used up its turn and is waiting to be resumed.
+    #[serde(rename = "has_turn")]
+    pub has_yielded: bool,
+    /// PowerShell's state, or `None` if this shell is cmd.
     #[serde(skip_serializing_if = "Option::is_none")]
     pub powershell: Option<PowerShell>,
 }
 
 impl Cmd {
-    /// Returns true after `powershell`, until its `exit`.
     pub fn is_powershell(&self) -> bool {
         self.powershell.is_some()
     }
 
-    /// Returns true if nothing has happened in it.
+    /// Returns `true` if this is the default state, which doesn't need to be saved.
     pub fn is_new(&self) -> bool {
         *self == Self::default()
     }
 
     pub fn is_login(&self) -> bool {
-        self.purpose == Purpose::Login
+        self.mode == Mode::Login
     }
 
-    /// Returns true if the shell waits for a new command.
+    /// Returns `true` if the shell is ready for a new command.
     pub fn is_idle(&self) -> bool {
-        self.tasks.is_empty() && self.question.is_none() && self.unfinished.is_none()
+        self.tasks.is_empty() && self.pending_prompt.is_none() && self.pending_input.is_none()
     }
 
-    /// Returns the variables that programs see.
+    /// Returns the variables that child processes inherit, which in cmd is all of them.
     pub fn exported(&self) -> Variables {
-        self.variables
-            .iter()
-            .map(|(name, value)| (name.clone(), value.clone()))
-            .collect()
+        self.variables.clone()
     }
 
-    /// Takes variables of the program that has started it.
+    /// Adds the parent process's environment variables.
     pub fn inherit(&mut self, variables: impl IntoIterator<Item = (String, String)>) {
         self.variables.extend(variables);
     }
 
-    /// Returns true if the shell will read what a command writes to this pipe.
+    /// Returns `true` if a task is waiting to read a command's output from `pipe`.
     pub fn captures(&self, pipe: PipeId) -> bool {
-        self.tasks
-            .iter()
-            .any(|task| matches!(task, Task::Lines { pipe: read, .. } | Task::Assign(_, read) if *read == pipe))
+        self.tasks.iter().any(|task| match task {
+            Task::LoopOverOutput { pipe: source, .. } | Task::AssignOutput(_, source) => {
+                *source == pipe
+            }
+            _ => false,
+        })
     }
 
-    /// Returns the streams that the shell will have again.
-    pub fn kept_streams(&self) -> impl Iterator<Item = &Streams> {
+    /// Returns the streams that will be restored as redirected commands finish.
+    pub fn saved_streams(&self) -> impl Iterator<Item = &Streams> {
         self.tasks.iter().filter_map(|task| match task {
-            Task::Streams(streams) => Some(streams),
+            Task::RestoreStreams(streams) => Some(streams),
             _ => None,
         })
     }
 
     pub fn waiting(&self, folder: &str) -> Waiting {
-        let asks = |text: &str| Waiting::Line(Prompt::answer(text));
-        match &self.question {
-            Some(Question::Variable(_, prompt)) => asks(prompt),
-            Some(Question::Key) => asks("Press any key to continue . . . "),
-            Some(Question::Terminate) => asks("Terminate batch job (Y/N)? "),
-            None if self.has_turn => Waiting::Turn,
-            None if self.unfinished.is_some() => {
-                let prompt = if self.powershell.is_some() {
-                    ">> "
-                } else {
-                    "More? "
-                };
-                Waiting::Line(Prompt::command(prompt))
-            }
-            None if self.powershell.is_some() => {
-                Waiting::Line(Prompt::command(format!("PS {folder}> ")))
-            }
-            None if self.is_quiet => Waiting::Line(Prompt::command("")),
-            None => Waiting::Line(Prompt::command(format!("{folder}>"))),
+        if let Some(prompt) = &self.pending_prompt {
+            return Waiting::Line(Prompt::answer(prompt.text()));
         }
+        if self.has_yielded {
+            return Waiting::Turn;
+        }
+
+        let prompt = if self.pending_input.is_some() {
+            String::from(if self.is_powershell() {
+                ">> "
+            } else {
+                "More? "
+            })
+        } else if self.is_powershell() {
+            format!("PS {folder}> ")
+        } else if self.echo_off {
+            String::new()
+        } else {
+            format!("{folder}>")
+        };
+        Waiting::Line(Prompt::command(prompt))
     }
 
-    /// Returns the value of a variable that was set: an empty one if it was removed.
-    pub fn own(&self, name: &str) -> Option<&String> {
+    /// Looks up a variable that was set in this shell, ignoring case. The value is empty if the
+    /// variable was explicitly unset.
+    pub fn get(&self, name: &str) -> Option<&str> {
         self.variables
             .iter()
-            .find(|(known, _)| known.eq_ignore_ascii_case(name))
-            .map(|(_, value)| value)
+            .find(|(key, _)| key.eq_ignore_ascii_case(name))
+            .map(|(_, value)| value.as_str())
     }
 
+    /// Sets a variable. An existing variable keeps the capitalization of its name.
     pub fn set(&mut self, name: &str, value: &str) {
-        let known = self
+        let existing = self
             .variables
             .keys()
-            .find(|known| known.eq_ignore_ascii_case(name));
-        let name = known.cloned().unwrap_or_else(|| name.to_owned());
-        self.variables.insert(name, value.into());
+            .find(|key| key.eq_ignore_ascii_case(name));
+        let key = existing.cloned().unwrap_or_else(|| name.to_owned());
+        self.variables.insert(key, value.into());
     }
 
-    /// Returns the innermost batch file.
-    pub fn batch(&mut self) -> Option<&mut Batch> {
+    /// Returns the number of nested batch files and `call :label` subroutines that are running.
+    pub fn batch_depth(&self) -> usize {
+        self.tasks
+            .iter()
+            .filter(|task| matches!(task, Task::Batch(_)))
+            .count()
+    }
+
+    pub fn is_in_batch(&self) -> bool {
+        self.tasks.iter().any(|task| matches!(task, Task::Batch(_)))
+    }
+
+    /// Returns the innermost running batch file.
+    pub fn current_batch(&mut self) -> Option<&mut Batch> {
         self.tasks.iter_mut().rev().find_map(|task| match task {
             Task::Batch(batch) => Some(batch),
             _ => None,
@@ -216,50 +168,144 @@ impl Cmd {
     }
 }
 
-/// A loop that is carried out.
-#[derive(Clone, Debug, PartialEq, Serialize, Deserialize)]
-pub struct Repetition {
-    /// The letter of its variable. Further values of a round have the letters after it.
-    pub variable: char,
-    pub values: Values,
-    pub body: Node,
-    /// The variables before the loop.
-    pub before: Letters,
+/// How a shell was started, which determines whether it's interactive.
+#[derive(Clone, Copy, Debug, Default, PartialEq, Eq, Serialize, Deserialize)]
+#[serde(rename_all = "lowercase")]
+pub enum Mode {
+    /// The first shell on a machine.
+    #[default]
+    Login,
+    /// An interactive shell that another shell started.
+    #[serde(rename = "lines")]
+    Interactive,
+    /// Exits when it runs out of tasks, as `cmd /c` and the stages of a pipeline do.
+    #[serde(rename = "tasks")]
+    OneShot,
 }
 
-/// What is left for a loop.
+/// A unit of work on the interpreter's stack.
 #[derive(Clone, Debug, PartialEq, Serialize, Deserialize)]
 #[serde(rename_all = "lowercase")]
-pub enum Values {
-    /// The values of each round.
-    Texts(VecDeque<Vec<String>>),
-    Numbers {
-        next: i64,
-        step: i64,
-        last: i64,
+pub enum Task {
+    Run(Node),
+    /// Runs the next command in a list if the operator allows it. The remaining commands are stored
+    /// in reverse order.
+    #[serde(rename = "rest")]
+    ContinueList(ListOperator, Vec<Node>),
+    /// Switches back to these streams after a redirected command.
+    #[serde(rename = "streams")]
+    RestoreStreams(Streams),
+    /// Runs a loop's next iteration, or ends the loop.
+    #[serde(rename = "repeat")]
+    ContinueLoop(ForLoop),
+    /// Starts a `for /f` loop over the output that a command has written to `pipe`.
+    #[serde(rename = "lines")]
+    LoopOverOutput {
+        pipe: PipeId,
+        #[serde(rename = "division")]
+        options: LineOptions,
+        variable: char,
+        body: Node,
     },
+    /// Sets a PowerShell variable to the output that a command has written to the pipe.
+    #[serde(rename = "assign")]
+    AssignOutput(String, PipeId),
+    /// Runs the next command in a batch file.
+    Batch(Batch),
 }
 
-/// How `for /f` divides lines.
+/// A running batch file or `call :label` subroutine.
+#[derive(Clone, Debug, PartialEq, Serialize, Deserialize)]
+pub struct Batch {
+    /// The command name or label as it was typed, which is the value of `%0`.
+    pub name: String,
+    pub lines: Rc<[String]>,
+    /// The index of the next line to run.
+    pub next: usize,
+    /// The file's full path, followed by the arguments with their quotes intact.
+    pub arguments: Vec<String>,
+    /// The value of [`Cmd::echo_off`] to restore when the file ends.
+    #[serde(rename = "was_quiet")]
+    pub saved_echo_off: bool,
+    /// The value of [`Cmd::delayed_expansion`] to restore at `endlocal` or when the file ends.
+    #[serde(
+        rename = "was_delayed",
+        default,
+        skip_serializing_if = "std::ops::Not::not"
+    )]
+    pub saved_delayed_expansion: bool,
+    /// The variables to restore at `endlocal` or when the file ends, if it has run `setlocal`.
+    #[serde(rename = "variables", default, skip_serializing_if = "Option::is_none")]
+    pub saved_variables: Option<BTreeMap<String, String>>,
+}
+
+/// A prompt from the shell itself that's waiting for an answer.
+#[derive(Clone, Debug, PartialEq, Serialize, Deserialize)]
+#[serde(rename_all = "lowercase")]
+pub enum PendingPrompt {
+    /// The prompt from `set /p`. Contains the variable's name and the prompt text.
+    Variable(String, String),
+    #[serde(rename = "key")]
+    Pause,
+    /// The confirmation after Ctrl-C in a batch file.
+    Terminate,
+}
+
+impl PendingPrompt {
+    fn text(&self) -> &str {
+        match self {
+            Self::Variable(_, text) => text,
+            Self::Pause => "Press any key to continue . . . ",
+            Self::Terminate => "Terminate batch job (Y/N)? ",
+        }
+    }
+}
+
+/// A running `for` loop.
+#[derive(Clone, Debug, PartialEq, Serialize, Deserialize)]
+pub struct ForLoop {
+    /// The loop variable. When an iteration has several values, the rest go to the letters that
+    /// follow it, so `%a` is followed by `%b`.
+    pub variable: char,
+    pub values: LoopValues,
+    pub body: Node,
+    /// The `for` variables to restore when the loop ends.
+    #[serde(rename = "before")]
+    pub saved_variables: ForVariables,
+}
+
+/// The values for a loop's remaining iterations.
+#[derive(Clone, Debug, PartialEq, Serialize, Deserialize)]
+#[serde(rename_all = "lowercase")]
+pub enum LoopValues {
+    /// One entry per iteration. Only `for /f` has more than one value in an entry.
+    #[serde(rename = "texts")]
+    Strings(VecDeque<Vec<String>>),
+    /// The rest of a `for /l` range, which includes `last`.
+    Numbers { next: i64, step: i64, last: i64 },
+}
+
+/// The options of a `for /f` loop, which control how it splits lines into tokens.
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
-pub struct Division {
+pub struct LineOptions {
     pub delimiters: String,
-    /// The numbers of the words that are taken, from 1.
+    /// The 1-based positions of the tokens to assign to variables.
     pub tokens: Vec<usize>,
-    /// Everything behind them is one more value.
+    /// Whether `tokens=` ends with `*`, which makes the rest of the line one more value.
     pub has_rest: bool,
-    /// Lines that are left out at the beginning.
+    /// The number of lines to skip at the start of the input.
     pub skipped: usize,
-    /// Quotes are for names of files, and backquotes for commands.
+    /// Whether `usebackq` is set, which makes backquotes mark a command, single quotes a string,
+    /// and double quotes a file name.
     pub has_back_quotes: bool,
 }
 
-/// What only PowerShell has.
+/// The state that PowerShell needs in addition to cmd's.
 #[derive(Clone, Debug, Default, PartialEq, Serialize, Deserialize)]
 #[serde(default)]
 pub struct PowerShell {
-    /// Its own variables, in small letters. Programs do not see them.
+    /// PowerShell variables, keyed by lowercase name. Child processes don't inherit them.
     pub variables: BTreeMap<String, String>,
-    /// The line that is carried out, which messages repeat.
+    /// The command line that's running, which error messages quote.
     pub line: String,
 }

@@ -1,0 +1,442 @@
+//! Compiles a `brush-parser` syntax tree into a [`Script`].
+
+use brush_parser::ast::{
+    self, AndOr, AssignmentName, AssignmentValue, CaseClauseCommand, CaseItemPostAction, Command,
+    CommandPrefixOrSuffixItem, CompoundCommand, CompoundList, ElseClause, ExtendedTestExpr,
+    ForClauseCommand, IfClauseCommand, IoFileRedirectKind, IoFileRedirectTarget, IoRedirect,
+    Pipeline, Program, SeparatorOperator, SimpleCommand, WhileOrUntilClauseCommand, Word,
+};
+
+use super::{
+    parser::ParseError,
+    script::{Assignment, CommandStep, Script, Step},
+};
+use crate::shell::redirection::{Redirection, STDERR, STDIN, STDOUT};
+
+/// The maximum nesting depth of subshells, redirected groups, pipelines, and function definitions.
+const DEPTH_MAX: usize = 16;
+
+/// A placeholder for a forward jump target, which [`Compiler::patch`] fills in later.
+const UNPATCHED: usize = 0;
+
+const UNSUPPORTED_DESCRIPTOR: ParseError =
+    ParseError::Unsupported("file descriptors other than 0, 1, and 2");
+
+/// Compiles a whole script. A top-level command that uses an unsupported feature becomes a
+/// [`Step::Unsupported`], so the commands before it still run.
+pub fn compile(program: &Program) -> Result<Script, ParseError> {
+    let mut compiler = Compiler::default();
+    for list in &program.complete_commands {
+        let start = compiler.steps.len();
+        match compiler.list(list) {
+            Err(ParseError::Unsupported(feature)) => {
+                compiler.steps.truncate(start);
+                compiler.emit(Step::Unsupported(feature.to_owned()));
+            }
+            result => result?,
+        }
+        compiler.emit(Step::Boundary);
+    }
+    Ok(compiler.steps.into())
+}
+
+/// Builds one [`Script`]. Methods that are named after a piece of syntax append the steps for it.
+#[derive(Default)]
+struct Compiler {
+    steps: Vec<Step>,
+    /// The number of scripts that enclose this one.
+    depth: usize,
+}
+
+impl Compiler {
+    /// Appends a step and returns its index.
+    fn emit(&mut self, step: Step) -> usize {
+        self.steps.push(step);
+        self.steps.len() - 1
+    }
+
+    /// Points the jump at `index` to the next step that will be emitted.
+    fn patch(&mut self, index: usize) {
+        let next = self.steps.len();
+        match &mut self.steps[index] {
+            Step::Jump(target) | Step::JumpUnless(_, target) | Step::Loop(target) => *target = next,
+            Step::For { end, .. } | Step::Case { end, .. } => *end = next,
+            _ => {}
+        }
+    }
+
+    /// Compiles a separate script to embed in a step, such as the body of a subshell.
+    fn nested(
+        &self,
+        build: impl FnOnce(&mut Self) -> Result<(), ParseError>,
+    ) -> Result<Script, ParseError> {
+        let mut compiler = Self {
+            steps: Vec::new(),
+            depth: self.depth + 1,
+        };
+        if compiler.depth > DEPTH_MAX {
+            return Err(ParseError::Unsupported("command groups nested this deeply"));
+        }
+        build(&mut compiler)?;
+        Ok(compiler.steps.into())
+    }
+
+    fn list(&mut self, list: &CompoundList) -> Result<(), ParseError> {
+        for ast::CompoundListItem(and_or, separator) in &list.0 {
+            if matches!(separator, SeparatorOperator::Async) {
+                self.emit(Step::ForegroundNotice);
+            }
+            self.pipeline(&and_or.first)?;
+            for next in &and_or.additional {
+                let (needs_success, pipeline) = match next {
+                    AndOr::And(pipeline) => (true, pipeline),
+                    AndOr::Or(pipeline) => (false, pipeline),
+                };
+                let skip = self.emit(Step::JumpUnless(needs_success, UNPATCHED));
+                self.pipeline(pipeline)?;
+                self.patch(skip);
+            }
+        }
+        Ok(())
+    }
+
+    fn pipeline(&mut self, pipeline: &Pipeline) -> Result<(), ParseError> {
+        if pipeline.timed.is_some() {
+            self.emit(Step::StartTimer);
+        }
+
+        if let [command] = pipeline.seq.as_slice() {
+            self.command(command)?;
+        } else {
+            let stages = pipeline
+                .seq
+                .iter()
+                .map(|command| self.nested(|compiler| compiler.command(command)))
+                .collect::<Result<_, _>>()?;
+            self.emit(Step::Pipeline(stages));
+        }
+
+        if pipeline.bang {
+            self.emit(Step::Not);
+        }
+        if pipeline.timed.is_some() {
+            self.emit(Step::PrintTime);
+        }
+        Ok(())
+    }
+
+    fn command(&mut self, command: &Command) -> Result<(), ParseError> {
+        match command {
+            Command::Simple(simple) => self.simple_command(simple)?,
+            Command::Compound(compound, redirects) => {
+                let redirections = redirects
+                    .iter()
+                    .flat_map(|list| &list.0)
+                    .map(convert_redirection)
+                    .collect::<Result<Vec<_>, _>>()?;
+
+                if let CompoundCommand::Subshell(subshell) = compound {
+                    let script = self.nested(|compiler| compiler.list(&subshell.list))?;
+                    self.emit(Step::Subshell(script, redirections));
+                } else if redirections.is_empty() {
+                    self.compound_command(compound)?;
+                } else {
+                    let script = self.nested(|compiler| compiler.compound_command(compound))?;
+                    self.emit(Step::Group(script, redirections));
+                }
+            }
+            Command::Function(function) => {
+                let body = Command::Compound(function.body.0.clone(), function.body.1.clone());
+                let script = self.nested(|compiler| compiler.command(&body))?;
+                self.emit(Step::DefineFunction(function.fname.value.clone(), script));
+            }
+            Command::ExtendedTest(test, _) => self.extended_test(&test.expr),
+        }
+        Ok(())
+    }
+
+    /// Compiles the expression inside `[[ ... ]]`.
+    fn extended_test(&mut self, test: &ExtendedTestExpr) {
+        match test {
+            ExtendedTestExpr::And(left, right) | ExtendedTestExpr::Or(left, right) => {
+                let needs_success = matches!(test, ExtendedTestExpr::And(..));
+                self.extended_test(left);
+                let skip = self.emit(Step::JumpUnless(needs_success, UNPATCHED));
+                self.extended_test(right);
+                self.patch(skip);
+            }
+            ExtendedTestExpr::Not(inner) => {
+                self.extended_test(inner);
+                self.emit(Step::Not);
+            }
+            ExtendedTestExpr::Parenthesized(inner) => self.extended_test(inner),
+            ExtendedTestExpr::UnaryTest(operator, word) => {
+                self.emit(Step::Test(vec![operator.to_string(), source_text(word)]));
+            }
+            ExtendedTestExpr::BinaryTest(operator, left, right) => {
+                let words = vec![source_text(left), operator.to_string(), source_text(right)];
+                self.emit(Step::Test(words));
+            }
+        }
+    }
+
+    fn compound_command(&mut self, compound: &CompoundCommand) -> Result<(), ParseError> {
+        match compound {
+            CompoundCommand::BraceGroup(group) => self.list(&group.list),
+            CompoundCommand::IfClause(clause) => self.if_clause(clause),
+            CompoundCommand::WhileClause(clause) => self.conditional_loop(clause, true),
+            CompoundCommand::UntilClause(clause) => self.conditional_loop(clause, false),
+            CompoundCommand::ForClause(clause) => self.for_loop(clause),
+            CompoundCommand::CaseClause(clause) => self.case_clause(clause),
+            CompoundCommand::Arithmetic(arithmetic) => {
+                self.emit(Step::Arithmetic(arithmetic.expr.value.clone()));
+                Ok(())
+            }
+            CompoundCommand::Subshell(subshell) => {
+                let script = self.nested(|compiler| compiler.list(&subshell.list))?;
+                self.emit(Step::Subshell(script, Vec::new()));
+                Ok(())
+            }
+            CompoundCommand::ArithmeticForClause(_) => {
+                Err(ParseError::Unsupported("for ((…)) loops"))
+            }
+            CompoundCommand::Coprocess(_) => Err(ParseError::Unsupported("coproc")),
+        }
+    }
+
+    fn if_clause(&mut self, clause: &IfClauseCommand) -> Result<(), ParseError> {
+        let first = ElseClause {
+            condition: Some(clause.condition.clone()),
+            body: clause.then.clone(),
+        };
+        let branches = std::iter::once(&first).chain(clause.elses.iter().flatten());
+
+        let mut exits = Vec::new();
+        let mut has_else = false;
+        for ElseClause { condition, body } in branches {
+            let skip = if let Some(condition) = condition {
+                self.list(condition)?;
+                Some(self.emit(Step::JumpUnless(true, UNPATCHED)))
+            } else {
+                has_else = true;
+                None
+            };
+            self.list(body)?;
+            exits.push(self.emit(Step::Jump(UNPATCHED)));
+            if let Some(skip) = skip {
+                self.patch(skip);
+            }
+        }
+
+        // An `if` succeeds when none of its branches runs.
+        if !has_else {
+            self.emit(Step::SetStatus(0));
+        }
+        for exit in exits {
+            self.patch(exit);
+        }
+        Ok(())
+    }
+
+    /// Compiles a `while` loop if `needs_success` is `true`, or an `until` loop otherwise.
+    fn conditional_loop(
+        &mut self,
+        clause: &WhileOrUntilClauseCommand,
+        needs_success: bool,
+    ) -> Result<(), ParseError> {
+        let WhileOrUntilClauseCommand(condition, body, ..) = clause;
+        let start = self.emit(Step::Loop(UNPATCHED));
+        self.list(condition)?;
+        let exit = self.emit(Step::JumpUnless(needs_success, UNPATCHED));
+        self.list(&body.list)?;
+        self.emit(Step::Repeat);
+        self.patch(start);
+        self.patch(exit);
+        self.emit(Step::EndLoop);
+        Ok(())
+    }
+
+    fn for_loop(&mut self, clause: &ForClauseCommand) -> Result<(), ParseError> {
+        let words = clause
+            .values
+            .as_ref()
+            .map(|words| words.iter().map(source_text).collect());
+        let start = self.emit(Step::For {
+            variable: clause.variable_name.clone(),
+            words,
+            end: UNPATCHED,
+        });
+        self.emit(Step::NextWord);
+        self.list(&clause.body.list)?;
+        self.emit(Step::Repeat);
+        self.patch(start);
+        self.emit(Step::EndLoop);
+        Ok(())
+    }
+
+    fn case_clause(&mut self, clause: &CaseClauseCommand) -> Result<(), ParseError> {
+        let dispatch = self.emit(Step::Case {
+            word: source_text(&clause.value),
+            patterns: Vec::new(),
+            end: UNPATCHED,
+        });
+
+        let mut targets = Vec::new();
+        let mut exits = Vec::new();
+        for case in &clause.cases {
+            if !matches!(case.post_action, CaseItemPostAction::ExitCase) {
+                return Err(ParseError::Unsupported("the ;& and ;;& case terminators"));
+            }
+            for pattern in &case.patterns {
+                targets.push((source_text(pattern), self.steps.len()));
+            }
+            self.emit(Step::SetStatus(0));
+            if let Some(body) = &case.cmd {
+                self.list(body)?;
+            }
+            exits.push(self.emit(Step::Jump(UNPATCHED)));
+        }
+
+        self.patch(dispatch);
+        if let Step::Case { patterns, .. } = &mut self.steps[dispatch] {
+            *patterns = targets;
+        }
+
+        // A `case` succeeds when no pattern matches.
+        self.emit(Step::SetStatus(0));
+        for exit in exits {
+            self.patch(exit);
+        }
+        Ok(())
+    }
+
+    fn simple_command(&mut self, simple: &SimpleCommand) -> Result<(), ParseError> {
+        let mut command = CommandStep {
+            line: 1,
+            ..CommandStep::default()
+        };
+        for item in simple.prefix.iter().flat_map(|prefix| &prefix.0) {
+            if let CommandPrefixOrSuffixItem::AssignmentWord(assignment, _) = item {
+                command.assignments.push(convert_assignment(assignment)?);
+            } else {
+                add_item(&mut command, item)?;
+            }
+        }
+        if let Some(word) = &simple.word_or_name {
+            command.line = word.loc.as_ref().map_or(1, |span| span.start.line);
+            command.words.push(source_text(word));
+        }
+        for item in simple.suffix.iter().flat_map(|suffix| &suffix.0) {
+            add_item(&mut command, item)?;
+        }
+        self.emit(Step::Command(command));
+        Ok(())
+    }
+}
+
+/// Adds an argument or redirection to `command`. An assignment is treated as an ordinary argument.
+fn add_item(command: &mut CommandStep, item: &CommandPrefixOrSuffixItem) -> Result<(), ParseError> {
+    match item {
+        CommandPrefixOrSuffixItem::Word(word)
+        | CommandPrefixOrSuffixItem::AssignmentWord(_, word) => {
+            command.words.push(source_text(word));
+        }
+        CommandPrefixOrSuffixItem::IoRedirect(redirect) => {
+            command.redirections.push(convert_redirection(redirect)?);
+        }
+        CommandPrefixOrSuffixItem::ProcessSubstitution(..) => {
+            return Err(ParseError::Unsupported("process substitution"));
+        }
+    }
+    Ok(())
+}
+
+/// Returns a word as it appears in the script, including any quotes.
+fn source_text(word: &Word) -> String {
+    word.value.clone()
+}
+
+fn convert_assignment(assignment: &ast::Assignment) -> Result<Assignment, ParseError> {
+    match (&assignment.name, &assignment.value) {
+        (AssignmentName::VariableName(name), AssignmentValue::Scalar(value)) => Ok(Assignment {
+            name: name.clone(),
+            value: source_text(value),
+            appends: assignment.append,
+        }),
+        _ => Err(ParseError::Unsupported("arrays")),
+    }
+}
+
+fn convert_redirection(redirect: &IoRedirect) -> Result<Redirection, ParseError> {
+    match redirect {
+        IoRedirect::OutputAndError(file, appends) => Ok(Redirection::Write {
+            streams: vec![STDOUT, STDERR],
+            file: source_text(file),
+            appends: *appends,
+        }),
+        IoRedirect::HereDocument(descriptor, document) => {
+            if standard_stream(*descriptor, STDIN)? != STDIN {
+                return Err(UNSUPPORTED_DESCRIPTOR);
+            }
+            Ok(Redirection::HereDocument {
+                text: source_text(&document.doc),
+                expands: document.requires_expansion,
+            })
+        }
+        IoRedirect::HereString(_, word) => Ok(Redirection::HereString(source_text(word))),
+        IoRedirect::File(descriptor, kind, target) => {
+            convert_file_redirection(*descriptor, kind, target)
+        }
+    }
+}
+
+fn convert_file_redirection(
+    descriptor: Option<i32>,
+    kind: &IoFileRedirectKind,
+    target: &IoFileRedirectTarget,
+) -> Result<Redirection, ParseError> {
+    use IoFileRedirectKind as Kind;
+    use IoFileRedirectTarget as Target;
+
+    match (kind, target) {
+        (Kind::Read, Target::Filename(file)) if standard_stream(descriptor, STDIN)? == STDIN => {
+            Ok(Redirection::Read(source_text(file)))
+        }
+        (Kind::Write | Kind::Clobber | Kind::Append, Target::Filename(file)) => {
+            Ok(Redirection::Write {
+                streams: vec![standard_stream(descriptor, STDOUT)?],
+                file: source_text(file),
+                appends: matches!(kind, Kind::Append),
+            })
+        }
+        (Kind::DuplicateOutput, Target::Fd(target)) => Ok(Redirection::Duplicate {
+            stream: standard_stream(descriptor, STDOUT)?,
+            target: standard_stream(Some(*target), STDOUT)?,
+        }),
+        (Kind::DuplicateOutput, Target::Duplicate(word)) => {
+            let target = match word.value.as_str() {
+                "1" => STDOUT,
+                "2" => STDERR,
+                _ => return Err(UNSUPPORTED_DESCRIPTOR),
+            };
+            Ok(Redirection::Duplicate {
+                stream: standard_stream(descriptor, STDOUT)?,
+                target,
+            })
+        }
+        (_, Target::ProcessSubstitution(..)) => {
+            Err(ParseError::Unsupported("process substitution"))
+        }
+        _ => Err(UNSUPPORTED_DESCRIPTOR),
+    }
+}
+
+/// Checks that a file descriptor is one of the three standard streams. Returns `default` if the
+/// redirection doesn't specify one.
+fn standard_stream(descriptor: Option<i32>, default: u8) -> Result<u8, ParseError> {
+    match descriptor.map(u8::try_from) {
+        None => Ok(default),
+        Some(Ok(stream @ STDIN..=STDERR)) => Ok(stream),
+        Some(_) => Err(UNSUPPORTED_DESCRIPTOR),
+    }
+}

@@ -1,0 +1,89 @@
+//! Brace expansion, such as `{a,b}` and `{1..3}`.
+
+use brush_parser::{
+    ParserOptions,
+    word::{BraceExpression, BraceExpressionMember, BraceExpressionOrText, parse_brace_expansions},
+};
+
+use super::{EXPANSION_BYTES_MAX, Halt};
+
+/// The most words that brace expansion can produce from one word.
+const WORDS_MAX: usize = EXPANSION_BYTES_MAX / 8;
+
+/// Expands the braces in `word`. The resulting words still need every other kind of expansion.
+pub fn expand(word: &str) -> Result<Vec<String>, Halt> {
+    if !word.contains('{') {
+        return Ok(vec![word.to_owned()]);
+    }
+    match parse_brace_expansions(word, &ParserOptions::default()) {
+        Ok(Some(parts)) => combinations(&parts),
+        Ok(None) => Ok(vec![word.to_owned()]),
+        Err(_) => Err(Halt::bad_substitution(word)),
+    }
+}
+
+/// Returns every word that can be formed by picking one alternative from each part.
+fn combinations(parts: &[BraceExpressionOrText]) -> Result<Vec<String>, Halt> {
+    let mut words = vec![String::new()];
+    for part in parts {
+        let suffixes = match part {
+            BraceExpressionOrText::Text(text) => vec![text.clone()],
+            BraceExpressionOrText::Expr(expression) => alternatives(expression)?,
+        };
+        words = collect_limited(words.iter().flat_map(|prefix| {
+            suffixes
+                .iter()
+                .map(move |suffix| format!("{prefix}{suffix}"))
+        }))?;
+    }
+    Ok(words)
+}
+
+/// Returns the words that one pair of braces stands for.
+fn alternatives(expression: &BraceExpression) -> Result<Vec<String>, Halt> {
+    let mut words = Vec::new();
+    for member in expression {
+        let member_words = match *member {
+            BraceExpressionMember::Child(ref parts) => combinations(parts)?,
+            BraceExpressionMember::NumberSequence {
+                start,
+                end,
+                increment,
+            } => sequence(start.min(end)..=start.max(end), start > end, increment)?,
+            BraceExpressionMember::CharSequence {
+                start,
+                end,
+                increment,
+            } => sequence(start.min(end)..=start.max(end), start > end, increment)?,
+        };
+        words = collect_limited(words.into_iter().chain(member_words))?;
+    }
+    Ok(words)
+}
+
+fn sequence<T: ToString>(
+    ascending: impl DoubleEndedIterator<Item = T>,
+    is_reversed: bool,
+    increment: i64,
+) -> Result<Vec<String>, Halt> {
+    let step = usize::try_from(increment.unsigned_abs().max(1)).unwrap_or(usize::MAX);
+    if is_reversed {
+        collect_limited(ascending.rev().step_by(step).map(|item| item.to_string()))
+    } else {
+        collect_limited(ascending.step_by(step).map(|item| item.to_string()))
+    }
+}
+
+/// Collects words, or fails as soon as there are too many or they're too long in total.
+fn collect_limited(words: impl Iterator<Item = String>) -> Result<Vec<String>, Halt> {
+    let mut collected = Vec::new();
+    let mut bytes = 0;
+    for word in words {
+        bytes += word.len() + 1;
+        if bytes > EXPANSION_BYTES_MAX || collected.len() == WORDS_MAX {
+            return Err(Halt::argument_list_too_long());
+        }
+        collected.push(word);
+    }
+    Ok(collected)
+}

@@ -1,0 +1,497 @@
+//! Bash 4.2, as shipped with Amazon Linux 2 (`docs/reference/host.md` 4 and 5).
+//!
+//! Errors use the real shell's wording, and features that aren't simulated produce a notice.
+//!
+//! The [`parser`] and [`compiler`] turn input into a [`Script`], a flat list of steps with jumps.
+//! The [`interpreter`] runs those steps until it has to wait for a program or for the user. Its
+//! position is a stack of [`Frame`]s in [`Bash`], so it's saved along with everything else.
+//!
+//! This file has the shell's state, reads input, and prints the shell's own error messages.
+
+mod built_ins;
+mod command;
+mod compiler;
+mod expansion;
+mod history;
+mod interpreter;
+mod parser;
+mod script;
+mod variables;
+
+use std::collections::{BTreeMap, VecDeque};
+
+use dojo_base::{
+    SIMULATOR,
+    clock::LabTime,
+    console::Prompt,
+    event::ToolEvent,
+    program::{Event, Outcome, Waiting},
+};
+use serde::{Deserialize, Serialize};
+
+pub(super) use self::expansion::{Expander, Halt};
+use self::{
+    interpreter::{FRAMES_MAX, Frame},
+    parser::ParseError,
+    script::{Script, Step},
+    variables::Variable,
+};
+use super::Shell;
+use crate::{
+    files::Path,
+    kernel::{
+        context::ProgramContext,
+        run::INTERRUPTED,
+        streams::{PipeId, Streams},
+    },
+    system::machine::{Machine, MachineId},
+};
+
+/// How many lines before a syntax error to search for the end of the last complete command.
+const RECOVERY_LINES_MAX: usize = 50;
+
+/// The size in bytes of the largest script that's run up to a syntax error. Finding the last
+/// complete command parses the script repeatedly, so a larger one only reports the error.
+const RECOVERY_BYTES_MAX: usize = 1 << 16;
+
+/// How a shell was started, which determines whether it's interactive and what it calls itself.
+#[derive(Clone, Debug, Default, PartialEq, Serialize, Deserialize)]
+#[serde(rename_all = "lowercase")]
+enum Mode {
+    /// The first shell on a machine.
+    #[default]
+    Login,
+    /// An interactive shell that another program started.
+    #[serde(rename = "lines")]
+    Interactive,
+    /// A login shell that another program started, as `su -` does.
+    #[serde(rename = "user")]
+    UserLogin,
+    /// Runs the script with this name, then exits.
+    Script(String),
+    /// Runs part of another shell's script, then exits. Contains the mode of the original shell.
+    #[serde(rename = "part")]
+    Subshell(Box<Mode>),
+}
+
+impl Mode {
+    /// Returns the mode of the shell that a subshell was forked from, or `self` for other shells.
+    fn original(&self) -> &Self {
+        match self {
+            Self::Subshell(parent) => parent.original(),
+            _ => self,
+        }
+    }
+}
+
+/// A `read` command that's waiting for a line.
+#[derive(Clone, Debug, PartialEq, Serialize, Deserialize)]
+struct PendingRead {
+    prompt: String,
+    /// Whether echo is turned off, as with `read -s`.
+    hidden: bool,
+    /// The variables that receive the line's fields.
+    names: Vec<String>,
+    /// The value of `IFS`, if it was set for this command only.
+    #[serde(default, skip_serializing_if = "Option::is_none")]
+    separators: Option<String>,
+}
+
+/// The part of a [`Shell`]'s state that's specific to Bash.
+#[derive(Clone, Debug, Default, PartialEq, Serialize, Deserialize)]
+#[serde(default)]
+pub(super) struct Bash {
+    #[serde(rename = "purpose")]
+    mode: Mode,
+    pub variables: BTreeMap<String, Variable>,
+    aliases: BTreeMap<String, String>,
+    functions: BTreeMap<String, Script>,
+    /// Recent commands, oldest first. A multiline command is one entry.
+    pub history: VecDeque<String>,
+    /// How many old entries have been dropped from `history`, which keeps entry numbers stable.
+    #[serde(rename = "dropped")]
+    history_offset: usize,
+    /// Lines that don't form a complete command yet, or the text of a script that hasn't started.
+    #[serde(rename = "unfinished")]
+    pending_input: Option<String>,
+    /// The delimiter of the here-document that the user is typing.
+    #[serde(rename = "document_end")]
+    here_delimiter: Option<String>,
+    /// The state of the generator for `$RANDOM`.
+    random: u64,
+    /// The enabled `set` options, one letter each.
+    pub options: String,
+    /// Whether `set -e` applies to the step that just ran.
+    #[serde(rename = "may_end")]
+    errexit_applies: bool,
+    /// The previous values of the variables that the current step has set. They're restored if the
+    /// step halts, since it may run again.
+    #[serde(rename = "tentative", skip_serializing_if = "Vec::is_empty")]
+    undo_log: Vec<(String, Option<Variable>)>,
+    /// The call stack, with the innermost script last.
+    frames: Vec<Frame>,
+    /// The positional parameters of the current script or function, starting with `$1`.
+    arguments: Vec<String>,
+    /// The output of each command substitution that the current step has run so far.
+    #[serde(rename = "outputs")]
+    substitutions: Vec<String>,
+    /// The value of `$?` before each of the current step's command substitutions ran.
+    #[serde(rename = "statuses")]
+    statuses_before_substitution: Vec<i32>,
+    /// The pipe that the running command substitution writes to.
+    capture: Option<PipeId>,
+    #[serde(rename = "reading")]
+    pending_read: Option<PendingRead>,
+    /// The start time of each running `time` command, innermost last.
+    timers: Vec<LabTime>,
+    /// Whether the shell used up its turn and is waiting to be resumed.
+    #[serde(rename = "has_turn")]
+    has_yielded: bool,
+}
+
+impl Bash {
+    /// Returns `true` if this is the default state, which doesn't need to be saved.
+    pub fn is_new(&self) -> bool {
+        *self == Self::default()
+    }
+
+    pub fn is_login(&self) -> bool {
+        self.mode == Mode::Login
+    }
+
+    pub fn is_interactive(&self) -> bool {
+        matches!(self.mode, Mode::Login | Mode::Interactive | Mode::UserLogin)
+    }
+
+    /// Returns `true` if the shell is waiting for the rest of a command.
+    pub fn has_pending_input(&self) -> bool {
+        self.pending_input.is_some()
+    }
+
+    pub fn become_user_login(&mut self) {
+        self.mode = Mode::UserLogin;
+    }
+
+    pub fn become_interactive(&mut self) {
+        self.mode = Mode::Interactive;
+    }
+
+    pub fn become_script(&mut self, name: &str, text: &str) {
+        self.mode = Mode::Script(name.to_owned());
+        self.pending_input = Some(text.into());
+    }
+
+    /// Turns a copy of a shell into a subshell that runs only `script`.
+    fn become_subshell(&mut self, script: Script) {
+        self.mode = match std::mem::take(&mut self.mode) {
+            subshell @ Mode::Subshell(_) => subshell,
+            parent => Mode::Subshell(Box::new(parent)),
+        };
+        self.frames = vec![Frame::new(script)];
+        self.substitutions = Vec::new();
+        self.capture = None;
+        self.pending_read = None;
+        self.has_yielded = false;
+    }
+
+    /// Returns `true` if a `set` option is enabled, such as `'e'` for `set -e`.
+    fn has_option(&self, letter: char) -> bool {
+        self.options.contains(letter)
+    }
+
+    /// Returns `true` if the running command substitution writes to `pipe`.
+    pub fn captures(&self, pipe: PipeId) -> bool {
+        self.capture == Some(pipe)
+    }
+
+    /// Returns the streams that will be restored as the frames on the call stack finish.
+    pub fn saved_streams(&self) -> impl Iterator<Item = &Streams> {
+        self.frames
+            .iter()
+            .filter_map(|frame| frame.saved_streams.as_ref())
+    }
+
+    pub fn waiting(&self, folder: &Path, user: &str, machine: &Machine) -> Waiting {
+        if let Some(read) = &self.pending_read {
+            return Waiting::Line(if read.hidden {
+                Prompt::hidden(read.prompt.as_str())
+            } else {
+                Prompt::answer(read.prompt.as_str())
+            });
+        }
+
+        if self.has_yielded {
+            Waiting::Turn
+        } else if self.has_pending_input() {
+            Waiting::Line(Prompt::command("> "))
+        } else {
+            Waiting::Line(Prompt::command(prompt(folder, user, machine)))
+        }
+    }
+}
+
+/// Formats the primary prompt, such as `[ec2-user@ip-10-0-0-10 ~]$ ` on the instance or
+/// `learner@laptop:~$ ` on the laptop.
+fn prompt(folder: &Path, user: &str, machine: &Machine) -> String {
+    let host = &machine.host_name;
+    let symbol = if user == "root" { '#' } else { '$' };
+    let home = machine.home_of(user);
+    match machine.id {
+        MachineId::Instance if *folder == home => format!("[{user}@{host} ~]{symbol} "),
+        MachineId::Instance => {
+            let name = folder.name().unwrap_or("/");
+            format!("[{user}@{host} {name}]{symbol} ")
+        }
+        MachineId::Laptop => {
+            let style = machine.files.style();
+            let full_path = style.display(folder);
+            let path = match full_path.strip_prefix(&style.display(&home)) {
+                Some(rest) => format!("~{rest}"),
+                None => full_path,
+            };
+            format!("{user}@{host}:{path}{symbol} ")
+        }
+    }
+}
+
+/// Handles an event, then runs the shell until it has to wait again or exits.
+pub(super) fn handle(shell: &mut Shell, event: Event, context: &mut ProgramContext) -> Outcome {
+    let is_reading = shell.bash.pending_read.is_some();
+    match event {
+        Event::Started(arguments) => shell.start_script(arguments, context),
+        Event::Line(line) if is_reading => shell.finish_read(&line, context),
+        Event::Bytes(bytes) if is_reading => {
+            // `read` assigns a final line that has no newline, but still fails.
+            shell.finish_read(&String::from_utf8_lossy(&bytes), context);
+            shell.status = 1;
+        }
+        Event::EndOfInput if is_reading => {
+            shell.bash.pending_read = None;
+            shell.status = 1;
+        }
+        Event::Line(line) => return shell.handle_line(&line, context),
+        Event::EndOfInput => return shell.handle_end_of_input(context),
+        Event::ProgramsEnded(status) => shell.handle_child_exit(status, context),
+        Event::Interrupt => {
+            shell.bash.pending_input = None;
+            shell.bash.here_delimiter = None;
+            shell.abort(INTERRUPTED, context);
+        }
+        Event::Time => shell.bash.has_yielded = false,
+        Event::Bytes(_) | Event::File(_) | Event::Job(_) => {}
+    }
+    shell.resume(context)
+}
+
+impl Shell {
+    /// Loads the script that this shell was created to run, if there is one.
+    fn start_script(&mut self, arguments: Vec<String>, context: &mut ProgramContext) {
+        if let Some(text) = self.bash.pending_input.take() {
+            self.bash.arguments = arguments;
+            self.load_script(&text, context);
+        }
+    }
+
+    /// Handles a line entered at the prompt, and runs the command if it's now complete.
+    fn handle_line(&mut self, line: &str, context: &mut ProgramContext) -> Outcome {
+        // A continuation line may be literal text, so it skips history expansion.
+        let line = if self.bash.has_pending_input() {
+            Some(line.to_owned())
+        } else {
+            self.expand_history(line, context)
+        };
+        let Some(line) = line else {
+            return Outcome::Running;
+        };
+        let text = match self.bash.pending_input.take() {
+            Some(pending) => format!("{pending}\n{line}"),
+            None => line.clone(),
+        };
+
+        // Only the delimiter can end a here-document, so there's no need to parse other lines.
+        if let Some(delimiter) = &self.bash.here_delimiter
+            && delimiter != line.trim_start_matches('\t')
+        {
+            report_mistyped_delimiter(&text, delimiter, context);
+            self.bash.pending_input = Some(text);
+            return Outcome::Running;
+        }
+        self.bash.here_delimiter = None;
+
+        match parser::parse(&text) {
+            Err(ParseError::Incomplete) => self.bash.pending_input = Some(text),
+            Err(ParseError::UnterminatedHereDocument { delimiter, .. }) => {
+                report_mistyped_delimiter(&text, &delimiter, context);
+                // The parser doesn't report the delimiter until it has seen a second line.
+                if !delimiter.is_empty() {
+                    self.bash.here_delimiter = Some(delimiter);
+                }
+                self.bash.pending_input = Some(text);
+            }
+            Ok(script) => {
+                self.bash.add_to_history(&text);
+                self.bash.frames.push(Frame::new(script));
+            }
+            Err(error) => {
+                self.bash.add_to_history(&text);
+                self.report_parse_error(&error, &text, context);
+            }
+        }
+        self.resume(context)
+    }
+
+    /// Parses `text` and pushes it onto the call stack. As in real Bash, the commands before a
+    /// syntax error run before the error is reported.
+    fn load_script(&mut self, text: &str, context: &mut ProgramContext) {
+        if self.bash.frames.len() >= FRAMES_MAX {
+            let message = format!("maximum source nesting level exceeded ({FRAMES_MAX})");
+            self.print_error(&message, context);
+            self.abort(1, context);
+            return;
+        }
+
+        let error = match parser::parse(text) {
+            Ok(script) => {
+                self.bash.frames.push(Frame::new(script));
+                return;
+            }
+            Err(error) => error,
+        };
+
+        if let ParseError::UnterminatedHereDocument { delimiter, line } = &error {
+            let warning = format!(
+                "warning: here-document at line {line} delimited by end-of-file \
+                 (wanted `{delimiter}')"
+            );
+            self.print_error(&warning, context);
+            let terminated = format!("{}\n{delimiter}\n", text.trim_end_matches('\n'));
+            if let Ok(script) = parser::parse(&terminated) {
+                self.bash.frames.push(Frame::new(script));
+                return;
+            }
+        }
+
+        if let Some(script) = parse_before_error(text, &error) {
+            let report = Frame::new([Step::SyntaxError(text.into())].into());
+            self.bash.frames.push(report);
+            self.bash.frames.push(Frame::new(script));
+        } else {
+            self.report_parse_error(&error, text, context);
+        }
+    }
+
+    /// Prints Bash's message for a syntax error in `text`, or a notice for unsupported syntax.
+    fn report_parse_error(&mut self, error: &ParseError, text: &str, context: &mut ProgramContext) {
+        self.status = 2;
+        match error {
+            ParseError::Incomplete | ParseError::UnterminatedHereDocument { .. } => {
+                let line = text.lines().count() + 1;
+                self.print_error_at(line, "syntax error: unexpected end of file", context);
+                context.refuse("", "syntax");
+            }
+            ParseError::Unexpected { token, line } => {
+                let message = format!("syntax error near unexpected token `{token}'");
+                self.print_error_at(*line, &message, context);
+                if !self.bash.is_interactive() {
+                    let source = text.lines().nth(line - 1).unwrap_or_default();
+                    self.print_error_at(*line, &format!("`{source}'"), context);
+                }
+                context.refuse("", "syntax");
+            }
+            ParseError::Unsupported(feature) => {
+                context.console.not_simulated(format!(
+                    "{SIMULATOR} doesn't simulate {feature} in Bash. Nothing was run."
+                ));
+                context.refuse("", "not-yet");
+            }
+        }
+    }
+
+    /// Handles Ctrl-D at the prompt, or the end of piped input.
+    fn handle_end_of_input(&mut self, context: &mut ProgramContext) -> Outcome {
+        if let Some(text) = self.bash.pending_input.take() {
+            self.bash.here_delimiter = None;
+            self.load_script(&text, context);
+            return self.resume(context);
+        }
+        self.print_exit_message(context);
+        Outcome::Ended(self.status)
+    }
+
+    /// Prints `logout` or `exit` to standard error, as an interactive shell does when it exits.
+    fn print_exit_message(&self, context: &mut ProgramContext) {
+        if self.bash.is_interactive() {
+            context.error_line(if self.can_log_out() { "logout" } else { "exit" });
+        }
+    }
+
+    /// Returns `true` if this is a login shell, which is the only kind that accepts `logout`.
+    fn can_log_out(&self) -> bool {
+        self.is_login() || self.bash.mode == Mode::UserLogin
+    }
+
+    /// Prints `message` to standard error, prefixed with the shell's name.
+    fn print_error(&self, message: &str, context: &mut ProgramContext) {
+        context.error_line(&format!("{}: {message}", self.speaker()));
+    }
+
+    fn print_error_at(&self, line: usize, message: &str, context: &mut ProgramContext) {
+        context.error_line(&format!("{}: {message}", self.error_prefix_at(line)));
+    }
+
+    /// Returns the prefix for Bash's error messages, such as `-bash` or `setup.sh: line 3`.
+    pub fn speaker(&self) -> String {
+        self.error_prefix_at(self.bash.frames.last().map_or(0, |frame| frame.line))
+    }
+
+    fn error_prefix_at(&self, line: usize) -> String {
+        match self.bash.mode.original() {
+            Mode::Script(name) if name == "bash" || name == "sh" => name.clone(),
+            Mode::Script(name) => format!("{name}: line {line}"),
+            Mode::Login if self.machine == MachineId::Instance => "-bash".to_owned(),
+            Mode::UserLogin => "-bash".to_owned(),
+            _ => "bash".to_owned(),
+        }
+    }
+
+    /// Returns the value of `$0`.
+    fn script_name(&self) -> &str {
+        match self.bash.mode.original() {
+            Mode::Script(name) => name,
+            Mode::Login | Mode::UserLogin => "-bash",
+            _ => "bash",
+        }
+    }
+}
+
+/// Parses as many of the lines before `error` as form complete commands. Returns `None` if no such
+/// lines are found within the recovery limits.
+fn parse_before_error(text: &str, error: &ParseError) -> Option<Script> {
+    if text.len() > RECOVERY_BYTES_MAX {
+        return None;
+    }
+
+    let lines: Vec<&str> = text.split_inclusive('\n').collect();
+    let error_line = match error {
+        ParseError::Unexpected { line, .. } => *line,
+        _ => lines.len(),
+    };
+    let fewest = error_line.saturating_sub(RECOVERY_LINES_MAX).max(1);
+    (fewest..error_line)
+        .rev()
+        .find_map(|count| parser::parse(&lines[..count].concat()).ok())
+}
+
+/// Reports an event if the last line of an unterminated here-document looks like an attempt to end
+/// it, such as the delimiter with extra spaces, with quotes, or in the wrong case.
+fn report_mistyped_delimiter(text: &str, delimiter: &str, context: &mut ProgramContext) {
+    let last_line = text.rsplit('\n').next().unwrap_or_default();
+    let word = last_line.trim().trim_matches(['\'', '"']);
+    let looks_like_delimiter = !delimiter.is_empty()
+        && (word.eq_ignore_ascii_case(delimiter) || word.eq_ignore_ascii_case("EOF"));
+
+    // If the document contains a script, the line may end one of that script's here-documents.
+    if looks_like_delimiter && text.matches("<<").count() == 1 {
+        context.console.report(ToolEvent::DocumentEndMissed);
+    }
+}

@@ -1,0 +1,292 @@
+//! Parses Bash source text into a [`Script`].
+//!
+//! The `brush-parser` crate does the actual parsing. Most of this module screens out input that
+//! would make it hang, panic, or overflow the stack, and translates its errors.
+
+use std::borrow::Cow;
+
+use brush_parser::{ParserOptions, Token, TokenizerError, parse_tokens, tokenize_str};
+
+use super::{compiler, script::Script, variables::is_identifier_char};
+
+/// The maximum nesting depth of brackets, and of compound commands. The parser recurses for each
+/// level.
+const NESTING_MAX: usize = 40;
+
+/// The maximum number of consecutive opening parentheses. Each one doubles the parsing time,
+/// because any two of them could start an arithmetic command.
+const CONSECUTIVE_PARENTHESES_MAX: usize = 8;
+
+const TOO_DEEP: ParseError = ParseError::Unsupported("commands nested this deeply");
+
+const HERE_DOCUMENT_EXPANSION: ParseError =
+    ParseError::Unsupported("combining this kind of expansion with a here-document");
+
+/// The reserved words that are directly followed by a command.
+const COMMAND_PREFIXES: [&str; 10] = [
+    "if", "then", "elif", "else", "while", "until", "do", "{", "!", "time",
+];
+
+#[derive(Clone, Debug, PartialEq, Eq)]
+pub enum ParseError {
+    /// A quote, group, or list is still open. An interactive shell prompts for another line.
+    Incomplete,
+    /// The here-document that starts on `line` is missing its closing delimiter.
+    UnterminatedHereDocument {
+        delimiter: String,
+        line: usize,
+    },
+    Unexpected {
+        token: String,
+        line: usize,
+    },
+    /// The text uses a feature that isn't simulated. Contains a description for the notice.
+    Unsupported(&'static str),
+}
+
+/// Parses and compiles `text`.
+pub fn parse(text: &str) -> Result<Script, ParseError> {
+    if has_too_many_parentheses(text) {
+        return Err(ParseError::Unsupported("this many nested parentheses"));
+    }
+    if bracket_depth(text) > NESTING_MAX {
+        return Err(TOO_DEEP);
+    }
+    if has_open_expansion_on_here_document_line(text) {
+        return Err(ParseError::Unsupported(
+            "a multiline ${…} expansion on the same line as a here-document",
+        ));
+    }
+
+    let text = normalize_here_documents(text)?;
+    let tokens = tokenize_str(&text).map_err(|error| convert_tokenizer_error(&text, &error))?;
+    check_reserved_words(&tokens)?;
+
+    match parse_tokens(&tokens, &ParserOptions::default()) {
+        Ok(program) => compiler::compile(&program),
+        Err(brush_parser::ParseError::ParsingNear(position)) => {
+            let token = tokens
+                .iter()
+                .find(|token| token.location().start.index >= position.index);
+            let name = match token.map(Token::to_str) {
+                None | Some("\n") => "newline",
+                Some(name) => name,
+            };
+            Err(ParseError::Unexpected {
+                token: name.to_owned(),
+                line: position.line,
+            })
+        }
+        // A redirection's target has to be on the same line, so more input wouldn't help.
+        Err(_)
+            if tokens
+                .last()
+                .is_some_and(|last| is_redirection(last.to_str())) =>
+        {
+            Err(ParseError::Unexpected {
+                token: "newline".to_owned(),
+                line: text.lines().count(),
+            })
+        }
+        Err(_) => Err(ParseError::Incomplete),
+    }
+}
+
+fn is_redirection(operator: &str) -> bool {
+    matches!(
+        operator,
+        "<" | ">" | ">>" | "<<" | "<<-" | "<<<" | "<&" | ">&" | "&>" | "&>>" | "<>" | ">|"
+    )
+}
+
+/// Returns the deepest nesting of parentheses and braces in `text`, including quoted ones.
+fn bracket_depth(text: &str) -> usize {
+    let mut depth = 0_usize;
+    let mut deepest = 0;
+    for character in text.chars() {
+        match character {
+            '(' | '{' => depth += 1,
+            ')' | '}' => depth = depth.saturating_sub(1),
+            _ => {}
+        }
+        deepest = deepest.max(depth);
+    }
+    deepest
+}
+
+fn has_too_many_parentheses(text: &str) -> bool {
+    text.split(|c: char| c != '(' && c != ' ')
+        .any(|run| run.matches('(').count() > CONSECUTIVE_PARENTHESES_MAX)
+}
+
+/// Returns `true` if a line has both `<<` and an unclosed `${`, which the tokenizer can't handle.
+fn has_open_expansion_on_here_document_line(text: &str) -> bool {
+    let is_unclosed = |rest: &str| rest.matches("${").count() > rest.matches('}').count();
+    text.replace("\\\n", "")
+        .lines()
+        .filter(|line| line.contains("<<"))
+        .any(|line| {
+            line.match_indices("${")
+                .any(|(index, _)| is_unclosed(&line[index..]))
+        })
+}
+
+/// Rewrites lines that start a here-document to avoid two bugs in `brush-parser`. It removes
+/// whitespace after `<<`, which can make the parser loop forever, and changes `${NAME}` to `$NAME`
+/// on the rest of the line, where the braces make it panic.
+///
+/// # Errors
+///
+/// Fails if the rest of the line has an expansion that can't be rewritten, or if `<<` appears
+/// inside `${...}`.
+fn normalize_here_documents(text: &str) -> Result<Cow<'_, str>, ParseError> {
+    if !text.contains("<<") {
+        return Ok(text.into());
+    }
+    for after_brace in text.split("${").skip(1) {
+        let expansion = after_brace.split('}').next().unwrap_or_default();
+        if expansion.contains("<<") {
+            return Err(HERE_DOCUMENT_EXPANSION);
+        }
+    }
+
+    // A command substitution can start a here-document even inside double quotes.
+    let has_substitution = text.contains("$(") || text.contains('`');
+    let mut normalized = String::with_capacity(text.len());
+    let mut rest = text;
+    let mut quote = None;
+    let mut line_has_document = false;
+    let mut text_has_document = false;
+    while let Some(index) = rest.find(['<', '\'', '"', '\\', '\n', '$']) {
+        normalized += &rest[..index];
+        rest = &rest[index..];
+
+        // The number of bytes to copy unchanged.
+        let length = match char::from(rest.as_bytes()[0]) {
+            '\\' if quote != Some('\'') => 1 + rest[1..].chars().next().map_or(0, char::len_utf8),
+            '<' if rest.starts_with("<<<") => 3,
+            '<' if rest.starts_with("<<")
+                && (quote.is_none() || (quote == Some('"') && has_substitution)) =>
+            {
+                line_has_document = true;
+                text_has_document = true;
+                let operator = if rest.starts_with("<<-") { "<<-" } else { "<<" };
+                normalized += operator;
+                rest = rest[operator.len()..].trim_start_matches([' ', '\t']);
+                continue;
+            }
+            '\n' => {
+                line_has_document = false;
+                // Quotes in the body of a here-document are ordinary characters.
+                if text_has_document {
+                    quote = None;
+                }
+                1
+            }
+            '$' if line_has_document
+                && quote != Some('\'')
+                && rest[1..].starts_with(['{', '(']) =>
+            {
+                let (name, after) = split_braced_variable(rest).ok_or(HERE_DOCUMENT_EXPANSION)?;
+                normalized += "$";
+                normalized += name;
+                rest = after;
+                continue;
+            }
+            mark @ ('\'' | '"') => {
+                if quote == Some(mark) {
+                    quote = None;
+                } else if quote.is_none() {
+                    quote = Some(mark);
+                }
+                1
+            }
+            _ => 1,
+        };
+        normalized += &rest[..length];
+        rest = &rest[length..];
+    }
+    Ok(Cow::Owned(normalized + rest))
+}
+
+/// Splits a leading `${NAME}` into the name and the remaining text. Returns `None` for any other
+/// expansion, or if the braces are needed to separate the name from what follows.
+fn split_braced_variable(text: &str) -> Option<(&str, &str)> {
+    let (name, rest) = text.strip_prefix("${")?.split_once('}')?;
+    let is_plain_name = !name.is_empty() && name.chars().all(is_identifier_char);
+    (is_plain_name && !rest.starts_with(is_identifier_char)).then_some((name, rest))
+}
+
+fn convert_tokenizer_error(text: &str, error: &TokenizerError) -> ParseError {
+    let TokenizerError::UnterminatedHereDocuments(delimiter, _) = error else {
+        return ParseError::Incomplete;
+    };
+    let line = text
+        .lines()
+        .position(|line| line.contains("<<"))
+        .map_or(1, |index| index + 1);
+    ParseError::UnterminatedHereDocument {
+        delimiter: delimiter.trim().replace(['\'', '"', '\\'], ""),
+        line,
+    }
+}
+
+/// Checks that reserved words such as `then` and `done` belong to the innermost open command.
+/// Without this check, the parser would treat a stray one as incomplete input.
+///
+/// # Errors
+///
+/// Fails at the first misplaced word, or if commands are nested too deeply.
+fn check_reserved_words(tokens: &[Token]) -> Result<(), ParseError> {
+    // The word that closes each open command, innermost last.
+    let mut closers = Vec::new();
+    let mut at_command_start = true;
+    let mut tokens = tokens.iter();
+    while let Some(token) = tokens.next() {
+        let word = token.to_str();
+        let is_operator = matches!(token, Token::Operator(..));
+
+        if at_command_start {
+            let is_expected = is_operator
+                || match word {
+                    "then" | "elif" | "else" => closers.last() == Some(&"fi"),
+                    "do" => closers.last() == Some(&"done"),
+                    "fi" | "done" | "esac" | "}" => closers.pop() == Some(word),
+                    _ => true,
+                };
+            if !is_expected {
+                return Err(ParseError::Unexpected {
+                    token: word.to_owned(),
+                    line: token.location().start.line,
+                });
+            }
+
+            match word {
+                "if" => closers.push("fi"),
+                "for" | "while" | "until" => closers.push("done"),
+                "case" => closers.push("esac"),
+                "{" => closers.push("}"),
+                "function" => {
+                    // Skip the function's name, so that its body is in command position.
+                    tokens.next();
+                    continue;
+                }
+                _ => {}
+            }
+            if closers.len() > NESTING_MAX {
+                return Err(TOO_DEEP);
+            }
+        }
+
+        at_command_start = if is_operator {
+            !is_redirection(word)
+        } else {
+            at_command_start && COMMAND_PREFIXES.contains(&word)
+        };
+        // The words after `in` in a `for` loop aren't commands.
+        if word == "in" && closers.last() == Some(&"done") {
+            at_command_start = false;
+        }
+    }
+    Ok(())
+}

@@ -1,0 +1,105 @@
+//! The compiled form of a Bash script.
+//!
+//! A shell has to be able to stop in the middle of a loop, be saved, and continue later. That's
+//! hard to do while walking a syntax tree, so a script is a flat list of steps with jumps, and a
+//! position in it is just an index.
+
+use std::rc::Rc;
+
+use serde::{Deserialize, Serialize};
+
+use crate::shell::redirection::Redirection;
+
+/// A compiled script. It's reference-counted because loops and functions run it repeatedly.
+pub type Script = Rc<[Step]>;
+
+/// One instruction in a [`Script`]. Jump targets are indexes into the same script, and words are
+/// stored unexpanded.
+#[derive(Clone, Debug, PartialEq, Serialize, Deserialize)]
+#[serde(rename_all = "lowercase")]
+pub enum Step {
+    Command(CommandStep),
+    /// Runs each script in its own subshell, piping its output to the next one.
+    Pipeline(Vec<Script>),
+    Subshell(Script, Vec<Redirection>),
+    /// Runs a compound command in the current shell, with redirections.
+    Group(Script, Vec<Redirection>),
+    /// Inverts the exit status, as `!` does.
+    Not,
+    Jump(usize),
+    /// Jumps unless the last command had the expected result, which is `true` for success.
+    #[serde(rename = "unless")]
+    JumpUnless(bool, usize),
+    /// Starts a `while` or `until` loop. Contains the index of its [`Step::EndLoop`].
+    Loop(usize),
+    /// Starts a `for` loop over `words`, or over the positional parameters if that's `None`. `end`
+    /// is the index of its [`Step::EndLoop`].
+    For {
+        variable: String,
+        words: Option<Vec<String>>,
+        end: usize,
+    },
+    /// Assigns the next word to a `for` loop's variable, or leaves the loop if there are no more.
+    NextWord,
+    /// Jumps back to the start of the innermost loop.
+    Repeat,
+    /// Ends the innermost loop. Its exit status is that of the last command in its body.
+    EndLoop,
+    /// Jumps to the target of the first pattern that matches `word`, or to `end` if none does.
+    Case {
+        word: String,
+        patterns: Vec<(String, usize)>,
+        end: usize,
+    },
+    /// Evaluates one test in `[[ ... ]]`, either `[operator, operand]` or
+    /// `[left, operator, right]`.
+    Test(Vec<String>),
+    /// Evaluates `((...))`, which succeeds if the result is nonzero.
+    Arithmetic(String),
+    #[serde(rename = "define")]
+    DefineFunction(String, Script),
+    #[serde(rename = "status")]
+    SetStatus(i32),
+    /// Records the start time for the `time` keyword.
+    #[serde(rename = "timer")]
+    StartTimer,
+    /// Prints the time that has elapsed since the matching [`Step::StartTimer`].
+    #[serde(rename = "time")]
+    PrintTime,
+    /// Shows a notice that the next command runs in the foreground despite its trailing `&`.
+    #[serde(rename = "foreground")]
+    ForegroundNotice,
+    /// Stops the script with a notice that this feature isn't simulated.
+    Unsupported(String),
+    /// Parses this source text again to report its syntax error, after the commands before the
+    /// error have run.
+    #[serde(rename = "mistake")]
+    SyntaxError(String),
+    /// Exits the shell.
+    #[serde(rename = "end")]
+    Exit,
+    /// Marks the end of a top-level command. Execution resumes here after an expansion error.
+    #[serde(rename = "border")]
+    Boundary,
+}
+
+/// A simple command, such as `LANG=C sort -u < names`.
+#[derive(Clone, Debug, Default, PartialEq, Serialize, Deserialize)]
+pub struct CommandStep {
+    /// The 1-based line number, for error messages.
+    pub line: usize,
+    #[serde(rename = "variables", default, skip_serializing_if = "Vec::is_empty")]
+    pub assignments: Vec<Assignment>,
+    pub words: Vec<String>,
+    #[serde(default, skip_serializing_if = "Vec::is_empty")]
+    pub redirections: Vec<Redirection>,
+}
+
+/// A `NAME=value` or `NAME+=value` at the start of a simple command.
+#[derive(Clone, Debug, PartialEq, Serialize, Deserialize)]
+pub struct Assignment {
+    pub name: String,
+    pub value: String,
+    #[serde(default, skip_serializing_if = "std::ops::Not::not")]
+    pub appends: bool,
+}

@@ -1,0 +1,146 @@
+//! The syntax tree that cmd and PowerShell commands are parsed into.
+
+use serde::{Deserialize, Serialize};
+
+use crate::shell::redirection::Redirection;
+
+#[derive(Clone, Debug, PartialEq, Serialize, Deserialize)]
+#[serde(rename_all = "lowercase")]
+pub enum Node {
+    /// The text of a simple command without its redirections. In cmd, `^` escapes have already been
+    /// removed, and a leading `@` means that the command isn't echoed.
+    Command(String),
+    /// Commands that run one after another.
+    List(ListOperator, Vec<Node>),
+    /// Commands that run concurrently, each piping its output to the next.
+    Pipe(Vec<Node>),
+    Redirected(Box<Node>, Vec<Redirection>),
+    If {
+        condition: Condition,
+        then: Box<Node>,
+        otherwise: Option<Box<Node>>,
+    },
+    /// A loop of the form `for %variable in (set) do body`.
+    For {
+        #[serde(rename = "over")]
+        kind: ForKind,
+        variable: char,
+        set: String,
+        body: Box<Node>,
+    },
+}
+
+impl Node {
+    /// Wraps the node in [`Node::Redirected`], unless `redirections` is empty.
+    pub fn with_redirections(self, redirections: Vec<Redirection>) -> Self {
+        if redirections.is_empty() {
+            self
+        } else {
+            Self::Redirected(Box::new(self), redirections)
+        }
+    }
+
+    /// Creates a pipeline, or returns the command itself if there's only one.
+    pub fn pipeline(mut commands: Vec<Self>) -> Self {
+        if commands.len() == 1 {
+            commands.remove(0)
+        } else {
+            Self::Pipe(commands)
+        }
+    }
+
+    /// Formats the node as cmd echoes a loop's body before each iteration. Returns `None` if the
+    /// node isn't echoed, because it has an `@` command, a pipeline, an `if`, or a `for`.
+    pub fn echo_text(&self) -> Option<String> {
+        match self {
+            Self::Command(text) if text.starts_with('@') => None,
+            Self::Command(text) => Some(format!("{text} ")),
+            Self::List(ListOperator::Sequence, group) if group.len() == 1 => {
+                Some(format!("({}) ", group[0].echo_text()?))
+            }
+            Self::List(operator, commands) => {
+                let separator = match operator {
+                    ListOperator::Sequence => " & ",
+                    ListOperator::And => " && ",
+                    ListOperator::Or => " || ",
+                };
+                let parts: Option<Vec<_>> = commands.iter().map(Self::echo_text).collect();
+                Some(parts?.join(separator))
+            }
+            Self::Redirected(command, redirections) => {
+                let mut text = command.echo_text()?;
+                text.extend(redirections.iter().filter_map(echo_redirection));
+                Some(text)
+            }
+            Self::Pipe(_) | Self::If { .. } | Self::For { .. } => None,
+        }
+    }
+}
+
+/// Formats a redirection as cmd echoes it, with an explicit file descriptor and a trailing space.
+fn echo_redirection(redirection: &Redirection) -> Option<String> {
+    match redirection {
+        Redirection::Read(file) => Some(format!("0<{file} ")),
+        Redirection::Write {
+            streams,
+            file,
+            appends,
+        } => {
+            let operator = if *appends { ">>" } else { ">" };
+            Some(format!("{}{operator}{file} ", streams[0]))
+        }
+        Redirection::Duplicate { stream, target } => Some(format!("{stream}>&{target} ")),
+        Redirection::HereDocument { .. } | Redirection::HereString(_) => None,
+    }
+}
+
+/// The operator between the commands in a list.
+#[derive(Clone, Copy, Debug, PartialEq, Eq, Serialize, Deserialize)]
+pub enum ListOperator {
+    /// `&` runs every command.
+    #[serde(rename = "always")]
+    Sequence,
+    /// `&&` stops at the first command that fails.
+    #[serde(rename = "succeeding")]
+    And,
+    /// `||` stops at the first command that succeeds.
+    #[serde(rename = "failing")]
+    Or,
+}
+
+/// The condition of an `if`, including its `not` and `/i` modifiers.
+#[derive(Clone, Debug, PartialEq, Serialize, Deserialize)]
+pub struct Condition {
+    pub is_negated: bool,
+    pub ignores_case: bool,
+    pub test: Test,
+}
+
+/// The test in an `if` condition. Operands keep their quotes and are expanded when the test runs.
+#[derive(Clone, Debug, PartialEq, Serialize, Deserialize)]
+#[serde(rename_all = "lowercase")]
+pub enum Test {
+    Exist(String),
+    /// True if `%ERRORLEVEL%` is at least this number.
+    ErrorLevel(String),
+    Defined(String),
+    /// A left operand, a lowercase operator such as `==` or `equ`, and a right operand.
+    Compare(String, String, String),
+}
+
+/// What a `for` loop iterates over, as selected by its switch.
+#[derive(Clone, Debug, PartialEq, Serialize, Deserialize)]
+#[serde(rename_all = "lowercase")]
+pub enum ForKind {
+    /// With no switch, iterates over words, expanding wildcards to file names.
+    Words,
+    /// `/l` iterates over a range of numbers.
+    Numbers,
+    /// `/f` iterates over lines of text. Contains the loop's options, such as `tokens=2`.
+    Lines(String),
+    /// `/d` iterates over words, expanding wildcards to directory names.
+    Folders,
+    /// `/r` iterates over the words once for this directory and once for each directory below it.
+    #[serde(rename = "below")]
+    Recursive(String),
+}

@@ -1,0 +1,47 @@
+//! I/O redirections, in the form that all three shells parse them into.
+
+use serde::{Deserialize, Serialize};
+
+use crate::kernel::streams::{Sink, Streams};
+
+pub const STDIN: u8 = 0;
+pub const STDOUT: u8 = 1;
+pub const STDERR: u8 = 2;
+
+/// A redirection. Streams are identified by file descriptor, and words haven't been expanded yet.
+#[derive(Clone, Debug, PartialEq, Serialize, Deserialize)]
+#[serde(rename_all = "lowercase")]
+pub enum Redirection {
+    /// Reads standard input from a file, as in `< file`.
+    Read(String),
+    /// Sends output to a file, as in `> file` or `>> file`. For `&> file`, `streams` has both
+    /// standard output and standard error.
+    Write {
+        streams: Vec<u8>,
+        file: String,
+        appends: bool,
+    },
+    /// Sends `stream` wherever `target` currently goes, as in `2>&1`.
+    #[serde(rename = "same")]
+    Duplicate {
+        stream: u8,
+        #[serde(rename = "of")]
+        target: u8,
+    },
+    /// Reads standard input from a here-document. `expands` is `false` if the delimiter was quoted.
+    #[serde(rename = "document")]
+    HereDocument { text: String, expands: bool },
+    /// Reads standard input from a word, as in `<<< word`.
+    #[serde(rename = "word")]
+    HereString(String),
+}
+
+/// Returns the destination of an output stream. Every descriptor except [`STDERR`] is treated as
+/// standard output.
+pub fn sink_mut(streams: &mut Streams, descriptor: u8) -> &mut Sink {
+    if descriptor == STDERR {
+        &mut streams.errors
+    } else {
+        &mut streams.output
+    }
+}
