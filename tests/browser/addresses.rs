@@ -1,21 +1,22 @@
-//! Every address leads to a page, and the page says which.
+//! URL routing: which page each address opens, and that page's title.
 
 use hsm_dojo::web::addresses::{HOME, LabAddress, Route, SANDBOX};
 use wasm_bindgen_test::wasm_bindgen_test;
 
-use crate::test_page::{TestPage, until};
+use crate::support::{TestPage, assert_contains, document, wait_until, window};
 
 fn title() -> String {
-    web_sys::window().unwrap().document().unwrap().title()
+    document().title()
 }
 
 #[wasm_bindgen_test]
-fn addresses_of_lessons_and_sandboxes_are_read_back() {
+fn lesson_and_sandbox_addresses_round_trip() {
     for id in ["activate-linux", "activate-windows"] {
         let lab_address = LabAddress::lesson(id).unwrap();
         assert_eq!(lab_address.hash(), format!("#/lesson/{id}"));
         assert_eq!(Route::parse(&lab_address.hash()), Route::Lab(lab_address));
     }
+
     for address in [
         "#/sandbox?preset=three-hsms&host=windows",
         "#/sandbox?preset=single&host=linux",
@@ -39,8 +40,8 @@ fn addresses_of_lessons_and_sandboxes_are_read_back() {
 }
 
 #[wasm_bindgen_test]
-fn every_other_address_is_unknown_and_kept_unchanged() {
-    let strange = [
+fn unrecognized_addresses_are_kept_unchanged() {
+    let unrecognized = [
         "#/lesson/",
         "#/lesson/nope",
         "#/sandbox?preset=nope",
@@ -49,7 +50,7 @@ fn every_other_address_is_unknown_and_kept_unchanged() {
         "#/%",
         "#/lesson/<b>",
     ];
-    for address in strange {
+    for address in unrecognized {
         assert_eq!(
             Route::parse(address),
             Route::Unknown(address.to_owned()),
@@ -59,33 +60,34 @@ fn every_other_address_is_unknown_and_kept_unchanged() {
 }
 
 #[wasm_bindgen_test]
-async fn an_unknown_address_gets_a_page_that_names_it_and_leads_home() {
+async fn not_found_page_shows_address_and_links_home() {
     let page = TestPage::fresh("#/lesson/no-such-lesson").await;
-    assert!(page.text("main").contains("#/lesson/no-such-lesson"));
+    assert_contains(&page.text("main"), "#/lesson/no-such-lesson");
     assert_eq!(
         page.get("main a").get_attribute("href").as_deref(),
         Some(HOME)
     );
-    until("the title", || title().starts_with("Page not found")).await;
+    wait_until("the title", || title().starts_with("Page not found")).await;
 }
 
 #[wasm_bindgen_test]
-async fn the_page_follows_the_address_and_the_history() {
+async fn page_follows_hash_and_history_changes() {
     let page = TestPage::fresh(HOME).await;
-    assert!(page.text("main").contains("isn't affiliated"));
-    let window = web_sys::window().unwrap();
+    assert_contains(&page.text("main"), "isn't affiliated");
+    let window = window();
     window
         .location()
         .set_hash("#/lesson/activate-linux")
         .unwrap();
-    until("the lesson", || {
+    wait_until("the lesson", || {
         page.find("[aria-label='Terminal']").is_some()
     })
     .await;
-    until("its title", || title().contains("Linux")).await;
+    wait_until("the lesson's title", || title().contains("Linux")).await;
+
     window.location().set_hash(SANDBOX).unwrap();
-    until("the sandbox", || title().starts_with("Sandbox")).await;
+    wait_until("the sandbox", || title().starts_with("Sandbox")).await;
     window.history().unwrap().back().unwrap();
-    until("the lesson again", || title().contains("Linux")).await;
-    assert_eq!(page.root_headings(), 1);
+    wait_until("the lesson again", || title().contains("Linux")).await;
+    assert_eq!(page.h1_count(), 1);
 }

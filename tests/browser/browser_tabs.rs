@@ -1,276 +1,291 @@
-//! A lab that is open in two browser tabs, one that the browser does not store, and a large one. No work is lost, and
-//! the learner is told.
+//! Saving a lab that's open in two browser tabs, doesn't fit in storage, or is very large.
+//!
+//! In each case, the app must avoid losing work and warn the learner when it can't save.
 
 use hsm_dojo::web::{addresses::SANDBOX, storage};
 use wasm_bindgen_test::wasm_bindgen_test;
-use web_sys::{Event, EventInit, StorageEvent, StorageEventInit};
+use web_sys::{Event, StorageEvent, StorageEventInit};
 
-use crate::test_page::{
-    Override, TestPage, full_for, other_tab_writes, record, storage, stored, until, until_drawn,
+use crate::support::{
+    TestPage, all_records, assert_contains, dispatch_to_window, document, fail_writes_if,
+    local_storage, read_record, wait_for_render, wait_until, window, write_from_other_tab,
 };
 
 const LAB: &str = "hsm-dojo.1.lab.sandbox.activation.linux";
 const LESSON: &str = "#/lesson/activate-linux";
 const LESSON_LAB: &str = "hsm-dojo.1.lab.activate-linux";
 
-fn quarantined(number: u32) -> Option<String> {
-    record(&format!("hsm-dojo.aside.{LAB}.{number}.tabs"))
+/// Returns a recovery copy of [`LAB`] that a tab conflict created. Numbers start at 1.
+fn recovery_copy(number: u32) -> Option<String> {
+    read_record(&format!("hsm-dojo.aside.{LAB}.{number}.tabs"))
 }
 
-/// The record of a lab in which this line was typed.
-async fn lab_with(line: &str) -> String {
+/// Runs `line` in a fresh sandbox and returns the saved lab record.
+async fn saved_lab_after(line: &str) -> String {
     let page = TestPage::fresh(SANDBOX).await;
     page.submit(line).await;
     page.close().await;
-    record(LAB).unwrap()
-}
-
-/// Sends an event to the window. Returns true if the page has not cancelled it.
-fn tell(name: &str) -> bool {
-    let init = EventInit::new();
-    init.set_cancelable(true);
-    web_sys::window()
-        .unwrap()
-        .dispatch_event(&Event::new_with_event_init_dict(name, &init).unwrap())
-        .unwrap()
+    read_record(LAB).unwrap()
 }
 
 #[wasm_bindgen_test]
-async fn a_write_of_another_tab_is_detected_before_its_event_arrives() {
-    let theirs = lab_with("cd /tmp").await;
+async fn detects_write_from_other_tab_before_storage_event() {
+    let other_tabs_lab = saved_lab_after("cd /tmp").await;
     let page = TestPage::fresh(SANDBOX).await;
     page.submit("pwd").await;
-    storage().set_item(LAB, &theirs).unwrap();
+    local_storage().set_item(LAB, &other_tabs_lab).unwrap();
     page.submit("ls").await;
-    assert!(
-        page.notes().contains("changed in another tab"),
-        "{}",
-        page.notes()
-    );
+    assert_contains(&page.notes(), "changed in another tab");
     assert_eq!(
-        record(LAB).as_deref(),
-        Some(theirs.as_str()),
-        "nothing is written over it"
+        read_record(LAB).as_deref(),
+        Some(other_tabs_lab.as_str()),
+        "the other tab's lab shouldn't be overwritten"
     );
+
     page.submit("ls").await;
     assert_eq!(
         page.notes().matches("changed in another tab").count(),
         1,
-        "that is said once"
+        "the conflict should be reported only once"
     );
 }
 
 #[wasm_bindgen_test]
-async fn taking_over_keeps_both_states() {
-    let theirs = lab_with("cd /tmp").await;
+async fn keeping_this_version_makes_recovery_copy_of_other() {
+    let other_tabs_lab = saved_lab_after("cd /tmp").await;
     let page = TestPage::fresh(SANDBOX).await;
     page.submit("pwd").await;
-    other_tab_writes(LAB, &theirs);
-    until("the notice", || {
+    write_from_other_tab(LAB, &other_tabs_lab);
+    wait_until("the notice", || {
         page.notes().contains("changed in another tab")
     })
     .await;
+
     page.submit("cd /").await;
-    page.press("Keep this version").await;
+    page.click("Keep this version").await;
     assert_eq!(page.notes(), "");
     assert_ne!(
-        record(LAB).as_deref(),
-        Some(theirs.as_str()),
-        "this tab is the one that is saved"
+        read_record(LAB).as_deref(),
+        Some(other_tabs_lab.as_str()),
+        "this tab's lab should be saved"
     );
     assert!(
-        quarantined(1)
+        recovery_copy(1)
             .unwrap()
-            .starts_with(theirs.strip_suffix('}').unwrap()),
-        "theirs is quarantined"
+            .starts_with(other_tabs_lab.strip_suffix('}').unwrap()),
+        "the other tab's lab should become a recovery copy"
     );
+
     let page = page.reload().await;
     assert_eq!(page.prompt(), "[ec2-user@ip-10-0-0-10 /]$ ");
 }
 
 #[wasm_bindgen_test]
-async fn without_room_for_quarantine_the_other_tabs_lab_is_not_overwritten() {
-    let theirs = lab_with("cd /tmp").await;
+async fn other_tabs_lab_is_kept_if_recovery_copy_does_not_fit() {
+    let other_tabs_lab = saved_lab_after("cd /tmp").await;
     let page = TestPage::fresh(SANDBOX).await;
     page.submit("pwd").await;
-    other_tab_writes(LAB, &theirs);
-    until("the notice", || {
+    write_from_other_tab(LAB, &other_tabs_lab);
+    wait_until("the notice", || {
         page.notes().contains("changed in another tab")
     })
     .await;
-    let full = full_for("key.includes('aside')");
-    page.press("Keep this version").await;
+
+    let full = fail_writes_if("key.includes('aside')");
+    page.click("Keep this version").await;
+    assert_contains(&page.notes(), "isn't enough space to keep a copy");
+    assert_eq!(read_record(LAB).as_deref(), Some(other_tabs_lab.as_str()));
     assert!(
-        page.notes().contains("isn't enough space to keep a copy"),
-        "{}",
-        page.notes()
+        !dispatch_to_window("beforeunload"),
+        "leaving should warn about this tab's unsaved work"
     );
-    assert_eq!(record(LAB).as_deref(), Some(theirs.as_str()));
-    assert!(
-        !tell("beforeunload"),
-        "the browser asks before what only this tab has is lost"
-    );
+
     drop(full);
-    assert!(tell("beforeunload"), "there is room for it now");
+    assert!(
+        dispatch_to_window("beforeunload"),
+        "the save should succeed now that there's space"
+    );
 }
 
 #[wasm_bindgen_test]
-async fn what_only_this_tab_has_is_quarantined_when_it_is_left() {
-    let theirs = lab_with("cd /tmp").await;
+async fn leaving_after_conflict_makes_recovery_copy_of_unsaved_work() {
+    let other_tabs_lab = saved_lab_after("cd /tmp").await;
     let page = TestPage::fresh(SANDBOX).await;
     page.submit("pwd").await;
-    other_tab_writes(LAB, &theirs);
-    until("the notice", || {
+    write_from_other_tab(LAB, &other_tabs_lab);
+    wait_until("the notice", || {
         page.notes().contains("changed in another tab")
     })
     .await;
     assert!(
-        tell("beforeunload") && quarantined(1).is_none(),
-        "all of it was saved before"
+        dispatch_to_window("beforeunload"),
+        "this tab has no unsaved work yet"
     );
+    assert!(
+        recovery_copy(1).is_none(),
+        "this tab has no unsaved work yet"
+    );
+
     page.submit("cd /").await;
-    assert!(tell("beforeunload"));
-    let kept = quarantined(1).unwrap();
-    assert!(kept.contains("\"screens\":"), "{kept}");
+    assert!(dispatch_to_window("beforeunload"));
+    let copy = recovery_copy(1).unwrap();
+    assert_contains(&copy, "\"screens\":");
+
     page.close().await;
-    assert!(quarantined(2).is_none(), "once is enough");
-    assert_eq!(record(LAB).as_deref(), Some(theirs.as_str()));
+    assert!(
+        recovery_copy(2).is_none(),
+        "closing shouldn't make a second copy"
+    );
+    assert_eq!(read_record(LAB).as_deref(), Some(other_tabs_lab.as_str()));
 }
 
 #[wasm_bindgen_test]
-async fn progress_is_written_even_where_the_lab_does_not_fit() {
+async fn progress_is_saved_even_if_lab_does_not_fit() {
     let page = TestPage::fresh(LESSON).await;
-    let full = full_for("key.includes('.lab.')");
-    page.press("Connect to the client instance").await;
+    let full = fail_writes_if("key.includes('.lab.')");
+    page.click("Connect to the client instance").await;
+    assert_contains(&page.notes(), "storage for this site is full");
+    assert_eq!(read_record(LESSON_LAB), None);
+    assert_contains(&read_record(storage::PROGRESS).unwrap(), "connect");
     assert!(
-        page.notes().contains("storage for this site is full"),
-        "{}",
-        page.notes()
+        !dispatch_to_window("beforeunload"),
+        "leaving should warn about the unsaved lab"
     );
-    assert_eq!(record(LESSON_LAB), None);
-    assert!(record(storage::PROGRESS).unwrap().contains("connect"));
-    assert!(
-        !tell("beforeunload"),
-        "the browser asks before the lab is lost"
-    );
+
     drop(full);
     page.submit("pwd").await;
-    assert!(record(LESSON_LAB).is_some() && tell("beforeunload"));
+    assert!(read_record(LESSON_LAB).is_some());
+    assert!(dispatch_to_window("beforeunload"));
 }
 
 #[wasm_bindgen_test]
-async fn unsaved_labs_stay_in_memory_while_the_page_is_open() {
+async fn unsaved_lab_stays_in_memory_across_navigation() {
     let page = TestPage::fresh(LESSON).await;
-    let full: Override = full_for("true");
-    page.press("Connect to the client instance").await;
-    let (prompt, output) = (page.prompt(), page.output());
+    let full = fail_writes_if("true");
+    page.click("Connect to the client instance").await;
+    let prompt = page.prompt();
+    let output = page.output();
     page.close().await;
     TestPage::open("#/").await.close().await;
     let page = TestPage::open(LESSON).await;
-    assert_eq!((page.prompt(), page.output()), (prompt, output));
+    assert_eq!(page.prompt(), prompt);
+    assert_eq!(page.output(), output);
+
     page.close().await;
     drop(full);
     let page = TestPage::open(LESSON).await;
-    page.press("Start over").await;
+    page.click("Start over").await;
     page.close().await;
     assert!(
-        stored().iter().any(|(key, _)| key == LESSON_LAB),
-        "there is room again"
+        all_records().iter().any(|(key, _)| key == LESSON_LAB),
+        "the save should succeed now that there's space"
     );
 }
 
 #[wasm_bindgen_test]
-async fn a_large_lab_is_written_later() {
-    let padded = lab_with("pwd").await + &" ".repeat(200_000);
-    for leave in [None, Some("pagehide"), Some("visibilitychange")] {
-        storage().set_item(LAB, &padded).unwrap();
+async fn saving_large_lab_is_deferred() {
+    let padded = saved_lab_after("pwd").await + &" ".repeat(200_000);
+    for leave_event in [None, Some("pagehide"), Some("visibilitychange")] {
+        local_storage().set_item(LAB, &padded).unwrap();
         let page = TestPage::open(SANDBOX).await;
         page.submit("cd /").await;
         assert_eq!(
-            record(LAB).as_deref(),
+            read_record(LAB).as_deref(),
             Some(padded.as_str()),
-            "it is not written yet"
+            "the save should be deferred"
         );
-        if let Some(name) = leave {
-            let document = web_sys::window().unwrap().document().unwrap();
+
+        if let Some(name) = leave_event {
+            let document = document();
             document.dispatch_event(&Event::new(name).unwrap()).unwrap();
-            tell(name);
-            assert_ne!(record(LAB).as_deref(), Some(padded.as_str()), "{name}");
+            dispatch_to_window(name);
+            assert_ne!(read_record(LAB).as_deref(), Some(padded.as_str()), "{name}");
         }
-        until("the lab", || {
-            record(LAB).as_deref() != Some(padded.as_str())
+        wait_until("the deferred save", || {
+            read_record(LAB).as_deref() != Some(padded.as_str())
         })
         .await;
+
         page.close().await;
-        until_drawn().await;
+        wait_for_render().await;
     }
 }
 
 #[wasm_bindgen_test]
-async fn the_browser_asks_before_an_unsaved_lab_is_lost() {
+async fn warns_before_unload_while_lab_is_unsaved() {
     let page = TestPage::fresh(LESSON).await;
-    let full = full_for("true");
-    page.press("Connect to the client instance").await;
+    let full = fail_writes_if("true");
+    page.click("Connect to the client instance").await;
     let prompt = page.prompt();
     page.close().await;
     let home = TestPage::open("#/").await;
     assert!(
-        !tell("beforeunload"),
-        "the browser asks on another page too"
+        !dispatch_to_window("beforeunload"),
+        "leaving should warn on other pages too"
     );
+
     home.close().await;
     for _ in 0..2 {
         let page = TestPage::open(LESSON).await;
         assert_eq!(page.prompt(), prompt);
-        assert!(!tell("beforeunload"), "no record holds it");
+        assert!(
+            !dispatch_to_window("beforeunload"),
+            "the lab should still be unsaved"
+        );
         page.close().await;
     }
     drop(full);
     let page = TestPage::open(LESSON).await;
     assert_eq!(page.prompt(), prompt);
-    assert!(tell("beforeunload"), "there is room for it now");
-    assert!(record(LESSON_LAB).is_some());
+    assert!(
+        dispatch_to_window("beforeunload"),
+        "the save should succeed now that there's space"
+    );
+    assert!(read_record(LESSON_LAB).is_some());
+
     page.close().await;
     let home = TestPage::open("#/").await;
-    assert!(tell("beforeunload"));
+    assert!(dispatch_to_window("beforeunload"));
     home.close().await;
 }
 
 #[wasm_bindgen_test]
-async fn an_unsaved_lab_does_not_overwrite_the_lab_of_another_tab() {
-    let theirs = lab_with("cd /tmp").await;
+async fn unsaved_lab_does_not_overwrite_other_tabs_lab() {
+    let other_tabs_lab = saved_lab_after("cd /tmp").await;
     let page = TestPage::fresh(SANDBOX).await;
     page.submit("pwd").await;
-    storage().set_item(LAB, &theirs).unwrap();
-    let full = full_for("true");
+    local_storage().set_item(LAB, &other_tabs_lab).unwrap();
+    let full = fail_writes_if("true");
     page.submit("cd /").await;
     page.close().await;
     drop(full);
     let page = TestPage::open(SANDBOX).await;
     assert_eq!(page.prompt(), "[ec2-user@ip-10-0-0-10 /]$ ");
-    until("the notice", || {
+    wait_until("the notice", || {
         page.notes().contains("changed in another tab")
     })
     .await;
+
     page.submit("ls").await;
-    assert_eq!(record(LAB).as_deref(), Some(theirs.as_str()));
+    assert_eq!(read_record(LAB).as_deref(), Some(other_tabs_lab.as_str()));
     page.close().await;
-    assert!(quarantined(1).is_some());
+    assert!(recovery_copy(1).is_some());
 }
 
 #[wasm_bindgen_test]
-async fn a_record_that_another_tab_erased_is_not_written_again() {
-    for news in [None, Some(None), Some(Some(LESSON_LAB))] {
+async fn record_erased_by_other_tab_is_not_rewritten() {
+    // The tab receives no `storage` event, one for clearing everything, or one for the lab's key.
+    for event_key in [None, Some(None), Some(Some(LESSON_LAB))] {
         let page = TestPage::fresh(LESSON).await;
-        page.press("Connect to the client instance").await;
-        tell("pagehide");
-        storage().clear().unwrap();
-        if let Some(key) = news {
+        page.click("Connect to the client instance").await;
+        dispatch_to_window("pagehide");
+        local_storage().clear().unwrap();
+        if let Some(key) = event_key {
             let init = StorageEventInit::new();
             init.set_key(key);
             let event = StorageEvent::new_with_event_init_dict("storage", &init).unwrap();
-            web_sys::window().unwrap().dispatch_event(&event).unwrap();
-            until("the notice", || page.notes().contains("erased")).await;
+            window().dispatch_event(&event).unwrap();
+            wait_until("the notice", || page.notes().contains("erased")).await;
         }
         page.submit("pwd").await;
         assert_eq!(
@@ -279,44 +294,47 @@ async fn a_record_that_another_tab_erased_is_not_written_again() {
             "{}",
             page.notes()
         );
-        assert!(!tell("beforeunload"), "the browser asks before it is lost");
+        assert!(
+            !dispatch_to_window("beforeunload"),
+            "leaving should warn about the unsaved lab"
+        );
+
         page.close().await;
-        assert_eq!(stored(), [], "{news:?}");
+        assert_eq!(all_records(), [], "{event_key:?}");
         storage::drop_unsaved();
     }
 }
 
 #[wasm_bindgen_test]
-async fn taking_over_works_after_storage_is_freed() {
-    let theirs = lab_with("cd /tmp").await;
+async fn keeping_this_version_succeeds_after_space_is_freed() {
+    let other_tabs_lab = saved_lab_after("cd /tmp").await;
     let page = TestPage::fresh(SANDBOX).await;
     page.submit("pwd").await;
-    other_tab_writes(LAB, &theirs);
-    until("the notice", || {
+    write_from_other_tab(LAB, &other_tabs_lab);
+    wait_until("the notice", || {
         page.notes().contains("changed in another tab")
     })
     .await;
-    let full = full_for("key.includes('aside')");
-    page.press("Keep this version").await;
+
+    let full = fail_writes_if("key.includes('aside')");
+    page.click("Keep this version").await;
     page.submit("cd /").await;
     assert!(
         !page.notes().contains("enough space"),
-        "it is said once for each try"
+        "the error should appear once per attempt"
     );
-    page.press("Keep this version").await;
-    assert!(
-        page.notes().contains("isn't enough space to keep a copy"),
-        "{}",
-        page.notes()
-    );
+
+    page.click("Keep this version").await;
+    assert_contains(&page.notes(), "isn't enough space to keep a copy");
     drop(full);
-    page.press("Keep this version").await;
+    page.click("Keep this version").await;
     assert!(page.button("Keep this version").is_none());
     assert!(
-        quarantined(1)
+        recovery_copy(1)
             .unwrap()
-            .starts_with(theirs.strip_suffix('}').unwrap())
+            .starts_with(other_tabs_lab.strip_suffix('}').unwrap())
     );
+
     let page = page.reload().await;
     assert_eq!(page.prompt(), "[ec2-user@ip-10-0-0-10 /]$ ");
 }

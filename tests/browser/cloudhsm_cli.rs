@@ -1,55 +1,53 @@
-//! CloudHSM CLI in the terminal: completion, history, hidden entries, undo, and what is stored.
+//! CloudHSM CLI in the terminal: completion, history, password prompts, undo, and saving.
 
 use wasm_bindgen_test::wasm_bindgen_test;
 
-use crate::test_page::{CLI, CMU, TestPage, stored, until_drawn};
+use crate::support::{CLI, CMU, TestPage, all_records, assert_contains, wait_for_render};
 
 const PROMPT: &str = "aws-cloudhsm > ";
 
 #[wasm_bindgen_test]
-async fn tab_completes_its_commands_and_its_history_is_its_own() {
+async fn has_its_own_completion_and_history() {
     let page = TestPage::fresh("#/sandbox").await;
     page.submit_all(&[CMU, "listUsers", "quit", CLI]).await;
-    page.write("user cr");
-    assert!(!page.key("Tab"), "the focus stays");
+    page.set_input("user cr");
+    assert!(!page.press_key("Tab"), "Tab shouldn't move the focus");
     assert_eq!(page.input().value(), "user create ");
+
     page.submit("user list").await;
     for (key, line) in [
         ("ArrowUp", "user list"),
         ("ArrowUp", "user list"),
         ("ArrowDown", ""),
     ] {
-        page.key(key);
-        until_drawn().await;
+        page.press_key(key);
+        wait_for_render().await;
         assert_eq!(page.input().value(), line, "{key}");
     }
 }
 
 #[wasm_bindgen_test]
-async fn a_reload_and_undo_come_back_to_its_prompts() {
+async fn reload_and_undo_restore_prompts() {
     let page = TestPage::fresh("#/sandbox").await;
     page.submit_all(&[CLI, "cluster activate", "first-of-mine"])
         .await;
     let page = page.reload().await;
-    assert_eq!(
-        (page.prompt().as_str(), page.input().type_().as_str()),
-        ("Confirm password:", "password")
-    );
-    page.write("half-of-mine");
-    page.press("Undo").await;
-    until_drawn().await;
-    assert_eq!(
-        (page.prompt().as_str(), page.input().type_().as_str()),
-        (PROMPT, "text")
-    );
+    assert_eq!(page.prompt(), "Confirm password:");
+    assert_eq!(page.input().type_(), "password");
+
+    page.set_input("half-of-mine");
+    page.click("Undo").await;
+    wait_for_render().await;
+    assert_eq!(page.prompt(), PROMPT);
+    assert_eq!(page.input().type_(), "text");
     assert_eq!(page.input().value(), "");
-    assert!(!page.everything().contains("of-mine"));
+    assert!(!page.html_and_input().contains("of-mine"));
 }
 
 #[wasm_bindgen_test]
-async fn no_password_of_its_lines_reaches_the_storage() {
+async fn passwords_are_never_stored() {
     let page = TestPage::fresh("#/sandbox").await;
-    let typed = [
+    let lines = [
         CLI,
         "cluster activate --pasword slip-of-mine",
         "cluster activate slip-of-mine",
@@ -59,23 +57,20 @@ async fn no_password_of_its_lines_reaches_the_storage() {
         "login --username admin --role admin --password=hidden-of-mine",
         "user change-password --username admin --role admin --password 'choice-of-mine'",
     ];
-    page.submit_all(&typed).await;
-    page.write("login --password draft-of-mine");
+    page.submit_all(&lines).await;
+    page.set_input("login --password draft-of-mine");
     assert!(
         page.output().contains("choice-of-mine"),
-        "the terminal shows what the real one would"
+        "the password should be visible, as in a real terminal"
     );
+
     let page = page.reload().await;
-    assert!(
-        page.output().contains("cluster activate ********"),
-        "{}",
-        page.output()
-    );
+    assert_contains(&page.output(), "cluster activate ********");
     page.close().await;
-    let stored = stored();
-    assert!(stored.len() >= 2, "lab and screen");
+    let records = all_records();
+    assert!(records.len() >= 2, "expected lab and screen records");
     assert!(
-        stored.iter().all(|(_, text)| !text.contains("of-mine")),
-        "{stored:?}"
+        records.iter().all(|(_, text)| !text.contains("of-mine")),
+        "{records:?}"
     );
 }

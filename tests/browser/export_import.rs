@@ -1,4 +1,6 @@
-//! Saved work as files: an exported file can be imported again and loses nothing, and any other file changes nothing.
+//! Exporting and importing saved work.
+//!
+//! An exported file imports without losing anything, and a failed import changes nothing.
 
 use hsm_dojo::web::{addresses::SANDBOX, settings, storage};
 use js_sys::{Array, Function, Reflect};
@@ -7,8 +9,9 @@ use wasm_bindgen_futures::JsFuture;
 use wasm_bindgen_test::wasm_bindgen_test;
 use web_sys::{Blob, DataTransfer, Event, File, HtmlInputElement};
 
-use crate::test_page::{
-    CMU, CMU_PROMPT, Override, TestPage, full_for, record, storage, stored, until, until_drawn,
+use crate::support::{
+    CMU, CMU_PROMPT, Override, TestPage, all_records, assert_contains, document, fail_writes_if,
+    local_storage, read_record, root_element, sorted_records, wait_for_render, wait_until, window,
 };
 
 const LAB: &str = "hsm-dojo.1.lab.sandbox.activation.linux";
@@ -16,32 +19,29 @@ const LESSON: &str = "#/lesson/activate-linux";
 const SCREEN: &str = "hsm-dojo.1.screen.sandbox.activation.linux";
 const UNDO: &str = "hsm-dojo.1.trail.sandbox.activation.linux";
 
-/// The file that the page offers after a button is pressed: its name and its text.
-async fn offered(page: &TestPage, button: &str) -> (String, String) {
-    let kept = js_sys::Object::new();
-    let keep_blob = Function::new_with_args(
+/// Clicks a button and returns the name and contents of the file that it would have downloaded.
+async fn capture_download(page: &TestPage, button: &str) -> (String, String) {
+    let captured = js_sys::Object::new();
+    let capture_blob = Function::new_with_args(
         "kept, real",
         "return blob => (kept.blob = blob, real.call(URL, blob))",
     );
-    let keep_name =
+    let capture_name =
         Function::new_with_args("kept", "return function () { kept.name = this.download }");
     let url = Reflect::get(&js_sys::global(), &"URL".into()).unwrap();
-    let link = web_sys::window()
-        .unwrap()
-        .document()
-        .unwrap()
-        .create_element("a")
-        .unwrap();
+    let link = document().create_element("a").unwrap();
     let prototype = Reflect::get_prototype_of(&link).unwrap();
-    let blobs = Override::of(&url, "createObjectURL", |real| {
-        keep_blob.call2(&JsValue::NULL, &kept, real).unwrap()
+    let blob_mock = Override::new(&url, "createObjectURL", |real| {
+        capture_blob.call2(&JsValue::NULL, &captured, real).unwrap()
     });
-    let clicks = Override::of(&prototype, "click", |_| {
-        keep_name.call1(&JsValue::NULL, &kept).unwrap()
+    let click_mock = Override::new(&prototype, "click", |_| {
+        capture_name.call1(&JsValue::NULL, &captured).unwrap()
     });
-    page.press(button).await;
-    drop((blobs, clicks));
-    let blob: Blob = Reflect::get(&kept, &"blob".into())
+
+    page.click(button).await;
+    drop((blob_mock, click_mock));
+
+    let blob: Blob = Reflect::get(&captured, &"blob".into())
         .unwrap()
         .unchecked_into();
     let text = JsFuture::from(blob.text())
@@ -49,67 +49,72 @@ async fn offered(page: &TestPage, button: &str) -> (String, String) {
         .unwrap()
         .as_string()
         .unwrap();
-    (
-        Reflect::get(&kept, &"name".into())
-            .unwrap()
-            .as_string()
-            .unwrap(),
-        text,
-    )
+    let name = Reflect::get(&captured, &"name".into())
+        .unwrap()
+        .as_string()
+        .unwrap();
+    (name, text)
 }
 
-/// Chooses a file, as a learner does in the browser's own dialog.
-async fn choose(page: &TestPage, text: &str) {
+/// Imports `text` as a file named `chosen.json`, and waits for the status message to change.
+async fn import_file(page: &TestPage, text: &str) {
     let file = File::new_with_str_sequence(&Array::of1(&text.into()), "chosen.json").unwrap();
     let data = DataTransfer::new().unwrap();
     data.items().add_with_file(&file).unwrap();
     let input: HtmlInputElement = page.get("input[type='file']").unchecked_into();
     input.set_files(data.files().as_ref());
-    let before = said(page);
+
+    let before = status_message(page);
     input
         .dispatch_event(&Event::new("change").unwrap())
         .unwrap();
-    until("an answer", || said(page) != before).await;
-    until_drawn().await;
+    wait_until("the import's status message", || {
+        status_message(page) != before
+    })
+    .await;
+    wait_for_render().await;
 }
 
-fn said(page: &TestPage) -> String {
+fn status_message(page: &TestPage) -> String {
     page.text(".news")
 }
 
 #[wasm_bindgen_test]
-async fn a_lab_can_be_exported_and_imported() {
+async fn exported_lab_can_be_imported() {
     let page = TestPage::fresh(LESSON).await;
-    page.press("Connect to the client instance").await;
+    page.click("Connect to the client instance").await;
     page.submit_all(&[CMU, "loginHSM PRECO admin password"])
         .await;
-    let (prompt, output) = (page.prompt(), page.output());
-    let (name, file) = offered(&page, "Export this lab").await;
+    let prompt = page.prompt();
+    let output = page.output();
+    let (name, file) = capture_download(&page, "Export this lab").await;
     assert_eq!(name, "hsm-dojo-activate-linux.json");
-    assert!(
-        file.contains("\"program\":\"hsm-dojo\",\"format\":1"),
-        "{file}"
-    );
+    assert_contains(&file, "\"program\":\"hsm-dojo\",\"format\":1");
     assert!(!file.contains("admin password"), "{file}");
-    page.press("Start over").await;
+
+    page.click("Start over").await;
     page.submit("pwd").await;
-    let replaced = record("hsm-dojo.1.lab.activate-linux").unwrap();
-    choose(&page, &file).await;
-    assert!(said(&page).contains("File imported"), "{}", said(&page));
+    let replaced = read_record("hsm-dojo.1.lab.activate-linux").unwrap();
+    import_file(&page, &file).await;
+    assert_contains(&status_message(&page), "File imported");
     assert_eq!(page.prompt(), prompt);
     assert_eq!(
         page.output(),
         output.replace("admin password", "admin ********")
     );
-    let quarantined = record("hsm-dojo.aside.hsm-dojo.1.lab.activate-linux.1.replaced").unwrap();
+
+    let recovery_copy =
+        read_record("hsm-dojo.aside.hsm-dojo.1.lab.activate-linux.1.replaced").unwrap();
     assert!(
-        quarantined.starts_with(replaced.strip_suffix('}').unwrap()),
-        "{quarantined}"
+        recovery_copy.starts_with(replaced.strip_suffix('}').unwrap()),
+        "{recovery_copy}"
     );
+
     let page = page.reload().await;
     assert_eq!(page.prompt(), prompt);
-    // A quarantined lab is such a file, too.
-    choose(&page, &quarantined).await;
+
+    // A recovery copy of a lab can be imported too.
+    import_file(&page, &recovery_copy).await;
     assert!(
         page.output().ends_with("pwd\n/home/learner\n"),
         "{}",
@@ -117,117 +122,112 @@ async fn a_lab_can_be_exported_and_imported() {
     );
 }
 
-/// A lab that was saved to a file in another browser.
-async fn file_with(line: &str) -> String {
+/// Runs `line` in a fresh sandbox and returns the exported lab.
+async fn exported_lab_after(line: &str) -> String {
     let page = TestPage::fresh(SANDBOX).await;
     page.submit(line).await;
-    let (_, file) = offered(&page, "Export this lab").await;
+    let (_, file) = capture_download(&page, "Export this lab").await;
     page.close().await;
     file
 }
 
 #[wasm_bindgen_test]
-async fn a_lab_from_a_file_is_seen_and_saved_where_the_open_one_was_not_saved() {
-    let file = file_with("cd /").await;
-    // Nothing is written over what could not be quarantined.
-    storage().clear().unwrap();
-    storage().set_item(LAB, "damaged").unwrap();
-    let full = full_for("key.includes('aside')");
+async fn import_replaces_lab_that_could_not_be_saved() {
+    let file = exported_lab_after("cd /").await;
+
+    // A damaged record isn't overwritten while there's no space for its recovery copy.
+    local_storage().clear().unwrap();
+    local_storage().set_item(LAB, "damaged").unwrap();
+    let full = fail_writes_if("key.includes('aside')");
     let page = TestPage::open(SANDBOX).await;
     page.submit("cd /opt").await;
-    choose(&page, &file).await;
-    assert!(
-        said(&page).contains("storage for this site is full"),
-        "{}",
-        said(&page)
-    );
-    assert_eq!(stored(), [(LAB.to_owned(), "damaged".to_owned())]);
+    import_file(&page, &file).await;
+    assert_contains(&status_message(&page), "storage for this site is full");
+    assert_eq!(all_records(), [(LAB.to_owned(), "damaged".to_owned())]);
     assert_eq!(page.prompt(), "[ec2-user@ip-10-0-0-10 opt]$ ");
+
     drop(full);
-    page.press("Dismiss").await;
-    choose(&page, &file).await;
+    page.click("Dismiss").await;
+    import_file(&page, &file).await;
     assert_eq!(page.prompt(), "[ec2-user@ip-10-0-0-10 /]$ ");
-    let aside = |number: u32| record(&format!("hsm-dojo.aside.{LAB}.{number}.replaced")).unwrap();
-    assert_eq!(aside(1), "damaged");
+
+    let recovery_copy =
+        |number: u32| read_record(&format!("hsm-dojo.aside.{LAB}.{number}.replaced")).unwrap();
+    assert_eq!(recovery_copy(1), "damaged");
     assert!(
-        aside(2).contains("cd /opt"),
-        "what was not saved is quarantined too"
+        recovery_copy(2).contains("cd /opt"),
+        "the unsaved lab should get a recovery copy too"
     );
-    let imported = record(LAB);
+
+    let imported = read_record(LAB);
     page.submit("ls").await;
-    assert!(
-        record(LAB) != imported && !page.notes().contains("another tab"),
-        "{}",
-        page.notes()
-    );
+    assert_ne!(read_record(LAB), imported, "{}", page.notes());
+    assert!(!page.notes().contains("another tab"), "{}", page.notes());
     page.close().await;
 }
 
 #[wasm_bindgen_test]
-async fn a_lab_of_the_native_program_with_a_fixed_clock_opens() {
-    let file = file_with("pwd").await;
+async fn imports_native_lab_with_fixed_clock() {
+    let file = exported_lab_after("pwd").await;
     let native = file.replacen("\"seed\":", "\"fixed_clock\":true,\"seed\":", 1);
     assert_ne!(native, file);
     let page = TestPage::fresh(LESSON).await;
-    choose(&page, &native).await;
-    assert!(said(&page).contains("File imported"), "{}", said(&page));
+    import_file(&page, &native).await;
+    assert_contains(&status_message(&page), "File imported");
 }
 
 #[wasm_bindgen_test]
-async fn a_lab_that_was_erased_goes_on_from_its_file() {
+async fn erased_lab_can_be_restored_by_export_and_import() {
     let page = TestPage::fresh(SANDBOX).await;
     page.submit("cd /").await;
-    storage().clear().unwrap();
+    local_storage().clear().unwrap();
     page.submit("pwd").await;
-    assert!(
-        page.notes()
-            .contains("export this lab from Settings and then import"),
-        "{}",
-        page.notes()
+    assert_contains(
+        &page.notes(),
+        "export this lab from Settings and then import",
     );
-    let (_, file) = offered(&page, "Export this lab").await;
-    choose(&page, &file).await;
+
+    let (_, file) = capture_download(&page, "Export this lab").await;
+    import_file(&page, &file).await;
     assert_eq!(page.prompt(), "[ec2-user@ip-10-0-0-10 /]$ ");
-    let imported = record(LAB).unwrap();
+
+    let imported = read_record(LAB).unwrap();
     page.submit("ls").await;
-    assert!(
-        record(LAB).unwrap() != imported && !page.notes().contains("another tab"),
-        "{}",
-        page.notes()
-    );
+    assert_ne!(read_record(LAB).unwrap(), imported, "{}", page.notes());
+    assert!(!page.notes().contains("another tab"), "{}", page.notes());
     page.close().await;
 }
 
 #[wasm_bindgen_test]
-async fn the_file_of_another_lab_opens_that_lab() {
+async fn importing_different_lab_navigates_to_it() {
     let page = TestPage::fresh("#/sandbox?preset=three-hsms").await;
     page.submit(CMU).await;
-    let (_, file) = offered(&page, "Export this lab").await;
+    let (_, file) = capture_download(&page, "Export this lab").await;
     page.close().await;
     let page = TestPage::fresh("#/").await;
-    choose(&page, &file).await;
-    until("the sandbox", || {
+    import_file(&page, &file).await;
+    wait_until("the sandbox", || {
         page.find("[aria-label='Terminal input']").is_some()
     })
     .await;
     assert_eq!(page.prompt(), CMU_PROMPT);
     assert_eq!(
-        web_sys::window().unwrap().location().hash().unwrap(),
+        window().location().hash().unwrap(),
         "#/sandbox?preset=three-hsms&host=linux"
     );
 }
 
 #[wasm_bindgen_test]
-async fn a_file_that_cannot_be_opened_is_refused_and_changes_nothing() {
+async fn invalid_file_is_rejected_without_changes() {
     let page = TestPage::fresh(SANDBOX).await;
     page.submit("pwd").await;
-    let (_, good) = offered(&page, "Export this lab").await;
-    let before = stored();
-    let changed = |from: &str, to: &str| {
-        assert!(good.contains(from), "{from}");
-        good.replacen(from, to, 1)
+    let (_, valid) = capture_download(&page, "Export this lab").await;
+    let before = all_records();
+    let edited = |from: &str, to: &str| {
+        assert!(valid.contains(from), "{from}");
+        valid.replacen(from, to, 1)
     };
-    let deep = format!(
+    let deeply_nested = format!(
         "{{\"program\":{}{}}}",
         "[".repeat(100_000),
         "]".repeat(100_000)
@@ -235,11 +235,15 @@ async fn a_file_that_cannot_be_opened_is_refused_and_changes_nothing() {
     let keys: Vec<_> = (0..=10_000)
         .map(|number| format!("hsm-dojo.aside.{number}"))
         .collect();
-    let many: Vec<_> = keys.iter().map(|key| (key.as_str(), "")).collect();
-    for (text, words) in [
-        (deep, "nested deeper"),
-        (good[..good.len() / 2].to_owned(), "corrupted or incomplete"),
-        (good.clone() + "}", "corrupted"),
+    let too_many_records: Vec<_> = keys.iter().map(|key| (key.as_str(), "")).collect();
+
+    for (text, expected) in [
+        (deeply_nested, "nested deeper"),
+        (
+            valid[..valid.len() / 2].to_owned(),
+            "corrupted or incomplete",
+        ),
+        (valid.clone() + "}", "corrupted"),
         (String::new(), "at line 1 column 0"),
         ("\u{fffd}PNG\u{0}".to_owned(), "isn't valid JSON"),
         ("[1, 2]".to_owned(), "isn't an HSM Dojo file"),
@@ -247,34 +251,31 @@ async fn a_file_that_cannot_be_opened_is_refused_and_changes_nothing() {
             "{\"program\":\"other\"}".to_owned(),
             "isn't an HSM Dojo file",
         ),
-        (
-            changed("\"format\":1", "\"format\":2"),
-            "only part of a lab",
-        ),
-        (changed("\"format\":1", "\"format\":4"), "a newer version"),
+        (edited("\"format\":1", "\"format\":2"), "only part of a lab"),
+        (edited("\"format\":1", "\"format\":4"), "a newer version"),
         (
             "{\"program\":\"hsm-dojo\",\"format\":2,\"records\":{}}".to_owned(),
             "a newer version",
         ),
         (
-            changed("\"format\":1", "\"format\":99999999999"),
+            edited("\"format\":1", "\"format\":99999999999"),
             "a newer version",
         ),
         (
-            changed("\"lesson\":null", "\"lesson\":\"activate-moon\""),
+            edited("\"lesson\":null", "\"lesson\":\"activate-moon\""),
             "activate-moon",
         ),
         (
-            changed("\"lesson\":null", "\"lesson\":\"activate-linux\""),
+            edited("\"lesson\":null", "\"lesson\":\"activate-linux\""),
             "corrupted",
         ),
-        (changed("\"users\":[", "\"users\":[7,"), "corrupted"),
+        (edited("\"users\":[", "\"users\":[7,"), "corrupted"),
         (
-            changed("\"screens\":{\"format\":1", "\"screens\":{\"format\":9"),
+            edited("\"screens\":{\"format\":1", "\"screens\":{\"format\":9"),
             "a newer version",
         ),
         (
-            changed("\"screens\":{", "\"screens\":[],\"was\":{"),
+            edited("\"screens\":{", "\"screens\":[],\"was\":{"),
             "corrupted",
         ),
         (
@@ -285,178 +286,183 @@ async fn a_file_that_cannot_be_opened_is_refused_and_changes_nothing() {
             "{\"program\":\"hsm-dojo\",\"format\":1,\"records\":7}".to_owned(),
             "isn't a string",
         ),
-        (everything(&many), "more than 10000 records"),
+        (full_export(&too_many_records), "more than 10000 records"),
         (" ".repeat(12_000_001), "larger than the 12 MB limit"),
     ] {
-        choose(&page, &text).await;
-        assert!(said(&page).contains(words), "{words}: {}", said(&page));
+        import_file(&page, &text).await;
+        let message = status_message(&page);
+        assert_contains(&message, expected);
         assert!(
-            said(&page).starts_with("Couldn't import chosen.json"),
-            "{}",
-            said(&page)
+            message.starts_with("Couldn't import chosen.json"),
+            "{message}"
         );
-        assert_eq!(stored(), before, "{words}");
-        page.press("Dismiss").await;
+        assert_eq!(all_records(), before, "{expected}");
+
+        page.click("Dismiss").await;
     }
-    assert!(page.output().contains("pwd"), "the lab is as it was");
+    assert!(page.output().contains("pwd"), "the lab should be unchanged");
 }
 
 #[wasm_bindgen_test]
-async fn without_room_for_quarantine_an_import_changes_nothing() {
+async fn import_changes_nothing_if_recovery_copy_does_not_fit() {
     let page = TestPage::fresh(SANDBOX).await;
     page.submit("pwd").await;
-    let (_, file) = offered(&page, "Export this lab").await;
+    let (_, file) = capture_download(&page, "Export this lab").await;
     page.submit("cd /").await;
     page.close().await;
-    let before = stored();
-    for full in [
+    let before = all_records();
+
+    for condition in [
         "key.includes('aside')",
         "key.includes('.1.lab.') && !key.includes('aside')",
         "true",
     ] {
-        let full = full_for(full);
-        assert!(
-            settings::import_text(&file)
-                .unwrap_err()
-                .contains("storage for this site is full")
+        let full = fail_writes_if(condition);
+        assert_contains(
+            &settings::import_text(&file).unwrap_err(),
+            "storage for this site is full",
         );
         drop(full);
-        assert_eq!(stored(), before);
+        assert_eq!(all_records(), before);
     }
+
     settings::import_text(&file).unwrap();
 }
 
 #[wasm_bindgen_test]
-async fn everything_can_be_exported_and_imported_as_one_file() {
-    storage().clear().unwrap();
-    storage()
+async fn full_export_can_be_imported() {
+    local_storage().clear().unwrap();
+    local_storage()
         .set_item("hsm-dojo.aside.something.1", "of old")
         .unwrap();
-    storage().set_item("of-another-app", "not ours").unwrap();
+    local_storage()
+        .set_item("of-another-app", "not ours")
+        .unwrap();
     let page = TestPage::open(LESSON).await;
-    page.press("Connect to the client instance").await;
+    page.click("Connect to the client instance").await;
     page.close().await;
     let page = TestPage::open(SANDBOX).await;
     page.submit("cd /").await;
-    let (name, file) = offered(&page, "Export everything").await;
+    let (name, file) = capture_download(&page, "Export everything").await;
     assert_eq!(name, "hsm-dojo-everything.json");
+
     page.close().await;
-    storage().remove_item("of-another-app").unwrap();
-    let mut all = stored();
+    local_storage().remove_item("of-another-app").unwrap();
+    let exported = sorted_records();
     assert!(!file.contains("not ours"));
-    storage().clear().unwrap();
+
+    local_storage().clear().unwrap();
     let page = TestPage::open(SANDBOX).await;
     page.submit("cd /tmp").await;
-    choose(&page, &file).await;
-    assert!(said(&page).contains("Import complete"), "{}", said(&page));
+    import_file(&page, &file).await;
+    assert_contains(&status_message(&page), "Import complete");
     assert_eq!(page.prompt(), "[ec2-user@ip-10-0-0-10 /]$ ");
+
     page.close().await;
     assert!(
-        record(&format!("hsm-dojo.aside.{LAB}.1.replaced")).is_some(),
-        "the lab of this browser is quarantined"
+        read_record(&format!("hsm-dojo.aside.{LAB}.1.replaced")).is_some(),
+        "the replaced lab should become a recovery copy"
     );
-    let mut now = stored();
-    now.retain(|(key, _)| !key.ends_with(".replaced"));
-    now.sort();
-    all.sort();
-    assert_eq!(now, all);
+
+    let mut imported = sorted_records();
+    imported.retain(|(key, _)| !key.ends_with(".replaced"));
+    assert_eq!(imported, exported);
 }
 
 #[wasm_bindgen_test]
-async fn progress_in_a_file_is_added_to_the_record() {
+async fn imported_progress_is_merged() {
     let page = TestPage::fresh(LESSON).await;
-    page.press("Connect to the client instance").await;
+    page.click("Connect to the client instance").await;
     page.close().await;
-    let file = |progress: &str| {
+    let file_with_progress = |progress: &str| {
         let text = serde_json::to_string(progress).unwrap();
         format!(
             "{{\"program\":\"hsm-dojo\",\"format\":1,\"records\":{{\"{}\":{text}}}}}",
             storage::PROGRESS
         )
     };
-    let more = record(storage::PROGRESS)
+    let other_progress = read_record(storage::PROGRESS)
         .unwrap()
         .replace("connect", "quit")
         .replace("activate-linux", "activate-windows");
-    settings::import_text(&file(&more)).unwrap();
-    let book = record(storage::PROGRESS).unwrap();
-    assert!(
-        ["connect", "quit", "activate-linux", "activate-windows"]
-            .iter()
-            .all(|word| book.contains(word)),
-        "{book}"
-    );
-    settings::import_text(&file("damaged")).unwrap();
-    assert_eq!(record(storage::PROGRESS), Some(book));
+    settings::import_text(&file_with_progress(&other_progress)).unwrap();
+    let merged = read_record(storage::PROGRESS).unwrap();
+    for id in ["connect", "quit", "activate-linux", "activate-windows"] {
+        assert_contains(&merged, id);
+    }
+
+    settings::import_text(&file_with_progress("damaged")).unwrap();
+    assert_eq!(read_record(storage::PROGRESS), Some(merged));
     assert_eq!(
-        record(&format!("hsm-dojo.aside.{}.1", storage::PROGRESS)).as_deref(),
+        read_record(&format!("hsm-dojo.aside.{}.1", storage::PROGRESS)).as_deref(),
         Some("damaged")
     );
 }
 
 #[wasm_bindgen_test]
-async fn quarantined_texts_are_listed_and_can_be_downloaded_or_deleted() {
-    storage().clear().unwrap();
-    storage().set_item(LAB, "unreadable").unwrap();
+async fn recovery_copies_can_be_listed_downloaded_and_deleted() {
+    local_storage().clear().unwrap();
+    local_storage().set_item(LAB, "unreadable").unwrap();
     let page = TestPage::open(SANDBOX).await;
-    page.press("Settings").await;
+    page.click("Settings").await;
     let list = page.text("[aria-label='Recovery copies']");
-    assert!(
-        list.contains("lab.sandbox.activation.linux.1: couldn't be opened, 1 KB"),
-        "{list}"
+    assert_contains(
+        &list,
+        "lab.sandbox.activation.linux.1: couldn't be opened, 1 KB",
     );
+
     let title = "lab.sandbox.activation.linux.1";
-    let (name, text) = offered(&page, &format!("Download {title}")).await;
-    assert_eq!(
-        (name, text),
-        (
-            format!("hsm-dojo.aside.{LAB}.1.json"),
-            "unreadable".to_owned()
-        )
-    );
-    let window = web_sys::window().unwrap();
-    for (answer, left) in [("return false", 1), ("return true", 0)] {
-        let asked = Override::of(&window, "confirm", |_| Function::new_no_args(answer).into());
-        page.press(&format!("Delete {title}")).await;
-        drop(asked);
-        assert_eq!(stored().len(), left, "{answer}");
+    let (name, text) = capture_download(&page, &format!("Download {title}")).await;
+    assert_eq!(name, format!("hsm-dojo.aside.{LAB}.1.json"));
+    assert_eq!(text, "unreadable");
+
+    let window = window();
+    for (confirm_body, remaining) in [("return false", 1), ("return true", 0)] {
+        let confirm = Override::new(&window, "confirm", |_| {
+            Function::new_no_args(confirm_body).into()
+        });
+        page.click(&format!("Delete {title}")).await;
+        drop(confirm);
+        assert_eq!(all_records().len(), remaining, "{confirm_body}");
     }
     assert!(
         page.find("[aria-label='Recovery copies']").is_none(),
-        "the list is gone with its last item"
+        "the list should disappear once it's empty"
     );
 }
 
 #[wasm_bindgen_test]
-async fn the_list_of_kept_copies_reads_none_of_them() {
-    storage().clear().unwrap();
+async fn listing_recovery_copies_does_not_read_them() {
+    local_storage().clear().unwrap();
     let name = format!("hsm-dojo.aside.{LAB}.1");
-    storage().set_item(&name, &"x".repeat(1_234_567)).unwrap();
-    let prototype = Reflect::get_prototype_of(&storage()).unwrap();
-    let refuse = Function::new_with_args(
+    local_storage()
+        .set_item(&name, &"x".repeat(1_234_567))
+        .unwrap();
+    let prototype = Reflect::get_prototype_of(&local_storage()).unwrap();
+    let wrap_get_item = Function::new_with_args(
         "real",
         "return function (key) {
             if (key.includes('aside')) throw new Error('a kept copy was read');
             return real.call(this, key);
         }",
     );
-    let refusing = Override::of(&prototype, "getItem", |real| {
-        refuse.call1(&JsValue::NULL, real).unwrap()
+    let forbid_reads = Override::new(&prototype, "getItem", |real| {
+        wrap_get_item.call1(&JsValue::NULL, real).unwrap()
     });
     let page = TestPage::open(SANDBOX).await;
-    page.press("Settings").await;
+    page.click("Settings").await;
     let list = page.text("[aria-label='Recovery copies']");
-    drop(refusing);
-    assert!(list.contains("couldn't be opened, 1235 KB"), "{list}");
-    storage().clear().unwrap();
+    drop(forbid_reads);
+    assert_contains(&list, "couldn't be opened, 1235 KB");
+    local_storage().clear().unwrap();
 }
 
-/// A file of everything with these records.
-fn everything(records: &[(&str, &str)]) -> String {
-    let quoted = |text: &str| serde_json::to_string(text).unwrap();
+/// Builds an "Export everything" file from `(key, value)` pairs.
+fn full_export(records: &[(&str, &str)]) -> String {
+    let quote = |text: &str| serde_json::to_string(text).unwrap();
     let records: Vec<_> = records
         .iter()
-        .map(|(key, text)| format!("{}:{}", quoted(key), quoted(text)))
+        .map(|(key, text)| format!("{}:{}", quote(key), quote(text)))
         .collect();
     format!(
         "{{\"program\":\"hsm-dojo\",\"format\":1,\"records\":{{{}}}}}",
@@ -464,52 +470,53 @@ fn everything(records: &[(&str, &str)]) -> String {
     )
 }
 
-/// Work in two labs, as the records of a browser.
-async fn two_labs(line: &str) -> Vec<(String, String)> {
+/// Clears storage, runs `line` in a lesson and in the sandbox, and returns the sorted records.
+async fn save_two_labs(line: &str) -> Vec<(String, String)> {
     let page = TestPage::fresh(LESSON).await;
     page.submit(line).await;
     page.close().await;
     let page = TestPage::open(SANDBOX).await;
     page.submit(line).await;
     page.close().await;
-    let mut records = stored();
-    records.sort();
-    records
+    sorted_records()
 }
 
 #[wasm_bindgen_test]
-async fn without_room_a_file_of_everything_changes_nothing() {
-    let theirs = two_labs("cd /").await;
+async fn full_import_changes_nothing_if_it_does_not_fit() {
+    let theirs = save_two_labs("cd /").await;
     let records: Vec<_> = theirs
         .iter()
         .map(|(key, text)| (key.as_str(), text.as_str()))
         .collect();
-    let file = everything(&[&records[..], &[("hsm-dojo.1.settings", "theme=dark")]].concat());
-    let before = two_labs("pwd").await;
-    let kept: usize = before.iter().map(|(_, text)| text.len()).sum();
-    let more = |key: &str| before.iter().find(|(of, _)| of == key).unwrap().1.len() * 3 / 2;
-    let sum = "Object.entries(this).reduce((sum, [name, kept]) => sum + (name === key ? 0 : kept.length), text.length)";
-    for full in [
-        format!("{sum} > {}", kept + more(LAB)),
+    let file = full_export(&[&records[..], &[("hsm-dojo.1.settings", "theme=dark")]].concat());
+    let before = save_two_labs("pwd").await;
+    let used: usize = before.iter().map(|(_, text)| text.len()).sum();
+    let (_, lab) = before.iter().find(|(key, _)| key == LAB).unwrap();
+    let quota = used + lab.len() * 3 / 2;
+    let size_after_write = "Object.entries(this).reduce((sum, [name, kept]) => \
+         sum + (name === key ? 0 : kept.length), text.length)";
+
+    for condition in [
+        format!("{size_after_write} > {quota}"),
         "key.includes('settings')".to_owned(),
         format!("key === '{LAB}'"),
         "key === 'hsm-dojo.1.lab.activate-linux'".to_owned(),
     ] {
-        let refusing = full_for(&full);
+        let full = fail_writes_if(&condition);
         assert!(
             settings::import_text(&file)
                 .unwrap_err()
                 .contains("Nothing was lost"),
-            "{full}"
+            "{condition}"
         );
-        drop(refusing);
-        let mut now = stored();
-        now.sort();
-        assert!(now == before, "{full}");
+
+        drop(full);
+        assert_eq!(sorted_records(), before, "{condition}");
     }
+
     settings::import_text(&file).unwrap();
     assert_eq!(
-        record(LAB).as_deref(),
+        read_record(LAB).as_deref(),
         records
             .iter()
             .find(|(key, _)| *key == LAB)
@@ -518,100 +525,110 @@ async fn without_room_a_file_of_everything_changes_nothing() {
 }
 
 #[wasm_bindgen_test]
-async fn screens_and_undo_are_replaced_together_with_their_lab() {
-    let theirs = two_labs("cd /").await;
-    let of = |key: &str| theirs.iter().find(|(of, _)| of == key).unwrap().1.clone();
-    let (lab, screen) = (of(LAB), of(SCREEN));
-    two_labs("pwd").await;
-    assert!(record(UNDO).is_some());
-    settings::import_text(&everything(&[(SCREEN, &screen), (LAB, &lab)])).unwrap();
-    assert!((record(LAB), record(SCREEN), record(UNDO)) == (Some(lab.clone()), Some(screen), None));
-    let replaced = record(&format!("hsm-dojo.aside.{LAB}.1.replaced")).unwrap();
+async fn import_replaces_screens_and_undo_history_with_lab() {
+    let theirs = save_two_labs("cd /").await;
+    let their_record = |key: &str| {
+        theirs
+            .iter()
+            .find(|(name, _)| name == key)
+            .unwrap()
+            .1
+            .clone()
+    };
+    let lab = their_record(LAB);
+    let screen = their_record(SCREEN);
+    save_two_labs("pwd").await;
+    assert!(read_record(UNDO).is_some());
+
+    settings::import_text(&full_export(&[(SCREEN, &screen), (LAB, &lab)])).unwrap();
+    assert_eq!(read_record(LAB), Some(lab.clone()));
+    assert_eq!(read_record(SCREEN), Some(screen));
+    assert_eq!(read_record(UNDO), None);
+
+    let replaced = read_record(&format!("hsm-dojo.aside.{LAB}.1.replaced")).unwrap();
     assert!(
         replaced.contains("pwd"),
-        "its screen is quarantined with it: {replaced}"
+        "the recovery copy should include the screen: {replaced}"
     );
-    two_labs("pwd").await;
-    settings::import_text(&everything(&[(LAB, &lab)])).unwrap();
-    assert!((record(LAB), record(SCREEN), record(UNDO)) == (Some(lab), None, None));
+
+    save_two_labs("pwd").await;
+    settings::import_text(&full_export(&[(LAB, &lab)])).unwrap();
+    assert_eq!(read_record(LAB), Some(lab));
+    assert_eq!(read_record(SCREEN), None);
+    assert_eq!(read_record(UNDO), None);
 }
 
 #[wasm_bindgen_test]
-async fn an_unreadable_lab_in_a_file_replaces_no_lab() {
-    let before = two_labs("pwd").await;
-    let other = record("hsm-dojo.1.lab.activate-linux").unwrap();
+async fn unreadable_lab_in_import_does_not_replace_saved_lab() {
+    let before = save_two_labs("pwd").await;
+    let other = read_record("hsm-dojo.1.lab.activate-linux").unwrap();
     for damaged in ["{", "{}", &other] {
-        settings::import_text(&everything(&[
+        settings::import_text(&full_export(&[
             (SCREEN, "of it"),
             (LAB, damaged),
             ("hsm-dojo.1.settings", "theme=dark"),
         ]))
         .unwrap();
-        let stays = |(key, text): &(String, String)| record(key).as_deref() == Some(text);
-        assert!(before.iter().all(stays), "{damaged}");
-        let quarantined = stored()
+        for (key, text) in &before {
+            assert_eq!(read_record(key).as_ref(), Some(text), "{damaged}");
+        }
+
+        let (copy_key, copy) = all_records()
             .into_iter()
             .find(|(key, _)| key.starts_with(&format!("hsm-dojo.aside.{LAB}.")))
             .unwrap();
-        assert_eq!(quarantined.1, damaged);
-        assert_eq!(record("hsm-dojo.1.settings").as_deref(), Some("theme=dark"));
-        storage().remove_item(&quarantined.0).unwrap();
+        assert_eq!(copy, damaged);
+        assert_eq!(
+            read_record("hsm-dojo.1.settings").as_deref(),
+            Some("theme=dark")
+        );
+
+        local_storage().remove_item(&copy_key).unwrap();
     }
 }
 
 #[wasm_bindgen_test]
-async fn progress_that_cannot_be_quarantined_is_not_overwritten_by_a_file() {
+async fn import_keeps_unreadable_progress_if_recovery_copy_fails() {
     let page = TestPage::fresh(LESSON).await;
-    page.press("Connect to the client instance").await;
+    page.click("Connect to the client instance").await;
     page.close().await;
-    let file = everything(&[(storage::PROGRESS, &record(storage::PROGRESS).unwrap())]);
-    storage()
+    let file = full_export(&[(storage::PROGRESS, &read_record(storage::PROGRESS).unwrap())]);
+    local_storage()
         .set_item(storage::PROGRESS, "of a later version")
         .unwrap();
-    let full = full_for("key.includes('aside')");
+    let full = fail_writes_if("key.includes('aside')");
     settings::import_text(&file).unwrap_err();
     drop(full);
     assert_eq!(
-        record(storage::PROGRESS).as_deref(),
+        read_record(storage::PROGRESS).as_deref(),
         Some("of a later version")
     );
 }
 
 #[wasm_bindgen_test]
-async fn imported_progress_and_settings_are_shown_at_once() {
+async fn imported_progress_and_settings_apply_immediately() {
     let page = TestPage::fresh(LESSON).await;
-    page.press("Connect to the client instance").await;
+    page.click("Connect to the client instance").await;
     page.close().await;
-    let file = everything(&[
-        (storage::PROGRESS, &record(storage::PROGRESS).unwrap()),
+    let file = full_export(&[
+        (storage::PROGRESS, &read_record(storage::PROGRESS).unwrap()),
         ("hsm-dojo.1.settings", "theme=dark"),
     ]);
     let page = TestPage::fresh("#/").await;
-    assert!(
-        !page
-            .text(".lesson-card:has([href='#/lesson/activate-linux'])")
-            .contains("1 of ")
-    );
-    choose(&page, &file).await;
-    assert!(
-        page.text(".lesson-card:has([href='#/lesson/activate-linux'])")
-            .contains("1 of "),
-        "{}",
-        page.text(".lesson-card:has([href='#/lesson/activate-linux'])")
-    );
-    let root = web_sys::window()
-        .unwrap()
-        .document()
-        .unwrap()
-        .document_element()
-        .unwrap();
+    let lesson_card = || page.text(".lesson-card:has([href='#/lesson/activate-linux'])");
+    assert!(!lesson_card().contains("1 of "));
+
+    import_file(&page, &file).await;
+    assert_contains(&lesson_card(), "1 of ");
+    let root = root_element();
     assert_eq!(root.get_attribute("data-theme").as_deref(), Some("dark"));
-    page.get("input[name='text'][value='150']")
-        .unchecked_into::<HtmlInputElement>()
-        .click();
-    until_drawn().await;
-    let chosen = r#"{"format":1,"chosen":[["theme","dark"],["text","150"]]}"#;
-    assert_eq!(record("hsm-dojo.1.settings").as_deref(), Some(chosen));
-    storage().clear().unwrap();
+
+    page.click_element("input[name='text'][value='150']").await;
+    let expected = r#"{"format":1,"chosen":[["theme","dark"],["text","150"]]}"#;
+    assert_eq!(
+        read_record("hsm-dojo.1.settings").as_deref(),
+        Some(expected)
+    );
+    local_storage().clear().unwrap();
     page.close().await;
 }

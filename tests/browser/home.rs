@@ -1,4 +1,4 @@
-//! The first page: what to learn first, and the lessons by the client that a learner has.
+//! The home page: lessons grouped by client, the suggested next lesson, and drill numbers.
 
 use hsm_dojo::{
     course::{self, Entry, drill},
@@ -8,68 +8,75 @@ use wasm_bindgen::JsCast;
 use wasm_bindgen_test::wasm_bindgen_test;
 use web_sys::Element;
 
-use crate::test_page::{TestPage, until_drawn, write};
+use crate::support::{TestPage, assert_contains, set_field, wait_for_render};
 
-/// Returns the addresses of all links that a selector matches within an element.
-fn links(within: &Element, selector: &str) -> Vec<String> {
-    let found = within.query_selector_all(selector).unwrap();
-    let address = |index| {
-        found
+/// Returns the `href` of each element under `parent` that matches `selector`.
+fn links(parent: &Element, selector: &str) -> Vec<String> {
+    let elements = parent.query_selector_all(selector).unwrap();
+    let href = |index| {
+        elements
             .get(index)?
             .dyn_into::<Element>()
             .ok()?
             .get_attribute("href")
     };
-    (0..found.length()).filter_map(address).collect()
+    (0..elements.length()).filter_map(href).collect()
+}
+
+/// Returns the addresses of the lessons that match `predicate`, in catalog order.
+///
+/// Drills, repair lessons, and the shell lesson are skipped, because the page lists them
+/// separately.
+fn lesson_addresses(predicate: fn(&Entry) -> bool) -> Vec<String> {
+    let is_listed_separately = |entry: &Entry| {
+        drill::is_template(entry.id) || entry.is_repair() || entry.id == "shell-basics"
+    };
+    course::catalogue()
+        .iter()
+        .filter(|entry| !is_listed_separately(entry) && predicate(entry))
+        .map(|entry| format!("#/lesson/{}", entry.id))
+        .collect()
 }
 
 #[wasm_bindgen_test]
-async fn lessons_are_grouped_by_client_and_each_group_has_a_beginning() {
+async fn lessons_are_grouped_by_client_with_a_starting_point_for_each() {
     let page = TestPage::fresh("#/").await;
     let main = page.get("main");
-    let of = |is_wanted: fn(&Entry) -> bool| {
-        let is_apart = |entry: &Entry| {
-            drill::is_template(entry.id) || entry.is_repair() || entry.id == "shell-basics"
-        };
-        let wanted = course::catalogue()
-            .iter()
-            .filter(|entry| !is_apart(entry) && is_wanted(entry));
-        wanted
-            .map(|entry| format!("#/lesson/{}", entry.id))
-            .collect::<Vec<_>>()
-    };
-    let (new, old) = (
-        of(|entry| ["sdk-5", "both"].contains(&entry.client) && !entry.is_about_keys()),
-        of(|entry| entry.client == "sdk-3"),
-    );
-    let road = of(|entry| entry.client == "none");
+    let sdk_5 = lesson_addresses(|entry| {
+        ["sdk-5", "both"].contains(&entry.client) && !entry.is_about_keys()
+    });
+    let sdk_3 = lesson_addresses(|entry| entry.client == "sdk-3");
+    let cluster_setup = lesson_addresses(|entry| entry.client == "none");
+    let keys = lesson_addresses(Entry::is_about_keys);
+
     assert_eq!(
         links(&main, ".lesson-card a"),
-        [&old[..], &new[..], &road[..], &of(Entry::is_about_keys)].concat()
+        [&sdk_3[..], &sdk_5[..], &cluster_setup[..], &keys[..]].concat()
     );
     assert_eq!(links(&main, ".road-drills a").len(), 17);
     assert_eq!(
         links(&main, ".lesson-group:first-of-type .lesson-card a"),
-        old
+        sdk_3
     );
-    let firsts: Vec<_> = [&old, &new, &road].map(|path| path[0].clone()).into();
-    assert_eq!(links(&main, ".begin .primary"), firsts);
+
+    let first_lessons: Vec<_> = [&sdk_3, &sdk_5, &cluster_setup]
+        .map(|group| group[0].clone())
+        .into();
+    assert_eq!(links(&main, ".begin .primary"), first_lessons);
     assert!(
         page.text("main")
             .starts_with("Practice activating and managing AWS CloudHSM clusters")
     );
     assert!(page.find(".next-step").is_none());
-    assert!(
-        page.text(".lesson-group:first-of-type")
-            .contains("end of support")
-    );
+    assert_contains(&page.text(".lesson-group:first-of-type"), "end of support");
     assert_eq!(
         links(&main, ".besides .beside:first-child a"),
         ["#/lesson/shell-basics"]
     );
+
     page.close().await;
     let page = TestPage::fresh("#/lesson/activate-windows").await;
-    page.press("Connect to the client instance").await;
+    page.click("Connect to the client instance").await;
     page.close().await;
     let page = TestPage::open("#/").await;
     assert_eq!(page.text(".next-step .eyebrow"), "CMU lessons");
@@ -80,19 +87,20 @@ async fn lessons_are_grouped_by_client_and_each_group_has_a_beginning() {
 }
 
 #[wasm_bindgen_test]
-async fn the_next_lesson_follows_the_last_complete_one() {
-    let complete = |id: &str| {
+async fn suggests_lesson_after_last_completed_one() {
+    let progress_with_completed = |id: &str| {
         format!(r#"{{"format":1,"lessons":{{"{id}":{{"complete":true,"done":["a"]}}}}}}"#)
     };
     for (last, next) in [
         ("activate-cloudhsm-cli-linux", "users-cloudhsm-cli"),
-        // One activation is enough.
+        // Completing either activation lesson is enough to move on.
         ("activate-linux", "users"),
         ("activate-windows", "users"),
-        // It is the last of its group, so the first of those before it is next.
+        // After the last lesson in a group, the suggestion wraps around to the first.
         ("quorum-cloudhsm-cli", "activate-cloudhsm-cli-linux"),
     ] {
-        let page = TestPage::with_record("#/", storage::PROGRESS, &complete(last)).await;
+        let page =
+            TestPage::with_record("#/", storage::PROGRESS, &progress_with_completed(last)).await;
         assert_eq!(
             links(&page.get(".next-step"), "a")[0],
             format!("#/lesson/{next}")
@@ -102,24 +110,25 @@ async fn the_next_lesson_follows_the_last_complete_one() {
 }
 
 #[wasm_bindgen_test]
-async fn a_number_gives_everybody_the_same_drills() {
+async fn drill_number_selects_fixed_drills() {
     let page = TestPage::fresh("#/").await;
     let drills = || links(&page.get(".beside:has(.drill-number)"), "a");
     let random = drills();
     let levels = drill::Level::ALL.map(|level| format!("#/lesson/drill-{}-4711", level.word()));
-    let wanted: Vec<_> = ["#/lesson/drill-4711".to_owned()]
+    let numbered: Vec<_> = ["#/lesson/drill-4711".to_owned()]
         .into_iter()
         .chain(levels)
         .collect();
-    for (text, shown) in [
-        (" 4711", &wanted),
+
+    for (text, expected) in [
+        (" 4711", &numbered),
         ("47x", &random),
-        ("4711", &wanted),
+        ("4711", &numbered),
         ("", &random),
     ] {
-        write(&page, ".drill-number input", text);
-        until_drawn().await;
-        assert_eq!(drills(), *shown, "{text}");
+        set_field(&page, ".drill-number input", text);
+        wait_for_render().await;
+        assert_eq!(drills(), *expected, "{text}");
         assert_eq!(
             page.text(".beside [role=status]")
                 .contains("isn't a valid drill number"),

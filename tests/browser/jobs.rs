@@ -1,5 +1,7 @@
-//! Cryptographic jobs of programs: how the page hands them to its worker, and what it does when the worker fails. The
-//! worker is a fake, for which the test speaks.
+//! How the app sends cryptographic jobs to its web worker, and how it recovers when the worker
+//! fails.
+//!
+//! The worker is a mock, so each test decides when and how it responds.
 
 use hsm_dojo::{
     crypto::{Job, JobOutput},
@@ -10,12 +12,16 @@ use hsm_dojo::{
 use js_sys::{Array, Function, Reflect};
 use wasm_bindgen::{JsCast, JsValue};
 use wasm_bindgen_test::wasm_bindgen_test;
-use web_sys::{Element, HtmlElement, HtmlInputElement};
+use web_sys::{Element, HtmlInputElement};
 
-use crate::test_page::{Override, TestPage, enter, stored, until, until_drawn};
+use crate::support::{
+    Override, TestPage, all_records, assert_contains, document, enter_line, wait_for_render,
+    wait_until, window,
+};
 
-/// A worker that keeps what it is told.
-const WORKER: &str = "return class extends EventTarget {
+/// JavaScript for a mock `Worker` class. Each instance adds itself to `list` and records the
+/// messages that it receives.
+const MOCK_WORKER: &str = "return class extends EventTarget {
     constructor(address) {
         super();
         Object.assign(this, { address, told: [], isRunning: true });
@@ -25,39 +31,53 @@ const WORKER: &str = "return class extends EventTarget {
     terminate() { this.isRunning = false; }
 }";
 
-/// What the page says while a command waits in vain.
-const STUCK: &str = "This command needs HSM Dojo's cryptography module";
+/// Part of the notice that appears while a command is waiting on a failed worker.
+const WORKER_FAILED_NOTICE: &str = "This command needs HSM Dojo's cryptography module";
 
-/// The workers that the page has started. Timers of a second and more run out when the test says so.
-struct Workers {
+/// Mocks web workers and long timers until it's dropped.
+struct MockWorkers {
+    /// Every worker that the app has started, oldest first.
     list: Array,
+    /// The callbacks of timers of one second or longer, which wait for [`Self::fire_timers`].
     timers: Array,
+    /// The element that gives the app the worker's URL.
     script: Element,
     _overrides: [Override; 3],
 }
 
-impl Workers {
+impl MockWorkers {
     fn new() -> Self {
-        let window = JsValue::from(web_sys::window().unwrap());
-        let (list, timers) = (Array::new(), Array::new());
-        let make = |body: &str, of: &Array, real: &JsValue| {
+        let window = JsValue::from(window());
+        let list = Array::new();
+        let timers = Array::new();
+        let build_mock = |body: &str, target: &Array, real: &JsValue| {
             Function::new_with_args("list, real", body)
-                .call2(&JsValue::NULL, of, real)
+                .call2(&JsValue::NULL, target, real)
                 .unwrap()
         };
-        let set = "return (act, delay) => delay < 1000 ? real.call(window, act, delay) : (list.push(act), act)";
-        let clear = "return timer => list.includes(timer) ? list.splice(list.indexOf(timer), 1) : real.call(window, timer)";
+        let set_timeout = "return (act, delay) => \
+            delay < 1000 ? real.call(window, act, delay) : (list.push(act), act)";
+        let clear_timeout = "return timer => \
+            list.includes(timer) ? list.splice(list.indexOf(timer), 1) : real.call(window, timer)";
         let overrides = [
-            Override::of(&window, "Worker", |real| make(WORKER, &list, real)),
-            Override::of(&window, "setTimeout", |real| make(set, &timers, real)),
-            Override::of(&window, "clearTimeout", |real| make(clear, &timers, real)),
+            Override::new(&window, "Worker", |real| {
+                build_mock(MOCK_WORKER, &list, real)
+            }),
+            Override::new(&window, "setTimeout", |real| {
+                build_mock(set_timeout, &timers, real)
+            }),
+            Override::new(&window, "clearTimeout", |real| {
+                build_mock(clear_timeout, &timers, real)
+            }),
         ];
-        let document = web_sys::window().unwrap().document().unwrap();
+
+        let document = document();
         let script = document.create_element("script").unwrap();
         script
             .set_attribute("data-worker", "the-worker.js")
             .unwrap();
         document.head().unwrap().append_child(&script).unwrap();
+
         Self {
             list,
             timers,
@@ -66,80 +86,85 @@ impl Workers {
         }
     }
 
-    fn last(&self) -> JsValue {
+    fn latest(&self) -> JsValue {
         self.list.get(self.list.length() - 1)
     }
 
-    fn last_has(&self, name: &str) -> JsValue {
-        Reflect::get(&self.last(), &name.into()).unwrap()
+    fn latest_property(&self, name: &str) -> JsValue {
+        Reflect::get(&self.latest(), &name.into()).unwrap()
     }
 
     fn is_running(&self) -> bool {
-        self.last_has("isRunning").is_truthy()
+        self.latest_property("isRunning").is_truthy()
     }
 
-    /// Waits until the page has started so many workers.
-    async fn started(&self, count: u32) {
-        until("a worker", || self.list.length() == count).await;
+    /// Waits until the app has started `count` workers in total.
+    async fn wait_for_count(&self, count: u32) {
+        wait_until("a worker", || self.list.length() == count).await;
     }
 
-    /// Waits until the last worker has a job, and takes it.
-    async fn job(&self) -> Job {
-        let told: Array = self.last_has("told").unchecked_into();
-        until("a job", || told.length() > 0).await;
-        assert_eq!(told.length(), 1, "one job at a time");
-        saved::read(&told.shift().as_string().unwrap()).unwrap()
+    /// Waits for the latest worker to receive a job, then removes the job from its queue.
+    async fn take_job(&self) -> Job {
+        let messages: Array = self.latest_property("told").unchecked_into();
+        wait_until("a job", || messages.length() > 0).await;
+        assert_eq!(
+            messages.length(),
+            1,
+            "the worker should get one job at a time"
+        );
+        saved::read(&messages.shift().as_string().unwrap()).unwrap()
     }
 
-    /// Sends an event of the last worker.
-    fn send(&self, event: &str, data: &str) {
+    /// Dispatches an event from the latest worker to the app.
+    fn dispatch(&self, event: &str, data: &str) {
         let body = "worker.dispatchEvent(Object.assign(new Event(event), { data }))";
         Function::new_with_args("worker, event, data", body)
-            .call3(&JsValue::NULL, &self.last(), &event.into(), &data.into())
+            .call3(&JsValue::NULL, &self.latest(), &event.into(), &data.into())
             .unwrap();
     }
 
-    fn say(&self, answer: Option<JobOutput>) {
-        self.send("message", &saved::write(&answer));
+    /// Sends a job's output to the app. `None` announces that the worker has started.
+    fn respond(&self, output: Option<JobOutput>) {
+        self.dispatch("message", &saved::write(&output));
     }
 
-    /// Answers jobs until the terminal asks for a line.
-    async fn work(&self, page: &TestPage) {
+    /// Runs jobs and sends their output until the terminal shows a prompt.
+    async fn run_jobs(&self, page: &TestPage) {
         while !page.is_ready() {
-            let job = self.job().await;
-            self.say(Some(dojo_jobs::run(&job)));
-            until_drawn().await;
+            let job = self.take_job().await;
+            self.respond(Some(dojo_jobs::run(&job)));
+            wait_for_render().await;
         }
     }
 
-    /// Ends all timers that run.
-    fn pass_time(&self) {
+    /// Fires every pending long timer.
+    fn fire_timers(&self) {
         let timers = self.timers.slice(0, self.timers.length());
         self.timers.set_length(0);
-        timers.iter().for_each(|act| {
-            _ = act
+        for callback in timers.iter() {
+            callback
                 .unchecked_into::<Function>()
                 .call0(&JsValue::NULL)
-                .unwrap()
-        });
+                .unwrap();
+        }
     }
 }
 
-impl Drop for Workers {
+impl Drop for MockWorkers {
     fn drop(&mut self) {
         self.script.remove();
     }
 }
 
-/// Has a key of so many bits made, and does not wait for it.
-fn make_key(page: &TestPage, bits: u32) {
-    enter(
+/// Starts generating an RSA key, without waiting for the command to finish.
+fn start_key_generation(page: &TestPage, bits: u32) {
+    enter_line(
         &page.input(),
         &format!("openssl genrsa -out new.key {bits}"),
     );
 }
 
-fn bits(job: &Job) -> u32 {
+fn key_bits(job: &Job) -> u32 {
     match job {
         Job::Search(search) => search.bits,
         other => panic!("{other:?}"),
@@ -147,136 +172,155 @@ fn bits(job: &Job) -> u32 {
 }
 
 #[wasm_bindgen_test]
-async fn one_worker_makes_keys_for_two_terminals_by_turns() {
-    let workers = Workers::new();
+async fn one_worker_alternates_between_two_terminals() {
+    let workers = MockWorkers::new();
     let page = TestPage::fresh("#/sandbox").await;
     page.submit("pwd").await;
-    assert_eq!(workers.list.length(), 0, "it starts with the first job");
-    make_key(&page, 1_024);
-    workers.started(1).await;
-    assert_eq!(workers.last_has("address"), "the-worker.js");
-    page.get("[aria-label='Open another terminal']")
-        .unchecked_into::<HtmlElement>()
-        .click();
-    until_drawn().await;
-    let second: HtmlInputElement = page.get("[aria-label='Terminal 2 input']").unchecked_into();
-    enter(&second, "openssl genrsa 2048");
-    until_drawn().await;
-    workers.say(None);
-    let mut turns = Vec::new();
-    for _ in 0..4 {
-        let job = workers.job().await;
-        turns.push(bits(&job));
-        workers.say(Some(dojo_jobs::run(&job)));
-    }
-    assert_eq!(turns, [1_024, 2_048, 1_024, 2_048]);
-    workers.work(&page).await;
-    page.submit("head -1 new.key").await;
-    assert!(
-        page.output().contains("-----BEGIN RSA PRIVATE KEY-----"),
-        "{}",
-        page.output()
+    assert_eq!(
+        workers.list.length(),
+        0,
+        "the worker shouldn't start until there's a job"
     );
+
+    start_key_generation(&page, 1_024);
+    workers.wait_for_count(1).await;
+    assert_eq!(workers.latest_property("address"), "the-worker.js");
+
+    page.click_element("[aria-label='Open another terminal']")
+        .await;
+    let second: HtmlInputElement = page.get("[aria-label='Terminal 2 input']").unchecked_into();
+    enter_line(&second, "openssl genrsa 2048");
+    wait_for_render().await;
+    workers.respond(None);
+
+    let mut key_sizes = Vec::new();
+    for _ in 0..4 {
+        let job = workers.take_job().await;
+        key_sizes.push(key_bits(&job));
+        workers.respond(Some(dojo_jobs::run(&job)));
+    }
+    assert_eq!(key_sizes, [1_024, 2_048, 1_024, 2_048]);
+
+    workers.run_jobs(&page).await;
+    page.submit("head -1 new.key").await;
+    assert_contains(&page.output(), "-----BEGIN RSA PRIVATE KEY-----");
     assert_eq!(workers.list.length(), 1);
+
     page.close().await;
     assert!(!workers.is_running());
 }
 
 #[wasm_bindgen_test]
-async fn an_answer_after_ctrl_c_changes_nothing() {
-    let workers = Workers::new();
+async fn result_after_ctrl_c_is_ignored() {
+    let workers = MockWorkers::new();
     let page = TestPage::fresh("#/sandbox").await;
-    make_key(&page, 1_024);
-    workers.started(1).await;
-    workers.say(None);
-    let given_up = workers.job().await;
-    page.control("c");
-    until("a prompt", || page.is_ready()).await;
-    make_key(&page, 2_048);
-    until_drawn().await;
-    let before = (page.output(), stored());
-    workers.say(Some(dojo_jobs::run(&given_up)));
-    assert_eq!(bits(&workers.job().await), 2_048, "the next one follows");
-    assert_eq!((page.output(), stored()), before);
+    start_key_generation(&page, 1_024);
+    workers.wait_for_count(1).await;
+    workers.respond(None);
+    let canceled = workers.take_job().await;
+    page.press_ctrl("c");
+    wait_until("a prompt", || page.is_ready()).await;
+
+    start_key_generation(&page, 2_048);
+    wait_for_render().await;
+    let output = page.output();
+    let records = all_records();
+    workers.respond(Some(dojo_jobs::run(&canceled)));
+    assert_eq!(
+        key_bits(&workers.take_job().await),
+        2_048,
+        "the next job should be sent"
+    );
+    assert_eq!(page.output(), output);
+    assert_eq!(all_records(), records);
     page.close().await;
 }
 
 #[wasm_bindgen_test]
-async fn a_key_is_made_after_a_reload_in_the_middle() {
-    let workers = Workers::new();
+async fn key_generation_resumes_after_reload() {
+    let workers = MockWorkers::new();
     let page = TestPage::fresh("#/sandbox").await;
-    make_key(&page, 1_024);
-    workers.started(1).await;
-    workers.say(None);
-    workers.say(Some(dojo_jobs::run(&workers.job().await)));
-    workers.job().await;
+    start_key_generation(&page, 1_024);
+    workers.wait_for_count(1).await;
+    workers.respond(None);
+    workers.respond(Some(dojo_jobs::run(&workers.take_job().await)));
+    workers.take_job().await;
     let page = page.reload().await;
-    workers.started(2).await;
-    workers.say(None);
-    workers.work(&page).await;
-    assert!(page.output().contains("e is 65537"), "{}", page.output());
+    workers.wait_for_count(2).await;
+    workers.respond(None);
+    workers.run_jobs(&page).await;
+    assert_contains(&page.output(), "e is 65537");
     page.close().await;
 }
 
 #[wasm_bindgen_test]
-async fn a_worker_that_fails_is_started_again_and_the_command_continues() {
-    let workers = Workers::new();
+async fn failed_worker_restarts_and_command_continues() {
+    let workers = MockWorkers::new();
     let page = TestPage::fresh("#/sandbox").await;
-    make_key(&page, 1_024);
-    let failures: [fn(&Workers); 5] = [
-        |workers| workers.send("error", ""),
-        |workers| workers.send("message", "rubbish"),
-        |workers| workers.pass_time(),
+    start_key_generation(&page, 1_024);
+    let failures: [fn(&MockWorkers); 5] = [
+        |workers| workers.dispatch("error", ""),
+        |workers| workers.dispatch("message", "rubbish"),
+        |workers| workers.fire_timers(),
         |workers| {
-            workers.say(None);
-            workers.say(None);
+            workers.respond(None);
+            workers.respond(None);
         },
-        |workers| workers.send("message", "{\"made\":7}"),
+        |workers| workers.dispatch("message", "{\"made\":7}"),
     ];
-    for (before, fail) in (1..).zip(failures) {
-        workers.started(before).await;
+
+    for (worker_count, fail) in (1..).zip(failures) {
+        workers.wait_for_count(worker_count).await;
         fail(&workers);
-        until("a note", || page.notes().contains(STUCK)).await;
-        assert!(!workers.is_running(), "{before}");
+        wait_until("a note", || page.notes().contains(WORKER_FAILED_NOTICE)).await;
+        assert!(!workers.is_running(), "{worker_count}");
         assert_eq!(
             workers.list.length(),
-            before,
-            "the next one follows after a time"
+            worker_count,
+            "the restart should wait for a timer"
         );
-        workers.pass_time();
+
+        workers.fire_timers();
     }
-    workers.started(6).await;
-    workers.say(None);
-    workers.work(&page).await;
-    assert!(!page.notes().contains(STUCK));
-    assert!(page.output().contains("e is 65537"), "{}", page.output());
+
+    workers.wait_for_count(6).await;
+    workers.respond(None);
+    workers.run_jobs(&page).await;
+    assert!(!page.notes().contains(WORKER_FAILED_NOTICE));
+    assert_contains(&page.output(), "e is 65537");
     page.close().await;
 }
 
 #[wasm_bindgen_test]
-async fn ctrl_c_ends_a_command_that_waits_in_vain_and_the_next_one_does_not_wait() {
-    let workers = Workers::new();
+async fn ctrl_c_cancels_stuck_command_and_next_one_retries_immediately() {
+    let workers = MockWorkers::new();
     let page = TestPage::fresh("#/sandbox").await;
-    make_key(&page, 1_024);
-    workers.started(1).await;
-    workers.send("error", "");
-    until("a note", || page.notes().contains(STUCK)).await;
-    page.control("c");
-    until("a prompt", || page.is_ready()).await;
-    assert!(!page.notes().contains(STUCK));
-    make_key(&page, 1_024);
-    workers.started(2).await;
-    assert!(!page.notes().contains(STUCK), "it has not failed yet");
+    start_key_generation(&page, 1_024);
+    workers.wait_for_count(1).await;
+    workers.dispatch("error", "");
+    wait_until("a note", || page.notes().contains(WORKER_FAILED_NOTICE)).await;
+
+    page.press_ctrl("c");
+    wait_until("a prompt", || page.is_ready()).await;
+    assert!(!page.notes().contains(WORKER_FAILED_NOTICE));
+
+    start_key_generation(&page, 1_024);
+    workers.wait_for_count(2).await;
+    assert!(
+        !page.notes().contains(WORKER_FAILED_NOTICE),
+        "the new worker hasn't failed"
+    );
     page.close().await;
 }
 
 #[wasm_bindgen_test]
-fn an_answer_does_not_stop_a_demonstration() {
+fn job_events_do_not_stop_demonstration() {
     let job = Job::Verify {
         key: Default::default(),
         digest: Default::default(),
         signature: Default::default(),
     };
-    assert!(!Action::Input(Input::Job(job, JobOutput::Made(Default::default()))).is_learner_move());
+    let input = Input::Job(job, JobOutput::Made(Default::default()));
+    assert!(!Action::Input(input).is_learner_move());
     assert!(!Action::JobsFailed.is_learner_move());
 }

@@ -1,37 +1,36 @@
-//! The tab of the keys in the HSMs.
+//! The cluster panel's Keys tab.
 
 use wasm_bindgen_test::wasm_bindgen_test;
 
-use crate::test_page::TestPage;
+use crate::support::{CLI, TestPage, assert_contains};
 
-const CLI: &str = "/opt/cloudhsm/bin/cloudhsm-cli interactive";
 const LOGIN: &str = "login --username alice --role crypto-user --password password1";
 
 #[wasm_bindgen_test]
-async fn the_tab_follows_the_commands_and_shows_a_label_as_text() {
+async fn reflects_key_changes_and_escapes_labels() {
     let page = TestPage::fresh("#/sandbox?preset=keys").await;
-    page.press("Keys").await;
-    let shown = page.text("#panel-keys");
-    assert!(
-        shown.contains("payments") && shown.contains("signing requires 2 approvals"),
-        "{shown}"
-    );
-    let label = "key set-attribute --filter attr.label=card-data --name label --value <b>cards</b>";
-    page.submit_all(&[CLI, LOGIN, label]).await;
-    assert!(
-        page.text("#panel-keys").contains("<b>cards</b>") && page.find("#panel-keys b").is_none()
-    );
-    assert!(page.text(".picture").contains("10 keys"));
-    page.press("Undo").await;
-    assert!(page.text("#panel-keys").contains("card-data"));
+    page.click("Keys").await;
+    let keys = page.text("#panel-keys");
+    assert_contains(&keys, "payments");
+    assert_contains(&keys, "signing requires 2 approvals");
+
+    let set_label =
+        "key set-attribute --filter attr.label=card-data --name label --value <b>cards</b>";
+    page.submit_all(&[CLI, LOGIN, set_label]).await;
+    assert_contains(&page.text("#panel-keys"), "<b>cards</b>");
+    assert!(page.find("#panel-keys b").is_none());
+    assert_contains(&page.text(".picture"), "10 keys");
+
+    page.click("Undo").await;
+    assert_contains(&page.text("#panel-keys"), "card-data");
 }
 
 #[wasm_bindgen_test]
-async fn a_cluster_without_keys_says_who_makes_them() {
+async fn empty_cluster_explains_how_to_generate_keys() {
     let page = TestPage::fresh("#/sandbox?preset=active-cluster").await;
-    page.press("Keys").await;
-    assert!(
-        page.text("#panel-keys")
-            .contains("Log in as a crypto user to generate one.")
+    page.click("Keys").await;
+    assert_contains(
+        &page.text("#panel-keys"),
+        "Log in as a crypto user to generate one.",
     );
 }

@@ -1,14 +1,14 @@
-//! Lessons on the page: steps, hints, the coach, demonstrations, undo and reset.
+//! The lesson pane: steps, hints, coach notes, demonstrations, undo, and starting over.
 
 use wasm_bindgen::JsCast;
 use wasm_bindgen_test::wasm_bindgen_test;
 
-use crate::test_page::{CMU, TestPage, until, until_drawn};
+use crate::support::{CMU, TestPage, assert_contains, focused_id, wait_for_render, wait_until};
 
 const CONNECT: &str = "Connect to the client instance";
 
 #[wasm_bindgen_test]
-async fn the_names_that_outside_tools_rely_on_are_there() {
+async fn exposes_stable_names_for_external_tools() {
     let page = TestPage::fresh("#/lesson/activate-linux").await;
     assert_eq!(
         page.get("[aria-label='Terminal output']")
@@ -22,6 +22,7 @@ async fn the_names_that_outside_tools_rely_on_are_there() {
             .contains(Some(&page.input()))
     );
     assert_eq!(page.text("[aria-label='Cluster state']"), "INITIALIZED");
+
     let current = page.get("[aria-label='Steps'] [aria-current='step']");
     assert_eq!(
         current.get_attribute("data-step").as_deref(),
@@ -31,19 +32,20 @@ async fn the_names_that_outside_tools_rely_on_are_there() {
         current.get_attribute("data-state").as_deref(),
         Some("current")
     );
-    assert_eq!(page.root_headings(), 1);
+    assert_eq!(page.h1_count(), 1);
     assert!(
         page.find("[style]").is_none(),
-        "the security policy forbids styles in elements"
+        "the content security policy forbids inline styles"
     );
 }
 
 #[wasm_bindgen_test]
-async fn steps_are_reached_until_the_cluster_is_active() {
+async fn completing_steps_activates_cluster() {
     let page = TestPage::fresh("#/lesson/activate-linux").await;
-    page.press(CONNECT).await;
+    page.click(CONNECT).await;
     assert!(page.button(CONNECT).is_none());
-    assert_eq!(page.step("connect"), "done");
+    assert_eq!(page.step_state("connect"), "done");
+
     page.submit_all(&[
         CMU,
         "loginHSM PRECO admin password",
@@ -51,68 +53,80 @@ async fn steps_are_reached_until_the_cluster_is_active() {
     ])
     .await;
     assert_eq!(page.text("[aria-label='Cluster state']"), "INITIALIZED");
+
     page.submit("y").await;
     assert_eq!(page.text("[aria-label='Cluster state']"), "ACTIVE");
-    assert!(page.text(".hsm").contains("CO"));
+    assert_contains(&page.text(".hsm"), "CO");
+
     page.submit("quit").await;
-    until("the end", || {
+    wait_until("the lesson to complete", || {
         page.text("[aria-label='Lesson result']")
             .contains("Lesson complete")
     })
     .await;
+
     let next = page
         .get("[aria-label='Lesson result'] a")
         .get_attribute("href");
     assert_eq!(next.as_deref(), Some("#/lesson/users"));
+
     page.close().await;
     let home = TestPage::open("#/").await;
-    assert!(
-        home.text(".lesson-card:has([href='#/lesson/activate-linux'])")
-            .contains("Completed")
+    assert_contains(
+        &home.text(".lesson-card:has([href='#/lesson/activate-linux'])"),
+        "Completed",
     );
 }
 
 #[wasm_bindgen_test]
-async fn a_step_that_is_done_can_be_read_again() {
+async fn completed_step_can_be_expanded() {
     let page = TestPage::fresh("#/lesson/activate-linux").await;
-    page.press(CONNECT).await;
+    page.click(CONNECT).await;
     let step = "[data-step='connect']";
     assert!(!page.text(step).contains("Step instructions"));
+
     page.get(&format!("{step} summary"))
         .unchecked_into::<web_sys::HtmlElement>()
         .click();
-    until("its text", || page.text(step).contains("Step instructions")).await;
+    wait_until("the step to expand", || {
+        page.text(step).contains("Step instructions")
+    })
+    .await;
     assert!(page.find(&format!("{step} .prose p")).is_some());
+
     page.get(&format!("{step} summary"))
         .unchecked_into::<web_sys::HtmlElement>()
         .click();
-    until("the title alone", || {
+    wait_until("the step to collapse", || {
         !page.text(step).contains("Step instructions")
     })
     .await;
 }
 
 #[wasm_bindgen_test]
-async fn hints_come_one_by_one_and_start_over_with_the_next_step() {
+async fn hints_appear_one_at_a_time_and_reset_on_next_step() {
     let page = TestPage::fresh("#/lesson/activate-linux").await;
     let hints = || page.get("[aria-label='Hints']").child_element_count();
     assert_eq!(hints(), 0);
-    page.press("Hint").await;
+
+    page.click("Hint").await;
     assert_eq!(hints(), 1);
     page.button("Hint 2 of 3").unwrap().click();
-    until_drawn().await;
+    wait_for_render().await;
     assert_eq!(hints(), 2);
-    page.press(CONNECT).await;
+
+    page.click(CONNECT).await;
     assert_eq!(hints(), 0);
 }
 
 #[wasm_bindgen_test]
-async fn an_optional_step_can_be_skipped() {
+async fn optional_step_can_be_skipped() {
     let page = TestPage::fresh("#/lesson/activate-linux").await;
-    page.press(CONNECT).await;
+    page.click(CONNECT).await;
     page.submit(CMU).await;
     assert!(page.button("Skip").is_some());
-    page.press("Skip").await;
+
+    page.click("Skip").await;
     assert_eq!(
         page.get("[data-state='skipped']")
             .get_attribute("aria-current"),
@@ -122,135 +136,138 @@ async fn an_optional_step_can_be_skipped() {
 }
 
 #[wasm_bindgen_test]
-async fn a_coachs_note_is_shown_and_can_be_dismissed() {
+async fn coach_note_can_be_dismissed() {
     let page = TestPage::fresh("#/lesson/activate-linux").await;
-    page.press(CONNECT).await;
+    page.click(CONNECT).await;
     page.submit_all(&[CMU, "loginHSM PRECO admin wrong"]).await;
-    assert!(page.notes().contains("Coach"), "{}", page.notes());
+    assert_contains(&page.notes(), "Coach");
     assert!(!page.output().contains("Coach"));
-    page.get("[aria-label='Dismiss message']")
-        .dyn_into::<web_sys::HtmlElement>()
-        .unwrap()
-        .click();
-    until_drawn().await;
+    page.click_element("[aria-label='Dismiss message']").await;
     assert_eq!(page.notes(), "");
-    assert!(page.text(".hsm").contains("1 of 6"));
+    assert_contains(&page.text(".hsm"), "1 of 6");
 }
 
 #[wasm_bindgen_test]
-async fn a_dead_end_offers_undo_and_reset() {
+async fn dead_end_offers_undo() {
     let page = TestPage::fresh("#/lesson/activate-linux").await;
-    page.press(CONNECT).await;
+    page.click(CONNECT).await;
     page.submit(CMU).await;
     for _ in 0..6 {
         page.submit("loginHSM PRECO admin wrong").await;
     }
-    assert!(page.text(".hsm").contains("locked"));
-    page.press("Undo last command").await;
+    assert_contains(&page.text(".hsm"), "locked");
+
+    page.click("Undo last command").await;
     assert!(!page.text(".hsm").contains("locked"));
-    assert!(page.notes().contains("Undone"));
+    assert_contains(&page.notes(), "Undone");
 }
 
 #[wasm_bindgen_test]
-async fn commands_can_be_undone_redone_and_reset() {
+async fn supports_undo_redo_and_starting_over() {
     let page = TestPage::fresh("#/lesson/activate-linux").await;
     assert!(page.button("Undo").unwrap().has_attribute("disabled"));
-    page.press(CONNECT).await;
+    page.click(CONNECT).await;
     page.submit_all(&[CMU, "loginHSM PRECO admin password"])
         .await;
     let title = page.button("Undo").unwrap().get_attribute("title").unwrap();
-    assert!(title.contains("loginHSM PRECO admin ********"), "{title}");
-    page.press("Undo").await;
+    assert_contains(&title, "loginHSM PRECO admin ********");
+
+    page.click("Undo").await;
     assert!(!page.text(".hsm").contains("logged in"));
-    page.press("Redo").await;
-    assert!(page.text(".hsm").contains("logged in"));
-    page.press("Start over").await;
+    page.click("Redo").await;
+    assert_contains(&page.text(".hsm"), "logged in");
+
+    page.click("Start over").await;
     assert_eq!(page.output(), "");
-    assert_eq!(page.step("connect"), "current");
+    assert_eq!(page.step_state("connect"), "current");
     assert!(page.button(CONNECT).is_some());
-    page.press("Undo").await;
-    assert!(page.text(".hsm").contains("logged in"));
+
+    page.click("Undo").await;
+    assert_contains(&page.text(".hsm"), "logged in");
 }
 
-/// A lesson with the settings that skip waits and show a demonstration line by line.
-async fn quick(address: &str) -> TestPage {
+/// Opens a lesson with delays turned off, so that demonstrations enter a whole line at a time.
+async fn open_without_delays(address: &str) -> TestPage {
     TestPage::with_record(address, "hsm-dojo.1.settings", "waiting=none").await
 }
 
 #[wasm_bindgen_test]
-async fn the_first_hint_explains_the_situation() {
+async fn first_hint_explains_current_situation() {
     let page = TestPage::fresh("#/lesson/activate-linux").await;
-    page.press(CONNECT).await;
+    page.click(CONNECT).await;
     page.submit_all(&[CMU, "loginHSM PRECO admin password", "quit"])
         .await;
     assert!(page.button("Show me").is_some());
-    page.press("Hint").await;
+
+    page.click("Hint").await;
     let hints = || page.text("[aria-label='Hints']");
-    assert!(
-        hints().starts_with("Where things stand") && hints().contains("in the shell"),
-        "{}",
-        hints()
-    );
+    assert!(hints().starts_with("Where things stand"), "{}", hints());
+    assert_contains(&hints(), "in the shell");
+
     page.submit(CMU).await;
-    assert_eq!(hints(), "", "what no longer fits goes");
-    page.press("Hint").await;
-    assert!(hints().contains("You aren't logged in"), "{}", hints());
-    page.press("Hint").await;
+    assert_eq!(
+        hints(),
+        "",
+        "a hint should disappear once it no longer applies"
+    );
+
+    page.click("Hint").await;
+    assert_contains(&hints(), "You aren't logged in");
+    page.click("Hint").await;
     assert!(
         hints().contains("identify the user by name"),
-        "then the step's own: {}",
+        "the step's own hints should come next: {}",
         hints()
     );
 }
 
 #[wasm_bindgen_test]
-async fn show_me_types_every_step_to_the_end_and_leaves_no_line_in_the_history() {
-    let page = quick("#/lesson/activate-linux").await;
-    let mut shown = 0;
+async fn show_me_completes_every_step_without_adding_to_history() {
+    let page = open_without_delays("#/lesson/activate-linux").await;
+    let mut steps_shown = 0;
     while page.button("Show me").is_some() {
         let before = page.text("[aria-label='Lesson progress']");
-        page.press("Show me").await;
-        until("the next step", || {
+        page.click("Show me").await;
+        wait_until("the next step", || {
             page.text("[aria-label='Lesson progress']") != before
         })
         .await;
-        until("quiet", || page.button("Stop demo").is_none()).await;
-        shown += 1;
+        wait_until("the demonstration to finish", || {
+            page.button("Stop demo").is_none()
+        })
+        .await;
+
+        steps_shown += 1;
     }
-    assert_eq!(shown, 8);
+    assert_eq!(steps_shown, 8);
     assert_eq!(page.text("[aria-label='Cluster state']"), "ACTIVE");
-    assert!(
-        page.text(".shown")
-            .contains("the password for admin to Kiyomizu7"),
-        "{}",
-        page.text(".shown")
-    );
-    page.key("ArrowUp");
-    until_drawn().await;
+    assert_contains(&page.text(".shown"), "the password for admin to Kiyomizu7");
+
+    page.press_key("ArrowUp");
+    wait_for_render().await;
     assert_eq!(page.input().value(), "");
+
     let result = page.text("[aria-label='Lesson result']");
-    assert!(
-        result.contains("Completed by \"Show me\"") && !result.contains("Commands"),
-        "{result}"
-    );
+    assert_contains(&result, "Completed by \"Show me\"");
+    assert!(!result.contains("Commands"), "{result}");
 }
 
 #[wasm_bindgen_test]
-async fn show_me_continues_from_an_open_question() {
-    let page = quick("#/lesson/activate-linux").await;
-    page.press(CONNECT).await;
+async fn show_me_answers_pending_prompt_first() {
+    let page = open_without_delays("#/lesson/activate-linux").await;
+    page.click(CONNECT).await;
     page.submit_all(&[CMU, "changePswd PRECO admin whatever-1", "y"])
         .await;
-    page.press("Skip").await;
-    page.press("Show me").await;
-    until("the login", || page.step("log-in") == "done").await;
-    assert!(page.output().contains("(R/I/A):A\n"), "{}", page.output());
+    page.click("Skip").await;
+    page.click("Show me").await;
+    wait_until("the login", || page.step_state("log-in") == "done").await;
+    assert_contains(&page.output(), "(R/I/A):A\n");
 }
 
 #[wasm_bindgen_test]
-async fn show_me_leaves_an_unknown_password_to_the_learner() {
-    let page = quick("#/lesson/activate-linux").await;
-    page.press(CONNECT).await;
+async fn show_me_leaves_unknown_password_to_learner() {
+    let page = open_without_delays("#/lesson/activate-linux").await;
+    page.click(CONNECT).await;
     page.submit_all(&[
         CMU,
         "loginHSM PRECO admin password",
@@ -259,126 +276,132 @@ async fn show_me_leaves_an_unknown_password_to_the_learner() {
         "quit",
     ])
     .await;
-    assert!(page.find(".shown").is_none(), "it chose nothing");
-    page.press("Show me").await;
-    until("its turn to end", || page.notes().contains("Your turn")).await;
-    until_drawn().await;
-    let (input, line) = (page.input(), "loginHSM CO admin <YourPassword>");
-    assert_eq!(input.value(), line);
-    let (start, end) = (
-        input.selection_start().unwrap().unwrap(),
-        input.selection_end().unwrap().unwrap(),
+    assert!(
+        page.find(".shown").is_none(),
+        "no demonstration has chosen a password"
     );
+
+    page.click("Show me").await;
+    wait_until("the learner's turn", || page.notes().contains("Your turn")).await;
+    wait_for_render().await;
+    let input = page.input();
+    let line = "loginHSM CO admin <YourPassword>";
+    assert_eq!(input.value(), line);
+
+    let start = input.selection_start().unwrap().unwrap();
+    let end = input.selection_end().unwrap().unwrap();
     assert_eq!(&line[start as usize..end as usize], "<YourPassword>");
+
     page.submit("loginHSM CO admin my-own-one").await;
-    until("the proof", || page.step("prove") == "done").await;
+    wait_until("the prove step to complete", || {
+        page.step_state("prove") == "done"
+    })
+    .await;
 }
 
 #[wasm_bindgen_test]
-async fn a_demonstration_stops_at_its_button_at_escape_and_at_a_key() {
+async fn demonstration_stops_on_button_key_or_paste() {
     let page = TestPage::fresh("#/lesson/activate-linux").await;
-    let typing = || page.input().value().starts_with('s');
-    for stop in ["button", "Escape", "x", "ArrowUp", "paste"] {
-        page.press("Show me").await;
-        assert!(page.notes().contains("Demonstrating"), "{}", page.notes());
-        until("something typed", typing).await;
-        match stop {
-            "button" => page.press("Stop").await,
+    let has_started_typing = || page.input().value().starts_with('s');
+    for trigger in ["button", "Escape", "x", "ArrowUp", "paste"] {
+        page.click("Show me").await;
+        assert_contains(&page.notes(), "Demonstrating");
+        wait_until("the demonstration to start typing", has_started_typing).await;
+        match trigger {
+            "button" => page.click("Stop").await,
             "paste" => _ = page.paste("one line"),
-            key => _ = page.key(key),
+            key => _ = page.press_key(key),
         }
-        until_drawn().await;
-        assert!(page.button("Stop demo").is_none(), "{stop}");
-        assert_eq!(
-            (page.input().value().as_str(), page.output().as_str()),
-            ("", ""),
-            "{stop}"
-        );
+        wait_for_render().await;
+        assert!(page.button("Stop demo").is_none(), "{trigger}");
+        assert_eq!(page.input().value(), "", "{trigger}");
+        assert_eq!(page.output(), "", "{trigger}");
     }
-    assert_eq!(page.step("connect"), "current");
+    assert_eq!(page.step_state("connect"), "current");
 }
 
 #[wasm_bindgen_test]
-async fn a_line_of_the_lesson_is_put_into_the_terminal_with_its_placeholder_selected() {
+async fn insert_puts_command_in_terminal_and_selects_placeholder() {
     let page = TestPage::fresh("#/lesson/activate-linux").await;
-    page.press(CONNECT).await;
+    page.click(CONNECT).await;
     page.submit_all(&[CMU, "loginHSM PRECO admin password"])
         .await;
-    page.get(".current-step [aria-label^='Insert']")
-        .unchecked_into::<web_sys::HtmlElement>()
-        .click();
-    until_drawn().await;
+    page.click_element(".current-step [aria-label^='Insert']")
+        .await;
     let input = page.input();
     assert_eq!(input.value(), "changePswd PRECO admin <NewPassword>");
-    assert_eq!(
-        (
-            input.selection_start().unwrap(),
-            input.selection_end().unwrap()
-        ),
-        (Some(23), Some(36))
-    );
+    assert_eq!(input.selection_start().unwrap(), Some(23));
+    assert_eq!(input.selection_end().unwrap(), Some(36));
+
     page.submit("changePswd PRECO admin -hpswd").await;
-    page.get(".current-step [aria-label^='Insert']")
-        .unchecked_into::<web_sys::HtmlElement>()
-        .click();
-    until_drawn().await;
-    assert_eq!(page.input().value(), "", "no command becomes a password");
-    assert!(page.notes().contains("waiting for a password"));
+    page.click_element(".current-step [aria-label^='Insert']")
+        .await;
+    assert_eq!(
+        page.input().value(),
+        "",
+        "a command shouldn't be inserted at a password prompt"
+    );
+    assert_contains(&page.notes(), "waiting for a password");
 }
 
 #[wasm_bindgen_test]
-async fn lines_for_a_real_shell_can_only_be_copied() {
+async fn commands_for_real_shell_can_only_be_copied() {
     let page = TestPage::fresh("#/lesson/automation").await;
     assert!(page.find(".intro [aria-label^='Copy']").is_some());
     assert!(page.find(".intro [aria-label^='Insert']").is_none());
 }
 
 #[wasm_bindgen_test]
-async fn an_irreversible_step_warns_before_it_is_done() {
+async fn irreversible_step_warns_until_completed() {
     let page = TestPage::fresh("#/lesson/activate-linux").await;
     let item = "[data-step='change-password']";
-    assert!(page.text(item).contains("can't be undone"));
-    page.press(CONNECT).await;
+    assert_contains(&page.text(item), "can't be undone");
+
+    page.click(CONNECT).await;
     page.submit_all(&[CMU, "loginHSM PRECO admin password"])
         .await;
-    assert!(
-        page.text(".current-step")
-            .contains("You can't undo this on a real cluster.")
+    assert_contains(
+        &page.text(".current-step"),
+        "You can't undo this on a real cluster.",
     );
+
     page.submit_all(&["changePswd PRECO admin new-one-1", "y"])
         .await;
     assert!(!page.text(item).contains("can't be undone"));
 }
 
 #[wasm_bindgen_test]
-async fn undo_can_go_back_to_any_command_and_redo_forward() {
+async fn undo_history_jumps_to_any_command() {
     let page = TestPage::fresh("#/lesson/activate-linux").await;
     assert!(page.find(".journey").is_none());
-    page.press(CONNECT).await;
+    page.click(CONNECT).await;
     page.submit_all(&[CMU, "listUsers", "loginHSM PRECO admin password"])
         .await;
-    let journey = || page.text(".journey");
+    let undo_history = || page.text(".journey");
     assert!(
-        journey().ends_with("Before listUsersBefore loginHSM PRECO admin ********You are here"),
+        undo_history()
+            .ends_with("Before listUsersBefore loginHSM PRECO admin ********You are here"),
         "{}",
-        journey()
+        undo_history()
     );
-    page.press("Before listUsers").await;
-    assert_eq!(page.step("list-users"), "current");
+
+    page.click("Before listUsers").await;
+    assert_eq!(page.step_state("list-users"), "current");
     assert!(
-        journey().ends_with("You are hereAfter listUsersAfter loginHSM PRECO admin ********"),
+        undo_history().ends_with("You are hereAfter listUsersAfter loginHSM PRECO admin ********"),
         "{}",
-        journey()
+        undo_history()
     );
-    page.press("After loginHSM PRECO admin ********").await;
-    assert_eq!(page.step("log-in"), "done");
+
+    page.click("After loginHSM PRECO admin ********").await;
+    assert_eq!(page.step_state("log-in"), "done");
 }
 
 #[wasm_bindgen_test]
-async fn the_result_lists_counts_and_what_the_mistakes_teach() {
+async fn result_lists_counts_and_explains_mistakes() {
     let page = TestPage::fresh("#/lesson/activate-linux").await;
-    page.press("Hint").await;
-    page.press(CONNECT).await;
+    page.click("Hint").await;
+    page.click(CONNECT).await;
     let lines = [
         CMU,
         "loginHSM PRECO admin wrong",
@@ -386,7 +409,7 @@ async fn the_result_lists_counts_and_what_the_mistakes_teach() {
         "loginHSM PRECO admin password",
     ];
     page.submit_all(&lines).await;
-    page.press("Undo").await;
+    page.click("Undo").await;
     let page = page.reload().await;
     page.submit_all(&[
         "loginHSM PRECO admin password",
@@ -396,7 +419,7 @@ async fn the_result_lists_counts_and_what_the_mistakes_teach() {
     ])
     .await;
     let result = || page.text("[aria-label='Lesson result']");
-    for part in [
+    for expected in [
         "Commands7",
         "Hints1",
         "Undos1",
@@ -404,64 +427,61 @@ async fn the_result_lists_counts_and_what_the_mistakes_teach() {
         "counts failed login attempts",
         "2 times",
     ] {
-        assert!(result().contains(part), "{part}: {}", result());
+        assert!(result().contains(expected), "{expected}: {}", result());
     }
-    page.press("Try again").await;
-    assert_eq!(
-        (result().as_str(), page.step("connect").as_str()),
-        ("", "current")
-    );
+
+    page.click("Try again").await;
+    assert_eq!(result(), "");
+    assert_eq!(page.step_state("connect"), "current");
 }
 
 #[wasm_bindgen_test]
-async fn without_assistance_there_is_no_coach_and_no_completion() {
+async fn turning_off_assistance_disables_coach_and_completion() {
     let page = TestPage::with_record(
         "#/lesson/activate-linux",
         "hsm-dojo.1.settings",
         "assist=off",
     )
     .await;
-    page.press(CONNECT).await;
+    page.click(CONNECT).await;
     page.submit_all(&[CMU, "loginHSM PRECO admin wrong"]).await;
     assert_eq!(page.notes(), "");
-    page.write("listU");
-    assert!(page.key("Tab"), "Tab is the browser's");
+
+    page.set_input("listU");
+    assert!(page.press_key("Tab"), "Tab should be left to the browser");
     assert_eq!(page.input().value(), "listU");
-    page.press("Hint").await;
+
+    page.click("Hint").await;
     assert_eq!(page.get("[aria-label='Hints']").child_element_count(), 1);
 }
 
 #[wasm_bindgen_test]
-async fn each_new_step_is_announced_once_and_in_every_pane() {
+async fn new_step_is_announced_outside_panes() {
     let page = TestPage::fresh("#/lesson/activate-linux").await;
-    let said = || page.text("[role='status'][aria-label='Lesson progress']");
-    assert_eq!(said(), "Step 1 of 8: Connect to the client instance");
-    page.press(CONNECT).await;
-    assert_eq!(said(), "Step 2 of 8: Start CMU");
+    let announcement = || page.text("[role='status'][aria-label='Lesson progress']");
+    assert_eq!(
+        announcement(),
+        "Step 1 of 8: Connect to the client instance"
+    );
+
+    page.click(CONNECT).await;
+    assert_eq!(announcement(), "Step 2 of 8: Start CMU");
     assert!(page.find(".pane [aria-label='Lesson progress']").is_none());
 }
 
-fn focused() -> String {
-    web_sys::window()
-        .unwrap()
-        .document()
-        .unwrap()
-        .active_element()
-        .unwrap()
-        .id()
-}
-
 #[wasm_bindgen_test]
-async fn a_button_that_disappears_leaves_the_focus_in_the_lesson() {
+async fn focus_stays_in_lesson_when_button_disappears() {
     let page = TestPage::fresh("#/lesson/activate-linux").await;
     for label in ["Hint", "Hint 2 of 3", "Hint 3 of 3"] {
-        page.press(label).await;
+        page.click(label).await;
     }
-    assert_eq!(focused(), "hints");
-    page.press(CONNECT).await;
+    assert_eq!(focused_id(), "hints");
+
+    page.click(CONNECT).await;
     page.submit_all(&[CMU]).await;
-    page.press("Skip").await;
-    assert_eq!(focused(), "current-step-title");
+    page.click("Skip").await;
+    assert_eq!(focused_id(), "current-step-title");
+
     page.submit_all(&[
         "loginHSM PRECO admin password",
         "changePswd PRECO admin new-one-1",
@@ -469,17 +489,22 @@ async fn a_button_that_disappears_leaves_the_focus_in_the_lesson() {
         "quit",
     ])
     .await;
-    page.press("Skip").await;
-    assert_eq!(focused(), "pane-lesson", "no step is left");
-    page.press("Try again").await;
-    assert_eq!(focused(), "current-step-title");
+    page.click("Skip").await;
+    assert_eq!(
+        focused_id(),
+        "pane-lesson",
+        "the pane should get the focus when no steps remain"
+    );
+
+    page.click("Try again").await;
+    assert_eq!(focused_id(), "current-step-title");
 }
 
 #[wasm_bindgen_test]
-async fn the_end_is_announced_once_and_shown_above_the_terminal() {
+async fn completion_is_announced_once_and_shown_above_terminal() {
     let page = TestPage::fresh("#/lesson/activate-linux").await;
-    let said = || page.text("[role='status'][aria-label='Lesson progress']");
-    page.press(CONNECT).await;
+    let announcement = || page.text("[role='status'][aria-label='Lesson progress']");
+    page.click(CONNECT).await;
     let lines = [
         CMU,
         "loginHSM PRECO admin password",
@@ -489,9 +514,9 @@ async fn the_end_is_announced_once_and_shown_above_the_terminal() {
     ];
     page.submit_all(&lines).await;
     assert!(
-        said().starts_with("Lesson complete. Step 8 of 8: "),
+        announcement().starts_with("Lesson complete. Step 8 of 8: "),
         "{}",
-        said()
+        announcement()
     );
     assert!(
         page.text(".step-now")
@@ -499,8 +524,9 @@ async fn the_end_is_announced_once_and_shown_above_the_terminal() {
         "{}",
         page.text(".step-now")
     );
-    page.press("Skip").await;
-    assert_eq!(said(), "No steps remaining.");
+
+    page.click("Skip").await;
+    assert_eq!(announcement(), "No steps remaining.");
     assert!(
         page.text(".step-now").starts_with("Lesson complete"),
         "{}",
@@ -509,38 +535,41 @@ async fn the_end_is_announced_once_and_shown_above_the_terminal() {
     assert!(
         page.find("[aria-label='Lesson result'][role='status']")
             .is_none(),
-        "it is not said twice"
+        "the result shouldn't be announced a second time"
     );
 }
 
 #[wasm_bindgen_test]
-async fn an_open_step_says_what_is_missing_once_it_was_tried() {
+async fn step_shows_what_is_missing_after_failed_try() {
     let page = TestPage::fresh("#/lesson/activate-linux").await;
-    page.press(CONNECT).await;
+    page.click(CONNECT).await;
     page.submit(CMU).await;
-    page.press("Skip").await;
-    assert!(page.find(".missing").is_none(), "nothing was tried");
+    page.click("Skip").await;
+    assert!(
+        page.find(".missing").is_none(),
+        "the step hasn't been tried yet"
+    );
+
     page.submit("loginHSM PRECO admin wrong-one").await;
     assert!(
         page.text(".missing").starts_with("Still to do:"),
         "{}",
         page.text(".missing")
     );
-    assert!(
-        page.text(".missing")
-            .contains("You aren't logged in as the PRECO user admin"),
-        "{}",
-        page.text(".missing")
+    assert_contains(
+        &page.text(".missing"),
+        "You aren't logged in as the PRECO user admin",
     );
+
     page.submit("loginHSM PRECO admin password").await;
     assert!(
         page.find(".missing").is_none(),
-        "the next step was not tried"
+        "the next step hasn't been tried yet"
     );
 }
 
 #[wasm_bindgen_test]
-async fn a_drill_conceals_the_answer_and_ends_by_the_learners_word() {
+async fn drill_hides_answer_and_ends_when_learner_says_done() {
     let page = TestPage::fresh("#/lesson/drill").await;
     page.submit_all(&[
         "ssh -i cloudhsm-client.pem ec2-user@10.0.0.10",
@@ -549,9 +578,10 @@ async fn a_drill_conceals_the_answer_and_ends_by_the_learners_word() {
         "listUsers",
     ])
     .await;
-    assert_eq!(page.step("repair"), "current");
+    assert_eq!(page.step_state("repair"), "current");
+
     for tab in ["Users", "Audit log"] {
-        page.press(tab).await;
+        page.click(tab).await;
         assert!(
             page.text("[role=tabpanel]:not([hidden])")
                 .contains("so that you can work it out"),
@@ -559,65 +589,62 @@ async fn a_drill_conceals_the_answer_and_ends_by_the_learners_word() {
         );
     }
     assert!(page.find(".picture").is_none());
+
     page.submit("loginHSM CO admin co12345").await;
-    assert!(page.find(".missing").is_none(), "nobody has asked");
-    page.press("I'm done").await;
     assert!(
-        page.text(".missing")
-            .contains("A user listed on the handoff sheet is missing"),
-        "{}",
-        page.text(".missing")
+        page.find(".missing").is_none(),
+        "the learner hasn't asked for a check yet"
     );
+
+    page.click("I'm done").await;
+    assert_contains(
+        &page.text(".missing"),
+        "A user listed on the handoff sheet is missing",
+    );
+
     page.submit_all(&["server 0", "syncUser 3 1", "exit"]).await;
-    assert_eq!(page.step("repair"), "current");
-    page.press("I'm done").await;
-    assert_eq!(page.step("repair"), "done");
+    assert_eq!(page.step_state("repair"), "current");
+    page.click("I'm done").await;
+    assert_eq!(page.step_state("repair"), "done");
+
     let result = page.text("[aria-label='Lesson result']");
     assert!(
         result.starts_with("Lesson completeNext: Drill 1 (easy)"),
         "{result}"
     );
-    assert!(
-        result.contains("payroll was missing from 10.0.3.11."),
-        "{result}"
+    assert_contains(&result, "payroll was missing from 10.0.3.11.");
+    assert!(page.find(".picture").is_some());
+    assert_contains(
+        &page.text("[aria-label='Lesson result']"),
+        "Failed \"I'm done\" checks",
     );
-    assert!(
-        page.find(".picture").is_some()
-            && page
-                .text("[aria-label='Lesson result']")
-                .contains("Failed \"I'm done\" checks")
-    );
+
     page.close().await;
     let home = TestPage::open("#/").await;
     let results = home.text("[aria-label='Recent results']");
-    assert!(
-        results.contains("Drill: less than a minute, 7 commands, 0 hints"),
-        "{results}"
-    );
+    assert_contains(&results, "Drill: less than a minute, 7 commands, 0 hints");
 }
 
 #[wasm_bindgen_test]
-async fn show_me_types_into_a_shell_of_its_own_while_a_tool_has_the_terminal() {
-    let page = quick("#/lesson/quorum-in-use").await;
-    page.press(CONNECT).await;
+async fn show_me_opens_second_terminal_while_tool_is_running() {
+    let page = open_without_delays("#/lesson/quorum-in-use").await;
+    page.click(CONNECT).await;
     page.submit(CMU).await;
-    page.press("Show me").await;
-    until("the approval file", || page.step("replace") == "done").await;
-    assert!(
-        page.text("[aria-label='Terminal 2 output']")
-            .contains("sed -i")
-    );
+    page.click("Show me").await;
+    wait_until("the approval file", || page.step_state("replace") == "done").await;
+    assert_contains(&page.text("[aria-label='Terminal 2 output']"), "sed -i");
     assert!(!page.output().contains("sed -i"), "{}", page.output());
 }
 
 #[wasm_bindgen_test]
-async fn the_command_comes_before_the_shortcut_and_the_shell_lesson_has_none() {
+async fn command_precedes_shortcut_and_shell_lesson_has_no_shortcut() {
     let page = TestPage::fresh("#/lesson/activate-linux").await;
     let step = page.text(".current-step");
     assert!(
         step.find("ssh -i").unwrap() < step.find(CONNECT).unwrap(),
         "{step}"
     );
+
     page.close().await;
     assert!(
         TestPage::fresh("#/lesson/shell-basics")
@@ -628,16 +655,17 @@ async fn the_command_comes_before_the_shortcut_and_the_shell_lesson_has_none() {
 }
 
 #[wasm_bindgen_test]
-async fn a_step_that_was_done_before_its_turn_shows_its_text() {
-    let page = quick("#/lesson/users").await;
-    page.press(CONNECT).await;
+async fn step_completed_early_still_shows_instructions() {
+    let page = open_without_delays("#/lesson/users").await;
+    page.click(CONNECT).await;
     page.submit_all(&[CMU, "loginHSM CO admin co12345"]).await;
-    assert!(page.step("log-in") == "todo" && page.find(".ahead").is_none());
+    assert_eq!(page.step_state("log-in"), "todo");
+    assert!(page.find(".ahead").is_none());
+
     page.submit("listUsers").await;
-    until("its turn", || page.step("log-in") == "done").await;
-    assert!(
-        page.text(".ahead").contains("loginHSM CO admin"),
-        "{}",
-        page.text(".ahead")
-    );
+    wait_until("the log-in step to complete", || {
+        page.step_state("log-in") == "done"
+    })
+    .await;
+    assert_contains(&page.text(".ahead"), "loginHSM CO admin");
 }

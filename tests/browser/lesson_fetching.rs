@@ -1,4 +1,4 @@
-//! A lesson is fetched when it is opened: what the page shows until then, and after a failure.
+//! What the app shows while it's fetching a lesson, and after the fetch fails.
 
 use std::rc::Rc;
 
@@ -9,100 +9,97 @@ use hsm_dojo::{
 };
 use wasm_bindgen_test::wasm_bindgen_test;
 
-use crate::test_page::{Override, TestPage, host, lesson_text, storage, stored, until};
+use crate::support::{
+    Override, TestPage, all_records, assert_contains, focused_element, lesson_text, local_storage,
+    mock_fetch, wait_until, window,
+};
 
-/// The lesson that is opened here.
 const ID: &str = "activate-windows";
 const LESSON: &str = "#/lesson/activate-windows";
 const LAB: &str = "hsm-dojo.1.lab.activate-windows";
 
-/// A lab that was left in the lesson, on the client instance.
-fn left_lab() -> String {
-    let mut lab = {
-        let exercise = Exercise::find(ID).unwrap();
-        let lesson = exercise.read(lesson_text(ID)).unwrap();
-        Lab::new(Start::lesson(exercise, 1).unwrap(), Some(Rc::new(lesson)))
-    };
+/// Returns a saved lab in which the learner has already connected to the client instance.
+fn saved_lab() -> String {
+    let exercise = Exercise::find(ID).unwrap();
+    let lesson = exercise.read(lesson_text(ID)).unwrap();
+    let mut lab = Lab::new(Start::lesson(exercise, 1).unwrap(), Some(Rc::new(lesson)));
     lab.apply(Default::default(), FIRST_TERMINAL, Input::Connect);
     lab.save()
 }
 
-/// A host that never answers, and records that it was asked.
-const NEVER: &str = "new Promise(() => { window.asked = true; })";
+/// A response for [`mock_fetch`] that never arrives. It sets a flag for [`wait_for_request`].
+const PENDING_RESPONSE: &str = "new Promise(() => { window.asked = true; })";
 
-async fn asked() {
-    let asked = || js_sys::eval("window.asked").unwrap().is_truthy();
-    until("a question to the host", asked).await;
+/// Waits until the app requests a [`PENDING_RESPONSE`], then resets the flag.
+async fn wait_for_request() {
+    let was_requested = || js_sys::eval("window.asked").unwrap().is_truthy();
+    wait_until("a request", was_requested).await;
     js_sys::eval("window.asked = false").unwrap();
 }
 
-fn go(address: &str) {
-    web_sys::window()
-        .unwrap()
-        .location()
-        .set_hash(address)
-        .unwrap();
+fn navigate(address: &str) {
+    window().location().set_hash(address).unwrap();
 }
 
-async fn alert(page: &TestPage, words: &str) {
-    until(words, || {
+async fn wait_for_alert(page: &TestPage, expected: &str) {
+    wait_until(expected, || {
         page.find("main [role='alert']")
-            .is_some_and(|alert| alert.text_content().unwrap().contains(words))
+            .is_some_and(|alert| alert.text_content().unwrap().contains(expected))
     })
     .await;
 }
 
-/// Leaves the lesson and opens it again, with a host that gives this answer.
-async fn come_back(page: &TestPage, answer: &str) -> Override {
-    go(HOME);
-    until("the first page", || page.find(".home").is_some()).await;
-    let host = host(answer);
-    go(LESSON);
-    host
+/// Goes to the home page, mocks `fetch` with `response`, and returns to the lesson.
+async fn reopen_lesson(page: &TestPage, response: &str) -> Override {
+    navigate(HOME);
+    wait_until("the home page", || page.find(".home").is_some()).await;
+    let fetch = mock_fetch(response);
+    navigate(LESSON);
+    fetch
 }
 
 #[wasm_bindgen_test]
-async fn a_failed_fetch_of_a_lesson_shows_the_reason_and_can_be_tried_again() {
-    // TestPage::fresh would wait for the lesson.
+async fn failed_fetch_shows_reason_and_can_be_retried() {
+    // Clear storage from the home page, because `TestPage::fresh` would wait for the lesson.
     TestPage::fresh(HOME).await.close().await;
-    storage().set_item(LAB, &left_lab()).unwrap();
-    let before = stored();
+    local_storage().set_item(LAB, &saved_lab()).unwrap();
+    let before = all_records();
 
-    let never = host(NEVER);
+    // The request is pending.
+    let pending = mock_fetch(PENDING_RESPONSE);
     let page = TestPage::mount(LESSON).await;
-    asked().await;
+    wait_for_request().await;
     assert_eq!(page.text("main [role='status']"), "Loading lesson…");
-    assert!(page.find("h1").is_none() && page.find("[aria-label='Terminal']").is_none());
+    assert!(page.find("h1").is_none());
+    assert!(page.find("[aria-label='Terminal']").is_none());
     assert!(
         page.button("Export this lab").is_none(),
-        "there is no lab to save yet"
+        "there's no lab to export yet"
     );
-    drop(never);
+    drop(pending);
 
-    let gone = come_back(&page, "Promise.reject(new TypeError('Failed to fetch'))").await;
-    alert(
+    // The network is down.
+    let offline = reopen_lesson(&page, "Promise.reject(new TypeError('Failed to fetch'))").await;
+    wait_for_alert(
         &page,
         "Couldn't load \"Activate a cluster from Windows\". Either you're offline",
     )
     .await;
-    assert_eq!(page.root_headings(), 1);
-    let again = page.button("Try again").unwrap();
-    again.focus().unwrap();
-    page.press("Try again").await;
-    alert(&page, "Either you're offline").await;
-    let active = web_sys::window()
-        .unwrap()
-        .document()
-        .unwrap()
-        .active_element()
-        .unwrap();
-    assert!(
-        active.is_same_node(Some(&again)),
-        "the button is still there, and has the focus"
-    );
-    drop(gone);
+    assert_eq!(page.h1_count(), 1);
 
-    for (answer, status) in [
+    let retry_button = page.button("Try again").unwrap();
+    retry_button.focus().unwrap();
+    page.click("Try again").await;
+    wait_for_alert(&page, "Either you're offline").await;
+    let focused = focused_element();
+    assert!(
+        focused.is_same_node(Some(&retry_button)),
+        "the retry button should keep the focus"
+    );
+    drop(offline);
+
+    // The server responds, but not with the expected lesson.
+    for (response, status) in [
         (
             "Promise.resolve(new Response('gone', { status: 404 }))",
             "(HTTP 404)",
@@ -119,41 +116,50 @@ async fn a_failed_fetch_of_a_lesson_shows_the_reason_and_can_be_tried_again() {
             "(HTTP 200)",
         ),
         (
-            "Promise.resolve(new Response(lessons[Object.keys(lessons).find(name => /linux/.test(name))]))",
+            "Promise.resolve(new Response(lessons[Object.keys(lessons).find(name => \
+             /linux/.test(name))]))",
             "(HTTP 200)",
         ),
     ] {
-        let strange = come_back(&page, answer).await;
-        alert(&page, status).await;
-        assert!(page.text("main").contains("newer version"));
-        assert!(page.button("Reload page").is_some() && page.button("Try again").is_none());
-        drop(strange);
+        let bad_response = reopen_lesson(&page, response).await;
+        wait_for_alert(&page, status).await;
+        assert_contains(&page.text("main"), "newer version");
+        assert!(page.button("Reload page").is_some());
+        assert!(page.button("Try again").is_none());
+        drop(bad_response);
     }
-    assert_eq!(stored(), before, "what was saved was not touched");
+    assert_eq!(all_records(), before, "saved data should be unchanged");
 
-    let never = come_back(&page, NEVER).await;
-    asked().await;
-    assert_eq!(page.text("main"), "Loading lesson…", "a new start");
-    drop(never);
-    let gone = come_back(&page, "Promise.reject(new TypeError('Failed to fetch'))").await;
-    alert(&page, "Either you're offline").await;
-    drop(gone);
-    let late = host(
+    // Coming back clears the error, and a successful retry opens the saved lab.
+    let pending = reopen_lesson(&page, PENDING_RESPONSE).await;
+    wait_for_request().await;
+    assert_eq!(
+        page.text("main"),
+        "Loading lesson…",
+        "the earlier error should be gone"
+    );
+
+    drop(pending);
+    let offline = reopen_lesson(&page, "Promise.reject(new TypeError('Failed to fetch'))").await;
+    wait_for_alert(&page, "Either you're offline").await;
+    drop(offline);
+    let delayed = mock_fetch(
         "new Promise(resolve => { window.arrive = () => resolve(new Response(lessons[file])); })",
     );
-    page.press("Try again").await;
-    alert(&page, "Retrying…").await;
+    page.click("Try again").await;
+    wait_for_alert(&page, "Retrying…").await;
+
     js_sys::eval("arrive()").unwrap();
-    until("the terminal", || {
+    wait_until("the terminal", || {
         page.find("[aria-label='Terminal']").is_some()
     })
     .await;
-    drop(late);
+    drop(delayed);
     assert!(
         page.prompt().starts_with(r"C:\Program Files"),
-        "the lab stands as it was left: {}",
+        "the saved lab should be restored: {}",
         page.prompt()
     );
-    assert_eq!(page.step("connect"), "done");
+    assert_eq!(page.step_state("connect"), "done");
     page.close().await;
 }

@@ -1,19 +1,26 @@
-//! The app in a real browser: each test mounts a page, uses it as a learner would, and reads it.
+//! Component tests for the web app, which run in a real browser (`make test-web`).
 //!
-//! No test waits for a fixed time. A wait looks for its condition, frame by frame.
+//! Most tests mount the app with [`support::TestPage`], use it as a learner would, and check the
+//! DOM. They never sleep for a fixed time. Instead, they poll for a condition once per frame.
+//!
+//! All the tests share one document and one local storage, so a test that depends on what's stored
+//! has to clear it first, usually with [`support::TestPage::fresh`].
+
 #![cfg(target_arch = "wasm32")]
 
 mod addresses;
+mod audit_tab;
 mod browser_tabs;
 mod cloudhsm_cli;
-mod cluster_pane;
-mod examination;
+mod cluster_panel;
+mod commands_tab;
+mod exams;
 mod export_import;
 mod faults_tab;
-mod handing;
+mod files_tab;
 mod home;
 mod jobs;
-mod keys;
+mod keyboard;
 mod keys_tab;
 mod lesson;
 mod lesson_fetching;
@@ -22,14 +29,15 @@ mod panes;
 mod panic_page;
 mod platform;
 mod records;
-mod saved_parts;
+mod saved_chunks;
 mod scrollback;
 mod settings;
+mod support;
 mod tasks;
 mod teaching;
 mod terminal_line;
 mod terminal_tools;
-mod test_page;
+mod users_tab;
 mod worksheet;
 
 use wasm_bindgen_test::wasm_bindgen_test_configure;

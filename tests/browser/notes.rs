@@ -1,4 +1,4 @@
-//! The list of notes: what a new note replaces, and what removes it.
+//! How the list of notices and coach notes replaces and removes its entries.
 
 use hsm_dojo::web::state::{NoteKind, Notes};
 use wasm_bindgen_test::wasm_bindgen_test;
@@ -12,7 +12,7 @@ fn kinds(notes: &Notes) -> Vec<NoteKind> {
 }
 
 #[wasm_bindgen_test]
-fn an_equal_note_is_replaced() {
+fn duplicate_note_replaces_earlier_one() {
     let mut notes = Notes::default();
     for text in ["one", "two", "one"] {
         notes.notify(text);
@@ -22,7 +22,7 @@ fn an_equal_note_is_replaced() {
 }
 
 #[wasm_bindgen_test]
-fn the_oldest_note_that_does_not_stay_is_removed_first() {
+fn oldest_transient_note_is_evicted_first() {
     let mut notes = Notes::default();
     notes.add(NoteKind::OtherTab);
     for text in ["one", "two", "three", "four"] {
@@ -40,7 +40,7 @@ fn the_oldest_note_that_does_not_stay_is_removed_first() {
 }
 
 #[wasm_bindgen_test]
-fn the_end_of_a_demonstration_removes_no_other_notice() {
+fn ending_demonstration_keeps_other_notices() {
     let mut notes = Notes::default();
     notes.add(NoteKind::Demonstrating("Log in".to_owned()));
     notes.notify("This is typed for you: by hand");

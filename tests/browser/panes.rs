@@ -1,119 +1,115 @@
-//! The panes beside the terminal: their widths, hiding them, and the keys for touch.
+//! The lab page's layout: resizing and hiding panes, and the on-screen keys.
 
 use wasm_bindgen::JsCast;
 use wasm_bindgen_test::wasm_bindgen_test;
 use web_sys::{HtmlElement, KeyboardEvent, KeyboardEventInit};
 
-use crate::test_page::{TestPage, record, until_drawn};
+use crate::support::{
+    TestPage, assert_contains, document, read_record, root_element, wait_for_render,
+};
 
 const SETTINGS: &str = "hsm-dojo.1.settings";
 
-fn root() -> HtmlElement {
-    web_sys::window()
-        .unwrap()
-        .document()
-        .unwrap()
-        .document_element()
-        .unwrap()
-        .unchecked_into()
-}
-
-async fn key(page: &TestPage, bar: &str, key: &str) {
+async fn press_key_on(page: &TestPage, selector: &str, key: &str) {
     let init = KeyboardEventInit::new();
     init.set_key(key);
     init.set_bubbles(true);
     let event = KeyboardEvent::new_with_keyboard_event_init_dict("keydown", &init).unwrap();
-    page.get(bar).dispatch_event(&event).unwrap();
-    until_drawn().await;
-}
-
-async fn press_named(page: &TestPage, name: &str) {
-    page.get(&format!("[aria-label='{name}']"))
-        .unchecked_into::<HtmlElement>()
-        .click();
-    until_drawn().await;
+    page.get(selector).dispatch_event(&event).unwrap();
+    wait_for_render().await;
 }
 
 #[wasm_bindgen_test]
-async fn the_keys_of_a_bar_set_a_width_that_is_remembered() {
-    let document = web_sys::window().unwrap().document().unwrap();
+async fn splitter_keys_set_width_that_survives_reload() {
+    let document = document();
     let layout = document.create_element("style").unwrap();
     layout.set_text_content(Some(concat!(
         include_str!("../../static/styles/layout.css"),
         include_str!("../../static/styles/panes.css")
     )));
     document.head().unwrap().append_child(&layout).unwrap();
+
     let widen = |page: &TestPage| {
         let frame: HtmlElement = page.get(".frame").unchecked_into();
         frame.style().set_property("width", "1000px").unwrap();
     };
     let page = TestPage::fresh("#/lesson/activate-linux").await;
     widen(&page);
-    let bar = "#lesson-width";
-    let chosen = || root().style().get_property_value("--lesson-width").unwrap();
-    let now = |page: &TestPage| {
-        page.get(bar)
+    let splitter = "#lesson-width";
+    let preferred_width = || {
+        root_element()
+            .unchecked_into::<HtmlElement>()
+            .style()
+            .get_property_value("--lesson-width")
+            .unwrap()
+    };
+    let reported_width = |page: &TestPage| {
+        page.get(splitter)
             .get_attribute("aria-valuenow")
             .unwrap()
             .parse::<u8>()
             .unwrap()
     };
-    let drawn = |page: &TestPage, pane: &str| {
+    let rendered_width = |page: &TestPage, pane: &str| {
         let width = |selector: &str| page.get(selector).get_bounding_client_rect().width();
         (100.0 * width(pane) / width("main")).round() as u8
     };
-    assert_eq!(chosen(), "");
-    key(&page, bar, "Home").await;
-    assert_eq!(chosen(), "10%");
-    assert!(now(&page) > 10, "the layout gives it more");
-    assert_eq!(now(&page), drawn(&page, "#pane-lesson"));
-    key(&page, bar, "End").await;
-    assert_eq!(
-        (chosen(), now(&page)),
-        ("60%".into(), drawn(&page, "#pane-lesson"))
+
+    assert_eq!(preferred_width(), "");
+    press_key_on(&page, splitter, "Home").await;
+    assert_eq!(preferred_width(), "10%");
+    assert!(
+        reported_width(&page) > 10,
+        "the layout should enforce a larger minimum width"
     );
+    assert_eq!(reported_width(&page), rendered_width(&page, "#pane-lesson"));
+
+    press_key_on(&page, splitter, "End").await;
+    assert_eq!(preferred_width(), "60%");
+    assert_eq!(reported_width(&page), rendered_width(&page, "#pane-lesson"));
+
     let page = page.reload().await;
     widen(&page);
+    assert_eq!(preferred_width(), "60%");
+    assert_eq!(reported_width(&page), rendered_width(&page, "#pane-lesson"));
+    assert_contains(&read_record(SETTINGS).unwrap(), r#"["lesson-width","60"]"#);
+
+    press_key_on(&page, splitter, "a").await;
+    press_key_on(&page, splitter, "Enter").await;
     assert_eq!(
-        (chosen(), now(&page)),
-        ("60%".into(), drawn(&page, "#pane-lesson"))
-    );
-    assert!(
-        record(SETTINGS)
-            .unwrap()
-            .contains(r#"["lesson-width","60"]"#)
-    );
-    key(&page, bar, "a").await;
-    key(&page, bar, "Enter").await;
-    assert_eq!(
-        (chosen(), now(&page)),
-        (String::new(), drawn(&page, "#pane-lesson")),
-        "the width of the layout"
+        preferred_width(),
+        "",
+        "Enter should restore the default width"
     );
     assert_eq!(
-        page.get(bar).get_attribute("aria-controls").as_deref(),
+        reported_width(&page),
+        rendered_width(&page, "#pane-lesson"),
+        "Enter should restore the default width"
+    );
+    assert_eq!(
+        page.get(splitter).get_attribute("aria-controls").as_deref(),
         Some("pane-lesson")
     );
-    // Now the cluster pane is at the left.
-    press_named(&page, "Left panel").await;
+
+    // Hiding the lesson pane moves the cluster panel to the left.
+    page.click_labeled("Left panel").await;
     assert_eq!(
-        page.get(bar).get_attribute("aria-controls").as_deref(),
+        page.get(splitter).get_attribute("aria-controls").as_deref(),
         Some("pane-cluster")
     );
-    let before = drawn(&page, "#pane-cluster");
-    key(&page, bar, "ArrowRight").await;
-    assert_eq!(
-        (now(&page), drawn(&page, "#pane-cluster")),
-        (before + 2, before + 2)
-    );
+
+    let before = rendered_width(&page, "#pane-cluster");
+    press_key_on(&page, splitter, "ArrowRight").await;
+    assert_eq!(reported_width(&page), before + 2);
+    assert_eq!(rendered_width(&page, "#pane-cluster"), before + 2);
     layout.remove();
 }
 
 #[wasm_bindgen_test]
-async fn the_panes_beside_the_terminal_are_hidden_and_shown() {
+async fn side_panes_can_be_hidden_and_shown() {
     let page = TestPage::fresh("#/lesson/activate-linux").await;
-    let view = || root().get_attribute("data-view").unwrap();
-    for (name, then) in [
+    let view = || root_element().get_attribute("data-view").unwrap();
+    for (name, expected) in [
         ("Left panel", "cluster"),
         ("Cluster panel", "none"),
         ("Left panel", "lesson"),
@@ -124,46 +120,46 @@ async fn the_panes_beside_the_terminal_are_hidden_and_shown() {
         ("Projector view", "projector"),
         ("Projector view", "cluster"),
     ] {
-        press_named(&page, name).await;
-        assert_eq!(view(), then, "{name}");
+        page.click_labeled(name).await;
+        assert_eq!(view(), expected, "{name}");
     }
+
     let page = page.reload().await;
     assert_eq!(view(), "cluster");
-    // The current step above the terminal brings its pane back.
-    page.get(".step-now")
-        .unchecked_into::<HtmlElement>()
-        .click();
-    until_drawn().await;
+
+    // Clicking the current step above the terminal reopens the lesson pane.
+    page.click_element(".step-now").await;
     assert_eq!(view(), "all");
 }
 
 #[wasm_bindgen_test]
-async fn the_current_step_comes_between_the_result_and_the_introduction() {
+async fn current_step_is_between_result_and_introduction() {
     let page = TestPage::fresh("#/lesson/activate-linux").await;
-    let order = || {
-        let parts = page.get("#pane-lesson").children();
-        (0..parts.length())
-            .map(|index| parts.item(index).unwrap().class_name() + " ")
+    let class_names = || {
+        let children = page.get("#pane-lesson").children();
+        (0..children.length())
+            .map(|index| children.item(index).unwrap().class_name() + " ")
             .collect::<String>()
     };
-    // The heading and the place of the summary have no class.
+    // The leading spaces come from the heading and the summary's container, which have no class.
     assert!(
-        order().starts_with("   step-head current-step intro steps "),
+        class_names().starts_with("   step-head current-step intro steps "),
         "{}",
-        order()
+        class_names()
     );
 }
 
 #[wasm_bindgen_test]
-async fn the_keys_for_touch_have_the_signs_of_the_machine() {
-    for (address, signs) in [
+async fn touch_keys_match_operating_system() {
+    for (address, symbols) in [
         ("#/sandbox", "-/_|"),
         ("#/sandbox?preset=activation&host=windows", "\\:-/_|"),
     ] {
         let page = TestPage::fresh(address).await;
         let row = page.text("[aria-label='Terminal keys']");
-        assert_eq!(row.strip_prefix("Tab↑↓^C^D^R"), Some(signs), "{address}");
-        page.write("ls");
+        assert_eq!(row.strip_prefix("Tab↑↓^C^D^R"), Some(symbols), "{address}");
+
+        page.set_input("ls");
         let buttons = page
             .get("[aria-label='Terminal keys']")
             .query_selector_all("button")

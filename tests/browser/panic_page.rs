@@ -1,4 +1,4 @@
-//! The page that is shown when the app itself has failed.
+//! The crash page, and its link that moves a lab to a recovery copy so the learner can start over.
 
 use hsm_dojo::web::{
     addresses::Route,
@@ -8,45 +8,39 @@ use hsm_dojo::web::{
 use wasm_bindgen::JsValue;
 use wasm_bindgen_test::wasm_bindgen_test;
 
-use crate::test_page::{TestPage, record, storage, stored};
+use crate::support::{
+    TestPage, all_records, assert_contains, document, local_storage, read_record, window,
+};
 
 const LESSON: &str = "#/lesson/activate-linux";
 const LAB: &str = "hsm-dojo.1.lab.activate-linux";
 
 #[wasm_bindgen_test]
-fn a_failure_is_shown_once_with_a_download_and_links() {
-    storage().set_item(LAB, "kept").unwrap();
-    let window = web_sys::window().unwrap();
-    for (address, ways) in [("#/", 2), (LESSON, 3)] {
-        window.location().set_hash(address).unwrap();
+fn crash_page_appears_once_with_download_and_links() {
+    local_storage().set_item(LAB, "kept").unwrap();
+
+    for (address, link_count) in [("#/", 2), (LESSON, 3)] {
+        window().location().set_hash(address).unwrap();
         panic_page::show("something <b>odd</b>").unwrap();
         assert_eq!(panic_page::show("something else"), None);
-        let failure = window
-            .document()
-            .unwrap()
-            .query_selector(".panic")
-            .unwrap()
-            .unwrap();
-        assert!(
-            failure
-                .text_content()
-                .unwrap()
-                .contains("something <b>odd</b>")
-        );
-        let file = failure
+
+        let crash_page = document().query_selector(".panic").unwrap().unwrap();
+        assert_contains(&crash_page.text_content().unwrap(), "something <b>odd</b>");
+        let download_url = crash_page
             .query_selector("a[download]")
             .unwrap()
             .unwrap()
             .get_attribute("href")
             .unwrap();
-        assert!(file.starts_with("blob:"), "{file}");
+        assert!(download_url.starts_with("blob:"), "{download_url}");
         assert_eq!(
-            failure.query_selector_all("a").unwrap().length(),
-            ways,
+            crash_page.query_selector_all("a").unwrap().length(),
+            link_count,
             "{address}"
         );
+
         if address == LESSON {
-            let start_over_link = failure
+            let start_over_link = crash_page
                 .query_selector("a[href^='?']")
                 .unwrap()
                 .unwrap()
@@ -54,88 +48,87 @@ fn a_failure_is_shown_once_with_a_download_and_links() {
                 .unwrap();
             assert_eq!(start_over_link, format!("?aside{LESSON}"));
         }
-        failure.parent_element().unwrap().remove();
+        crash_page.parent_element().unwrap().remove();
     }
 }
 
 #[wasm_bindgen_test]
-async fn a_lab_can_be_quarantined_without_opening_it() {
+async fn lab_can_be_moved_to_recovery_copy_without_opening_it() {
     let page = TestPage::fresh(LESSON).await;
-    page.press("Connect to the client instance").await;
+    page.click("Connect to the client instance").await;
     let prompt = page.prompt();
     page.close().await;
     assert_eq!(
         panic_page::quarantine_if_asked(),
         None,
-        "this address does not ask for it"
+        "this URL doesn't request a recovery copy"
     );
-    assert!(record(LAB).is_some());
+    assert!(read_record(LAB).is_some());
+
     let Route::Lab(lab_address) = Route::parse(&browser::hash()) else {
-        panic!("a lab is open")
+        panic!("expected a lab's address")
     };
     storage::clear_lab(lab_address, QuarantineReason::Failure).unwrap();
-    let kept = record(&format!("hsm-dojo.aside.{LAB}.1.failure")).unwrap();
+    let recovery_copy = read_record(&format!("hsm-dojo.aside.{LAB}.1.failure")).unwrap();
+    assert_contains(&recovery_copy, "\"screens\":");
     assert!(
-        kept.contains("\"screens\":") && !stored().iter().any(|(key, _)| key == LAB),
-        "{kept}"
+        !all_records().iter().any(|(key, _)| key == LAB),
+        "{recovery_copy}"
     );
+
     let page = TestPage::open(LESSON).await;
     assert_ne!(page.prompt(), prompt);
-    assert_eq!((page.output().as_str(), page.notes().as_str()), ("", ""));
+    assert_eq!(page.output(), "");
+    assert_eq!(page.notes(), "");
 }
 
-/// Does what following a link to an address of this page does for the app.
-fn follow(address: &str) {
-    let history = web_sys::window().unwrap().history().unwrap();
+/// Changes the URL as if the learner had followed a link, but without reloading the test page.
+fn follow_link(address: &str) {
+    let history = window().history().unwrap();
     history
         .replace_state_with_url(&JsValue::NULL, "", Some(address))
         .unwrap();
 }
 
+fn remove_crash_page() {
+    let crash_page = document().query_selector(".panic").unwrap().unwrap();
+    crash_page.parent_element().unwrap().remove();
+}
+
 #[wasm_bindgen_test]
-fn only_the_link_that_the_page_offered_quarantines_a_lab() {
-    let window = web_sys::window().unwrap();
-    let asked = format!("?aside{LESSON}");
-    let is_there = |kept: bool| assert_eq!(record(LAB).is_some(), kept);
-    storage().set_item(LAB, "kept").unwrap();
-    follow(&asked);
+fn only_link_from_crash_page_moves_lab_to_recovery_copy() {
+    let start_over_link = format!("?aside{LESSON}");
+
+    // The link does nothing if there hasn't been a crash.
+    local_storage().set_item(LAB, "kept").unwrap();
+    follow_link(&start_over_link);
     panic_page::quarantine_if_asked();
-    is_there(true);
+    assert!(read_record(LAB).is_some());
     assert_eq!(
-        window.location().search().unwrap(),
+        window().location().search().unwrap(),
         "",
-        "a reload does not ask for that again"
+        "the query should be removed so that a reload doesn't repeat it"
     );
-    follow("#/lesson/activate-windows");
+
+    // It also does nothing if a different lab crashed.
+    follow_link("#/lesson/activate-windows");
     panic_page::show("something odd").unwrap();
-    follow(&asked);
+    follow_link(&start_over_link);
     panic_page::quarantine_if_asked();
-    is_there(true);
-    window
-        .document()
-        .unwrap()
-        .query_selector(".panic")
-        .unwrap()
-        .unwrap()
-        .parent_element()
-        .unwrap()
-        .remove();
+    assert!(read_record(LAB).is_some());
+    remove_crash_page();
+
+    // It works after this lab crashes.
     panic_page::show("something odd").unwrap();
-    follow(&asked);
+    follow_link(&start_over_link);
     panic_page::quarantine_if_asked();
-    is_there(false);
-    storage().set_item(LAB, "kept").unwrap();
-    follow(&asked);
+    assert!(read_record(LAB).is_none());
+
+    // It works only once.
+    local_storage().set_item(LAB, "kept").unwrap();
+    follow_link(&start_over_link);
     panic_page::quarantine_if_asked();
-    is_there(true);
-    window
-        .document()
-        .unwrap()
-        .query_selector(".panic")
-        .unwrap()
-        .unwrap()
-        .parent_element()
-        .unwrap()
-        .remove();
-    storage().clear().unwrap();
+    assert!(read_record(LAB).is_some());
+    remove_crash_page();
+    local_storage().clear().unwrap();
 }

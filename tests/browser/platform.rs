@@ -1,4 +1,4 @@
-//! A lesson that a learning platform has launched. The platform is a fake of SCORM 1.2, with its data and its failures.
+//! Lessons that are launched from a learning platform, tested against a mock SCORM 1.2 API.
 
 use hsm_dojo::web::{browser, deferred, platform, storage::drop_unsaved};
 use js_sys::{Function, Reflect};
@@ -6,12 +6,16 @@ use wasm_bindgen::JsValue;
 use wasm_bindgen_test::wasm_bindgen_test;
 use web_sys::Event;
 
-use crate::test_page::{
-    CMU, Override, TestPage, full_for, record, storage, stored, until, until_drawn,
+use crate::support::{
+    CMU, Override, TestPage, all_records, assert_contains, fail_writes_if, local_storage,
+    read_record, root_element, wait_for_render, wait_until, window,
 };
 
-/// A platform that keeps what it is told. `fails` names the functions that fail.
-const PLATFORM: &str = "
+/// JavaScript for a mock SCORM 1.2 API that stores values in `data` and logs calls in `calls`.
+///
+/// A call fails if `fails` contains its short name (such as `Set`) or the data element that it
+/// accesses. If `fails` contains `throw`, every logged call throws an exception.
+const MOCK_API: &str = "
     const api = { data, calls: [], fails: '', error: '0' };
     const answer = (name, act) => (...given) => {
         api.calls.push([name, ...given].join(' '));
@@ -29,26 +33,28 @@ const PLATFORM: &str = "
     return api;";
 
 const LESSON: &str = "#/lesson/activate-linux";
-const NOT_TAKEN: &str = "Couldn't send your latest progress to the learning platform.";
+const SEND_FAILED_NOTICE: &str = "Couldn't send your latest progress to the learning platform.";
 
-/// A page that a platform has launched.
-struct Launched {
+/// The app, launched by the mock platform.
+struct Launch {
     api: JsValue,
     page: TestPage,
     _api: Override,
 }
 
-impl Launched {
-    /// Launches the lesson for a learner with the data that the platform has.
+impl Launch {
+    /// Launches the lesson for `learner`, with `data` as the platform's stored values.
+    ///
+    /// `fails` selects the calls that fail, as described for [`MOCK_API`].
     async fn new(learner: &str, data: JsValue, fails: &str) -> Self {
-        let window = JsValue::from(web_sys::window().unwrap());
         Reflect::set(&data, &"cmi.core.student_id".into(), &learner.into()).unwrap();
-        let api = Function::new_with_args("data", PLATFORM)
+        let api = Function::new_with_args("data", MOCK_API)
             .call1(&JsValue::NULL, &data)
             .unwrap();
         Reflect::set(&api, &"fails".into(), &fails.into()).unwrap();
-        let override_ = Override::of(&window, "API", |_| api.clone());
-        let history = web_sys::window().unwrap().history().unwrap();
+        let api_override = Override::new(&window(), "API", |_| api.clone());
+
+        let history = window().history().unwrap();
         history
             .replace_state_with_url(&JsValue::NULL, "", Some("?lesson=activate-linux"))
             .unwrap();
@@ -56,11 +62,12 @@ impl Launched {
         deferred::register_deferred();
         platform::connect_first(|_, then| then(), || {});
         assert_eq!(browser::hash(), LESSON);
+
         let page = TestPage::open(LESSON).await;
         Self {
             api,
             page,
-            _api: override_,
+            _api: api_override,
         }
     }
 
@@ -68,29 +75,31 @@ impl Launched {
         Reflect::get(&self.api, &"data".into()).unwrap()
     }
 
-    fn told(&self, name: &str) -> String {
+    /// Returns the value of a SCORM data element, or an empty string if it isn't set.
+    fn value(&self, name: &str) -> String {
         Reflect::get(&self.data(), &name.into())
             .unwrap()
             .as_string()
             .unwrap_or_default()
     }
 
+    /// Returns the API calls made so far, one per line.
     fn calls(&self) -> String {
         js_sys::Array::from(&Reflect::get(&self.api, &"calls".into()).unwrap())
             .join("\n")
             .into()
     }
 
-    /// Leaves the page as a browser does. Returns the data of the platform.
+    /// Fires `pagehide`, closes the page, and returns the platform's data for a later launch.
     async fn leave(self) -> JsValue {
-        web_sys::window()
-            .unwrap()
+        window()
             .dispatch_event(&Event::new("pagehide").unwrap())
             .unwrap();
         let data = self.data();
         self.page.close().await;
-        let history = web_sys::window().unwrap().history().unwrap();
-        let path = web_sys::window().unwrap().location().pathname().unwrap();
+
+        let history = window().history().unwrap();
+        let path = window().location().pathname().unwrap();
         history
             .replace_state_with_url(&JsValue::NULL, "", Some(&path))
             .unwrap();
@@ -98,46 +107,44 @@ impl Launched {
     }
 }
 
-/// Empties the browser. Returns the data of a platform that has none.
-async fn fresh() -> JsValue {
-    // The page of an earlier test writes its last records when it is dropped.
-    until_drawn().await;
-    storage().clear().unwrap();
+/// Clears the browser's saved data and returns empty platform data.
+async fn reset_browser() -> JsValue {
+    // A page saves when it's dropped, so let the previous test's page finish first.
+    wait_for_render().await;
+    local_storage().clear().unwrap();
     drop_unsaved();
     js_sys::Object::new().into()
 }
 
 #[wasm_bindgen_test]
-async fn a_platform_is_told_each_step_and_the_end_of_the_session() {
-    let launched = Launched::new("ann", fresh().await, "").await;
-    assert_eq!(launched.told("cmi.core.lesson_status"), "incomplete");
-    launched.page.press("Connect to the client instance").await;
-    until("the next step", || {
-        launched.told("cmi.core.lesson_location") == "start-cmu"
+async fn reports_each_step_and_end_of_session() {
+    let launch = Launch::new("ann", reset_browser().await, "").await;
+    assert_eq!(launch.value("cmi.core.lesson_status"), "incomplete");
+    launch.page.click("Connect to the client instance").await;
+    wait_until("the next step", || {
+        launch.value("cmi.core.lesson_location") == "start-cmu"
     })
     .await;
-    assert!(
-        launched.calls().ends_with("Commit "),
-        "{}",
-        launched.calls()
-    );
-    let (api, _) = (launched.api.clone(), launched.leave().await);
+    assert!(launch.calls().ends_with("Commit "), "{}", launch.calls());
+
+    let api = launch.api.clone();
+    launch.leave().await;
     let calls = js_sys::Array::from(&Reflect::get(&api, &"calls".into()).unwrap());
     assert_eq!(calls.pop(), "Finish ");
 }
 
 #[wasm_bindgen_test]
-async fn who_fails_is_told_how_to_pass_and_a_review_says_how_to_get_a_new_attempt() {
-    let data = fresh().await;
+async fn failing_score_and_review_mode_explain_how_to_retry() {
+    let data = reset_browser().await;
     Reflect::set(
         &data,
         &"cmi.student_data.mastery_score".into(),
         &"90".into(),
     )
     .unwrap();
-    let launched = Launched::new("ann", data, "").await;
-    launched.page.press("Connect to the client instance").await;
-    launched
+    let launch = Launch::new("ann", data, "").await;
+    launch.page.click("Connect to the client instance").await;
+    launch
         .page
         .submit_all(&[
             CMU,
@@ -147,142 +154,129 @@ async fn who_fails_is_told_how_to_pass_and_a_review_says_how_to_get_a_new_attemp
             "listUsers",
         ])
         .await;
-    launched.page.press("Show me").await;
-    until("a failure", || {
-        launched.told("cmi.core.lesson_status") == "failed"
+    launch.page.click("Show me").await;
+    wait_until("the failed status", || {
+        launch.value("cmi.core.lesson_status") == "failed"
     })
     .await;
-    until("the advice", || {
-        launched
+    wait_until("the advice", || {
+        launch
             .page
             .notes()
             .contains("choose \"Try again\" and complete those steps")
     })
     .await;
-    assert_eq!(launched.told("cmi.core.exit"), "");
-    let data = launched.leave().await;
+    assert_eq!(launch.value("cmi.core.exit"), "");
+
+    let data = launch.leave().await;
     Reflect::set(&data, &"cmi.core.lesson_mode".into(), &"review".into()).unwrap();
-    let launched = Launched::new("ann", data, "").await;
-    assert!(
-        launched.page.notes().contains("start a new attempt") && !launched.calls().contains("Set")
-    );
-    launched.leave().await;
+    let launch = Launch::new("ann", data, "").await;
+    assert_contains(&launch.page.notes(), "start a new attempt");
+    assert!(!launch.calls().contains("Set"));
+    launch.leave().await;
 }
 
 #[wasm_bindgen_test]
-async fn the_lesson_continues_in_another_browser() {
-    let launched = Launched::new("ann", fresh().await, "").await;
-    launched.page.press("Connect to the client instance").await;
-    launched.page.submit("touch mine.txt").await;
-    let data = launched.leave().await;
-    fresh().await;
-    let launched = Launched::new("ann", data, "").await;
-    launched.page.submit("ls").await;
-    assert!(
-        launched.page.output().contains("mine.txt"),
-        "{}",
-        launched.page.output()
-    );
-    assert_eq!(launched.page.step("connect"), "done");
-    launched.leave().await;
+async fn lesson_resumes_in_another_browser() {
+    let launch = Launch::new("ann", reset_browser().await, "").await;
+    launch.page.click("Connect to the client instance").await;
+    launch.page.submit("touch mine.txt").await;
+    let data = launch.leave().await;
+    reset_browser().await;
+    let launch = Launch::new("ann", data, "").await;
+    launch.page.submit("ls").await;
+    assert_contains(&launch.page.output(), "mine.txt");
+    assert_eq!(launch.page.step_state("connect"), "done");
+    launch.leave().await;
 }
 
 #[wasm_bindgen_test]
-async fn the_lesson_continues_where_nothing_can_be_stored() {
-    let launched = Launched::new("ann", fresh().await, "").await;
-    launched.page.press("Connect to the client instance").await;
-    let data = launched.leave().await;
-    fresh().await;
-    let full = full_for("true");
-    let launched = Launched::new("ann", data, "").await;
-    assert_eq!(launched.page.step("connect"), "done");
-    launched.leave().await;
+async fn lesson_resumes_when_storage_is_full() {
+    let launch = Launch::new("ann", reset_browser().await, "").await;
+    launch.page.click("Connect to the client instance").await;
+    let data = launch.leave().await;
+    reset_browser().await;
+    let full = fail_writes_if("true");
+    let launch = Launch::new("ann", data, "").await;
+    assert_eq!(launch.page.step_state("connect"), "done");
+    launch.leave().await;
     drop(full);
 }
 
 #[wasm_bindgen_test]
-async fn another_learner_gets_nothing_of_the_work_before() {
-    let launched = Launched::new("ann", fresh().await, "").await;
-    launched.page.press("Connect to the client instance").await;
-    launched.page.submit("touch mine.txt").await;
-    launched.leave().await;
-    let launched = Launched::new("bob", js_sys::Object::new().into(), "").await;
-    assert_eq!(launched.page.step("connect"), "current");
+async fn new_learner_does_not_see_previous_learners_work() {
+    let launch = Launch::new("ann", reset_browser().await, "").await;
+    launch.page.click("Connect to the client instance").await;
+    launch.page.submit("touch mine.txt").await;
+    launch.leave().await;
+    let launch = Launch::new("bob", js_sys::Object::new().into(), "").await;
+    assert_eq!(launch.page.step_state("connect"), "current");
     assert!(
-        stored()
+        all_records()
             .iter()
             .all(|(key, text)| key.starts_with("hsm-dojo.aside.") || !text.contains("mine.txt"))
     );
-    let kept = record("hsm-dojo.aside.hsm-dojo.1.lab.activate-linux.1.platform").unwrap();
-    assert!(kept.contains("mine.txt"));
+
+    let recovery_copy =
+        read_record("hsm-dojo.aside.hsm-dojo.1.lab.activate-linux.1.platform").unwrap();
+    assert_contains(&recovery_copy, "mine.txt");
     assert!(
-        !stored().iter().any(|(_, text)| text.contains("ann")),
-        "no id of a learner is stored"
+        !all_records().iter().any(|(_, text)| text.contains("ann")),
+        "learner IDs shouldn't be stored"
     );
-    launched.leave().await;
+    launch.leave().await;
 }
 
 #[wasm_bindgen_test]
-async fn another_learner_is_known_even_if_the_platform_says_nothing_else() {
-    let launched = Launched::new("ann", fresh().await, "").await;
-    launched.page.press("Connect to the client instance").await;
-    launched.leave().await;
-    let launched = Launched::new("bob", js_sys::Object::new().into(), "cmi.suspend_data").await;
-    assert_eq!(launched.page.step("connect"), "current");
-    assert!(
-        launched
-            .page
-            .notes()
-            .contains("The learning platform isn't responding"),
-        "{}",
-        launched.page.notes()
+async fn new_learner_is_detected_even_if_suspend_data_fails() {
+    let launch = Launch::new("ann", reset_browser().await, "").await;
+    launch.page.click("Connect to the client instance").await;
+    launch.leave().await;
+    let launch = Launch::new("bob", js_sys::Object::new().into(), "cmi.suspend_data").await;
+    assert_eq!(launch.page.step_state("connect"), "current");
+    assert_contains(
+        &launch.page.notes(),
+        "The learning platform isn't responding",
     );
-    assert!(
-        launched.calls().ends_with("Finish "),
-        "{}",
-        launched.calls()
-    );
-    launched.leave().await;
+    assert!(launch.calls().ends_with("Finish "), "{}", launch.calls());
+    launch.leave().await;
 }
 
 #[wasm_bindgen_test]
-async fn a_launch_to_look_around_changes_no_record() {
-    let launched = Launched::new("ann", fresh().await, "").await;
-    launched.page.press("Connect to the client instance").await;
-    launched.leave().await;
-    let (before, data) = (
-        record("hsm-dojo.1.platform.activate-linux"),
-        js_sys::Object::new().into(),
-    );
+async fn browse_mode_changes_no_records() {
+    let launch = Launch::new("ann", reset_browser().await, "").await;
+    launch.page.click("Connect to the client instance").await;
+    launch.leave().await;
+    let before = read_record("hsm-dojo.1.platform.activate-linux");
+    let data = js_sys::Object::new().into();
     Reflect::set(&data, &"cmi.core.lesson_mode".into(), &"browse".into()).unwrap();
-    let launched = Launched::new("ann", data, "").await;
-    assert_eq!(launched.page.step("connect"), "done", "the lab stays");
-    launched.page.submit("pwd").await;
-    assert!(
-        launched.page.notes().contains("in browse or review mode"),
-        "{}",
-        launched.page.notes()
+    let launch = Launch::new("ann", data, "").await;
+    assert_eq!(
+        launch.page.step_state("connect"),
+        "done",
+        "the saved lab should still open"
     );
-    assert!(!launched.calls().contains("Set "), "{}", launched.calls());
-    launched.leave().await;
-    assert_eq!(record("hsm-dojo.1.platform.activate-linux"), before);
+
+    launch.page.submit("pwd").await;
+    assert_contains(&launch.page.notes(), "in browse or review mode");
+    assert!(!launch.calls().contains("Set "), "{}", launch.calls());
+
+    launch.leave().await;
+    assert_eq!(read_record("hsm-dojo.1.platform.activate-linux"), before);
 }
 
 #[wasm_bindgen_test]
-async fn a_record_that_cannot_be_read_is_not_replaced() {
-    let data = fresh().await;
+async fn unreadable_suspend_data_is_not_overwritten() {
+    let data = reset_browser().await;
     Reflect::set(&data, &"cmi.suspend_data".into(), &"of another app".into()).unwrap();
-    let launched = Launched::new("ann", data, "").await;
-    launched.page.press("Connect to the client instance").await;
-    assert!(
-        launched
-            .page
-            .notes()
-            .contains("from the learning platform: the data is corrupted"),
-        "{}",
-        launched.page.notes()
+    let launch = Launch::new("ann", data, "").await;
+    launch.page.click("Connect to the client instance").await;
+    assert_contains(
+        &launch.page.notes(),
+        "from the learning platform: the data is corrupted",
     );
-    let data = launched.leave().await;
+
+    let data = launch.leave().await;
     assert_eq!(
         Reflect::get(&data, &"cmi.suspend_data".into()).unwrap(),
         "of another app"
@@ -290,80 +284,80 @@ async fn a_record_that_cannot_be_read_is_not_replaced() {
 }
 
 #[wasm_bindgen_test]
-async fn what_a_failing_platform_does_not_take_is_told_later() {
-    // One note is always there: the platform gets the lab.
-    let is_warned =
-        |launched: &Launched| launched.page.notes().matches("learning platform").count() > 1;
+async fn unsent_progress_is_reported_on_next_launch() {
+    // One notice always says that the lab is sent to the platform, so a warning is a second match.
+    let has_warning =
+        |launch: &Launch| launch.page.notes().matches("learning platform").count() > 1;
     for failure in ["throw", "Get", "Set", "Commit"] {
-        let launched = Launched::new("ann", fresh().await, failure).await;
-        launched.page.press("Connect to the client instance").await;
-        launched.page.submit("touch mine.txt").await;
-        assert!(is_warned(&launched), "{failure}: {}", launched.page.notes());
-        launched.leave().await;
-        let launched = Launched::new("ann", js_sys::Object::new().into(), "").await;
+        let launch = Launch::new("ann", reset_browser().await, failure).await;
+        launch.page.click("Connect to the client instance").await;
+        launch.page.submit("touch mine.txt").await;
+        assert!(has_warning(&launch), "{failure}: {}", launch.page.notes());
+
+        launch.leave().await;
+        let launch = Launch::new("ann", js_sys::Object::new().into(), "").await;
         assert_eq!(
-            launched.told("cmi.core.lesson_location"),
+            launch.value("cmi.core.lesson_location"),
             "start-cmu",
             "{failure}"
         );
-        assert!(
-            !is_warned(&launched),
-            "{failure}: {}",
-            launched.page.notes()
-        );
-        launched.leave().await;
+        assert!(!has_warning(&launch), "{failure}: {}", launch.page.notes());
+        launch.leave().await;
     }
 }
 
 #[wasm_bindgen_test]
-async fn the_warning_goes_when_the_platform_takes_everything_again() {
-    let launched = Launched::new("ann", fresh().await, "Set").await;
-    launched.page.press("Connect to the client instance").await;
-    until("a warning", || launched.page.notes().contains(NOT_TAKEN)).await;
-    Reflect::set(&launched.api, &"fails".into(), &"".into()).unwrap();
-    launched
+async fn warning_clears_when_platform_recovers() {
+    let launch = Launch::new("ann", reset_browser().await, "Set").await;
+    launch.page.click("Connect to the client instance").await;
+    wait_until("a warning", || {
+        launch.page.notes().contains(SEND_FAILED_NOTICE)
+    })
+    .await;
+
+    Reflect::set(&launch.api, &"fails".into(), &"".into()).unwrap();
+    launch
         .page
         .submit("/opt/cloudhsm/bin/cloudhsm_mgmt_util /opt/cloudhsm/etc/cloudhsm_mgmt_util.cfg")
         .await;
-    assert_eq!(launched.told("cmi.core.lesson_location"), "list-users");
-    launched.page.submit("help").await;
-    until("no warning", || !launched.page.notes().contains(NOT_TAKEN)).await;
-    launched.leave().await;
+    assert_eq!(launch.value("cmi.core.lesson_location"), "list-users");
+
+    launch.page.submit("help").await;
+    wait_until("the warning to clear", || {
+        !launch.page.notes().contains(SEND_FAILED_NOTICE)
+    })
+    .await;
+    launch.leave().await;
 }
 
 #[wasm_bindgen_test]
-async fn another_lesson_says_that_it_does_not_count() {
-    let launched = Launched::new("ann", fresh().await, "").await;
+async fn other_lesson_warns_that_it_is_not_tracked() {
+    let launch = Launch::new("ann", reset_browser().await, "").await;
     browser::go("#/lesson/users");
-    // The notes are gone while the other lesson is fetched.
+    // The list of notes doesn't exist while the other lesson is loading.
     let notes = || {
-        launched
+        launch
             .page
             .find("[aria-label='Coach tips and notifications']")
             .and_then(|notes| notes.text_content())
     };
-    until("a warning", || {
+    wait_until("a warning", || {
         notes().is_some_and(|notes| notes.contains("isn't tracking this lesson"))
     })
     .await;
-    launched.leave().await;
+    launch.leave().await;
 }
 
 #[wasm_bindgen_test]
-async fn a_page_without_a_platform_looks_for_none() {
-    let window = JsValue::from(web_sys::window().unwrap());
-    let trap = Override::of(&window, "API", |_| JsValue::from_str("not an object"));
-    let root = web_sys::window()
-        .unwrap()
-        .document()
-        .unwrap()
-        .document_element()
-        .unwrap();
+async fn standalone_app_does_not_look_for_platform() {
+    let window = JsValue::from(window());
+    let invalid_api = Override::new(&window, "API", |_| JsValue::from_str("not an object"));
+    let root = root_element();
     root.remove_attribute("data-platform").unwrap();
     platform::connect_first(
-        |_, _| panic!("nothing is fetched"),
+        |_, _| panic!("nothing should be fetched"),
         || browser::mark_root("drawn", "yes"),
     );
     assert_eq!(browser::root_mark("drawn").as_deref(), Some("yes"));
-    drop(trap);
+    drop(invalid_api);
 }

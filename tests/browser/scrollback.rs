@@ -1,5 +1,4 @@
-//! What a long session costs: the document and the memory do not grow with every command, and undo restores the screens
-//! nevertheless.
+//! Long sessions: the DOM and memory use stay bounded, and undo still restores earlier screens.
 
 use std::rc::{Rc, Weak};
 
@@ -15,80 +14,87 @@ use hsm_dojo::{
 use wasm_bindgen_test::wasm_bindgen_test;
 use yew::Reducible;
 
-use crate::test_page::{CMU, TestPage, until, until_drawn};
+use crate::support::{CMU, TestPage, document, wait_for_render, wait_until};
 
-/// Pastes commands and waits until all are done.
-async fn paste(page: &TestPage, lines: &str) {
+/// Pastes commands into the terminal and waits for all of them to finish.
+async fn paste_and_wait(page: &TestPage, lines: &str) {
     page.paste(lines);
-    until_drawn().await;
-    until("an end", || {
+    wait_for_render().await;
+    wait_until("the pasted commands to finish", || {
         page.is_ready() && page.text("[aria-label='Queued lines']").is_empty()
     })
     .await;
 }
 
-fn elements() -> u32 {
-    web_sys::window()
-        .unwrap()
-        .document()
-        .unwrap()
+fn output_element_count() -> u32 {
+    document()
         .query_selector_all("[role='log'] *")
         .unwrap()
         .length()
 }
 
 #[wasm_bindgen_test]
-async fn a_command_far_up_is_text_and_not_elements() {
+async fn old_output_collapses_to_plain_text() {
     let page = TestPage::fresh("#/sandbox?preset=single").await;
-    paste(&page, &"pwd\n".repeat(500)).await;
-    let (early, before) = (page.output(), elements());
-    paste(&page, &"pwd\n".repeat(1_000)).await;
+    paste_and_wait(&page, &"pwd\n".repeat(500)).await;
+    let early_output = page.output();
+    let early_count = output_element_count();
+    paste_and_wait(&page, &"pwd\n".repeat(1_000)).await;
     assert!(
-        elements() < before + 500,
-        "1,000 more commands made {} elements of {before}",
-        elements()
+        output_element_count() < early_count + 500,
+        "1,000 more commands grew the output from {early_count} to {} elements",
+        output_element_count()
     );
+
     let output = page.output();
-    assert!(output.starts_with(&early), "nothing is lost");
+    assert!(
+        output.starts_with(&early_output),
+        "earlier output should be intact"
+    );
     assert_eq!(output.lines().count(), 3_000);
-    let silent = page
+
+    let muted_region = page
         .get("[role='log'] .piece")
         .closest("[aria-live='off']")
         .unwrap();
-    assert!(silent.is_some(), "it was read out before");
+    assert!(
+        muted_region.is_some(),
+        "screen readers shouldn't announce old output again"
+    );
 }
 
 #[wasm_bindgen_test]
-async fn every_undo_and_redo_shows_the_screen_of_that_time() {
+async fn undo_and_redo_restore_screen_at_every_step() {
     let page = TestPage::fresh("#/sandbox?preset=single").await;
     let mut screens = vec![page.output()];
     for line in ["pwd", "clear", "ls /opt", "clear", CMU, "listUsers", "quit"] {
         page.submit(line).await;
         screens.push(page.output());
     }
-    page.press("Start over").await;
+
+    page.click("Start over").await;
     screens.push(page.output());
     let steps = screens.len() - 1;
     for _ in 0..2 {
         for step in (0..steps).rev() {
-            page.press("Undo").await;
+            page.click("Undo").await;
             assert_eq!(page.output(), screens[step], "undone to {step}");
         }
         for (step, screen) in screens.iter().enumerate().skip(1) {
-            page.press("Redo").await;
+            page.click("Redo").await;
             assert_eq!(page.output(), *screen, "redone to {step}");
         }
     }
 }
 
-/// The state of a lab page, without the page.
-struct Work(Rc<Model>);
+/// A lab page's model, driven directly without rendering anything.
+struct HeadlessLab(Rc<Model>);
 
-impl Work {
+impl HeadlessLab {
     fn start(route: &str) -> Self {
         deferred::register_deferred();
         let Route::Lab(address) = Route::parse(route) else {
-            panic!("{route} has a lab")
+            panic!("{route} isn't a lab's address")
         };
         let lab = Lab::new(address.start(1), None);
         Self(Rc::new(Model::open(
@@ -100,7 +106,7 @@ impl Work {
         )))
     }
 
-    fn act(&mut self, action: Action) {
+    fn dispatch(&mut self, action: Action) {
         let timed = TimedAction {
             micros: 0,
             terminal: FIRST_TERMINAL,
@@ -109,10 +115,11 @@ impl Work {
         self.0 = self.0.clone().reduce(timed);
     }
 
+    /// Submits a line and wakes the lab until no timers are pending.
     fn run(&mut self, line: &str) {
-        self.act(Action::Submit(vec![line.to_owned()]));
+        self.dispatch(Action::Submit(vec![line.to_owned()]));
         while self.0.micros_to_wake().is_some() {
-            self.act(Action::Wake);
+            self.dispatch(Action::Wake);
         }
     }
 
@@ -120,50 +127,59 @@ impl Work {
         &self.0.terminals()[0].screen
     }
 
-    fn last(&self) -> Weak<Block> {
+    /// Returns a weak reference to the newest output block, for checking when it's freed.
+    fn last_block(&self) -> Weak<Block> {
         Rc::downgrade(self.screen().last().unwrap())
     }
 }
 
 #[wasm_bindgen_test]
-fn no_snapshot_keeps_what_a_screen_has_dropped() {
-    let mut work = Work::start("#/sandbox?preset=big");
-    work.run(CMU);
-    work.run("listUsers");
-    let first = work.last();
-    work.run("listUsers");
+fn undo_snapshots_do_not_retain_dropped_output() {
+    let mut lab = HeadlessLab::start("#/sandbox?preset=big");
+    lab.run(CMU);
+    lab.run("listUsers");
+    let first_list = lab.last_block();
+    lab.run("listUsers");
     assert!(
-        first.upgrade().is_some(),
-        "two lists are there until the next command"
+        first_list.upgrade().is_some(),
+        "both lists should be kept until the next command"
     );
-    work.run("listUsers");
-    assert!(first.upgrade().is_none());
-    work.act(Action::UndoRedo(-3));
+
+    lab.run("listUsers");
+    assert!(first_list.upgrade().is_none());
+    lab.dispatch(Action::UndoRedo(-3));
     assert!(
-        work.screen().is_cut() && work.screen().is_empty(),
-        "what was dropped stays dropped, and the screen says so"
+        lab.screen().is_cut(),
+        "undo shouldn't restore dropped output"
     );
-    work.act(Action::UndoRedo(3));
-    assert!(work.screen().last().unwrap().lines.len() > 28_000);
+    assert!(
+        lab.screen().is_empty(),
+        "undo shouldn't restore dropped output"
+    );
+
+    lab.dispatch(Action::UndoRedo(3));
+    assert!(lab.screen().last().unwrap().lines.len() > 28_000);
 }
 
 #[wasm_bindgen_test]
-fn clearing_frees_long_output() {
+fn clearing_screen_frees_long_output() {
     for clear in [
         Action::ClearScreen,
         Action::Submit(vec!["clear".to_owned()]),
     ] {
-        let mut work = Work::start("#/sandbox?preset=big");
-        work.run(CMU);
-        work.run("listUsers");
-        let list = work.last();
-        work.run("quit");
-        work.act(clear);
-        assert!(list.upgrade().is_none() && work.screen().is_empty());
-        work.act(Action::UndoRedo(-1));
+        let mut lab = HeadlessLab::start("#/sandbox?preset=big");
+        lab.run(CMU);
+        lab.run("listUsers");
+        let list = lab.last_block();
+        lab.run("quit");
+        lab.dispatch(clear);
+        assert!(list.upgrade().is_none());
+        assert!(lab.screen().is_empty());
+
+        lab.dispatch(Action::UndoRedo(-1));
         assert!(
-            work.screen().is_cut(),
-            "an undo brings back what is not too long, and says so"
+            lab.screen().is_cut(),
+            "the restored screen should be marked as truncated"
         );
     }
 }

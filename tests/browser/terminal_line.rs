@@ -1,16 +1,19 @@
-//! The input line of a terminal and the output.
+//! The terminal's input line and output, including password masking, pasting, and reloading.
 
 use wasm_bindgen::JsCast;
 use wasm_bindgen_test::wasm_bindgen_test;
 use web_sys::HtmlElement;
 
-use crate::test_page::{CMU, CMU_PROMPT, TestPage, stored, until, until_drawn};
+use crate::support::{
+    CMU, CMU_PROMPT, TestPage, all_records, assert_contains, wait_for_render, wait_until, window,
+};
 
 #[wasm_bindgen_test]
-async fn a_line_is_answered_below_its_prompt_and_leaves_the_input() {
+async fn submitting_line_prints_output_and_clears_input() {
     let page = TestPage::fresh("#/sandbox").await;
     let prompt = page.prompt();
     assert!(prompt.ends_with("]$ "), "{prompt:?}");
+
     page.submit("ls /opt/cloudhsm").await;
     assert_eq!(
         page.output(),
@@ -21,7 +24,7 @@ async fn a_line_is_answered_below_its_prompt_and_leaves_the_input() {
 }
 
 #[wasm_bindgen_test]
-async fn every_line_is_one_element_and_copying_gives_the_exact_text() {
+async fn each_line_is_one_element_and_selects_as_exact_text() {
     let page = TestPage::fresh("#/sandbox").await;
     page.submit_all(&["pwd", CMU, "listUsers"]).await;
     let output = page.output();
@@ -30,11 +33,9 @@ async fn every_line_is_one_element_and_copying_gives_the_exact_text() {
         .query_selector_all(".line")
         .unwrap();
     assert_eq!(lines.length() as usize, output.lines().count());
-    assert!(
-        output.contains("    User Id             User Type       User Name"),
-        "{output}"
-    );
-    let selection = web_sys::window().unwrap().get_selection().unwrap().unwrap();
+    assert_contains(&output, "    User Id             User Type       User Name");
+
+    let selection = window().get_selection().unwrap().unwrap();
     selection
         .select_all_children(&page.get("[aria-label='Terminal output']"))
         .unwrap();
@@ -44,33 +45,36 @@ async fn every_line_is_one_element_and_copying_gives_the_exact_text() {
 }
 
 #[wasm_bindgen_test]
-async fn a_line_wider_than_the_input_is_shown_as_a_whole_but_never_a_hidden_entry() {
+async fn overflowing_input_is_shown_in_full_unless_it_is_a_password() {
     let page = TestPage::fresh("#/sandbox").await;
-    // From a style sheet that these tests do not load.
+    // This variable normally comes from a style sheet that the tests don't load.
     let frame: HtmlElement = page.get(".terminal").unchecked_into();
     frame.style().set_property("--space-2", "8px").unwrap();
-    let whole = || page.text(".whole");
-    page.write("ls /opt");
-    assert_eq!(whole(), "");
+    let full_line = || page.text(".whole");
+    page.set_input("ls /opt");
+    assert_eq!(full_line(), "");
     assert!(page.get(".whole").has_attribute("hidden"));
-    let long = format!("ls {}", "/opt/cloudhsm/bin ".repeat(40));
-    page.write(&long);
-    assert_eq!(whole(), long);
+
+    let long_line = format!("ls {}", "/opt/cloudhsm/bin ".repeat(40));
+    page.set_input(&long_line);
+    assert_eq!(full_line(), long_line);
     assert!(!page.get(".whole").has_attribute("hidden"));
+
     page.input().set_selection_range(3, 7).unwrap();
-    until("the selection in it", || {
+    wait_until("the selection to be mirrored in the full line", || {
         page.text(".whole > :nth-child(2)") == "/opt"
     })
     .await;
-    page.submit(&long).await;
-    assert_eq!(whole(), "");
+    page.submit(&long_line).await;
+    assert_eq!(full_line(), "");
+
     page.submit_all(&[CMU, "loginHSM PRECO admin -hpswd"]).await;
-    page.write(&"hidden-of-mine".repeat(40));
-    assert_eq!(whole(), "");
+    page.set_input(&"hidden-of-mine".repeat(40));
+    assert_eq!(full_line(), "");
 }
 
 #[wasm_bindgen_test]
-async fn after_a_reload_only_the_passwords_of_a_tool_are_masked() {
+async fn reload_masks_only_passwords_entered_in_tool() {
     let page = TestPage::fresh("#/sandbox").await;
     let lines = [
         "y",
@@ -98,21 +102,19 @@ async fn after_a_reload_only_the_passwords_of_a_tool_are_masked() {
 }
 
 #[wasm_bindgen_test]
-async fn a_started_hidden_entry_is_removed_with_its_prompt() {
+async fn undo_discards_partly_typed_password() {
     let page = TestPage::fresh("#/sandbox").await;
     page.submit_all(&[CMU, "loginHSM PRECO admin -hpswd"]).await;
-    page.write("half-a-password");
-    page.press("Undo").await;
-    until_drawn().await;
-    assert_eq!(
-        (page.input().type_(), page.input().value()),
-        ("text".into(), String::new())
-    );
+    page.set_input("half-a-password");
+    page.click("Undo").await;
+    wait_for_render().await;
+    assert_eq!(page.input().type_(), "text");
+    assert_eq!(page.input().value(), "");
     page.close().await;
 }
 
 #[wasm_bindgen_test]
-async fn a_hidden_entry_is_masked_and_leaves_no_trace() {
+async fn password_prompt_masks_input_and_leaves_no_trace() {
     let page = TestPage::fresh("#/sandbox").await;
     page.submit_all(&[CMU, "loginHSM PRECO admin -hpswd"]).await;
     let input = page.input();
@@ -121,35 +123,38 @@ async fn a_hidden_entry_is_masked_and_leaves_no_trace() {
         page.prompt(),
         "Enter password:".to_owned() + &page.prompt()["Enter password:".len()..]
     );
+
     page.submit("password-of-mine").await;
     assert_eq!(input.type_(), "text");
     assert!(
         input.is_same_node(Some(&page.input())),
-        "one input for every prompt"
+        "every prompt should reuse the same input element"
     );
-    page.key("ArrowUp");
-    until_drawn().await;
-    assert!(!page.everything().contains("password-of-mine"));
+
+    page.press_key("ArrowUp");
+    wait_for_render().await;
+    assert!(!page.html_and_input().contains("password-of-mine"));
+
     page.close().await;
     assert!(
-        stored()
+        all_records()
             .iter()
             .all(|(_, text)| !text.contains("password-of-mine"))
     );
 }
 
 #[wasm_bindgen_test]
-async fn no_password_of_a_tool_reaches_the_storage() {
+async fn cmu_passwords_are_never_stored() {
     let page = TestPage::fresh("#/lesson/activate-linux").await;
-    page.press("Connect to the client instance").await;
-    let typed = [
+    page.click("Connect to the client instance").await;
+    let lines = [
         CMU,
         "loginHMS PRECO admin slip-of-mine",
         "loginHSM PRECO admin password",
         "changePswd PRECO admin choice-of-mine",
         "y",
     ];
-    page.submit_all(&typed).await;
+    page.submit_all(&lines).await;
     page.submit_all(&[
         "changePswd CO admin -hpswd",
         "hidden-of-mine",
@@ -157,20 +162,20 @@ async fn no_password_of_a_tool_reaches_the_storage() {
         "y",
     ])
     .await;
-    page.write("draft-of-mine");
+    page.set_input("draft-of-mine");
     assert!(
         page.output().contains("choice-of-mine"),
-        "the terminal shows what the real one would"
+        "the password should be visible, as in a real terminal"
     );
+
     let page = page.reload().await;
-    assert!(
-        page.output().contains("changePswd PRECO admin ********"),
-        "{}",
-        page.output()
-    );
+    assert_contains(&page.output(), "changePswd PRECO admin ********");
     page.close().await;
-    let stored = stored();
-    assert!(stored.len() >= 3, "progress, lab and screen");
+    let records = all_records();
+    assert!(
+        records.len() >= 3,
+        "expected progress, lab, and screen records"
+    );
     for secret in [
         "slip-of-mine",
         "choice-of-mine",
@@ -178,71 +183,67 @@ async fn no_password_of_a_tool_reaches_the_storage() {
         "draft-of-mine",
     ] {
         assert!(
-            stored.iter().all(|(_, text)| !text.contains(secret)),
+            records.iter().all(|(_, text)| !text.contains(secret)),
             "{secret}"
         );
     }
 }
 
 #[wasm_bindgen_test]
-async fn characters_that_change_the_direction_are_shown_and_not_obeyed() {
+async fn bidi_characters_are_escaped() {
     let page = TestPage::fresh("#/sandbox").await;
-    page.write("cat \u{202e}txt.x");
+    page.set_input("cat \u{202e}txt.x");
     assert_eq!(
         page.text(".whole"),
         "cat <U+202E>txt.x",
-        "while it is typed"
+        "the character should be escaped while it's being typed"
     );
+
     page.submit("cat \u{202e}txt.x").await;
-    let shown = "cat: <U+202E>txt.x: No such file";
-    assert!(page.output().contains(shown), "{}", page.output());
+    let expected = "cat: <U+202E>txt.x: No such file";
+    assert_contains(&page.output(), expected);
 }
 
 #[wasm_bindgen_test]
-async fn while_a_program_is_busy_there_is_no_prompt_and_lines_wait() {
+async fn lines_are_queued_while_program_is_busy() {
     let page = TestPage::fresh("#/sandbox").await;
-    page.write(CMU);
-    page.key("Enter");
-    until_drawn().await;
+    page.set_input(CMU);
+    page.press_key("Enter");
+    wait_for_render().await;
     assert!(!page.is_ready());
-    page.write("listUsers");
-    page.key("Enter");
-    page.write("help");
-    until("the utility's answer", || {
+
+    page.set_input("listUsers");
+    page.press_key("Enter");
+    page.set_input("help");
+    wait_until("CMU's output", || {
         page.output().contains("Number of users found:2")
     })
     .await;
-    assert_eq!(
-        (page.prompt().as_str(), page.input().value().as_str()),
-        (CMU_PROMPT, "help")
-    );
+    assert_eq!(page.prompt(), CMU_PROMPT);
+    assert_eq!(page.input().value(), "help");
 }
 
 #[wasm_bindgen_test]
-async fn pasted_lines_are_submitted_one_by_one_and_the_rest_stays() {
+async fn paste_submits_complete_lines_and_keeps_remainder() {
     let page = TestPage::fresh("#/sandbox").await;
-    page.write("p");
+    page.set_input("p");
     assert!(
         page.paste("one line"),
-        "a single line is the browser's business"
+        "pasting a single line should be left to the browser"
     );
     assert!(!page.paste(&format!("wd\r\n{CMU}\nlistUsers\nlogin")));
-    until("the last line", || {
+    wait_until("the last line", || {
         page.output().contains("Number of users found:2")
     })
     .await;
-    assert!(
-        page.output().contains("$ pwd\n/home/ec2-user\n"),
-        "{}",
-        page.output()
-    );
+    assert_contains(&page.output(), "$ pwd\n/home/ec2-user\n");
     assert_eq!(page.input().value(), "login");
 }
 
 #[wasm_bindgen_test]
-async fn a_reload_at_any_prompt_continues_there() {
+async fn reload_resumes_at_any_prompt() {
     let mut page = TestPage::fresh("#/sandbox").await;
-    let asking = [
+    let lines = [
         "pwd",
         CMU,
         "loginHSM PRECO admin password",
@@ -252,15 +253,15 @@ async fn a_reload_at_any_prompt_continues_there() {
         "maybe",
         "y",
     ];
-    for line in asking {
+
+    for line in lines {
         page.submit(line).await;
-        let (prompt, kind, output) = (page.prompt(), page.input().type_(), page.output());
+        let prompt = page.prompt();
+        let input_type = page.input().type_();
+        let output = page.output();
         page = page.reload().await;
-        assert_eq!(
-            (page.prompt(), page.input().type_()),
-            (prompt, kind),
-            "{line}"
-        );
+        assert_eq!(page.prompt(), prompt, "{line}");
+        assert_eq!(page.input().type_(), input_type, "{line}");
         assert_eq!(
             page.output(),
             output.replace("admin password", "admin ********"),
@@ -270,32 +271,32 @@ async fn a_reload_at_any_prompt_continues_there() {
 }
 
 #[wasm_bindgen_test]
-async fn a_reload_while_a_program_is_busy_lets_it_finish() {
+async fn busy_program_finishes_after_reload() {
     let page = TestPage::fresh("#/sandbox").await;
-    page.write(CMU);
-    page.key("Enter");
-    until_drawn().await;
+    page.set_input(CMU);
+    page.press_key("Enter");
+    wait_for_render().await;
     assert!(!page.is_ready());
     let page = page.reload().await;
-    until("the utility's prompt", || page.prompt() == CMU_PROMPT).await;
+    wait_until("CMU's prompt", || page.prompt() == CMU_PROMPT).await;
 }
 
 #[wasm_bindgen_test]
-async fn very_long_lines_and_control_characters_are_handled() {
+async fn handles_very_long_lines_and_control_characters() {
     let page = TestPage::fresh("#/sandbox").await;
     page.submit(&"x".repeat(1_000_000)).await;
-    assert!(page.notes().contains("4095"), "{}", page.notes());
+    assert_contains(&page.notes(), "4095");
     page.submit("echo \u{1b}[31m\u{7} <b>bold</b>").await;
-    assert!(page.output().contains("^[[31m^G <b>bold</b>"));
+    assert_contains(&page.output(), "^[[31m^G <b>bold</b>");
     assert!(page.find("[aria-label='Terminal output'] b").is_none());
 }
 
 #[wasm_bindgen_test]
-async fn after_a_reload_the_shell_recalls_its_lines() {
+async fn shell_history_survives_reload() {
     let page = TestPage::fresh("#/sandbox").await;
     page.submit("echo Harbour-Lamp9").await;
     let page = page.reload().await;
-    page.key("ArrowUp");
-    until_drawn().await;
+    page.press_key("ArrowUp");
+    wait_for_render().await;
     assert_eq!(page.input().value(), "echo Harbour-Lamp9");
 }

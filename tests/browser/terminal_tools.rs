@@ -1,4 +1,5 @@
-//! Several terminals, undo of screens, search, long output, earlier lines, and text sizes.
+//! Terminal features beyond the input line: multiple terminals, undo, search, long output, touch
+//! keys, and the pager.
 
 use hsm_dojo::web::browser;
 use wasm_bindgen::JsCast;
@@ -8,38 +9,23 @@ use web_sys::{
     HtmlTextAreaElement,
 };
 
-use crate::test_page::{CLI, CMU, TestPage, enter, record, until, until_drawn};
+use crate::support::{
+    CLI, CMU, TestPage, assert_contains, enter_line, fire_event, focused_id, read_record,
+    wait_for_render, wait_until, window,
+};
 
-fn field(page: &TestPage, name: &str) -> HtmlInputElement {
+fn labeled_input(page: &TestPage, name: &str) -> HtmlInputElement {
     page.get(&format!("[aria-label='{name}']"))
         .dyn_into()
         .unwrap()
 }
 
-async fn press_named(page: &TestPage, name: &str) {
-    page.get(&format!("[aria-label='{name}']"))
-        .dyn_into::<HtmlElement>()
-        .unwrap()
-        .click();
-    until_drawn().await;
-}
-
-fn focused() -> String {
-    web_sys::window()
-        .unwrap()
-        .document()
-        .unwrap()
-        .active_element()
-        .unwrap()
-        .id()
-}
-
-/// Types into the second terminal and waits until it has answered.
-async fn submit_second(page: &TestPage, line: &str) {
-    let input = field(page, "Terminal 2 input");
-    enter(&input, line);
-    until_drawn().await;
-    until(line, || {
+/// Enters a line in the second terminal and waits for its next prompt.
+async fn submit_in_second(page: &TestPage, line: &str) {
+    let input = labeled_input(page, "Terminal 2 input");
+    enter_line(&input, line);
+    wait_for_render().await;
+    wait_until(line, || {
         page.get("[aria-label='Terminal 2']")
             .get_attribute("data-busy")
             .as_deref()
@@ -49,61 +35,62 @@ async fn submit_second(page: &TestPage, line: &str) {
 }
 
 #[wasm_bindgen_test]
-async fn another_terminal_has_its_own_session_in_the_same_world() {
+async fn second_terminal_has_own_session_in_same_lab() {
     let page = TestPage::fresh("#/sandbox?preset=single").await;
     page.submit_all(&[CMU, "loginHSM CO admin co12345"]).await;
-    page.write("half a li");
-    press_named(&page, "Open another terminal").await;
+    page.set_input("half a li");
+    page.click_labeled("Open another terminal").await;
     assert!(page.get("[aria-label='Terminal']").has_attribute("hidden"));
-    submit_second(&page, CMU).await;
-    submit_second(&page, "changePswd CO admin other-one").await;
-    submit_second(&page, "y").await;
+
+    submit_in_second(&page, CMU).await;
+    submit_in_second(&page, "changePswd CO admin other-one").await;
+    submit_in_second(&page, "y").await;
     let second = page.text("[aria-label='Terminal 2 output']");
     assert!(
         second.contains("changePswd failed"),
-        "nobody is logged in on this session: {second}"
+        "the second session shouldn't be logged in: {second}"
     );
-    submit_second(&page, "A").await;
+
+    submit_in_second(&page, "A").await;
     assert!(
         !page.output().contains("changePswd"),
-        "each terminal has its own screen"
+        "each terminal should have its own screen"
     );
-    page.press("Client instance").await;
+
+    page.click("Client instance").await;
     assert_eq!(
         page.input().value(),
         "half a li",
-        "what was half typed is still there"
+        "the draft should survive switching terminals"
     );
+
     page.submit("changePswd CO admin other-one").await;
     page.submit("y").await;
-    assert!(
-        page.output()
-            .contains("changePswd success on server 0(10.0.2.9)"),
-        "{}",
-        page.output()
-    );
+    assert_contains(&page.output(), "changePswd success on server 0(10.0.2.9)");
+
     let page = page.reload().await;
-    assert!(
-        page.text("[aria-label='Terminal 2 output']")
-            .contains("changePswd failed")
+    assert_contains(
+        &page.text("[aria-label='Terminal 2 output']"),
+        "changePswd failed",
     );
-    press_named(&page, "Close terminal 2").await;
+
+    page.click_labeled("Close terminal 2").await;
     assert!(page.find("[aria-label='Terminal 2']").is_none());
     page.close().await;
     assert!(
-        !record("hsm-dojo.1.lab.sandbox.single.linux")
+        !read_record("hsm-dojo.1.lab.sandbox.single.linux")
             .unwrap()
             .contains("\"2\":"),
-        "its session is gone"
+        "the closed terminal's session shouldn't be saved"
     );
 }
 
 #[wasm_bindgen_test]
-async fn exit_in_another_terminal_closes_it() {
+async fn exit_closes_second_terminal() {
     let page = TestPage::fresh("#/sandbox").await;
-    press_named(&page, "Open another terminal").await;
-    enter(&field(&page, "Terminal 2 input"), "exit");
-    until("one terminal", || {
+    page.click_labeled("Open another terminal").await;
+    enter_line(&labeled_input(&page, "Terminal 2 input"), "exit");
+    wait_until("the second terminal to close", || {
         page.find("[aria-label='Terminal 2']").is_none()
     })
     .await;
@@ -111,94 +98,106 @@ async fn exit_in_another_terminal_closes_it() {
 }
 
 #[wasm_bindgen_test]
-async fn the_terminal_that_is_shown_has_the_focus() {
+async fn visible_terminal_has_focus() {
     let page = TestPage::fresh("#/sandbox").await;
-    press_named(&page, "Open another terminal").await;
-    assert_eq!(focused(), "terminal-2-input");
-    page.press("Client instance").await;
-    assert_eq!(focused(), "terminal-1-input");
+    page.click_labeled("Open another terminal").await;
+    assert_eq!(focused_id(), "terminal-2-input");
+
+    page.click("Client instance").await;
+    assert_eq!(focused_id(), "terminal-1-input");
     let close: HtmlElement = page.get("[aria-label='Close terminal 2']").unchecked_into();
     close.focus().unwrap();
     close.click();
-    until_drawn().await;
-    assert_eq!(focused(), "terminal-1-input");
+    wait_for_render().await;
+    assert_eq!(focused_id(), "terminal-1-input");
 }
 
 #[wasm_bindgen_test]
-async fn only_the_terminal_that_is_shown_is_searched() {
+async fn search_applies_only_to_visible_terminal() {
     let page = TestPage::fresh("#/sandbox").await;
-    page.press("Search").await;
-    press_named(&page, "Open another terminal").await;
+    page.click("Search").await;
+    page.click_labeled("Open another terminal").await;
     assert!(page.find("[aria-label='Search for']").is_none());
-    page.get("[aria-label='Terminal 2'] .terminal-tools button:nth-of-type(3)")
-        .unchecked_into::<HtmlElement>()
-        .click();
-    until_drawn().await;
-    assert_eq!(focused(), "terminal-2-find");
+    page.click_element("[aria-label='Terminal 2'] .terminal-tools button:nth-of-type(3)")
+        .await;
+    assert_eq!(focused_id(), "terminal-2-find");
 }
 
 #[wasm_bindgen_test]
-async fn undo_and_redo_restore_the_screens() {
+async fn undo_and_redo_restore_screens() {
     let page = TestPage::fresh("#/sandbox").await;
     page.submit("pwd").await;
     let before = page.output();
     page.submit("ls /opt").await;
     let after = page.output();
-    page.press("Undo").await;
+    page.click("Undo").await;
     assert_eq!(page.output(), before);
-    page.press("Redo").await;
+
+    page.click("Redo").await;
     assert_eq!(page.output(), after);
     let page = page.reload().await;
-    page.press("Undo").await;
-    page.press("Undo").await;
+    page.click("Undo").await;
+    page.click("Undo").await;
     assert!(
         page.notes().contains("Undone: pwd"),
-        "steps from before the reload: {}",
+        "undo should reach commands from before the reload: {}",
         page.notes()
     );
 }
 
 #[wasm_bindgen_test]
-async fn undo_and_redo_restore_the_screens_of_an_earlier_visit() {
+async fn undo_and_redo_restore_screens_after_reload() {
     let page = TestPage::fresh("#/sandbox").await;
     page.submit("pwd").await;
-    let one = page.output();
+    let after_first = page.output();
     page.submit_all(&["ls /opt", CMU, "loginHSM PRECO admin pass-word"])
         .await;
     let page = page.reload().await;
-    let four = page.output();
-    assert!(four.contains("loginHSM PRECO admin ********"));
+    let after_last = page.output();
+    assert_contains(&after_last, "loginHSM PRECO admin ********");
+
     for _ in 0..3 {
-        page.press("Undo").await;
+        page.click("Undo").await;
     }
-    assert_eq!(page.output(), one, "what was taken back is gone");
+    assert_eq!(
+        page.output(),
+        after_first,
+        "undone output should be removed"
+    );
+
     let page = page.reload().await;
-    assert_eq!(page.output(), one);
+    assert_eq!(page.output(), after_first);
     for _ in 0..3 {
-        page.press("Redo").await;
+        page.click("Redo").await;
     }
-    assert_eq!(page.output(), four, "and comes back after another visit");
+    assert_eq!(
+        page.output(),
+        after_last,
+        "redo should restore the output after a reload"
+    );
+
     page.close().await;
     assert!(
-        record("hsm-dojo.1.screen.sandbox.activation.linux")
+        read_record("hsm-dojo.1.screen.sandbox.activation.linux")
             .is_some_and(|text| !text.contains("pass-word"))
     );
 }
 
 #[wasm_bindgen_test]
-async fn the_terminal_that_was_shown_is_shown_after_a_reload() {
+async fn selected_terminal_survives_reload() {
     let page = TestPage::fresh("#/sandbox?preset=single").await;
-    press_named(&page, "Open another terminal").await;
-    submit_second(&page, CMU).await;
-    submit_second(&page, "loginHSM CO admin -hpswd").await;
+    page.click_labeled("Open another terminal").await;
+    submit_in_second(&page, CMU).await;
+    submit_in_second(&page, "loginHSM CO admin -hpswd").await;
     let page = page.reload().await;
     assert!(
         !page
             .get("[aria-label='Terminal 2']")
             .has_attribute("hidden")
     );
-    assert_eq!(field(&page, "Terminal 2 input").type_(), "password");
-    page.press("Client instance").await;
+    assert_eq!(labeled_input(&page, "Terminal 2 input").type_(), "password");
+
+    page.click("Client instance").await;
     let page = page.reload().await;
     assert!(
         page.get("[aria-label='Terminal 2']")
@@ -207,100 +206,131 @@ async fn the_terminal_that_was_shown_is_shown_after_a_reload() {
 }
 
 #[wasm_bindgen_test]
-async fn ctrl_r_finds_earlier_lines_and_does_not_run_them() {
+async fn ctrl_r_searches_history_without_running_match() {
     let page = TestPage::fresh("#/sandbox").await;
     page.submit_all(&["ls /opt", "pwd", "ls /opt/cloudhsm"])
         .await;
     let output = page.output();
-    let said = || page.text("[aria-label='History search']");
-    assert!(!page.control("r"));
-    until_drawn().await;
-    page.write("ls");
-    until_drawn().await;
-    assert_eq!(said(), "History match: ls /opt/cloudhsm");
-    page.control("r");
-    until_drawn().await;
-    assert_eq!(said(), "History match: ls /opt");
-    page.control("r");
-    until_drawn().await;
-    assert_eq!(said(), "History match: ls /opt", "the oldest one stays");
-    page.key("Enter");
-    until_drawn().await;
+    let search_status = || page.text("[aria-label='History search']");
+    assert!(!page.press_ctrl("r"));
+    wait_for_render().await;
+    page.set_input("ls");
+    wait_for_render().await;
+    assert_eq!(search_status(), "History match: ls /opt/cloudhsm");
+
+    page.press_ctrl("r");
+    wait_for_render().await;
+    assert_eq!(search_status(), "History match: ls /opt");
+
+    page.press_ctrl("r");
+    wait_for_render().await;
     assert_eq!(
-        (page.input().value(), said()),
-        ("ls /opt".into(), String::new())
+        search_status(),
+        "History match: ls /opt",
+        "the search should stop at the oldest match"
     );
-    assert_eq!(page.output(), output, "it was taken, not run");
-    page.control("r");
-    until_drawn().await;
-    page.write("nowhere");
-    until_drawn().await;
-    assert_eq!(said(), "No matches in your command history.");
-    page.key("Escape");
-    until_drawn().await;
-    assert_eq!(said(), "");
-    page.write("half");
-    page.control("r");
-    until_drawn().await;
-    page.write("opt");
-    until_drawn().await;
-    page.key("ArrowUp");
-    until_drawn().await;
+
+    page.press_key("Enter");
+    wait_for_render().await;
+    assert_eq!(page.input().value(), "ls /opt");
+    assert_eq!(search_status(), "");
     assert_eq!(
-        (page.input().value(), said()),
-        ("ls /opt/cloudhsm".into(), String::new())
+        page.output(),
+        output,
+        "the match should be inserted but not run"
     );
-    page.key("ArrowDown");
-    until_drawn().await;
-    assert_eq!(page.input().value(), "half", "the line before the search");
-    page.write("");
+
+    page.press_ctrl("r");
+    wait_for_render().await;
+    page.set_input("nowhere");
+    wait_for_render().await;
+    assert_eq!(search_status(), "No matches in your command history.");
+
+    page.press_key("Escape");
+    wait_for_render().await;
+    assert_eq!(search_status(), "");
+
+    page.set_input("half");
+    page.press_ctrl("r");
+    wait_for_render().await;
+    page.set_input("opt");
+    wait_for_render().await;
+    page.press_key("ArrowUp");
+    wait_for_render().await;
+    assert_eq!(page.input().value(), "ls /opt/cloudhsm");
+    assert_eq!(search_status(), "");
+
+    page.press_key("ArrowDown");
+    wait_for_render().await;
+    assert_eq!(
+        page.input().value(),
+        "half",
+        "the draft from before the search should be restored"
+    );
+
+    page.set_input("");
     page.submit_all(&[CMU, "loginHSM PRECO admin -hpswd"]).await;
-    page.control("r");
-    until_drawn().await;
-    assert_eq!(said(), "", "no line shows at a hidden prompt");
+    page.press_ctrl("r");
+    wait_for_render().await;
+    assert_eq!(
+        search_status(),
+        "",
+        "history search should be disabled at a password prompt"
+    );
 }
 
 #[wasm_bindgen_test]
-async fn search_goes_through_the_matches_and_wraps_around() {
+async fn search_steps_through_matches_and_wraps() {
     let page = TestPage::fresh("#/sandbox").await;
     page.submit_all(&["ls /opt/cloudhsm/etc", "ls /OPT/x"])
         .await;
-    page.press("Search").await;
-    let found = || page.text("[aria-label='Search results']");
-    let look_for = |text: &str| {
-        let input = field(&page, "Search for");
+    page.click("Search").await;
+    let match_status = || page.text("[aria-label='Search results']");
+    let search_for = |text: &str| {
+        let input = labeled_input(&page, "Search for");
         input.set_value(text);
-        let init = web_sys::EventInit::new();
-        init.set_bubbles(true);
-        input
-            .dispatch_event(&web_sys::Event::new_with_event_init_dict("input", &init).unwrap())
-            .unwrap();
+        fire_event(&input, "input");
     };
-    look_for("opt");
-    until_drawn().await;
+    search_for("opt");
+    wait_for_render().await;
     assert_eq!(
-        found(),
+        match_status(),
         "3 of 3",
-        "two lines as typed and one message, regardless of case"
+        "two commands and one error should match, ignoring case"
     );
-    press_named(&page, "Next match").await;
-    assert_eq!(found(), "1 of 3");
-    press_named(&page, "Previous match").await;
-    press_named(&page, "Previous match").await;
-    assert_eq!(found(), "2 of 3");
+
+    page.click_labeled("Next match").await;
+    assert_eq!(match_status(), "1 of 3");
+    page.click_labeled("Previous match").await;
+    page.click_labeled("Previous match").await;
+    assert_eq!(match_status(), "2 of 3");
+
     page.submit("echo opt").await;
-    press_named(&page, "Next match").await;
+    page.click_labeled("Next match").await;
     assert!(
-        found().starts_with("3 of ") && found() != "3 of 3",
-        "what came since is found too: {}",
-        found()
+        match_status().starts_with("3 of "),
+        "new output should be searched too: {}",
+        match_status()
     );
-    page.press("Search").await;
-    assert_eq!(focused(), "terminal-1-find", "it leads to the field again");
-    look_for("not there");
-    until_drawn().await;
-    assert_eq!(found(), "No matches");
-    press_named(&page, "Close search").await;
+    assert_ne!(
+        match_status(),
+        "3 of 3",
+        "new output should be searched too: {}",
+        match_status()
+    );
+
+    page.click("Search").await;
+    assert_eq!(
+        focused_id(),
+        "terminal-1-find",
+        "the Search button should refocus the search field"
+    );
+
+    search_for("not there");
+    wait_for_render().await;
+    assert_eq!(match_status(), "No matches");
+
+    page.click_labeled("Close search").await;
     assert!(page.find("[aria-label='Search for']").is_none());
 }
 
@@ -313,40 +343,45 @@ async fn long_output_is_complete_announced_once_and_opens_as_plain_text() {
     assert_eq!(
         rows,
         28 * 1_022,
-        "every user but admin and app_user has such a name"
+        "every user except admin and app_user should match"
     );
-    let said = page.text("[aria-label='Output length']");
-    let lines = output.lines().count()
-        - output
-            .find("aws-cloudhsm>listUsers")
-            .map_or(0, |at| output[..at].lines().count());
-    assert_eq!(said, format!("Command 2 printed {} lines.", lines - 1));
-    let live = page
+
+    let announcement = page.text("[aria-label='Output length']");
+    let lines_before_command = output
+        .find("aws-cloudhsm>listUsers")
+        .map_or(0, |offset| output[..offset].lines().count());
+    // The line that echoes the command isn't counted.
+    let lines_printed = output.lines().count() - lines_before_command - 1;
+    assert_eq!(
+        announcement,
+        format!("Command 2 printed {lines_printed} lines.")
+    );
+
+    let muted_region = page
         .get("[aria-label='Terminal output'] .piece")
         .closest("[aria-live='off']")
         .unwrap();
-    assert!(live.is_some(), "it is not read out line by line");
-    page.get(".open-plain")
-        .dyn_into::<HtmlElement>()
-        .unwrap()
-        .click();
-    until_drawn().await;
-    let plain: HtmlTextAreaElement = page.get("#plain-text-field").dyn_into().unwrap();
     assert!(
-        plain.value().starts_with("aws-cloudhsm>listUsers\n") && output.ends_with(&plain.value())
+        muted_region.is_some(),
+        "screen readers shouldn't announce every line"
     );
-    page.press("Close").await;
+
+    page.click_element(".open-plain").await;
+    let plain: HtmlTextAreaElement = page.get("#plain-text-field").dyn_into().unwrap();
+    assert!(plain.value().starts_with("aws-cloudhsm>listUsers\n"));
+    assert!(output.ends_with(&plain.value()));
+
+    page.click("Close").await;
     assert_eq!(plain.value(), "");
 }
 
 #[wasm_bindgen_test]
-async fn copying_gives_the_exact_characters() {
+async fn copy_preserves_exact_text() {
     let page = TestPage::fresh("#/sandbox").await;
     page.submit_all(&[CMU, "listUsers", "loginHSM PRECO admin password"])
         .await;
     let log = page.get("[aria-label='Terminal output']");
-    web_sys::window()
-        .unwrap()
+    window()
         .get_selection()
         .unwrap()
         .unwrap()
@@ -360,8 +395,8 @@ async fn copying_gives_the_exact_characters() {
     log.dispatch_event(&ClipboardEvent::new_with_event_init_dict("copy", &init).unwrap())
         .unwrap();
     assert_eq!(data.get_data("text/plain").unwrap(), page.output());
-    web_sys::window()
-        .unwrap()
+
+    window()
         .get_selection()
         .unwrap()
         .unwrap()
@@ -370,54 +405,59 @@ async fn copying_gives_the_exact_characters() {
 }
 
 #[wasm_bindgen_test]
-async fn the_page_stays_responsive_with_ten_thousand_pasted_lines() {
+async fn stays_responsive_with_ten_thousand_pasted_lines() {
     let page = TestPage::fresh("#/sandbox").await;
     page.paste(&"pwd\n".repeat(10_000));
-    until_drawn().await;
+    wait_for_render().await;
     assert!(
         page.text("[aria-label='Queued lines']")
             .ends_with("lines queued. Press Ctrl-C to discard them.")
     );
-    page.control("c");
-    until_drawn().await;
+
+    page.press_ctrl("c");
+    wait_for_render().await;
     assert_eq!(page.text("[aria-label='Queued lines']"), "");
+
     let lines = page.output().lines().count();
-    until_drawn().await;
+    wait_for_render().await;
     assert_eq!(
         page.output().lines().count(),
         lines,
-        "nothing goes on behind an interrupt"
+        "no commands should run after Ctrl-C"
     );
     assert!(lines < 20_000);
 }
 
 #[wasm_bindgen_test]
-async fn touch_keys_do_what_the_keys_do() {
+async fn touch_keys_act_like_keyboard_keys() {
     let page = TestPage::fresh("#/sandbox").await;
     page.submit("pwd").await;
-    press_named(&page, "Up: previous command").await;
+    page.click_labeled("Up: previous command").await;
     assert_eq!(page.input().value(), "pwd");
-    press_named(&page, "Hyphen").await;
-    press_named(&page, "Slash").await;
+
+    page.click_labeled("Hyphen").await;
+    page.click_labeled("Slash").await;
     assert_eq!(page.input().value(), "pwd-/");
-    page.write("ls /opt/cl");
-    press_named(&page, "Tab: autocomplete").await;
+
+    page.set_input("ls /opt/cl");
+    page.click_labeled("Tab: autocomplete").await;
     assert_eq!(page.input().value(), "ls /opt/cloudhsm/");
-    press_named(&page, "Control C: interrupt").await;
+
+    page.click_labeled("Control C: interrupt").await;
     assert_eq!(page.input().value(), "");
     assert!(page.output().ends_with("^C\n"));
 }
 
 #[wasm_bindgen_test]
-async fn undo_keeps_a_later_terminal_with_its_screen_and_draft() {
+async fn undo_keeps_newer_terminal_and_its_draft() {
     let page = TestPage::fresh("#/sandbox").await;
     page.submit("pwd").await;
-    press_named(&page, "Open another terminal").await;
-    submit_second(&page, CMU).await;
-    field(&page, "Terminal 2 input").set_value("half");
-    page.press("Undo").await;
-    page.press("Undo").await;
-    let second = field(&page, "Terminal 2 input");
+    page.click_labeled("Open another terminal").await;
+    submit_in_second(&page, CMU).await;
+    labeled_input(&page, "Terminal 2 input").set_value("half");
+    page.click("Undo").await;
+    page.click("Undo").await;
+    let second = labeled_input(&page, "Terminal 2 input");
     assert_eq!(second.value(), "half");
     assert!(
         second
@@ -426,10 +466,11 @@ async fn undo_keeps_a_later_terminal_with_its_screen_and_draft() {
             .text_content()
             .unwrap()
             .ends_with("]$ "),
-        "its shell starts again"
+        "the second terminal should be back at a shell prompt"
     );
-    enter(&second, "pwd");
-    until_drawn().await;
+
+    enter_line(&second, "pwd");
+    wait_for_render().await;
     assert!(
         page.text("[aria-label='Terminal 2 output']")
             .ends_with("/home/ec2-user\n")
@@ -437,65 +478,70 @@ async fn undo_keeps_a_later_terminal_with_its_screen_and_draft() {
 }
 
 #[wasm_bindgen_test]
-async fn undo_drops_waiting_lines() {
+async fn undo_discards_queued_lines() {
     let page = TestPage::fresh("#/sandbox").await;
     page.submit("ls /opt").await;
     page.paste(&format!("{CMU}\nls /nowhere\nls /nowhere/else\n"));
-    until_drawn().await;
-    assert!(!page.is_ready(), "the utility is connecting");
-    page.press("Undo").await;
-    until("a prompt", || page.is_ready()).await;
-    until_drawn().await;
+    wait_for_render().await;
+    assert!(!page.is_ready(), "CMU should still be connecting");
+
+    page.click("Undo").await;
+    wait_until("a prompt", || page.is_ready()).await;
+    wait_for_render().await;
     assert!(!page.output().contains("nowhere"), "{}", page.output());
     assert!(
         page.button("Redo")
             .unwrap()
             .get_attribute("disabled")
             .is_none(),
-        "redo is still there"
+        "redo should still be available"
     );
 }
 
 #[wasm_bindgen_test]
-async fn text_that_is_shown_page_by_page_takes_single_keys() {
+async fn pager_responds_to_single_keys() {
     let page = TestPage::fresh("#/sandbox").await;
     page.submit("seq 100 > n; less n").await;
-    assert!(page.input().placeholder().contains("q: quit"));
+    assert_contains(&page.input().placeholder(), "q: quit");
     assert!(page.output().ends_with("23\n"), "{}", page.output());
-    let typed = async |text: &str| {
-        page.write(text);
-        until_drawn().await;
+
+    let type_text = async |text: &str| {
+        page.set_input(text);
+        wait_for_render().await;
     };
-    typed(" ").await;
+    type_text(" ").await;
     assert!(page.output().ends_with("46\n"), "{}", page.output());
-    assert!(!page.key("ArrowDown"));
-    until_drawn().await;
+    assert!(!page.press_key("ArrowDown"));
+    wait_for_render().await;
     assert!(page.output().ends_with("46\n47\n"), "{}", page.output());
-    typed("/").await;
-    assert_eq!(page.input().value(), "/", "a search ends with Enter");
+    type_text("/").await;
+    assert_eq!(page.input().value(), "/", "a search should wait for Enter");
+
     page.submit("/^9").await;
-    assert!(page.output().contains("47\n90\n"), "{}", page.output());
-    typed("q").await;
+    assert_contains(&page.output(), "47\n90\n");
+    type_text("q").await;
+    assert_eq!(page.input().value(), "");
+    assert_eq!(page.input().placeholder(), "");
+
+    type_text("l").await;
     assert_eq!(
-        (
-            page.input().value().as_str(),
-            page.input().placeholder().as_str()
-        ),
-        ("", "")
+        page.input().value(),
+        "l",
+        "the shell should read whole lines again"
     );
-    typed("l").await;
-    assert_eq!(page.input().value(), "l", "the shell takes lines again");
-    assert!(!page.output().contains("\n:"), "the prompts are gone");
+    assert!(
+        !page.output().contains("\n:"),
+        "the pager's prompts shouldn't stay in the output"
+    );
 }
 
 #[wasm_bindgen_test]
-async fn a_password_that_an_error_repeats_looks_like_other_output() {
+async fn password_repeated_in_error_is_styled_as_output() {
     let page = TestPage::fresh("#/sandbox").await;
     browser::set_root_style("chalk-typed", "red");
     page.submit_all(&[CLI, "cluster activate Harbor4821"]).await;
     let is_red = |selector: &str| {
-        let style = web_sys::window()
-            .unwrap()
+        let style = window()
             .get_computed_style(&page.get(selector))
             .unwrap()
             .unwrap();
@@ -503,5 +549,6 @@ async fn a_password_that_an_error_repeats_looks_like_other_output() {
     };
     assert!(is_red(".line > .prompt ~ .secret"));
     assert!(!is_red(".line:not(:has(.prompt)) > .secret"));
+
     browser::set_root_style("chalk-typed", "");
 }

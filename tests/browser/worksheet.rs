@@ -1,4 +1,4 @@
-//! The password worksheet: the links to it, its file, and that the app never stores it.
+//! The password worksheet: the links to it, its download, and keeping its contents out of storage.
 
 use js_sys::{Function, Reflect};
 use wasm_bindgen::{JsCast, JsValue};
@@ -6,7 +6,7 @@ use wasm_bindgen_futures::JsFuture;
 use wasm_bindgen_test::wasm_bindgen_test;
 use web_sys::{Blob, HtmlInputElement};
 
-use crate::test_page::{CMU, Override, TestPage, stored, until_drawn};
+use crate::support::{CMU, Override, TestPage, all_records, assert_contains, wait_for_render};
 
 const ADDRESS: &str = "#/worksheet?cluster-abc2defghij";
 
@@ -15,56 +15,64 @@ fn field(page: &TestPage, id: &str) -> HtmlInputElement {
 }
 
 #[wasm_bindgen_test]
-async fn the_step_the_result_and_the_first_page_link_to_the_worksheet() {
+async fn step_result_and_home_page_link_to_worksheet() {
     let page = TestPage::fresh("#/lesson/activate-linux").await;
-    page.press("Connect to the client instance").await;
+    page.click("Connect to the client instance").await;
     page.submit_all(&[CMU, "loginHSM PRECO admin password"])
         .await;
     let link = page.get(".current-step a").get_attribute("href").unwrap();
-    assert_eq!(link, "#/worksheet", "the invented cluster is not filled in");
+    assert_eq!(
+        link, "#/worksheet",
+        "the link shouldn't include the simulated cluster's ID"
+    );
+
     page.submit_all(&["changePswd PRECO admin new-one-1", "y", "quit"])
         .await;
     assert!(
         page.find(&format!("[aria-label='Lesson result'] a[href='{link}']"))
             .is_some()
     );
+
     page.close().await;
     let home = TestPage::open("#/").await;
     assert!(home.find("a[href='#/worksheet']").is_some());
 }
 
 #[wasm_bindgen_test]
-async fn the_texts_of_the_worksheet_are_not_stored() {
+async fn field_values_are_not_stored() {
     let page = TestPage::fresh(ADDRESS).await;
     assert_eq!(field(&page, "sheet-cluster").value(), "cluster-abc2defghij");
     assert_eq!(field(&page, "sheet-name").value(), "admin");
-    let before = stored();
+
+    let before = all_records();
     field(&page, "sheet-holder").set_value("Ada");
-    until_drawn().await;
-    assert_eq!(stored(), before);
+    wait_for_render().await;
+    assert_eq!(all_records(), before);
     assert!(page.find("main form[autocomplete='off'] input").is_some());
-    let kept =
+
+    let autofillable =
         "main input[name], main input[type='password'], main input:not([autocomplete='off'])";
     assert!(
-        page.find(kept).is_none(),
-        "no field that a browser would fill in or keep"
+        page.find(autofillable).is_none(),
+        "the browser shouldn't autofill or remember any field"
     );
+
     let page = page.reload().await;
     assert_eq!(field(&page, "sheet-holder").value(), "");
-    assert_eq!(stored(), before);
+    assert_eq!(all_records(), before);
 }
 
 #[wasm_bindgen_test]
-async fn the_file_has_every_field_and_no_password() {
+async fn download_has_every_field_and_blank_password() {
     let page = TestPage::fresh(ADDRESS).await;
     field(&page, "sheet-holder").set_value("Ada");
     let global = js_sys::global();
     let url = Reflect::get(&global, &JsValue::from_str("URL")).unwrap();
-    let caught = Override::of(&url, "createObjectURL", |_| {
+    let capture_blob = Override::new(&url, "createObjectURL", |_| {
         Function::new_with_args("blob", "globalThis.caught = blob; return '#/worksheet';").into()
     });
-    page.press("Download as text").await;
-    drop(caught);
+    page.click("Download as text").await;
+    drop(capture_blob);
     let blob: Blob = Reflect::get(&global, &JsValue::from_str("caught"))
         .unwrap()
         .unchecked_into();
@@ -73,11 +81,8 @@ async fn the_file_has_every_field_and_no_password() {
         .unwrap()
         .as_string()
         .unwrap();
-    assert!(
-        text.contains("Cluster:\n    cluster-abc2defghij\n"),
-        "{text}"
-    );
-    assert!(text.contains("Password custodian:\n    Ada\n"), "{text}");
+    assert_contains(&text, "Cluster:\n    cluster-abc2defghij\n");
+    assert_contains(&text, "Password custodian:\n    Ada\n");
     assert!(
         text.ends_with(
             "Password (write by hand):\n    ________________________________________\n\n"

@@ -1,0 +1,68 @@
+//! The cluster panel's Commands tab.
+
+use wasm_bindgen_test::wasm_bindgen_test;
+
+use crate::support::{CLI, CMU, TestPage, set_field, wait_for_render};
+
+const SANDBOX: &str = "#/sandbox?preset=activation";
+
+#[wasm_bindgen_test]
+async fn command_can_be_searched_and_inserted_into_terminal() {
+    let page = TestPage::fresh(SANDBOX).await;
+    page.submit(CMU).await;
+    page.click("Commands").await;
+    assert_eq!(
+        page.get("#panel-commands")
+            .query_selector_all(".command")
+            .unwrap()
+            .length(),
+        29
+    );
+
+    set_field(&page, "[aria-label='Search commands']", "LOGOUT");
+    wait_for_render().await;
+    assert_eq!(page.text("#panel-commands h3"), "logoutHSM");
+
+    page.click_in_panel("commands", "Insert").await;
+    assert_eq!(page.input().value(), "logoutHSM ");
+    assert!(
+        !page.output().contains("logoutHSM"),
+        "the command should be inserted but not run"
+    );
+}
+
+#[wasm_bindgen_test]
+async fn commands_tab_follows_running_tool_unless_overridden() {
+    let page = TestPage::fresh(SANDBOX).await;
+    page.click("Commands").await;
+    let first_command = || page.text("#panel-commands h3");
+    let selected_tool = || page.text("#panel-commands [aria-pressed='true']");
+    assert_eq!(first_command(), "cluster activate [--password <PASSWORD>]");
+    assert_eq!(selected_tool(), "CloudHSM CLI");
+
+    page.submit(CMU).await;
+    assert!(first_command().starts_with("help"));
+    assert_eq!(selected_tool(), "CMU");
+
+    page.click("CloudHSM CLI").await;
+    assert_eq!(selected_tool(), "CloudHSM CLI");
+    page.submit_all(&["quit", CLI]).await;
+    page.click_in_panel("commands", "CMU").await;
+    assert_eq!(selected_tool(), "CMU");
+
+    page.submit("quit").await;
+    assert_eq!(
+        selected_tool(),
+        "CloudHSM CLI",
+        "the selection should reset when the running program changes"
+    );
+
+    page.close().await;
+    let lesson = TestPage::fresh("#/lesson/users").await;
+    lesson.click("Commands").await;
+    assert!(
+        lesson.find("#panel-commands [aria-pressed]").is_none(),
+        "only CMU is installed"
+    );
+    assert!(lesson.text("#panel-commands h3").starts_with("help"));
+}

@@ -1,0 +1,200 @@
+//! Exams from start to submission, and the attempts that a result file records.
+
+use hsm_dojo::{
+    lab::Done,
+    web::{browser, settings::import_text},
+};
+use wasm_bindgen_test::wasm_bindgen_test;
+
+use crate::support::{
+    CMU, TestPage, accept_confirmations, all_records, assert_contains, download, download_result,
+    fail_writes_if, read_record, wait_for_lab, wait_for_text, wait_until, write_from_other_tab,
+};
+
+const ID: &str = "activate-linux";
+const LESSON: &str = "#/lesson/activate-linux";
+const EXAM: &str = "#/lesson/activate-linux?exam=30";
+const EXAM_SESSION: &str = "hsm-dojo.1.exam.exam-30.activate-linux";
+const CONNECT: &str = "Connect to the client instance";
+
+#[wasm_bindgen_test]
+async fn attempts_survive_starting_over_and_importing_older_files() {
+    let page = TestPage::fresh(LESSON).await;
+    page.click(CONNECT).await;
+    let lab = download(&page, "Export this lab").await;
+    let everything = download(&page, "Export everything").await;
+    page.click("Hint").await;
+    page.click("Start over").await;
+    let page = page.reload().await;
+    page.submit_all(&["pwd", "ls"]).await;
+
+    for file in [&everything, &lab] {
+        import_text(file).unwrap();
+    }
+
+    let page = page.reload().await;
+    page.submit("pwd").await;
+    let (result, _) = download_result(&page, ID, "Ann").await;
+
+    // Each attempt's hint count, command count, and whether its recording starts with a gap.
+    let summarize = |entry: &hsm_dojo::results::Entry| {
+        (
+            entry.claim.hints,
+            entry.claim.commands,
+            entry.inputs[0].input == Done::Gap,
+        )
+    };
+    assert_eq!(
+        result.attempts.iter().map(summarize).collect::<Vec<_>>(),
+        [(1, 0, false), (0, 1, false), (0, 2, false)]
+    );
+    assert_contains(&page.text("main"), "Attempt 2: 1 of 5 steps");
+}
+
+#[wasm_bindgen_test]
+async fn exported_lab_carries_attempt_to_another_browser() {
+    let page = TestPage::fresh(LESSON).await;
+    page.submit("pwd").await;
+    let file = download(&page, "Export this lab").await;
+    page.close().await;
+    let page = TestPage::fresh("#/").await;
+    import_text(&file).unwrap();
+    wait_for_lab(&page).await;
+    page.submit("ls").await;
+    let (result, _) = download_result(&page, ID, "Ann").await;
+    assert_eq!(result.attempts.len(), 1);
+    assert_eq!(result.attempts[0].claim.commands, 2);
+    assert_eq!(result.attempts[0].inputs.len(), 2);
+}
+
+#[wasm_bindgen_test]
+async fn result_requires_attempt_and_name() {
+    let page = TestPage::fresh("#/result/users").await;
+    assert_eq!(page.text("h1"), "No result yet");
+    browser::go(LESSON);
+    wait_for_lab(&page).await;
+    page.submit("pwd").await;
+    browser::go("#/result/activate-linux");
+    wait_for_text(&page, "Your name").await;
+
+    page.click("Download result").await;
+    wait_for_text(&page, "Enter your name first.").await;
+}
+
+#[wasm_bindgen_test]
+async fn exam_is_timed_disables_help_and_cannot_be_retaken() {
+    let _confirm = accept_confirmations();
+    let page = TestPage::fresh(LESSON).await;
+    page.submit("touch mine").await;
+    browser::go(EXAM);
+    wait_for_text(&page, "You have 30 minutes to complete").await;
+    assert!(page.find("[aria-label='Terminal']").is_none());
+
+    page.click("Start exam").await;
+    wait_for_lab(&page).await;
+    let page = page.reload().await;
+    page.click(CONNECT).await;
+    page.submit_all(&[CMU, "loginHSM PRECO admin Wrong-one1"])
+        .await;
+    for label in ["Show me", "Hint", "Undo", "Start over"] {
+        assert!(page.button(label).is_none(), "{label}");
+    }
+    assert!(!page.notes().contains("Coach"));
+    assert!(page.find(".missing").is_none());
+    assert!(page.text("[role=timer]").ends_with(" left"));
+
+    let file = download(&page, "Export this lab").await;
+    assert_contains(&import_text(&file).unwrap_err(), "can't replace an exam");
+
+    // Navigating away from the exam leads straight back to it.
+    for address in [
+        LESSON,
+        "#/result/activate-linux",
+        "#/lesson/activate-linux?exam=31",
+    ] {
+        browser::go(address);
+        wait_until("the redirect to the exam", || {
+            browser::hash() == EXAM && page.button("Submit").is_some()
+        })
+        .await;
+        wait_for_lab(&page).await;
+    }
+
+    page.click("Submit").await;
+    wait_for_text(&page, "Exam result").await;
+    browser::go("#/lesson/activate-linux?exam=31");
+    wait_for_text(&page, "Only the first exam attempt counts").await;
+    browser::go(EXAM);
+    wait_until("the redirect to the result", || {
+        browser::hash() == "#/result/activate-linux"
+    })
+    .await;
+
+    let (result, text) = download_result(&page, ID, "Ann").await;
+    let exams: Vec<_> = result
+        .attempts
+        .iter()
+        .map(|entry| (entry.start.exam, entry.claim.mistake_count()))
+        .collect();
+    assert_eq!(exams, [(None, 0), (Some(30), 1)]);
+    assert_eq!(result.counting(), Some(1));
+    assert!(!text.contains("Wrong-one1"));
+    assert!(
+        all_records()
+            .iter()
+            .all(|(_, text)| !text.contains("Wrong-one1"))
+    );
+    assert!(
+        read_record("hsm-dojo.1.lab.activate-linux")
+            .unwrap()
+            .contains("mine"),
+        "the exam shouldn't affect the practice lab"
+    );
+}
+
+#[wasm_bindgen_test]
+async fn exam_ends_at_time_limit_even_without_input() {
+    let page = TestPage::fresh(EXAM).await;
+    page.click("Start exam").await;
+    wait_for_lab(&page).await;
+    // Backdate the start of the exam so that its time has run out.
+    write_from_other_tab(
+        EXAM_SESSION,
+        r#"{"format":1,"value":{"began":1000,"is_over":false}}"#,
+    );
+    wait_for_text(&page, "Exam result").await;
+    assert_eq!(page.text(".verdict"), "0 of 5 steps");
+    assert_contains(&read_record(EXAM_SESSION).unwrap(), r#""is_over":true"#);
+}
+
+#[wasm_bindgen_test]
+async fn exam_can_be_submitted_when_storage_is_full() {
+    let _confirm = accept_confirmations();
+    let page = TestPage::fresh(EXAM).await;
+    let _full = fail_writes_if("true");
+    page.click("Start exam").await;
+    wait_for_lab(&page).await;
+    page.submit("pwd").await;
+    page.click("Submit").await;
+    wait_for_text(&page, "Exam result").await;
+
+    let (result, _) = download_result(&page, ID, "Ann").await;
+    assert_eq!(result.attempts[0].claim.commands, 1);
+}
+
+#[wasm_bindgen_test]
+async fn invalid_exam_address_is_not_found() {
+    for address in [
+        "#/lesson/users?exam=0",
+        "#/lesson/users?exam=601",
+        "#/lesson/users?exam",
+        "#/lesson/users?exam=3o",
+        "#/sandbox?exam=5",
+    ] {
+        assert_eq!(
+            TestPage::fresh(address).await.text("h1"),
+            "Page not found",
+            "{address}"
+        );
+    }
+}

@@ -1,0 +1,48 @@
+//! Captures the files that the app downloads, and supplies the files that it opens.
+
+use hsm_dojo::{results::ResultFile, web::browser};
+use js_sys::{Array, Promise, Reflect};
+use wasm_bindgen::JsCast;
+use wasm_bindgen_futures::JsFuture;
+
+use super::{Override, TestPage, fill_field, run_js, wait_for_text};
+
+/// Clicks a button and returns the contents of the file that it would have downloaded.
+pub async fn download(page: &TestPage, button: &str) -> String {
+    let blobs = Array::new();
+    let url = Reflect::get(&js_sys::global(), &"URL".into()).unwrap();
+    let _capture_blobs = Override::new(&url, "createObjectURL", |_| {
+        run_js("return blob => (a.push(blob), 'blob:')", &[&blobs])
+    });
+    let prototype = run_js("return HTMLAnchorElement.prototype", &[]);
+    let _ignore_clicks = Override::new(&prototype, "click", |_| run_js("return () => {}", &[]));
+
+    page.click(button).await;
+
+    let text: Promise = run_js("return a[0].text()", &[&blobs]).unchecked_into();
+    JsFuture::from(text).await.unwrap().as_string().unwrap()
+}
+
+/// Selects `(name, contents)` pairs as files in the file input inside `<main>`.
+pub fn choose_files(page: &TestPage, files: &[(&str, &str)]) {
+    let files: Array = files
+        .iter()
+        .map(|(name, text)| Array::of2(&(*name).into(), &(*text).into()))
+        .collect();
+    let body = "const chosen = new DataTransfer();
+        for (const [name, text] of b) chosen.items.add(new File([text], name));
+        a.files = chosen.files;
+        a.dispatchEvent(new Event('change', { bubbles: true }));";
+    run_js(body, &[&page.get("main input[type=file]"), &files]);
+}
+
+/// Opens the result page of exercise `id` and downloads the result as the learner `name`.
+///
+/// Returns the parsed result and the file's raw contents.
+pub async fn download_result(page: &TestPage, id: &str, name: &str) -> (ResultFile, String) {
+    browser::go(&format!("#/result/{id}"));
+    wait_for_text(page, "Your name").await;
+    fill_field(page, "Your name", name).await;
+    let text = download(page, "Download result").await;
+    (ResultFile::read(&text).unwrap().result, text)
+}

@@ -1,0 +1,33 @@
+//! Serves the built-in lessons to the app in place of a web server.
+
+use hsm_dojo::course::Exercise;
+use js_sys::{Object, Reflect};
+use wasm_bindgen::JsValue;
+
+use super::{mock_fetch, window};
+
+/// The name and contents of every lesson file.
+const LESSONS: &[(&str, &str)] = hsm_dojo::course::TEXTS;
+
+/// Returns the contents of the file that the app fetches for lesson `id`.
+pub fn lesson_text(id: &str) -> &'static str {
+    let file = Exercise::find(id).unwrap().entry.file;
+    LESSONS.iter().find(|(name, _)| *name == file).unwrap().1
+}
+
+/// Permanently replaces `fetch` with a mock that serves every lesson. Later calls do nothing.
+///
+/// The files are in the JavaScript global `lessons`, which other mocks can also use.
+pub(super) fn serve_lessons() {
+    let window = JsValue::from(window());
+    if Reflect::has(&window, &"lessons".into()).unwrap() {
+        return;
+    }
+
+    let files = Object::new();
+    for (name, text) in LESSONS {
+        Reflect::set(&files, &JsValue::from_str(name), &JsValue::from_str(text)).unwrap();
+    }
+    Reflect::set(&window, &"lessons".into(), &files).unwrap();
+    std::mem::forget(mock_fetch("Promise.resolve(new Response(lessons[file]))"));
+}

@@ -1,0 +1,276 @@
+//! Mounts the app and operates it as a learner would.
+
+use hsm_dojo::{
+    assets::Certificates,
+    web::{
+        app::{App, AppProps},
+        browser, storage,
+    },
+};
+use wasm_bindgen::JsCast;
+use web_sys::{
+    ClipboardEvent, ClipboardEventInit, DataTransfer, Element, HtmlElement, HtmlInputElement,
+    KeyboardEventInit,
+};
+use yew::AppHandle;
+
+use super::{
+    document, fire_event, keydown_event, lessons::serve_lessons, local_storage,
+    mock::simulate_slow_machine, wait_for_render, wait_until, window,
+};
+
+/// An instance of the app that's mounted in the test document until it's dropped.
+///
+/// Constructors take an `address`, which is a URL fragment such as `#/sandbox`. The terminal
+/// methods all use the first terminal.
+pub struct TestPage {
+    app: Option<AppHandle<App>>,
+    root: Element,
+    styles: Element,
+}
+
+impl TestPage {
+    /// Clears local storage, then opens `address`.
+    pub async fn fresh(address: &str) -> Self {
+        Self::with_record(address, "", "").await
+    }
+
+    /// Opens `address` with only the given record in local storage, or none if `key` is empty.
+    pub async fn with_record(address: &str, key: &str, text: &str) -> Self {
+        // A page saves when it's dropped, so let the previous test's page finish first.
+        wait_for_render().await;
+        local_storage().clear().unwrap();
+        storage::drop_unsaved();
+
+        if !key.is_empty() {
+            local_storage().set_item(key, text).unwrap();
+        }
+        Self::open(address).await
+    }
+
+    /// Opens `address` without clearing local storage, and waits for the page to load.
+    pub async fn open(address: &str) -> Self {
+        serve_lessons();
+        let page = Self::mount(address).await;
+        wait_until("a page with a heading", || page.find("h1").is_some()).await;
+        // A lesson's page doesn't render until the lesson is fetched, so let its hooks run too.
+        wait_for_render().await;
+        page
+    }
+
+    /// Opens `address` without clearing local storage or waiting for a lesson to be fetched.
+    pub async fn mount(address: &str) -> Self {
+        simulate_slow_machine();
+        let document = document();
+        window().location().set_hash(address).unwrap();
+
+        let root = document.create_element("div").unwrap();
+        let styles = document.create_element("style").unwrap();
+        styles.set_text_content(Some(include_str!("../../../static/styles/terminal.css")));
+        document.head().unwrap().append_child(&styles).unwrap();
+        document.body().unwrap().append_child(&root).unwrap();
+
+        hsm_dojo::web::deferred::register_deferred();
+        let app = yew::Renderer::<App>::with_root(root.clone()).render();
+        let page = Self {
+            app: Some(app),
+            root,
+            styles,
+        };
+        wait_for_render().await;
+        page
+    }
+
+    /// Simulates a reload by closing the page and reopening the current address.
+    pub async fn reload(self) -> Self {
+        let address = browser::hash();
+        self.close().await;
+        Self::open(&address).await
+    }
+
+    /// Unmounts the app and waits for it to finish saving.
+    pub async fn close(self) {
+        drop(self);
+        wait_for_render().await;
+    }
+
+    /// Passes the HSM certificates to the app, as if it had just fetched them.
+    pub async fn provide_certificates(&mut self, certificates: Certificates) {
+        self.app.as_mut().unwrap().update(AppProps {
+            certificates: Some(certificates.into()),
+        });
+        wait_for_render().await;
+    }
+
+    /// Returns the first element that matches `selector`, if any.
+    pub fn find(&self, selector: &str) -> Option<Element> {
+        self.root.query_selector(selector).unwrap()
+    }
+
+    /// Returns the first element that matches `selector`, and panics if there isn't one.
+    pub fn get(&self, selector: &str) -> Element {
+        self.find(selector)
+            .unwrap_or_else(|| panic!("no element matches {selector}"))
+    }
+
+    /// Counts the `h1` headings, except for the one that stands in for a hidden pane's heading.
+    pub fn h1_count(&self) -> u32 {
+        self.root
+            .query_selector_all("h1:not(.heading-elsewhere)")
+            .unwrap()
+            .length()
+    }
+
+    /// Returns the text content of the first element that matches `selector`.
+    pub fn text(&self, selector: &str) -> String {
+        self.get(selector).text_content().unwrap_or_default()
+    }
+
+    /// Returns the first button whose text is exactly `text`, if any.
+    pub fn button(&self, text: &str) -> Option<HtmlElement> {
+        find_button(&self.root, text)
+    }
+
+    /// Clicks the first button whose text is exactly `text`, and waits for the page to render.
+    pub async fn click(&self, text: &str) {
+        self.button(text)
+            .unwrap_or_else(|| panic!("no button {text}"))
+            .click();
+        wait_for_render().await;
+    }
+
+    /// Like [`Self::click`], but looks only in the cluster panel's tab `id`, such as `audit`.
+    pub async fn click_in_panel(&self, id: &str, text: &str) {
+        let panel = self.get(&format!("#panel-{id}"));
+        find_button(&panel, text).unwrap().click();
+        wait_for_render().await;
+    }
+
+    /// Clicks the first element that matches `selector`, and waits for the page to render.
+    pub async fn click_element(&self, selector: &str) {
+        self.get(selector)
+            .dyn_into::<HtmlElement>()
+            .unwrap()
+            .click();
+        wait_for_render().await;
+    }
+
+    /// Clicks the element whose `aria-label` is `label`, and waits for the page to render.
+    pub async fn click_labeled(&self, label: &str) {
+        self.click_element(&format!("[aria-label='{label}']")).await;
+    }
+
+    /// Returns the terminal's input field.
+    pub fn input(&self) -> HtmlInputElement {
+        self.get("[aria-label='Terminal input']")
+            .dyn_into()
+            .unwrap()
+    }
+
+    /// Returns the prompt that precedes the terminal's input field.
+    pub fn prompt(&self) -> String {
+        self.input()
+            .previous_sibling()
+            .unwrap()
+            .text_content()
+            .unwrap()
+    }
+
+    /// Returns the terminal's output, including earlier prompts and commands.
+    pub fn output(&self) -> String {
+        self.text("[aria-label='Terminal output']")
+    }
+
+    /// Returns the page's HTML followed by the terminal's input, for checking that some text
+    /// appears nowhere on the page.
+    pub fn html_and_input(&self) -> String {
+        self.root.outer_html() + &self.input().value()
+    }
+
+    /// Replaces the terminal's input with `text`, without pressing Enter.
+    pub fn set_input(&self, text: &str) {
+        self.input().set_value(text);
+        fire_event(&self.input(), "input");
+    }
+
+    /// Presses a key in the terminal. Returns `false` if the app prevented the default action.
+    pub fn press_key(&self, key: &str) -> bool {
+        self.press_key_with(key, |_| {})
+    }
+
+    /// Like [`Self::press_key`], but with Ctrl held down.
+    pub fn press_ctrl(&self, key: &str) -> bool {
+        self.press_key_with(key, |init| init.set_ctrl_key(true))
+    }
+
+    /// Like [`Self::press_key`], but lets `configure` add modifiers to the event.
+    pub fn press_key_with(&self, key: &str, configure: impl FnOnce(&KeyboardEventInit)) -> bool {
+        let event = keydown_event(key, configure);
+        self.input().dispatch_event(&event).unwrap()
+    }
+
+    /// Pastes `text` into the terminal. Returns `false` if the app prevented the default action.
+    pub fn paste(&self, text: &str) -> bool {
+        let data = DataTransfer::new().unwrap();
+        data.set_data("text/plain", text).unwrap();
+
+        let init = ClipboardEventInit::new();
+        init.set_bubbles(true);
+        init.set_cancelable(true);
+        init.set_clipboard_data(Some(&data));
+        let event = ClipboardEvent::new_with_event_init_dict("paste", &init).unwrap();
+        self.input().dispatch_event(&event).unwrap()
+    }
+
+    /// Enters a line in the terminal and waits for the next prompt.
+    pub async fn submit(&self, line: &str) {
+        self.set_input(line);
+        self.press_key("Enter");
+        wait_for_render().await;
+        wait_until(line, || self.is_ready()).await;
+    }
+
+    /// Enters each line in turn, waiting for a prompt after each one.
+    pub async fn submit_all(&self, lines: &[&str]) {
+        for line in lines {
+            self.submit(line).await;
+        }
+    }
+
+    /// Returns `true` if the terminal is waiting for input.
+    pub fn is_ready(&self) -> bool {
+        self.get("[aria-label='Terminal']")
+            .get_attribute("data-busy")
+            .as_deref()
+            == Some("false")
+    }
+
+    /// Returns the state of a lesson step, such as `todo`, `current`, or `done`.
+    pub fn step_state(&self, id: &str) -> String {
+        self.get(&format!("[aria-label='Steps'] [data-step='{id}']"))
+            .get_attribute("data-state")
+            .unwrap()
+    }
+
+    /// Returns the combined text of all coach notes and notices.
+    pub fn notes(&self) -> String {
+        self.text("[aria-label='Coach tips and notifications']")
+    }
+}
+
+impl Drop for TestPage {
+    fn drop(&mut self) {
+        if let Some(app) = self.app.take() {
+            app.destroy();
+        }
+        self.root.remove();
+        self.styles.remove();
+    }
+}
+
+fn find_button(parent: &Element, text: &str) -> Option<HtmlElement> {
+    let buttons = parent.query_selector_all("button").unwrap();
+    (0..buttons.length())
+        .filter_map(|index| buttons.get(index)?.dyn_into::<HtmlElement>().ok())
+        .find(|button| button.text_content().as_deref() == Some(text))
+}
