@@ -1,15 +1,16 @@
-//! `hsm-dojo audit`: the audit log as text in the published format and as JSON, both complete and without gaps
+//! Tests that `hsm-dojo audit` prints every record, both in the published text format and as JSON
 //! (`docs/reference/hsm-model.md` 10).
 
 use std::collections::BTreeMap;
 
-use hsm_dojo::host::World;
+use hsm_dojo::hsm::Hsm;
 use serde_json::Value;
 
-use crate::support::native::{Native, run};
+use super::helpers::{assert_contains, assert_status, parse_json_lines, run_dojo};
+use crate::support::native::{CONFIG, Native, run};
 
-/// The fields of a record in their order, each with the tabs after its name. Only records about a user have the last
-/// two.
+/// The field names of a text record in order, each with the tabs that follow it. The last two
+/// appear only in records about a user.
 const FIELDS: [(&str, &str); 9] = [
     ("Sequence No", "\t\t"),
     ("Reboot counter", "\t\t"),
@@ -22,23 +23,46 @@ const FIELDS: [(&str, &str); 9] = [
     ("User Type", "\t\t"),
 ];
 
-/// A world whose logs have every kind of record, with refusals.
-fn eventful() -> Native {
+/// Creates a state file whose audit logs have every kind of record, including failed operations.
+fn world_with_every_audit_event() -> Native {
     let native = Native::new();
     let lines = "\
-loginHSM CO admin wrong\nloginHSM CU nobody password1\nlogoutHSM\ncreateUser CU bob password1\ny\nA\nloginHSM CO admin co12345
-createUser CU bob password1\ny\ncreateUser CU bob password1\ny\nA\ncreateUser CO carol short\ny\nA\ncreateUser CO carol password1\ny
-changePswd CU bob password2\ny\nchangePswd CU nobody password2\ny\nA\ndeleteUser CO admin\nB\nserver 2\ndeleteUser CU bob\nserver 0
-syncUser 3 2\nsyncUser 9 2\nsyncUser 3 1\ngetCert PO.crt 4\nexit\nlistUsers\ninfo server 0\ngetHSMInfo\nenable_e2e\nlogoutHSM
-loginHSM CO carol password1\nquit\n";
+        loginHSM CO admin wrong\n\
+        loginHSM CU nobody password1\n\
+        logoutHSM\n\
+        createUser CU bob password1\ny\nA\n\
+        loginHSM CO admin co12345\n\
+        createUser CU bob password1\ny\n\
+        createUser CU bob password1\ny\nA\n\
+        createUser CO carol short\ny\nA\n\
+        createUser CO carol password1\ny\n\
+        changePswd CU bob password2\ny\n\
+        changePswd CU nobody password2\ny\nA\n\
+        deleteUser CO admin\nB\n\
+        server 2\n\
+        deleteUser CU bob\n\
+        server 0\n\
+        syncUser 3 2\n\
+        syncUser 9 2\n\
+        syncUser 3 1\n\
+        getCert PO.crt 4\n\
+        exit\n\
+        listUsers\n\
+        info server 0\n\
+        getHSMInfo\n\
+        enable_e2e\n\
+        logoutHSM\n\
+        loginHSM CO carol password1\n\
+        quit\n";
+
     let mut command = native.shared();
     command.env("HSM_DOJO_PRESET", "three-hsms");
-    assert_eq!(run(command, lines).status, Some(0));
+    assert_status(&run(command, lines), 0);
     native
 }
 
-/// Checks a record against the published format, and returns its fields.
-fn record(text: &str) -> BTreeMap<&str, &str> {
+/// Parses a text record into its fields, and panics if it doesn't follow the published format.
+fn parse_record(text: &str) -> BTreeMap<&str, &str> {
     let mut lines = text.lines();
     let time = lines.next().unwrap();
     let (date, usecs) = time
@@ -53,8 +77,9 @@ fn record(text: &str) -> BTreeMap<&str, &str> {
     assert_eq!(
         &date[18..],
         &usecs[usecs.len() - 6..],
-        "both are the same instant"
+        "the date and usecs should have the same microseconds"
     );
+
     let mut fields = BTreeMap::from([("usecs", usecs)]);
     for (line, (name, tabs)) in lines.zip(FIELDS) {
         let value = line
@@ -62,87 +87,89 @@ fn record(text: &str) -> BTreeMap<&str, &str> {
             .unwrap_or_else(|| panic!("{name} in {line:?}"));
         fields.insert(name, value);
     }
+
     let log_type = if fields.contains_key("User Type") {
         "MGMT_USER_DETAILS_LOG (2)"
     } else {
         "MINIMAL_LOG_ENTRY (0)"
     };
-    assert_eq!(
-        (fields["Log type"], fields["Command Type(hex)"]),
-        (log_type, "CN_MGMT_CMD (0x0)")
-    );
+    assert_eq!(fields["Log type"], log_type);
+    assert_eq!(fields["Command Type(hex)"], "CN_MGMT_CMD (0x0)");
     fields
 }
 
-fn number(hexadecimal: &str) -> u64 {
-    u64::from_str_radix(hexadecimal.strip_prefix("0x").expect("hexadecimal"), 16).unwrap()
+fn parse_hex(text: &str) -> u64 {
+    let digits = text
+        .strip_prefix("0x")
+        .expect("the number should start with 0x");
+    u64::from_str_radix(digits, 16).unwrap()
+}
+
+/// Asserts that the text and JSON forms of the record at `index` in an HSM's log agree.
+fn assert_same_record(hsm: &Hsm, index: u64, fields: &BTreeMap<&str, &str>, object: &Value) {
+    assert_eq!(parse_hex(fields["Sequence No"]), index);
+    assert_eq!(object["sequence"].as_u64(), Some(index));
+    assert_eq!(object["hsm"], hsm.id());
+    assert_eq!(object["usecs"].to_string(), fields["usecs"]);
+    assert_eq!(
+        object["reboot_counter"].as_u64(),
+        Some(parse_hex(fields["Reboot counter"]))
+    );
+    assert_eq!(
+        object["session"].as_u64(),
+        Some(parse_hex(fields["Session Handle"]))
+    );
+
+    let opcode_name = object["opcode"].as_str().unwrap();
+    let opcode = match object["opcode_number"].as_u64() {
+        Some(number) => format!("{opcode_name} ({number:#x})"),
+        None => opcode_name.to_owned(),
+    };
+    assert_eq!(opcode, fields["Opcode"]);
+
+    let response = format!(
+        "{}:{}",
+        object["response"],
+        object["response_text"].as_str().unwrap()
+    );
+    assert_eq!(response, fields["Response"]);
+    assert_eq!(
+        object["user_name"].as_str(),
+        fields.get("User Name").copied()
+    );
+    assert_eq!(
+        object["user_type"].as_str(),
+        fields.get("User Type").copied()
+    );
 }
 
 #[test]
-fn raw_records_and_json_agree() {
-    let native = eventful();
-    let world: World = native.world();
+fn text_and_json_records_agree() {
+    let native = world_with_every_audit_event();
+    let world = native.world();
     let mut seen = Vec::new();
     for node in world.cluster.nodes() {
-        let of = |more: &[&str]| {
-            let args: Vec<&str> = ["audit", "world", &node.eni_ip]
-                .iter()
-                .chain(more)
-                .copied()
-                .collect();
-            let run = run(native.dojo(&args), "");
-            assert_eq!((run.words.as_str(), run.status), ("", Some(0)));
-            run.out
+        let audit = |options: &[&str]| {
+            let args = [&["audit", "world", &node.eni_ip], options].concat();
+            let result = run_dojo(&native, &args);
+            assert_eq!(result.words, "");
+            assert_status(&result, 0);
+            result.out
         };
-        let (text, data) = (of(&[]), of(&["--json"]));
-        let head = format!("{}\n", node.hsm().id());
+        let text = audit(&[]);
+        let objects = parse_json_lines(&audit(&["--json"]));
+
+        let heading = format!("{}\n", node.hsm().id());
         let records: Vec<_> = text
             .trim_end()
             .split("\n\n")
-            .map(|text| record(text.strip_prefix(&head).unwrap()))
+            .map(|text| parse_record(text.strip_prefix(&heading).unwrap()))
             .collect();
-        let objects: Vec<Value> = data
-            .lines()
-            .map(|line| serde_json::from_str(line).unwrap())
-            .collect();
-        assert_eq!(
-            (records.len(), objects.len()),
-            (node.hsm().audit_log().len(), records.len())
-        );
+        assert_eq!(records.len(), node.hsm().audit_log().len());
+        assert_eq!(objects.len(), records.len());
+
         for (index, (fields, object)) in records.iter().zip(&objects).enumerate() {
-            assert_eq!(
-                (number(fields["Sequence No"]), object["sequence"].as_u64()),
-                (index as u64, Some(index as u64))
-            );
-            assert_eq!(object["hsm"], node.hsm().id());
-            assert_eq!(object["usecs"].to_string(), fields["usecs"]);
-            assert_eq!(
-                object["reboot_counter"].as_u64(),
-                Some(number(fields["Reboot counter"]))
-            );
-            assert_eq!(
-                object["session"].as_u64(),
-                Some(number(fields["Session Handle"]))
-            );
-            let opcode = match object["opcode_number"].as_u64() {
-                Some(number) => format!("{} ({number:#x})", object["opcode"].as_str().unwrap()),
-                None => object["opcode"].as_str().unwrap().to_owned(),
-            };
-            assert_eq!(opcode, fields["Opcode"]);
-            let response = format!(
-                "{}:{}",
-                object["response"],
-                object["response_text"].as_str().unwrap()
-            );
-            assert_eq!(response, fields["Response"]);
-            assert_eq!(
-                object["user_name"].as_str(),
-                fields.get("User Name").copied()
-            );
-            assert_eq!(
-                object["user_type"].as_str(),
-                fields.get("User Type").copied()
-            );
+            assert_same_record(node.hsm(), index as u64, fields, object);
             seen.push(format!(
                 "{} {}",
                 object["opcode"].as_str().unwrap(),
@@ -150,7 +177,8 @@ fn raw_records_and_json_agree() {
             ));
         }
     }
-    for record in [
+
+    for expected in [
         "CN_INIT_TOKEN 0",
         "CN_ENCRYPT_SESSION_V2 0",
         "CN_LOGIN 163",
@@ -173,23 +201,19 @@ fn raw_records_and_json_agree() {
         "CN_CLOSE_SESSION 0",
     ] {
         assert!(
-            seen.iter().any(|other| other == record),
-            "{record} is missing: {seen:?}"
+            seen.iter().any(|record| record == expected),
+            "{expected} is missing: {seen:?}"
         );
     }
 }
 
 #[test]
-fn logs_are_sorted_by_time_for_both_kinds_of_state_files() {
-    let native = eventful();
-    let all = run(native.dojo(&["audit", "world", "--json"]), "").out;
-    let times: Vec<u64> = all
-        .lines()
-        .map(|line| {
-            serde_json::from_str::<Value>(line).unwrap()["usecs"]
-                .as_u64()
-                .unwrap()
-        })
+fn prints_sorted_logs_and_reads_both_kinds_of_state_file() {
+    let native = world_with_every_audit_event();
+    let json = run_dojo(&native, &["audit", "world", "--json"]).out;
+    let times: Vec<u64> = parse_json_lines(&json)
+        .iter()
+        .map(|record| record["usecs"].as_u64().unwrap())
         .collect();
     let total: usize = native
         .world()
@@ -198,59 +222,49 @@ fn logs_are_sorted_by_time_for_both_kinds_of_state_files() {
         .iter()
         .map(|node| node.hsm().audit_log().len())
         .sum();
-    assert!(
-        times.is_sorted() && times.len() == total,
-        "{} of {total}",
-        times.len()
-    );
+    assert!(times.is_sorted());
+    assert_eq!(times.len(), total);
 
     let start = format!(
-        "/opt/cloudhsm/bin/cloudhsm_mgmt_util {}\nloginHSM PRECO admin <b>\u{202e}\nquit\n",
-        crate::support::native::CONFIG
+        "/opt/cloudhsm/bin/cloudhsm_mgmt_util {CONFIG}\nloginHSM PRECO admin <b>\u{202e}\nquit\n"
     );
-    let typed = run(
+
+    let shell = run(
         native.dojo(&["--state", "lab"]),
         start + "listUsers\n:audit full\n",
     );
-    let text = run(native.dojo(&["audit", "lab"]), "").out;
+
+    let text = run_dojo(&native, &["audit", "lab"]).out;
     assert!(
-        text.starts_with("Time: ") && text.contains("Opcode\t\t\t: CN_LOGIN (0xd)\n"),
-        "one HSM needs no name: {text}"
+        text.starts_with("Time: "),
+        "a single HSM's records shouldn't have a heading: {text}"
     );
-    assert!(
-        typed.words.contains("Opcode: CN_LOGIN (0xd)"),
-        "{}",
-        typed.words
-    );
+    assert_contains(&text, "Opcode\t\t\t: CN_LOGIN (0xd)\n");
+    assert_contains(&shell.words, "Opcode: CN_LOGIN (0xd)");
 }
 
 #[test]
-fn wrong_arguments_and_files_are_reported() {
-    let native = eventful();
+fn reports_invalid_arguments_and_files() {
+    let native = world_with_every_audit_event();
     native.put("other", "shopping list\n");
-    for (args, status, words) in [
+    for (args, status, message) in [
         (&["audit"][..], 2, "missing a state file"),
         (&["audit", "none"], 1, "none"),
         (&["audit", "other"], 1, "not an HSM Dojo state file"),
         (
             &["audit", "world", "10.9.9.9"],
             2,
-            "there's no HSM at 10.9.9.9. The cluster's HSMs are at \
-            10.0.2.9, 10.0.3.11, 10.0.1.12",
+            "there's no HSM at 10.9.9.9. The cluster's HSMs are at 10.0.2.9, 10.0.3.11, 10.0.1.12",
         ),
         (&["audit", "world", "--xml"], 2, "--xml"),
     ] {
-        let run = run(native.dojo(args), "");
-        assert_eq!(
-            (run.out.as_str(), run.status),
-            ("", Some(status)),
-            "{args:?}"
-        );
-        assert!(run.words.contains(words), "{args:?}: {}", run.words);
+        let result = run_dojo(&native, args);
+        assert_eq!(result.out, "", "{args:?}");
+        assert_eq!(result.status, Some(status), "{args:?}");
+        assert!(result.words.contains(message), "{args:?}: {}", result.words);
     }
-    let help = run(native.dojo(&["help", "all"]), "").out;
-    assert!(
-        help.contains("hsm-dojo audit FILE [ADDRESS] [--json]") && help.contains(":audit"),
-        "{help}"
-    );
+
+    let help = run_dojo(&native, &["help", "all"]).out;
+    assert_contains(&help, "hsm-dojo audit FILE [ADDRESS] [--json]");
+    assert_contains(&help, ":audit");
 }

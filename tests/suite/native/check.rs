@@ -1,15 +1,17 @@
-//! `hsm-dojo check`: facts that hold, facts that do not, and words that are no fact.
+//! Tests `hsm-dojo check` with facts that are true, false, and malformed.
 
+use super::helpers::{assert_status, run_dojo};
 use crate::support::native::{CONFIG, Native, run};
 
 #[test]
-fn each_fact_holds_where_it_is_so_and_only_there() {
+fn reports_only_the_false_facts() {
     let native = Native::installed("--preset out-of-sync");
     native.ok(&format!(
         "cloudhsm_mgmt_util {CONFIG} <<<'loginHSM CU example_user wrong-1'"
     ));
-    let mut tried = Vec::new();
-    for (holds, fails) in [
+
+    let mut true_facts = Vec::new();
+    for (true_fact, false_fact) in [
         ("state ACTIVE", "state INITIALIZED"),
         ("cluster-state is ACTIVE", "not state ACTIVE"),
         ("user admin", "user nobody on any"),
@@ -54,67 +56,66 @@ fn each_fact_holds_where_it_is_so_and_only_there() {
         ("certificate-right", "not certificate-right"),
         ("all-simulated", "not all-simulated"),
     ] {
-        let checked = run(native.dojo(&["check", "w.json", holds, fails]), "");
-        let lines: Vec<_> = checked
+        let result = run_dojo(&native, &["check", "w.json", true_fact, false_fact]);
+        let failures: Vec<_> = result
             .out
             .lines()
             .map(|line| line.split(" (").next().unwrap())
             .collect();
         assert_eq!(
-            (lines, checked.status),
-            (vec![&*format!("check failed: {fails}")], Some(1)),
+            failures,
+            [format!("check failed: {false_fact}")],
             "{}",
-            checked.words
+            result.words
         );
-        tried.push(holds);
+        assert_status(&result, 1);
+        true_facts.push(true_fact);
     }
-    let all = run(
-        native.dojo(&[&["check", "w.json"], &tried[..]].concat()),
-        "",
-    );
-    assert_eq!(
-        (all.out.as_str(), all.words.as_str(), all.status),
-        ("", "", Some(0))
-    );
+
+    let all_true = run_dojo(&native, &[&["check", "w.json"], &true_facts[..]].concat());
+    assert_eq!(all_true.out, "");
+    assert_eq!(all_true.words, "");
+    assert_status(&all_true, 0);
+
+    // The table above must cover every fact that the help lists.
     let help = native.ok("hsm-dojo help check");
-    let forms = help
+    let usage_lines = help
         .lines()
         .skip_while(|line| !line.starts_with("  state "))
         .take_while(|line| !line.is_empty());
-    for name in forms.filter_map(|line| line.strip_prefix("  ")?.split(' ').next()) {
+    for name in usage_lines.filter_map(|line| line.strip_prefix("  ")?.split(' ').next()) {
         assert!(
-            tried
+            true_facts
                 .iter()
                 .any(|fact| fact.trim_start_matches("not ").starts_with(name)),
-            "{name} is not tried"
+            "no test case covers {name}"
         );
     }
-    let partly = native.bash("hsm-dojo check w.json 'user example_user'");
+
+    let partly_true = native.bash("hsm-dojo check w.json 'user example_user'");
     assert_eq!(
-        partly.out,
+        partly_true.out,
         "check failed: user example_user (fails on 10.0.3.11)\n"
     );
 }
 
 #[test]
-fn a_refused_user_is_no_user() {
+fn user_check_fails_after_rejected_creation() {
     let native = Native::installed("--preset single");
-    let checked = native.bash(
+    let result = native.bash(
         "hsm-dojo fault w.json 10.0.2.9 'fails createUser alice 1 max-users'
-        CLOUDHSM_ROLE=admin CLOUDHSM_PIN=admin:co12345 cloudhsm-cli user create --username alice --role crypto-user \
-            --password Kiyomizu8 >/dev/null
+        CLOUDHSM_ROLE=admin CLOUDHSM_PIN=admin:co12345 cloudhsm-cli user create --username alice \
+            --role crypto-user --password Kiyomizu8 >/dev/null
         hsm-dojo check w.json 'user alice on all'",
     );
-    assert_eq!(
-        (checked.out.as_str(), checked.status),
-        ("check failed: user alice on all\n", Some(1))
-    );
+    assert_eq!(result.out, "check failed: user alice on all\n");
+    assert_status(&result, 1);
 }
 
 #[test]
-fn what_is_no_fact_never_passes() {
+fn malformed_fact_is_a_usage_error() {
     let native = Native::installed("--preset single");
-    for (facts, cause) in [
+    for (facts, message) in [
         ("", "missing a condition"),
         ("''", "the condition is empty"),
         ("not", "the condition is empty"),
@@ -134,12 +135,9 @@ fn what_is_no_fact_never_passes() {
         ("'not key label=\"card data\"x'", "must be followed by"),
         ("'officers many'", "a number greater than 0"),
     ] {
-        let refused = native.bash(&format!("hsm-dojo check w.json {facts}"));
-        assert!(
-            refused.status == Some(2) && refused.words.contains(cause),
-            "{facts}: {}",
-            refused.words
-        );
+        let result = native.bash(&format!("hsm-dojo check w.json {facts}"));
+        assert_eq!(result.status, Some(2), "{facts}: {}", result.words);
+        assert!(result.words.contains(message), "{facts}: {}", result.words);
     }
 }
 
@@ -152,21 +150,22 @@ const ADMIN: [(&str, &str); 2] = [
     ("CLOUDHSM_PIN", "admin:co12345"),
 ];
 
-fn cli(native: &Native, login: [(&str, &str); 2], arguments: &[&str]) {
-    let mut command = native.command(native.path("bin/cloudhsm-cli"), arguments);
+/// Runs a CloudHSM CLI command that must succeed, with the `login` environment variables set.
+fn run_cli(native: &Native, login: [(&str, &str); 2], args: &[&str]) {
+    let mut command = native.command(native.path("bin/cloudhsm-cli"), args);
     command.envs(login);
-    let outcome = run(command, "");
+    let result = run(command, "");
     assert_eq!(
-        outcome.status,
+        result.status,
         Some(0),
-        "{arguments:?}: {}{}",
-        outcome.out,
-        outcome.words
+        "{args:?}: {}{}",
+        result.out,
+        result.words
     );
 }
 
 fn generate_key(native: &Native, label: &str) {
-    cli(
+    run_cli(
         native,
         ALICE,
         &[
@@ -181,20 +180,22 @@ fn generate_key(native: &Native, label: &str) {
     );
 }
 
+/// Asserts that `hsm-dojo check` finds `fact` to be true or false, as `expected` specifies.
 #[track_caller]
-fn assert_holds(native: &Native, fact: &str, expected: bool) {
-    let checked = run(native.dojo(&["check", "w.json", fact]), "");
+fn assert_fact(native: &Native, fact: &str, expected: bool) {
+    let expected_status = if expected { 0 } else { 1 };
+    let result = run_dojo(native, &["check", "w.json", fact]);
     assert_eq!(
-        checked.status,
-        Some(i32::from(!expected)),
+        result.status,
+        Some(expected_status),
         "{fact}: {}{}",
-        checked.out,
-        checked.words
+        result.out,
+        result.words
     );
 }
 
 #[test]
-fn any_key_label_can_be_named() {
+fn quoting_supports_any_key_label() {
     let native = Native::installed("--preset active-cluster");
     for label in [
         "card data",
@@ -210,34 +211,36 @@ fn any_key_label_can_be_named() {
             "key label=\"{}\",owner=alice on all",
             label.replace('\\', r"\\").replace('"', "\\\"")
         );
-        assert_holds(&native, &fact, false);
+        assert_fact(&native, &fact, false);
         generate_key(&native, label);
-        assert_holds(&native, &fact, true);
-        assert_holds(&native, &format!("not {fact}"), false);
+        assert_fact(&native, &fact, true);
+        assert_fact(&native, &format!("not {fact}"), false);
     }
-    assert_holds(&native, "key label='card data'", true);
-    assert_holds(&native, "key label='card data',count=2", false);
-    assert_holds(&native, "key label='card  data'", false);
+
+    assert_fact(&native, "key label='card data'", true);
+    assert_fact(&native, "key label='card data',count=2", false);
+    assert_fact(&native, "key label='card  data'", false);
 }
 
 #[test]
-fn quotes_that_are_part_of_a_label_stay_literal() {
+fn quotes_in_a_key_label_match_literally() {
     let native = Native::installed("--preset active-cluster");
     for label in [r#""x""#, "'open", "bob's"] {
         generate_key(&native, label);
-        assert_holds(&native, &format!("key label={label}"), true);
+        assert_fact(&native, &format!("key label={label}"), true);
     }
+
     generate_key(&native, "x");
     generate_key(&native, "x");
-    assert_holds(&native, r#"key label="x",count=2"#, false);
-    assert_holds(&native, "key label='x',count=2", true);
+    assert_fact(&native, r#"key label="x",count=2"#, false);
+    assert_fact(&native, "key label='x',count=2", true);
 }
 
 #[test]
-fn any_password_and_user_name_can_be_named() {
+fn quoting_supports_any_password_and_username() {
     let native = Native::installed("--preset single");
     for (name, password) in [("on", "one,two=3"), ("bob", r#""in-quotes""#)] {
-        cli(
+        run_cli(
             &native,
             ADMIN,
             &[
@@ -252,10 +255,11 @@ fn any_password_and_user_name_can_be_named() {
             ],
         );
     }
-    assert_holds(&native, "user 'on' on all", true);
-    assert_holds(&native, "password 'on' is 'one,two=3'", true);
-    assert_holds(&native, "password 'on' is 'one,two'", false);
-    assert_holds(&native, r#"password bob is "in-quotes""#, true);
-    assert_holds(&native, "password bob is in-quotes", false);
-    assert_holds(&native, "password admin is 'co12345'", false);
+
+    assert_fact(&native, "user 'on' on all", true);
+    assert_fact(&native, "password 'on' is 'one,two=3'", true);
+    assert_fact(&native, "password 'on' is 'one,two'", false);
+    assert_fact(&native, r#"password bob is "in-quotes""#, true);
+    assert_fact(&native, "password bob is in-quotes", false);
+    assert_fact(&native, "password admin is 'co12345'", false);
 }

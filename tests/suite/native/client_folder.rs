@@ -1,31 +1,40 @@
-//! The client folder of an installation: real files that scripts, the tools and the emulated shell share.
+//! Tests an installation's `etc` directory, whose real files are shared by scripts, the HSM tools,
+//! and the emulated shell.
 
 use std::fs;
 
 use dojo_cluster::cloudhsm_cli::Config;
 
+use super::helpers::{EXIT_NOT_SIMULATED, assert_contains, assert_occurrences, assert_status};
 use crate::support::{
     native::{CONFIG, Native},
     real_programs,
 };
 
 const ACTIVATE: &str = "cloudhsm-cli cluster activate --password Kiyomizu7";
-const ADMIN: &str = "export CLOUDHSM_ROLE=admin CLOUDHSM_PIN=admin:co12345";
-const CREATE: &str =
+const EXPORT_ADMIN_LOGIN: &str = "export CLOUDHSM_ROLE=admin CLOUDHSM_PIN=admin:co12345";
+const CREATE_ALICE: &str =
     "cloudhsm-cli user create --username alice --role crypto-user --password Kiyomizu8";
 
-/// Runs lines that must end with status 1, and returns what they say on standard error.
+/// Runs a Bash script that must exit with status 1, and returns its standard error.
 #[track_caller]
-fn refused(native: &Native, lines: &str) -> String {
-    let run = native.bash(lines);
-    assert_eq!(run.status, Some(1), "{lines}: {}{}", run.out, run.words);
-    run.words
+fn run_failing(native: &Native, script: &str) -> String {
+    let result = native.bash(script);
+    assert_eq!(
+        result.status,
+        Some(1),
+        "{script}: {}{}",
+        result.out,
+        result.words
+    );
+    result.words
 }
 
 #[test]
-fn the_folder_is_beside_bin_and_inside_any_other() {
+fn etc_is_next_to_bin_or_inside_any_other_target() {
     let native = Native::installed("");
-    let files = "client.crt client.key cloudhsm-cli.cfg cloudhsm_client.cfg cloudhsm_mgmt_util.cfg customerCA.crt\n";
+    let files = "client.crt client.key cloudhsm-cli.cfg cloudhsm_client.cfg \
+                 cloudhsm_mgmt_util.cfg customerCA.crt\n";
     assert_eq!(native.ok("cd etc; echo *"), files);
     assert_eq!(
         native.ok("hsm-dojo install tools --state w.json; cd tools/etc; echo *"),
@@ -34,56 +43,62 @@ fn the_folder_is_beside_bin_and_inside_any_other() {
 }
 
 #[test]
-fn the_next_line_reads_what_configure_writes_and_the_tools_obey_its_edits() {
+fn scripts_and_tools_see_each_others_config_edits() {
     real_programs::need("jq");
     let native = Native::installed("--preset three-hsms");
-    let listed =
-        native.ok("configure-cli -a 10.0.3.11; jq -r '.clusters[0].cluster.servers[].hostname' etc/cloudhsm-cli.cfg");
-    assert_eq!(listed, "10.0.3.11\n");
+    let hostnames = native.ok("configure-cli -a 10.0.3.11; \
+         jq -r '.clusters[0].cluster.servers[].hostname' etc/cloudhsm-cli.cfg");
+    assert_eq!(hostnames, "10.0.3.11\n");
+
     let edit = "sed s/10.0.3.11/10.9.9.9/ etc/cloudhsm-cli.cfg >new; mv new etc/cloudhsm-cli.cfg";
-    assert!(
-        refused(&native, &format!("{edit}; cloudhsm-cli user list"))
-            .starts_with("Failed to initialize hsm1")
-    );
+    let stderr = run_failing(&native, &format!("{edit}; cloudhsm-cli user list"));
+    assert!(stderr.starts_with("Failed to initialize hsm1"), "{stderr}");
+
     native.ok("configure -a 10.0.1.12; grep 10.0.1.12 etc/cloudhsm_client.cfg");
-    native.ok("jq '.servers[0].name = \"mine\"' etc/cloudhsm_mgmt_util.cfg >new; mv new etc/cloudhsm_mgmt_util.cfg");
+    native.ok(
+        "jq '.servers[0].name = \"mine\"' etc/cloudhsm_mgmt_util.cfg >new; \
+         mv new etc/cloudhsm_mgmt_util.cfg",
+    );
     for path in [CONFIG, "etc/cloudhsm_mgmt_util.cfg"] {
-        assert!(
-            native
-                .ok(&format!("cloudhsm_mgmt_util {path} <<<quit"))
-                .contains("E2E enabled on server 0(mine)")
-        );
+        let output = native.ok(&format!("cloudhsm_mgmt_util {path} <<<quit"));
+        assert_contains(&output, "E2E enabled on server 0(mine)");
     }
-    // What a script has added stays.
-    native.ok("jq '.clusters[0].type = \"hsm2m\" | .mine = 7' etc/cloudhsm-cli.cfg >new; mv new etc/cloudhsm-cli.cfg");
+
+    // `configure-cli` preserves fields that a script added or changed.
+    native.ok(
+        "jq '.clusters[0].type = \"hsm2m\" | .mine = 7' etc/cloudhsm-cli.cfg >new; \
+         mv new etc/cloudhsm-cli.cfg",
+    );
     native.ok("configure-cli -a 10.0.2.9; cloudhsm-cli user list");
     assert_eq!(
         native.ok("jq -c '[.clusters[0].type, .mine]' etc/cloudhsm-cli.cfg"),
         "[\"hsm2m\",7]\n"
     );
-    assert!(
-        refused(&native, "rm etc/customerCA.crt; cloudhsm-cli user list")
-            .contains("No such file or directory")
-    );
+
+    let stderr = run_failing(&native, "rm etc/customerCA.crt; cloudhsm-cli user list");
+    assert_contains(&stderr, "No such file or directory");
 }
 
 #[test]
-fn the_emulated_shell_has_the_same_files() {
+fn emulated_shell_shares_the_real_files() {
     let native = Native::installed("--preset three-hsms");
     let shell = |lines: &str| native.ok(&format!("hsm-dojo --state w.json <<'END'\n{lines}\nEND"));
+
     native.ok("echo from-outside >etc/other.crt; echo secret >etc/own.key");
-    let seen =
+    let output =
         shell("cat /opt/cloudhsm/etc/other.crt; sudo /opt/cloudhsm/bin/configure-cli -a 10.7.7.7");
-    assert!(seen.contains("from-outside"), "{seen}");
+    assert_contains(&output, "from-outside");
     native.ok("grep 10.7.7.7 etc/cloudhsm-cli.cfg; if grep secret w.json; then false; fi");
+
     shell(
-        "sudo rm /opt/cloudhsm/etc/other.crt\nsudo /opt/cloudhsm/bin/configure-cli -a 10.8.8.8\n:undo",
+        "sudo rm /opt/cloudhsm/etc/other.crt\n\
+         sudo /opt/cloudhsm/bin/configure-cli -a 10.8.8.8\n:undo",
     );
     native.ok("test ! -e etc/other.crt; test -e etc/own.key; grep 10.7.7.7 etc/cloudhsm-cli.cfg");
 }
 
 #[test]
-fn nothing_is_replaced_that_install_did_not_make() {
+fn never_overwrites_files_that_install_did_not_create() {
     let native = Native::new();
     fs::create_dir(native.path("etc")).unwrap();
     let text = Config::new(
@@ -92,37 +107,34 @@ fn nothing_is_replaced_that_install_did_not_make() {
         &["192.0.2.7"],
     )
     .text();
-    let real = native.put("etc/cloudhsm-cli.cfg", &text);
+    let config_path = native.put("etc/cloudhsm-cli.cfg", &text);
+
     let installed = native.bash("hsm-dojo init w.json; hsm-dojo install bin --state w.json");
-    assert!(
-        installed
-            .words
-            .contains("never overwrite them: cloudhsm-cli.cfg."),
-        "{}",
-        installed.words
-    );
-    for before in [
+    assert_contains(&installed.words, "never overwrite them: cloudhsm-cli.cfg.");
+
+    for setup in [
         "true",
         "hsm-dojo install bin --state w.json",
         "hsm-dojo init w.json --force",
     ] {
-        let said = refused(&native, &format!("{before} && configure-cli -a 10.0.1.12"));
-        assert!(
-            said.contains(
-                "etc/cloudhsm-cli.cfg: can't overwrite this file because 'hsm-dojo install' didn't \
-            create it"
-            ),
-            "{said}"
+        let stderr = run_failing(&native, &format!("{setup} && configure-cli -a 10.0.1.12"));
+        assert_contains(
+            &stderr,
+            "etc/cloudhsm-cli.cfg: can't overwrite this file because 'hsm-dojo install' didn't \
+             create it",
         );
-        assert_eq!(fs::read_to_string(&real).unwrap(), text);
+        assert_eq!(fs::read_to_string(&config_path).unwrap(), text);
     }
-    refused(
+
+    run_failing(
         &native,
         "echo real >etc/late.crt; hsm-dojo --state w.json <<<'sudo rm /opt/cloudhsm/etc/late.crt'",
     );
     native.ok(
-        "echo real >etc/client.key; hsm-dojo init w.json --force; grep real etc/client.key; grep real etc/late.crt",
+        "echo real >etc/client.key; hsm-dojo init w.json --force; grep real etc/client.key; \
+         grep real etc/late.crt",
     );
+
     native.ok(
         "rm etc/cloudhsm-cli.cfg; hsm-dojo install bin --state w.json; configure-cli -a 10.0.1.12",
     );
@@ -130,43 +142,45 @@ fn nothing_is_replaced_that_install_did_not_make() {
 }
 
 #[test]
-fn a_copy_of_a_folder_is_a_lab_of_its_own() {
+fn copied_installation_is_independent() {
     let native = Native::new();
-    native.ok("mkdir a; hsm-dojo init a/w.json --preset single; hsm-dojo install a/bin --state a/w.json; cp -R a b");
+    native.ok("mkdir a; hsm-dojo init a/w.json --preset single; \
+               hsm-dojo install a/bin --state a/w.json; cp -R a b");
     native.ok(&format!(
-        "{ADMIN}; b/bin/{CREATE}; hsm-dojo configure-cli --state b/w.json -a 10.7.7.7"
+        "{EXPORT_ADMIN_LOGIN}; b/bin/{CREATE_ALICE}; \
+         hsm-dojo configure-cli --state b/w.json -a 10.7.7.7"
     ));
     native.ok("hsm-dojo check a/w.json 'not user alice' cli-configured");
-    native.ok("hsm-dojo check b/w.json 'user alice' 'not cli-configured'; grep 10.7.7.7 b/etc/cloudhsm-cli.cfg");
-    // A copy of the state file alone has no folder.
+    native.ok(
+        "hsm-dojo check b/w.json 'user alice' 'not cli-configured'; \
+         grep 10.7.7.7 b/etc/cloudhsm-cli.cfg",
+    );
+
+    // A copy of just the state file isn't connected to the original's `etc` directory.
     native.ok("cp a/w.json a/copy.json; hsm-dojo configure-cli --state a/copy.json -a 10.7.7.7");
     native.ok("a/bin/cloudhsm-cli user list");
 }
 
 #[test]
-fn forgotten_steps_get_the_real_errors() {
+fn skipped_setup_steps_produce_the_real_errors() {
     for options in ["--preset new-client", "--preset activation --unconfigured"] {
         let native = Native::installed(options);
         assert_eq!(
-            refused(&native, ACTIVATE),
+            run_failing(&native, ACTIVATE),
             "Config key hostname has invalid value %%HSM_IP_ADDRESS%%\n"
         );
-        assert_eq!(
-            native.bash(&format!("cloudhsm_mgmt_util {CONFIG}")).status,
-            Some(1)
-        );
-        let missing = refused(
+        assert_status(&native.bash(&format!("cloudhsm_mgmt_util {CONFIG}")), 1);
+
+        let stderr = run_failing(
             &native,
             &format!("configure-cli -a 10.0.1.12 && {ACTIVATE}"),
         );
         assert!(
-            missing.starts_with("Could not read configuration-referenced file hsm_ca_file"),
-            "{missing}"
+            stderr.starts_with("Could not read configuration-referenced file hsm_ca_file"),
+            "{stderr}"
         );
-        assert!(
-            missing.contains("'hsm-dojo certificate' to print that certificate"),
-            "{missing}"
-        );
+        assert_contains(&stderr, "'hsm-dojo certificate' to print that certificate");
+
         native.ok(&format!(
             "hsm-dojo certificate w.json >etc/customerCA.crt; {ACTIVATE}"
         ));
@@ -175,28 +189,27 @@ fn forgotten_steps_get_the_real_errors() {
 }
 
 #[test]
-fn a_new_world_gets_the_files_that_no_script_has_changed() {
+fn new_world_updates_only_unmodified_files() {
     let native = Native::new();
     native.ok("hsm-dojo install bin --state w.json; echo mine >etc/cloudhsm_client.cfg");
-    let started = native.ok(&format!(
+    let output = native.ok(&format!(
         "HSM_DOJO_PRESET=quorum cloudhsm_mgmt_util {CONFIG} <<<quit"
     ));
-    assert!(
-        started.contains("E2E enabled on server 1(10.0.1.4)"),
-        "{started}"
-    );
+    assert_contains(&output, "E2E enabled on server 1(10.0.1.4)");
+
     assert_eq!(
         native.ok("hsm-dojo install bin --state w.json; cat etc/cloudhsm_client.cfg"),
         "mine\n"
     );
+
     native.ok("hsm-dojo init w.json --force --preset new-client; test ! -e etc/customerCA.crt");
     native.ok("grep hostname etc/cloudhsm_client.cfg; grep HSM_IP_ADDRESS etc/cloudhsm-cli.cfg");
 }
 
 #[test]
-fn the_encoding_of_a_configuration_is_named_as_the_cause() {
+fn reports_unsupported_config_encoding() {
     let native = Native::installed("");
-    for (name, start) in [
+    for (name, command) in [
         ("cloudhsm-cli.cfg", "cloudhsm-cli user list".to_owned()),
         (
             "cloudhsm_mgmt_util.cfg",
@@ -204,41 +217,46 @@ fn the_encoding_of_a_configuration_is_named_as_the_cause() {
         ),
     ] {
         let text = fs::read_to_string(native.path("etc").join(name)).unwrap();
-        let marked = format!("\u{feff}{text}");
+        let with_bom = format!("\u{feff}{text}");
         let utf_16 = |text: &str, bytes: fn(u16) -> [u8; 2]| {
             text.encode_utf16().flat_map(bytes).collect::<Vec<_>>()
         };
+
         for (bytes, cause) in [
-            (marked.clone().into_bytes(), "begins with a byte-order mark"),
-            (utf_16(&marked, u16::to_le_bytes), "is in UTF-16"),
-            (utf_16(&marked, u16::to_be_bytes), "is in UTF-16"),
+            (
+                with_bom.clone().into_bytes(),
+                "begins with a byte-order mark",
+            ),
+            (utf_16(&with_bom, u16::to_le_bytes), "is in UTF-16"),
+            (utf_16(&with_bom, u16::to_be_bytes), "is in UTF-16"),
             (utf_16(&text, u16::to_le_bytes), "is in UTF-16"),
         ] {
             native.put(&format!("etc/{name}"), bytes);
-            let said = refused(&native, &start);
-            assert!(
-                said.contains(&format!("{name} {cause}."))
-                    && said.matches("hsm-dojo:").count() == 1,
-                "{said}"
-            );
+            let stderr = run_failing(&native, &command);
+            assert_contains(&stderr, &format!("{name} {cause}."));
+            assert_occurrences(&stderr, "hsm-dojo:", 1);
         }
+
         native.put(&format!("etc/{name}"), text.replace('\n', "\r\n"));
-        native.ok(&start);
+        native.ok(&command);
     }
 }
 
 #[test]
-fn each_new_client_needs_the_certificate_of_its_script_and_keeps_it() {
+fn each_new_client_needs_the_certificate_installed_again() {
     let native = Native::new();
     native.ok("hsm-dojo install bin --state w.json");
     for _ in 0..2 {
         native.ok("hsm-dojo init w.json --preset new-client --force; test ! -e etc/customerCA.crt");
-        native.ok(&format!("hsm-dojo certificate w.json >etc/customerCA.crt; configure-cli -a 10.0.1.12; {ACTIVATE}"));
+        native.ok(&format!(
+            "hsm-dojo certificate w.json >etc/customerCA.crt; configure-cli -a 10.0.1.12; \
+             {ACTIVATE}"
+        ));
     }
 }
 
 #[test]
-fn a_broken_edit_is_named_and_not_replaced() {
+fn reports_invalid_config_without_overwriting_it() {
     let native = Native::installed("");
     let text = fs::read_to_string(native.path("etc/cloudhsm-cli.cfg")).unwrap();
     for (broken, cause) in [
@@ -247,38 +265,40 @@ fn a_broken_edit_is_named_and_not_replaced() {
     ] {
         let file = native.put("etc/cloudhsm-cli.cfg", &broken);
         assert!(
-            refused(&native, "configure-cli -a 10.0.1.12").contains(cause),
+            run_failing(&native, "configure-cli -a 10.0.1.12").contains(cause),
             "{cause}"
         );
         assert_eq!(fs::read_to_string(file).unwrap(), broken);
     }
-    for (right, wrong) in [
+
+    for (original, replacement) in [
         ("hsm1", "hsm2m.medium"),
         ("2223", "2224"),
         ("true", "false"),
     ] {
-        native.put("etc/cloudhsm-cli.cfg", text.replace(right, wrong));
+        native.put("etc/cloudhsm-cli.cfg", text.replace(original, replacement));
         assert!(
-            refused(&native, ACTIVATE).contains("has an enabled server on port 2223"),
-            "{wrong}"
+            run_failing(&native, ACTIVATE).contains("has an enabled server on port 2223"),
+            "{replacement}"
         );
     }
+
     native.ok(&format!(
         "rm etc/cloudhsm-cli.cfg; configure-cli -a 10.0.1.12; {ACTIVATE}"
     ));
 }
 
 #[test]
-fn an_installation_from_before_client_folders_works_and_can_get_one() {
+fn older_installation_without_etc_works_and_can_be_upgraded() {
     let native = Native::installed("--preset single");
-    let released = r#"{"program":"hsm-dojo","kind":"installation","format":1,"settings":{"state":"../w.json","seed":1,"strict":true}}"#;
-    native.put("bin/hsm-dojo.json", released);
-    native.ok("rm -r etc; configure-cli -a 10.0.2.9; cloudhsm-cli user list; test ! -e etc");
-    assert_eq!(
-        native
-            .bash("cloudhsm-cli quorum token-sign set-timeout --generated 5")
-            .status,
-        Some(69)
+    let old_settings = concat!(
+        r#"{"program":"hsm-dojo","kind":"installation","format":1,"#,
+        r#""settings":{"state":"../w.json","seed":1,"strict":true}}"#
     );
+    native.put("bin/hsm-dojo.json", old_settings);
+    native.ok("rm -r etc; configure-cli -a 10.0.2.9; cloudhsm-cli user list; test ! -e etc");
+    let result = native.bash("cloudhsm-cli quorum token-sign set-timeout --generated 5");
+    assert_status(&result, EXIT_NOT_SIMULATED);
+
     native.ok("hsm-dojo install bin --state w.json; grep 10.0.2.9 etc/cloudhsm-cli.cfg");
 }

@@ -1,20 +1,21 @@
-//! CloudHSM CLI as a native program: on a pseudoterminal, in pipes, and beside CMU on one state file. `scripts` has the
-//! activation by `pexpect`, and by single commands with `jq`.
+//! Tests CloudHSM CLI as a standalone tool: on a pseudoterminal, through pipes, and sharing a state
+//! file with CMU. The `scripts` module covers activating a cluster with pexpect and `jq`.
 
-use hsm_dojo::hsm::{Hsm, UserType};
+use hsm_dojo::hsm::UserType;
 use serde_json::{Value, json};
 
+use super::helpers::{assert_contains, assert_occurrences, assert_status};
 use crate::support::{
     native::{Native, Run, run},
     pty::Terminal,
 };
 
 const PROMPT: &str = "aws-cloudhsm > ";
-const ENTER: &str = "Enter password:";
-const CONFIRM: &str = "Confirm password:";
+const ENTER_PASSWORD: &str = "Enter password:";
+const CONFIRM_PASSWORD: &str = "Confirm password:";
 
-/// The tool on the world in the file `world`, with some variables and input.
-fn cli_with(native: &Native, variables: &[(&str, &str)], input: &str, args: &[&str]) -> Run {
+/// Runs CloudHSM CLI on the state file `world`, with extra environment variables and input.
+fn run_cli_with(native: &Native, variables: &[(&str, &str)], input: &str, args: &[&str]) -> Run {
     let mut command = native.command(native.path("cloudhsm-cli"), args);
     command
         .env("HSM_DOJO_STATE", "world")
@@ -22,50 +23,43 @@ fn cli_with(native: &Native, variables: &[(&str, &str)], input: &str, args: &[&s
     run(command, input)
 }
 
-fn cli(native: &Native, args: &[&str]) -> Run {
-    cli_with(native, &[], "", args)
+fn run_cli(native: &Native, args: &[&str]) -> Run {
+    run_cli_with(native, &[], "", args)
 }
 
-/// The words of a command that are written with blanks between them.
-fn words(line: &str) -> Vec<&str> {
+/// Splits a command line at spaces. Quoting isn't supported.
+fn split_args(line: &str) -> Vec<&str> {
     line.split(' ').collect()
 }
 
-/// Returns the data of a command that has succeeded.
-fn data(run: &Run) -> Value {
-    let answer: Value =
-        serde_json::from_str(&run.out).unwrap_or_else(|error| panic!("{error}: {}", run.out));
-    assert_eq!(
-        (&answer["error_code"], run.status),
-        (&json!(0), Some(0)),
-        "{}",
-        run.out
-    );
-    answer["data"].clone()
+/// Checks the error code and exit status of a command, and returns the `data` field of its output.
+fn response_data(result: &Run, code: i32) -> Value {
+    let response: Value =
+        serde_json::from_str(&result.out).unwrap_or_else(|error| panic!("{error}: {}", result.out));
+    assert_eq!(response["error_code"], json!(code), "{}", result.out);
+    assert_status(result, code);
+    response["data"].clone()
 }
 
-/// Returns the reason of a command that was refused.
-fn refusal(run: &Run) -> String {
-    let answer: Value =
-        serde_json::from_str(&run.out).unwrap_or_else(|error| panic!("{error}: {}", run.out));
-    assert_eq!(
-        (&answer["error_code"], run.status),
-        (&json!(1), Some(1)),
-        "{}",
-        run.out
-    );
-    answer["data"].as_str().unwrap().to_owned()
+/// Asserts that a command succeeded, and returns the `data` field of its output.
+fn expect_success(result: &Run) -> Value {
+    response_data(result, 0)
 }
 
-/// A member of each user in `user list`.
-fn users(native: &Native, member: &str) -> Vec<(String, String)> {
-    let listed = data(&cli(native, &["user", "list"]));
+/// Asserts that a command failed, and returns its error message.
+fn expect_error(result: &Run) -> String {
+    response_data(result, 1).as_str().unwrap().to_owned()
+}
+
+/// Runs `user list`, and returns each user's name along with the value of `field`.
+fn list_users(native: &Native, field: &str) -> Vec<(String, String)> {
+    let data = expect_success(&run_cli(native, &["user", "list"]));
     let text = |user: &Value, name: &str| user[name].as_str().unwrap().to_owned();
-    listed["users"]
+    data["users"]
         .as_array()
         .unwrap()
         .iter()
-        .map(|user| (text(user, "username"), text(user, member)))
+        .map(|user| (text(user, "username"), text(user, field)))
         .collect()
 }
 
@@ -73,43 +67,60 @@ fn pair(name: &str, value: &str) -> (String, String) {
     (name.to_owned(), value.to_owned())
 }
 
-#[test]
-fn the_activation_by_hand_matches_the_page_exactly() {
-    let listed = |role: &str| {
-        let user = |name: &str, role: &str| {
-            format!(
-                "      {{\n        \"username\": \"{name}\",\n        \"role\": \"{role}\",\n        \"locked\": \"false\",\n        \
-                 \"mfa\": [],\n        \"cluster-coverage\": \"full\"\n      }}"
-            )
-        };
-        let users = [
-            user("admin", role),
-            user("app_user", "internal(APPLIANCE_USER)"),
-        ]
-        .join(",\n");
-        let text = format!(
-            "{{\n  \"error_code\": 0,\n  \"data\": {{\n    \"users\": [\n{users}\n    ]\n  }}\n}}\n{PROMPT}"
-        );
-        text.replace('\n', "\r\n")
+/// Returns what a terminal shows for `user list` on a new cluster, up to the next prompt.
+fn expected_user_list(admin_role: &str) -> String {
+    let user = |name: &str, role: &str| {
+        format!(
+            r#"      {{
+        "username": "{name}",
+        "role": "{role}",
+        "locked": "false",
+        "mfa": [],
+        "cluster-coverage": "full"
+      }}"#
+        )
     };
+    let users = [
+        user("admin", admin_role),
+        user("app_user", "internal(APPLIANCE_USER)"),
+    ]
+    .join(",\n");
+    let text = format!(
+        r#"{{
+  "error_code": 0,
+  "data": {{
+    "users": [
+{users}
+    ]
+  }}
+}}
+{PROMPT}"#
+    );
+    text.replace('\n', "\r\n")
+}
+
+#[test]
+fn interactive_activation_matches_the_aws_guide() {
     let activated =
         "{\r\n  \"error_code\": 0,\r\n  \"data\": \"Cluster activation successful\"\r\n}\r\n";
+
     let mut terminal = Terminal::new("cloudhsm-cli", &["interactive"]);
     terminal.expect(PROMPT);
-    terminal.type_line("user list", &listed("unactivated-admin"));
-    terminal.type_line("cluster activate", ENTER);
-    terminal.type_hidden("Kiyomizu7", CONFIRM);
+    terminal.type_line("user list", &expected_user_list("unactivated-admin"));
+    terminal.type_line("cluster activate", ENTER_PASSWORD);
+    terminal.type_hidden("Kiyomizu7", CONFIRM_PASSWORD);
     terminal.type_hidden("Kiyomizu7", &format!("{activated}{PROMPT}"));
-    terminal.type_line("user list", &listed("admin"));
+    terminal.type_line("user list", &expected_user_list("admin"));
     terminal.type_line("quit", "");
     terminal.ended(0);
 }
 
 #[test]
-fn an_interrupt_and_the_end_of_input_are_answered_at_every_prompt() {
+fn handles_ctrl_c_and_ctrl_d_at_every_prompt() {
     let activate = ["cluster", "activate"];
-    // The answer to Ctrl-C, then what Ctrl-D leads to, and the status after it.
-    for (args, lines, echo, after, status) in [
+    // Each case has the arguments, the lines that lead to the prompt, the echo of Ctrl-C, the
+    // prompt that follows Ctrl-D (if any), and the exit status once input ends.
+    for (args, lines, echo, next_prompt, status) in [
         (&["interactive"][..], &[][..], "^C", "", 0),
         (&["interactive"], &["cluster activate"], "", PROMPT, 0),
         (
@@ -122,37 +133,41 @@ fn an_interrupt_and_the_end_of_input_are_answered_at_every_prompt() {
         (&activate, &[], "", "", 1),
         (&activate, &["Kiyomizu7"], "", "", 1),
     ] {
-        let at_prompt = || {
+        let start_at_prompt = || {
             let mut terminal = Terminal::new("cloudhsm-cli", args);
-            terminal.expect(if args == activate { ENTER } else { PROMPT });
+            terminal.expect(if args == activate {
+                ENTER_PASSWORD
+            } else {
+                PROMPT
+            });
             for line in lines {
                 match *line {
-                    "cluster activate" => terminal.type_line(line, ENTER),
-                    entry => terminal.type_hidden(entry, CONFIRM),
+                    "cluster activate" => terminal.type_line(line, ENTER_PASSWORD),
+                    password => terminal.type_hidden(password, CONFIRM_PASSWORD),
                 }
             }
             terminal
         };
-        let mut interrupted = at_prompt();
+
+        let mut interrupted = start_at_prompt();
         interrupted.press('c', &format!("{echo}\r\n"));
         interrupted.ended(130);
-        let mut ended = at_prompt();
+
+        let mut closed = start_at_prompt();
         let is_hidden = echo.is_empty();
-        ended.press(
-            'd',
-            &format!("{}{after}", if is_hidden { "\r\n" } else { "" }),
-        );
-        if !after.is_empty() {
-            ended.press('d', "");
+        let newline = if is_hidden { "\r\n" } else { "" };
+        closed.press('d', &format!("{newline}{next_prompt}"));
+        if !next_prompt.is_empty() {
+            closed.press('d', "");
         }
-        ended.ended(status);
+        closed.ended(status);
     }
 }
 
 #[test]
-fn standard_output_has_only_json_where_passwords_are_asked_for() {
+fn password_prompts_go_to_stderr() {
     let native = Native::new();
-    let activated = cli_with(
+    let activated = run_cli_with(
         &native,
         &[],
         "Kiyomizu7\nKiyomizu7\n",
@@ -162,23 +177,34 @@ fn standard_output_has_only_json_where_passwords_are_asked_for() {
         activated.out,
         "{\n  \"error_code\": 0,\n  \"data\": \"Cluster activation successful\"\n}\n"
     );
-    assert_eq!(activated.words, format!("{ENTER}\n{CONFIRM}\n"));
+    assert_eq!(
+        activated.words,
+        format!("{ENTER_PASSWORD}\n{CONFIRM_PASSWORD}\n")
+    );
+
     let lines = "login --username admin --role admin\nKiyomizu7\nnonsense\nquit\n";
-    let interactive = cli_with(&native, &[], lines, &["interactive"]);
-    let logged_in = "{\n  \"error_code\": 0,\n  \"data\": {\n    \"username\": \"admin\",\n    \"role\": \"admin\"\n  }\n}\n";
+    let interactive = run_cli_with(&native, &[], lines, &["interactive"]);
+    let logged_in = r#"{
+  "error_code": 0,
+  "data": {
+    "username": "admin",
+    "role": "admin"
+  }
+}
+"#;
     assert_eq!(
         interactive.out,
         format!("{PROMPT}{logged_in}{PROMPT}{PROMPT}")
     );
     assert!(interactive.words.starts_with(&format!(
-        "{ENTER}\nerror: unrecognized subcommand 'nonsense'\n"
+        "{ENTER_PASSWORD}\nerror: unrecognized subcommand 'nonsense'\n"
     )));
 }
 
 #[test]
-fn errors_of_the_command_line_go_to_standard_error() {
+fn usage_errors_go_to_stderr() {
     let native = Native::new();
-    for (line, text) in [
+    for (line, message) in [
         ("nonsense", "error: unrecognized subcommand 'nonsense'"),
         ("user", "Usage: cloudhsm-cli user <COMMAND>"),
         (
@@ -190,100 +216,102 @@ fn errors_of_the_command_line_go_to_standard_error() {
             "error: unexpected argument '--nonsense' found",
         ),
     ] {
-        let wrong = cli(&native, &words(line));
-        assert_eq!((wrong.out.as_str(), wrong.status), ("", Some(2)), "{line}");
+        let result = run_cli(&native, &split_args(line));
+        assert_eq!(result.out, "", "{line}");
+        assert_eq!(result.status, Some(2), "{line}");
+        assert!(result.words.contains(message), "{line}: {}", result.words);
         assert!(
-            wrong.words.contains(text) && !wrong.words.contains("hsm-dojo"),
+            !result.words.contains("hsm-dojo"),
             "{line}: {}",
-            wrong.words
+            result.words
         );
     }
+
     for line in [
         "--help",
         "help user create",
         "user list --help",
         "--version",
     ] {
-        let help = cli(&native, &words(line));
-        assert_eq!((help.words.as_str(), help.status), ("", Some(0)), "{line}");
+        let help = run_cli(&native, &split_args(line));
+        assert_eq!(help.words, "", "{line}");
+        assert_eq!(help.status, Some(0), "{line}");
         assert!(!help.out.is_empty(), "{line}");
     }
+
     let configure = |args: &[&str]| run(native.command(native.path("configure-cli"), args), "");
-    let wrong = configure(&["update", "-a", "10.0.1.12"]);
-    assert_eq!((wrong.out.as_str(), wrong.status), ("", Some(2)));
+    let result = configure(&["update", "-a", "10.0.1.12"]);
+    assert_eq!(result.out, "");
+    assert_status(&result, 2);
     assert!(
-        wrong
+        result
             .words
             .starts_with("error: unrecognized subcommand 'update'"),
         "{}",
-        wrong.words
+        result.words
     );
-    let cluster = configure(&["--cluster-id", "cluster-1"]);
-    assert_eq!((cluster.out.as_str(), cluster.status), ("", Some(1)));
+
+    let unknown_cluster = configure(&["--cluster-id", "cluster-1"]);
+    assert_eq!(unknown_cluster.out, "");
+    assert_status(&unknown_cluster, 1);
     assert!(
-        cluster
+        unknown_cluster
             .words
             .starts_with("hsm-dojo: This lab has only one cluster, cluster-"),
         "{}",
-        cluster.words
+        unknown_cluster.words
     );
 }
 
 #[test]
-fn a_cluster_is_activated_with_one_tool_and_used_with_the_other() {
+fn cluster_activated_by_one_tool_works_with_the_other() {
     let native = Native::new();
-    data(&cli(
+    expect_success(&run_cli(
         &native,
-        &words("cluster activate --password Kiyomizu7"),
+        &split_args("cluster activate --password Kiyomizu7"),
     ));
     let create = "loginHSM CO admin Kiyomizu7\ncreateUser CU alice password1\ny\nquit\n";
-    assert!(
-        run(native.shared(), create)
-            .out
-            .contains("createUser success on server 0(server1)")
-    );
+    let result = run(native.shared(), create);
+    assert_contains(&result.out, "createUser success on server 0(server1)");
     let roles = [
         pair("admin", "admin"),
         pair("alice", "crypto-user"),
         pair("app_user", "internal(APPLIANCE_USER)"),
     ];
-    assert_eq!(users(&native, "role"), roles);
+    assert_eq!(list_users(&native, "role"), roles);
 
     let native = Native::new();
     let activate = "loginHSM PRECO admin password\nchangePswd PRECO admin Kiyomizu7\ny\nquit\n";
-    assert!(
-        run(native.shared(), activate)
-            .out
-            .contains("changePswd success")
+    assert_contains(&run(native.shared(), activate).out, "changePswd success");
+    let again = run_cli(
+        &native,
+        &split_args("cluster activate --password Kiyomizu8"),
     );
-    let again = cli(&native, &words("cluster activate --password Kiyomizu8"));
-    assert_eq!(refusal(&again), "Cluster has already been activated");
+    assert_eq!(expect_error(&again), "Cluster has already been activated");
+
     let admin = [
         ("CLOUDHSM_ROLE", "admin"),
         ("CLOUDHSM_PIN", "admin:Kiyomizu7"),
     ];
-    let create = words("user create --username bob --role crypto-user --password password1");
+    let create = split_args("user create --username bob --role crypto-user --password password1");
     assert_eq!(
-        data(&cli_with(&native, &admin, "", &create)),
+        expect_success(&run_cli_with(&native, &admin, "", &create)),
         json!({"username": "bob", "role": "crypto-user"})
     );
-    assert!(
-        run(native.shared(), "loginHSM CU bob password1\nquit\n")
-            .out
-            .contains("loginHSM success")
-    );
+    let result = run(native.shared(), "loginHSM CU bob password1\nquit\n");
+    assert_contains(&result.out, "loginHSM success");
     assert!(
         native.world().cluster.clients().is_empty(),
-        "nobody is left"
+        "every client should have disconnected"
     );
 }
 
 #[test]
-fn users_that_one_tool_has_locked_are_locked_for_the_other() {
+fn lockout_in_one_tool_applies_to_the_other() {
     let native = Native::new();
-    data(&cli(
+    expect_success(&run_cli(
         &native,
-        &words("cluster activate --password Kiyomizu7"),
+        &split_args("cluster activate --password Kiyomizu7"),
     ));
     let admin = [
         ("CLOUDHSM_ROLE", "admin"),
@@ -300,52 +328,48 @@ fn users_that_one_tool_has_locked_are_locked_for_the_other() {
             "--password",
             "password1",
         ];
-        data(&cli_with(&native, &admin, "", &create));
+        expect_success(&run_cli_with(&native, &admin, "", &create));
     }
+
     run(native.shared(), "loginHSM CU alice wrong12\n".repeat(6));
-    let wrong = words("login --username bob --role crypto-user --password wrong123");
+    let bad_login = split_args("login --username bob --role crypto-user --password wrong123");
     for _ in 0..6 {
         assert_eq!(
-            refusal(&cli(&native, &wrong)),
+            expect_error(&run_cli(&native, &bad_login)),
             "Incorrect authentication credentials."
         );
     }
+
     let locked = [
         pair("admin", "false"),
         pair("alice", "true"),
         pair("bob", "true"),
         pair("app_user", "false"),
     ];
-    assert_eq!(users(&native, "locked"), locked);
+    assert_eq!(list_users(&native, "locked"), locked);
     let lines = "loginHSM CU bob password1\nloginHSM CU alice password1\nquit\n";
-    let out = run(native.shared(), lines).out;
-    assert_eq!(
-        (
-            out.matches("loginHSM failed: ").count(),
-            out.matches("success").count()
-        ),
-        (2, 0),
-        "{out}"
-    );
+    let output = run(native.shared(), lines).out;
+    assert_occurrences(&output, "loginHSM failed: ", 2);
+    assert_occurrences(&output, "success", 0);
+
     let change =
-        words("user change-password --username alice --role crypto-user --password password2");
-    data(&cli_with(&native, &admin, "", &change));
-    assert!(
-        run(native.shared(), "loginHSM CU alice password2\nquit\n")
-            .out
-            .contains("loginHSM success")
-    );
+        split_args("user change-password --username alice --role crypto-user --password password2");
+    expect_success(&run_cli_with(&native, &admin, "", &change));
+    let result = run(native.shared(), "loginHSM CU alice password2\nquit\n");
+    assert_contains(&result.out, "loginHSM success");
 }
 
 #[test]
-fn a_single_command_needs_whole_and_right_variables() {
+fn single_command_mode_requires_valid_login_variables() {
     let native = Native::new();
-    data(&cli(
+    expect_success(&run_cli(
         &native,
-        &words("cluster activate --password Kiyomizu7"),
+        &split_args("cluster activate --password Kiyomizu7"),
     ));
-    let create = words("user create --username bob --role crypto-user --password password1");
-    let (role, pin) = ("CLOUDHSM_ROLE", "CLOUDHSM_PIN");
+
+    let create = split_args("user create --username bob --role crypto-user --password password1");
+    let role = "CLOUDHSM_ROLE";
+    let pin = "CLOUDHSM_PIN";
     let missing = |name: &str| format!("Environment variable {name} is missing or invalid");
     for (variables, reason) in [
         (&[][..], "User is not logged in".to_owned()),
@@ -363,67 +387,70 @@ fn a_single_command_needs_whole_and_right_variables() {
             "Incorrect authentication credentials.".to_owned(),
         ),
     ] {
-        let refused = cli_with(&native, variables, "", &create);
-        assert_eq!(refusal(&refused), reason, "{variables:?}");
+        let result = run_cli_with(&native, variables, "", &create);
+        assert_eq!(expect_error(&result), reason, "{variables:?}");
     }
-    let user = |hsm: &Hsm| hsm.user(UserType::Cu, "bob").is_some();
-    assert!(
-        !native
-            .world()
-            .cluster
-            .nodes()
-            .iter()
-            .any(|node| user(node.hsm()))
-    );
+
+    for node in native.world().cluster.nodes() {
+        assert!(node.hsm().user(UserType::Cu, "bob").is_none());
+    }
 }
 
 #[test]
-fn a_configuration_without_an_hsm_of_the_world_is_explained() {
+fn explains_config_that_lists_no_existing_hsm() {
     let native = Native::new();
     let configure = |args: &[&str]| {
         let mut command = native.command(native.path("configure-cli"), args);
         command.env("HSM_DOJO_STATE", "world");
-        let done = run(command, "");
-        assert_eq!(
-            (done.out.as_str(), done.words.as_str(), done.status),
-            ("", "", Some(0))
-        );
+        let result = run(command, "");
+        assert_eq!(result.out, "");
+        assert_eq!(result.words, "");
+        assert_status(&result, 0);
     };
+
     configure(&["-a", "10.0.9.9"]);
-    let failed = cli(&native, &["user", "list"]);
-    assert_eq!((failed.out.as_str(), failed.status), ("", Some(1)));
+    let failed = run_cli(&native, &["user", "list"]);
+    assert_eq!(failed.out, "");
+    assert_status(&failed, 1);
     assert_eq!(
         failed.words,
-        "Failed to initialize hsm1 context\nhsm-dojo: The configuration file /opt/cloudhsm/etc/cloudhsm-cli.cfg in \
-         the lab lists 10.0.9.9, but there's no HSM at that IP address. The cluster's only HSM is at 10.0.1.12.\n"
+        "Failed to initialize hsm1 context\n\
+         hsm-dojo: The configuration file /opt/cloudhsm/etc/cloudhsm-cli.cfg in the lab lists \
+         10.0.9.9, but there's no HSM at that IP address. \
+         The cluster's only HSM is at 10.0.1.12.\n"
     );
+
     configure(&["-a", "10.0.9.9", "10.0.1.12"]);
-    assert_eq!(users(&native, "role").len(), 2);
-    let refused = cli(&native, &words("cluster activate --password short"));
+    assert_eq!(list_users(&native, "role").len(), 2);
+    let rejected = run_cli(&native, &split_args("cluster activate --password short"));
     assert_eq!(
-        refusal(&refused),
+        expect_error(&rejected),
         "Password must be between 8 and 32 characters"
     );
-    assert_eq!(refused.words, "", "one HSM is enough");
+    assert_eq!(
+        rejected.words, "",
+        "one valid HSM address should be enough to avoid a notice"
+    );
 }
 
 #[test]
-fn what_is_not_simulated_ends_a_strict_run() {
+fn unsimulated_command_exits_with_69_in_strict_mode() {
     let native = Native::new();
     for (variables, status) in [(&[][..], 1), (&[("HSM_DOJO_STRICT", "1")], 69)] {
-        let later = cli_with(
+        let result = run_cli_with(
             &native,
             variables,
             "",
-            &words("quorum token-sign set-timeout --generated 5"),
+            &split_args("quorum token-sign set-timeout --generated 5"),
         );
-        assert_eq!((later.out.as_str(), later.status), ("", Some(status)));
+        assert_eq!(result.out, "");
+        assert_status(&result, status);
         assert!(
-            later
+            result
                 .words
                 .starts_with("hsm-dojo: HSM Dojo doesn't simulate quorum"),
             "{}",
-            later.words
+            result.words
         );
     }
 }

@@ -1,21 +1,27 @@
-//! The help, the man page and the completions, which come from the same table as the options of `hsm-dojo`.
+//! Tests the options of `hsm-dojo`, along with the help, man page, and shell completions that are
+//! generated from the same table.
 
 use std::collections::BTreeSet;
 
-use crate::support::native::{Native, run};
+use hsm_dojo::course;
 
-/// Returns what `--generate` prints.
-fn generated(text: &str) -> String {
-    let run = run(Native::new().dojo(&["--generate", text]), "");
-    assert_eq!((run.words.as_str(), run.status), ("", Some(0)), "{text}");
-    run.out
+use super::helpers::{assert_contains, assert_not_contains, assert_status, run_dojo};
+use crate::support::native::{CONFIG, Native, run};
+
+/// Returns the output of `hsm-dojo --generate FORMAT`.
+fn generate(format: &str) -> String {
+    let result = run(Native::new().dojo(&["--generate", format]), "");
+    assert_eq!(result.words, "", "{format}");
+    assert_eq!(result.status, Some(0), "{format}");
+    result.out
 }
 
 /// Runs a request for help, which must succeed without printing to standard error.
 fn help(args: &[&str]) -> String {
-    let run = run(Native::new().dojo(args), "");
-    assert_eq!((run.words.as_str(), run.status), ("", Some(0)), "{args:?}");
-    run.out
+    let result = run(Native::new().dojo(args), "");
+    assert_eq!(result.words, "", "{args:?}");
+    assert_eq!(result.status, Some(0), "{args:?}");
+    result.out
 }
 
 /// Returns the commands that the overview lists, including the simulated tools.
@@ -30,7 +36,8 @@ fn commands() -> Vec<String> {
         .collect()
 }
 
-/// Returns the page of every command and topic that the overview mentions, except `all`, which repeats the others.
+/// Concatenates the help pages of every command and topic in the overview, except `all`, which
+/// repeats the others.
 fn reachable_pages() -> String {
     let overview = help(&["--help"]);
     let (_, topics) = overview.split_once("topics:").unwrap();
@@ -47,29 +54,27 @@ fn reachable_pages() -> String {
 
 /// Returns the man page with its escapes removed.
 fn man_page_text() -> String {
-    generated("man")
+    generate("man")
         .replace("\\fB", "")
         .replace("\\fR", "")
         .replace("\\-", "-")
         .replace("\\(aq", "'")
 }
 
-/// Returns the long options that a text names.
-fn options(text: &str) -> BTreeSet<&str> {
-    let is_part = |letter: char| letter.is_ascii_lowercase() || letter == '-';
-    let names = text
-        .split(|letter| !is_part(letter))
-        .filter_map(|word| word.strip_prefix("--"));
-    names.filter(|name| !name.is_empty()).collect()
+/// Returns the long options that appear in `text`, without their leading dashes.
+fn long_options(text: &str) -> BTreeSet<&str> {
+    text.split(|c: char| !c.is_ascii_lowercase() && c != '-')
+        .filter_map(|word| word.strip_prefix("--"))
+        .filter(|name| !name.is_empty())
+        .collect()
 }
 
 #[test]
-fn the_overview_fits_on_one_screen() {
+fn overview_fits_on_one_screen() {
     let overview = help(&["--help"]);
-    assert!(
-        overview.lines().count() <= 40 && overview.lines().all(|line| line.len() <= 80),
-        "{overview}"
-    );
+    assert!(overview.lines().count() <= 40, "{overview}");
+    assert!(overview.lines().all(|line| line.len() <= 80), "{overview}");
+
     for args in [
         &["-h"][..],
         &["help"],
@@ -89,18 +94,17 @@ fn every_help_page_fits_in_80_columns() {
 }
 
 #[test]
-fn every_command_option_variable_and_exit_status_is_in_the_help_and_the_man_page() {
+fn help_and_man_page_cover_commands_options_variables_and_statuses() {
     // The completions list whatever the parser accepts.
-    let completions = generated("bash");
-    let accepted = completed("hsm-dojo ''");
+    let completions = generate("bash");
+    let accepted = bash_completions("hsm-dojo ''");
     let commands = accepted
         .split_whitespace()
         .filter(|word| !word.starts_with('-'));
     let source = include_str!("../../../crates/cli/src/args/environment.rs");
     let variables = source
         .split('"')
-        .filter(|word| word.starts_with("HSM_DOJO_") || word.starts_with("AWS_"));
-    let variables = variables
+        .filter(|word| word.starts_with("HSM_DOJO_") || word.starts_with("AWS_"))
         .filter(|word| !word.contains(' '))
         .chain(["CLOUDHSM_ROLE", "CLOUDHSM_PIN"]);
     let expected: Vec<_> = commands
@@ -108,38 +112,41 @@ fn every_command_option_variable_and_exit_status_is_in_the_help_and_the_man_page
         .chain(variables.map(str::to_owned))
         .collect();
     assert!(expected.len() >= 27, "{expected:?}");
-    let (pages, man_page) = (help(&["--help"]) + &reachable_pages(), man_page_text());
+
+    let pages = help(&["--help"]) + &reachable_pages();
+    let man_page = man_page_text();
     for text in [&pages, &man_page] {
-        for words in &expected {
-            assert!(text.contains(words), "{words}");
+        for term in &expected {
+            assert!(text.contains(term), "{term}");
         }
-        assert_eq!(
-            options(&completions)
-                .difference(&options(text))
-                .collect::<Vec<_>>(),
-            Vec::<&&str>::new()
-        );
+        let documented = long_options(text);
+        for option in long_options(&completions) {
+            assert!(documented.contains(option), "--{option} isn't documented");
+        }
     }
+
     for status in ["1", "2", "3", "69", "128+N"] {
-        assert!(
-            pages.contains(&format!("\n  {status}  "))
-                && man_page.contains(&format!(".TP\n{status}\n")),
-            "{status}"
-        );
+        assert!(pages.contains(&format!("\n  {status}  ")), "{status}");
+        assert!(man_page.contains(&format!(".TP\n{status}\n")), "{status}");
     }
 }
 
 #[test]
-fn the_man_page_says_what_the_help_says() {
-    let (page, pages) = (generated("man"), reachable_pages());
-    assert!(page.starts_with(".TH HSM\\-DOJO 1 "), "{page}");
-    for line in page.lines().filter(|line| line.starts_with(['.', '\''])) {
+fn man_page_matches_help() {
+    let man_page = generate("man");
+    let help_pages = reachable_pages();
+    assert!(man_page.starts_with(".TH HSM\\-DOJO 1 "), "{man_page}");
+    for line in man_page
+        .lines()
+        .filter(|line| line.starts_with(['.', '\'']))
+    {
         let request = line.split(' ').next().unwrap();
         assert!(
             [".TH", ".SH", ".SS", ".TP", ".PP", ".nf", ".fi"].contains(&request),
-            "man would not print {line:?}"
+            "man would treat this line as a request and not print it: {line:?}"
         );
     }
+
     for section in [
         "SYNOPSIS",
         "DESCRIPTION",
@@ -149,36 +156,43 @@ fn the_man_page_says_what_the_help_says() {
         "FILES",
         "EXAMPLES",
     ] {
-        assert!(page.contains(&format!("\n.SH {section}\n")), "{section}");
+        assert!(
+            man_page.contains(&format!("\n.SH {section}\n")),
+            "{section}"
+        );
     }
+
     let text = man_page_text();
-    assert_eq!(options(&text), options(&pages));
-    let is_in_page =
+    assert_eq!(long_options(&text), long_options(&help_pages));
+    let is_in_man_page =
         |word: &str| word == "Usage" || text.contains(word) || text.contains(&word.to_uppercase());
-    let missing: Vec<_> = pages
+    let missing: Vec<_> = help_pages
         .split_whitespace()
-        .filter(|word| !is_in_page(word.trim_end_matches([':', ',', '.'])))
+        .filter(|word| !is_in_man_page(word.trim_end_matches([':', ',', '.'])))
         .collect();
     assert!(missing.is_empty(), "{missing:?}");
 }
 
-/// Returns what bash offers for the last of some words.
-fn completed(words: &str) -> String {
+/// Returns Bash's completions for the last word of a command line.
+fn bash_completions(line: &str) -> String {
     let native = Native::new();
-    native.put("completions", generated("bash"));
+    native.put("completions", generate("bash"));
     let script = format!(
-        "source completions && function=$(complete -p hsm-dojo | sed 's/.* -F \\([^ ]*\\).*/\\1/') && COMP_WORDS=({words}) \
-         && COMP_CWORD=$((${{#COMP_WORDS[@]}} - 1)) && \
-         $function hsm-dojo \"${{COMP_WORDS[-1]}}\" \"${{COMP_WORDS[-2]}}\" && echo \"${{COMPREPLY[*]}}\""
+        "source completions && function=$(complete -p hsm-dojo | \
+         sed 's/.* -F \\([^ ]*\\).*/\\1/') && COMP_WORDS=({line}) && \
+         COMP_CWORD=$((${{#COMP_WORDS[@]}} - 1)) && \
+         $function hsm-dojo \"${{COMP_WORDS[-1]}}\" \"${{COMP_WORDS[-2]}}\" && \
+         echo \"${{COMPREPLY[*]}}\""
     );
-    let run = run(native.command("bash", &["--norc", "-c", &script]), "");
-    assert_eq!((run.words.as_str(), run.status), ("", Some(0)), "{words}");
-    run.out
+    let result = run(native.command("bash", &["--norc", "-c", &script]), "");
+    assert_eq!(result.words, "", "{line}");
+    assert_eq!(result.status, Some(0), "{line}");
+    result.out
 }
 
 #[test]
-fn bash_completes_options_their_values_and_subcommands() {
-    for (words, offered) in [
+fn bash_completes_options_values_and_subcommands() {
+    for (line, expected) in [
         ("hsm-dojo --pre", "--preset\n"),
         ("hsm-dojo --preset thr", "three-hsms\n"),
         ("hsm-dojo --lesson two", "two-factor\n"),
@@ -187,16 +201,17 @@ fn bash_completes_options_their_values_and_subcommands() {
         ("hsm-dojo init --fo", "--force\n"),
         ("hsm-dojo cmu --stri", "--strict\n"),
     ] {
-        assert_eq!(completed(words), offered, "{words}");
+        assert_eq!(bash_completions(line), expected, "{line}");
     }
+
     for shell in ["zsh", "fish", "powershell"] {
-        assert!(generated(shell).contains("real-time"), "{shell}");
+        assert!(generate(shell).contains("real-time"), "{shell}");
     }
 }
 
 #[test]
-fn a_typo_gets_a_suggestion() {
-    for (line, meant) in [
+fn suggests_corrections_for_typos() {
+    for (line, suggestion) in [
         ("instal bin", "install"),
         ("help chekc", "check"),
         ("help enviroment", "environment"),
@@ -204,30 +219,24 @@ fn a_typo_gets_a_suggestion() {
         ("init w --trust-ancor ca.crt", "--trust-anchor"),
         ("--preset three-hsm", "three-hsms"),
     ] {
-        let wrong = run(Native::new().dojo(&line.split(' ').collect::<Vec<_>>()), "");
-        assert!(
-            wrong.status == Some(2) && wrong.words.contains(&format!("Did you mean {meant}?")),
-            "{}",
-            wrong.words
-        );
+        let args: Vec<_> = line.split(' ').collect();
+        let result = run(Native::new().dojo(&args), "");
+        assert_status(&result, 2);
+        assert_contains(&result.words, &format!("Did you mean {suggestion}?"));
     }
-    assert!(
-        !run(Native::new().dojo(&["xyz"]), "")
-            .words
-            .contains("Did you mean")
-    );
+
+    let result = run(Native::new().dojo(&["xyz"]), "");
+    assert_not_contains(&result.words, "Did you mean");
 }
 
 #[test]
-fn every_command_has_its_own_help_with_an_example() {
+fn every_command_has_help_with_an_example() {
     for command in commands() {
         let page = help(&["help", &command]);
-        assert!(
-            page.contains(&format!("Example:\n  hsm-dojo {command} ")),
-            "{page}"
-        );
+        assert_contains(&page, &format!("Example:\n  hsm-dojo {command} "));
     }
-    // The simulated tools answer `--help` themselves.
+
+    // The simulated tools are left out because they handle `--help` themselves.
     for command in [
         "init",
         "install",
@@ -240,16 +249,15 @@ fn every_command_has_its_own_help_with_an_example() {
         "lesson",
     ] {
         let page = help(&["help", command]);
-        assert!(
-            page == help(&[command, "-h"]) && page == help(&[command, "w", "--help"]),
-            "{command}"
-        );
+        assert_eq!(page, help(&[command, "-h"]), "{command}");
+        assert_eq!(page, help(&[command, "w", "--help"]), "{command}");
     }
+
     assert_eq!(help(&["help", "cloudhsm-cli"]), help(&["help", "cli"]));
 }
 
 #[test]
-fn the_help_for_install_names_every_link_it_creates() {
+fn install_help_lists_every_link() {
     let native = Native::new();
     native.ok("hsm-dojo install bin --state world --aws");
     let page = help(&["help", "install"]);
@@ -263,13 +271,125 @@ fn the_help_for_install_names_every_link_it_creates() {
 }
 
 #[test]
-fn an_unknown_format_or_help_topic_is_a_usage_error() {
-    for (args, valid) in [
+fn unknown_format_or_help_topic_is_a_usage_error() {
+    for (args, valid_choices) in [
         (["--generate", "csh"], "man, bash, zsh, fish, powershell"),
         (["help", "xyz"], "exit-status"),
     ] {
-        let unknown = run(Native::new().dojo(&args), "");
-        assert_eq!((unknown.out.as_str(), unknown.status), ("", Some(2)));
-        assert!(unknown.words.contains(valid), "{}", unknown.words);
+        let result = run(Native::new().dojo(&args), "");
+        assert_eq!(result.out, "");
+        assert_status(&result, 2);
+        assert_contains(&result.words, valid_choices);
     }
+}
+
+#[test]
+fn reports_invalid_variables_and_options() {
+    let native = Native::new();
+    for (name, value) in [
+        ("HSM_DOJO_PRESET", "nonsense"),
+        ("HSM_DOJO_SEED", "nonsense"),
+    ] {
+        let mut command = native.utility(CONFIG);
+        command.env(name, value);
+        let result = run(command, "");
+        assert_eq!(result.out, "");
+        assert_status(&result, 2);
+        assert_contains(&result.words, name);
+        assert_contains(&result.words, "nonsense");
+    }
+
+    let result = run_dojo(&native, &["--nonsense"]);
+    assert_eq!(result.out, "");
+    assert_status(&result, 2);
+    assert_eq!(
+        result.words,
+        "hsm-dojo: invalid option '--nonsense'.\n\
+         hsm-dojo: For more information, run 'hsm-dojo --help'.\n"
+    );
+}
+
+#[test]
+fn prints_lesson_list_help_and_version() {
+    let native = Native::new();
+    let list = run_dojo(&native, &["--list"]);
+    let presets = ["activation", "single", "three-hsms"];
+    for id in course::catalogue()
+        .iter()
+        .map(|lesson| lesson.id)
+        .chain(presets)
+    {
+        assert!(
+            list.out
+                .lines()
+                .any(|line| line.starts_with(&format!("  {id} "))),
+            "{id}: {}",
+            list.out
+        );
+    }
+
+    let help = run_dojo(&native, &["help", "all"]);
+    for name in [
+        "--lesson",
+        "--sandbox",
+        "--state",
+        "HSM_DOJO_STATE",
+        "HSM_DOJO_PRESET",
+        "HSM_DOJO_SEED",
+        ":undo",
+    ] {
+        assert!(help.out.contains(name), "{name}");
+    }
+
+    let version = run_dojo(&native, &["--version"]);
+    assert_eq!(
+        version.out,
+        format!("hsm-dojo {}\n", env!("CARGO_PKG_VERSION"))
+    );
+
+    for result in [list, help, version] {
+        assert_eq!(result.words, "");
+        assert_status(&result, 0);
+    }
+}
+
+#[test]
+fn every_command_accepts_the_common_options() {
+    let native = Native::new();
+    let options = [
+        "--state",
+        "w",
+        "--preset",
+        "three-hsms",
+        "--seed",
+        "3",
+        "--host",
+        "linux",
+        "--strict",
+    ];
+    for (command, input) in [
+        (&["fault", "10.0.2.9", "slow"][..], ""),
+        (&["cmu", CONFIG], "quit\n"),
+        (&["configure", "-a", "10.0.2.9"], ""),
+        (&["users"], ""),
+        (&["audit"], ""),
+        (&["fault"], ""),
+        (&[], "exit\n"),
+    ] {
+        let (name, rest) = command.split_at(command.len().min(1));
+        for args in [
+            [name, &options, rest].concat(),
+            [&options, name, rest].concat(),
+        ] {
+            let result = run(native.dojo(&args), input);
+            assert_eq!(
+                result.status,
+                Some(0),
+                "{args:?}: {} {}",
+                result.out,
+                result.words
+            );
+        }
+    }
+    assert!(native.path("w").is_file());
 }

@@ -1,189 +1,185 @@
-//! Worlds with a long audit log: the file to which each save appends, with several commands and processes.
+//! Tests worlds whose audit log is long enough that the state file becomes an append-only journal.
 
 use std::fs;
 
 use hsm_dojo::lab::SAVE_FORMAT;
 
-use crate::support::native::{CONFIG, Native, Run, Talk, run};
+use super::helpers::{
+    assert_contains, assert_occurrences, assert_status, parse_json_lines, run_dojo,
+};
+use crate::support::native::{CONFIG, Native, Talk, run};
 
-/// Worlds that were saved as journals of the formats 2 and 3. The second has pages of users, too.
-const RECORDS: [&str; 2] = [
-    include_str!("../../samples/long_log.txt"),
-    include_str!("../../samples/long_log_3.txt"),
-];
-const HEADER: &str = "{\"program\":\"hsm-dojo\",\"kind\":\"world\",\"format\":4}\n";
-const OPENED: &str = "E2E enabled on server 0(10.0.2.9)";
+/// A journal saved in format 2.
+const FORMAT_2: &str = include_str!("../../samples/long_log.txt");
+/// A journal saved in format 3, which also has pages of users.
+const FORMAT_3: &str = include_str!("../../samples/long_log_3.txt");
+const JOURNAL_HEADER: &str = "{\"program\":\"hsm-dojo\",\"kind\":\"world\",\"format\":4}\n";
+const CONNECTED: &str = "E2E enabled on server 0(10.0.2.9)";
 
-fn dojo(native: &Native, words: &[&str]) -> Run {
-    run(native.dojo(words), "")
-}
-
-/// The sequence numbers of the records of the only HSM.
-fn sequences(native: &Native) -> Vec<u64> {
-    let listed = dojo(native, &["audit", "world", "--json"]);
-    assert_eq!(listed.status, Some(0), "{}", listed.words);
-    let record = |line: &str| {
-        serde_json::from_str::<serde_json::Value>(line).unwrap()["sequence"]
-            .as_u64()
-            .unwrap()
-    };
-    listed.out.lines().map(record).collect()
+/// Returns the sequence numbers in the audit log of the world's only HSM.
+fn sequence_numbers(native: &Native) -> Vec<u64> {
+    let result = run_dojo(native, &["audit", "world", "--json"]);
+    assert_status(&result, 0);
+    parse_json_lines(&result.out)
+        .iter()
+        .map(|record| record["sequence"].as_u64().unwrap())
+        .collect()
 }
 
 fn is_journal(native: &Native) -> bool {
     fs::read_to_string(native.path("world"))
         .unwrap()
-        .starts_with(HEADER)
+        .starts_with(JOURNAL_HEADER)
 }
 
-/// A world whose log has this many logins and logouts.
-fn after_logins(count: usize) -> Native {
+/// Creates a single-HSM world, then logs in and out `count` times.
+fn world_after_logins(count: usize) -> Native {
     let native = Native::new();
     let mut command = native.shared();
     command.env("HSM_DOJO_PRESET", "single");
     let lines = "loginHSM CO admin co12345\nlogoutHSM\n".repeat(count);
-    assert_eq!(run(command, lines + "quit\n").status, Some(0));
+    assert_status(&run(command, lines + "quit\n"), 0);
     native
 }
 
 #[test]
-fn every_command_works_on_a_world_with_a_long_log() {
-    let native = after_logins(100);
+fn every_command_works_with_a_long_log() {
+    let native = world_after_logins(100);
     assert!(is_journal(&native));
-    let count = sequences(&native).len() as u64;
-    assert_eq!(sequences(&native), (0..count).collect::<Vec<_>>());
+    let count = sequence_numbers(&native).len() as u64;
+    assert_eq!(sequence_numbers(&native), (0..count).collect::<Vec<_>>());
     assert!(count > 200);
-    assert_eq!(
-        dojo(
-            &native,
-            &[
-                "fault",
-                "world",
-                "10.0.2.9",
-                "fails",
-                "listUsers",
-                "1",
-                "163"
-            ]
-        )
-        .status,
-        Some(0)
+
+    let result = run_dojo(
+        &native,
+        &[
+            "fault",
+            "world",
+            "10.0.2.9",
+            "fails",
+            "listUsers",
+            "1",
+            "163",
+        ],
     );
-    assert!(dojo(&native, &["fault", "world"]).out.contains("listUsers"));
-    assert_eq!(dojo(&native, &["users", "world"]).out.lines().count(), 2);
-    let used = run(
+    assert_status(&result, 0);
+    assert_contains(&run_dojo(&native, &["fault", "world"]).out, "listUsers");
+    assert_eq!(
+        run_dojo(&native, &["users", "world"]).out.lines().count(),
+        2
+    );
+
+    let cmu = run(
         native.shared(),
         "listUsers\nloginHSM CO admin co12345\ncreateUser CU bob password1\ny\nquit\n",
     );
-    assert!(
-        used.out.contains("listUsers failed") && used.out.contains("createUser success"),
-        "{}",
-        used.out
-    );
-    let now = sequences(&native).len() as u64;
+    assert_contains(&cmu.out, "listUsers failed");
+    assert_contains(&cmu.out, "createUser success");
+    assert_eq!(sequence_numbers(&native).len() as u64, count + 4);
     assert_eq!(
-        (now, sequences(&native)),
-        (count + 4, (0..count + 4).collect())
+        sequence_numbers(&native),
+        (0..count + 4).collect::<Vec<_>>()
     );
+
     let shell = run(
         native.dojo(&["--state", "world"]),
         ":audit bob\n:audit LOGIN\n",
     );
-    assert_eq!(shell.words.matches("bob").count(), 1, "{}", shell.words);
+    assert_occurrences(&shell.words, "bob", 1);
     assert_eq!(
         shell.words.matches("CN_LOGIN ").count(),
         101,
-        "the shell has all records"
+        "the shell should see every record"
     );
 }
 
 #[test]
-fn undo_takes_back_what_is_in_a_long_log() {
-    let native = after_logins(31);
-    let before = sequences(&native).len();
+fn undo_removes_records_from_a_long_log() {
+    let native = world_after_logins(31);
+    let before = sequence_numbers(&native).len();
     let start = format!("/opt/cloudhsm/bin/cloudhsm_mgmt_util {CONFIG}\n");
     let lines = start
         + &"loginHSM CO admin co12345\nlogoutHSM\n".repeat(40)
         + &":undo\n".repeat(70)
         + "quit\nexit\n";
     let shell = run(native.dojo(&["--state", "world"]), lines);
-    assert_eq!(shell.status, Some(0), "{}", shell.words);
-    assert!(
-        shell.out.contains(OPENED) && shell.words.contains("Undone"),
-        "{}",
-        shell.words
-    );
-    let after = sequences(&native);
-    assert!(
-        after.len() > before && after.len() < before + 80,
-        "{before} {}",
-        after.len()
-    );
+    assert_status(&shell, 0);
+    assert_contains(&shell.out, CONNECTED);
+    assert_contains(&shell.words, "Undone");
+
+    let after = sequence_numbers(&native);
+    assert!(after.len() > before, "{before} {}", after.len());
+    assert!(after.len() < before + 80, "{before} {}", after.len());
     assert_eq!(after, (0..after.len() as u64).collect::<Vec<_>>());
 }
 
 #[test]
 fn processes_share_a_world_with_a_long_log() {
-    let native = after_logins(40);
-    let before = sequences(&native).len();
-    let mut talks: Vec<_> = (0..3).map(|_| Talk::start(native.shared())).collect();
+    let native = world_after_logins(40);
+    let before = sequence_numbers(&native).len();
+    let mut processes: Vec<_> = (0..3).map(|_| Talk::start(native.shared())).collect();
     for round in 0..30 {
-        let talk = &mut talks[round % 3];
-        assert!(
-            talk.ask("loginHSM CO admin co12345", "aws-cloudhsm>")
-                .contains("success")
+        let process = &mut processes[round % 3];
+        assert_contains(
+            &process.ask("loginHSM CO admin co12345", "aws-cloudhsm>"),
+            "success",
         );
-        assert!(talk.ask("logoutHSM", "aws-cloudhsm>").contains("success"));
-        assert_eq!(
-            dojo(
-                &native,
-                &["fault", "world", "10.0.2.9", ["slow", "healthy"][round % 2]]
-            )
-            .status,
-            Some(0)
-        );
+        assert_contains(&process.ask("logoutHSM", "aws-cloudhsm>"), "success");
+
+        let fault = if round % 2 == 0 { "slow" } else { "healthy" };
+        let result = run_dojo(&native, &["fault", "world", "10.0.2.9", fault]);
+        assert_status(&result, 0);
     }
-    talks.into_iter().for_each(Talk::quit);
-    let after = sequences(&native);
+    for process in processes {
+        process.quit();
+    }
+
+    let after = sequence_numbers(&native);
     assert_eq!(after, (0..(before + 3 + 60) as u64).collect::<Vec<_>>());
 }
 
 #[test]
-fn a_file_that_is_cut_off_is_continued_from_the_last_complete_save() {
-    let native = after_logins(60);
-    let count = sequences(&native).len();
-    let whole = fs::read(native.path("world")).unwrap();
-    let ends: Vec<usize> = whole
-        .split_inclusive(|byte| *byte == b'\n')
-        .scan(0, |at, line| {
-            *at += line.len();
-            Some((*at, line.starts_with(b"{\"devices\":")))
-        })
-        .filter_map(|(at, ends)| ends.then_some(at))
-        .collect();
-    let before_last = ends[ends.len() - 2];
-    for cut in [
-        before_last + 1,
-        (before_last + whole.len()) / 2,
-        whole.len() - 1,
+fn truncated_journal_resumes_from_the_last_complete_save() {
+    let native = world_after_logins(60);
+    let count = sequence_numbers(&native).len();
+    let journal = fs::read(native.path("world")).unwrap();
+
+    // Each save ends with a line that starts with the `devices` field.
+    let mut save_ends = Vec::new();
+    let mut offset = 0;
+    for line in journal.split_inclusive(|byte| *byte == b'\n') {
+        offset += line.len();
+        if line.starts_with(b"{\"devices\":") {
+            save_ends.push(offset);
+        }
+    }
+
+    let last_save_start = save_ends[save_ends.len() - 2];
+    for length in [
+        last_save_start + 1,
+        (last_save_start + journal.len()) / 2,
+        journal.len() - 1,
     ] {
-        fs::write(native.path("world"), &whole[..cut]).unwrap();
-        let left = sequences(&native).len();
-        assert!(left <= count && left + 2 >= count, "{left} of {count}");
-        let next = run(native.shared(), "loginHSM CO admin co12345\nquit\n");
-        assert_eq!(next.status, Some(0), "{}", next.words);
-        let after = sequences(&native);
-        assert!(after.len() > left, "it goes on");
+        fs::write(native.path("world"), &journal[..length]).unwrap();
+        let remaining = sequence_numbers(&native).len();
+        assert!(remaining <= count, "{remaining} of {count}");
+        assert!(remaining + 2 >= count, "{remaining} of {count}");
+
+        let cmu = run(native.shared(), "loginHSM CO admin co12345\nquit\n");
+        assert_status(&cmu, 0);
+        let after = sequence_numbers(&native);
+        assert!(after.len() > remaining, "new records should be appended");
         assert_eq!(after, (0..after.len() as u64).collect::<Vec<_>>());
     }
 }
 
 #[test]
-fn a_long_log_in_one_text_is_opened_and_saved_in_the_new_form() {
-    let native = after_logins(0);
+fn single_document_with_a_long_log_becomes_a_journal_when_saved() {
+    let native = world_after_logins(0);
     let text = fs::read_to_string(native.path("world")).unwrap();
     let mut tree: serde_json::Value = serde_json::from_str(&text).unwrap();
     assert_eq!(tree["format"], SAVE_FORMAT);
+
     let log = tree["world"]["cluster"]["nodes"][0]["device"]["log"]
         .as_array_mut()
         .unwrap();
@@ -194,34 +190,36 @@ fn a_long_log_in_one_text_is_opened_and_saved_in_the_new_form() {
         log.push(event);
     }
     native.put("world", tree.to_string());
-    assert_eq!(sequences(&native).len(), 5_000);
-    assert!(!is_journal(&native), "reading changes nothing");
-    assert_eq!(
-        run(native.shared(), "loginHSM CO admin co12345\nquit\n").status,
-        Some(0)
-    );
+
+    assert_eq!(sequence_numbers(&native).len(), 5_000);
+    assert!(!is_journal(&native), "reading shouldn't convert the file");
+
+    let result = run(native.shared(), "loginHSM CO admin co12345\nquit\n");
+    assert_status(&result, 0);
     assert!(is_journal(&native));
-    assert_eq!(sequences(&native), (0..5_003).collect::<Vec<_>>());
+    assert_eq!(sequence_numbers(&native), (0..5_003).collect::<Vec<_>>());
 }
 
 #[test]
-fn a_journal_of_every_format_opens() {
-    for (record, records, users) in [(RECORDS[0], 75, 2), (RECORDS[1], 77, 72)] {
+fn opens_journals_in_older_formats() {
+    for (journal, record_count, user_count) in [(FORMAT_2, 75, 2), (FORMAT_3, 77, 72)] {
         let native = Native::new();
-        native.put("world", record);
-        assert_eq!(sequences(&native), (0..records).collect::<Vec<_>>());
-        let used = run(native.shared(), "loginHSM CO admin co12345\nquit\n");
+        native.put("world", journal);
         assert_eq!(
-            used.out.matches("loginHSM success").count(),
-            1,
-            "{}",
-            used.words
+            sequence_numbers(&native),
+            (0..record_count).collect::<Vec<_>>()
         );
+
+        let cmu = run(native.shared(), "loginHSM CO admin co12345\nquit\n");
+        assert_occurrences(&cmu.out, "loginHSM success", 1);
         assert!(is_journal(&native));
-        assert_eq!(sequences(&native), (0..records + 3).collect::<Vec<_>>());
         assert_eq!(
-            dojo(&native, &["users", "world"]).out.lines().count(),
-            users
+            sequence_numbers(&native),
+            (0..record_count + 3).collect::<Vec<_>>()
+        );
+        assert_eq!(
+            run_dojo(&native, &["users", "world"]).out.lines().count(),
+            user_count
         );
     }
 }

@@ -1,21 +1,21 @@
-//! The native program in pipelines: `pipelines.py` drives it with pexpect.
+//! Runs `pipelines.py`, which uses pexpect to drive `hsm-dojo` the way a CI pipeline would.
 
 use std::path::Path;
 
 use crate::support::real_programs;
 
 #[test]
-fn a_pipeline_gets_what_the_readme_promises() {
+fn pipelines_work_as_the_readme_describes() {
     real_programs::need("pexpect");
     let script = Path::new(env!("CARGO_MANIFEST_DIR")).join("tests/suite/native/pipelines.py");
-    let done = real_programs::program("python3")
+    let output = real_programs::program("python3")
         .arg(script)
         .arg(env!("CARGO_BIN_EXE_hsm-dojo"))
         .output()
         .unwrap();
     assert!(
-        done.status.success(),
+        output.status.success(),
         "{}",
-        String::from_utf8_lossy(&done.stderr)
+        String::from_utf8_lossy(&output.stderr)
     );
 }

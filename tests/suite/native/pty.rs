@@ -1,6 +1,7 @@
-//! The built program on a pseudoterminal: exact prompts, echo by the driver, no escape codes, signals.
+//! Tests `hsm-dojo` on a pseudoterminal: prompts, echo, line editing, and signals.
 //!
-//! The terminal has the usual settings (`stty sane`) and 120 columns. After the program has ended, its echo is checked.
+//! The terminal starts with the default settings (`stty sane`) and 120 columns. After the process
+//! exits, [`Terminal::ended`] checks that echo and canonical mode are back on.
 
 use std::{
     io::Write,
@@ -13,6 +14,7 @@ use hsm_dojo::course;
 use rexpect::process::{PtyProcess, WaitStatus};
 use rustix::termios::{LocalModes, tcgetattr};
 
+use super::helpers::{assert_contains, run_dojo};
 use crate::support::{
     native::{CONFIG, Native, PROGRAM, run},
     pty::{INSTANCE, LOGGED_IN, MAIN, PASTES_UNMARKED, PATIENCE_MILLIS, QUIT, START, Terminal},
@@ -28,23 +30,43 @@ ensure this operation is executed on all nodes in the cluster.\r
 ****************************************************************\r
 \r
 ";
-const CHANGED: &str =
+const PASSWORD_CHANGED: &str =
     "Changing password for admin(PRECO) on 1 nodes\r\nchangePswd success on server 0(server1)\r\n";
 
 const CONFIRM: &str = "Do you want to continue(y/n)?";
 
+/// The shell prompt on the learner's laptop.
+const LAPTOP: &str = "learner@laptop:~$ ";
+
+/// Types `keys` without pressing Enter or waiting for output.
+fn send_keys(terminal: &mut Terminal, keys: &str) {
+    terminal.session.send(keys).unwrap();
+    terminal.session.flush().unwrap();
+}
+
+/// Waits for `text` to appear, and returns the output that came before it.
+#[track_caller]
+fn wait_for(terminal: &mut Terminal, text: &str) -> String {
+    terminal.session.exp_string(text).unwrap()
+}
+
 #[test]
-fn the_activation_by_hand_matches_the_page_exactly() {
-    let table = |user_type: &str| {
+fn interactive_activation_matches_the_aws_guide() {
+    let user_table = |user_type: &str| {
         format!(
-            "Users on server 0(server1):\r\nNumber of users found:2\r\n\r\n    \
-             User Id             User Type       User Name                          MofnPubKey    LoginFailureCnt         2FA\r\n         \
-             1              {user_type:<5}           admin                                    NO               0               NO\r\n         \
-             2              AU              app_user                                 NO               0               NO\r\n{MAIN}"
+            "\
+Users on server 0(server1):\r
+Number of users found:2\r
+\r
+    User Id             User Type       User Name                          MofnPubKey    LoginFailureCnt         2FA\r
+         1              {user_type:<5}           admin                                    NO               0               NO\r
+         2              AU              app_user                                 NO               0               NO\r
+{MAIN}"
         )
     };
+
     let mut terminal = Terminal::utility();
-    terminal.type_line("listUsers", &table("PRECO"));
+    terminal.type_line("listUsers", &user_table("PRECO"));
     terminal.type_line(
         "loginHSM PRECO admin password",
         &format!("{LOGGED_IN}{MAIN}"),
@@ -53,14 +75,14 @@ fn the_activation_by_hand_matches_the_page_exactly() {
         "changePswd PRECO admin NewPassword1",
         &format!("{CAUTION}{CONFIRM}"),
     );
-    terminal.type_line("y", &format!("{CHANGED}{MAIN}"));
-    terminal.type_line("listUsers", &table("CO"));
+    terminal.type_line("y", &format!("{PASSWORD_CHANGED}{MAIN}"));
+    terminal.type_line("listUsers", &user_table("CO"));
     terminal.type_line("quit", QUIT);
     terminal.ended(0);
 }
 
 #[test]
-fn hidden_entries_are_not_echoed_and_later_input_is() {
+fn echo_is_off_only_at_password_prompts() {
     let mut terminal = Terminal::utility();
     terminal.type_line("loginHSM PRECO admin -hpswd", "Enter password: ");
     terminal.type_hidden("password", &format!("{LOGGED_IN}{MAIN}"));
@@ -71,13 +93,13 @@ fn hidden_entries_are_not_echoed_and_later_input_is() {
         "x",
         &format!("Invalid option, please type 'y' or 'n'\r\n\r\n{CONFIRM}"),
     );
-    terminal.type_line("y", &format!("{CHANGED}{MAIN}"));
+    terminal.type_line("y", &format!("{PASSWORD_CHANGED}{MAIN}"));
     terminal.type_line("quit", QUIT);
     terminal.ended(0);
 }
 
 #[test]
-fn an_interrupt_ends_it_with_130_at_every_prompt_and_echo_comes_back() {
+fn interrupt_exits_and_restores_echo_at_every_prompt() {
     let mut main = Terminal::utility();
     main.press('c', "^C\r\n");
     main.ended(130);
@@ -92,7 +114,7 @@ fn an_interrupt_ends_it_with_130_at_every_prompt_and_echo_comes_back() {
 
     let mut hidden = Terminal::utility();
     hidden.type_line("loginHSM PRECO admin -hpswd", "Enter password: ");
-    // While echo is off, the driver does not echo ^C either.
+    // While echo is off, the terminal driver doesn't echo `^C` either.
     hidden.press('c', "\r\n");
     hidden.ended(130);
 
@@ -103,7 +125,7 @@ fn an_interrupt_ends_it_with_130_at_every_prompt_and_echo_comes_back() {
 }
 
 #[test]
-fn the_end_of_input_is_answered_at_every_prompt() {
+fn handles_ctrl_d_at_every_prompt() {
     let mut terminal = Terminal::utility();
     terminal.type_line("loginHSM PRECO admin -hpswd", "Enter password: ");
     terminal.press('d', &format!("\r\n{MAIN}"));
@@ -121,7 +143,7 @@ fn the_end_of_input_is_answered_at_every_prompt() {
 }
 
 #[test]
-fn a_termination_signal_restores_the_terminal() {
+fn sigterm_restores_the_terminal() {
     let mut terminal = Terminal::utility();
     terminal.type_line("loginHSM PRECO admin -hpswd", "Enter password: ");
     terminal.ask_to_end();
@@ -129,32 +151,30 @@ fn a_termination_signal_restores_the_terminal() {
     terminal.ended(143);
 
     let mut shell = Terminal::new(PROGRAM, &[]);
-    // After the prompt the line editor reads keys and echoes them itself.
-    shell.session.exp_string("$ ").unwrap();
-    shell.session.send("x").unwrap();
-    shell.session.flush().unwrap();
-    shell.session.exp_string("x").unwrap();
+    // Once the prompt appears, the line editor reads keys and echoes them itself.
+    wait_for(&mut shell, "$ ");
+    send_keys(&mut shell, "x");
+    wait_for(&mut shell, "x");
     shell.ask_to_end();
     shell.expect(PASTES_UNMARKED);
     shell.ended(143);
 }
 
-/// What starts CMU on the client instance.
-fn start_command() -> String {
+/// Returns the command that starts CMU on the client instance.
+fn cmu_command() -> String {
     format!("/opt/cloudhsm/bin/cloudhsm_mgmt_util {CONFIG}")
 }
 
-/// A prompt of the shell, as the line editor draws it.
-fn drawn(prompt: &str) -> String {
+/// Returns a shell prompt along with the escape codes that the line editor prints before it.
+fn rendered_prompt(prompt: &str) -> String {
     format!("\x1b[?2004h\r\x1b[J{prompt}")
 }
 
 #[test]
-fn what_is_typed_ahead_in_the_shell_is_run_line_by_line() {
+fn shell_runs_type_ahead_line_by_line() {
     let mut terminal = Terminal::shell();
-    terminal.session.send("pwd\rls\rexit\r").unwrap();
-    terminal.session.flush().unwrap();
-    let prompt = drawn(INSTANCE);
+    send_keys(&mut terminal, "pwd\rls\rexit\r");
+    let prompt = rendered_prompt(INSTANCE);
     terminal.expect(&format!(
         "pwd\r\n{PASTES_UNMARKED}/home/ec2-user\r\n{prompt}"
     ));
@@ -164,111 +184,114 @@ fn what_is_typed_ahead_in_the_shell_is_run_line_by_line() {
     terminal.ended(0);
 
     let mut early = Terminal::new(PROGRAM, &[]);
-    // The terminal driver or the line editor has it, depending on how far the program has come.
-    early.session.send("pwd\rexit\r").unwrap();
-    early.session.flush().unwrap();
-    early.session.exp_string("/home/ec2-user\r\n").unwrap();
-    early.session.exp_string("logout\r\n").unwrap();
+    // Depending on timing, this input reaches either the terminal driver or the line editor.
+    send_keys(&mut early, "pwd\rexit\r");
+    wait_for(&mut early, "/home/ec2-user\r\n");
+    wait_for(&mut early, "logout\r\n");
     early.ended(0);
 }
 
 #[test]
-fn what_is_typed_ahead_answers_the_programs_that_the_shell_starts() {
-    let mut terminal = open_activation(&Rc::new(Native::new()), LAPTOP);
+fn type_ahead_reaches_programs_that_the_shell_starts() {
+    let mut terminal = open_activation_lesson(&Rc::new(Native::new()), LAPTOP);
     let ssh = "ssh -i cloudhsm-client.pem ec2-user@10.0.0.10";
-    // Backspace and Ctrl-U edit what waits for CMU, as in the terminal driver; Ctrl-D ends it at its prompt.
+    // Backspace and Ctrl-U edit the input that's queued for CMU, as the terminal driver would.
+    // Ctrl-D exits CMU at its prompt.
     let lines = format!(
-        "{ssh}\ryes\r{}\rlistX\x7fU\rx\x15loginHSM PRECO admin -hpswd\rpasswort\x7fd\r\x04pwd\rexit\r\x04",
-        start_command()
+        "{ssh}\ryes\r{}\rlistX\x7fU\rx\x15loginHSM PRECO admin -hpswd\r\
+         passwort\x7fd\r\x04pwd\rexit\r\x04",
+        cmu_command()
     );
-    terminal.session.send(&lines).unwrap();
-    terminal.session.flush().unwrap();
-    terminal
-        .session
-        .exp_string("[fingerprint])? yes\r\nWarning: ")
-        .unwrap();
-    terminal
-        .session
-        .exp_string(&format!("{START}{MAIN}listU\r\n"))
-        .unwrap();
-    terminal
-        .session
-        .exp_string(&format!(
-            "{MAIN}loginHSM PRECO admin -hpswd\r\nEnter password: \r\n"
-        ))
-        .unwrap();
-    terminal.expect(&format!("{LOGGED_IN}{MAIN}{QUIT}{}", drawn(INSTANCE)));
+    send_keys(&mut terminal, &lines);
+
+    wait_for(&mut terminal, "[fingerprint])? yes\r\nWarning: ");
+    wait_for(&mut terminal, &format!("{START}{MAIN}listU\r\n"));
+    wait_for(
+        &mut terminal,
+        &format!("{MAIN}loginHSM PRECO admin -hpswd\r\nEnter password: \r\n"),
+    );
+    terminal.expect(&format!(
+        "{LOGGED_IN}{MAIN}{QUIT}{}",
+        rendered_prompt(INSTANCE)
+    ));
     terminal.expect(&format!("pwd\r\n{PASTES_UNMARKED}/home/ec2-user\r\n"));
-    terminal.session.exp_string(LAPTOP).unwrap();
+    wait_for(&mut terminal, LAPTOP);
     terminal.expect(&format!("{PASTES_UNMARKED}exit\r\n"));
     terminal.ended(0);
 }
 
 #[test]
-fn what_is_typed_behind_the_end_of_the_shell_is_for_whoever_started_it() {
+fn type_ahead_after_exit_is_left_for_the_parent_process() {
     let script = r#""$0"; read -r line; echo "outside: $line""#;
     let mut terminal = Terminal::new("/bin/sh", &["-c", script, PROGRAM]);
-    terminal.session.exp_string(INSTANCE).unwrap();
-    terminal.session.send("pwd\rexit\recho OUTER\r").unwrap();
-    terminal.session.flush().unwrap();
-    terminal.session.exp_string("logout\r\n").unwrap();
+    wait_for(&mut terminal, INSTANCE);
+    send_keys(&mut terminal, "pwd\rexit\recho OUTER\r");
+    wait_for(&mut terminal, "logout\r\n");
     terminal.expect("outside: echo OUTER\r\n");
     terminal.ended(0);
 }
 
 #[test]
-fn an_interrupt_that_is_typed_ahead_leaves_the_program_that_it_reaches() {
+fn ctrl_c_in_type_ahead_interrupts_the_program_that_reads_it() {
     let mut terminal = Terminal::shell();
-    terminal
-        .session
-        .send(&format!("{}\rlistUsers\x03pwd\r\x04", start_command()))
-        .unwrap();
-    terminal.session.flush().unwrap();
-    terminal
-        .session
-        .exp_string(&format!("{START}{MAIN}listUsers^C\r\n"))
-        .unwrap();
+    send_keys(
+        &mut terminal,
+        &format!("{}\rlistUsers\x03pwd\r\x04", cmu_command()),
+    );
+    wait_for(&mut terminal, &format!("{START}{MAIN}listUsers^C\r\n"));
     terminal.expect(&format!(
         "{}pwd\r\n{PASTES_UNMARKED}/home/ec2-user\r\n",
-        drawn(INSTANCE)
+        rendered_prompt(INSTANCE)
     ));
-    terminal.expect(&format!("{}{PASTES_UNMARKED}logout\r\n", drawn(INSTANCE)));
+    terminal.expect(&format!(
+        "{}{PASTES_UNMARKED}logout\r\n",
+        rendered_prompt(INSTANCE)
+    ));
     terminal.ended(0);
 }
 
-/// A second Ctrl-C ends the program where nobody reads what it prints.
+/// A second Ctrl-C exits the process even when it's blocked on output that nothing is reading.
 #[test]
-fn output_that_nobody_reads_can_be_interrupted() {
+fn blocked_output_can_be_interrupted() {
     let native = Native::new();
     let mut command = native.command(PROGRAM, &["--preset", "big"]);
     command.env("TERM", "xterm");
     let process = PtyProcess::new(command).unwrap();
     let mut terminal = process.get_file_handle().unwrap();
-    let wait_for_signals = |on: bool| {
-        let end = Instant::now() + Duration::from_millis(PATIENCE_MILLIS);
+
+    let wait_for_signals = |enabled: bool| {
+        let deadline = Instant::now() + Duration::from_millis(PATIENCE_MILLIS);
         while tcgetattr(&terminal)
             .unwrap()
             .local_modes
             .contains(LocalModes::ISIG)
-            != on
+            != enabled
         {
-            assert!(Instant::now() < end, "signals are not {on}");
+            assert!(
+                Instant::now() < deadline,
+                "timed out waiting for ISIG to be {enabled}"
+            );
             yield_now();
         }
     };
+
     wait_for_signals(false);
     (&terminal).write_all(b":audit full\r").unwrap();
     wait_for_signals(true);
-    let end = Instant::now() + Duration::from_millis(PATIENCE_MILLIS);
+
+    let deadline = Instant::now() + Duration::from_millis(PATIENCE_MILLIS);
     while process.status() == Some(WaitStatus::StillAlive) {
-        assert!(Instant::now() < end, "it does not end");
+        assert!(
+            Instant::now() < deadline,
+            "timed out waiting for the process to exit"
+        );
         terminal.write_all(b"\x03").unwrap();
         yield_now();
     }
 }
 
 #[test]
-fn a_stopped_program_has_the_usual_terminal_and_hides_entries_again_when_it_continues() {
+fn suspend_restores_the_terminal_and_resume_hides_passwords_again() {
     let mut terminal = Terminal::as_job("cloudhsm_mgmt_util", &[CONFIG]);
     terminal.expect(&format!("{START}{MAIN}"));
     for _ in 0..2 {
@@ -285,29 +308,28 @@ fn a_stopped_program_has_the_usual_terminal_and_hides_entries_again_when_it_cont
     terminal.ended(0);
 
     let mut shell = Terminal::as_job(PROGRAM, &[]);
-    shell.session.exp_string(INSTANCE).unwrap();
-    shell.session.send("pw").unwrap();
-    shell.session.flush().unwrap();
+    wait_for(&mut shell, INSTANCE);
+    send_keys(&mut shell, "pw");
     shell.expect("pw");
     shell.stop_and_continue();
-    shell.expect(&format!("{}pw", drawn(INSTANCE)));
+    shell.expect(&format!("{}pw", rendered_prompt(INSTANCE)));
     shell.session.send_line("d").unwrap();
     shell.expect(&format!(
         "d\r\n{PASTES_UNMARKED}/home/ec2-user\r\n{}",
-        drawn(INSTANCE)
+        rendered_prompt(INSTANCE)
     ));
-    shell.type_command(&start_command(), &format!("{START}{MAIN}"));
+    shell.type_command(&cmu_command(), &format!("{START}{MAIN}"));
     shell.type_line("loginHSM PRECO admin -hpswd", "Enter password: ");
     shell.stop_and_continue();
     shell.wait_for_no_echo();
     shell.type_hidden("password", &format!("{LOGGED_IN}{MAIN}"));
-    shell.type_line("quit", &format!("{QUIT}{}", drawn(INSTANCE)));
+    shell.type_line("quit", &format!("{QUIT}{}", rendered_prompt(INSTANCE)));
     shell.type_command("exit", "logout\r\n");
     shell.ended(0);
 }
 
 #[test]
-fn nothing_stops_where_no_shell_could_continue_it() {
+fn ctrl_z_is_ignored_without_job_control() {
     let mut terminal = Terminal::utility();
     terminal.type_line("loginHSM PRECO admin -hpswd", "Enter password: ");
     terminal.session.send_control('z').unwrap();
@@ -317,32 +339,31 @@ fn nothing_stops_where_no_shell_could_continue_it() {
 }
 
 #[test]
-fn an_interrupt_in_the_utility_leads_back_to_a_shell_that_edits_lines() {
+fn interrupting_cmu_returns_to_the_shell_line_editor() {
     let mut terminal = Terminal::shell();
     for (line, prompt, echo) in [
         ("", MAIN, "^C"),
         ("loginHSM PRECO admin -hpswd", "Enter password: ", ""),
     ] {
-        terminal.type_command(&start_command(), &format!("{START}{MAIN}"));
+        terminal.type_command(&cmu_command(), &format!("{START}{MAIN}"));
         if !line.is_empty() {
             terminal.type_line(line, prompt);
         }
-        terminal.press('c', &format!("{echo}\r\n{}", drawn(INSTANCE)));
-        // The cursor is moved to the left, before the letter is inserted.
-        terminal.session.send("wd\x01p\r").unwrap();
-        terminal.session.flush().unwrap();
-        terminal
-            .session
-            .exp_string(&format!("pwd\r\n{PASTES_UNMARKED}/home/ec2-user\r\n"))
-            .unwrap();
-        terminal.expect(&drawn(INSTANCE));
+        terminal.press('c', &format!("{echo}\r\n{}", rendered_prompt(INSTANCE)));
+        // Ctrl-A moves the cursor to the start of the line, so the `p` is inserted there.
+        send_keys(&mut terminal, "wd\x01p\r");
+        wait_for(
+            &mut terminal,
+            &format!("pwd\r\n{PASTES_UNMARKED}/home/ec2-user\r\n"),
+        );
+        terminal.expect(&rendered_prompt(INSTANCE));
     }
     terminal.type_command("exit", "logout\r\n");
     terminal.ended(0);
 }
 
 #[test]
-fn the_line_editor_completes_words_and_finds_earlier_lines() {
+fn line_editor_supports_completion_and_history() {
     let mut terminal = Terminal::shell();
     for (keys, line, output) in [
         (
@@ -363,73 +384,72 @@ fn the_line_editor_completes_words_and_finds_earlier_lines() {
         ("ech\x1b[D\x1b[D\x0b\x7fpwd\r", "pwd", "/home/ec2-user\r\n"),
         ("\x10\x10\x0e\r", "pwd", "/home/ec2-user\r\n"),
     ] {
-        terminal.session.send(keys).unwrap();
-        terminal.session.flush().unwrap();
-        terminal
-            .session
-            .exp_string(&format!(
+        send_keys(&mut terminal, keys);
+        wait_for(
+            &mut terminal,
+            &format!(
                 "{line}\r\n{PASTES_UNMARKED}{output}{}",
-                drawn(INSTANCE)
-            ))
-            .unwrap();
+                rendered_prompt(INSTANCE)
+            ),
+        );
     }
-    terminal.session.send("c\t").unwrap();
-    terminal.session.flush().unwrap();
-    terminal
-        .session
-        .exp_string(&format!(
-            "\r\ncat  cd  chmod  chown  clear  cmp  column  command  continue  cp  curl  cut\r\n\r\x1b[J{INSTANCE}c"
-        ))
-        .unwrap();
-    terminal.press('c', &format!("^C\r\n{PASTES_UNMARKED}{}", drawn(INSTANCE)));
+
+    send_keys(&mut terminal, "c\t");
+    wait_for(
+        &mut terminal,
+        &format!(
+            "\r\ncat  cd  chmod  chown  clear  cmp  column  command  continue  cp  curl  cut\r\n\
+             \r\x1b[J{INSTANCE}c"
+        ),
+    );
+    terminal.press(
+        'c',
+        &format!("^C\r\n{PASTES_UNMARKED}{}", rendered_prompt(INSTANCE)),
+    );
     terminal.type_command("exit", "logout\r\n");
     terminal.ended(130);
 }
 
 #[test]
-fn text_that_is_shown_page_by_page_takes_single_keys() {
+fn pager_responds_to_single_keys() {
     let mut terminal = Terminal::shell();
-    let erased = "\r\x1b[K";
+    let erase_line = "\r\x1b[K";
     terminal.session.send_line("seq 100 > n; less n").unwrap();
-    terminal.session.exp_string("23\r\nn").unwrap();
-    for (keys, then) in [
-        (" ", format!("{erased}24\r\n")),
-        ("\x1b[B", "46\r\n:".to_owned() + erased + "47\r\n:"),
-        ("/^9\r", format!("{erased}/^9\r\n90\r\n")),
-        ("\x1b[5~", format!("(END){erased}55\r\n")),
-        ("q", format!(":{erased}{}", drawn(INSTANCE))),
+    wait_for(&mut terminal, "23\r\nn");
+    for (keys, expected) in [
+        (" ", format!("{erase_line}24\r\n")),
+        ("\x1b[B", "46\r\n:".to_owned() + erase_line + "47\r\n:"),
+        ("/^9\r", format!("{erase_line}/^9\r\n90\r\n")),
+        ("\x1b[5~", format!("(END){erase_line}55\r\n")),
+        ("q", format!(":{erase_line}{}", rendered_prompt(INSTANCE))),
     ] {
-        terminal.session.send(keys).unwrap();
-        terminal.session.flush().unwrap();
-        terminal.session.exp_string(&then).unwrap();
+        send_keys(&mut terminal, keys);
+        wait_for(&mut terminal, &expected);
     }
     terminal.type_command("exit", "logout\r\n");
     terminal.ended(0);
 }
 
 #[test]
-fn the_shell_has_a_line_editor_and_the_utility_has_none() {
+fn shell_has_a_line_editor_but_cmu_does_not() {
     let mut terminal = Terminal::new(PROGRAM, &[]);
-    let start = format!("/opt/cloudhsm/bin/cloudhsm_mgmt_util {CONFIG}");
-    terminal.session.exp_string("[ec2-user@").unwrap();
+    let start = cmu_command();
+    wait_for(&mut terminal, "[ec2-user@");
     terminal.session.send_line(&start).unwrap();
-    terminal
-        .session
-        .exp_string(&format!("{START}{MAIN}"))
-        .unwrap();
+    wait_for(&mut terminal, &format!("{START}{MAIN}"));
     terminal.type_line("loginHSM PRECO admin -hpswd", "Enter password: ");
     terminal.type_hidden("password", &format!("{LOGGED_IN}{MAIN}"));
     terminal.press('c', "^C\r\n");
-    terminal.session.exp_string("[ec2-user@").unwrap();
+    wait_for(&mut terminal, "[ec2-user@");
     terminal.session.send_control('d').unwrap();
-    terminal.session.exp_string("logout\r\n").unwrap();
+    wait_for(&mut terminal, "logout\r\n");
     terminal.ended(130);
 }
 
 #[test]
-fn pasted_lines_answer_one_prompt_after_the_other() {
+fn pasted_lines_answer_successive_prompts() {
     let mut terminal = Terminal::new(PROGRAM, &[]);
-    terminal.session.exp_string("$ ").unwrap();
+    wait_for(&mut terminal, "$ ");
     let lines = format!(
         "/opt/cloudhsm/bin/cloudhsm_mgmt_util {CONFIG}\nloginHSM PRECO admin -hpswd\npassword\nquit"
     );
@@ -437,21 +457,18 @@ fn pasted_lines_answer_one_prompt_after_the_other() {
         .session
         .send_line(&format!("\x1b[200~{lines}\x1b[201~"))
         .unwrap();
-    terminal
-        .session
-        .exp_string(&format!("{START}{MAIN}"))
-        .unwrap();
+    wait_for(&mut terminal, &format!("{START}{MAIN}"));
     terminal.expect(&format!(
         "loginHSM PRECO admin -hpswd\r\nEnter password: \r\n{LOGGED_IN}{MAIN}quit\r\n{QUIT}"
     ));
-    terminal.session.exp_string("$ ").unwrap();
+    wait_for(&mut terminal, "$ ");
     terminal.session.send_control('d').unwrap();
-    terminal.session.exp_string("logout\r\n").unwrap();
+    wait_for(&mut terminal, "logout\r\n");
     terminal.ended(0);
 }
 
-/// Returns the words of messages, without their marks and line breaks.
-fn words(messages: &str) -> Vec<&str> {
+/// Splits simulator messages into words, ignoring line breaks and the `hsm-dojo:` prefix.
+fn message_words(messages: &str) -> Vec<&str> {
     messages
         .lines()
         .flat_map(|line| line.trim_start_matches("hsm-dojo:").split_whitespace())
@@ -459,77 +476,67 @@ fn words(messages: &str) -> Vec<&str> {
 }
 
 #[test]
-fn messages_are_broken_between_words_where_the_terminal_ends() {
+fn messages_wrap_between_words_at_the_terminal_width() {
     let native = Rc::new(Native::new());
     let in_80_columns = r#"stty columns 80; exec "$0" "$@""#;
     for lesson in ["drill-7", "activate-linux", "automation"] {
         let args = ["--lesson", lesson];
-        let whole = run(native.dojo(&args), ":help\nscp x y\n").words;
+        let unwrapped = run(native.dojo(&args), ":help\nscp x y\n").words;
         let mut terminal = Terminal::on(
             Rc::clone(&native),
             "/bin/sh",
             &["-c", in_80_columns, PROGRAM, args[0], args[1]],
         );
-        let mut shown = terminal.session.exp_string("\x1b[?2004h").unwrap();
+        let mut wrapped = wait_for(&mut terminal, "\x1b[?2004h");
         for line in [":help", "scp x y"] {
             terminal.session.send_line(line).unwrap();
-            terminal.session.exp_string(PASTES_UNMARKED).unwrap();
-            shown += &terminal.session.exp_string("\x1b[?2004h").unwrap();
+            wait_for(&mut terminal, PASTES_UNMARKED);
+            wrapped += &wait_for(&mut terminal, "\x1b[?2004h");
         }
-        // A line of a listing stays whole, so that a copy of it can be run.
+
+        // Lines of a code listing aren't wrapped, so that they can be copied and run.
         let is_listing = |line: &str| line.starts_with("hsm-dojo:     ");
-        let fits = |line: &str| line.chars().count() < 80 || is_listing(line);
-        assert!(
-            shown
-                .lines()
-                .all(|line| line.starts_with("hsm-dojo:") && fits(line)),
-            "{shown}"
-        );
-        assert_eq!(words(&shown), words(&whole));
-        let listings = |text: &str| {
-            text.lines()
-                .filter(|line| is_listing(line))
-                .map(str::to_owned)
-                .collect::<Vec<_>>()
-        };
-        assert!(
-            listings(&whole)
-                .iter()
-                .all(|line| listings(&shown).contains(line)),
-            "{shown}"
-        );
+        for line in wrapped.lines() {
+            assert!(line.starts_with("hsm-dojo:"), "{wrapped}");
+            assert!(line.chars().count() < 80 || is_listing(line), "{wrapped}");
+        }
+        assert_eq!(message_words(&wrapped), message_words(&unwrapped));
+        for listing in unwrapped.lines().filter(|line| is_listing(line)) {
+            assert!(wrapped.lines().any(|line| line == listing), "{wrapped}");
+        }
     }
-    let whole = run(native.dojo(&["--list"]), "").out;
+
+    let unwrapped = run_dojo(&native, &["--list"]).out;
     let mut terminal = Terminal::on(native, "/bin/sh", &["-c", in_80_columns, PROGRAM, "--list"]);
-    let shown = terminal.session.exp_string("status 0").unwrap();
+    let wrapped = wait_for(&mut terminal, "status 0");
     assert!(
-        shown.lines().all(|line| line.chars().count() <= 80),
-        "{shown}"
+        wrapped.lines().all(|line| line.chars().count() <= 80),
+        "{wrapped}"
     );
-    assert_eq!(words(&shown), words(&whole));
+    assert_eq!(message_words(&wrapped), message_words(&unwrapped));
 }
 
-/// The prompt of the shell on the learner's own computer, and of the one on the client instance.
-const LAPTOP: &str = "learner@laptop:~$ ";
-
-/// The lesson of the activation page in a state file. What the simulator itself says is not on this terminal. Waits for
-/// exactly this prompt; only the line editor of a shell prints something before it.
-fn open_activation(native: &Rc<Native>, prompt: &str) -> Terminal {
+/// Starts or resumes the activation lesson in the state file `lab`, and waits for `prompt`.
+///
+/// Simulator messages are discarded, so the prompt must be the first output. The exception is a
+/// shell prompt, which follows the line editor's escape codes.
+fn open_activation_lesson(native: &Rc<Native>, prompt: &str) -> Terminal {
     let script = r#"exec "$0" --lesson activate-linux --state lab 2>/dev/null"#;
     let mut terminal = Terminal::on(Rc::clone(native), "/bin/sh", &["-c", script, PROGRAM]);
-    match prompt {
-        LAPTOP | INSTANCE => _ = terminal.session.exp_string(prompt).unwrap(),
-        _ => terminal.expect(prompt),
+    if matches!(prompt, LAPTOP | INSTANCE) {
+        wait_for(&mut terminal, prompt);
+    } else {
+        terminal.expect(prompt);
     }
     terminal
 }
 
 #[test]
-fn the_activation_continues_at_every_prompt_after_the_process_has_ended() {
+fn activation_lesson_resumes_at_every_prompt_after_sigterm() {
     let native = Rc::new(Native::new());
-    let start = format!("/opt/cloudhsm/bin/cloudhsm_mgmt_util {CONFIG}");
+    let start = cmu_command();
     let mut prompt = LAPTOP;
-    for (line, next) in [
+    for (line, next_prompt) in [
         (
             "ssh -i cloudhsm-client.pem ec2-user@10.0.0.10",
             "Are you sure you want to continue connecting (yes/no/[fingerprint])? ",
@@ -549,18 +556,20 @@ fn the_activation_continues_at_every_prompt_after_the_process_has_ended() {
         ("loginHSM CO admin Kiyomizu7", MAIN),
         ("quit", INSTANCE),
     ] {
-        let mut terminal = open_activation(&native, prompt);
+        let mut terminal = open_activation_lesson(&native, prompt);
         terminal.session.send_line(line).unwrap();
-        terminal.session.exp_string(next).unwrap();
+        wait_for(&mut terminal, next_prompt);
         terminal.ask_to_end();
-        terminal.session.exp_string("status 143\r\n").unwrap();
-        prompt = next;
+        wait_for(&mut terminal, "status 143\r\n");
+        prompt = next_prompt;
     }
-    let mut terminal = open_activation(&native, prompt);
+
+    let mut terminal = open_activation_lesson(&native, prompt);
     terminal.ask_to_end();
-    terminal.session.exp_string("status 143\r\n").unwrap();
-    let words = run(native.dojo(&["--state", "lab"]), ":steps\n").words;
+    wait_for(&mut terminal, "status 143\r\n");
+
+    let stderr = run(native.dojo(&["--state", "lab"]), ":steps\n").words;
     for step in course::built_in("activate-linux").unwrap().steps {
-        assert!(words.contains(&format!("done  {}", step.title)), "{words}");
+        assert_contains(&stderr, &format!("done  {}", step.title));
     }
 }

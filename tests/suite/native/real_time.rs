@@ -1,5 +1,7 @@
-//! Waiting that takes real time: `--real-time` and `HSM_DOJO_SPEED`. No test measures it: the speed is so high that
-//! nothing waits, or so low that nothing comes.
+//! Tests delays that take real time, which `--real-time` and `HSM_DOJO_SPEED` enable.
+//!
+//! No test measures elapsed time. Each sets the speed so high that delays end immediately, or so
+//! low that they effectively never end.
 
 use std::{
     io::{BufRead, BufReader, Read, Write},
@@ -10,18 +12,19 @@ use std::{
 use hsm_dojo::cloud::Fault;
 use rustix::process::{Pid, Signal, kill_process};
 
+use super::helpers::{assert_not_contains, assert_status, run_dojo};
 use crate::support::native::{CONFIG, Native, run};
 
-/// A world of three HSMs, the second of which has this fault.
-fn three(fault: &str) -> Native {
+const CONNECTING: &str = "Connecting to server '10.0.2.9': hostname '10.0.2.9', port 2225...\n";
+
+/// Creates a world with three HSMs, and sets `fault` on the second.
+fn three_hsms_with_fault(fault: &str) -> Native {
     let native = Native::new();
     let mut command = native.shared();
     command.env("HSM_DOJO_PRESET", "three-hsms");
-    assert_eq!(run(command, "quit\n").status, Some(0));
-    assert_eq!(
-        run(native.dojo(&["fault", "world", "10.0.3.11", fault]), "").status,
-        Some(0)
-    );
+    assert_status(&run(command, "quit\n"), 0);
+    let result = run_dojo(&native, &["fault", "world", "10.0.3.11", fault]);
+    assert_status(&result, 0);
     native
 }
 
@@ -30,8 +33,9 @@ fn at_speed(mut command: Command, speed: &str) -> Command {
     command
 }
 
-/// Starts a program, types a line, and reads the output until the program connects to the first server.
-fn until_it_connects(mut command: Command, line: &str) -> (Child, BufReader<impl Read>) {
+/// Starts `command`, sends it `input`, and reads its output until CMU starts connecting to the
+/// first server. Returns the process and the rest of its output.
+fn spawn_until_connecting(mut command: Command, input: &str) -> (Child, BufReader<impl Read>) {
     let mut child = command
         .stdin(Stdio::piped())
         .stdout(Stdio::piped())
@@ -42,50 +46,47 @@ fn until_it_connects(mut command: Command, line: &str) -> (Child, BufReader<impl
         .stdin
         .as_mut()
         .unwrap()
-        .write_all(line.as_bytes())
+        .write_all(input.as_bytes())
         .unwrap();
-    let mut out = BufReader::new(child.stdout.take().unwrap());
+
+    let mut stdout = BufReader::new(child.stdout.take().unwrap());
     let mut line = String::new();
     while line != CONNECTING {
         line.clear();
         assert!(
-            out.read_line(&mut line).unwrap() > 0,
-            "the output ends before the program connects"
+            stdout.read_line(&mut line).unwrap() > 0,
+            "the output ended before CMU started connecting"
         );
     }
-    (child, out)
+    (child, stdout)
 }
 
-const CONNECTING: &str = "Connecting to server '10.0.2.9': hostname '10.0.2.9', port 2225...\n";
-
 #[test]
-fn a_speed_changes_neither_output_nor_lab_time() {
+fn speed_does_not_affect_output_or_simulated_time() {
     let lines = "loginHSM CO admin co12345\ncreateUser CU bob password1\ny\nlistUsers\nquit\n";
     for fault in ["slow", "drops done createUser"] {
-        let natives = [three(fault), three(fault)];
-        let skipped = run(natives[0].shared(), lines);
+        let natives = [three_hsms_with_fault(fault), three_hsms_with_fault(fault)];
+        let instant = run(natives[0].shared(), lines);
         let paced = run(at_speed(natives[1].shared(), "1e9"), lines);
-        assert_eq!(
-            (skipped.out, skipped.words, skipped.status),
-            (paced.out, paced.words, paced.status)
-        );
+        assert_eq!(instant.out, paced.out);
+        assert_eq!(instant.words, paced.words);
+        assert_eq!(instant.status, paced.status);
+
         let seconds = natives.map(|native| native.world().clock.micros() / 1_000_000);
-        assert!(
-            fault != "slow" || seconds[0] >= 12 && seconds[1] >= 12,
-            "{seconds:?}"
-        );
+        if fault == "slow" {
+            assert!(seconds[0] >= 12, "{seconds:?}");
+            assert!(seconds[1] >= 12, "{seconds:?}");
+        }
     }
 }
 
 #[test]
-fn the_utility_waits_without_its_lock_and_can_be_interrupted() {
-    let native = three("slow");
-    let (mut child, mut out) = until_it_connects(at_speed(native.shared(), "1e-9"), "");
-    let fault = run(
-        native.dojo(&["fault", "world", "10.0.1.12", "unreachable"]),
-        "",
-    );
-    assert_eq!(fault.status, Some(0), "{}", fault.words);
+fn cmu_releases_the_lock_while_waiting_and_can_be_interrupted() {
+    let native = three_hsms_with_fault("slow");
+    let (mut child, mut stdout) = spawn_until_connecting(at_speed(native.shared(), "1e-9"), "");
+
+    let fault = run_dojo(&native, &["fault", "world", "10.0.1.12", "unreachable"]);
+    assert_status(&fault, 0);
     let faults = native
         .world()
         .cluster
@@ -94,17 +95,18 @@ fn the_utility_waits_without_its_lock_and_can_be_interrupted() {
         .list()
         .to_vec();
     assert_eq!(faults, [Fault::Unreachable]);
+
     kill_process(Pid::from_child(&child), Signal::INT).unwrap();
     assert_eq!(child.wait().unwrap().code(), Some(130));
     let mut rest = String::new();
-    out.read_to_string(&mut rest).unwrap();
-    assert!(!rest.contains("Connected"), "{rest}");
+    stdout.read_to_string(&mut rest).unwrap();
+    assert_not_contains(&rest, "Connected");
 }
 
 #[test]
-fn configure_waits_for_an_hsm_that_does_not_answer_in_time() {
+fn configure_waits_for_a_slow_or_unreachable_hsm() {
     for fault in ["slow", "unreachable"] {
-        let native = three(fault);
+        let native = three_hsms_with_fault(fault);
         let before = native.world().clock;
         let mut configure = at_speed(
             native.dojo(&["configure", "--state", "world", "--cmu", "10.0.3.11"]),
@@ -115,48 +117,51 @@ fn configure_waits_for_an_hsm_that_does_not_answer_in_time() {
             .stderr(Stdio::piped())
             .spawn()
             .unwrap();
+
         while native.world().clock == before {
             assert_eq!(child.try_wait().unwrap(), None, "{fault}");
             yield_now();
         }
+
         child.kill().unwrap();
         let output = child.wait_with_output().unwrap();
-        assert_eq!(
-            (output.status.code(), output.stdout, output.stderr),
-            (None, vec![], vec![]),
-            "{fault}"
-        );
+        assert_eq!(output.status.code(), None, "{fault}");
+        assert_eq!(output.stdout, b"", "{fault}");
+        assert_eq!(output.stderr, b"", "{fault}");
     }
 }
 
 #[test]
-fn the_host_shell_waits_and_can_be_interrupted() {
+fn shell_can_be_interrupted_while_waiting() {
     let native = Native::new();
     let shell = native.dojo(&["--sandbox", "three-hsms"]);
     let start = format!("/opt/cloudhsm/bin/cloudhsm_mgmt_util {CONFIG}\n");
-    let (mut child, mut out) = until_it_connects(at_speed(shell, "1e-9"), &start);
+    let (mut child, mut stdout) = spawn_until_connecting(at_speed(shell, "1e-9"), &start);
+
     kill_process(Pid::from_child(&child), Signal::INT).unwrap();
     drop(child.stdin.take());
     child.wait().unwrap();
     let mut rest = String::new();
-    out.read_to_string(&mut rest).unwrap();
-    assert!(!rest.contains("Connected"), "{rest}");
+    stdout.read_to_string(&mut rest).unwrap();
+    assert_not_contains(&rest, "Connected");
 }
 
 #[test]
-fn a_wrong_speed_is_an_error_and_real_time_needs_none() {
+fn invalid_speed_is_an_error_unless_real_time_overrides_it() {
     let native = Native::new();
     for speed in ["0", "-1", "fast", "inf"] {
-        let refused = run(at_speed(native.shared(), speed), "quit\n");
+        let result = run(at_speed(native.shared(), speed), "quit\n");
+        assert_eq!(result.status, Some(2), "{speed}: {}", result.words);
         assert!(
-            refused.status == Some(2) && refused.words.contains("HSM_DOJO_SPEED"),
+            result.words.contains("HSM_DOJO_SPEED"),
             "{speed}: {}",
-            refused.words
+            result.words
         );
     }
-    let real = run(
+
+    let real_time = run(
         at_speed(native.dojo(&["--real-time", "cmu", CONFIG]), "no number"),
         "quit\n",
     );
-    assert_eq!(real.status, Some(0), "{}", real.words);
+    assert_status(&real_time, 0);
 }

@@ -1,5 +1,6 @@
-//! The scripts of `examples/scripts`, which were written for the real tools. Each runs unchanged, and its tools are
-//! processes that share one state file.
+//! Runs the scripts in `examples/scripts`, which were written for the real tools.
+//!
+//! Each script runs unmodified, and the tools that it starts share one state file.
 
 use std::{
     fs,
@@ -8,24 +9,46 @@ use std::{
 
 use hsm_dojo::hsm::{Hsm, UserType};
 
+use super::helpers::assert_status;
 use crate::support::{
     native::{Native, Run, run, shown},
     real_programs,
     real_programs::surround,
 };
 
-fn root() -> &'static Path {
+fn repo_root() -> &'static Path {
     Path::new(env!("CARGO_MANIFEST_DIR"))
 }
 
-/// The interpreters of the scripts by file extension, with what they need. `expect` reads no settings of its user.
-const INTERPRETERS: [(&str, &[&str], &[&str]); 3] = [
-    ("expect", &["expect", "-nN", "-f"], &["expect"]),
-    ("py", &["python3"], &["pexpect", "openssl"]),
-    ("sh", &["sh"], &[]),
+/// Describes how to run one kind of script.
+struct Interpreter {
+    extension: &'static str,
+    /// The program, followed by the arguments that go before the script's path.
+    command: &'static [&'static str],
+    /// The software that must be installed, by the names that [`real_programs::need`] accepts.
+    dependencies: &'static [&'static str],
+}
+
+const INTERPRETERS: [Interpreter; 3] = [
+    Interpreter {
+        extension: "expect",
+        // `-nN` keeps `expect` from reading startup files.
+        command: &["expect", "-nN", "-f"],
+        dependencies: &["expect"],
+    },
+    Interpreter {
+        extension: "py",
+        command: &["python3"],
+        dependencies: &["pexpect", "openssl"],
+    },
+    Interpreter {
+        extension: "sh",
+        command: &["sh"],
+        dependencies: &[],
+    },
 ];
 
-/// A shared world, in which scripts run.
+/// A temporary directory where scripts share a state file, which is created from `preset`.
 struct SharedWorld {
     native: Native,
     preset: &'static str,
@@ -39,170 +62,189 @@ impl SharedWorld {
         }
     }
 
-    /// Runs a script with arguments and environment variables. Returns its output and its status.
-    fn run(&self, name: &str, args: &[&str], settings: &[(&str, &str)]) -> Run {
-        let end = Path::new(name).extension().unwrap().to_str().unwrap();
-        let (_, program, needs) = INTERPRETERS
+    /// Runs a script, and asserts that it used only simulated features.
+    fn run(&self, name: &str, args: &[&str], env: &[(&str, &str)]) -> Run {
+        let extension = Path::new(name).extension().unwrap().to_str().unwrap();
+        let interpreter = INTERPRETERS
             .iter()
-            .find(|(other, ..)| *other == end)
+            .find(|interpreter| interpreter.extension == extension)
             .unwrap();
-        needs.iter().for_each(|need| real_programs::need(need));
-        let script = root().join("examples/scripts").join(name);
-        let mut command = self.native.command(program[0], &program[1..]);
-        surround(&mut command).arg(script).args(args);
-        command
+        for dependency in interpreter.dependencies {
+            real_programs::need(dependency);
+        }
+
+        let script = repo_root().join("examples/scripts").join(name);
+        let (program, options) = interpreter.command.split_first().unwrap();
+        let mut command = self.native.command(program, options);
+        surround(&mut command)
+            .arg(script)
+            .args(args)
             .env("CMU", self.native.path("cloudhsm_mgmt_util"))
-            .env("CLI", self.native.path("cloudhsm-cli"));
-        command
+            .env("CLI", self.native.path("cloudhsm-cli"))
             .env("HSM_DOJO_STATE", "world")
-            .env("HSM_DOJO_PRESET", self.preset);
-        command.envs(settings.iter().copied());
-        let outcome = run(command, "");
+            .env("HSM_DOJO_PRESET", self.preset)
+            .envs(env.iter().copied());
+
+        let result = run(command, "");
         if self.native.path("world").exists() {
             self.native.ok("hsm-dojo check world all-simulated");
         }
-        outcome
+        result
     }
 
-    /// Runs a script that must print these lines and end with this status.
-    fn expect(
+    /// Runs a script, and asserts that it prints exactly `lines` and exits with `status`.
+    fn assert_output(
         &self,
         name: &str,
         args: &[&str],
-        settings: &[(&str, &str)],
+        env: &[(&str, &str)],
         lines: &[&str],
         status: i32,
     ) {
-        let run = self.run(name, args, settings);
-        let printed: Vec<_> = run.out.lines().collect();
+        let result = self.run(name, args, env);
+        let printed: Vec<_> = result.out.lines().collect();
+        assert_eq!(printed, lines, "{name} {args:?}: {}", result.words);
         assert_eq!(
-            (printed.as_slice(), run.status),
-            (lines, Some(status)),
+            result.status,
+            Some(status),
             "{name} {args:?}: {}",
-            run.words
+            result.words
         );
     }
 
-    /// Returns a value for each HSM of the world.
-    fn hsms<T>(&self, ask: impl Fn(&Hsm) -> T) -> Vec<T> {
+    /// Applies `inspect` to each HSM in the state file.
+    fn map_hsms<T>(&self, inspect: impl Fn(&Hsm) -> T) -> Vec<T> {
         self.native
             .world()
             .cluster
             .nodes()
             .iter()
-            .map(|node| ask(node.hsm()))
+            .map(|node| inspect(node.hsm()))
             .collect()
     }
 }
 
-const OFFICER: (&str, &str) = ("CO_PASSWORD", "co12345");
+fn usernames(hsm: &Hsm) -> Vec<String> {
+    hsm.users()
+        .iter()
+        .map(|user| user.name().to_owned())
+        .collect()
+}
+
+const CO_PASSWORD: (&str, &str) = ("CO_PASSWORD", "co12345");
 
 #[test]
-fn every_script_has_a_test_and_takes_its_tool_from_a_variable() {
-    let tests = ["scripts.rs", "wrong_scripts.rs"]
-        .map(|name| fs::read_to_string(root().join("tests/suite/native").join(name)).unwrap())
+fn every_script_is_tested_and_reads_its_tool_path_from_a_variable() {
+    let tests = ["scripts.rs", "broken_scripts.rs"]
+        .map(|name| fs::read_to_string(repo_root().join("tests/suite/native").join(name)).unwrap())
         .concat();
-    let scripts: Vec<PathBuf> = fs::read_dir(root().join("examples/scripts"))
+    let scripts: Vec<PathBuf> = fs::read_dir(repo_root().join("examples/scripts"))
         .unwrap()
         .map(|entry| entry.unwrap().path())
         .collect();
-    for ((end, ..), count) in INTERPRETERS.iter().zip([2, 8, 10]) {
-        let of_kind = scripts
+    for (interpreter, count) in INTERPRETERS.iter().zip([2, 8, 10]) {
+        let extension = interpreter.extension;
+        let matching = scripts
             .iter()
-            .filter(|script| script.extension().is_some_and(|other| other == *end));
-        assert_eq!(of_kind.count(), count, "{end}");
+            .filter(|script| script.extension().is_some_and(|actual| actual == extension));
+        assert_eq!(matching.count(), count, "{extension}");
     }
+
     for script in scripts.iter().filter(|script| script.is_file()) {
-        let (name, text) = (
-            script.file_name().unwrap().to_str().unwrap(),
-            fs::read_to_string(script).unwrap(),
-        );
-        assert!(tests.contains(&format!("{name:?}")), "{name} is not run");
+        let name = script.file_name().unwrap().to_str().unwrap();
+        let text = fs::read_to_string(script).unwrap();
+        assert!(tests.contains(&format!("{name:?}")), "no test runs {name}");
+
         let (variable, tool) = if name.starts_with("cli-") {
             ("CLI", "cloudhsm-cli")
         } else {
             ("CMU", "cloudhsm_mgmt_util")
         };
+        assert!(text.contains(variable), "{name}");
         assert!(
-            text.contains(variable) && text.contains(&format!("/opt/cloudhsm/bin/{tool}")),
+            text.contains(&format!("/opt/cloudhsm/bin/{tool}")),
             "{name}"
         );
         assert!(
             !text.to_lowercase().contains("dojo"),
-            "{name} knows of the simulator"
+            "{name} shouldn't mention the simulator"
         );
     }
 }
 
 #[test]
-fn the_commands_in_the_examples_readme_pass() {
+fn examples_readme_commands_succeed() {
     real_programs::need("jq");
-    let readme = fs::read_to_string(root().join("examples/README.md")).unwrap();
+    let readme = fs::read_to_string(repo_root().join("examples/README.md")).unwrap();
     let commands: Vec<_> = readme
         .lines()
         .filter_map(|line| line.strip_prefix("    "))
         .collect();
     assert!(commands.last().unwrap().contains("all-simulated"));
+
     let native = Native::new();
-    std::os::unix::fs::symlink(root().join("examples/scripts"), native.path("scripts")).unwrap();
+    std::os::unix::fs::symlink(repo_root().join("examples/scripts"), native.path("scripts"))
+        .unwrap();
     native.ok(&commands.join("\n"));
 }
 
 #[test]
-fn expect_creates_a_user_and_sees_each_refusal() {
+fn expect_creates_a_user_and_reports_each_error() {
     let world = SharedWorld::new("three-hsms");
-    let settings = [OFFICER, ("USER_PASSWORD", "password1")];
-    let double = "HSM Error: This user is already created";
+    let env = [CO_PASSWORD, ("USER_PASSWORD", "password1")];
+    let duplicate_error = "HSM Error: This user is already created";
     let rest = [
-        format!("alice again: {double}"),
+        format!("alice again: {duplicate_error}"),
         "short password: min pswd len 7 and max pswd len 32".to_owned(),
         "unknown user type: invalid user type".to_owned(),
     ];
-    for first in ["alice: created", &format!("alice: {double}")] {
+    for first in ["alice: created", &format!("alice: {duplicate_error}")] {
         let lines: Vec<&str> = std::iter::once(first)
             .chain(rest.iter().map(String::as_str))
             .collect();
-        world.expect("users.expect", &["alice"], &settings, &lines, 0);
+        world.assert_output("users.expect", &["alice"], &env, &lines, 0);
     }
-    assert_eq!(world.hsms(|hsm| hsm.users().len()), [3, 3, 3]);
-    let wrong = world.run(
+    assert_eq!(world.map_hsms(|hsm| hsm.users().len()), [3, 3, 3]);
+
+    let bad_login = world.run(
         "users.expect",
         &["bob"],
-        &[("CO_PASSWORD", "wrong"), settings[1]],
+        &[("CO_PASSWORD", "wrong"), env[1]],
     );
+    assert_eq!(bad_login.words, "login failed\n");
+    assert_status(&bad_login, 1);
     assert_eq!(
-        (wrong.words.as_str(), wrong.status),
-        ("login failed\n", Some(1))
+        world.map_hsms(|hsm| hsm.users()[0].login_failures()),
+        [1, 1, 1]
     );
-    assert_eq!(world.hsms(|hsm| hsm.users()[0].login_failures()), [1, 1, 1]);
 }
 
 #[test]
-fn expect_locks_a_user_out_and_unlocks() {
-    for (preset, tries, wrong) in [("single", "5", "6"), ("old-cluster", "20", "21")] {
+fn expect_locks_and_unlocks_a_user() {
+    for (preset, tries, failures) in [("single", "5", "6"), ("old-cluster", "20", "21")] {
         let world = SharedWorld::new(preset);
-        world.expect(
+        world.assert_output(
             "create-users.sh",
             &["bob"],
-            &[OFFICER, ("USER_PASSWORD", "password1")],
+            &[CO_PASSWORD, ("USER_PASSWORD", "password1")],
             &["bob: created"],
             0,
         );
-        let settings = [
-            OFFICER,
+
+        let env = [
+            CO_PASSWORD,
             ("USER_PASSWORD", "password1"),
             ("NEW_PASSWORD", "password2"),
             ("TRIES", tries),
         ];
-        let counted = format!("failed login attempts: {wrong}");
+        let failures_line = format!("failed login attempts: {failures}");
         let lines = [
-            &counted,
+            &failures_line,
             "login with correct password: denied",
             "failed login attempts: 0",
-            "login with \
-            new password: success",
+            "login with new password: success",
         ];
-        world.expect("lockout.expect", &["bob"], &settings, &lines, 0);
+        world.assert_output("lockout.expect", &["bob"], &env, &lines, 0);
     }
 }
 
@@ -210,79 +252,74 @@ fn expect_locks_a_user_out_and_unlocks() {
 fn pexpect_repairs_hsms_that_are_out_of_sync() {
     let world = SharedWorld::new("out-of-sync");
     let copied = "CU example_user: copied from server 0 to server 1";
-    world.expect(
+    world.assert_output(
         "repair.py",
         &[],
-        &[OFFICER],
+        &[CO_PASSWORD],
         &[copied, "3 servers, users match"],
         0,
     );
-    let settings = [OFFICER, ("NEW_PASSWORD", "password9")];
-    let set = "CO example_officer: password set on every HSM";
-    world.expect(
+
+    let env = [CO_PASSWORD, ("NEW_PASSWORD", "password9")];
+    let password_set = "CO example_officer: password set on every HSM";
+    world.assert_output(
         "repair.py",
         &["CO", "example_officer"],
-        &settings,
-        &[set, "3 servers, users match"],
+        &env,
+        &[password_set, "3 servers, users match"],
         0,
     );
+
     let officer = |hsm: &Hsm| hsm.user(UserType::Co, "example_officer").cloned();
-    let officers = world.hsms(officer);
+    let officers = world.map_hsms(officer);
     assert!(
         officers.iter().all(|officer| *officer == officers[0]),
-        "the same password, too"
+        "the officer should be identical on every HSM, including the password"
     );
     assert_eq!(
-        world.hsms(|hsm| hsm.user(UserType::Cu, "example_user").map(|user| user.id())),
+        world.map_hsms(|hsm| hsm.user(UserType::Cu, "example_user").map(|user| user.id())),
         [Some(4); 3]
     );
 }
 
 #[test]
-fn pexpect_rotates_passwords_and_deletes() {
+fn pexpect_rotates_passwords_and_deletes_users() {
     let world = SharedWorld::new("three-hsms");
-    let settings = [
-        OFFICER,
+    let env = [
+        CO_PASSWORD,
         ("USER_PASSWORD", "password1"),
         ("NEW_PASSWORD", "password2"),
     ];
-    world.expect(
+    world.assert_output(
         "create-users.sh",
         &["alice", "bob"],
-        &settings,
+        &env,
         &["alice: created", "bob: created"],
         0,
     );
+
     let missing = "nobody: no such user";
-    world.expect(
+    world.assert_output(
         "rotate.py",
         &["alice", "nobody", "bob"],
-        &settings,
+        &env,
         &["alice: changed", missing, "bob: changed"],
         1,
     );
-    let short = [OFFICER, ("NEW_PASSWORD", "short")];
-    world.expect(
+
+    let short = [CO_PASSWORD, ("NEW_PASSWORD", "short")];
+    world.assert_output(
         "rotate.py",
         &["alice"],
         &short,
         &["alice: the new password is too short or too long"],
         1,
     );
+
     let lines = ["bob: deleted", "bob: not deleted"];
-    world.expect(
-        "rotate.py",
-        &["--delete", "bob", "bob"],
-        &settings,
-        &lines,
-        1,
-    );
+    world.assert_output("rotate.py", &["--delete", "bob", "bob"], &env, &lines, 1);
     assert_eq!(
-        world.hsms(|hsm| hsm
-            .users()
-            .iter()
-            .map(|user| user.name().to_owned())
-            .collect::<Vec<_>>()),
+        world.map_hsms(usernames),
         [
             ["admin", "app_user", "alice"],
             ["admin", "app_user", "alice"],
@@ -292,42 +329,30 @@ fn pexpect_rotates_passwords_and_deletes() {
 }
 
 #[test]
-fn here_documents_activate_a_cluster_and_fill_it() {
+fn here_documents_activate_a_cluster_and_create_users() {
     let world = SharedWorld::new("activation");
-    let settings = [
+    let env = [
         ("CO_PASSWORD", "Kiyomizu7"),
         ("SECOND_PASSWORD", "Kiyomizu8"),
         ("USER_PASSWORD", "password1"),
     ];
-    world.expect(
+    world.assert_output(
         "activate.sh",
         &[],
-        &settings,
+        &env,
         &["successful crypto officer logins: 2"],
         0,
     );
-    let again = world.run("activate.sh", &[], &settings);
-    assert_eq!(
-        (again.words.as_str(), again.status),
-        ("this cluster is already activated\n", Some(1))
-    );
-    world.expect(
-        "create-users.sh",
-        &["alice"],
-        &settings,
-        &["alice: created"],
-        0,
-    );
+
+    let second_run = world.run("activate.sh", &[], &env);
+    assert_eq!(second_run.words, "this cluster is already activated\n");
+    assert_status(&second_run, 1);
+
+    world.assert_output("create-users.sh", &["alice"], &env, &["alice: created"], 0);
     let lines = ["Alice: already exists", "bob: created"];
-    world.expect("create-users.sh", &["Alice", "bob"], &settings, &lines, 0);
-    let names = |hsm: &Hsm| {
-        hsm.users()
-            .iter()
-            .map(|user| user.name().to_owned())
-            .collect::<Vec<_>>()
-    };
+    world.assert_output("create-users.sh", &["Alice", "bob"], &env, &lines, 0);
     assert_eq!(
-        world.hsms(names),
+        world.map_hsms(usernames),
         [["admin", "app_user", "officer2", "alice", "bob"]]
     );
 }
@@ -335,7 +360,7 @@ fn here_documents_activate_a_cluster_and_fill_it() {
 #[test]
 fn pexpect_activates_a_cluster_with_hidden_passwords() {
     let world = SharedWorld::new("activation");
-    let settings = [
+    let env = [
         ("ADMIN_PASSWORD", "Kiyomizu7"),
         ("SECOND_PASSWORD", "Kiyomizu8"),
     ];
@@ -344,17 +369,19 @@ fn pexpect_activates_a_cluster_with_hidden_passwords() {
         "admin2: admin",
         "app_user: internal(APPLIANCE_USER)",
     ];
-    world.expect("cli-activate.py", &[], &settings, &lines, 0);
-    let again = world.run("cli-activate.py", &[], &settings);
+    world.assert_output("cli-activate.py", &[], &env, &lines, 0);
+
+    let second_run = world.run("cli-activate.py", &[], &env);
     let reason = "cluster activate: Cluster has already been activated\n";
-    assert_eq!((again.words.as_str(), again.status), (reason, Some(1)));
+    assert_eq!(second_run.words, reason);
+    assert_status(&second_run, 1);
 }
 
 #[test]
-fn single_commands_activate_a_cluster_and_jq_reads_their_answers() {
+fn single_commands_activate_a_cluster_and_jq_parses_the_output() {
     real_programs::need("jq");
     let world = SharedWorld::new("activation");
-    let settings = [
+    let env = [
         ("ADMIN_PASSWORD", "Kiyomizu7"),
         ("USER_PASSWORD", "password1"),
     ];
@@ -365,31 +392,30 @@ fn single_commands_activate_a_cluster_and_jq_reads_their_answers() {
         "alice: crypto-user, full",
         "app_user: internal(APPLIANCE_USER), full",
     ];
-    world.expect("cli-activate.sh", &["alice"], &settings, &lines, 0);
-    let again = world.run("cli-activate.sh", &["bob"], &settings);
-    assert_eq!(
-        (again.words.as_str(), again.status),
-        ("Cluster has already been activated\n", Some(1))
-    );
+    world.assert_output("cli-activate.sh", &["alice"], &env, &lines, 0);
+
+    let second_run = world.run("cli-activate.sh", &["bob"], &env);
+    assert_eq!(second_run.words, "Cluster has already been activated\n");
+    assert_status(&second_run, 1);
 }
 
 #[test]
-fn here_documents_do_not_touch_hsms_that_are_out_of_sync() {
+fn here_documents_leave_out_of_sync_hsms_unchanged() {
     let world = SharedWorld::new("out-of-sync");
-    let run = world.run(
+    let result = world.run(
         "create-users.sh",
         &["example_user"],
-        &[OFFICER, ("USER_PASSWORD", "password1")],
+        &[CO_PASSWORD, ("USER_PASSWORD", "password1")],
     );
-    assert_eq!(run.status, Some(1));
+    assert_status(&result, 1);
     assert_eq!(
-        run.words,
+        result.words,
         "example_user: exists on only some HSMs; synchronize the user first\n"
     );
 }
 
 #[test]
-fn the_expect_script_of_the_automation_lesson_ends_with_the_statuses_that_the_lesson_names() {
+fn automation_lesson_expect_script_exits_with_the_documented_statuses() {
     let world = SharedWorld::new("three-hsms");
     real_programs::need("expect");
     let script = shown("automation", "proc leave");
@@ -403,49 +429,51 @@ fn the_expect_script_of_the_automation_lesson_ends_with_the_statuses_that_the_le
         surround(&mut command)
             .env("HSM_DOJO_STATE", "world")
             .env("HSM_DOJO_PRESET", world.preset);
-        let run = run(command, "");
-        assert_eq!(run.status, Some(status), "{}", run.out);
+        let result = run(command, "");
+        assert_status(&result, status);
     }
     assert_eq!(
-        world.hsms(|hsm| (hsm.users().len(), hsm.users()[0].login_failures())),
+        world.map_hsms(|hsm| (hsm.users().len(), hsm.users()[0].login_failures())),
         [(3, 1); 3]
     );
 }
 
 const OFFICERS: &str = "officer1:password1,officer2:password2";
-const PASSWORD: (&str, &str) = ("USER_PASSWORD", "password1");
+const USER_PASSWORD: (&str, &str) = ("USER_PASSWORD", "password1");
 
 #[test]
-fn python_creates_a_user_that_two_officers_approve() {
+fn python_creates_a_user_with_cmu_quorum_approval() {
     let world = SharedWorld::new("quorum");
-    let settings = [("OFFICERS", OFFICERS), PASSWORD];
+    let env = [("OFFICERS", OFFICERS), USER_PASSWORD];
     let lines = [
         "officer1: registered",
         "officer2: registered",
         "quorum: 2",
         "alice: created",
     ];
-    world.expect("quorum.py", &["alice"], &settings, &lines, 0);
-    let again = world.run("quorum.py", &["alice"], &settings);
+    world.assert_output("quorum.py", &["alice"], &env, &lines, 0);
+
+    let second_run = world.run("quorum.py", &["alice"], &env);
     assert_eq!(
-        again.words,
+        second_run.words,
         "createUser failed: HSM Error: This user is already created\n"
     );
-    let has = |name: &'static str| move |hsm: &Hsm| hsm.user(UserType::Cu, name).is_some();
-    assert_eq!(world.hsms(has("alice")), [true, true]);
-    // The keys and the quorum are those of the devices, so the other tool works with them.
-    world.expect(
+    let has_user = |name: &'static str| move |hsm: &Hsm| hsm.user(UserType::Cu, name).is_some();
+    assert_eq!(world.map_hsms(has_user("alice")), [true, true]);
+
+    // The keys and the quorum value are stored on the HSMs, so CloudHSM CLI can use them too.
+    world.assert_output(
         "cli-quorum.py",
         &["bob"],
-        &[("ADMINS", OFFICERS), PASSWORD],
+        &[("ADMINS", OFFICERS), USER_PASSWORD],
         &["bob: created"],
         0,
     );
-    assert_eq!(world.hsms(has("bob")), [true, true]);
+    assert_eq!(world.map_hsms(has_user("bob")), [true, true]);
 }
 
 #[test]
-fn python_creates_a_user_that_two_admins_approve() {
+fn python_creates_a_user_with_cli_quorum_approval() {
     let world = SharedWorld::new("quorum");
     let lines = [
         "officer1: registered",
@@ -453,58 +481,61 @@ fn python_creates_a_user_that_two_admins_approve() {
         "quorum: 2",
         "alice: created",
     ];
-    world.expect(
+    world.assert_output(
         "cli-quorum.py",
         &["alice"],
-        &[("ADMINS", OFFICERS), PASSWORD],
+        &[("ADMINS", OFFICERS), USER_PASSWORD],
         &lines,
         0,
     );
-    world.expect(
+    world.assert_output(
         "quorum.py",
         &["bob"],
-        &[("OFFICERS", OFFICERS), PASSWORD],
+        &[("OFFICERS", OFFICERS), USER_PASSWORD],
         &["bob: created"],
         0,
     );
-    assert_eq!(world.hsms(|hsm| hsm.users().len()), [9, 9]);
+    assert_eq!(world.map_hsms(|hsm| hsm.users().len()), [9, 9]);
 }
 
 #[test]
 fn python_logs_in_with_a_second_factor() {
     let world = SharedWorld::new("three-hsms");
     let lines = ["kim: created", "kim: logged in"];
-    world.expect(
+    world.assert_output(
         "two-factor.py",
         &["kim"],
-        &[OFFICER, ("NEW_PASSWORD", "password1")],
+        &[CO_PASSWORD, ("NEW_PASSWORD", "password1")],
         &lines,
         0,
     );
-    // The key of one tool is the key of the other.
-    world.expect(
+
+    // A key that was registered with CMU also works with CloudHSM CLI.
+    world.assert_output(
         "cli-two-factor.py",
         &["kim", "admin"],
         &[("PASSWORD", "password1")],
         &["kim: logged in"],
         0,
     );
-    world.expect(
+
+    world.assert_output(
         "create-users.sh",
         &["bob"],
-        &[OFFICER, PASSWORD],
+        &[CO_PASSWORD, USER_PASSWORD],
         &["bob: created"],
         0,
     );
     let lines = ["bob: registered", "bob: logged in"];
-    world.expect(
+    world.assert_output(
         "cli-two-factor.py",
         &["bob", "crypto-user"],
         &[("PASSWORD", "password1")],
         &lines,
         0,
     );
-    let refused = world.run(
+
+    let rejected = world.run(
         "two-factor.py",
         &["kim"],
         &[
@@ -514,13 +545,13 @@ fn python_logs_in_with_a_second_factor() {
         ],
     );
     assert_eq!(
-        refused.words, "loginHSM failed: HSM Error: RET_USER_LOGIN_FAILURE\n",
-        "without the second factor"
+        rejected.words, "loginHSM failed: HSM Error: RET_USER_LOGIN_FAILURE\n",
+        "the login should fail without the second factor"
     );
 }
 
 #[test]
-fn a_script_can_select_by_date_with_query() {
+fn aws_query_filters_by_date() {
     let native = Native::installed("--preset active-cluster");
     let count = |condition: &str| {
         let query = format!("length(Clusters[?CreateTimestamp{condition}])");

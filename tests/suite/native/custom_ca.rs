@@ -1,42 +1,42 @@
-//! A cluster that trusts the CA of a team, and what is said of another certificate.
+//! Tests clusters that trust a custom CA (`--trust-anchor`), and the errors for other certificates.
 
+use super::helpers::{assert_contains, assert_not_contains, assert_status};
 use crate::support::{
     native::{CONFIG, Native},
     real_programs,
 };
 
-/// Returns a folder with the certificates `ours.crt` and `theirs.crt`, and their keys.
+/// Creates a directory with the CA certificates `ours.crt` and `theirs.crt` and their private keys.
 pub fn with_certificates() -> Native {
     real_programs::need("openssl");
     let native = Native::new();
     native.put("ca.cnf", "[req]\ndistinguished_name = name\n[name]\n");
     native.ok("for name in ours theirs; do
-            openssl req -config ca.cnf -x509 -newkey ec -pkeyopt ec_paramgen_curve:P-256 -nodes -subj /O=$name \
-                -keyout $name.key -out $name.crt
+            openssl req -config ca.cnf -x509 -newkey ec -pkeyopt ec_paramgen_curve:P-256 -nodes \
+                -subj /O=$name -keyout $name.key -out $name.crt
         done");
     native
 }
 
 #[test]
-fn the_cluster_trusts_that_certificate_and_no_other() {
+fn cluster_trusts_only_the_custom_ca() {
     let native = with_certificates();
-    native.ok("cat ours.key ours.crt >both.pem; hsm-dojo init w.json --preset three-hsms --trust-anchor both.pem");
+    native.ok("cat ours.key ours.crt >both.pem; \
+               hsm-dojo init w.json --preset three-hsms --trust-anchor both.pem");
     native.ok("hsm-dojo install bin --state w.json; hsm-dojo certificate w.json | cmp - ours.crt");
     native.ok("cmp etc/customerCA.crt ours.crt; hsm-dojo fault w.json add; cloudhsm-cli user list");
-    native.ok("if grep PRIVATE w.json; then false; fi; hsm-dojo init lab.json; hsm-dojo certificate lab.json >lab.crt");
-    let certificates = "server 0\ngetCert own.pem 4\ngetCert cluster.pem 8\nquit\nquit";
-    let fetched = native.bash(&format!(
-        "cloudhsm_mgmt_util {CONFIG} <<<'{certificates}'; cmp own.pem ours.crt"
-    ));
-    assert!(
-        fetched.status == Some(0)
-            && fetched.words.contains(
-                "doesn't have your CA's private \
-        key"
-            ),
-        "{}",
-        fetched.words
+    native.ok(
+        "if grep PRIVATE w.json; then false; fi; hsm-dojo init lab.json; \
+         hsm-dojo certificate lab.json >lab.crt",
     );
+
+    let get_certificates = "server 0\ngetCert own.pem 4\ngetCert cluster.pem 8\nquit\nquit";
+    let fetched = native.bash(&format!(
+        "cloudhsm_mgmt_util {CONFIG} <<<'{get_certificates}'; cmp own.pem ours.crt"
+    ));
+    assert_status(&fetched, 0);
+    assert_contains(&fetched.words, "doesn't have your CA's private key");
+
     native.ok("cat theirs.crt ours.crt >two.crt
         openssl req -config ca.cnf -x509 -key theirs.key -subj /O=ours -out same.crt");
     for (file, cause) in [
@@ -46,7 +46,8 @@ fn the_cluster_trusts_that_certificate_and_no_other() {
         ),
         (
             "same.crt",
-            "has the same subject as the cluster's CA certificate, but it's a different certificate",
+            "has the same subject as the cluster's CA certificate, but it's a different \
+             certificate",
         ),
         ("theirs.crt", "contains a certificate for O=theirs"),
         ("lab.crt", "contains a certificate for"),
@@ -55,42 +56,43 @@ fn the_cluster_trusts_that_certificate_and_no_other() {
         let cli = native.bash(&format!(
             "cp {file} etc/customerCA.crt; cloudhsm-cli user list"
         ));
+        assert_status(&cli, 1);
         assert!(
-            cli.status == Some(1) && cli.words.starts_with("Failed to initialize hsm1 context\n"),
+            cli.words.starts_with("Failed to initialize hsm1 context\n"),
             "{}",
             cli.words
         );
+
         let cmu = native.bash(&format!("cloudhsm_mgmt_util {CONFIG} <<<quit"));
-        assert!(
-            !cmu.out.contains("E2E enabled") && !cmu.out.contains("dojo"),
-            "{}",
-            cmu.out
-        );
-        for said in [
+        assert_not_contains(&cmu.out, "E2E enabled");
+        assert_not_contains(&cmu.out, "dojo");
+
+        for stderr in [
             cli.words,
             cmu.words,
             native.bash("configure --cmu 10.0.2.9").words,
         ] {
-            assert!(
-                said.contains(&format!("etc/customerCA.crt {cause}")),
-                "{said}"
-            );
-            assert!(
-                said.contains("trusts only its own CA certificate (subject: O=ours)."),
-                "{said}"
+            assert_contains(&stderr, &format!("etc/customerCA.crt {cause}"));
+            assert_contains(
+                &stderr,
+                "trusts only its own CA certificate (subject: O=ours).",
             );
         }
     }
 }
 
 #[test]
-fn a_private_key_in_the_client_directory_stays_out_of_the_state_file() {
+fn private_keys_in_etc_stay_out_of_the_state_file() {
     let native = with_certificates();
-    native.ok("hsm-dojo init w.json --preset three-hsms --trust-anchor ours.crt; hsm-dojo install bin --state w.json");
+    native.ok(
+        "hsm-dojo init w.json --preset three-hsms --trust-anchor ours.crt; \
+         hsm-dojo install bin --state w.json",
+    );
     native.ok(
         "cat ours.crt ours.key | tee both.pem >etc/customerCA.crt; cp theirs.key etc/other.crt",
     );
     native.ok("cloudhsm-cli user list; cmp etc/customerCA.crt both.pem");
+
     let state = std::fs::read_to_string(native.path("w.json")).unwrap();
     for key in ["ours.key", "theirs.key"] {
         let text = std::fs::read_to_string(native.path(key)).unwrap();
@@ -99,10 +101,12 @@ fn a_private_key_in_the_client_directory_stays_out_of_the_state_file() {
 }
 
 #[test]
-fn a_file_without_a_certificate_is_refused_with_its_cause() {
+fn rejects_trust_anchor_that_is_not_a_certificate() {
     let native = with_certificates();
-    native
-        .ok("openssl x509 -in ours.crt -outform DER -out der; head -n 4 ours.crt >cut; printf '\\377\\376-\\0' >wide");
+    native.ok(
+        "openssl x509 -in ours.crt -outform DER -out der; head -n 4 ours.crt >cut; \
+         printf '\\377\\376-\\0' >wide",
+    );
     for (file, cause) in [
         ("none", "doesn't exist"),
         ("ours.key", "is a private key"),
@@ -111,12 +115,9 @@ fn a_file_without_a_certificate_is_refused_with_its_cause() {
         ("wide", "is in UTF-16"),
         (".", "can't be read"),
     ] {
-        let refused = native.bash(&format!("hsm-dojo init w.json --trust-anchor {file}"));
-        assert!(
-            refused.status == Some(2) && refused.words.contains(&format!("{file} {cause}")),
-            "{}",
-            refused.words
-        );
+        let result = native.bash(&format!("hsm-dojo init w.json --trust-anchor {file}"));
+        assert_status(&result, 2);
+        assert_contains(&result.words, &format!("{file} {cause}"));
         assert!(!native.path("w.json").exists());
     }
 }

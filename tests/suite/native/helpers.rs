@@ -1,0 +1,92 @@
+//! Assertions and fixtures shared by the tests of the `hsm-dojo` command.
+
+use std::process::Command;
+
+use serde_json::{Value, json};
+
+use crate::support::native::{Native, Run, run};
+
+/// The exit status that reports a feature that isn't simulated.
+pub const EXIT_NOT_SIMULATED: i32 = 69;
+
+/// A valid CloudHSM CLI command that HSM Dojo doesn't simulate.
+pub const UNSIMULATED_COMMAND: &str = "quorum token-sign set-timeout --generated 5";
+
+/// The start of the notice that [`UNSIMULATED_COMMAND`] produces.
+pub const UNSIMULATED_NOTICE: &str = "HSM Dojo doesn't simulate quorum token-sign set-timeout";
+
+#[track_caller]
+pub fn assert_contains(text: &str, expected: &str) {
+    assert!(text.contains(expected), "expected {expected:?} in:\n{text}");
+}
+
+#[track_caller]
+pub fn assert_not_contains(text: &str, unexpected: &str) {
+    assert!(
+        !text.contains(unexpected),
+        "didn't expect {unexpected:?} in:\n{text}"
+    );
+}
+
+/// Asserts that `pattern` occurs exactly `count` times in `text`.
+#[track_caller]
+pub fn assert_occurrences(text: &str, pattern: &str, count: usize) {
+    assert_eq!(
+        text.matches(pattern).count(),
+        count,
+        "occurrences of {pattern:?} in:\n{text}"
+    );
+}
+
+/// Asserts that a process exited with `status`, and shows its output if it didn't.
+#[track_caller]
+pub fn assert_status(result: &Run, status: i32) {
+    assert_eq!(
+        result.status,
+        Some(status),
+        "{}{}",
+        result.out,
+        result.words
+    );
+}
+
+/// Runs `hsm-dojo` to completion with no input.
+pub fn run_dojo(native: &Native, args: &[&str]) -> Run {
+    run(native.dojo(args), "")
+}
+
+/// Returns a command that runs `program` through `env -i`, which clears its environment.
+pub fn without_env(native: &Native, program: &str, args: &[&str]) -> Command {
+    let mut command = native.command("/usr/bin/env", &["-i", program]);
+    command.args(args);
+    command
+}
+
+/// Creates a state file named `world` with three HSMs, and installs the tools for it in `bin`.
+pub fn three_hsm_installation() -> Native {
+    let native = Native::new();
+    for args in [
+        &["init", "world", "--preset", "three-hsms"][..],
+        &["install", "bin", "--state", "world"],
+    ] {
+        let result = run_dojo(&native, args);
+        assert_status(&result, 0);
+        assert_eq!(result.out, "");
+    }
+    native
+}
+
+/// Returns a CMU configuration file that has one enabled server for each of `hosts`.
+pub fn cmu_config_json(hosts: &[&str]) -> String {
+    let servers: Vec<_> = hosts
+        .iter()
+        .map(|host| json!({"name": host, "hostname": host, "port": 2225, "enable": "yes"}))
+        .collect();
+    json!({"servers": servers}).to_string()
+}
+
+pub fn parse_json_lines(text: &str) -> Vec<Value> {
+    text.lines()
+        .map(|line| serde_json::from_str(line).unwrap())
+        .collect()
+}

@@ -1,0 +1,401 @@
+//! Tests several commands and processes that use the same state file.
+
+use std::{
+    fs,
+    io::{Read, Write},
+    process::{Command, Stdio},
+};
+
+use hsm_dojo::{course, hsm::Opcode};
+use rustix::process::{Pid, WaitId, WaitIdOptions, waitid};
+
+use super::{
+    helpers::{
+        assert_contains, assert_not_contains, assert_occurrences, assert_status, run_dojo,
+        three_hsm_installation, without_env,
+    },
+    pipe::{ACTIVATION_INPUT, ACTIVATION_OUTPUT},
+};
+use crate::support::native::{CONFIG, Native, PROMPT, Talk, run};
+
+/// Starts CMU and returns the names of the servers that it connects to, in order.
+fn connected_servers(native: &Native) -> Vec<String> {
+    let output = run(
+        without_env(native, "bin/cloudhsm_mgmt_util", &[CONFIG]),
+        "quit\n",
+    )
+    .out;
+    output
+        .lines()
+        .filter_map(|line| line.strip_prefix("Connected to server '"))
+        .map(|line| line.split('\'').next().unwrap().to_owned())
+        .collect()
+}
+
+#[test]
+fn every_command_shares_one_state_file() {
+    let native = three_hsm_installation();
+    assert_eq!(
+        connected_servers(&native),
+        ["10.0.2.9", "10.0.3.11", "10.0.1.12"]
+    );
+
+    let configured = run(
+        without_env(&native, "bin/configure", &["-a", "10.0.3.11"]),
+        "",
+    );
+    let updating = |file: &str| format!("Updating server config in /opt/cloudhsm/etc/{file}.cfg\n");
+    let expected = updating("cloudhsm_client") + &updating("cloudhsm_mgmt_util");
+    assert_eq!(configured.out, expected);
+    assert_eq!(configured.words, "");
+    assert_status(&configured, 0);
+    assert_eq!(connected_servers(&native), ["10.0.3.11"]);
+
+    let input = format!("sudo /opt/cloudhsm/bin/configure --cmu 10.0.1.12\ncat {CONFIG}\nexit\n");
+    let shell = run(native.dojo(&["--state", "world"]), input);
+    assert_contains(&shell.out, "\"hostname\": \"10.0.1.12\"");
+    assert_status(&shell, 0);
+    assert_eq!(
+        connected_servers(&native),
+        ["10.0.1.12", "10.0.2.9", "10.0.3.11"]
+    );
+
+    let create = "loginHSM CO admin co12345\ncreateUser CU alice password1\ny\nquit\n";
+    let result = run(native.dojo(&["cmu", "--state", "world", CONFIG]), create);
+    assert_status(&result, 0);
+    for args in [
+        &["users", "world", "10.0.3.11"][..],
+        &["--state", "world", "users", "10.0.3.11"],
+    ] {
+        assert!(
+            run_dojo(&native, args)
+                .out
+                .contains("10.0.3.11            3  CU     alice\n"),
+            "{args:?}"
+        );
+    }
+
+    assert_eq!(
+        run_dojo(&native, &["fault", "--state", "world", "10.0.2.9", "slow"]).words,
+        "hsm-dojo: 10.0.2.9 is slow.\n"
+    );
+    let input = format!(
+        "/opt/cloudhsm/bin/cloudhsm_mgmt_util {CONFIG}\nlistUsers\nquit\n:fault\n\
+         :audit create_user\nexit\n"
+    );
+    let shell = run(native.dojo(&["--state", "world"]), input);
+    assert_occurrences(&shell.out, "alice", 3);
+    assert_status(&shell, 0);
+    assert_contains(&shell.words, "10.0.2.9   slow\n");
+    assert_occurrences(&shell.words, "alice (CU)", 3);
+
+    for args in [
+        &["bin/configure-cli", "-a", "10.0.3.11"][..],
+        &["bin/cloudhsm-cli", "user", "list"],
+    ] {
+        let result = run(without_env(&native, args[0], &args[1..]), "");
+        let lists_users = args[0] == "bin/cloudhsm-cli";
+        assert_eq!(result.out.contains("alice"), lists_users, "{args:?}");
+        assert_eq!(result.status, Some(0), "{args:?}");
+    }
+    assert!(
+        native.world().cluster.clients().is_empty(),
+        "every client should have disconnected"
+    );
+
+    let mut audit = native.dojo(&["audit"]);
+    audit.env("HSM_DOJO_STATE", "world");
+    assert_eq!(run(audit, "").out.matches("CN_CREATE_USER").count(), 3);
+}
+
+#[test]
+fn separate_runs_share_a_state_file() {
+    let native = Native::new();
+    assert_eq!(
+        run(native.shared(), ACTIVATION_INPUT).out,
+        ACTIVATION_OUTPUT
+    );
+
+    let second_run = run(
+        native.shared(),
+        "loginHSM PRECO admin NewPassword1\nloginHSM CO admin NewPassword1\nquit\n",
+    );
+    assert_contains(
+        &second_run.out,
+        "loginHSM failed: HSM Error: This user doesn't exist",
+    );
+    assert_contains(&second_run.out, "\nloginHSM success on server 0(server1)\n");
+
+    let fresh = run(native.utility(CONFIG), "listUsers\n");
+    assert_contains(&fresh.out, "PRECO");
+}
+
+#[test]
+fn concurrent_processes_see_each_others_changes() {
+    let native = Native::new();
+    let mut first = Talk::start(native.shared());
+    let mut second = Talk::start(native.shared());
+
+    first.ask("loginHSM PRECO admin password", PROMPT);
+    assert_contains(&second.ask("listUsers", PROMPT), "PRECO");
+    first.ask("changePswd PRECO admin NewPassword1", "(y/n)?");
+    assert!(
+        second.ask("listUsers", PROMPT).contains("PRECO"),
+        "the change shouldn't be visible until it's confirmed"
+    );
+
+    first.ask("y", PROMPT);
+    assert_not_contains(&second.ask("listUsers", PROMPT), "PRECO");
+    assert_contains(
+        &second.ask("loginHSM CO admin NewPassword1", PROMPT),
+        "success",
+    );
+
+    assert_eq!(native.world().cluster.clients().len(), 2);
+    first.quit();
+    assert_contains(&second.ask("listUsers", PROMPT), "CO ");
+    second.quit();
+    assert!(native.world().cluster.clients().is_empty());
+}
+
+#[test]
+fn login_failures_accumulate_across_runs_until_lockout() {
+    let native = Native::new();
+    for _ in 0..6 {
+        let result = run(native.shared(), "loginHSM PRECO admin wrong12\n");
+        assert_contains(&result.out, "loginHSM failed: ");
+    }
+
+    let output = run(
+        native.shared(),
+        "loginHSM PRECO admin password\nlistUsers\n",
+    )
+    .out;
+    assert_contains(&output, "loginHSM failed: ");
+    assert_not_contains(&output, "success");
+    assert_contains(&output, "NO               6               NO");
+}
+
+#[test]
+fn next_process_closes_sessions_left_by_a_killed_process() {
+    let native = Native::new();
+    let mut killed = Talk::start(native.shared());
+    killed.ask("loginHSM PRECO admin password", PROMPT);
+
+    killed.child.kill().unwrap();
+    killed.child.wait().unwrap();
+    assert!(!native.opcodes().contains(&Opcode::AppFinalize));
+
+    assert_status(&run(native.shared(), "quit\n"), 0);
+    assert!(native.opcodes().contains(&Opcode::AppFinalize));
+    assert!(native.world().cluster.clients().is_empty());
+}
+
+#[test]
+fn zombie_process_counts_as_exited() {
+    let native = Native::new();
+    let mut killed = Talk::start(native.shared());
+    killed.ask("loginHSM PRECO admin password", PROMPT);
+    let result = run_dojo(&native, &["users", "world"]);
+    assert_contains(&result.out, "admin, logged in");
+
+    killed.child.kill().unwrap();
+    // `NOWAIT` leaves the process as a zombie.
+    let options = WaitIdOptions::EXITED | WaitIdOptions::NOWAIT;
+    waitid(WaitId::Pid(Pid::from_child(&killed.child)), options).unwrap();
+    assert_not_contains(&run_dojo(&native, &["users", "world"]).out, "logged in");
+
+    assert_status(&run(native.shared(), "quit\n"), 0);
+    assert!(native.world().cluster.clients().is_empty());
+    killed.child.wait().unwrap();
+}
+
+#[test]
+fn state_file_is_unlocked_while_cmu_reads_a_local_file() {
+    let native = Native::new();
+    let status = Command::new("mkfifo")
+        .arg(native.path("owner.crt"))
+        .status()
+        .unwrap();
+    assert!(status.success());
+    let encryption = r#"{"enable": "yes", "owner_cert_path": "owner.crt"}"#;
+    let server =
+        format!(r#"{{"name": "own", "hostname": "10.0.1.12", "e2e_encryption": {encryption}}}"#);
+    native.put("my.cfg", format!(r#"{{"servers": [{server}]}}"#));
+
+    let mut cmu = native.utility("my.cfg");
+    cmu.env("HSM_DOJO_STATE", "world")
+        .stdin(Stdio::null())
+        .stdout(Stdio::null());
+    let mut child = cmu.spawn().unwrap();
+
+    // Opening the FIFO blocks until CMU opens the other end.
+    let certificate = fs::OpenOptions::new()
+        .write(true)
+        .open(native.path("owner.crt"))
+        .unwrap();
+    let result = run_dojo(&native, &["fault", "world", "10.0.1.12", "slow"]);
+    assert_status(&result, 0);
+
+    drop(certificate);
+    assert_eq!(child.wait().unwrap().code(), Some(0));
+}
+
+#[test]
+fn shells_and_cmu_use_one_world_concurrently() {
+    let native = three_hsm_installation();
+    let mut cmu = Talk::start(native.shared());
+    cmu.ask("loginHSM CO admin co12345", PROMPT);
+    let list_users = format!("/opt/cloudhsm/bin/cloudhsm_mgmt_util {CONFIG}\nlistUsers\nquit\n");
+    let result = run(native.dojo(&["--state", "world"]), &list_users);
+    assert_contains(&result.out, "Number of users found:2");
+
+    let shell = |lines: &str| run(native.dojo(&["--state", "world"]), lines);
+    let undone = shell(":fault 10.0.2.9 slow\n:undo\n:fault 10.0.2.9 slow\n");
+    assert_contains(&undone.words, "Undone: 10.0.2.9 is slow");
+    assert!(
+        cmu.ask("listUsers", PROMPT).contains("app_user"),
+        "CMU's session should survive the undo"
+    );
+
+    // A shell can't undo past a change that another process made.
+    let mut command = native.dojo(&["--state", "world"]);
+    let mut child = command
+        .stdin(Stdio::piped())
+        .stdout(Stdio::piped())
+        .stderr(Stdio::piped())
+        .spawn()
+        .unwrap();
+    let mut stdin = child.stdin.take().unwrap();
+    let mut stderr = child.stderr.take().unwrap();
+    writeln!(stdin, ":fault 10.0.3.11 slow").unwrap();
+    stderr.read_exact(&mut [0; 40]).unwrap();
+    cmu.ask("createUser CU alice password1", "(y/n)?");
+    cmu.ask("y", PROMPT);
+    writeln!(stdin, ":undo\n:fault").unwrap();
+    drop(stdin);
+
+    let mut rest = String::new();
+    stderr.read_to_string(&mut rest).unwrap();
+    assert_eq!(child.wait().unwrap().code(), Some(0));
+    assert_contains(&rest, "There's nothing to undo.");
+    assert_contains(&rest, "10.0.3.11  slow");
+    assert_contains(&run_dojo(&native, &["users", "world"]).out, "alice");
+    cmu.quit();
+
+    let reset = shell(":reset\n:fault\n:undo\n:fault\n:redo\n");
+    assert_occurrences(&reset.words, "healthy", 4);
+    assert_occurrences(&reset.words, "slow", 2);
+    assert!(
+        !run_dojo(&native, &["users", "world"]).out.contains("alice"),
+        ":reset should restore the initial state that the file records"
+    );
+}
+
+#[test]
+fn every_command_accepts_a_lab_as_its_state_file() {
+    let native = Native::new();
+    run(
+        native.dojo(&["--lesson", "users", "--state", "lab"]),
+        ":connect\n",
+    );
+    let mut cmu = native.utility(CONFIG);
+    cmu.env("HSM_DOJO_STATE", "lab");
+    let create = "loginHSM CO admin co12345\ncreateUser CU dave password1\ny\nquit\n";
+    let created = run(cmu, create);
+    assert_contains(&created.out, "createUser success");
+
+    assert_contains(&run_dojo(&native, &["users", "lab"]).out, "dave");
+    let result = run_dojo(&native, &["configure", "--state", "lab", "-a", "10.0.2.9"]);
+    assert_status(&result, 0);
+
+    let steps = run(native.dojo(&["--state", "lab"]), ":steps\n");
+    let first_title = &course::built_in("users").unwrap().steps[0].title;
+    assert!(
+        steps.words.contains(&format!("done  {first_title}")),
+        "the file should still contain the lesson: {}",
+        steps.words
+    );
+
+    // A shell has exclusive use of a lab while it's running.
+    let mut shell = native.dojo(&["--state", "lab"]);
+    let mut child = shell
+        .stdin(Stdio::piped())
+        .stdout(Stdio::piped())
+        .stderr(Stdio::null())
+        .spawn()
+        .unwrap();
+    child.stdout.as_mut().unwrap().read_exact(&mut [0]).unwrap();
+    let busy = run_dojo(&native, &["cmu", "--state", "lab", CONFIG]);
+    assert_status(&busy, 1);
+    assert_contains(&busy.words, "another hsm-dojo process is using this file");
+
+    drop(child.stdin.take());
+    assert_eq!(child.wait().unwrap().code(), Some(0));
+}
+
+#[test]
+fn second_shell_cannot_open_a_lab_in_use() {
+    let native = Native::new();
+    let mut command = native.dojo(&["--lesson", "users", "--state", "lab"]);
+    let mut child = command
+        .stdin(Stdio::piped())
+        .stdout(Stdio::piped())
+        .spawn()
+        .unwrap();
+    // The first process holds the lock by the time it prints its prompt.
+    child.stdout.as_mut().unwrap().read_exact(&mut [0]).unwrap();
+
+    let second = run_dojo(&native, &["--state", "lab"]);
+    assert_status(&second, 1);
+    assert_contains(&second.words, "another hsm-dojo process is using this file");
+
+    drop(child.stdin.take());
+    assert_eq!(child.wait().unwrap().code(), Some(0));
+}
+
+#[test]
+fn shell_without_a_lesson_creates_a_shared_world() {
+    let native = Native::new();
+    let mut command = native.dojo(&["--state", "world"]);
+    let mut shell = command
+        .stdin(Stdio::piped())
+        .stdout(Stdio::piped())
+        .stderr(Stdio::null())
+        .spawn()
+        .unwrap();
+    shell.stdout.as_mut().unwrap().read_exact(&mut [0]).unwrap();
+
+    let cmu = run(native.shared(), "loginHSM PRECO admin password\nquit\n");
+    assert_contains(&cmu.out, "loginHSM success");
+
+    drop(shell.stdin.take());
+    assert_eq!(shell.wait().unwrap().code(), Some(0));
+}
+
+#[test]
+fn lab_that_is_being_created_is_not_overwritten() {
+    let native = Native::new();
+    run_dojo(&native, &["--lesson", "users", "--state", "other"]);
+    let lock = fs::File::create(native.path("lab.lock")).unwrap();
+    lock.lock().unwrap();
+
+    let mut command = native.dojo(&["fault", "lab", "10.0.2.9", "slow", "--preset", "single"]);
+    let child = command.stderr(Stdio::piped()).spawn().unwrap();
+    fs::rename(native.path("other"), native.path("lab")).unwrap();
+    let output = child.wait_with_output().unwrap();
+    let stderr = String::from_utf8(output.stderr).unwrap();
+    assert!(
+        stderr.contains("contains the lesson users")
+            || stderr.contains("another hsm-dojo process is using this file"),
+        "{stderr}"
+    );
+}
+
+#[test]
+fn shared_world_has_no_second_terminal() {
+    let native = three_hsm_installation();
+    let result = run(native.dojo(&["--state", "world"]), ":terminal\nhostname\n");
+    assert_contains(&result.words, "run hsm-dojo with the same state file");
+    assert_contains(&result.out, "ip-10-0-0-10");
+}

@@ -1,0 +1,225 @@
+//! Tests the emulated shell with piped input: lessons, `:` commands, and exit statuses.
+
+use hsm_dojo::{course, lab::FIRST_TERMINAL};
+
+use super::helpers::{
+    assert_contains, assert_not_contains, assert_occurrences, assert_status, run_dojo,
+};
+use crate::support::{
+    Terminal,
+    native::{CONFIG, Native, run, shown},
+};
+
+#[test]
+fn exit_sets_the_process_status() {
+    let native = Native::new();
+    let run_shell = |args: &[&str], lines: &str| run(native.dojo(args), lines);
+    for (lines, status, suffix) in [
+        ("exit 3\n", 3, "logout\n"),
+        ("cat nofile\nexit 0\n", 0, "logout\n"),
+        ("cat nofile\nexit\n", 1, "logout\n"),
+        ("exit -1\n", 255, "logout\n"),
+        ("exit 256\n", 0, "logout\n"),
+        (
+            "exit x\n",
+            255,
+            "logout\n-bash: exit: x: numeric argument required\n",
+        ),
+        ("exit 1 2\nexit 4\n", 4, "logout\n"),
+    ] {
+        let result = run_shell(&[], lines);
+        assert_eq!(result.status, Some(status), "{lines}: {}", result.out);
+        assert!(result.out.ends_with(suffix), "{lines}: {}", result.out);
+    }
+    let result = run_shell(&[], "exit 1 2\npwd\n");
+    assert_contains(&result.out, "logout\n-bash: exit: too many arguments\n");
+
+    for (line, status) in [("exit", 0), ("exit 5", 5), ("exit /b 6", 6), ("exit x", 0)] {
+        assert_eq!(
+            run_shell(&["--host", "windows"], line).status,
+            Some(status),
+            "{line}"
+        );
+    }
+}
+
+/// Returns the shell input that solves a lesson's steps in `from..to`, with placeholders filled in.
+fn solution_input(id: &str, from: usize, to: usize) -> String {
+    let mut terminal = Terminal::lesson(id);
+    let steps = terminal.lab.lesson().unwrap().steps.clone();
+    let mut input = String::new();
+    let mut current_terminal = FIRST_TERMINAL;
+
+    for (index, step) in steps.iter().enumerate().take(to) {
+        for line in &step.solution {
+            let line = terminal.filled(line);
+            let (target, command) = terminal.lab.place_line(FIRST_TERMINAL, &line).unwrap();
+            if index >= from {
+                if target != current_terminal {
+                    input += ":terminal\n";
+                }
+                input += command;
+                input += "\n";
+            }
+            current_terminal = target;
+            terminal.play(&[line]);
+        }
+        if terminal.lab.waits_for_word(FIRST_TERMINAL) {
+            input += ":done\n";
+        }
+    }
+    input
+}
+
+#[test]
+fn every_lesson_can_be_played_through_a_pipe() {
+    let native = Native::new();
+    for lesson in course::lessons() {
+        let result = run(
+            native.dojo(&["--lesson", &lesson.id]),
+            solution_input(&lesson.id, 0, usize::MAX),
+        );
+        assert_status(&result, 0);
+        assert_contains(&result.words, &format!("Lesson complete: {}", lesson.title));
+        for step in &lesson.steps {
+            assert_contains(&result.words, &format!("Done: {}\n", step.title));
+        }
+
+        for line in result.words.lines() {
+            assert!(line.starts_with("hsm-dojo:"), "{line}");
+        }
+        assert_not_contains(&result.out, "hsm-dojo");
+        assert!(!result.out.contains('\x1b'), "{:?}", result.out);
+    }
+}
+
+#[test]
+fn terminal_command_switches_between_two_terminals() {
+    let native = Native::new();
+    let lines = ":terminal\npwd\nexit\ncd /tmp\n:terminal\n:terminal\npwd\n:terminal\ncd /etc\n\
+                 :undo\npwd\n";
+    let result = run(native.dojo(&[]), lines);
+    assert_occurrences(&result.out, "/home/ec2-user\n", 2);
+    assert_occurrences(&result.out, "/tmp\n", 1);
+
+    let switches_to = |name: &str| {
+        result
+            .words
+            .matches(&format!("Switched to the {name} terminal"))
+            .count()
+    };
+    assert_eq!(switches_to("first"), 1, "{}", result.words);
+    assert_eq!(switches_to("second"), 3, "{}", result.words);
+}
+
+#[test]
+fn lesson_completes_without_its_optional_steps() {
+    let native = Native::new();
+    let lesson = course::built_in("activate-linux").unwrap();
+    let steps = lesson.steps.iter().filter(|step| !step.optional);
+    let lines: String = steps
+        .flat_map(|step| step.solution.iter())
+        .map(|line| format!("{line}\n"))
+        .collect();
+
+    let result = run(
+        native.dojo(&["--lesson", "activate-linux"]),
+        lines + "pwd\n:undo\n:redo\n:skip\n",
+    );
+    assert_occurrences(&result.words, "Lesson complete: ", 1);
+    assert_occurrences(&result.words, "Done: Quit", 1);
+    assert_occurrences(&result.words, "Commands: 5. Skipped: List the users", 1);
+}
+
+#[test]
+fn lesson_resumes_from_its_state_file() {
+    let native = Native::new();
+    let steps = &course::built_in("activate-linux").unwrap().steps;
+    let first = run(
+        native.dojo(&["--lesson", "activate-linux", "--state", "lab"]),
+        solution_input("activate-linux", 0, 1),
+    );
+    assert_contains(&first.words, &steps[1].title);
+
+    let second = run(
+        native.dojo(&["--state", "lab"]),
+        ":steps\n:connect\n".to_owned() + &solution_input("activate-linux", 1, 99),
+    );
+    assert_contains(&second.words, &format!("done  {}", steps[0].title));
+    assert_contains(&second.words, "Lesson complete: ");
+
+    let other_lesson = run_dojo(&native, &["--lesson", "activate-windows", "--state", "lab"]);
+    assert_status(&other_lesson, 2);
+    assert_contains(&other_lesson.words, "activate-linux");
+}
+
+#[test]
+fn audit_command_prints_summary_or_full_records() {
+    let native = Native::new();
+    let start = format!("/opt/cloudhsm/bin/cloudhsm_mgmt_util {CONFIG}\n");
+    let queries = ":audit login\n:audit full login\n:audit nothing-like-it\nquit\nexit\n";
+    let result = run(
+        native.dojo(&["--sandbox", "three-hsms"]),
+        start + "loginHSM CO admin wrong-one\n" + queries,
+    );
+
+    for ip in ["10.0.2.9 ", "10.0.3.11", "10.0.1.12"] {
+        let record =
+            format!("{ip}   0x5 0x2010003 CN_LOGIN admin (CO) 163 RET_USER_LOGIN_FAILURE\n");
+        assert_occurrences(&result.words, &record, 1);
+    }
+    assert_occurrences(&result.words, "Session Handle: 0x2010003\n", 3);
+    assert_contains(&result.words, "No matching audit records.");
+    assert_not_contains(&result.words, "CN_INIT_TOKEN");
+    assert_not_contains(&result.out, "CN_LOGIN");
+}
+
+#[test]
+fn simulator_commands_work_only_at_command_prompts() {
+    let native = Native::new();
+    let input = format!(
+        "pwd\n:undo\n:undo\n:hint\n:help\n/opt/cloudhsm/bin/cloudhsm_mgmt_util {CONFIG}\n\
+         listUsers\n:undo\nchangePswd PRECO admin NewPassword1\n:undo\nn\nquit\nexit\n"
+    );
+    let result = run(native.dojo(&["--sandbox", "activation"]), input);
+
+    assert_contains(&result.words, "hsm-dojo: Undone: pwd\n");
+    assert_contains(&result.words, ":connect");
+    assert_contains(&result.words, "There's nothing to undo.");
+    assert_contains(&result.words, "sandbox");
+    assert_contains(&result.words, "hsm-dojo: Undone: listUsers\n");
+    assert_contains(&result.out, "(y/n)?Invalid option");
+    assert!(result.out.ends_with("logout\n"), "{}", result.out);
+    assert_status(&result, 0);
+}
+
+#[test]
+fn step_and_sheet_commands_repeat_the_instructions() {
+    let native = Native::new();
+    let start = format!("/opt/cloudhsm/bin/cloudhsm_mgmt_util {CONFIG}");
+    let input = format!(":step\n:sheet\n:connect\n{start}\n:hint\n:step\n:sheet\n:hint\nquit\n");
+    let drill = run(native.dojo(&["--lesson", "drill-7"]), input).words;
+    assert_occurrences(&drill, "hsm-dojo: Step 1 of 2: Inspect the cluster\n", 3);
+    assert_occurrences(&drill, "hsm-dojo: The handoff sheet lists", 3);
+    assert_contains(&drill, "Hint 1 of ");
+    assert!(
+        drill.contains("Hint 2 of "),
+        "showing the step again shouldn't reset its hints: {drill}"
+    );
+
+    let sandbox = run(native.dojo(&[]), ":step\n:sheet\n").words;
+    assert_occurrences(&sandbox, "You're in the sandbox, which has no steps.", 2);
+}
+
+#[test]
+fn automation_lesson_here_document_prints_the_documented_output() {
+    let native = Native::new();
+    let script = shown("automation", "/opt/cloudhsm/bin/cloudhsm_mgmt_util") + "\n";
+    for created in ["3", "0"] {
+        let result = run(
+            native.dojo(&["--preset", "three-hsms", "--state", "lab"]),
+            &script,
+        );
+        assert_contains(&result.out, &format!("$ status 0, created on {created}\n"));
+    }
+}
