@@ -1,5 +1,7 @@
-//! Saved labs that were damaged or changed by hand. Each value in a saved lab is changed in turn. The result is refused
-//! with a reason, or the lab can be used.
+//! Tests saved labs that have been corrupted or edited by hand.
+//!
+//! Most tests change one JSON value at a time. The result must either be rejected with an error or
+//! load as a usable lab. It must never cause a panic.
 
 use std::panic::{AssertUnwindSafe, catch_unwind};
 
@@ -19,9 +21,9 @@ use crate::{
     },
 };
 
-/// Returns the values that replace a value.
-fn others(value: &Value) -> Vec<Value> {
-    let mut others = vec![
+/// Returns the values to try in place of `value`. There are always at least eight.
+fn replacements_for(value: &Value) -> Vec<Value> {
+    let mut replacements = vec![
         Value::Null,
         json!(0),
         json!(-1),
@@ -33,93 +35,98 @@ fn others(value: &Value) -> Vec<Value> {
     ];
     match value {
         Value::Array(items) => {
-            others.push(items.iter().chain(items).cloned().collect());
-            others.push(items.iter().rev().cloned().collect());
-            others.extend((!items.is_empty()).then(|| Value::from(items[1..].to_vec())));
+            replacements.push(items.iter().chain(items).cloned().collect());
+            replacements.push(items.iter().rev().cloned().collect());
+            if !items.is_empty() {
+                replacements.push(Value::from(items[1..].to_vec()));
+            }
         }
         Value::Object(map) => {
+            // Remove each field, and then put it back under another name.
             for name in map.keys() {
-                let mut less = map.clone();
-                let value = less.remove(name).unwrap_or_default();
-                others.push(less.clone().into());
-                less.insert(u32::MAX.to_string(), value);
-                others.push(less.into());
+                let mut modified = map.clone();
+                let value = modified.remove(name).unwrap_or_default();
+                replacements.push(modified.clone().into());
+                modified.insert(u32::MAX.to_string(), value);
+                replacements.push(modified.into());
             }
         }
         _ => {}
     }
-    others
+    replacements
 }
 
-/// Collects JSON pointers to all values of a tree.
-fn pointers(tree: &Value, here: &str, found: &mut Vec<String>) {
+/// Appends the JSON pointer of every value in `tree` to `found`. `prefix` is the root's pointer.
+fn collect_pointers(tree: &Value, prefix: &str, found: &mut Vec<String>) {
     let escape = |name: &str| name.replace('~', "~0").replace('/', "~1");
     match tree {
         Value::Array(items) => {
-            items
-                .iter()
-                .enumerate()
-                .for_each(|(index, item)| pointers(item, &format!("{here}/{index}"), found));
+            for (index, item) in items.iter().enumerate() {
+                collect_pointers(item, &format!("{prefix}/{index}"), found);
+            }
         }
         Value::Object(map) => {
-            map.iter().for_each(|(name, value)| {
-                pointers(value, &format!("{here}/{}", escape(name)), found)
-            });
+            for (name, value) in map {
+                collect_pointers(value, &format!("{prefix}/{}", escape(name)), found);
+            }
         }
         _ => {}
     }
-    found.push(here.to_owned());
+    found.push(prefix.to_owned());
 }
 
-/// Changes every value of a saved text in turn. There are at least eight changes for each value. A usual run makes at
-/// least one of them, and all kinds take turns.
+/// Changes each value in the JSON `text` in turn, and asserts that `open` never panics.
+///
+/// A default run tries every seventh change. Each value has at least eight, so the run covers every
+/// value and rotates through the kinds of change.
 fn assert_survives(text: &str, open: fn(&[u8])) {
-    assert_part_survives(text, "", effort::stride(97, 1), open);
+    assert_subtree_survives(text, "", effort::stride(97, 1), open);
 }
 
-/// The same for some of the values below a pointer.
-fn assert_part_survives(text: &str, part: &str, stride: usize, open: fn(&[u8])) {
+/// Like [`assert_survives`], but changes only every `stride`th value under the JSON pointer `root`.
+fn assert_subtree_survives(text: &str, root: &str, stride: usize, open: fn(&[u8])) {
     let tree: Value = serde_json::from_str(text).unwrap();
-    let mut found = Vec::new();
-    pointers(tree.pointer(part).unwrap(), part, &mut found);
-    let mut broken = Vec::new();
-    let changes = found.iter().step_by(stride).flat_map(|pointer| {
-        others(tree.pointer(pointer).unwrap())
+    let mut pointers = Vec::new();
+    collect_pointers(tree.pointer(root).unwrap(), root, &mut pointers);
+
+    let mut failures = Vec::new();
+    let changes = pointers.iter().step_by(stride).flat_map(|pointer| {
+        replacements_for(tree.pointer(pointer).unwrap())
             .into_iter()
-            .map(move |other| (pointer, other))
+            .map(move |replacement| (pointer, replacement))
     });
-    for (pointer, other) in changes.step_by(effort::stride(1, 7)) {
+    for (pointer, replacement) in changes.step_by(effort::stride(1, 7)) {
         let mut changed = tree.clone();
-        *changed.pointer_mut(pointer).unwrap() = other.clone();
+        *changed.pointer_mut(pointer).unwrap() = replacement.clone();
         let text = changed.to_string();
         if catch_unwind(AssertUnwindSafe(|| open(text.as_bytes()))).is_err() {
-            broken.push(format!(
-                "{pointer} = {}",
-                other.to_string().chars().take(60).collect::<String>()
-            ));
+            let preview: String = replacement.to_string().chars().take(60).collect();
+            failures.push(format!("{pointer} = {preview}"));
         }
     }
+
     assert!(
-        broken.is_empty(),
-        "{} changes break it:\n{}",
-        broken.len(),
-        broken.join("\n")
+        failures.is_empty(),
+        "{} changes caused a panic:\n{}",
+        failures.len(),
+        failures.join("\n")
     );
 }
 
-/// Changes every value of a saved lab in turn.
+/// Runs [`assert_survives`] on a saved lab, after checking that it loads when only reserialized.
 fn assert_lab_survives(text: &str) {
     let rewritten = serde_json::from_str::<Value>(text).unwrap().to_string();
     assert!(
         load(&rewritten).is_ok(),
-        "an unchanged text that is only rewritten opens"
+        "the lab should still load after it's reserialized without changes"
     );
     assert_survives(text, entries::lab);
 }
 
 #[test]
-fn a_modified_lab_is_refused_or_works() {
+fn modified_lab_is_rejected_or_usable() {
     assert_lab_survives(&Terminal::lesson("activate-linux").lab.save());
+
     let mut terminal = Terminal::cmu(Preset::Activation);
     terminal.play(&[
         "loginHSM PRECO admin password",
@@ -129,37 +136,40 @@ fn a_modified_lab_is_refused_or_works() {
 }
 
 #[test]
-fn a_modified_lab_in_the_middle_of_a_command_is_refused_or_works() {
-    assert_lab_survives(&in_the_middle(Fault::Healthy, &[]));
-    assert_lab_survives(&in_the_middle(Fault::Slow, &["server 0"]));
+fn modified_lab_with_a_running_command_is_rejected_or_usable() {
+    assert_lab_survives(&save_during_delete_user(Fault::Healthy, &[]));
+    assert_lab_survives(&save_during_delete_user(Fault::Slow, &["server 0"]));
 }
 
-/// A lab whose utility waits while it deletes a user: for an answer, or for a slow HSM.
-fn in_the_middle(fault: Fault, before: &[&str]) -> String {
+/// Saves a lab while CMU is in the middle of `deleteUser`, waiting for an answer or a slow HSM.
+fn save_during_delete_user(fault: Fault, setup_lines: &[&str]) -> String {
     let mut terminal = Terminal::cmu(Preset::Single);
     terminal.play(&["loginHSM CO admin co12345"]);
-    terminal.play(before);
+    terminal.play(setup_lines);
+
     let mut world = terminal.lab.world().clone();
     world.cluster.set_fault("10.0.2.9", fault);
     terminal.lab.set_world(world);
-    let at = terminal.lab.world().clock;
+
+    let now = terminal.lab.world().clock;
     terminal.lab.apply(
-        at,
+        now,
         FIRST_TERMINAL,
         Input::Line("deleteUser CU nobody".to_owned()),
     );
     terminal.lab.save()
 }
 
-/// A file that a command waits for is served as soon as the lab opens, so a command that never has enough would never
-/// end.
+/// Opening a lab immediately serves a pending file request, so a command that kept requesting files
+/// would make loading hang.
 #[test]
-fn a_command_with_wrong_answers_comes_to_an_end() {
+fn command_with_mismatched_saved_answers_terminates() {
     let mut terminal = Terminal::sandbox(Preset::Single);
     terminal.start_cmu(Flavour::Linux);
     terminal.play(&["server 0"]);
     let saved = terminal.lab.save();
-    for (command, words, waits_for) in [
+
+    for (command, args, waits_for) in [
         ("enable_e2e", json!([]), json!({ "read": { "path": "x" } })),
         (
             "getCert",
@@ -167,14 +177,25 @@ fn a_command_with_wrong_answers_comes_to_an_end() {
             json!({ "write": { "path": "x", "bytes": "y" } }),
         ),
     ] {
-        let request = json!({ "command": command, "words": words, "secret": null, "hpswd": false, "two_factor": false });
+        let request = json!({
+            "command": command,
+            "words": args,
+            "secret": null,
+            "hpswd": false,
+            "two_factor": false,
+        });
         for answers in [
             json!([{ "line": "x" }]),
             json!([{ "file": null }, { "file": "z" }, { "kept": "x" }]),
         ] {
             let task = json!({
-                "request": request, "stage": { "server": 0 }, "answers": answers, "earlier_answers": 0, "collected": [],
-                "failed": false, "waited": true,
+                "request": request,
+                "stage": { "server": 0 },
+                "answers": answers,
+                "earlier_answers": 0,
+                "collected": [],
+                "failed": false,
+                "waited": true,
             });
             let running = json!({ "running": { "task": task, "waits_for": waits_for } });
             let changed = saved.replace(r#""state":"ready""#, &format!(r#""state":{running}"#));
@@ -185,19 +206,20 @@ fn a_command_with_wrong_answers_comes_to_an_end() {
 }
 
 #[test]
-fn a_modified_world_is_refused_or_works() {
+fn modified_world_is_rejected_or_usable() {
     let world = hsm_dojo::saved::write(Terminal::cmu(Preset::Single).lab.world());
     assert_survives(&world, entries::world);
 }
 
 #[test]
-fn a_modified_account_is_refused_or_works() {
+fn modified_account_is_rejected_or_usable() {
     let mut shell = Shell::active();
     shell.ok(&format!(
         "aws cloudhsmv2 create-cluster --hsm-type hsm2m.medium --mode FIPS --subnet-ids {SUBNETS}"
     ));
     shell.ok("aws cloudhsmv2 create-hsm --cluster-id {cluster} --availability-zone us-west-2a");
-    assert_part_survives(
+
+    assert_subtree_survives(
         &shell.0.lab.save(),
         "/state/world/account",
         effort::stride(11, 1),
@@ -208,27 +230,32 @@ fn a_modified_account_is_refused_or_works() {
             let mut terminal = Terminal::of(lab);
             drop(hsm_dojo::view::account(terminal.lab.world()));
             terminal.play(&[
-            "for one in clusters backups; do aws cloudhsmv2 describe-$one; done; aws ec2 describe-security-groups; sleep 400",
-            "id=$(aws cloudhsmv2 describe-clusters --output text --query 'Clusters[-1].ClusterId')",
-            "aws cloudhsmv2 create-hsm --cluster-id $id --availability-zone us-west-2b; sleep 400",
-            "aws cloudhsmv2 delete-hsm --cluster-id {cluster} --eni-ip {address}; sleep 400",
-            "aws cloudhsmv2 delete-cluster --cluster-id $id; sleep 400; aws cloudhsmv2 describe-clusters",
-        ]);
+                "for one in clusters backups; do aws cloudhsmv2 describe-$one; done; \
+                 aws ec2 describe-security-groups; sleep 400",
+                "id=$(aws cloudhsmv2 describe-clusters --output text \
+                 --query 'Clusters[-1].ClusterId')",
+                "aws cloudhsmv2 create-hsm --cluster-id $id --availability-zone us-west-2b; \
+                 sleep 400",
+                "aws cloudhsmv2 delete-hsm --cluster-id {cluster} --eni-ip {address}; sleep 400",
+                "aws cloudhsmv2 delete-cluster --cluster-id $id; sleep 400; \
+                 aws cloudhsmv2 describe-clusters",
+            ]);
         },
     );
 }
 
 #[test]
-fn modified_keys_are_refused_or_work() {
+fn modified_keys_are_rejected_or_usable() {
     let saved = Shell::cli(Preset::Keys, "alice").0.lab.save();
     let tree: Value = serde_json::from_str(&saved).unwrap();
-    let mut found = Vec::new();
-    pointers(&tree, "", &mut found);
-    let keys = found
+    let mut pointers = Vec::new();
+    collect_pointers(&tree, "", &mut pointers);
+    let keys = pointers
         .iter()
         .find(|pointer| pointer.ends_with("/keys"))
         .unwrap();
-    assert_part_survives(&saved, keys, effort::stride(5, 1), |text| {
+
+    assert_subtree_survives(&saved, keys, effort::stride(5, 1), |text| {
         let Ok(lab) = load(std::str::from_utf8(text).unwrap()) else {
             return;
         };
@@ -236,21 +263,26 @@ fn modified_keys_are_refused_or_work() {
         drop(hsm_dojo::view::keys(terminal.lab.world(), "", 99));
         terminal.play(&[
             "key list --verbose",
-            "key wrap aes-zero-pad --payload-filter attr.label=statements --wrapping-filter attr.label=transport",
+            "key wrap aes-zero-pad --payload-filter attr.label=statements \
+             --wrapping-filter attr.label=transport",
             "key generate-file --encoding reference-pem --path f --filter attr.label=statements",
             "key generate-symmetric aes --key-length-bytes 16 --label new",
-            "crypto sign rsa-pkcs --key-filter attr.label=statements --hash-function sha256 --data YWJj",
+            "crypto sign rsa-pkcs --key-filter attr.label=statements --hash-function sha256 \
+             --data YWJj",
         ]);
     });
 }
 
 #[test]
-fn a_truncated_text_is_refused() {
+fn truncated_lab_is_rejected() {
     let text = Terminal::lesson("activate-windows").lab.save();
     for length in (0..text.len())
         .step_by(effort::stride(97, 1))
         .filter(|length| text.is_char_boundary(*length))
     {
-        assert!(load(&text[..length]).is_err(), "cut at {length}");
+        assert!(
+            load(&text[..length]).is_err(),
+            "loaded after truncation to {length} bytes"
+        );
     }
 }

@@ -1,7 +1,8 @@
-//! Saved labs: every released format, partial saves, damage, and passwords.
+//! Tests saving and loading labs: formats from earlier releases, chunked saves, damaged data, and
+//! password masking.
 
+mod chunks;
 mod damaged;
-mod parts;
 mod reloads;
 mod samples;
 mod secrets;

@@ -1,5 +1,5 @@
-//! What a learner writes on a machine comes back unchanged from a saved lab, and a lab of an earlier version says where
-//! it does not.
+//! Tests that whatever a learner writes on a machine survives saving and reloading. Earlier
+//! versions masked some of that text, so a lab saved by one of them shows a notice.
 
 use std::fs;
 
@@ -14,11 +14,11 @@ use crate::support::{
     START_COMMANDS, Terminal, load,
     native::{Native, Talk, run},
     samples::record,
-    solution::{Typing, solution},
+    solution::solution,
 };
 
-/// Types lines, and saves and opens the lab after each. Returns what the last one has printed.
-fn with_reloads(lines: &[&str]) -> String {
+/// Enters each line in a freshly saved and reloaded lab, and returns the last line's output.
+fn play_with_reloads(lines: &[&str]) -> String {
     let mut terminal = Terminal::sandbox(Preset::Single);
     for line in lines {
         terminal = Terminal::of(load(&terminal.lab.save()).unwrap());
@@ -28,9 +28,9 @@ fn with_reloads(lines: &[&str]) -> String {
 }
 
 #[test]
-fn what_was_written_on_a_machine_is_there_after_a_reload() {
+fn files_and_shell_state_survive_a_reload() {
     let script = format!("{} <<EOF", START_COMMANDS[0]);
-    for (lines, printed) in [
+    for (lines, expected) in [
         (
             &["printf 'Number of Approvals = 2;\\n' > a", "cat a"][..],
             "Number of Approvals = 2;",
@@ -69,16 +69,16 @@ fn what_was_written_on_a_machine_is_there_after_a_reload() {
             "loginHSM success on server 0(10.0.2.9)",
         ),
     ] {
-        let screen = with_reloads(lines);
+        let screen = play_with_reloads(lines);
         assert!(
-            screen.contains(&format!("\n{printed}\n")),
+            screen.contains(&format!("\n{expected}\n")),
             "{lines:?}: {screen}"
         );
     }
 }
 
 #[test]
-fn the_text_in_an_editor_is_there_after_a_reload_and_the_file_is_as_it_was() {
+fn editor_draft_survives_a_reload_without_changing_the_file() {
     let mut terminal = Terminal::sandbox(Preset::Single);
     terminal.play(&["echo old > notes", "vi notes"]);
     terminal
@@ -87,36 +87,41 @@ fn the_text_in_an_editor_is_there_after_a_reload_and_the_file_is_as_it_was() {
     terminal
         .lab
         .keep_draft(FIRST_TERMINAL, "x".repeat(QUOTA + 1));
+
     let editing = load(&terminal.lab.save())
         .unwrap()
         .editing(FIRST_TERMINAL)
         .unwrap();
-    assert_eq!(
-        (&*editing.text, editing.draft.as_deref()),
-        ("old\n", Some("Captain Nemo"))
-    );
+    assert_eq!(&*editing.text, "old\n");
+    assert_eq!(editing.draft.as_deref(), Some("Captain Nemo"));
+
     terminal.play(&["^C", "cat > other"]);
     let before = terminal.lab.save();
     terminal.lab.keep_draft(FIRST_TERMINAL, "late\n".to_owned());
-    assert_eq!(terminal.lab.save(), before, "only an editor takes it");
+    assert_eq!(
+        terminal.lab.save(),
+        before,
+        "a draft should be ignored when no editor is open"
+    );
 }
 
 #[test]
-fn a_lab_of_an_earlier_version_names_its_masked_files_once() {
+fn older_lab_reports_its_masked_files_once() {
     let mut terminal = Terminal::of(load(record("lab", "masked-files")).unwrap());
     terminal.play(&["pwd"]);
     let notice = terminal.lab.take_mask_notice().unwrap();
-    // The stars of the CAUTION box in `session.log` are no mask.
+    // The asterisks of the CAUTION banner in `session.log` don't count as a mask.
     assert!(
         notice.contains(": /home/ec2-user/approval.txt, /home/ec2-user/hello.txt. "),
         "{notice}"
     );
+
     terminal.apply(Input::Undo);
     assert_eq!(load(&terminal.lab.save()).unwrap().take_mask_notice(), None);
 }
 
 #[test]
-fn a_lab_of_an_earlier_version_says_so_where_only_its_shell_has_masks() {
+fn older_lab_reports_masks_in_shell_state() {
     let mut terminal = Terminal::of(load(record("lab", "masked-files")).unwrap());
     terminal.play(&["rm approval.txt hello.txt"]);
     let notice = terminal.lab.take_mask_notice().unwrap();
@@ -127,53 +132,54 @@ fn a_lab_of_an_earlier_version_says_so_where_only_its_shell_has_masks() {
 }
 
 #[test]
-fn other_labs_say_nothing_of_masks() {
+fn unmasked_labs_have_no_mask_notice() {
     assert_eq!(
         load(record("lab", "files-edited"))
             .unwrap()
             .take_mask_notice(),
         None
     );
+
     let mut terminal = Terminal::sandbox(Preset::Single);
     terminal.play(&["echo '********' > stars"]);
     assert_eq!(load(&terminal.lab.save()).unwrap().take_mask_notice(), None);
 }
 
 #[test]
-fn the_native_shell_names_masked_files_once() {
+fn native_shell_reports_masked_files_once() {
     for kind in ["lab", "world"] {
         let native = Native::new();
         native.put("state", record(kind, "masked-files"));
-        let [first, second] = [(); 2].map(|()| run(native.dojo(&["--state", "state"]), "").words);
-        assert!(
-            first.contains("hello.txt") && !second.contains("hello.txt"),
-            "{kind}: {first}\n{second}"
-        );
+        let first = run(native.dojo(&["--state", "state"]), "").words;
+        let second = run(native.dojo(&["--state", "state"]), "").words;
+        assert!(first.contains("hello.txt"), "{kind}: {first}\n{second}");
+        assert!(!second.contains("hello.txt"), "{kind}: {first}\n{second}");
     }
 }
 
-/// Plays a lesson in the native program, which is killed after each line.
-fn play_with_a_process_for_each_line(id: &str) {
+/// Plays a lesson with the `hsm-dojo` command, killing and restarting the process after each line.
+///
+/// The tests that call this end in `outlives_its_processes`, which `.cargo/mutants.toml` uses to
+/// skip them.
+fn play_restarting_after_each_line(id: &str) {
     let native = Native::new();
-    let mut first_prompt: Option<String> = None;
-    for Typing {
-        terminal,
-        before,
-        line,
-        after,
-    } in solution(id)
-    {
+    let mut first_terminal_prompt: Option<String> = None;
+    for typing in solution(id) {
         let mut command = native.dojo(&["--lesson", id, "--state", "lab"]);
         command.stderr(std::process::Stdio::null());
-        let mut talk = Talk::start_at(command, first_prompt.as_ref().unwrap_or(&before));
-        if terminal == FIRST_TERMINAL {
-            first_prompt = Some(after.clone());
+        let mut process = Talk::start_at(
+            command,
+            first_terminal_prompt.as_ref().unwrap_or(&typing.before),
+        );
+        if typing.terminal == FIRST_TERMINAL {
+            first_terminal_prompt = Some(typing.after.clone());
         } else {
-            talk.ask(":terminal", &before);
+            process.ask(":terminal", &typing.before);
         }
-        talk.ask(&line, &after);
-        talk.kill();
+        process.ask(&typing.line, &typing.after);
+        process.kill();
     }
+
     let lab = load(&fs::read_to_string(native.path("lab")).unwrap()).unwrap();
     for (step, state) in lab.steps() {
         assert_eq!(state, StepState::Done, "{}", step.id);
@@ -182,30 +188,30 @@ fn play_with_a_process_for_each_line(id: &str) {
 
 #[test]
 fn quorum_first_time_outlives_its_processes() {
-    play_with_a_process_for_each_line("quorum-first-time");
+    play_restarting_after_each_line("quorum-first-time");
 }
 
 #[test]
 fn quorum_in_use_outlives_its_processes() {
-    play_with_a_process_for_each_line("quorum-in-use");
+    play_restarting_after_each_line("quorum-in-use");
 }
 
 #[test]
 fn quorum_cloudhsm_cli_outlives_its_processes() {
-    play_with_a_process_for_each_line("quorum-cloudhsm-cli");
+    play_restarting_after_each_line("quorum-cloudhsm-cli");
 }
 
 #[test]
 fn two_factor_outlives_its_processes() {
-    play_with_a_process_for_each_line("two-factor");
+    play_restarting_after_each_line("two-factor");
 }
 
 #[test]
 fn shell_basics_outlives_its_processes() {
-    play_with_a_process_for_each_line("shell-basics");
+    play_restarting_after_each_line("shell-basics");
 }
 
 #[test]
 fn automation_outlives_its_processes() {
-    play_with_a_process_for_each_line("automation");
+    play_restarting_after_each_line("automation");
 }

@@ -1,9 +1,10 @@
-//! Records of earlier versions open in this version, lose nothing, and can be continued.
+//! Tests that data saved by earlier versions still loads, loses nothing, and can be resumed.
 //!
-//! `saved.txt` has one record on each line, after a word for its kind: `lab` (at every prompt and wait), `trail` (the
-//! undo history of a lab), `screens`, `world` (of a state file), `settings`, `progress`, `task` and its `link`,
-//! `result` and `attempt`. A line `name` names the record below it. When a form changes, records of the earlier form
-//! are added. No record is ever changed.
+//! Each line of `tests/samples/saved.txt` has a keyword followed by a record. The keywords are
+//! `lab` (saved at every kind of prompt and wait), `trail` (a lab's undo history), `screens`,
+//! `world` (a state file), `settings`, `progress`, `task`, `link` (to a task), `result`, and
+//! `attempt`. A `name` line labels the record below it. When a format changes, add records in the
+//! earlier format. Never edit an existing record.
 
 use hsm_dojo::{
     host::{Flavour, Preset, World},
@@ -16,7 +17,8 @@ use serde_json::{Value, json};
 
 use crate::support::{START_COMMANDS, Terminal, file, load, samples::named};
 
-/// The lines that continue a saved lab, by the name of its record, and what the terminal shows then.
+/// How to resume each saved lab: the record's name, the lines to enter, and text that must then
+/// appear on the screen.
 const CONTINUED: &[(&str, &[&str], &str)] = &[
     ("shell-linux-laptop", &["ls"], "$ ls\ncloudhsm-client.pem\n"),
     (
@@ -48,13 +50,15 @@ const CONTINUED: &[(&str, &[&str], &str)] = &[
     (
         "openssl-search",
         &["Kiyomizu7", "Kiyomizu7"],
-        "\ne is 65537 (0x10001)\nEnter pass phrase for a.key:\nVerifying - Enter pass phrase for a.key:\n[",
+        "\ne is 65537 (0x10001)\nEnter pass phrase for a.key:\n\
+         Verifying - Enter pass phrase for a.key:\n[",
     ),
-    // Its `CLOUDHSM_PIN` is a mask and a digest.
+    // This lab's `CLOUDHSM_PIN` was saved as a mask and a digest.
     (
         "masked-files",
         &[
-            "/opt/cloudhsm/bin/cloudhsm-cli user create --username kim --role crypto-user --password Kiyomizu7",
+            "/opt/cloudhsm/bin/cloudhsm-cli user create --username kim --role crypto-user \
+             --password Kiyomizu7",
         ],
         "\"error_code\": 0",
     ),
@@ -94,12 +98,14 @@ const CONTINUED: &[(&str, &[&str], &str)] = &[
     (
         "connecting-third",
         &["quit", "pwd"],
-        "E2E enabled on server 2(10.0.1.12)\naws-cloudhsm>quit\n\ndisconnecting from servers, please wait...\n",
+        "E2E enabled on server 2(10.0.1.12)\naws-cloudhsm>quit\n\n\
+         disconnecting from servers, please wait...\n",
     ),
     (
         "connecting-unreachable",
         &["pwd"],
-        "Connection to one of servers failed, exiting...\n[ec2-user@ip-10-0-0-10 ~]$ pwd\n/home/ec2-user\n",
+        "Connection to one of servers failed, exiting...\n[ec2-user@ip-10-0-0-10 ~]$ pwd\n\
+         /home/ec2-user\n",
     ),
     (
         "connecting-windows",
@@ -109,7 +115,8 @@ const CONTINUED: &[(&str, &[&str], &str)] = &[
     (
         "alone-encrypting-second",
         &["listUsers"],
-        "E2E enabled on server 2(10.0.1.12)\nEnabling E2E failed\naws-cloudhsm>listUsers\nlistUsers failed: E2E is not enabled on server 0(10.0.2.9)\n",
+        "E2E enabled on server 2(10.0.1.12)\nEnabling E2E failed\naws-cloudhsm>listUsers\n\
+         listUsers failed: E2E is not enabled on server 0(10.0.2.9)\n",
     ),
     (
         "alone-enable-e2e-second-after-a-failure",
@@ -119,7 +126,8 @@ const CONTINUED: &[(&str, &[&str], &str)] = &[
     (
         "alone-enable-e2e-slow-after-a-failure",
         &["quit"],
-        "E2E enabled on server 1(10.0.3.11)\nE2E enabled on server 2(10.0.1.12)\nEnabling E2E failed\n",
+        "E2E enabled on server 1(10.0.3.11)\nE2E enabled on server 2(10.0.1.12)\n\
+         Enabling E2E failed\n",
     ),
     (
         "alone-saving",
@@ -153,7 +161,8 @@ const CONTINUED: &[(&str, &[&str], &str)] = &[
     (
         "ready-before-the-lockout",
         &["loginHSM CO admin no12345", "loginHSM CO admin co12345"],
-        "loginHSM failed on server 0(10.0.2.9)\naws-cloudhsm>loginHSM CO admin co12345\n\nloginHSM success on server 0(10.0.2.9)\n",
+        "loginHSM failed on server 0(10.0.2.9)\naws-cloudhsm>loginHSM CO admin co12345\n\n\
+         loginHSM success on server 0(10.0.2.9)\n",
     ),
     (
         "hidden-login",
@@ -163,7 +172,8 @@ const CONTINUED: &[(&str, &[&str], &str)] = &[
     (
         "hidden-create-first",
         &["alice123", "alice123", "y"],
-        "Do you want to continue(y/n)?y\nCreating User alice(CU) on 1 nodes\ncreateUser success on server 0(10.0.2.9)\n",
+        "Do you want to continue(y/n)?y\nCreating User alice(CU) on 1 nodes\n\
+         createUser success on server 0(10.0.2.9)\n",
     ),
     (
         "hidden-create-second",
@@ -189,7 +199,8 @@ const CONTINUED: &[(&str, &[&str], &str)] = &[
     (
         "confirm-create",
         &["what", "y"],
-        "Invalid option, please type 'y' or 'n'\n\nDo you want to continue(y/n)?y\nCreating User alice(CU) on 1 nodes\ncreateUser success",
+        "Invalid option, please type 'y' or 'n'\n\nDo you want to continue(y/n)?y\n\
+         Creating User alice(CU) on 1 nodes\ncreateUser success",
     ),
     (
         "confirm-create-hidden",
@@ -204,7 +215,8 @@ const CONTINUED: &[(&str, &[&str], &str)] = &[
     (
         "confirm-create-on-one",
         &["y", "listUsers"],
-        "createUser success\nserver2>listUsers\nUsers on server 2(10.0.1.12):\nNumber of users found:3\n",
+        "createUser success\nserver2>listUsers\nUsers on server 2(10.0.1.12):\n\
+         Number of users found:3\n",
     ),
     (
         "retry-create-first",
@@ -219,12 +231,15 @@ const CONTINUED: &[(&str, &[&str], &str)] = &[
     (
         "retry-create-third",
         &["A", "createUser CU alice alice123", "y"],
-        "createUser failed: HSM Error: This user is already created\ncreating user on server 0(10.0.2.9) failed\n",
+        "createUser failed: HSM Error: This user is already created\n\
+         creating user on server 0(10.0.2.9) failed\n",
     ),
     (
         "retry-change-again",
         &["R", "R"],
-        "changePswd failed: HSM Error: Invalid input data/params\nChanging password on node 0(10.0.2.9) failed\n\nRetry/Ignore/Abort?(R/I/A):R\nchangePswd success on server 0(10.0.2.9)\n",
+        "changePswd failed: HSM Error: Invalid input data/params\n\
+         Changing password on node 0(10.0.2.9) failed\n\nRetry/Ignore/Abort?(R/I/A):R\n\
+         changePswd success on server 0(10.0.2.9)\n",
     ),
     (
         "roll-back-first",
@@ -239,7 +254,11 @@ const CONTINUED: &[(&str, &[&str], &str)] = &[
     (
         "roll-back-third",
         &["B", "listUsers"],
-        "         3              CU              alice                                    NO               0               NO\nUsers on server 1(10.0.3.11):\n",
+        concat!(
+            "         3              CU              alice                                    ",
+            "NO               0               NO\n",
+            "Users on server 1(10.0.3.11):\n",
+        ),
     ),
     (
         "working-list",
@@ -249,7 +268,8 @@ const CONTINUED: &[(&str, &[&str], &str)] = &[
     (
         "working-create",
         &[],
-        "createUser success on server 1(10.0.3.11)\ncreateUser success on server 2(10.0.1.12)\naws-cloudhsm>",
+        "createUser success on server 1(10.0.3.11)\ncreateUser success on server 2(10.0.1.12)\n\
+         aws-cloudhsm>",
     ),
     (
         "working-delete",
@@ -269,22 +289,29 @@ const CONTINUED: &[(&str, &[&str], &str)] = &[
     (
         "faults-slow-unreachable-drops",
         &["listUsers"],
-        "listUsers failed: connection to the server is lost\nlistUsers failed on server 1(10.0.3.11)\nlistUsers failed: connection to the server is lost\nlistUsers failed on server 2(10.0.1.12)\n",
+        "listUsers failed: connection to the server is lost\n\
+         listUsers failed on server 1(10.0.3.11)\n\
+         listUsers failed: connection to the server is lost\n\
+         listUsers failed on server 2(10.0.1.12)\n",
     ),
     (
         "faults-drops-done-fails",
         &["createUser CU alice alice123", "y", "I", "I"],
-        "createUser failed: HSM Error: This user doesn't exist\ncreating user on server 1(10.0.3.11) failed\n\nRetry/Ignore/Abort?(R/I/A):I\ncreateUser failed: HSM Error: RET_USER_LOGIN_FAILURE\n",
+        "createUser failed: HSM Error: This user doesn't exist\n\
+         creating user on server 1(10.0.3.11) failed\n\nRetry/Ignore/Abort?(R/I/A):I\n\
+         createUser failed: HSM Error: RET_USER_LOGIN_FAILURE\n",
     ),
     (
         "fault-logged-in-elsewhere-and-removed",
         &["listUsers"],
-        "listUsers failed: connection to the server is lost\nlistUsers failed on server 2(10.0.1.12)\n",
+        "listUsers failed: connection to the server is lost\n\
+         listUsers failed on server 2(10.0.1.12)\n",
     ),
     (
         "fault-added-after-removal",
         &["listUsers"],
-        "listUsers failed: connection to the server is lost\nlistUsers failed on server 2(10.0.1.12)\n",
+        "listUsers failed: connection to the server is lost\n\
+         listUsers failed on server 2(10.0.1.12)\n",
     ),
     (
         "fault-none-left",
@@ -302,7 +329,8 @@ const CONTINUED: &[(&str, &[&str], &str)] = &[
             "I",
         ],
         "createUser failed: RET_MXN_AUTH_FAILED\ncreating user on server 0(10.0.2.9) failed\n\n\
-         Retry/Ignore/Abort?(R/I/A):I\ncreateUser failed: HSM Error: No user is logged in to do this operation\n",
+         Retry/Ignore/Abort?(R/I/A):I\n\
+         createUser failed: HSM Error: No user is logged in to do this operation\n",
     ),
     (
         "several-terminals",
@@ -323,182 +351,202 @@ const CONTINUED: &[(&str, &[&str], &str)] = &[
     (
         "trail-sandbox",
         &["listUsers"],
-        "         3              CU              alice                                    NO               0               NO\n",
+        concat!(
+            "         3              CU              alice                                    ",
+            "NO               0               NO\n",
+        ),
     ),
 ];
 
-fn records(kind: &str) -> impl Iterator<Item = &'static str> {
+fn records_of_kind(kind: &str) -> impl Iterator<Item = &'static str> {
     named(kind).into_iter().map(|(_, record)| record)
 }
 
-/// Returns the path of a value of `old` that `new` lacks, or has with another value or in another order. `new` may have
-/// more fields.
-fn lost(old: &Value, new: &Value, path: &str) -> Option<String> {
+/// Describes the first value in `old` that's missing, changed, or reordered in `new`, or returns
+/// `None` if nothing was lost. Fields that only `new` has are ignored.
+fn find_lost_value(old: &Value, new: &Value, path: &str) -> Option<String> {
     match (old, new) {
         (Value::Object(state), Value::Object(_))
             if path.ends_with("/cmu/state") && !state.contains_key("running") =>
         {
-            lost_in_a_command(old, new, path)
+            find_lost_cmu_value(old, new, path)
         }
         (Value::Object(old), Value::Object(new)) => {
             old.iter().find_map(|(name, value)| match new.get(name) {
-                Some(new) => lost(value, new, &format!("{path}/{name}")),
-                // Who runs a program belongs to that program now.
+                Some(new) => find_lost_value(value, new, &format!("{path}/{name}")),
+                // The user that runs a program is stored with the program instead.
                 None if name == "program_user" => None,
-                // The path of `-2fa` is kept now, and no command without one says so.
+                // The `-2fa` path is stored instead, and it's omitted when there isn't one.
                 None if name == "two_factor" && *value == Value::Bool(false) => None,
-                None => Some(format!("{path}/{name} is gone")),
+                None => Some(format!("{path}/{name} is missing")),
             })
         }
-        (Value::Array(old), Value::Array(new)) if old.len() == new.len() => {
-            let pairs = old.iter().zip(new).enumerate();
-            pairs
-                .into_iter()
-                .find_map(|(number, (old, new))| lost(old, new, &format!("{path}/{number}")))
-        }
-        _ => (old != new).then(|| format!("{path}: {old} has become {new}")),
+        (Value::Array(old), Value::Array(new)) if old.len() == new.len() => old
+            .iter()
+            .zip(new)
+            .enumerate()
+            .find_map(|(index, (old, new))| find_lost_value(old, new, &format!("{path}/{index}"))),
+        _ => (old != new).then(|| format!("{path} changed from {old} to {new}")),
     }
 }
 
-/// As [`lost`], for what the utility does. In the middle of a command, earlier versions named and nested it in other
-/// ways: the request is the same, and so are the deleted users; everything else is somewhere.
-fn lost_in_a_command(old: &Value, new: &Value, path: &str) -> Option<String> {
-    let request = field(old, "request").and_then(|request| match field(new, "request") {
-        Some(new) => lost(request, new, &format!("{path}/request")),
-        None => Some(format!("{path}: the request is gone")),
-    });
-    let users = |name: &str, tree| {
-        let list = field(tree, name)
-            .and_then(Value::as_array)
-            .map_or(&[][..], Vec::as_slice);
-        let user = |removed: &Value| (removed["server"].clone(), field(removed, "user").cloned());
-        list.iter().map(user).collect::<Vec<_>>()
-    };
-    let other_users = users("removed", old) != users("collected", new);
-    let kept = values(new);
-    let value = values(old).into_iter().find(|value| !kept.contains(value));
-    request
-        .or_else(|| other_users.then(|| format!("{path}: the deleted users are others")))
-        .or_else(|| value.map(|value| format!("{path}: {value} is gone")))
+/// Like [`find_lost_value`], but for CMU's state, which earlier versions structured differently
+/// while a command was running. The request and the deleted users must match, and every other value
+/// must appear somewhere in `new`.
+fn find_lost_cmu_value(old: &Value, new: &Value, path: &str) -> Option<String> {
+    if let Some(old_request) = find_field(old, "request") {
+        let Some(new_request) = find_field(new, "request") else {
+            return Some(format!("{path}: the request is missing"));
+        };
+        if let Some(difference) =
+            find_lost_value(old_request, new_request, &format!("{path}/request"))
+        {
+            return Some(difference);
+        }
+    }
+
+    if deleted_users(old, "removed") != deleted_users(new, "collected") {
+        return Some(format!("{path}: the deleted users differ"));
+    }
+
+    let new_values = leaf_values(new);
+    let missing = leaf_values(old)
+        .into_iter()
+        .find(|value| !new_values.contains(value))?;
+    Some(format!("{path}: {missing} is missing"))
 }
 
-/// Returns the first field of this name, at any depth.
-fn field<'a>(tree: &'a Value, name: &str) -> Option<&'a Value> {
+/// Returns the server and user of each entry in the array `name` within CMU's state.
+fn deleted_users<'a>(state: &'a Value, name: &str) -> Vec<(&'a Value, Option<&'a Value>)> {
+    let Some(entries) = find_field(state, name).and_then(Value::as_array) else {
+        return Vec::new();
+    };
+    entries
+        .iter()
+        .map(|entry| (&entry["server"], find_field(entry, "user")))
+        .collect()
+}
+
+/// Returns the first field called `name`, at any depth.
+fn find_field<'a>(tree: &'a Value, name: &str) -> Option<&'a Value> {
     match tree {
         Value::Object(fields) => fields
             .get(name)
-            .or_else(|| fields.values().find_map(|value| field(value, name))),
-        Value::Array(list) => list.iter().find_map(|value| field(value, name)),
+            .or_else(|| fields.values().find_map(|value| find_field(value, name))),
+        Value::Array(list) => list.iter().find_map(|value| find_field(value, name)),
         _ => None,
     }
 }
 
-/// The numbers and texts in a tree.
-fn values(tree: &Value) -> Vec<String> {
+/// Returns every number and string in `tree`, as text.
+fn leaf_values(tree: &Value) -> Vec<String> {
     match tree {
-        Value::Object(fields) => fields.values().flat_map(values).collect(),
-        Value::Array(list) => list.iter().flat_map(values).collect(),
+        Value::Object(fields) => fields.values().flat_map(leaf_values).collect(),
+        Value::Array(list) => list.iter().flat_map(leaf_values).collect(),
         Value::String(text) => vec![text.clone()],
         Value::Number(number) => vec![number.to_string()],
         Value::Null | Value::Bool(_) => Vec::new(),
     }
 }
 
-fn assert_kept(old: &str, new: &str) {
+fn assert_nothing_lost(old: &str, new: &str) {
     let tree = |text: &str| serde_json::from_str::<Value>(text).unwrap();
-    assert_eq!(lost(&tree(old), &tree(new), ""), None);
+    assert_eq!(find_lost_value(&tree(old), &tree(new), ""), None);
 }
 
 #[test]
-fn labs_of_earlier_versions_open_unchanged() {
-    for record in records("lab") {
+fn labs_from_earlier_versions_load_unchanged() {
+    for record in records_of_kind("lab") {
         let saved = load(record).unwrap().save();
-        assert_kept(record, &saved);
+        assert_nothing_lost(record, &saved);
         assert_eq!(load(&saved).unwrap().save(), saved);
     }
 }
 
-/// Returns what the topmost program of a terminal waits for.
-fn waiting(lab: &Lab, terminal: TerminalId) -> Option<Waiting> {
+/// Returns what a terminal's foreground program is waiting for.
+fn waiting_for(lab: &Lab, terminal: TerminalId) -> Option<Waiting> {
     lab.session(terminal)?.waiting(lab.world())
 }
 
-/// Runs a utility without a shell up to its prompt. It reads the files of the client instance, and may write any file.
-fn serve(terminal: &mut Terminal) {
-    while let Some(Waiting::File(request)) = waiting(&terminal.lab, FIRST_TERMINAL) {
-        let served = match request {
+/// Serves standalone CMU's file requests, as a front end would, until it has none left. Reads use
+/// the client instance's files, and writes always succeed.
+fn serve_file_requests(terminal: &mut Terminal) {
+    while let Some(Waiting::File(request)) = waiting_for(&terminal.lab, FIRST_TERMINAL) {
+        let response = match request {
             FileRequest::Read { path } => file(terminal.lab.world(), &path),
             FileRequest::Digest { path, hash } => {
                 file(terminal.lab.world(), &path).map(|bytes| hash.digest(&bytes))
             }
             FileRequest::Write { .. } => Ok(Vec::new()),
         };
-        terminal.apply(Input::File(served));
+        terminal.apply(Input::File(response));
     }
 }
 
-/// A terminal at a saved lab, at its prompt.
-fn opened(record: &str) -> Terminal {
+/// Loads a saved lab and serves its pending file requests.
+fn open_lab(record: &str) -> Terminal {
     let mut terminal = Terminal::of(load(record).unwrap());
-    serve(&mut terminal);
+    serve_file_requests(&mut terminal);
     terminal
 }
 
 #[test]
-fn a_saved_lab_can_be_continued() {
+fn saved_labs_can_be_resumed() {
     let labs = named("lab");
     for (name, ..) in CONTINUED {
         assert!(
-            labs.iter().any(|(other, _)| other == name),
-            "no record {name}"
+            labs.iter().any(|(candidate, _)| candidate == name),
+            "CONTINUED lists {name}, but there's no such record"
         );
     }
-    for (name, record) in labs.into_iter().filter(|(name, _)| !name.is_empty()) {
-        if name.starts_with("lesson-") || name.starts_with("drill-") {
+
+    for (name, record) in labs {
+        if name.is_empty() || name.starts_with("lesson-") || name.starts_with("drill-") {
             continue;
         }
-        let continued = CONTINUED
+        let (_, lines, expected) = CONTINUED
             .iter()
-            .find(|(other, ..)| *other == without_form(name));
-        let (_, lines, shown) = continued.unwrap_or_else(|| panic!("nothing continues {name}"));
-        let mut terminal = opened(record);
+            .find(|(candidate, ..)| *candidate == base_name(name))
+            .unwrap_or_else(|| panic!("CONTINUED has no entry for {name}"));
+
+        let mut terminal = open_lab(record);
         for line in *lines {
             terminal.play(&[line]);
-            serve(&mut terminal);
+            serve_file_requests(&mut terminal);
         }
         assert!(
-            terminal.screen.contains(shown),
+            terminal.screen.contains(expected),
             "{name}: {}",
             terminal.screen
         );
     }
 }
 
-/// Returns the name of a record without the word for its form. A lab in the middle of a command is there in the form of
-/// earlier versions and, as `running-<name>`, in the form of one task.
-fn without_form(name: &str) -> &str {
+/// Strips the `running-` prefix from a record's name. A lab that's in the middle of a command has
+/// two records: `<name>` in the older format, and `running-<name>` in the newer, task-based one.
+fn base_name(name: &str) -> &str {
     name.strip_prefix("running-").unwrap_or(name)
 }
 
 #[test]
-fn a_pending_file_request_below_a_shell_is_served_when_the_lab_opens() {
+fn pending_file_request_under_a_shell_is_served_on_load() {
     for (name, record) in named("lab")
         .into_iter()
-        .filter(|(name, _)| without_form(name).starts_with("alone-"))
+        .filter(|(name, _)| base_name(name).starts_with("alone-"))
     {
         let pending = record.replace(r#""opening":"cmu""#, r#""opening":{"shell":"instance"}"#);
         assert_ne!(pending, record, "{name}");
         let lab = load(&pending).unwrap();
-        let now = waiting(&lab, FIRST_TERMINAL);
+        let waiting = waiting_for(&lab, FIRST_TERMINAL);
         assert!(
-            matches!(now, Some(Waiting::Line(_) | Waiting::Time(_))),
-            "{name}: {now:?}"
+            matches!(waiting, Some(Waiting::Line(_) | Waiting::Time(_))),
+            "{name}: {waiting:?}"
         );
     }
 }
 
 #[test]
-fn a_terminal_whose_number_leaves_no_room_for_another_is_refused() {
+fn rejects_terminal_id_that_leaves_no_room_for_another() {
     let saved = Lab::new(Start::sandbox(Preset::Single, Flavour::Linux, 1), None).save();
     let with_terminal = |id: u32| {
         let mut tree: Value = serde_json::from_str(&saved).unwrap();
@@ -508,14 +556,15 @@ fn a_terminal_whose_number_leaves_no_room_for_another_is_refused() {
         load(&tree.to_string())
     };
     assert_eq!(with_terminal(2).unwrap().open_shell(), 3);
-    assert!(with_terminal(u32::MAX).is_err() && with_terminal(u32::MAX - 1).is_err());
+    assert!(with_terminal(u32::MAX).is_err());
+    assert!(with_terminal(u32::MAX - 1).is_err());
 }
 
 #[test]
-fn a_saved_lesson_can_be_finished() {
+fn saved_lessons_can_be_completed() {
     for (name, record) in named("lab") {
         if name.starts_with("lesson-") || name.starts_with("drill-") {
-            let mut terminal = opened(record);
+            let mut terminal = open_lab(record);
             while let Some(step) = terminal.lab.current_step().map(|step| step.id.clone()) {
                 terminal.play_solution(&step);
                 assert!(terminal.done().contains(&step), "{name}: {step}");
@@ -526,41 +575,43 @@ fn a_saved_lesson_can_be_finished() {
 }
 
 #[test]
-fn an_interrupt_ends_what_a_saved_lab_was_doing() {
+fn interrupt_stops_the_running_program_in_every_saved_lab() {
     for (name, record) in named("lab") {
         let mut lab = load(record).unwrap();
         for id in lab.terminals().collect::<Vec<_>>() {
             let now = lab.world().clock;
             let client = lab.session(id).unwrap().client();
             lab.apply(now, id, Input::Interrupt);
+
             let session = lab.session(id).unwrap();
             assert_eq!(session.program(), "shell", "{name}");
-            let waits = waiting(&lab, id);
+            let waiting = waiting_for(&lab, id);
             assert!(
-                matches!(waits, None | Some(Waiting::Line(_))),
-                "{name}: {waits:?}"
+                matches!(waiting, None | Some(Waiting::Line(_))),
+                "{name}: {waiting:?}"
             );
-            assert_eq!(waits.is_none(), session.has_no_shell(), "{name}");
+            assert_eq!(waiting.is_none(), session.has_no_shell(), "{name}");
             assert!(
                 !lab.world().cluster.clients().contains(&client),
-                "{name}: a session stays open"
+                "{name}: the HSM sessions should be closed"
             );
         }
     }
 }
 
 #[test]
-fn the_end_of_input_answers_what_a_saved_lab_asks() {
+fn every_saved_lab_handles_end_of_input() {
     for (name, record) in named("lab") {
-        let mut terminal = opened(record);
+        let mut terminal = open_lab(record);
         let before = terminal.lab.session(FIRST_TERMINAL).unwrap();
-        let leaves = before.input_kind() == Some(InputKind::Command)
+        let should_exit = before.input_kind() == Some(InputKind::Command)
             || ["openssl", "ssh"].contains(&before.program());
+
         terminal.play(&["^D"]);
         let after = terminal.lab.session(FIRST_TERMINAL).unwrap();
         assert_eq!(
             after.program() == "shell",
-            leaves,
+            should_exit,
             "{name}: {}",
             terminal.screen
         );
@@ -576,28 +627,33 @@ fn the_end_of_input_answers_what_a_saved_lab_asks() {
 }
 
 #[test]
-fn undo_histories_of_earlier_versions_still_work() {
+fn undo_histories_from_earlier_versions_still_work() {
     for (name, record) in named("trail") {
-        let start: Value = serde_json::from_str(record).unwrap();
-        let begins_there =
-            |lab: &str| serde_json::from_str::<Value>(lab).unwrap()["start"] == start["start"];
+        let history: Value = serde_json::from_str(record).unwrap();
+        let has_same_start =
+            |lab: &str| serde_json::from_str::<Value>(lab).unwrap()["start"] == history["start"];
         let labs = named("lab");
         let (_, lab) = labs
             .iter()
-            .find(|(other, lab)| *other == name && begins_there(lab))
+            .find(|(lab_name, lab)| *lab_name == name && has_same_start(lab))
             .unwrap();
+
         let mut lab = load(lab).unwrap();
         assert_eq!(lab.load_undo_history(record), Ok(()));
-        assert_kept(&unnumbered(record), &lab.save_undo_history(usize::MAX));
-        // The records without a name were shortened by hand, so their snapshots do not follow each other.
+        assert_nothing_lost(
+            &without_snapshot_numbers(record),
+            &lab.save_undo_history(usize::MAX),
+        );
+
+        // The unnamed records were shortened by hand, so their snapshots aren't consecutive.
         if !name.is_empty() {
-            undo_and_redo_all(lab);
+            assert_undo_and_redo_round_trip(lab);
         }
     }
 }
 
-/// Removes the numbers of the snapshots from a saved undo history, because each lab has its own numbers.
-fn unnumbered(history: &str) -> String {
+/// Removes the snapshot numbers from a saved undo history, because each lab assigns its own.
+fn without_snapshot_numbers(history: &str) -> String {
     let mut history: Value = serde_json::from_str(history).unwrap();
     for direction in ["undo", "redo"] {
         for snapshot in history["state"][direction].as_array_mut().unwrap() {
@@ -607,64 +663,68 @@ fn unnumbered(history: &str) -> String {
     history.to_string()
 }
 
-/// Undoes everything and redoes everything. The lab is as before.
-fn undo_and_redo_all(mut lab: Lab) {
+/// Asserts that undoing and then redoing the entire history returns the lab to its latest state.
+fn assert_undo_and_redo_round_trip(mut lab: Lab) {
     let now = lab.world().clock;
-    let there = [lab.redo_labels().count(), lab.undo_labels().count()];
-    let go = |lab: &mut Lab, input: Input, steps: usize| {
-        (0..steps).for_each(|_| drop(lab.apply(now, FIRST_TERMINAL, input.clone())));
+    let redo_steps = lab.redo_labels().count();
+    let total_steps = redo_steps + lab.undo_labels().count();
+    let repeat_and_save = |lab: &mut Lab, input: Input, steps: usize| {
+        for _ in 0..steps {
+            lab.apply(now, FIRST_TERMINAL, input.clone());
+        }
         lab.save()
     };
-    let last = go(&mut lab, Input::Redo, there[0]);
-    let first = go(&mut lab, Input::Undo, there[0] + there[1]);
-    assert_eq!(
-        (lab.undo_labels().count(), lab.redo_labels().count()),
-        (0, there[0] + there[1])
-    );
-    assert_ne!(first, last);
-    let again = go(&mut lab, Input::Redo, there[0] + there[1]);
-    assert_eq!(world_of(&again), world_of(&last));
+
+    let latest = repeat_and_save(&mut lab, Input::Redo, redo_steps);
+    let earliest = repeat_and_save(&mut lab, Input::Undo, total_steps);
+    assert_eq!(lab.undo_labels().count(), 0);
+    assert_eq!(lab.redo_labels().count(), total_steps);
+    assert_ne!(earliest, latest);
+
+    let redone = repeat_and_save(&mut lab, Input::Redo, total_steps);
+    assert_eq!(undoable_state(&redone), undoable_state(&latest));
 }
 
-/// Returns the field `state` of a saved lab. The counts are in another field, and undo does not change them.
-fn world_of(saved: &str) -> Value {
+/// Returns a saved lab's `state` field. It excludes the tally, which undo doesn't roll back.
+fn undoable_state(saved: &str) -> Value {
     serde_json::from_str::<Value>(saved).unwrap()["state"].take()
 }
 
 #[test]
-fn worlds_of_earlier_versions_open_unchanged() {
-    for record in records("world") {
+fn worlds_from_earlier_versions_load_unchanged() {
+    for record in records_of_kind("world") {
         let file = saved::parse(record).unwrap();
         let world: World = saved::read_tree(&file["world"]).unwrap();
         let tree: Value = serde_json::from_str(record).unwrap();
-        assert_kept(&tree["world"].to_string(), &saved::write(&world));
+        assert_nothing_lost(&tree["world"].to_string(), &saved::write(&world));
     }
 }
 
 #[test]
-fn screens_of_earlier_versions_open_unchanged() {
-    for record in records("screens") {
+fn screens_from_earlier_versions_load_unchanged() {
+    for record in records_of_kind("screens") {
         let file = saved::parse(record).unwrap();
         let screen: Screen = saved::read_tree(&file["screen"]).unwrap();
-        let further: Vec<(TerminalId, Screen)> = saved::read_tree(&file["further"]).unwrap();
-        let new = format!(
+        let other_screens: Vec<(TerminalId, Screen)> = saved::read_tree(&file["further"]).unwrap();
+        let resaved = format!(
             r#"{{"format":1,"screen":{},"further":{}}}"#,
             saved::write(&screen),
-            saved::write(&further)
+            saved::write(&other_screens)
         );
-        assert_kept(record, &new);
+        assert_nothing_lost(record, &resaved);
     }
 }
 
 #[test]
-fn settings_of_earlier_versions_still_apply() {
-    for record in records("settings") {
+fn settings_from_earlier_versions_still_apply() {
+    for record in records_of_kind("settings") {
         let settings = Settings::read(record);
         let pairs = record.split(' ').map(|pair| pair.split_once('=').unwrap());
         assert!(
-            pairs.clone().all(|(id, word)| settings.is(id, word)),
+            pairs.clone().all(|(id, value)| settings.is(id, value)),
             "{record}"
         );
+
         let chosen: Vec<_> = pairs.collect();
         assert_eq!(
             settings.text(),
@@ -674,16 +734,17 @@ fn settings_of_earlier_versions_still_apply() {
 }
 
 #[test]
-fn the_comparison_finds_lost_values() {
+fn comparison_detects_lost_values() {
     let old = json!({"a": [{"b": 1}], "c": null});
     assert_eq!(
-        lost(&old, &json!({"a": [{"b": 1, "later": 2}], "c": null}), ""),
+        find_lost_value(&old, &json!({"a": [{"b": 1, "later": 2}], "c": null}), ""),
         None
     );
+
     let state = |state: Value| json!({"cmu": {"state": state}});
     let old_state = state(json!({"retry": {"server": 1, "words": ["bob"]}}));
     assert_eq!(
-        lost(
+        find_lost_value(
             &old_state,
             &state(json!({"running": [{"words": ["bob"]}, {"stage": 1}]})),
             ""
@@ -691,18 +752,19 @@ fn the_comparison_finds_lost_values() {
         None
     );
     assert!(
-        lost(
+        find_lost_value(
             &old_state,
             &state(json!({"running": [{"words": ["eve"]}, {"stage": 1}]})),
             ""
         )
         .is_some()
     );
+
     for new in [
         json!({"a": [{"b": 2}], "c": null}),
         json!({"a": [], "c": null}),
         json!({"a": [{"b": 1}]}),
     ] {
-        assert!(lost(&old, &new, "").is_some(), "{new}");
+        assert!(find_lost_value(&old, &new, "").is_some(), "{new}");
     }
 }

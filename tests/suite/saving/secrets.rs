@@ -1,4 +1,5 @@
-//! A password that is typed at the prompt of an HSM tool is in nothing that is saved. Nothing else is masked.
+//! Tests that a password entered in an HSM tool never appears in saved data, and that nothing else
+//! is masked.
 
 use hsm_dojo::{
     host::{Flavour, Preset},
@@ -13,8 +14,8 @@ use crate::support::Terminal;
 
 const LINES: &str = include_str!("secrets.txt");
 
-/// A terminal at the place that a heading of the table names.
-fn at(place: &str) -> Terminal {
+/// Returns a terminal at the prompt that `place`, a section heading in `secrets.txt`, refers to.
+fn terminal_at(place: &str) -> Terminal {
     let sandbox = |flavour| Terminal::new(Start::sandbox(Preset::ThreeHsms, flavour, 1));
     let mut terminal = match place {
         "host key" => Terminal::lesson("activate-linux"),
@@ -43,14 +44,14 @@ fn at(place: &str) -> Terminal {
             "y",
         ],
         "instance linux" | "instance windows" => &[],
-        other => panic!("there is no place {other}"),
+        other => panic!("unknown section heading: {other}"),
     };
     terminal.play(lines);
     terminal
 }
 
-/// Everything of a lab that is saved or exported, in one text.
-fn saved_forms(terminal: &Terminal) -> String {
+/// Concatenates everything that a lab saves or exports.
+fn all_saved_data(terminal: &Terminal) -> String {
     let world = terminal.lab.world();
     let log = view::raw(
         world,
@@ -68,22 +69,24 @@ fn saved_forms(terminal: &Terminal) -> String {
     .join("\n")
 }
 
-/// The lines of the table with their places. Every second part of a line is a password.
-fn entries() -> Vec<(&'static str, Vec<&'static str>)> {
-    let (mut place, mut entries) = ("", Vec::new());
-    for line in LINES
-        .lines()
-        .filter(|line| !line.is_empty() && !line.starts_with('#'))
-    {
+/// Parses `secrets.txt` into pairs of a section heading and a line. The line is split at its
+/// guillemets, so every second segment is a password.
+fn parse_cases() -> Vec<(&'static str, Vec<&'static str>)> {
+    let mut place = "";
+    let mut cases = Vec::new();
+    for line in LINES.lines() {
+        if line.is_empty() || line.starts_with('#') {
+            continue;
+        }
         match line.strip_prefix('[') {
             Some(heading) => place = heading.strip_suffix(']').unwrap(),
-            None => entries.push((place, line.split(['«', '»']).collect())),
+            None => cases.push((place, line.split(['«', '»']).collect())),
         }
     }
-    entries
+    cases
 }
 
-/// The screen as it is saved.
+/// Returns the plain text of the screen as it's saved, with passwords masked.
 fn saved_screen(terminal: &Terminal) -> String {
     let screen = terminal.stored.masked_tail(usize::MAX);
     screen
@@ -94,18 +97,18 @@ fn saved_screen(terminal: &Terminal) -> String {
 }
 
 #[test]
-fn the_saved_screen_has_a_mask_in_the_place_of_a_password_and_nowhere_else() {
-    for (place, parts) in entries() {
-        let mut terminal = at(place);
-        terminal.play(&[parts.concat()]);
+fn saved_screen_masks_only_passwords() {
+    for (place, segments) in parse_cases() {
+        let mut terminal = terminal_at(place);
+        let line = segments.concat();
+        terminal.play(&[&line]);
         assert!(
-            terminal
-                .screen
-                .contains(&parts.concat().replace('\t', "^I")),
+            terminal.screen.contains(&line.replace('\t', "^I")),
             "{}",
             terminal.screen
         );
-        let masked = parts
+
+        let masked = segments
             .iter()
             .copied()
             .step_by(2)
@@ -121,23 +124,22 @@ fn the_saved_screen_has_a_mask_in_the_place_of_a_password_and_nowhere_else() {
 }
 
 #[test]
-fn a_password_in_a_command_of_a_tool_is_in_nothing_that_is_saved() {
-    for (place, parts) in entries() {
-        let mut terminal = at(place);
-        // The questions of the command come later, and its output with them.
-        for line in [&parts.concat(), "y", "i", "i", "i"] {
+fn password_argument_is_never_saved() {
+    for (place, segments) in parse_cases() {
+        let mut terminal = terminal_at(place);
+        // Answer any follow-up prompts, because the command can print more output after each one.
+        for line in [&segments.concat(), "y", "i", "i", "i"] {
             terminal.play(&[line]);
-            let saved = saved_forms(&terminal);
-            for password in parts.iter().skip(1).step_by(2) {
+            let saved = all_saved_data(&terminal);
+            for password in segments.iter().skip(1).step_by(2) {
                 assert!(
                     !saved.contains(&password.replace(['"', '\\'], "")),
-                    "[{place}] {parts:?} after {line}"
+                    "[{place}] {segments:?} after {line}"
                 );
             }
-            if !matches!(
-                terminal.scene().session.unwrap().input_kind(),
-                Some(InputKind::Confirm | InputKind::Retry)
-            ) {
+
+            let input_kind = terminal.scene().session.unwrap().input_kind();
+            if !matches!(input_kind, Some(InputKind::Confirm | InputKind::Retry)) {
                 break;
             }
         }
@@ -145,8 +147,8 @@ fn a_password_in_a_command_of_a_tool_is_in_nothing_that_is_saved() {
 }
 
 #[test]
-fn a_password_at_a_hidden_prompt_of_a_tool_is_in_nothing_that_is_saved() {
-    for (place, command, entries) in [
+fn password_at_a_hidden_prompt_is_never_saved() {
+    for (place, command, prompt_count) in [
         ("before the login", "loginHSM CO admin -hpswd", 1),
         ("utility", "createUser CU bob -hpswd", 2),
         ("utility", "changePswd CO admin -hpswd", 2),
@@ -162,12 +164,12 @@ fn a_password_at_a_hidden_prompt_of_a_tool_is_in_nothing_that_is_saved() {
             2,
         ),
     ] {
-        let mut terminal = at(place);
+        let mut terminal = terminal_at(place);
         terminal.play(&[command]);
-        for _ in 0..entries {
+        for _ in 0..prompt_count {
             terminal.play(&["hunter22"]);
             assert!(
-                !(saved_forms(&terminal) + &terminal.screen).contains("hunter22"),
+                !(all_saved_data(&terminal) + &terminal.screen).contains("hunter22"),
                 "{command}"
             );
         }
@@ -175,11 +177,12 @@ fn a_password_at_a_hidden_prompt_of_a_tool_is_in_nothing_that_is_saved() {
 }
 
 #[test]
-fn output_and_the_audit_log_are_saved_as_they_are() {
-    let mut terminal = at("tool");
+fn output_and_audit_log_are_not_masked() {
+    let mut terminal = terminal_at("tool");
     terminal.play(&["user create --username bobsmith12 --role crypto-user --password bobsmith12"]);
     assert!(saved_screen(&terminal).contains("\"username\": \"bobsmith12\""));
-    let mut terminal = at("before the login");
+
+    let mut terminal = terminal_at("before the login");
     terminal.play(&["loginHSM CO nobody99 hunter22"]);
     assert!(saved::write(&*terminal.lab.world().cluster).contains("nobody99"));
 }
