@@ -1,6 +1,8 @@
-//! Bad input for every command of CMU, generated from the table of commands, so that a new command is covered as soon
-//! as it has a record: each argument missing, extra, too long, of the wrong kind and out of range, in both modes; every
-//! answer at every prompt; and a fault at every point of a command.
+//! Tests how CMU handles missing, extra, and invalid arguments, unexpected answers at prompts, and
+//! HSM faults in the middle of a command.
+//!
+//! The argument and fault cases are generated from [`COMMANDS`], so they cover a new command as
+//! soon as it's added to the table.
 
 mod limits;
 mod rejected_files;
@@ -21,13 +23,25 @@ use crate::{
         Utility, effort,
         world_builder::{Account, WorldBuilder},
     },
-    tools::quorum::{public_key, put, reasons, signature},
+    tools::{
+        helpers::{enter_lines, rejection_reasons, write_file},
+        signing::{public_key, signature},
+    },
 };
 
 const ADDRESSES: [&str; 3] = ["10.0.2.9", "10.0.3.11", "10.0.1.12"];
 
-/// Three HSMs with an officer and a user. The first HSM has one more user. The officer is logged in.
-fn three() -> (World, Utility) {
+// The files that `registerQuorumPubKey` reads.
+const TOKEN: &str = "/home/ec2-user/token";
+const SIGNATURE: &str = "/home/ec2-user/signature";
+const PUBLIC_KEY: &str = "/home/ec2-user/officer.pub";
+
+/// The lines that put CMU in global mode (where it starts) and in server mode.
+const MODES: [&str; 2] = ["", "server 0"];
+
+/// Starts CMU on three HSMs and logs in as `admin`. Every HSM has the crypto user `bob`, but only
+/// the first has the officer `carol`.
+fn cmu_on_three_hsms() -> (World, Utility) {
     let users = vec![
         Account::new("CO", "admin", "co12345"),
         Account::app_user(),
@@ -46,22 +60,19 @@ fn three() -> (World, Utility) {
         (SIGNATURE, signature(1, b"token")),
         (PUBLIC_KEY, public_key(1)),
     ] {
-        put(&mut world, path, &bytes);
+        write_file(&mut world, path, &bytes);
     }
-    let mut utility = Utility::start(Client(1), &mut world);
-    utility.enter(&mut world, "loginHSM CO admin co12345");
-    utility.take_printed();
-    utility.events.clear();
-    (world, utility)
+
+    let mut cmu = Utility::start(Client(1), &mut world);
+    cmu.enter(&mut world, "loginHSM CO admin co12345");
+    cmu.take_printed();
+    cmu.events.clear();
+    (world, cmu)
 }
 
-/// Files of the client instance with which an officer registers a key.
-const TOKEN: &str = "/home/ec2-user/token";
-const SIGNATURE: &str = "/home/ec2-user/signature";
-const PUBLIC_KEY: &str = "/home/ec2-user/officer.pub";
-
-/// The commands that need a token of this session, or a key. `quorum` and `keys` have them.
-const AFTER_OTHERS: [&str; 8] = [
+/// Commands that can't succeed without an existing token or key. The `quorum` and `keys` tests
+/// cover their successful use.
+const NEED_TOKEN_OR_KEY: [&str; 8] = [
     "getToken",
     "approveToken",
     "delToken",
@@ -72,22 +83,18 @@ const AFTER_OTHERS: [&str; 8] = [
     "syncKey",
 ];
 
-/// Returns a correct word for a parameter of a command; `None` for an optional parameter.
-fn right(command: &CmuCommand, kind: ParamKind, syntax: &str) -> Option<String> {
+/// Returns a valid argument for a parameter of `command`, or `None` if the parameter is optional.
+fn valid_argument(command: &CmuCommand, kind: ParamKind, syntax: &str) -> Option<String> {
     let word = match (kind, syntax) {
         (ParamKind::Literal(word), _) => word,
         (ParamKind::Number, "<m>") => "2",
-        (ParamKind::Number, _) | (ParamKind::Certificate, _) => "4",
+        (ParamKind::Number | ParamKind::Certificate, _) => "4",
         (ParamKind::Server | ParamKind::Switch, _) => "1",
         (ParamKind::Word, "<value>") => "1",
+        (ParamKind::Password, _) if command.name == "loginHSM" => "password1",
         (ParamKind::Password, _) => "Kiyomizu7",
-        (ParamKind::UserType | ParamKind::User, _) if command.name == "registerQuorumPubKey" => {
-            if kind == ParamKind::User {
-                "admin"
-            } else {
-                "CO"
-            }
-        }
+        (ParamKind::UserType, _) if command.name == "registerQuorumPubKey" => "CO",
+        (ParamKind::User, _) if command.name == "registerQuorumPubKey" => "admin",
         (ParamKind::UserType, _) => "CU",
         (ParamKind::NewUser, _) => "dave",
         (ParamKind::User, _) => "bob",
@@ -96,7 +103,7 @@ fn right(command: &CmuCommand, kind: ParamKind, syntax: &str) -> Option<String> 
         (ParamKind::Word, "<signed-registration-token>") => SIGNATURE,
         (ParamKind::Word, "<public-key>") => PUBLIC_KEY,
         (ParamKind::Word, "<token file>" | "<approval file>") => "token",
-        (ParamKind::Word, other) => panic!("what is right for {other}?"),
+        (ParamKind::Word, other) => panic!("add a valid argument for {other}"),
         (
             ParamKind::OptionalCommandName
             | ParamKind::TwoFactor
@@ -105,19 +112,13 @@ fn right(command: &CmuCommand, kind: ParamKind, syntax: &str) -> Option<String> 
             _,
         ) => return None,
     };
-    // A login needs the right password.
-    let word = if command.name == "loginHSM" && kind == ParamKind::Password {
-        "password1"
-    } else {
-        word
-    };
     Some(word.to_owned())
 }
 
-/// Returns all kinds of wrong words for a parameter.
-fn wrong(kind: ParamKind, syntax: &str) -> Vec<String> {
+/// Returns a variety of invalid arguments for a parameter, including a very long one.
+fn invalid_arguments(kind: ParamKind, syntax: &str) -> Vec<String> {
     let words: &[&str] = match kind {
-        // Any word is a file name, but not every file can be written.
+        // Any argument is a valid file name, so use paths that can't be written.
         ParamKind::Word if syntax == "<file-name>" => {
             return vec!["/no/such/folder".to_owned(), "/".repeat(4_000)];
         }
@@ -167,35 +168,36 @@ fn wrong(kind: ParamKind, syntax: &str) -> Vec<String> {
         .collect()
 }
 
-/// Returns the line of a command with correct words, except for one changed word.
-fn line(command: &CmuCommand, changed: Option<(usize, &str)>) -> String {
-    let words = command
-        .params
-        .iter()
-        .enumerate()
-        .filter_map(|(index, param)| match changed {
-            Some((other, word)) if other == index => Some(word.to_owned()),
-            _ => right(command, param.kind, param.syntax),
-        });
-    words.fold(command.name.to_owned(), |line, word| line + " " + &word)
+/// Builds a command line with valid arguments, except that `replacement` overrides the argument at
+/// the given parameter index.
+fn command_line(command: &CmuCommand, replacement: Option<(usize, &str)>) -> String {
+    let mut words = vec![command.name.to_owned()];
+    for (index, param) in command.params.iter().enumerate() {
+        match replacement {
+            Some((replaced, word)) if replaced == index => words.push(word.to_owned()),
+            _ => words.extend(valid_argument(command, param.kind, param.syntax)),
+        }
+    }
+    words.join(" ")
 }
 
-/// Answers all questions of a command, each kind with its own answer.
-fn finish(utility: &mut Utility, world: &mut World, failure: &str) {
+/// Answers prompts until the current command finishes, typing `on_failure` at any retry or rollback
+/// prompt.
+fn finish_command(cmu: &mut Utility, world: &mut World, on_failure: &str) {
     for _ in 0..20 {
-        let answer = match utility.session().input_kind() {
+        let answer = match cmu.session().input_kind() {
             Some(InputKind::Hidden) => "Kiyomizu7",
             Some(InputKind::Confirm) => "y",
-            Some(InputKind::Retry | InputKind::Rollback) => failure,
+            Some(InputKind::Retry | InputKind::Rollback) => on_failure,
             Some(InputKind::Answer) => "",
             _ => return,
         };
-        utility.enter(world, answer);
+        cmu.enter(world, answer);
     }
-    panic!("it never stops asking: {}", utility.printed);
+    panic!("the command never stops prompting: {}", cmu.printed);
 }
 
-fn users(cluster: &Cluster) -> Vec<Vec<Rc<User>>> {
+fn users_by_hsm(cluster: &Cluster) -> Vec<Vec<Rc<User>>> {
     cluster
         .nodes()
         .iter()
@@ -203,85 +205,88 @@ fn users(cluster: &Cluster) -> Vec<Vec<Rc<User>>> {
         .collect()
 }
 
-fn hold(world: &World, about: &str) {
+/// Asserts that every HSM has a gapless audit log and strictly increasing user IDs.
+fn assert_invariants(world: &World, context: &str) {
     for hsm in world.cluster.nodes().iter().map(|node| node.hsm()) {
         let log = hsm.audit_log();
         assert!(
             log.iter()
                 .map(|event| event.sequence)
                 .eq(0..log.len() as u64),
-            "{about}: gaps"
+            "{context}: the audit log has gaps"
         );
         let ids: Vec<_> = hsm.users().iter().map(|user| user.id()).collect();
         assert!(
             ids.windows(2).all(|pair| pair[0] < pair[1]),
-            "{about}: {ids:?}"
+            "{context}: {ids:?}"
         );
     }
 }
 
-/// The modes in which a command can be typed, each as the line that enters it.
-const MODES: [&str; 2] = ["", "server 0"];
-
 #[test]
-fn correct_arguments_succeed() {
+fn valid_arguments_succeed() {
     for command in COMMANDS
         .iter()
-        .filter(|command| !AFTER_OTHERS.contains(&command.name))
+        .filter(|command| !NEED_TOKEN_OR_KEY.contains(&command.name))
     {
-        let (mut world, mut utility) = three();
-        utility.enter(&mut world, "server 0");
-        utility.enter(&mut world, &line(command, None));
-        finish(&mut utility, &mut world, "I");
-        assert_eq!(
-            reasons(&utility),
-            [""; 0],
-            "{}: {}",
-            line(command, None),
-            utility.printed
-        );
+        let (mut world, mut cmu) = cmu_on_three_hsms();
+        cmu.enter(&mut world, "server 0");
+        let line = command_line(command, None);
+        cmu.enter(&mut world, &line);
+        finish_command(&mut cmu, &mut world, "I");
+        assert_eq!(rejection_reasons(&cmu), [""; 0], "{line}: {}", cmu.printed);
     }
 }
 
+/// Returns lines that pass `command` too few or too many arguments.
+fn lines_with_wrong_argument_count(command: &CmuCommand) -> Vec<String> {
+    let valid = command_line(command, None);
+    let words: Vec<_> = valid.split(' ').collect();
+    let required = words.len() - 1;
+    // `-2fa` is followed by a path, so it counts as two arguments.
+    let allowed: usize = command
+        .params
+        .iter()
+        .map(|param| match param.kind {
+            ParamKind::TwoFactor => 2,
+            _ => 1,
+        })
+        .sum();
+
+    let mut lines: Vec<_> = (0..required)
+        .map(|count| words[..=count].join(" "))
+        .collect();
+    lines.push(format!(
+        "{} {}",
+        command.name,
+        vec!["more"; allowed + 1].join(" ")
+    ));
+    lines.push(format!("{valid}{}", " more".repeat(allowed + 1 - required)));
+    lines
+}
+
 #[test]
-fn missing_and_extra_arguments_print_the_syntax() {
+fn missing_or_extra_arguments_print_usage() {
     for command in COMMANDS {
-        let full = line(command, None);
-        let needed = full.split(' ').count() - 1;
-        let most = command
-            .params
-            .iter()
-            .map(|param| {
-                if param.kind == ParamKind::TwoFactor {
-                    2
-                } else {
-                    1
+        for line in lines_with_wrong_argument_count(command) {
+            for mode in MODES {
+                // `exit` exists only in server mode.
+                if command.name == "exit" && mode.is_empty() {
+                    continue;
                 }
-            })
-            .sum::<usize>();
-        let short = (0..needed).map(|count| {
-            full.split(' ')
-                .take(count + 1)
-                .collect::<Vec<_>>()
-                .join(" ")
-        });
-        let long = format!("{} {}", command.name, vec!["more"; most + 1].join(" "));
-        for line in short.chain([long, format!("{full}{}", " more".repeat(most + 1 - needed))]) {
-            for mode in MODES
-                .into_iter()
-                .filter(|mode| command.name != "exit" || !mode.is_empty())
-            {
-                let (mut world, mut utility) = three();
-                utility.enter(&mut world, mode);
-                let (before, prompt) = (world.cluster.clone(), utility.prompt(&world));
-                utility.take_printed();
-                utility.enter(&mut world, &line);
+                let (mut world, mut cmu) = cmu_on_three_hsms();
+                cmu.enter(&mut world, mode);
+                let before = world.cluster.clone();
+                let prompt = cmu.prompt(&world);
+                cmu.take_printed();
+
+                cmu.enter(&mut world, &line);
                 assert_eq!(
-                    utility.printed,
+                    cmu.printed,
                     format!("Usage: {}\n{prompt}", command.syntax()),
                     "{line}"
                 );
-                assert_eq!(reasons(&utility), ["usage"], "{line}");
+                assert_eq!(rejection_reasons(&cmu), ["usage"], "{line}");
                 assert_eq!(world.cluster, before, "{line}");
             }
         }
@@ -289,42 +294,42 @@ fn missing_and_extra_arguments_print_the_syntax() {
 }
 
 #[test]
-fn wrong_arguments_are_refused_and_change_nothing() {
+fn invalid_arguments_are_rejected_and_change_nothing() {
     for command in COMMANDS {
         for (index, param) in command.params.iter().enumerate() {
-            for word in wrong(param.kind, param.syntax) {
+            for word in invalid_arguments(param.kind, param.syntax) {
                 for mode in MODES {
-                    let (mut world, mut utility) = three();
-                    utility.enter(&mut world, mode);
-                    utility.take_printed();
-                    let (before, line) =
-                        (users(&world.cluster), line(command, Some((index, &word))));
-                    utility.enter(&mut world, &line);
-                    finish(&mut utility, &mut world, "I");
-                    let about = line.chars().take(80).collect::<String>();
-                    // For the utility, a placeholder is a password like any other. Only the coach knows what it means.
+                    let (mut world, mut cmu) = cmu_on_three_hsms();
+                    cmu.enter(&mut world, mode);
+                    cmu.take_printed();
+                    let before = users_by_hsm(&world.cluster);
+
+                    let line = command_line(command, Some((index, &word)));
+                    cmu.enter(&mut world, &line);
+                    finish_command(&mut cmu, &mut world, "I");
+
+                    let context = line.chars().take(80).collect::<String>();
+                    // CMU accepts this placeholder as a password. Only the coach recognizes it.
                     if word != "<NewPassword>" {
                         assert!(
-                            !reasons(&utility).is_empty() || param.syntax.starts_with('['),
-                            "{about}: {}",
-                            utility.printed
+                            !rejection_reasons(&cmu).is_empty() || param.syntax.starts_with('['),
+                            "{context}: {}",
+                            cmu.printed
                         );
-                        let unchanged =
-                            users(&world.cluster) == before || command.name == "loginHSM";
-                        assert!(unchanged, "{about}");
+                        if command.name != "loginHSM" {
+                            assert_eq!(users_by_hsm(&world.cluster), before, "{context}");
+                        }
                     }
                     assert!(
-                        !utility
-                            .printed
-                            .contains(|c: char| c.is_control() && c != '\n'),
-                        "{about}"
+                        !cmu.printed.contains(|c: char| c.is_control() && c != '\n'),
+                        "{context}"
                     );
                     assert_eq!(
-                        utility.session().input_kind(),
+                        cmu.session().input_kind(),
                         Some(InputKind::Command),
-                        "{about}"
+                        "{context}"
                     );
-                    hold(&world, &about);
+                    assert_invariants(&world, &context);
                 }
             }
         }
@@ -332,7 +337,7 @@ fn wrong_arguments_are_refused_and_change_nothing() {
 }
 
 #[test]
-fn every_answer_at_every_prompt_is_handled() {
+fn prompts_accept_only_valid_answers() {
     let answers = [
         "y",
         "n",
@@ -357,7 +362,7 @@ fn every_answer_at_every_prompt_is_handled() {
         "\u{1b}",
         "listUsers",
     ];
-    for (kind, lines, takes) in [
+    for (kind, lines, accepted) in [
         (
             "confirm",
             &["createUser CU bob password1"][..],
@@ -377,65 +382,57 @@ fn every_answer_at_every_prompt_is_handled() {
         ("rollback", &["deleteUser CU nobody"], &["r", "i", "b"]),
     ] {
         for answer in answers {
-            let (mut world, mut utility) = three();
-            lines
-                .iter()
-                .for_each(|line| utility.enter(&mut world, line));
-            assert_eq!(utility.session().input_kind().map(<&str>::from), Some(kind));
-            let before = (world.cluster.clone(), utility.prompt(&world));
-            utility.take_printed();
-            utility.enter(&mut world, answer);
-            let understood = answer.trim_matches(' ');
-            // The answers to a failure may be in either case. A confirmation needs lower case (`docs/reference/cmu.md`
-            // 6.3, 6.4).
+            let (mut world, mut cmu) = cmu_on_three_hsms();
+            enter_lines(&mut cmu, &mut world, lines);
+            assert_eq!(cmu.session().input_kind().map(<&str>::from), Some(kind));
+            let before = world.cluster.clone();
+            let prompt = cmu.prompt(&world);
+            cmu.take_printed();
+
+            cmu.enter(&mut world, answer);
+            let trimmed = answer.trim_matches(' ');
+            // Retry and rollback prompts ignore case, but a confirmation must be lowercase
+            // (`docs/reference/cmu.md` 6.3, 6.4).
             let letter = if kind == "confirm" {
-                understood.to_owned()
+                trimmed.to_owned()
             } else {
-                understood.to_lowercase()
+                trimmed.to_lowercase()
             };
-            let answered = utility.events.iter().rev().find_map(|event| match event {
+            let answered = cmu.events.iter().rev().find_map(|event| match event {
                 ToolEvent::PromptAnswered { prompt, answer } if <&str>::from(prompt) == kind => {
                     Some(*answer)
                 }
                 _ => None,
             });
-            if takes.contains(&letter.as_str()) {
+
+            if accepted.contains(&letter.as_str()) {
                 assert_eq!(answered, Some(letter.as_str()), "{lines:?} {answer:?}");
-                finish(
-                    &mut utility,
-                    &mut world,
-                    if kind == "rollback" { "B" } else { "A" },
-                );
+                let on_failure = if kind == "rollback" { "B" } else { "A" };
+                finish_command(&mut cmu, &mut world, on_failure);
             } else {
                 assert_eq!(answered, Some("invalid"), "{lines:?} {answer:?}");
-                assert_eq!(
-                    (&world.cluster, utility.prompt(&world)),
-                    (&before.0, before.1.clone())
-                );
-                let words = if kind == "confirm" {
+                assert_eq!(world.cluster, before);
+                assert_eq!(cmu.prompt(&world), prompt);
+                let message = if kind == "confirm" {
                     "Invalid option, please type 'y' or 'n'\n\n"
                 } else {
                     ""
                 };
-                assert_eq!(
-                    utility.printed,
-                    format!("{words}{}", before.1),
-                    "{answer:?}"
-                );
+                assert_eq!(cmu.printed, format!("{message}{prompt}"), "{answer:?}");
             }
             assert_eq!(
-                users(&world.cluster),
-                users(&before.0),
-                "bob exists with that password, and the user nobody does not"
+                users_by_hsm(&world.cluster),
+                users_by_hsm(&before),
+                "bob already has that password, and there's no user named nobody"
             );
-            hold(&world, answer);
+            assert_invariants(&world, answer);
         }
     }
 }
 
-/// Every kind of fault, and whether an HSM with that fault carries out the command, if the failure is answered with
-/// `I`.
-fn faults() -> Vec<(Fault, bool)> {
+/// Returns every kind of fault, each with whether the faulty HSM still performs the command when
+/// the user ignores the failure.
+fn all_faults() -> Vec<(Fault, bool)> {
     let fails = |times| Fault::fails(times, HsmError::InvalidInput);
     vec![
         (Fault::Slow, true),
@@ -447,90 +444,124 @@ fn faults() -> Vec<(Fault, bool)> {
     ]
 }
 
-/// The number of points of a command at which a fault can start: before its line, and before each of its answers.
-fn points(command: &CmuCommand) -> usize {
+/// Counts the lines that the user types for `command`, including passwords and the confirmation. A
+/// fault can start before any of them.
+fn step_count(command: &CmuCommand) -> usize {
     1 + command.hidden_prompts.len() + usize::from(command.before_caution.is_some())
 }
 
-/// The line of a command. A password is entered without echo, so that there are as many points as possible.
-fn hidden_line(command: &CmuCommand) -> String {
+/// Builds a command line that prompts for its password, which gives a fault more places to start.
+fn line_with_password_prompt(command: &CmuCommand) -> String {
     let index = command
         .params
         .iter()
         .position(|param| param.kind == ParamKind::Password);
-    line(command, index.map(|index| (index, "-hpswd")))
+    command_line(command, index.map(|index| (index, "-hpswd")))
 }
 
-/// Carries out a command in a mode, with a fault of one HSM from one point on. Returns the users after that.
-fn carry_out(
+/// A fault that starts partway through a command.
+#[derive(Clone, Copy, Debug)]
+struct ScheduledFault<'a> {
+    fault: &'a Fault,
+    /// An index into [`ADDRESSES`].
+    hsm: usize,
+    /// How many lines of the command are typed before the fault starts.
+    step: usize,
+}
+
+/// Runs `command` on a fresh cluster and returns each HSM's users afterward. `on_failure` is the
+/// answer to any retry or rollback prompt.
+fn run_with_fault(
     command: &CmuCommand,
     mode: &str,
-    fault: Option<(usize, &Fault, usize)>,
-    failure: &str,
+    scheduled: Option<ScheduledFault>,
+    on_failure: &str,
 ) -> Vec<Vec<Rc<User>>> {
-    let (mut world, mut utility) = three();
-    utility.enter(&mut world, mode);
-    for point in 0..points(command) {
-        if let Some((index, fault, _)) = fault.filter(|(_, _, at)| *at == point) {
-            world.cluster.set_fault(ADDRESSES[index], fault.clone());
+    let (mut world, mut cmu) = cmu_on_three_hsms();
+    cmu.enter(&mut world, mode);
+    for step in 0..step_count(command) {
+        if let Some(scheduled) = scheduled
+            && scheduled.step == step
+        {
+            world
+                .cluster
+                .set_fault(ADDRESSES[scheduled.hsm], scheduled.fault.clone());
         }
-        let line = match utility.session().input_kind() {
-            Some(InputKind::Command) if point == 0 => hidden_line(command),
+        let line = match cmu.session().input_kind() {
+            Some(InputKind::Command) if step == 0 => line_with_password_prompt(command),
             Some(InputKind::Hidden) if command.name == "loginHSM" => "password1".to_owned(),
             Some(InputKind::Hidden) => "Kiyomizu7".to_owned(),
             Some(InputKind::Confirm) => "y".to_owned(),
-            // The command waits after a failure, or has ended.
+            // The command has either finished or stopped at a failure prompt.
             _ => break,
         };
-        utility.enter(&mut world, &line);
+        cmu.enter(&mut world, &line);
     }
-    finish(&mut utility, &mut world, failure);
-    hold(&world, command.name);
-    users(&world.cluster)
+    finish_command(&mut cmu, &mut world, on_failure);
+    assert_invariants(&world, command.name);
+    users_by_hsm(&world.cluster)
 }
 
 #[test]
-fn a_fault_at_every_point_of_every_command_has_its_documented_result() {
-    // The copy of a user needs two servers. The next test has it.
+fn fault_at_any_step_has_the_documented_result() {
+    // `syncUser` involves two servers, so it has its own test.
     for command in COMMANDS.iter().filter(|command| command.name != "syncUser") {
+        let can_abort = ["createUser", "changePswd"].contains(&command.name);
+        let can_roll_back = command.name == "deleteUser";
+
         for mode in MODES {
-            let before = users(&three().0.cluster);
-            let done = carry_out(command, mode, None, "I");
-            // Returns the expected users: those after the command on some HSMs, those before it on the others.
-            let left = |is_done: &dyn Fn(usize) -> bool| -> Vec<Vec<Rc<User>>> {
+            let before = users_by_hsm(&cmu_on_three_hsms().0.cluster);
+            let after = run_with_fault(command, mode, None, "I");
+            // Builds the expected users, given which HSMs performed the command.
+            let performed_on = |performed: &dyn Fn(usize) -> bool| -> Vec<Vec<Rc<User>>> {
                 (0..3)
-                    .map(|index| if is_done(index) { &done } else { &before }[index].clone())
+                    .map(|hsm| {
+                        if performed(hsm) {
+                            after[hsm].clone()
+                        } else {
+                            before[hsm].clone()
+                        }
+                    })
                     .collect()
             };
-            let whole = ["createUser", "changePswd"].contains(&command.name);
-            let targets =
-                (0..3).flat_map(|index| (0..points(command)).map(move |point| (index, point)));
-            let circumstances =
-                targets.flat_map(|at| faults().into_iter().map(move |fault| (at, fault)));
-            for ((index, point), (fault, is_done)) in circumstances.step_by(effort::stride(7, 1)) {
-                let about = format!("{} {mode} {fault:?} on {index} at {point}", command.name);
-                let run = |failure| carry_out(command, mode, Some((index, &fault, point)), failure);
-                let is_met = mode.is_empty() || index == 0;
-                assert_eq!(
-                    run("I"),
-                    left(&|other| other != index || is_done),
-                    "{about}: I"
-                );
-                if whole && is_met && fault != Fault::Slow {
-                    let stopped = left(&|other| other < index || (other == index && is_done));
-                    assert_eq!(run("A"), stopped, "{about}: A");
+
+            let mut cases = Vec::new();
+            for hsm in 0..3 {
+                for step in 0..step_count(command) {
+                    for fault in all_faults() {
+                        cases.push((hsm, step, fault));
+                    }
                 }
-                if command.name == "deleteUser" && is_met && fault != Fault::Slow {
-                    assert_eq!(
-                        run("B"),
-                        left(&|other| other == index && is_done),
-                        "{about}: B"
-                    );
+            }
+
+            for (hsm, step, (fault, still_performs)) in
+                cases.into_iter().step_by(effort::stride(7, 1))
+            {
+                let scheduled = ScheduledFault {
+                    fault: &fault,
+                    hsm,
+                    step,
+                };
+                let context = format!("{} {mode} {fault:?} on {hsm} at {step}", command.name);
+                let run = |on_failure| run_with_fault(command, mode, Some(scheduled), on_failure);
+                // In server mode, the command reaches only the first HSM.
+                let reaches_fault = mode.is_empty() || hsm == 0;
+                let fails = reaches_fault && fault != Fault::Slow;
+
+                let ignored = performed_on(&|other| other != hsm || still_performs);
+                assert_eq!(run("I"), ignored, "{context}: I");
+                if can_abort && fails {
+                    let aborted =
+                        performed_on(&|other| other < hsm || (other == hsm && still_performs));
+                    assert_eq!(run("A"), aborted, "{context}: A");
                 }
-                if matches!(fault, Fault::Fails { .. } | Fault::Slow)
-                    && (whole || command.name == "deleteUser")
-                {
-                    assert_eq!(run("R"), done, "{about}: R");
+                if can_roll_back && fails {
+                    let rolled_back = performed_on(&|other| other == hsm && still_performs);
+                    assert_eq!(run("B"), rolled_back, "{context}: B");
+                }
+                let stays_connected = matches!(fault, Fault::Fails { .. } | Fault::Slow);
+                if stays_connected && (can_abort || can_roll_back) {
+                    assert_eq!(run("R"), after, "{context}: R");
                 }
             }
         }
@@ -538,35 +569,35 @@ fn a_fault_at_every_point_of_every_command_has_its_documented_result() {
 }
 
 #[test]
-fn a_fault_during_a_copy_leaves_the_destination_unchanged_or_complete() {
+fn sync_user_is_all_or_nothing_under_faults() {
     let command = COMMANDS
         .iter()
         .find(|command| command.name == "syncUser")
         .unwrap();
-    let before = users(&three().0.cluster);
-    let done = carry_out(command, "server 0", None, "I");
-    assert_ne!(before, done);
-    for (index, (fault, is_done)) in
-        (0..3).flat_map(|index| faults().into_iter().map(move |fault| (index, fault)))
-    {
-        let left = carry_out(command, "server 0", Some((index, &fault, 0)), "I");
-        let arrives = fault == Fault::Slow || index == 2 || (index == 1 && is_done);
-        assert_eq!(
-            left,
-            if arrives {
-                done.clone()
-            } else {
-                before.clone()
-            },
-            "{fault:?} on {index}"
-        );
+    let before = users_by_hsm(&cmu_on_three_hsms().0.cluster);
+    let after = run_with_fault(command, "server 0", None, "I");
+    assert_ne!(before, after);
+
+    // HSM 0 is the source, HSM 1 is the destination, and HSM 2 isn't involved.
+    for hsm in 0..3 {
+        for (fault, still_performs) in all_faults() {
+            let scheduled = ScheduledFault {
+                fault: &fault,
+                hsm,
+                step: 0,
+            };
+            let actual = run_with_fault(command, "server 0", Some(scheduled), "I");
+            let is_copied = fault == Fault::Slow || hsm == 2 || (hsm == 1 && still_performs);
+            let expected = if is_copied { &after } else { &before };
+            assert_eq!(&actual, expected, "{fault:?} on {hsm}");
+        }
     }
 }
 
 #[test]
-fn the_1025th_user_is_refused_by_every_command() {
+fn create_user_and_sync_user_enforce_the_user_limit() {
     let mut world = WorldBuilder::at(Preset::Big, Flavour::Linux, &ADDRESSES[..2]).world();
-    let mut utility = Utility::start(Client(1), &mut world);
+    let mut cmu = Utility::start(Client(1), &mut world);
     for line in [
         "loginHSM CO admin co12345",
         "createUser CU dave password1",
@@ -574,9 +605,10 @@ fn the_1025th_user_is_refused_by_every_command() {
         "I",
         "I",
     ] {
-        utility.enter(&mut world, line);
+        cmu.enter(&mut world, line);
     }
-    assert_eq!(reasons(&utility), ["max-users", "max-users"]);
+    assert_eq!(rejection_reasons(&cmu), ["max-users", "max-users"]);
+
     for line in [
         "deleteUser CU user_9",
         "createUser CU dave password1",
@@ -585,9 +617,10 @@ fn the_1025th_user_is_refused_by_every_command() {
         "y",
         "A",
     ] {
-        utility.enter(&mut world, line);
+        cmu.enter(&mut world, line);
     }
-    assert_eq!(reasons(&utility)[2..], ["max-users"]);
+    assert_eq!(rejection_reasons(&cmu)[2..], ["max-users"]);
+
     for line in [
         "server 0",
         "deleteUser CU user_3",
@@ -596,24 +629,21 @@ fn the_1025th_user_is_refused_by_every_command() {
         "syncUser 1026 1",
         "exit",
     ] {
-        utility.enter(&mut world, line);
+        cmu.enter(&mut world, line);
     }
     assert!(
-        utility
-            .printed
+        cmu.printed
             .contains("syncUser failed: HSM Error: Maximum number of users reached\n"),
         "{:?}",
-        reasons(&utility)
+        rejection_reasons(&cmu)
     );
-    utility.take_printed();
-    utility.enter(&mut world, "listUsers");
+
+    cmu.take_printed();
+    cmu.enter(&mut world, "listUsers");
     assert_eq!(
-        utility
-            .printed
-            .matches("Number of users found:1024\n")
-            .count(),
+        cmu.printed.matches("Number of users found:1024\n").count(),
         2
     );
-    assert_eq!(utility.printed.lines().count(), 2 * (1_024 + 4) + 1);
-    hold(&world, "full");
+    assert_eq!(cmu.printed.lines().count(), 2 * (1_024 + 4) + 1);
+    assert_invariants(&world, "full");
 }

@@ -1,5 +1,5 @@
-//! Lines at the prompt of CloudHSM CLI: their words are those of the crate `shlex`. The help texts and errors
-//! are those of the reference.
+//! Tests how CloudHSM CLI splits, completes, and parses a command line, and checks its help text
+//! and usage errors against the reference.
 
 use std::fs;
 
@@ -13,8 +13,8 @@ use proptest::prelude::*;
 use crate::support::effort;
 
 #[test]
-fn completion_offers_what_may_follow_in_the_commands_that_hsm_dojo_has() {
-    for (line, offered) in [
+fn completes_commands_options_and_values() {
+    for (line, completions) in [
         (
             "",
             vec![
@@ -38,7 +38,7 @@ fn completion_offers_what_may_follow_in_the_commands_that_hsm_dojo_has() {
         ("foo ", vec![]),
         ("login \"", vec![]),
     ] {
-        assert_eq!(line::complete(line), offered, "{line}");
+        assert_eq!(line::complete(line), completions, "{line}");
     }
 }
 
@@ -46,33 +46,34 @@ proptest! {
     #![proptest_config(effort::property(3_000))]
 
     #[test]
-    fn the_words_of_a_line_are_those_of_shlex(line in "[ab#$\"'\\\\ \t`é-]{0,16}") {
+    fn word_splitting_matches_shlex(line in "[ab#$\"'\\\\ \t`é-]{0,16}") {
         prop_assert_eq!(line::words(&line).ok(), shlex::split(&line), "{}", line);
     }
 
     #[test]
-    fn any_line_is_echoed_as_it_was_typed_and_completed(line in "(login|user|help)? ?[a-u#\"'\\\\ =é-]{0,30}\r?") {
+    fn any_line_can_be_completed_and_is_echoed_unchanged(
+        line in "(login|user|help)? ?[a-u#\"'\\\\ =é-]{0,30}\r?",
+    ) {
         line::complete(&line);
         let text = Text::typed(&line, line::passwords(&line));
         prop_assert_eq!(text.plain(), line);
     }
 }
 
-/// Returns every command below one, with the words that lead to it.
-fn commands(command: &'static CommandSpec, path: &str) -> Vec<(String, &'static CommandSpec)> {
-    let below = |sub: &'static CommandSpec| {
-        let path = format!("{path} {}", sub.name);
-        [(path.clone(), sub)]
-            .into_iter()
-            .chain(commands(sub, &path))
-            .collect::<Vec<_>>()
-    };
-    command.commands.iter().flat_map(below).collect()
+/// Returns all of `command`'s descendants, each with its full path, such as `" user create"`.
+fn subcommands(command: &'static CommandSpec, path: &str) -> Vec<(String, &'static CommandSpec)> {
+    let mut found = Vec::new();
+    for child in command.commands {
+        let path = format!("{path} {}", child.name);
+        found.push((path.clone(), child));
+        found.extend(subcommands(child, &path));
+    }
+    found
 }
 
-/// The blocks with a usage in a section of the reference, without the line that asks for the help and without blanks at
-/// the ends of lines.
-fn published(section: &str, next: &str) -> Vec<String> {
+/// Returns the code blocks that contain a usage line, from the part of the reference between the
+/// headings `section` and `next`. Prompt lines and trailing whitespace are removed.
+fn published_usage_blocks(section: &str, next: &str) -> Vec<String> {
     let path = format!(
         "{}/docs/reference/cloudhsm-cli.md",
         env!("CARGO_MANIFEST_DIR")
@@ -80,7 +81,8 @@ fn published(section: &str, next: &str) -> Vec<String> {
     let reference = fs::read_to_string(path).unwrap();
     let (_, section) = reference.split_once(&format!("\n## {section}")).unwrap();
     let (section, _) = section.split_once(&format!("\n## {next}")).unwrap();
-    let lines = |block: &str| {
+
+    let normalize = |block: &str| {
         let lines = block
             .lines()
             .filter(|line| !line.starts_with("aws-cloudhsm >"))
@@ -90,67 +92,77 @@ fn published(section: &str, next: &str) -> Vec<String> {
     let blocks = section.split("\n```\n").skip(1).step_by(2);
     blocks
         .filter(|block| block.to_lowercase().contains("usage:"))
-        .map(lines)
+        .map(normalize)
         .collect()
 }
 
-/// Returns what is printed in place of running a command.
-fn answer(line: &str) -> String {
+/// Returns the help text or usage error that CloudHSM CLI prints instead of running `line`.
+fn parser_output(line: &str) -> String {
     let parsed = parse(&table::ROOT, &line::words(line).unwrap(), Name::Hidden);
     parsed.err().unwrap().text.trim_end().to_owned()
 }
 
 #[test]
-fn the_help_texts_are_those_of_the_reference_and_name_the_options_of_the_table() {
-    let mut published = published("6. ", "7. ");
-    let about_keys = include_str!("../../../docs/reference/cloudhsm-cli-keys.md");
-    for (path, command) in commands(&table::ROOT, "") {
+fn help_matches_the_reference_and_the_command_table() {
+    let mut unmatched = published_usage_blocks("6. ", "7. ");
+    let keys_reference = include_str!("../../../docs/reference/cloudhsm-cli-keys.md");
+    for (path, command) in subcommands(&table::ROOT, "") {
         let Some(help) = command.help else { continue };
-        match published.iter().position(|text| text == help) {
-            Some(position) => _ = published.remove(position),
-            None => assert!(
-                about_keys.contains(help),
-                "the reference has no such text for{path}: {help}"
-            ),
+        if let Some(position) = unmatched.iter().position(|text| text == help) {
+            unmatched.remove(position);
+        } else {
+            assert!(
+                keys_reference.contains(help),
+                "the reference doesn't have the help for{path}: {help}"
+            );
         }
         assert!(help.starts_with(&format!("{}\n", command.about)), "{path}");
-        // The published help of these two is older than the services for keys and clusters.
-        let is_older = path.ends_with("token-sign generate") || path.ends_with("set-quorum-value");
-        for option in command
-            .options
-            .iter()
-            .filter(|option| !is_older || !["service", "filter"].contains(&option.name))
-        {
-            // One help writes its filter in a form of its own.
-            let written = if path.ends_with("ml-dsa") {
+
+        // The published help for these two commands predates the key and cluster quorum services.
+        let is_outdated =
+            path.ends_with("token-sign generate") || path.ends_with("set-quorum-value");
+        for option in command.options {
+            if is_outdated && ["service", "filter"].contains(&option.name) {
+                continue;
+            }
+            // The ML-DSA help formats its filter option differently, so match only the name.
+            let expected = if path.ends_with("ml-dsa") {
                 format!("--{}", option.name)
             } else {
                 option.to_string()
             };
-            assert!(help.contains(&written), "{path}: {option}");
+            assert!(help.contains(&expected), "{path}: {option}");
             assert!(
                 option.possible.iter().all(|value| help.contains(value)),
                 "{path}: {option}"
             );
         }
-        // An option is at the start of its line.
-        let named = help
+
+        // Conversely, every option that the help lists must be in the table.
+        let documented = help
             .lines()
             .filter_map(|line| line.trim_start().strip_prefix("--"));
-        for name in named.map(|line| line.split(' ').next().unwrap_or(line)) {
+        for name in documented.map(|line| line.split(' ').next().unwrap_or(line)) {
             assert!(
                 command.options.iter().any(|option| option.name == name),
                 "{path}: --{name}"
             );
         }
     }
-    assert_eq!(published, [answer("help")], "texts without a command");
+    assert_eq!(
+        unmatched,
+        [parser_output("help")],
+        "only the top-level help should be left"
+    );
 }
 
 #[test]
-fn errors_are_those_of_the_reference() {
+fn usage_errors_match_the_reference() {
     assert_eq!(
-        published("10. ", "11. "),
-        [answer("foo"), answer("login --username alice")]
+        published_usage_blocks("10. ", "11. "),
+        [
+            parser_output("foo"),
+            parser_output("login --username alice")
+        ]
     );
 }

@@ -1,80 +1,71 @@
-//! CloudHSM CLI on clusters that are not as they should be: what it prints, and what changes. Its ordinary answers are
-//! in `tests/transcripts`.
+//! Tests CloudHSM CLI with faulty HSMs, broken configurations, and bad credentials. The files in
+//! `tests/transcripts` cover its normal output.
 
 use std::collections::BTreeSet;
 
 use hsm_dojo::{
     cloud::Fault,
-    host::{ClientPaths, Flavour, NodeChange, Preset},
+    host::{ClientPaths, Flavour, Preset},
     hsm::UserType,
     lab::{Effect, FIRST_TERMINAL, Input, Start},
     saved::{self, Value},
 };
 
-use crate::support::Terminal;
+use crate::{
+    support::Terminal,
+    tools::helpers::{cli_error, output_of, set_fault},
+};
 
 const START: &str = "/opt/cloudhsm/bin/cloudhsm-cli interactive";
 const PROMPT: &str = "aws-cloudhsm > ";
 const LOGIN: &str = "login --username admin --role admin --password co12345";
 const CREATE: &str = "user create --username alice --role crypto-user --password Kiyomizu7";
 
-/// The tool at its prompt.
-struct Tool {
+/// The IP address of the second HSM in [`Preset::ThreeHsms`].
+const SECOND: &str = "10.0.3.11";
+
+/// A terminal that's running CloudHSM CLI in interactive mode.
+struct Cli {
     terminal: Terminal,
 }
 
-impl Tool {
+impl Cli {
     fn new(preset: Preset) -> Self {
-        let mut tool = Self {
+        let mut cli = Self {
             terminal: Terminal::sandbox(preset),
         };
-        tool.terminal.play(&[START]);
-        assert_eq!(tool.terminal.prompt(), PROMPT, "{}", tool.terminal.screen);
-        tool
+        cli.terminal.play(&[START]);
+        assert_eq!(cli.terminal.prompt(), PROMPT, "{}", cli.terminal.screen);
+        cli
     }
 
-    /// Types a line, and returns what is printed before the next prompt.
-    fn prints(&mut self, line: &str) -> String {
-        self.terminal.screen.clear();
-        self.terminal.play(&[line]);
-        let printed = self
-            .terminal
-            .screen
-            .strip_suffix(&self.terminal.prompt())
-            .unwrap();
-        printed.split_once('\n').unwrap().1.to_owned()
-    }
-
-    /// Types a command, and returns what is in its answer. The answer must be JSON to the last line.
-    fn answer(&mut self, line: &str) -> Result<Value, String> {
-        let printed = self.prints(line);
-        let answer: Value =
+    /// Runs a command and returns its `data`, or its error message. Panics if the command prints
+    /// anything but JSON.
+    fn run(&mut self, line: &str) -> Result<Value, String> {
+        let printed = output_of(&mut self.terminal, line);
+        let response: Value =
             saved::parse(&printed).unwrap_or_else(|error| panic!("{line}: {error}: {printed}"));
-        match (answer["error_code"].as_u64(), &answer["data"]) {
+        match (response["error_code"].as_u64(), &response["data"]) {
             (Some(0), data) => Ok(data.clone()),
             (Some(1), Value::String(text)) => Err(text.clone()),
             _ => panic!("{line}: {printed}"),
         }
     }
 
-    /// The row of a user, as `<role> <locked> <coverage>`.
-    fn user(&mut self, name: &str) -> Option<String> {
-        let users = self.answer("user list").unwrap();
+    /// Summarizes a user's entry in `user list` as `<role> <locked> <coverage>`.
+    fn user_summary(&mut self, name: &str) -> Option<String> {
+        let users = self.run("user list").unwrap();
         let row = users["users"]
             .as_array()
             .unwrap()
             .iter()
             .find(|row| row["username"] == name)?;
-        let word = |key: &str| row[key].as_str().unwrap();
-        Some([word("role"), word("locked"), word("cluster-coverage")].join(" "))
+        let field = |key: &str| row[key].as_str().unwrap();
+        Some([field("role"), field("locked"), field("cluster-coverage")].join(" "))
     }
 
-    fn fault(&mut self, address: &str, words: &str) {
-        let change = NodeChange::Faults(vec![Fault::find(words).unwrap()]);
-        self.terminal.apply(Input::Fault {
-            address: address.to_owned(),
-            change,
-        });
+    fn set_fault(&mut self, address: &str, fault: &str) {
+        set_fault(&mut self.terminal, address, Fault::find(fault).unwrap());
     }
 
     fn restart(&mut self) {
@@ -83,147 +74,155 @@ impl Tool {
     }
 }
 
-const SECOND: &str = "10.0.3.11";
-
 #[test]
-fn a_user_who_was_created_while_an_hsm_was_missing_is_inconsistent_until_created_again() {
-    let mut tool = Tool::new(Preset::ThreeHsms);
-    tool.answer(LOGIN).unwrap();
-    tool.fault(SECOND, "unreachable");
+fn user_created_during_an_outage_is_inconsistent_until_recreated() {
+    let mut cli = Cli::new(Preset::ThreeHsms);
+    cli.run(LOGIN).unwrap();
+    cli.set_fault(SECOND, "unreachable");
     assert_eq!(
-        tool.answer(CREATE),
+        cli.run(CREATE),
         Err("HSM is disconnected".to_owned()),
-        "one of three has not answered"
+        "one of the three HSMs didn't respond"
     );
     assert_eq!(
-        tool.user("alice").unwrap(),
+        cli.user_summary("alice").unwrap(),
         "crypto-user false full",
-        "on all that are connected"
+        "coverage counts only the connected HSMs"
     );
-    tool.fault(SECOND, "healthy");
-    tool.restart();
+
+    cli.set_fault(SECOND, "healthy");
+    cli.restart();
     assert_eq!(
-        tool.user("alice").unwrap(),
+        cli.user_summary("alice").unwrap(),
         "crypto-user false inconsistent"
     );
-    tool.answer(LOGIN).unwrap();
+    cli.run(LOGIN).unwrap();
     let change = "user change-password --username alice --role crypto-user --password Ryoanji-8";
     assert_eq!(
-        tool.answer(change),
+        cli.run(change),
         Err("Specified user is inconsistent across the cluster".to_owned())
     );
-    tool.answer(CREATE).unwrap();
-    assert_eq!(tool.user("alice").unwrap(), "crypto-user false full");
-    assert_eq!(tool.answer(CREATE), Err("User already exists".to_owned()));
-    tool.answer(change).unwrap();
+
+    cli.run(CREATE).unwrap();
+    assert_eq!(cli.user_summary("alice").unwrap(), "crypto-user false full");
+    assert_eq!(cli.run(CREATE), Err("User already exists".to_owned()));
+    cli.run(change).unwrap();
 }
 
 #[test]
-fn an_added_hsm_is_found_at_the_next_start() {
-    let mut tool = Tool::new(Preset::ThreeHsms);
-    tool.answer(LOGIN).unwrap();
-    tool.terminal.apply(Input::AddHsm);
-    tool.answer(CREATE).unwrap();
-    assert_eq!(tool.user("alice").unwrap(), "crypto-user false full");
-    tool.restart();
+fn added_hsm_is_discovered_on_restart() {
+    let mut cli = Cli::new(Preset::ThreeHsms);
+    cli.run(LOGIN).unwrap();
+    cli.terminal.apply(Input::AddHsm);
+    cli.run(CREATE).unwrap();
+    assert_eq!(cli.user_summary("alice").unwrap(), "crypto-user false full");
+
+    cli.restart();
     assert_eq!(
-        tool.user("alice").unwrap(),
+        cli.user_summary("alice").unwrap(),
         "crypto-user false inconsistent"
     );
-    tool.answer(LOGIN).unwrap();
-    tool.answer("user delete --username alice --role crypto-user")
+    cli.run(LOGIN).unwrap();
+    cli.run("user delete --username alice --role crypto-user")
         .unwrap();
-    assert_eq!(tool.user("alice"), None);
-    let nodes = tool.terminal.lab.world().cluster.nodes().iter();
-    assert_eq!(
-        nodes
-            .map(|node| node.hsm().node_id())
-            .collect::<BTreeSet<_>>()
-            .len(),
-        4
-    );
+    assert_eq!(cli.user_summary("alice"), None);
+
+    let nodes = cli.terminal.lab.world().cluster.nodes();
+    let node_ids: BTreeSet<_> = nodes.iter().map(|node| node.hsm().node_id()).collect();
+    assert_eq!(node_ids.len(), 4);
 }
 
 #[test]
-fn a_slow_hsm_takes_its_time() {
-    let mut tool = Tool::new(Preset::Single);
-    tool.fault("10.0.2.9", "slow");
-    let (mut lab, mut screen) = (tool.terminal.lab, tool.terminal.stored);
+fn slow_hsm_delays_the_response() {
+    let mut cli = Cli::new(Preset::Single);
+    cli.set_fault("10.0.2.9", "slow");
+    let mut lab = cli.terminal.lab;
+    let mut screen = cli.terminal.stored;
     let now = lab.world().clock;
+
     let started = lab.apply(now, FIRST_TERMINAL, Input::Line(LOGIN.to_owned()));
     let Some(Effect::WakeAt(due)) = started.last() else {
         panic!("{started:?}")
     };
     screen.apply(&started[started.len() - 1]);
-    assert_eq!(screen.prompt(), None, "nobody can type now");
+    assert_eq!(
+        screen.prompt(),
+        None,
+        "there's no prompt while the command runs"
+    );
     assert_eq!(
         lab.apply(now, FIRST_TERMINAL, Input::Tick),
         [Effect::WakeAt(*due)],
-        "it is too early"
+        "an early tick changes nothing"
     );
-    let done = lab.apply(*due, FIRST_TERMINAL, Input::Tick);
+
+    let effects = lab.apply(*due, FIRST_TERMINAL, Input::Tick);
     assert!(
-        done.iter().any(|effect| matches!(effect, Effect::Print(_))),
-        "{done:?}"
+        effects
+            .iter()
+            .any(|effect| matches!(effect, Effect::Print(_))),
+        "{effects:?}"
     );
 }
 
 #[test]
-fn wrong_passwords_are_spread_over_the_hsms() {
+fn failed_logins_are_spread_across_hsms() {
+    // Each attempt counts against one HSM, and an HSM locks the user after six failures.
     for (preset, tries) in [(Preset::Single, 6), (Preset::ThreeHsms, 18)] {
-        let mut tool = Tool::new(preset);
+        let mut cli = Cli::new(preset);
         for attempt in 1..=tries {
-            let wrong = tool.answer("login --username admin --role admin --password wrong-one");
+            let result = cli.run("login --username admin --role admin --password wrong-one");
             assert_eq!(
-                wrong,
+                result,
                 Err("Incorrect authentication credentials.".to_owned())
             );
-            let locked = tool.user("admin").unwrap();
-            let expected = match attempt {
-                all if all == tries => "admin true full",
-                some if some > tries - 3 && tries > 6 => "admin inconsistent full",
-                _ => "admin false full",
+
+            let locked = cli.user_summary("admin").unwrap();
+            let expected = if attempt == tries {
+                "admin true full"
+            } else if attempt > tries - 3 && tries > 6 {
+                "admin inconsistent full"
+            } else {
+                "admin false full"
             };
             assert_eq!(locked, expected, "{attempt} of {tries}");
         }
-        assert!(tool.answer(LOGIN).is_err());
+        assert!(cli.run(LOGIN).is_err());
     }
 }
 
 #[test]
-fn an_activation_needs_an_hsm_that_answers() {
+fn activation_needs_a_reachable_hsm() {
     let activate = "cluster activate --password Kiyomizu7";
-    let mut tool = Tool::new(Preset::Activation);
-    tool.fault("10.0.1.12", "unreachable");
-    assert_eq!(tool.answer(activate), Err("HSM is disconnected".to_owned()));
-    tool.fault("10.0.1.12", "slow");
+    let mut cli = Cli::new(Preset::Activation);
+    cli.set_fault("10.0.1.12", "unreachable");
+    assert_eq!(cli.run(activate), Err("HSM is disconnected".to_owned()));
+    cli.set_fault("10.0.1.12", "slow");
     assert_eq!(
-        tool.answer(activate),
+        cli.run(activate),
         Err("HSM is disconnected".to_owned()),
         "a lost connection stays lost"
     );
-    assert_eq!(tool.terminal.state(), "INITIALIZED");
-    let before = tool.terminal.lab.world().clock;
-    tool.restart();
-    assert_eq!(
-        tool.answer(activate).unwrap(),
-        "Cluster activation successful"
-    );
+    assert_eq!(cli.terminal.state(), "INITIALIZED");
+
+    let before = cli.terminal.lab.world().clock;
+    cli.restart();
+    assert_eq!(cli.run(activate).unwrap(), "Cluster activation successful");
     assert!(
-        tool.terminal.lab.world().clock.micros() - before.micros() > 4_000_000,
-        "an HSM that is slow is waited for"
+        cli.terminal.lab.world().clock.micros() - before.micros() > 4_000_000,
+        "CloudHSM CLI waits for a slow HSM"
     );
-    assert_eq!(tool.terminal.state(), "ACTIVE");
+    assert_eq!(cli.terminal.state(), "ACTIVE");
     assert_eq!(
-        tool.answer(activate),
+        cli.run(activate),
         Err("Cluster has already been activated".to_owned())
     );
 }
 
 #[test]
-fn a_start_says_what_is_wrong() {
+fn startup_reports_configuration_errors() {
     let config = Flavour::Linux.cli_config();
-    for (lines, answer) in [
+    for (lines, error) in [
         (
             &["sudo /opt/cloudhsm/bin/configure-cli -a 10.9.9.9"][..],
             "Failed to initialize hsm1 context",
@@ -233,10 +232,10 @@ fn a_start_says_what_is_wrong() {
             "Config key hostname has invalid value %%HSM_IP_ADDRESS%%",
         ),
         (
-            &[
-                "sudo /opt/cloudhsm/bin/configure-cli --hsm-ca-cert /opt/cloudhsm/etc/customerRootCA.crt",
-            ],
-            "Could not read configuration-referenced file hsm_ca_file at location /opt/cloudhsm/etc/customerRootCA.crt: No such file or directory",
+            &["sudo /opt/cloudhsm/bin/configure-cli --hsm-ca-cert \
+               /opt/cloudhsm/etc/customerRootCA.crt"],
+            "Could not read configuration-referenced file hsm_ca_file at location \
+             /opt/cloudhsm/etc/customerRootCA.crt: No such file or directory",
         ),
         (
             &["sudo /opt/cloudhsm/bin/configure-cli --hsm-ca-cert /opt/cloudhsm/etc/client.crt"],
@@ -252,7 +251,7 @@ fn a_start_says_what_is_wrong() {
         assert!(!terminal.screen.contains("rror"), "{}", terminal.screen);
         terminal.screen.clear();
         terminal.play(&[START]);
-        let expected = format!("{START}\n{answer}\n{}", terminal.prompt());
+        let expected = format!("{START}\n{error}\n{}", terminal.prompt());
         assert_eq!(terminal.screen, expected, "{lines:?}");
         assert!(terminal.lab.world().cluster.clients().is_empty());
     }
@@ -260,91 +259,76 @@ fn a_start_says_what_is_wrong() {
 }
 
 #[test]
-fn the_trust_anchor_may_have_the_name_of_today() {
+fn trust_anchor_path_is_configurable() {
     let mut terminal = Terminal::sandbox(Preset::Single);
     terminal.play(&[
         "sudo cp /opt/cloudhsm/etc/customerCA.crt /opt/cloudhsm/etc/customerRootCA.crt",
-        "sudo /opt/cloudhsm/bin/configure-cli -a 10.0.2.9 --hsm-ca-cert /opt/cloudhsm/etc/customerRootCA.crt",
+        "sudo /opt/cloudhsm/bin/configure-cli -a 10.0.2.9 \
+         --hsm-ca-cert /opt/cloudhsm/etc/customerRootCA.crt",
         START,
     ]);
     assert_eq!(terminal.prompt(), PROMPT, "{}", terminal.screen);
 }
 
-#[test]
-fn a_single_command_logs_in_with_its_environment() {
-    let tool = "/opt/cloudhsm/bin/cloudhsm-cli";
-    let create = &format!("{tool} {CREATE}");
-    let printed = |lines: &[&str]| {
-        let mut terminal = Terminal::sandbox(Preset::ThreeHsms);
-        terminal.play(&lines[..lines.len() - 1]);
-        terminal.screen.clear();
-        terminal.play(&lines[lines.len() - 1..]);
-        assert_eq!(terminal.scene().session.unwrap().program(), "shell");
-        let shown = terminal
-            .screen
-            .strip_suffix(&terminal.prompt())
-            .unwrap()
-            .split_once('\n')
-            .unwrap()
-            .1
-            .to_owned();
-        (
-            shown,
-            terminal
-                .lab
-                .world()
-                .cluster
-                .at(SECOND)
-                .unwrap()
-                .user(UserType::Cu, "alice")
-                .is_some(),
-        )
-    };
-    let refusal = |text: &str| {
-        (
-            format!("{{\n  \"error_code\": 1,\n  \"data\": \"{text}\"\n}}\n"),
-            false,
-        )
-    };
-    let (role, pin) = (
-        "export CLOUDHSM_ROLE=admin",
-        "export CLOUDHSM_PIN=admin:co12345",
-    );
-    assert!(printed(&[role, pin, create]).1);
-    assert_eq!(printed(&[create]), refusal("User is not logged in"));
-    assert_eq!(
-        printed(&[role, create]),
-        refusal("Environment variable CLOUDHSM_PIN is missing or invalid")
-    );
-    assert_eq!(
-        printed(&[pin, create]),
-        refusal("Environment variable CLOUDHSM_ROLE is missing or invalid")
-    );
-    let swapped = "export CLOUDHSM_PIN=co12345";
-    assert_eq!(
-        printed(&[role, swapped, create]),
-        refusal("Environment variable CLOUDHSM_PIN is missing or invalid")
-    );
-    let wrong = "export CLOUDHSM_PIN=admin:co54321";
-    assert_eq!(
-        printed(&[role, wrong, create]),
-        refusal("Incorrect authentication credentials.")
-    );
-    let info = printed(&[role, wrong, &format!("{tool} cluster hsm-info")]).0;
-    assert!(
-        info.contains("\"error_code\": 0"),
-        "it needs no login: {info}"
-    );
-    let sudo = &format!("sudo {create}");
-    assert_eq!(
-        printed(&[role, pin, sudo]),
-        refusal("User is not logged in"),
-        "sudo passes no variables on"
-    );
+/// Runs `setup` and then `command` in a fresh shell. Returns the command's output and whether the
+/// user `alice` exists afterward.
+fn run_single_command(setup: &[&str], command: &str) -> (String, bool) {
+    let mut terminal = Terminal::sandbox(Preset::ThreeHsms);
+    terminal.play(setup);
+    let output = output_of(&mut terminal, command);
+    assert_eq!(terminal.scene().session.unwrap().program(), "shell");
+
+    let hsm = terminal.lab.world().cluster.at(SECOND).unwrap();
+    (output, hsm.user(UserType::Cu, "alice").is_some())
 }
 
 #[test]
-fn blanks_around_the_sign_of_an_assignment_are_refused_as_bash_refuses_them() {
+fn single_command_mode_logs_in_with_environment_variables() {
+    let program = "/opt/cloudhsm/bin/cloudhsm-cli";
+    let create = &format!("{program} {CREATE}");
+    let role = "export CLOUDHSM_ROLE=admin";
+    let pin = "export CLOUDHSM_PIN=admin:co12345";
+    let pin_without_user = "export CLOUDHSM_PIN=co12345";
+    let wrong_pin = "export CLOUDHSM_PIN=admin:co54321";
+
+    let (_, created) = run_single_command(&[role, pin], create);
+    assert!(created);
+
+    for (setup, error) in [
+        (&[][..], "User is not logged in"),
+        (
+            &[role],
+            "Environment variable CLOUDHSM_PIN is missing or invalid",
+        ),
+        (
+            &[pin],
+            "Environment variable CLOUDHSM_ROLE is missing or invalid",
+        ),
+        (
+            &[role, pin_without_user],
+            "Environment variable CLOUDHSM_PIN is missing or invalid",
+        ),
+        (&[role, wrong_pin], "Incorrect authentication credentials."),
+    ] {
+        let (output, created) = run_single_command(setup, create);
+        assert_eq!(output, cli_error(error), "{setup:?}");
+        assert!(!created, "{setup:?}");
+    }
+
+    let (info, _) = run_single_command(&[role, wrong_pin], &format!("{program} cluster hsm-info"));
+    assert!(
+        info.contains("\"error_code\": 0"),
+        "hsm-info doesn't need a login: {info}"
+    );
+
+    // `sudo` doesn't pass the variables through.
+    let (output, created) = run_single_command(&[role, pin], &format!("sudo {create}"));
+    assert_eq!(output, cli_error("User is not logged in"));
+    assert!(!created);
+}
+
+#[test]
+fn export_rejects_spaces_around_the_equals_sign() {
     let mut terminal = Terminal::sandbox(Preset::Single);
     terminal.screen.clear();
     terminal.play(&["export CLOUDHSM_ROLE = admin"]);
@@ -358,7 +342,7 @@ fn blanks_around_the_sign_of_an_assignment_are_refused_as_bash_refuses_them() {
 }
 
 #[test]
-fn passwords_have_8_to_32_characters_and_two_equal_entries() {
+fn password_must_have_8_to_32_characters_and_be_confirmed() {
     for (first, second, outcome) in [
         (
             "sevench",
@@ -369,52 +353,54 @@ fn passwords_have_8_to_32_characters_and_two_equal_entries() {
         ("eight-ch", "eight-cH", Err("Passwords do not match")),
         ("", "", Err("Password must be between 8 and 32 characters")),
     ] {
-        let mut tool = Tool::new(Preset::Activation);
-        tool.terminal.play(&["cluster activate", first]);
-        let printed = tool.prints(second);
+        let mut cli = Cli::new(Preset::Activation);
+        cli.terminal.play(&["cluster activate", first]);
+        let printed = output_of(&mut cli.terminal, second);
         let text = outcome.unwrap_or_else(|text| text);
         assert_eq!(
             printed,
             format!(
                 "{{\n  \"error_code\": {},\n  \"data\": \"{text}\"\n}}\n",
-                outcome.is_err() as u8
+                u8::from(outcome.is_err())
             )
         );
-        assert_eq!(tool.terminal.state() == "ACTIVE", outcome.is_ok());
+        assert_eq!(cli.terminal.state() == "ACTIVE", outcome.is_ok());
     }
-    for (length, fits) in [(32, true), (33, false)] {
-        let mut tool = Tool::new(Preset::Activation);
-        let outcome = tool.answer(&format!(
+
+    for (length, is_valid) in [(32, true), (33, false)] {
+        let mut cli = Cli::new(Preset::Activation);
+        let outcome = cli.run(&format!(
             "cluster activate --password {}",
             "x".repeat(length)
         ));
-        assert_eq!(outcome.is_ok(), fits, "{length}");
+        assert_eq!(outcome.is_ok(), is_valid, "{length}");
     }
 }
 
 #[test]
-fn a_command_can_be_given_up_at_each_prompt() {
+fn command_can_be_canceled_at_each_prompt() {
     for key in ["^D", "^C"] {
-        for answers in [
+        for lines in [
             &["cluster activate"][..],
             &["cluster activate", "Kiyomizu7"],
         ] {
-            let mut tool = Tool::new(Preset::Activation);
-            tool.terminal.play(answers);
-            tool.terminal.play(&[key]);
-            let at_prompt = if key == "^D" { "cloudhsm-cli" } else { "shell" };
-            assert_eq!(tool.terminal.scene().session.unwrap().program(), at_prompt);
-            assert_eq!(tool.terminal.state(), "INITIALIZED");
+            let mut cli = Cli::new(Preset::Activation);
+            cli.terminal.play(lines);
+            cli.terminal.play(&[key]);
+            let program = if key == "^D" { "cloudhsm-cli" } else { "shell" };
+            assert_eq!(cli.terminal.scene().session.unwrap().program(), program);
+            assert_eq!(cli.terminal.state(), "INITIALIZED");
         }
     }
-    let mut tool = Tool::new(Preset::Activation);
-    tool.terminal.screen.clear();
-    tool.terminal.play(&["^D"]);
-    assert_eq!(tool.terminal.scene().session.unwrap().program(), "shell");
+
+    let mut cli = Cli::new(Preset::Activation);
+    cli.terminal.screen.clear();
+    cli.terminal.play(&["^D"]);
+    assert_eq!(cli.terminal.scene().session.unwrap().program(), "shell");
 }
 
 #[test]
-fn windows_has_the_tool_at_its_path() {
+fn activates_a_cluster_on_windows() {
     let mut terminal = Terminal::new(Start::sandbox(Preset::Activation, Flavour::Windows, 1));
     terminal.play(&[
         r"cd bin",

@@ -1,4 +1,5 @@
-//! Repairs of the client: `configure`, and copying a file to its path (`docs/reference/host.md` 5, 9 and 14.4).
+//! Tests repairing a client instance with `configure` and by copying files into place
+//! (`docs/reference/host.md` 5, 9 and 14.4).
 
 use hsm_dojo::{
     cloud::Fault,
@@ -6,31 +7,27 @@ use hsm_dojo::{
     lab::{Input, Start},
 };
 
-use crate::support::Terminal;
+use crate::{
+    support::Terminal,
+    tools::helpers::{output_of, set_fault},
+};
 
 const CONFIGURE: &str = "/opt/cloudhsm/bin/configure";
 const START: &str = "/opt/cloudhsm/bin/cloudhsm_mgmt_util /opt/cloudhsm/etc/cloudhsm_mgmt_util.cfg";
 
-/// Returns what a line prints in a terminal, without its echo and the next prompt.
-fn said(terminal: &mut Terminal, line: &str) -> String {
-    terminal.screen.clear();
-    terminal.play(&[line]);
-    let behind = terminal.screen.split_once('\n').unwrap().1;
-    behind.strip_suffix(&terminal.prompt()).unwrap().to_owned()
-}
-
 #[test]
-fn one_address_is_written_into_both_files() {
+fn option_a_writes_the_address_to_both_config_files() {
     let mut terminal = Terminal::sandbox(Preset::ThreeHsms);
     let expected = "Updating server config in /opt/cloudhsm/etc/cloudhsm_client.cfg\n\
                     Updating server config in /opt/cloudhsm/etc/cloudhsm_mgmt_util.cfg\n";
     assert_eq!(
-        said(&mut terminal, &format!("sudo {CONFIGURE} -a 10.0.3.11")),
+        output_of(&mut terminal, &format!("sudo {CONFIGURE} -a 10.0.3.11")),
         expected
     );
-    let client = said(&mut terminal, "cat /opt/cloudhsm/etc/cloudhsm_client.cfg");
+    let client = output_of(&mut terminal, "cat /opt/cloudhsm/etc/cloudhsm_client.cfg");
     assert!(client.contains("\"hostname\": \"10.0.3.11\""), "{client}");
     assert!(!terminal.lab.world().is_configured());
+
     terminal.play(&[START]);
     assert!(
         terminal
@@ -42,7 +39,7 @@ fn one_address_is_written_into_both_files() {
 }
 
 #[test]
-fn the_whole_cluster_is_listed_with_the_asked_hsm_first() {
+fn option_cmu_lists_every_hsm_with_the_given_one_first() {
     let mut terminal = Terminal::sandbox(Preset::ThreeHsms);
     terminal.play(&[&format!("sudo {CONFIGURE} -a 10.0.9.9"), START]);
     assert!(
@@ -52,9 +49,10 @@ fn the_whole_cluster_is_listed_with_the_asked_hsm_first() {
         "{}",
         terminal.screen
     );
+
     let expected = "Updating server config in /opt/cloudhsm/etc/cloudhsm_mgmt_util.cfg\n";
     assert_eq!(
-        said(&mut terminal, &format!("sudo {CONFIGURE} --cmu 10.0.3.11")),
+        output_of(&mut terminal, &format!("sudo {CONFIGURE} --cmu 10.0.3.11")),
         expected
     );
     assert!(terminal.lab.world().is_configured());
@@ -65,14 +63,15 @@ fn the_whole_cluster_is_listed_with_the_asked_hsm_first() {
 }
 
 #[test]
-fn the_list_of_the_daemon_is_used_if_it_exists() {
+fn option_m_reads_the_daemon_cluster_info() {
     let mut terminal = Terminal::sandbox(Preset::ThreeHsms);
     let path = "/opt/cloudhsm/daemon/1/cluster.info";
     let line = format!("sudo {CONFIGURE} -m");
     assert_eq!(
-        said(&mut terminal, &line),
+        output_of(&mut terminal, &line),
         format!("Unable to read '{path}'\n")
     );
+
     let text = Some("10.0.2.9\n10.0.1.12\n".to_owned());
     terminal.apply(Input::PutFile {
         machine: MachineId::Instance,
@@ -80,32 +79,35 @@ fn the_list_of_the_daemon_is_used_if_it_exists() {
         text,
     });
     let expected = "Updating '/opt/cloudhsm/etc/cloudhsm_mgmt_util.cfg' from cluster state\n";
-    assert_eq!(said(&mut terminal, &line), expected);
+    assert_eq!(output_of(&mut terminal, &line), expected);
     assert_eq!(
         terminal.lab.world().instance.configured_hosts(),
         ["10.0.2.9", "10.0.1.12"]
     );
-    assert_eq!(said(&mut terminal, &format!("{line} -i 1")), expected);
+
+    assert_eq!(output_of(&mut terminal, &format!("{line} -i 1")), expected);
     let missing = "Unable to read '/opt/cloudhsm/daemon/2/cluster.info'\n";
-    assert_eq!(said(&mut terminal, &format!("{line} -i 2")), missing);
-    for wrong in ["-i", "-i x", "-i ../1", "-i 1 1"] {
+    assert_eq!(output_of(&mut terminal, &format!("{line} -i 2")), missing);
+    for bad_args in ["-i", "-i x", "-i ../1", "-i 1 1"] {
         assert!(
-            said(&mut terminal, &format!("{line} {wrong}")).starts_with("configure -h | --help\n"),
-            "{wrong}"
+            output_of(&mut terminal, &format!("{line} {bad_args}"))
+                .starts_with("configure -h | --help\n"),
+            "{bad_args}"
         );
     }
 }
 
 #[test]
-fn refused_arguments_of_configure_change_nothing() {
-    let syntax = "configure -h | --help\n          -a <ENI IP address>\n          -m [-i <daemon_id>]\n          \
-                  --ssl --pkey <private key file> --cert <certificate file>\n          --cmu <ENI IP address>\n";
-    for (line, answer, status) in [
-        ("sudo configure", syntax, "1"),
-        ("configure -h", syntax, "0"),
-        ("configure --help", syntax, "0"),
-        ("sudo configure -x", syntax, "1"),
-        ("sudo configure -a 10.0.2.9 10.0.3.11", syntax, "1"),
+fn rejected_arguments_leave_the_config_unchanged() {
+    let usage = "configure -h | --help\n          -a <ENI IP address>\n          -m [-i \
+                 <daemon_id>]\n          --ssl --pkey <private key file> \
+                 --cert <certificate file>\n          --cmu <ENI IP address>\n";
+    for (line, output, status) in [
+        ("sudo configure", usage, "1"),
+        ("configure -h", usage, "0"),
+        ("configure --help", usage, "0"),
+        ("sudo configure -x", usage, "1"),
+        ("sudo configure -a 10.0.2.9 10.0.3.11", usage, "1"),
         (
             "sudo configure -a",
             "configure: error: argument -a: expected one argument\n",
@@ -139,15 +141,16 @@ fn refused_arguments_of_configure_change_nothing() {
     ] {
         let mut terminal = Terminal::sandbox(Preset::ThreeHsms);
         assert_eq!(
-            said(&mut terminal, &line.replace("configure", CONFIGURE)),
-            answer,
+            output_of(&mut terminal, &line.replace("configure", CONFIGURE)),
+            output,
             "{line}"
         );
         assert!(terminal.lab.world().is_configured(), "{line}");
-        // The shell has no `echo`, so the status is shown by the error about a missing program.
-        let shown = said(&mut terminal, "./$?");
+
+        // Read the exit status from the shell's error about a nonexistent program.
+        let error = output_of(&mut terminal, "./$?");
         assert_eq!(
-            shown,
+            error,
             format!("-bash: ./{status}: No such file or directory\n"),
             "{line}"
         );
@@ -155,16 +158,12 @@ fn refused_arguments_of_configure_change_nothing() {
 }
 
 #[test]
-fn an_hsm_that_does_not_answer_cannot_list_its_cluster() {
+fn option_cmu_times_out_on_an_unreachable_hsm() {
     let mut terminal = Terminal::sandbox(Preset::ThreeHsms);
-    let change = hsm_dojo::lab::NodeChange::Faults(vec![Fault::Unreachable]);
-    terminal.apply(Input::Fault {
-        address: "10.0.3.11".to_owned(),
-        change,
-    });
+    set_fault(&mut terminal, "10.0.3.11", Fault::Unreachable);
     let before = terminal.lab.world().clock;
-    let answer = said(&mut terminal, &format!("sudo {CONFIGURE} --cmu 10.0.3.11"));
-    assert_eq!(answer, "Unable to connect to 10.0.3.11\n");
+    let output = output_of(&mut terminal, &format!("sudo {CONFIGURE} --cmu 10.0.3.11"));
+    assert_eq!(output, "Unable to connect to 10.0.3.11\n");
     assert_eq!(terminal.lab.world().clock, before.plus_micros(3_000_000));
 }
 
@@ -184,7 +183,8 @@ fn cp_restores_the_issuing_certificate_and_ends_limited_mode() {
             .screen
             .ends_with("E2E Session failed: E2E setup failed\nEnabling E2E failed\naws-cloudhsm>")
     );
-    // A second terminal, as in `docs/reference/host.md` 11.2.
+
+    // Restore the certificate from a second terminal, as in `docs/reference/host.md` 11.2.
     let second = terminal.lab.open_shell();
     let at = terminal.lab.world().clock;
     terminal.lab.apply(
@@ -193,25 +193,26 @@ fn cp_restores_the_issuing_certificate_and_ends_limited_mode() {
         Input::Line("sudo cp customerCA.crt /opt/cloudhsm/etc/".to_owned()),
     );
     assert_eq!(
-        said(&mut terminal, "enable_e2e"),
+        output_of(&mut terminal, "enable_e2e"),
         "E2E enabled on server 0(10.0.2.9)\n"
     );
     assert_eq!(
-        said(&mut terminal, "loginHSM CO admin co12345"),
+        output_of(&mut terminal, "loginHSM CO admin co12345"),
         "\nloginHSM success on server 0(10.0.2.9)\n"
     );
 }
 
 #[test]
-fn cp_prints_what_the_real_cp_prints() {
-    for (line, answer) in [
+fn cp_output_matches_the_real_cp() {
+    for (line, output) in [
         (
             "cp",
             "cp: missing file operand\nTry 'cp --help' for more information.\n",
         ),
         (
             "cp x",
-            "cp: missing destination file operand after ‘x’\nTry 'cp --help' for more information.\n",
+            "cp: missing destination file operand after ‘x’\n\
+             Try 'cp --help' for more information.\n",
         ),
         ("cp x y", "cp: cannot stat ‘x’: No such file or directory\n"),
         (
@@ -239,22 +240,23 @@ fn cp_prints_what_the_real_cp_prints() {
         ("sudo cp /opt/cloudhsm/etc/client.crt /x.crt", ""),
     ] {
         let mut terminal = Terminal::sandbox(Preset::Activation);
-        assert_eq!(said(&mut terminal, line), answer, "{line}");
+        assert_eq!(output_of(&mut terminal, line), output, "{line}");
     }
+
     let mut terminal = Terminal::sandbox(Preset::Activation);
     terminal.play(&["cp /opt/cloudhsm/etc/client.crt x.crt"]);
-    let copied = said(&mut terminal, "cat x.crt");
+    let copied = output_of(&mut terminal, "cat x.crt");
     assert_eq!(
-        said(&mut terminal, "cat /opt/cloudhsm/etc/client.crt"),
+        output_of(&mut terminal, "cat /opt/cloudhsm/etc/client.crt"),
         copied
     );
 }
 
 #[test]
-fn windows_has_copy_and_configure_too() {
+fn copy_and_configure_work_on_windows() {
     let mut terminal = Terminal::new(Start::sandbox(Preset::ThreeHsms, Flavour::Windows, 1));
     let ca = r"C:\ProgramData\Amazon\CloudHSM\customerCA.crt";
-    for (line, answer) in [
+    for (line, output) in [
         (
             format!("copy {ca} C:\\Users\\Administrator"),
             "        1 file(s) copied.\n\n",
@@ -273,20 +275,23 @@ fn windows_has_copy_and_configure_too() {
         ),
         (
             "configure.exe -a 10.0.1.12".to_owned(),
-            "Updating server config in C:\\ProgramData\\Amazon\\CloudHSM\\data\\cloudhsm_client.cfg\n\
-             Updating server config in C:\\ProgramData\\Amazon\\CloudHSM\\data\\cloudhsm_mgmt_util.cfg\n\n",
+            "Updating server config in \
+             C:\\ProgramData\\Amazon\\CloudHSM\\data\\cloudhsm_client.cfg\n\
+             Updating server config in \
+             C:\\ProgramData\\Amazon\\CloudHSM\\data\\cloudhsm_mgmt_util.cfg\n\n",
         ),
     ] {
-        assert_eq!(said(&mut terminal, &line), answer, "{line}");
+        assert_eq!(output_of(&mut terminal, &line), output, "{line}");
     }
     assert_eq!(
         terminal.lab.world().instance.configured_hosts(),
         ["10.0.1.12"]
     );
+
     terminal.play(&[r#""C:\Program Files\Amazon\CloudHSM\bin\configure.exe" -a 10.0.2.9"#]);
     assert_eq!(
         terminal.lab.world().instance.configured_hosts(),
         ["10.0.2.9"],
-        "as pages of 2023 have it"
+        "the path from the 2023 documentation works too"
     );
 }

@@ -1,5 +1,7 @@
-//! Every refusal: what the utility prints, the id that it reports, and the record in the audit log of the first HSM.
-//! The rows are those of `docs/reference/errors.md` 4, and of 1 and 2, for the commands that are implemented.
+//! Tests each CMU error: the message that's printed, the reason ID that's reported to lessons, and
+//! the audit records that are written.
+//!
+//! The cases come from `docs/reference/errors.md` 1, 2 and 4, for the commands that are simulated.
 
 use std::fs;
 
@@ -10,17 +12,20 @@ use hsm_dojo::{
     hsm_text::RawRecord,
 };
 
-use crate::support::{
-    Utility,
-    world_builder::{Account, WorldBuilder},
+use crate::{
+    support::{
+        Utility,
+        world_builder::{Account, WorldBuilder},
+    },
+    tools::helpers::enter_lines,
 };
 
-/// Two HSMs with an officer and two users. The first HSM has one more user.
-fn two() -> World {
-    builder_of_two().world()
+/// Two HSMs with one officer and two crypto users. Only the first also has the officer `carol`.
+fn two_hsms() -> World {
+    two_hsms_builder().world()
 }
 
-fn builder_of_two() -> WorldBuilder {
+fn two_hsms_builder() -> WorldBuilder {
     let second = vec![
         Account::new("CO", "admin", "co12345"),
         Account::app_user(),
@@ -36,9 +41,8 @@ fn builder_of_two() -> WorldBuilder {
 }
 
 /// Two HSMs with two officers each.
-fn officers() -> World {
-    let users = ["admin", "carol"].map(|name| Account::new("CO", name, "co12345"));
-    let [admin, carol] = users;
+fn two_officers() -> World {
+    let [admin, carol] = ["admin", "carol"].map(|name| Account::new("CO", name, "co12345"));
     let users = vec![
         admin,
         Account::app_user(),
@@ -53,48 +57,45 @@ fn officers() -> World {
 }
 
 fn without_certificate() -> World {
-    builder_of_two()
+    two_hsms_builder()
         .without_file("/opt/cloudhsm/etc/customerCA.crt")
         .world()
 }
 
-fn full() -> World {
+/// One HSM that already has the maximum number of users.
+fn full_hsm() -> World {
     WorldBuilder::at(Preset::Big, Flavour::Linux, &["10.0.1.10"]).world()
 }
 
 const LOGIN: &str = "loginHSM CO admin co12345";
 
-/// One refusal.
+/// A command that CMU should reject, and how.
 struct Row {
+    /// The reason ID that CMU reports to lessons.
     id: &'static str,
     world: fn() -> World,
-    /// Lines that are typed before.
-    before: &'static [&'static str],
-    /// The refused line, with the answers to its questions.
-    typed: &'static [&'static str],
-    /// A line that must be printed.
-    says: &'static str,
-    /// The record of the first HSM: opcode, response, name and type.
+    /// Lines to type first. Their output isn't checked.
+    setup: &'static [&'static str],
+    /// The rejected command, followed by the answers to its prompts.
+    input: &'static [&'static str],
+    /// A line that must appear in the output.
+    message: &'static str,
+    /// The records added to the first HSM's audit log, in the form that [`audit_fields`] returns.
     records: &'static [[&'static str; 4]],
 }
 
-const fn row(
-    id: &'static str,
-    before: &'static [&'static str],
-    typed: &'static [&'static str],
-    says: &'static str,
-    records: &'static [[&'static str; 4]],
-) -> Row {
-    Row {
-        id,
-        world: two,
-        before,
-        typed,
-        says,
-        records,
-    }
+impl Row {
+    const DEFAULT: Self = Self {
+        id: "",
+        world: two_hsms,
+        setup: &[],
+        input: &[],
+        message: "",
+        records: &[],
+    };
 }
 
+// User types and responses, as they appear in audit records.
 const CU: &str = "CN_CRYPTO_USER (1)";
 const CO: &str = "CN_CRYPTO_OFFICER (2)";
 const NO_LOGIN: &str = "208:HSM Error: No user is logged in to do this operation";
@@ -103,87 +104,541 @@ const NOT_PERMITTED: &str =
 const BUSY: &str = "210:HSM Error: Deletion or Changing password of a logged in User is denied";
 const INVALID: &str = "211:HSM Error: Invalid input data/params";
 const EXISTS: &str = "212:HSM Error: This user is already created";
-const FULL: &str = "213:HSM Error: Maximum number of users reached";
-const MISSING: &str = "206:HSM Error: This user doesn't exist";
-const FAILURE: &str = "163:HSM Error: RET_USER_LOGIN_FAILURE";
-const NO_QUORUM: &str = "227:HSM Error: Quorum is not enabled for this service";
+const MAX_USERS: &str = "213:HSM Error: Maximum number of users reached";
+const NO_SUCH_USER: &str = "206:HSM Error: This user doesn't exist";
+const LOGIN_FAILURE: &str = "163:HSM Error: RET_USER_LOGIN_FAILURE";
+const QUORUM_DISABLED: &str = "227:HSM Error: Quorum is not enabled for this service";
 const NO_TOKEN: &str = "229:HSM Error: Token does not exist";
-const QUORUM: &str = "214:RET_MXN_AUTH_FAILED";
-const DONE: &str = "0:HSM Return: SUCCESS";
-const X32: &str = "xxxxxxxxxxxxxxxxxxxxxxxxxxxxxxxx";
+const QUORUM_FAILED: &str = "214:RET_MXN_AUTH_FAILED";
+const SUCCESS: &str = "0:HSM Return: SUCCESS";
 
-#[rustfmt::skip]
+/// A user name that's one character too long. The audit log records the first 31 characters.
+const LONG_NAME: &str = "xxxxxxxxxxxxxxxxxxxxxxxxxxxxxxxx";
+
 const ROWS: &[Row] = &[
-    row("unknown-command", &[], &["frobnicate now"], "Invalid command: frobnicate", &[]),
-    row("ambiguous-command", &[], &["list"], "Ambiguous command: list", &[]),
-    row("usage", &[], &["deleteUser CU"], "Usage: deleteUser <user-type> <user-name>", &[]),
-    row("bad-server-number", &[], &["server 2"], "Invalid server id: 2", &[]),
-    row("bad-server-number", &[], &["info server 02x"], "Invalid server id: 02x", &[]),
-    row("bad-server-number", &["server 0", LOGIN], &["syncUser 3 0"], "Invalid server id: 0", &[]),
-    row("server-mode-only", &[LOGIN], &["syncUser 3 1"], "syncUser is available in server mode only", &[]),
-    row("server-mode-only", &[], &["getCert PO.crt 4"], "getCert is available in server mode only", &[]),
-    Row { world: without_certificate, ..row("limited-mode", &[], &[LOGIN], "loginHSM failed: E2E is not enabled on server 0(10.0.2.9)", &[]) },
-    Row { world: without_certificate, ..row("limited-mode", &[], &["createUser CU dave password1"], "createUser failed: E2E is not enabled on server 0(10.0.2.9)", &[]) },
-    row("not-logged-in", &[], &["logoutHSM"], "logoutHSM failed: HSM Error: No user is logged in to do this operation", &[]),
-    row("not-logged-in", &[], &["createUser CU dave password1", "y", "A"], "createUser failed: HSM Error: No user is logged in to do this operation", &[["CN_CREATE_USER (0x3)", NO_LOGIN, "dave", CU]]),
-    row("not-logged-in", &[], &["createUser CO dave password1", "y", "A"], "createUser failed: HSM Error: No user is logged in to do this operation", &[["CN_CREATE_CO (0x4)", NO_LOGIN, "dave", CO]]),
-    row("not-logged-in", &[], &["createUser XX dave password1", "y", "A"], "createUser failed: HSM Error: No user is logged in to do this operation", &[]),
-    row("not-logged-in", &[], &["deleteUser CU bob", "B"], "deleteUser failed: HSM Error: No user is logged in to do this operation", &[["CN_DELETE_USER (0xa1)", NO_LOGIN, "bob", CU]]),
-    row("not-logged-in", &[], &["changePswd CU bob password2", "y", "A"], "changePswd failed: HSM Error: No user is logged in to do this operation", &[["CN_CHANGE_PSWD (0x9)", NO_LOGIN, "bob", CU]]),
-    row("not-logged-in", &["server 0"], &["syncUser 3 1"], "syncUser failed: HSM Error: No user is logged in to do this operation", &[]),
-    row("not-permitted", &["loginHSM CU bob password1"], &["createUser CU dave password1", "y", "A"], "createUser failed: HSM Error: The current logged in user is not authorized to do this operation", &[["CN_CREATE_USER (0x3)", NOT_PERMITTED, "dave", CU]]),
-    row("not-permitted", &["loginHSM CU bob password1"], &["changePswd CU eve password2", "y", "A"], "changePswd failed: HSM Error: The current logged in user is not authorized to do this operation", &[["CN_CHANGE_PSWD (0x9)", NOT_PERMITTED, "eve", CU]]),
-    row("not-permitted", &["loginHSM CU bob password1"], &["deleteUser CU eve", "B"], "deleteUser failed: HSM Error: The current logged in user is not authorized to do this operation", &[["CN_DELETE_USER (0xa1)", NOT_PERMITTED, "eve", CU]]),
-    row("not-permitted", &["loginHSM CU bob password1", "server 0"], &["syncUser 3 1"], "syncUser failed: HSM Error: The current logged in user is not authorized to do this operation", &[]),
-    row("not-permitted", &[LOGIN], &["deleteUser AU app_user", "B"], "deleteUser failed: HSM Error: The current logged in user is not authorized to do this operation", &[["CN_DELETE_USER (0xa1)", NOT_PERMITTED, "app_user", "CN_APPLIANCE_USER (5)"]]),
-    row("login-failure", &[], &["loginHSM CO admin wrongpass"], "loginHSM failed: HSM Error: RET_USER_LOGIN_FAILURE", &[["CN_LOGIN (0xd)", FAILURE, "admin", CO]]),
-    row("login-failure", &["loginHSM CU bob x", "loginHSM CU bob x", "loginHSM CU bob x", "loginHSM CU bob x", "loginHSM CU bob x", "loginHSM CU bob x"], &["loginHSM CU bob password1"], "loginHSM failed: HSM Error: RET_USER_LOGIN_FAILURE", &[["CN_LOGIN (0xd)", FAILURE, "bob", CU]]),
-    row("bad-user-type", &[], &["loginHSM co admin co12345"], "loginHSM failed: invalid user type", &[]),
-    row("bad-user-type", &[LOGIN], &["createUser PRECO dave password1", "y", "A"], "createUser failed: invalid user type", &[]),
-    row("bad-user-type", &[LOGIN], &["changePswd AU app_user password1", "y", "A"], "changePswd failed: invalid user type", &[]),
-    row("bad-user-type", &[LOGIN], &["deleteUser cu bob", "B"], "deleteUser failed: invalid user type", &[]),
-    row("bad-password-length", &[LOGIN], &["createUser CU dave short1", "y", "A"], "createUser failed: min pswd len 7 and max pswd len 32", &[["CN_CREATE_USER (0x3)", INVALID, "dave", CU]]),
-    row("bad-password-length", &[LOGIN], &["changePswd CU bob short1", "y", "A"], "changePswd failed: min pswd len 7 and max pswd len 32", &[["CN_CHANGE_PSWD (0x9)", INVALID, "bob", CU]]),
-    row("bad-user-name", &[LOGIN], &["createUser CU a-b password1", "y", "A"], "createUser failed: HSM Error: Invalid input data/params", &[["CN_CREATE_USER (0x3)", INVALID, "a-b", CU]]),
-    row("bad-user-name", &[LOGIN], &["createUser CU xxxxxxxxxxxxxxxxxxxxxxxxxxxxxxxx password1", "y", "A"], "createUser failed: HSM Error: Invalid input data/params", &[["CN_CREATE_USER (0x3)", INVALID, X32.split_at(31).0, CU]]),
-    row("user-missing", &[], &["loginHSM CU nobody password1"], "loginHSM failed: HSM Error: This user doesn't exist", &[["CN_LOGIN (0xd)", MISSING, "nobody", CU]]),
-    row("user-missing", &[LOGIN], &["changePswd CU nobody password1", "y", "A"], "changePswd failed: HSM Error: This user doesn't exist", &[["CN_CHANGE_PSWD (0x9)", MISSING, "nobody", CU]]),
-    row("user-missing", &[LOGIN], &["deleteUser CU nobody", "B"], "deleteUser failed: HSM Error: This user doesn't exist", &[["CN_DELETE_USER (0xa1)", MISSING, "nobody", CU]]),
-    row("user-missing", &[LOGIN, "server 0"], &["syncUser 9 1"], "syncUser failed: HSM Error: This user doesn't exist", &[["CN_EXTRACT_MASKED_OBJECT_USER (0xf0)", MISSING, "", ""]]),
-    row("user-exists", &[LOGIN], &["createUser CU bob password1", "y", "A"], "createUser failed: HSM Error: This user is already created", &[["CN_CREATE_USER (0x3)", EXISTS, "bob", CU]]),
-    Row { world: full, ..row("max-users", &[LOGIN], &["createUser CU dave password1", "y", "A"], "createUser failed: HSM Error: Maximum number of users reached", &[["CN_CREATE_USER (0x3)", FULL, "dave", CU]]) },
-    row("user-busy", &[LOGIN], &["deleteUser CO admin", "B"], "deleteUser failed: HSM Error: Deletion or Changing password of a logged in User is denied", &[["CN_DELETE_USER (0xa1)", BUSY, "admin", CO]]),
-    row("hpswd-mismatch", &[LOGIN], &["createUser CU dave -hpswd", "password1", "password2"], "Passwords do not match", &[]),
-    row("hpswd-mismatch", &[LOGIN], &["changePswd CU bob -hpswd", "password1", "password2"], "Passwords do not match", &[]),
-    row("user-exists-on-destination", &[LOGIN, "server 1"], &["syncUser 3 0"], "user already created, unable to insert object", &[["CN_INSERT_MASKED_OBJECT_USER (0xf1)", EXISTS, "bob", CU]]),
-    row("user-exists-on-destination", &[LOGIN, "server 0"], &["syncUser 3 1"], "syncUser failed", &[["CN_EXTRACT_MASKED_OBJECT_USER (0xf0)", DONE, "bob", CU]]),
-    row("file-read", &[LOGIN], &["registerQuorumPubKey CO admin /no /no /no"], "Failed to open /no", &[]),
-    row("file-read", &[LOGIN], &["approveToken /no"], "Failed to open /no", &[]),
-    row("token-file-too-long", &[LOGIN], &["registerQuorumPubKey CO admin /opt/cloudhsm/etc/customerCA.crt /opt/cloudhsm/etc/customerCA.crt /opt/cloudhsm/etc/customerCA.crt"], "registerQuorumPubKey failed: token exceeds 245 bytes", &[]),
-    row("bad-public-key", &[LOGIN], &["registerQuorumPubKey CO admin /etc/security/limits.d/cloudhsm.conf /etc/security/limits.d/cloudhsm.conf /opt/cloudhsm/etc/customerCA.crt", "y"], "registerQuorumPubKey failed: HSM Error: Invalid public key", &[]),
-    row("not-permitted", &[LOGIN], &["registerQuorumPubKey CO carol /etc/security/limits.d/cloudhsm.conf /etc/security/limits.d/cloudhsm.conf /opt/cloudhsm/etc/customerCA.crt", "y"], "registerQuorumPubKey failed: HSM Error: The current logged in user is not authorized to do this operation", &[]),
-    row("approval-file", &[LOGIN], &["approveToken /opt/cloudhsm/etc/customerCA.crt"], "approveToken failed: invalid approval file", &[]),
-    row("bad-service", &[LOGIN], &["getMValue 5"], "getMValue failed: HSM Error: Invalid service", &[]),
-    row("bad-service", &[LOGIN], &["setMValue 2 2", "y"], "setMValue failed: HSM Error: Invalid service", &[]),
-    row("bad-m-value", &[LOGIN], &["setMValue 3 3", "y"], "setMValue failed: HSM Error: Invalid input data/params", &[["CN_SET_M_VALUE", INVALID, "", ""]]),
-    row("bad-m-value", &[LOGIN], &["setMValue 3 1", "y"], "setMValue failed: HSM Error: Invalid input data/params", &[["CN_SET_M_VALUE", INVALID, "", ""]]),
-    row("not-logged-in", &[], &["setMValue 3 2", "y"], "setMValue failed: HSM Error: No user is logged in to do this operation", &[]),
-    row("not-permitted", &["loginHSM CU bob password1"], &["getMValue 3"], "getMValue failed: HSM Error: The current logged in user is not authorized to do this operation", &[]),
-    row("not-permitted", &["loginHSM CU bob password1"], &["listTokens"], "listTokens failed: HSM Error: The current logged in user is not authorized to do this operation", &[]),
-    row("token-not-needed", &[LOGIN], &["getToken 3 admin token"], "getToken failed: HSM Error: Quorum is not enabled for this service", &[["CN_GET_TOKEN", NO_QUORUM, "", ""]]),
-    row("not-permitted", &[LOGIN], &["getToken 3 carol token"], "getToken failed: HSM Error: The current logged in user is not authorized to do this operation", &[]),
-    row("token-missing", &[LOGIN], &["delToken 7"], "delToken failed: HSM Error: Token does not exist", &[["CN_DELETE_TOKEN", NO_TOKEN, "", ""]]),
-    Row { world: officers, ..row("quorum-missing", &[LOGIN, "setMValue 3 2", "y"], &["createUser CU dave password1", "y", "A"], "createUser failed: RET_MXN_AUTH_FAILED", &[["CN_CREATE_USER (0x3)", QUORUM, "dave", CU]]) },
-    Row { world: officers, ..row("quorum-missing", &[LOGIN, "setMValue 3 2", "y"], &["deleteUser CU bob", "B"], "deleteUser failed: RET_MXN_AUTH_FAILED", &[["CN_DELETE_USER (0xa1)", QUORUM, "bob", CU]]) },
-    Row { world: officers, ..row("quorum-missing", &[LOGIN, "setMValue 3 2", "y"], &["changePswd CU bob password2", "y", "A"], "changePswd failed: RET_MXN_AUTH_FAILED", &[["CN_CHANGE_PSWD (0x9)", QUORUM, "bob", CU]]) },
-    Row { world: officers, ..row("quorum-missing", &[LOGIN, "setMValue 3 2", "y"], &["setMValue 3 2", "y"], "setMValue failed: RET_MXN_AUTH_FAILED", &[["CN_SET_M_VALUE", QUORUM, "", ""]]) },
-    row("2fa-not-co", &[LOGIN], &["createUser CU dave password1 -2fa data", "y", "A"], "createUser failed: HSM Error: Invalid input data/params", &[]),
-    row("2fa-not-co", &[LOGIN], &["changePswd CU bob password1 -2fa data", "y", "A"], "changePswd failed: HSM Error: Invalid input data/params", &[]),
-    row("file-write", &["server 0"], &["getCert /no/PO.crt 4"], "Failed to open /no/PO.crt", &[]),
+    Row {
+        id: "unknown-command",
+        input: &["frobnicate now"],
+        message: "Invalid command: frobnicate",
+        ..Row::DEFAULT
+    },
+    Row {
+        id: "ambiguous-command",
+        input: &["list"],
+        message: "Ambiguous command: list",
+        ..Row::DEFAULT
+    },
+    Row {
+        id: "usage",
+        input: &["deleteUser CU"],
+        message: "Usage: deleteUser <user-type> <user-name>",
+        ..Row::DEFAULT
+    },
+    Row {
+        id: "bad-server-number",
+        input: &["server 2"],
+        message: "Invalid server id: 2",
+        ..Row::DEFAULT
+    },
+    Row {
+        id: "bad-server-number",
+        input: &["info server 02x"],
+        message: "Invalid server id: 02x",
+        ..Row::DEFAULT
+    },
+    Row {
+        id: "bad-server-number",
+        setup: &["server 0", LOGIN],
+        input: &["syncUser 3 0"],
+        message: "Invalid server id: 0",
+        ..Row::DEFAULT
+    },
+    Row {
+        id: "server-mode-only",
+        setup: &[LOGIN],
+        input: &["syncUser 3 1"],
+        message: "syncUser is available in server mode only",
+        ..Row::DEFAULT
+    },
+    Row {
+        id: "server-mode-only",
+        input: &["getCert PO.crt 4"],
+        message: "getCert is available in server mode only",
+        ..Row::DEFAULT
+    },
+    Row {
+        id: "limited-mode",
+        world: without_certificate,
+        input: &[LOGIN],
+        message: "loginHSM failed: E2E is not enabled on server 0(10.0.2.9)",
+        ..Row::DEFAULT
+    },
+    Row {
+        id: "limited-mode",
+        world: without_certificate,
+        input: &["createUser CU dave password1"],
+        message: "createUser failed: E2E is not enabled on server 0(10.0.2.9)",
+        ..Row::DEFAULT
+    },
+    Row {
+        id: "not-logged-in",
+        input: &["logoutHSM"],
+        message: "logoutHSM failed: HSM Error: No user is logged in to do this operation",
+        ..Row::DEFAULT
+    },
+    Row {
+        id: "not-logged-in",
+        input: &["createUser CU dave password1", "y", "A"],
+        message: "createUser failed: HSM Error: No user is logged in to do this operation",
+        records: &[["CN_CREATE_USER (0x3)", NO_LOGIN, "dave", CU]],
+        ..Row::DEFAULT
+    },
+    Row {
+        id: "not-logged-in",
+        input: &["createUser CO dave password1", "y", "A"],
+        message: "createUser failed: HSM Error: No user is logged in to do this operation",
+        records: &[["CN_CREATE_CO (0x4)", NO_LOGIN, "dave", CO]],
+        ..Row::DEFAULT
+    },
+    Row {
+        id: "not-logged-in",
+        input: &["createUser XX dave password1", "y", "A"],
+        message: "createUser failed: HSM Error: No user is logged in to do this operation",
+        ..Row::DEFAULT
+    },
+    Row {
+        id: "not-logged-in",
+        input: &["deleteUser CU bob", "B"],
+        message: "deleteUser failed: HSM Error: No user is logged in to do this operation",
+        records: &[["CN_DELETE_USER (0xa1)", NO_LOGIN, "bob", CU]],
+        ..Row::DEFAULT
+    },
+    Row {
+        id: "not-logged-in",
+        input: &["changePswd CU bob password2", "y", "A"],
+        message: "changePswd failed: HSM Error: No user is logged in to do this operation",
+        records: &[["CN_CHANGE_PSWD (0x9)", NO_LOGIN, "bob", CU]],
+        ..Row::DEFAULT
+    },
+    Row {
+        id: "not-logged-in",
+        setup: &["server 0"],
+        input: &["syncUser 3 1"],
+        message: "syncUser failed: HSM Error: No user is logged in to do this operation",
+        ..Row::DEFAULT
+    },
+    Row {
+        id: "not-permitted",
+        setup: &["loginHSM CU bob password1"],
+        input: &["createUser CU dave password1", "y", "A"],
+        message: "createUser failed: HSM Error: The current logged in user is not authorized to do \
+                  this operation",
+        records: &[["CN_CREATE_USER (0x3)", NOT_PERMITTED, "dave", CU]],
+        ..Row::DEFAULT
+    },
+    Row {
+        id: "not-permitted",
+        setup: &["loginHSM CU bob password1"],
+        input: &["changePswd CU eve password2", "y", "A"],
+        message: "changePswd failed: HSM Error: The current logged in user is not authorized to do \
+                  this operation",
+        records: &[["CN_CHANGE_PSWD (0x9)", NOT_PERMITTED, "eve", CU]],
+        ..Row::DEFAULT
+    },
+    Row {
+        id: "not-permitted",
+        setup: &["loginHSM CU bob password1"],
+        input: &["deleteUser CU eve", "B"],
+        message: "deleteUser failed: HSM Error: The current logged in user is not authorized to do \
+                  this operation",
+        records: &[["CN_DELETE_USER (0xa1)", NOT_PERMITTED, "eve", CU]],
+        ..Row::DEFAULT
+    },
+    Row {
+        id: "not-permitted",
+        setup: &["loginHSM CU bob password1", "server 0"],
+        input: &["syncUser 3 1"],
+        message: "syncUser failed: HSM Error: The current logged in user is not authorized to do \
+                  this operation",
+        ..Row::DEFAULT
+    },
+    Row {
+        id: "not-permitted",
+        setup: &[LOGIN],
+        input: &["deleteUser AU app_user", "B"],
+        message: "deleteUser failed: HSM Error: The current logged in user is not authorized to do \
+                  this operation",
+        records: &[[
+            "CN_DELETE_USER (0xa1)",
+            NOT_PERMITTED,
+            "app_user",
+            "CN_APPLIANCE_USER (5)",
+        ]],
+        ..Row::DEFAULT
+    },
+    Row {
+        id: "login-failure",
+        input: &["loginHSM CO admin wrongpass"],
+        message: "loginHSM failed: HSM Error: RET_USER_LOGIN_FAILURE",
+        records: &[["CN_LOGIN (0xd)", LOGIN_FAILURE, "admin", CO]],
+        ..Row::DEFAULT
+    },
+    Row {
+        id: "login-failure",
+        setup: &[
+            "loginHSM CU bob x",
+            "loginHSM CU bob x",
+            "loginHSM CU bob x",
+            "loginHSM CU bob x",
+            "loginHSM CU bob x",
+            "loginHSM CU bob x",
+        ],
+        input: &["loginHSM CU bob password1"],
+        message: "loginHSM failed: HSM Error: RET_USER_LOGIN_FAILURE",
+        records: &[["CN_LOGIN (0xd)", LOGIN_FAILURE, "bob", CU]],
+        ..Row::DEFAULT
+    },
+    Row {
+        id: "bad-user-type",
+        input: &["loginHSM co admin co12345"],
+        message: "loginHSM failed: invalid user type",
+        ..Row::DEFAULT
+    },
+    Row {
+        id: "bad-user-type",
+        setup: &[LOGIN],
+        input: &["createUser PRECO dave password1", "y", "A"],
+        message: "createUser failed: invalid user type",
+        ..Row::DEFAULT
+    },
+    Row {
+        id: "bad-user-type",
+        setup: &[LOGIN],
+        input: &["changePswd AU app_user password1", "y", "A"],
+        message: "changePswd failed: invalid user type",
+        ..Row::DEFAULT
+    },
+    Row {
+        id: "bad-user-type",
+        setup: &[LOGIN],
+        input: &["deleteUser cu bob", "B"],
+        message: "deleteUser failed: invalid user type",
+        ..Row::DEFAULT
+    },
+    Row {
+        id: "bad-password-length",
+        setup: &[LOGIN],
+        input: &["createUser CU dave short1", "y", "A"],
+        message: "createUser failed: min pswd len 7 and max pswd len 32",
+        records: &[["CN_CREATE_USER (0x3)", INVALID, "dave", CU]],
+        ..Row::DEFAULT
+    },
+    Row {
+        id: "bad-password-length",
+        setup: &[LOGIN],
+        input: &["changePswd CU bob short1", "y", "A"],
+        message: "changePswd failed: min pswd len 7 and max pswd len 32",
+        records: &[["CN_CHANGE_PSWD (0x9)", INVALID, "bob", CU]],
+        ..Row::DEFAULT
+    },
+    Row {
+        id: "bad-user-name",
+        setup: &[LOGIN],
+        input: &["createUser CU a-b password1", "y", "A"],
+        message: "createUser failed: HSM Error: Invalid input data/params",
+        records: &[["CN_CREATE_USER (0x3)", INVALID, "a-b", CU]],
+        ..Row::DEFAULT
+    },
+    Row {
+        id: "bad-user-name",
+        setup: &[LOGIN],
+        input: &[
+            "createUser CU xxxxxxxxxxxxxxxxxxxxxxxxxxxxxxxx password1",
+            "y",
+            "A",
+        ],
+        message: "createUser failed: HSM Error: Invalid input data/params",
+        records: &[[
+            "CN_CREATE_USER (0x3)",
+            INVALID,
+            LONG_NAME.split_at(31).0,
+            CU,
+        ]],
+        ..Row::DEFAULT
+    },
+    Row {
+        id: "user-missing",
+        input: &["loginHSM CU nobody password1"],
+        message: "loginHSM failed: HSM Error: This user doesn't exist",
+        records: &[["CN_LOGIN (0xd)", NO_SUCH_USER, "nobody", CU]],
+        ..Row::DEFAULT
+    },
+    Row {
+        id: "user-missing",
+        setup: &[LOGIN],
+        input: &["changePswd CU nobody password1", "y", "A"],
+        message: "changePswd failed: HSM Error: This user doesn't exist",
+        records: &[["CN_CHANGE_PSWD (0x9)", NO_SUCH_USER, "nobody", CU]],
+        ..Row::DEFAULT
+    },
+    Row {
+        id: "user-missing",
+        setup: &[LOGIN],
+        input: &["deleteUser CU nobody", "B"],
+        message: "deleteUser failed: HSM Error: This user doesn't exist",
+        records: &[["CN_DELETE_USER (0xa1)", NO_SUCH_USER, "nobody", CU]],
+        ..Row::DEFAULT
+    },
+    Row {
+        id: "user-missing",
+        setup: &[LOGIN, "server 0"],
+        input: &["syncUser 9 1"],
+        message: "syncUser failed: HSM Error: This user doesn't exist",
+        records: &[["CN_EXTRACT_MASKED_OBJECT_USER (0xf0)", NO_SUCH_USER, "", ""]],
+        ..Row::DEFAULT
+    },
+    Row {
+        id: "user-exists",
+        setup: &[LOGIN],
+        input: &["createUser CU bob password1", "y", "A"],
+        message: "createUser failed: HSM Error: This user is already created",
+        records: &[["CN_CREATE_USER (0x3)", EXISTS, "bob", CU]],
+        ..Row::DEFAULT
+    },
+    Row {
+        id: "max-users",
+        world: full_hsm,
+        setup: &[LOGIN],
+        input: &["createUser CU dave password1", "y", "A"],
+        message: "createUser failed: HSM Error: Maximum number of users reached",
+        records: &[["CN_CREATE_USER (0x3)", MAX_USERS, "dave", CU]],
+    },
+    Row {
+        id: "user-busy",
+        setup: &[LOGIN],
+        input: &["deleteUser CO admin", "B"],
+        message: "deleteUser failed: HSM Error: Deletion or Changing password of a logged in User \
+                  is denied",
+        records: &[["CN_DELETE_USER (0xa1)", BUSY, "admin", CO]],
+        ..Row::DEFAULT
+    },
+    Row {
+        id: "hpswd-mismatch",
+        setup: &[LOGIN],
+        input: &["createUser CU dave -hpswd", "password1", "password2"],
+        message: "Passwords do not match",
+        ..Row::DEFAULT
+    },
+    Row {
+        id: "hpswd-mismatch",
+        setup: &[LOGIN],
+        input: &["changePswd CU bob -hpswd", "password1", "password2"],
+        message: "Passwords do not match",
+        ..Row::DEFAULT
+    },
+    Row {
+        id: "user-exists-on-destination",
+        setup: &[LOGIN, "server 1"],
+        input: &["syncUser 3 0"],
+        message: "user already created, unable to insert object",
+        records: &[["CN_INSERT_MASKED_OBJECT_USER (0xf1)", EXISTS, "bob", CU]],
+        ..Row::DEFAULT
+    },
+    Row {
+        id: "user-exists-on-destination",
+        setup: &[LOGIN, "server 0"],
+        input: &["syncUser 3 1"],
+        message: "syncUser failed",
+        records: &[["CN_EXTRACT_MASKED_OBJECT_USER (0xf0)", SUCCESS, "bob", CU]],
+        ..Row::DEFAULT
+    },
+    Row {
+        id: "file-read",
+        setup: &[LOGIN],
+        input: &["registerQuorumPubKey CO admin /no /no /no"],
+        message: "Failed to open /no",
+        ..Row::DEFAULT
+    },
+    Row {
+        id: "file-read",
+        setup: &[LOGIN],
+        input: &["approveToken /no"],
+        message: "Failed to open /no",
+        ..Row::DEFAULT
+    },
+    Row {
+        id: "token-file-too-long",
+        setup: &[LOGIN],
+        input: &[
+            "registerQuorumPubKey CO admin /opt/cloudhsm/etc/customerCA.crt \
+             /opt/cloudhsm/etc/customerCA.crt /opt/cloudhsm/etc/customerCA.crt",
+        ],
+        message: "registerQuorumPubKey failed: token exceeds 245 bytes",
+        ..Row::DEFAULT
+    },
+    Row {
+        id: "bad-public-key",
+        setup: &[LOGIN],
+        input: &[
+            "registerQuorumPubKey CO admin /etc/security/limits.d/cloudhsm.conf \
+             /etc/security/limits.d/cloudhsm.conf /opt/cloudhsm/etc/customerCA.crt",
+            "y",
+        ],
+        message: "registerQuorumPubKey failed: HSM Error: Invalid public key",
+        ..Row::DEFAULT
+    },
+    Row {
+        id: "not-permitted",
+        setup: &[LOGIN],
+        input: &[
+            "registerQuorumPubKey CO carol /etc/security/limits.d/cloudhsm.conf \
+             /etc/security/limits.d/cloudhsm.conf /opt/cloudhsm/etc/customerCA.crt",
+            "y",
+        ],
+        message: "registerQuorumPubKey failed: HSM Error: The current logged in user is not \
+                  authorized to do this operation",
+        ..Row::DEFAULT
+    },
+    Row {
+        id: "approval-file",
+        setup: &[LOGIN],
+        input: &["approveToken /opt/cloudhsm/etc/customerCA.crt"],
+        message: "approveToken failed: invalid approval file",
+        ..Row::DEFAULT
+    },
+    Row {
+        id: "bad-service",
+        setup: &[LOGIN],
+        input: &["getMValue 5"],
+        message: "getMValue failed: HSM Error: Invalid service",
+        ..Row::DEFAULT
+    },
+    Row {
+        id: "bad-service",
+        setup: &[LOGIN],
+        input: &["setMValue 2 2", "y"],
+        message: "setMValue failed: HSM Error: Invalid service",
+        ..Row::DEFAULT
+    },
+    Row {
+        id: "bad-m-value",
+        setup: &[LOGIN],
+        input: &["setMValue 3 3", "y"],
+        message: "setMValue failed: HSM Error: Invalid input data/params",
+        records: &[["CN_SET_M_VALUE", INVALID, "", ""]],
+        ..Row::DEFAULT
+    },
+    Row {
+        id: "bad-m-value",
+        setup: &[LOGIN],
+        input: &["setMValue 3 1", "y"],
+        message: "setMValue failed: HSM Error: Invalid input data/params",
+        records: &[["CN_SET_M_VALUE", INVALID, "", ""]],
+        ..Row::DEFAULT
+    },
+    Row {
+        id: "not-logged-in",
+        input: &["setMValue 3 2", "y"],
+        message: "setMValue failed: HSM Error: No user is logged in to do this operation",
+        ..Row::DEFAULT
+    },
+    Row {
+        id: "not-permitted",
+        setup: &["loginHSM CU bob password1"],
+        input: &["getMValue 3"],
+        message: "getMValue failed: HSM Error: The current logged in user is not authorized to do \
+                  this operation",
+        ..Row::DEFAULT
+    },
+    Row {
+        id: "not-permitted",
+        setup: &["loginHSM CU bob password1"],
+        input: &["listTokens"],
+        message: "listTokens failed: HSM Error: The current logged in user is not authorized to do \
+                  this operation",
+        ..Row::DEFAULT
+    },
+    Row {
+        id: "token-not-needed",
+        setup: &[LOGIN],
+        input: &["getToken 3 admin token"],
+        message: "getToken failed: HSM Error: Quorum is not enabled for this service",
+        records: &[["CN_GET_TOKEN", QUORUM_DISABLED, "", ""]],
+        ..Row::DEFAULT
+    },
+    Row {
+        id: "not-permitted",
+        setup: &[LOGIN],
+        input: &["getToken 3 carol token"],
+        message: "getToken failed: HSM Error: The current logged in user is not authorized to do \
+                  this operation",
+        ..Row::DEFAULT
+    },
+    Row {
+        id: "token-missing",
+        setup: &[LOGIN],
+        input: &["delToken 7"],
+        message: "delToken failed: HSM Error: Token does not exist",
+        records: &[["CN_DELETE_TOKEN", NO_TOKEN, "", ""]],
+        ..Row::DEFAULT
+    },
+    Row {
+        id: "quorum-missing",
+        world: two_officers,
+        setup: &[LOGIN, "setMValue 3 2", "y"],
+        input: &["createUser CU dave password1", "y", "A"],
+        message: "createUser failed: RET_MXN_AUTH_FAILED",
+        records: &[["CN_CREATE_USER (0x3)", QUORUM_FAILED, "dave", CU]],
+    },
+    Row {
+        id: "quorum-missing",
+        world: two_officers,
+        setup: &[LOGIN, "setMValue 3 2", "y"],
+        input: &["deleteUser CU bob", "B"],
+        message: "deleteUser failed: RET_MXN_AUTH_FAILED",
+        records: &[["CN_DELETE_USER (0xa1)", QUORUM_FAILED, "bob", CU]],
+    },
+    Row {
+        id: "quorum-missing",
+        world: two_officers,
+        setup: &[LOGIN, "setMValue 3 2", "y"],
+        input: &["changePswd CU bob password2", "y", "A"],
+        message: "changePswd failed: RET_MXN_AUTH_FAILED",
+        records: &[["CN_CHANGE_PSWD (0x9)", QUORUM_FAILED, "bob", CU]],
+    },
+    Row {
+        id: "quorum-missing",
+        world: two_officers,
+        setup: &[LOGIN, "setMValue 3 2", "y"],
+        input: &["setMValue 3 2", "y"],
+        message: "setMValue failed: RET_MXN_AUTH_FAILED",
+        records: &[["CN_SET_M_VALUE", QUORUM_FAILED, "", ""]],
+    },
+    Row {
+        id: "2fa-not-co",
+        setup: &[LOGIN],
+        input: &["createUser CU dave password1 -2fa data", "y", "A"],
+        message: "createUser failed: HSM Error: Invalid input data/params",
+        ..Row::DEFAULT
+    },
+    Row {
+        id: "2fa-not-co",
+        setup: &[LOGIN],
+        input: &["changePswd CU bob password1 -2fa data", "y", "A"],
+        message: "changePswd failed: HSM Error: Invalid input data/params",
+        ..Row::DEFAULT
+    },
+    Row {
+        id: "file-write",
+        setup: &["server 0"],
+        input: &["getCert /no/PO.crt 4"],
+        message: "Failed to open /no/PO.crt",
+        ..Row::DEFAULT
+    },
 ];
 
-/// The fields of a record that are compared.
-fn told(event: &AuditEvent) -> [String; 4] {
+/// Returns an audit record's opcode, response, user name, and user type. Missing fields are empty.
+fn audit_fields(event: &AuditEvent) -> [String; 4] {
     let text = RawRecord(event).to_string();
     let field = |name: &str| {
         let line = text
@@ -196,54 +651,44 @@ fn told(event: &AuditEvent) -> [String; 4] {
 }
 
 #[test]
-fn every_refusal_is_printed_reported_and_recorded() {
-    for Row {
-        id,
-        world,
-        before,
-        typed,
-        says,
-        records,
-    } in ROWS
-    {
-        let mut world = world();
-        let mut utility = Utility::start(Client(1), &mut world);
-        before
-            .iter()
-            .for_each(|line| utility.enter(&mut world, line));
+fn every_rejection_is_printed_reported_and_audited() {
+    for row in ROWS {
+        let Row { id, input, .. } = *row;
+        let mut world = (row.world)();
+        let mut cmu = Utility::start(Client(1), &mut world);
+        enter_lines(&mut cmu, &mut world, row.setup);
         let recorded = world.cluster.nodes()[0].hsm().audit_log().len();
-        utility.take_printed();
-        utility.events.clear();
-        typed
-            .iter()
-            .for_each(|line| utility.enter(&mut world, line));
-        let printed = utility.take_printed();
+        cmu.take_printed();
+        cmu.events.clear();
+
+        enter_lines(&mut cmu, &mut world, input);
+        let printed = cmu.take_printed();
         assert!(
-            printed.lines().any(|line| line == *says),
-            "{id} {typed:?}: {printed}"
+            printed.lines().any(|line| line == row.message),
+            "{id} {input:?}: {printed}"
         );
-        let refused = utility
-            .rejections()
-            .next()
-            .map(|rejection| (&rejection.command, rejection.reason));
-        let (command, reason) = refused.expect(id);
-        assert_eq!(reason, *id, "{typed:?}");
+
+        let rejection = cmu.rejections().next().expect(id);
+        let command = &rejection.command;
+        assert_eq!(rejection.reason, id, "{input:?}");
         assert!(
-            command.is_empty() || typed[0].starts_with(command),
-            "{typed:?}: {command}"
+            command.is_empty() || input[0].starts_with(command),
+            "{input:?}: {command}"
         );
+
         let log: Vec<_> = world.cluster.nodes()[0]
             .hsm()
             .audit_log()
             .since(recorded)
-            .map(told)
+            .map(audit_fields)
             .collect();
-        assert_eq!(log, *records, "{id} {typed:?}");
+        assert_eq!(log, row.records, "{id} {input:?}");
     }
 }
 
-/// The refusals that only a planned fault gives: a text of `docs/reference/errors.md` 1, 2 or 4, and a code.
-const PLANNED: &[(&str, &str, u16)] = &[
+/// The ID, message, and response code of errors that these tests trigger by injecting a fault. The
+/// messages come from `docs/reference/errors.md` 1, 2 or 4.
+const FAULT_ERRORS: &[(&str, &str, u16)] = &[
     (
         "user-not-initialized",
         "HSM Error: user isn't initialized or user with this name doesn't exist",
@@ -284,51 +729,57 @@ const PLANNED: &[(&str, &str, u16)] = &[
 ];
 
 #[test]
-fn every_error_of_the_reference_can_be_planned() {
+fn every_documented_error_can_be_injected_as_a_fault() {
     let reference = fs::read_to_string("docs/reference/errors.md").unwrap();
-    let own = HsmError::OWN
+    // For errors that `FAULT_ERRORS` doesn't list, only the response code is checked.
+    let code_only = HsmError::OWN
         .iter()
         .filter(|error| error.code().is_some())
-        .map(|error| (error.id(), None));
-    let own = own.filter(|(id, _)| PLANNED.iter().all(|(other, ..)| other != id));
-    let planned = PLANNED
+        .map(|error| (error.id(), None))
+        .filter(|(id, _)| FAULT_ERRORS.iter().all(|(listed, ..)| listed != id));
+    let with_message = FAULT_ERRORS
         .iter()
         .map(|(id, text, code)| (*id, Some((*text, *code))));
     assert_eq!(
-        own.clone().count() + planned.len(),
+        code_only.clone().count() + with_message.len(),
         HsmError::ALL
             .iter()
             .filter(|error| error.code().is_some())
             .count()
     );
-    for (id, expected) in own.chain(planned) {
+
+    for (id, expected) in code_only.chain(with_message) {
         assert!(
             reference.contains(&format!("`{id}`")) || reference.contains(&format!("| {id} |")),
             "{id}"
         );
-        let mut world = two();
-        let mut utility = Utility::start(Client(1), &mut world);
-        utility.enter(&mut world, LOGIN);
+
+        let mut world = two_hsms();
+        let mut cmu = Utility::start(Client(1), &mut world);
+        cmu.enter(&mut world, LOGIN);
         world.cluster.set_fault(
             "10.0.2.9",
             Fault::find(&format!("fails createUser 1 {id}")).unwrap(),
         );
-        utility.take_printed();
-        utility.enter(&mut world, "createUser CU dave password1");
-        utility.enter(&mut world, "y");
-        let printed = utility.take_printed();
+        cmu.take_printed();
+
+        cmu.enter(&mut world, "createUser CU dave password1");
+        cmu.enter(&mut world, "y");
+        let printed = cmu.take_printed();
         let last = world.cluster.nodes()[0].hsm().audit_log().last().unwrap();
         let error = HsmError::named(id).unwrap();
         assert_eq!(Some(last.response.code), error.code(), "{id}");
+
         let Some((text, code)) = expected else {
             continue;
         };
         let lines = format!(
-            "createUser failed: {text}\ncreating user on server 0(10.0.2.9) failed\n\nRetry/Ignore/Abort?(R/I/A):"
+            "createUser failed: {text}\n\
+             creating user on server 0(10.0.2.9) failed\n\nRetry/Ignore/Abort?(R/I/A):"
         );
         assert!(printed.ends_with(&lines), "{id}: {printed}");
         assert_eq!(error.code(), Some(code), "{id}");
-        let recorded = told(last)[1].clone();
+        let [_, recorded, ..] = audit_fields(last);
         let recorded_text = if id == "bad-user-type" {
             "HSM Error: Invalid input data/params"
         } else {
@@ -338,10 +789,10 @@ fn every_error_of_the_reference_can_be_planned() {
     }
 }
 
-/// `docs/reference/errors.md` 6, and 1.17 to 1.19: the lines and the prompt of a failure for each command, in global
-/// mode.
+/// In global mode, each command has its own failure message and prompt (`docs/reference/errors.md`
+/// 6, and 1.17 to 1.19).
 #[test]
-fn a_failure_has_the_lines_and_the_prompt_of_its_command() {
+fn each_command_has_its_own_failure_message_and_prompt() {
     let reasons = [
         (
             "user-busy",
@@ -380,38 +831,40 @@ fn a_failure_has_the_lines_and_the_prompt_of_its_command() {
             "logoutHSM failed on server 1(10.0.3.11)\naws-cloudhsm>",
         ),
     ];
-    for ((line, end), (id, reason)) in commands
-        .iter()
-        .flat_map(|command| reasons.map(|reason| (command, reason)))
-    {
+
+    for (line, end) in commands {
         let name = line.split(' ').next().unwrap();
-        let mut world = two();
-        let mut utility = Utility::start(Client(1), &mut world);
-        utility.enter(&mut world, LOGIN);
-        world.cluster.set_fault(
-            "10.0.3.11",
-            Fault::find(&format!("fails {name} 1 {id}")).unwrap(),
-        );
-        utility.enter(&mut world, line);
-        if utility.prompt(&world).ends_with("(y/n)?") {
-            utility.enter(&mut world, "y");
+        for (id, reason) in reasons {
+            let mut world = two_hsms();
+            let mut cmu = Utility::start(Client(1), &mut world);
+            cmu.enter(&mut world, LOGIN);
+            world.cluster.set_fault(
+                "10.0.3.11",
+                Fault::find(&format!("fails {name} 1 {id}")).unwrap(),
+            );
+
+            cmu.enter(&mut world, line);
+            if cmu.prompt(&world).ends_with("(y/n)?") {
+                cmu.enter(&mut world, "y");
+            }
+            let lines = format!("{name} failed: {reason}\n{end}");
+            assert!(cmu.take_printed().ends_with(&lines), "{lines}");
         }
-        let lines = format!("{name} failed: {reason}\n{end}");
-        assert!(utility.take_printed().ends_with(&lines), "{lines}");
     }
 }
 
 #[test]
-fn successes_are_recorded() {
-    let mut world = two();
-    let mut utility = Utility::start(Client(1), &mut world);
+fn successful_commands_are_audited() {
+    let mut world = two_hsms();
+    let mut cmu = Utility::start(Client(1), &mut world);
     let start = world.cluster.nodes()[0]
         .hsm()
         .audit_log()
         .last()
-        .map(told)
+        .map(audit_fields)
         .unwrap();
-    assert_eq!(start, ["CN_ENCRYPT_SESSION_V2", DONE, "", ""]);
+    assert_eq!(start, ["CN_ENCRYPT_SESSION_V2", SUCCESS, "", ""]);
+
     let recorded = world.cluster.nodes()[0].hsm().audit_log().len();
     for line in [
         LOGIN,
@@ -435,25 +888,26 @@ fn successes_are_recorded() {
         LOGIN,
         "quit",
     ] {
-        utility.enter(&mut world, line);
+        cmu.enter(&mut world, line);
     }
+
     let log: Vec<_> = world.cluster.nodes()[0]
         .hsm()
         .audit_log()
         .since(recorded)
-        .map(told)
+        .map(audit_fields)
         .collect();
     let expected = [
-        ["CN_LOGIN (0xd)", DONE, "admin", CO],
-        ["CN_CREATE_USER (0x3)", DONE, "dave", CU],
-        ["CN_CREATE_CO (0x4)", DONE, "frank", CO],
-        ["CN_CHANGE_PSWD (0x9)", DONE, "dave", CU],
-        ["CN_EXTRACT_MASKED_OBJECT_USER (0xf0)", DONE, "carol", CO],
-        ["CN_DELETE_USER (0xa1)", DONE, "dave", CU],
-        ["CN_INSERT_MASKED_OBJECT_USER (0xf1)", DONE, "dave", CU],
-        ["CN_LOGOUT (0xe)", DONE, "admin", CO],
-        ["CN_LOGIN (0xd)", DONE, "admin", CO],
-        ["CN_CLOSE_SESSION", DONE, "admin", CO],
+        ["CN_LOGIN (0xd)", SUCCESS, "admin", CO],
+        ["CN_CREATE_USER (0x3)", SUCCESS, "dave", CU],
+        ["CN_CREATE_CO (0x4)", SUCCESS, "frank", CO],
+        ["CN_CHANGE_PSWD (0x9)", SUCCESS, "dave", CU],
+        ["CN_EXTRACT_MASKED_OBJECT_USER (0xf0)", SUCCESS, "carol", CO],
+        ["CN_DELETE_USER (0xa1)", SUCCESS, "dave", CU],
+        ["CN_INSERT_MASKED_OBJECT_USER (0xf1)", SUCCESS, "dave", CU],
+        ["CN_LOGOUT (0xe)", SUCCESS, "admin", CO],
+        ["CN_LOGIN (0xd)", SUCCESS, "admin", CO],
+        ["CN_CLOSE_SESSION", SUCCESS, "admin", CO],
     ];
-    assert_eq!(log, expected, "{}", utility.printed);
+    assert_eq!(log, expected, "{}", cmu.printed);
 }

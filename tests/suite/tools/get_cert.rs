@@ -1,5 +1,5 @@
-//! Certificates that `getCert` saves: the exact bytes of the device, in a lab and on this machine, and a chain that the
-//! real OpenSSL accepts.
+//! Tests that `getCert` saves an HSM's certificates byte for byte, both in a lab and on the real
+//! file system, and that the real OpenSSL accepts the chain.
 
 use std::{fs, rc::Rc};
 
@@ -18,10 +18,11 @@ use crate::support::{
     real_programs,
 };
 
+/// Every certificate type that `getCert` accepts.
 const KINDS: [u32; 5] = [1, 2, 4, 8, 16];
 
-/// Returns a certificate of a device by its number.
-fn of(hsm: &Hsm, number: u32) -> String {
+/// Returns the PEM text that `getCert` should save for the certificate type `number`.
+fn expected_certificate(hsm: &Hsm, number: u32) -> String {
     let name = hsm
         .certificate(CertificateKind::from_number(number).unwrap())
         .unwrap();
@@ -29,7 +30,7 @@ fn of(hsm: &Hsm, number: u32) -> String {
 }
 
 #[test]
-fn certificates_saved_in_a_lab_are_those_of_the_device() {
+fn saved_certificates_match_the_hsm() {
     for (flavour, folder) in [
         (Flavour::Linux, "/home/ec2-user"),
         (Flavour::Windows, r"C:\Program Files\Amazon\CloudHSM"),
@@ -41,69 +42,73 @@ fn certificates_saved_in_a_lab_are_those_of_the_device() {
             for kind in KINDS {
                 terminal.play(&[&format!("getCert {kind}.crt {kind}")]);
                 let files = &terminal.lab.world().instance.files;
-                let saved = files.read(
-                    &files
-                        .style()
-                        .resolve(&files.style().path(folder), &format!("{kind}.crt")),
-                    "root",
-                );
-                let given = of(terminal.lab.world().cluster.at(ip).unwrap(), kind);
-                assert_eq!(saved, Ok(given.as_bytes()), "{}", terminal.screen);
+                let directory = files.style().path(folder);
+                let path = files.style().resolve(&directory, &format!("{kind}.crt"));
+                let saved = files.read(&path, "root");
+                let expected =
+                    expected_certificate(terminal.lab.world().cluster.at(ip).unwrap(), kind);
+                assert_eq!(saved, Ok(expected.as_bytes()), "{}", terminal.screen);
             }
         }
         assert_eq!(terminal.screen.matches("getCert Success\n").count(), 10);
     }
 }
 
-/// Saves the manufacturer's root, which is not a file of a machine.
-const SAVE: &str = "getCert root.crt 1";
+/// Saves the manufacturer's root certificate, which comes from [`Certificates`] rather than from a
+/// file on an emulated machine.
+const GET_ROOT_CERT: &str = "getCert root.crt 1";
 
-/// Types a line. Returns true if it has saved a certificate, and false if the notice says that there is none yet.
-fn saves(terminal: &mut Terminal, line: &str) -> bool {
-    let (successes, notices) = (
-        terminal.screen.matches("getCert Success\n").count(),
-        terminal.notices.len(),
-    );
+/// Runs a `getCert` command. Returns `true` if it saved the certificate, or `false` if a notice
+/// reported that the certificates are still loading.
+fn try_get_cert(terminal: &mut Terminal, line: &str) -> bool {
+    let successes = terminal.screen.matches("getCert Success\n").count();
+    let notices = terminal.notices.len();
     terminal.play(&[line]);
-    let said = terminal.notices[notices..].iter().any(|notice| {
-        notice == "HSM Dojo is still loading its certificates, so no file was saved. Try again in a moment."
+    let still_loading = terminal.notices[notices..].iter().any(|notice| {
+        notice
+            == "HSM Dojo is still loading its certificates, so no file was saved. Try again in a \
+                moment."
     });
     let saved = terminal.screen.matches("getCert Success\n").count() == successes + 1;
-    assert_ne!(said, saved, "{}", terminal.screen);
+    assert_ne!(still_loading, saved, "{}", terminal.screen);
     saved
 }
 
 #[test]
-fn without_certificates_a_notice_asks_to_try_again_and_files_of_machines_are_saved() {
+fn only_the_customer_ca_can_be_saved_before_certificates_load() {
     let mut terminal = Terminal::of(Lab::new(
         Start::sandbox(Preset::Single, Flavour::Linux, 1),
         None,
     ));
     terminal.start_cmu(Flavour::Linux);
     terminal.play(&["server 0"]);
-    assert!(!saves(&mut terminal, SAVE) && saves(&mut terminal, "getCert ca.crt 4"));
+    assert!(!try_get_cert(&mut terminal, GET_ROOT_CERT));
+    assert!(try_get_cert(&mut terminal, "getCert ca.crt 4"));
+
     terminal
         .lab
         .set_certificates(Rc::new(Certificates::built_in()));
-    assert!(saves(&mut terminal, SAVE));
+    assert!(try_get_cert(&mut terminal, GET_ROOT_CERT));
 }
 
 #[test]
-fn a_slow_server_is_waited_for() {
+fn waits_for_a_slow_server() {
     let mut terminal = Terminal::cmu(Preset::Single);
     terminal.play(&["server 0"]);
     let mut world = terminal.lab.world().clone();
     assert!(world.cluster.set_fault("10.0.2.9", Fault::Slow));
     terminal.lab.set_world(world);
+
     let effects = terminal.lab.apply(
         LabTime::default(),
         FIRST_TERMINAL,
-        Input::Line(SAVE.to_owned()),
+        Input::Line(GET_ROOT_CERT.to_owned()),
     );
     assert!(
         matches!(effects.last(), Some(Effect::WakeAt(_))),
         "{effects:?}"
     );
+
     terminal.apply(Input::Tick);
     assert!(
         terminal.screen.ends_with("getCert Success\nserver0>"),
@@ -113,32 +118,35 @@ fn a_slow_server_is_waited_for() {
 }
 
 #[test]
-fn a_lab_keeps_its_certificates() {
+fn certificates_survive_undo_redo_and_reset() {
     let mut terminal = Terminal::cmu(Preset::Single);
     terminal.play(&["server 0"]);
-    let (saved, world) = (terminal.lab.save(), terminal.lab.world().clone());
-    assert!(saves(&mut terminal, SAVE));
+    let saved = terminal.lab.save();
+    let world = terminal.lab.world().clone();
+    assert!(try_get_cert(&mut terminal, GET_ROOT_CERT));
+
     terminal.apply(Input::Undo);
-    assert!(saves(&mut terminal, SAVE));
+    assert!(try_get_cert(&mut terminal, GET_ROOT_CERT));
     terminal.apply(Input::Undo);
     terminal.apply(Input::Redo);
-    assert!(saves(&mut terminal, SAVE));
+    assert!(try_get_cert(&mut terminal, GET_ROOT_CERT));
+
     terminal.lab.set_world(world.clone());
-    assert!(saves(&mut terminal, SAVE));
+    assert!(try_get_cert(&mut terminal, GET_ROOT_CERT));
+
     terminal.apply(Input::Reset);
     terminal.start_cmu(Flavour::Linux);
     terminal.play(&["server 0"]);
-    assert!(saves(&mut terminal, SAVE));
-    let without = SavedLab::read(&saved).unwrap().open(None);
-    assert_eq!(
-        (without.save(), without.world()),
-        (saved, &world),
-        "they are no part of what is saved or compared"
-    );
+    assert!(try_get_cert(&mut terminal, GET_ROOT_CERT));
+
+    // The certificates don't affect saving or comparing a lab.
+    let reopened = SavedLab::read(&saved).unwrap().open(None);
+    assert_eq!(reopened.save(), saved);
+    assert_eq!(reopened.world(), &world);
 }
 
 #[test]
-fn certificates_saved_on_this_machine_are_a_chain_that_openssl_accepts() {
+fn real_openssl_verifies_the_saved_chain() {
     let native = Native::new();
     let lines: String = KINDS
         .iter()
@@ -154,10 +162,8 @@ fn certificates_saved_on_this_machine_are_a_chain_that_openssl_accepts() {
         "{}",
         outcome.out
     );
-    assert!(
-        outcome.out.contains("Failed to open no/folder.crt\n")
-            && outcome.out.contains("Failed to open .\n")
-    );
+    assert!(outcome.out.contains("Failed to open no/folder.crt\n"));
+    assert!(outcome.out.contains("Failed to open .\n"));
     assert!(
         outcome
             .words
@@ -165,18 +171,21 @@ fn certificates_saved_on_this_machine_are_a_chain_that_openssl_accepts() {
         "{}",
         outcome.words
     );
+
     let world = Preset::Activation.world(Flavour::Linux, 1);
     for kind in KINDS {
         let saved = fs::read_to_string(native.path(&format!("{kind}.crt"))).unwrap();
-        assert_eq!(saved, of(world.cluster.nodes()[0].hsm(), kind));
+        assert_eq!(
+            saved,
+            expected_certificate(world.cluster.nodes()[0].hsm(), kind)
+        );
     }
+
     let now = (LabTime::default().unix_micros() / 1_000_000).to_string();
-    let verify = |words: &str| {
-        let words: Vec<&str> = ["verify", "-attime", &now]
-            .into_iter()
-            .chain(words.split(' '))
-            .collect();
-        String::from_utf8(real_programs::openssl(&native.path("."), &words).stdout).unwrap()
+    let verify = |options: &str| {
+        let mut args = vec!["verify", "-attime", &now];
+        args.extend(options.split(' '));
+        String::from_utf8(real_programs::openssl(&native.path("."), &args).stdout).unwrap()
     };
     assert_eq!(verify("-CAfile 1.crt 2.crt"), "2.crt: OK\n");
     assert_eq!(

@@ -1,4 +1,8 @@
-//! CMU, CloudHSM CLI and the configuration tools.
+//! Tests for CloudHSM Management Utility (CMU), CloudHSM CLI, and their configuration tools.
+//!
+//! Ordinary sessions are checked against expected output in [`transcripts`] and
+//! [`transcript_files`]. The other modules each cover one feature or one kind of failure. Key
+//! management has its own tests in [`crate::keys`].
 
 mod bad_input;
 mod cli_lines;
@@ -8,9 +12,12 @@ mod encryption;
 mod errors;
 pub mod faults;
 mod get_cert;
+pub mod helpers;
+mod multiple_clusters;
 pub mod mutual_tls;
 mod not_simulated;
 mod published_sessions;
 pub mod quorum;
+mod signing;
 mod transcript_files;
 mod transcripts;

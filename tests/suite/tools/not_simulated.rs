@@ -1,4 +1,5 @@
-//! Commands and options of the real tools either work, or say that they are not simulated.
+//! Tests that each command and option of the real tools either works or reports that it isn't
+//! simulated, and that unsupported calls are recorded for `hsm-dojo check`.
 
 use std::fs;
 
@@ -9,6 +10,9 @@ use crate::support::{
 
 const ADMIN: &str = "export CLOUDHSM_ROLE=admin CLOUDHSM_PIN=admin:co12345";
 
+/// The exit status of an unsupported call when `HSM_DOJO_STRICT` is set.
+const NOT_SIMULATED: i32 = 69;
+
 fn reference(name: &str) -> String {
     fs::read_to_string(format!(
         "{}/docs/reference/{name}.md",
@@ -17,60 +21,55 @@ fn reference(name: &str) -> String {
     .unwrap()
 }
 
-/// Returns the lines in the table of section 16, each with what HSM Dojo does.
-fn listed() -> Vec<(String, String)> {
+/// Parses the table in `docs/reference/cloudhsm-cli.md` 16 into command lines and their documented
+/// outcomes, such as `works`.
+fn documented_commands() -> Vec<(String, String)> {
     let text = reference("cloudhsm-cli");
-    let rows = text
-        .split_once("\n## 16. ")
-        .unwrap()
-        .1
+    let (_, section) = text.split_once("\n## 16. ").unwrap();
+    section
         .lines()
-        .filter_map(|line| line.strip_prefix("| `"));
-    let row = |row: &str| {
-        (
-            row.split('`').next().unwrap().to_owned(),
-            row.rsplit('|').nth(1).unwrap().trim().to_owned(),
-        )
-    };
-    rows.map(row).collect()
+        .filter_map(|line| line.strip_prefix("| `"))
+        .map(|row| {
+            let command = row.split('`').next().unwrap();
+            let outcome = row.rsplit('|').nth(1).unwrap().trim();
+            (command.to_owned(), outcome.to_owned())
+        })
+        .collect()
 }
 
 #[test]
-fn every_line_of_the_reference_works_or_says_that_it_does_not() {
+fn documented_commands_work_or_report_not_simulated() {
     let native = Native::installed("--preset single --cluster-id cluster-1234abcdefg");
-    assert!(listed().len() > 30);
-    for (line, does) in listed() {
+    assert!(documented_commands().len() > 30);
+    for (line, outcome) in documented_commands() {
         let run = |strict| native.bash(&format!("{ADMIN}; HSM_DOJO_STRICT={strict} {line}"));
         let strict = run(1);
-        if does == "refused" {
-            let answer: serde_json::Value = serde_json::from_str(&strict.out)
+        if outcome == "refused" {
+            let response: serde_json::Value = serde_json::from_str(&strict.out)
                 .unwrap_or_else(|_| panic!("{line}: {}", strict.words));
-            assert_eq!(
-                (&answer["error_code"], strict.words.as_str(), strict.status),
-                (&1.into(), "", Some(1)),
-                "{line}"
-            );
+            assert_eq!(response["error_code"], 1, "{line}");
+            assert_eq!(strict.words, "", "{line}");
+            assert_eq!(strict.status, Some(1), "{line}");
             continue;
         }
-        if does == "works" {
-            assert_eq!(
-                (strict.words.as_str(), strict.status),
-                ("", Some(0)),
-                "{line}: {}",
-                strict.out
-            );
+        if outcome == "works" {
+            assert_eq!(strict.words.as_str(), "", "{line}: {}", strict.out);
+            assert_eq!(strict.status, Some(0), "{line}: {}", strict.out);
             continue;
         }
+
         let lenient = run(0);
         assert_eq!(
-            (strict.status, lenient.status),
-            (Some(69), Some(1)),
+            strict.status,
+            Some(NOT_SIMULATED),
             "{line}: {}",
             strict.words
         );
+        assert_eq!(lenient.status, Some(1), "{line}: {}", strict.words);
         for run in [strict, lenient] {
+            assert!(run.out.is_empty(), "{line}: {}{}", run.out, run.words);
             assert!(
-                run.out.is_empty() && run.words.starts_with("hsm-dojo: "),
+                run.words.starts_with("hsm-dojo: "),
                 "{line}: {}{}",
                 run.out,
                 run.words
@@ -81,15 +80,11 @@ fn every_line_of_the_reference_works_or_says_that_it_does_not() {
 }
 
 #[test]
-fn the_table_has_every_published_option_of_configure_cli() {
-    let (text, lines) = (reference("cloudhsm-cli"), listed());
-    let syntax = text
-        .split_once("configure-[ pkcs11")
-        .unwrap()
-        .1
-        .split_once("```")
-        .unwrap()
-        .0;
+fn reference_table_covers_every_configure_cli_option() {
+    let text = reference("cloudhsm-cli");
+    let lines = documented_commands();
+    let (_, rest) = text.split_once("configure-[ pkcs11").unwrap();
+    let (syntax, _) = rest.split_once("```").unwrap();
     for option in syntax
         .split(['[', ']', ' ', '\n'])
         .filter(|word| word.starts_with("--"))
@@ -104,7 +99,7 @@ fn the_table_has_every_published_option_of_configure_cli() {
 }
 
 #[test]
-fn every_command_of_cmu_works_or_ends_a_strict_run() {
+fn every_cmu_command_works_or_fails_in_strict_mode() {
     let native = Native::installed("--preset single");
     let text = reference("cmu");
     let headings = text
@@ -113,53 +108,48 @@ fn every_command_of_cmu_works_or_ends_a_strict_run() {
         .map(|(_, rest)| rest);
     let names: Vec<_> = headings.filter(|rest| !rest.contains(' ')).collect();
     assert!(names.len() > 20, "{names:?}");
+
     for name in names {
         let run = native.bash(&format!(
             "HSM_DOJO_STRICT=1 cloudhsm_mgmt_util {CONFIG} <<<$'server 0\\n{name}'"
         ));
-        let expected = if hsm_dojo::cmu::COMMANDS
+        let is_simulated = hsm_dojo::cmu::COMMANDS
             .iter()
-            .any(|command| command.name == name)
-        {
-            0
-        } else {
-            69
-        };
-        assert!(
-            run.status == Some(expected) && !run.out.contains("Invalid command"),
-            "{name}: {}",
-            run.out
-        );
+            .any(|command| command.name == name);
+        let expected = if is_simulated { 0 } else { NOT_SIMULATED };
+        assert!(run.status == Some(expected), "{name}: {}", run.out);
+        assert!(!run.out.contains("Invalid command"), "{name}: {}", run.out);
     }
 }
 
 #[test]
-fn one_option_does_not_cancel_a_call() {
+fn unsupported_option_does_not_block_the_other_options() {
     real_programs::need("jq");
     let native = Native::installed("--preset new-client");
     native.ok(
-        "hsm-dojo certificate w.json >etc/customerCA.crt; configure-cli -a 10.0.1.12 --disable-key-availability-check",
+        "hsm-dojo certificate w.json >etc/customerCA.crt; configure-cli -a 10.0.1.12 \
+         --disable-key-availability-check",
     );
     native.ok(
         "jq -e .clusters[0].cluster.options.disable_key_availability_check etc/cloudhsm-cli.cfg",
     );
     native.ok("cloudhsm-cli cluster activate --password Kiyomizu7");
+
     for (line, option) in [
         ("configure-cli -a 10.7.7.7 --endpoint x", "--endpoint"),
         ("configure --ssl --pkey k --cert c -a 10.7.7.7", "--ssl"),
     ] {
         let run = native.bash(line);
+        assert!(run.status == Some(0), "{}", run.words);
         assert!(
-            run.status == Some(0)
-                && run
-                    .words
-                    .contains(&format!("{option}. The other options still apply.")),
+            run.words
+                .contains(&format!("{option}. The other options still apply.")),
             "{}",
             run.words
         );
         assert_eq!(
             native.bash(&format!("HSM_DOJO_STRICT=1 {line}")).status,
-            Some(69)
+            Some(NOT_SIMULATED)
         );
     }
     native.ok("grep 10.7.7.7 etc/cloudhsm-cli.cfg; grep 10.7.7.7 etc/cloudhsm_mgmt_util.cfg");
@@ -170,8 +160,8 @@ fn replicate_copies_a_user_to_the_hsms_that_lack_it() {
     let native = Native::installed("--preset out-of-sync --cluster-id cluster-1234abcdefg");
     let replicate = |name: &str| {
         format!(
-            "cloudhsm-cli user replicate --username {name} --role crypto-user --source-cluster-id cluster-1234abcdefg \
-             --destination-cluster-id cluster-1234abcdefg"
+            "cloudhsm-cli user replicate --username {name} --role crypto-user \
+             --source-cluster-id cluster-1234abcdefg --destination-cluster-id cluster-1234abcdefg"
         )
     };
     assert!(
@@ -186,21 +176,30 @@ fn replicate_copies_a_user_to_the_hsms_that_lack_it() {
             .out
             .contains("Specified user does not exist")
     );
+
     native.ok("hsm-dojo fault w.json 10.0.3.11 'fails syncUser 1 max-users'");
     let failed = native.bash(&format!("{ADMIN}; {}", replicate("example_user")));
+    assert!(failed.status == Some(1), "{}", failed.out);
     assert!(
-        failed.status == Some(1)
-            && failed
-                .out
-                .contains("User replicate failed on 1 of 3 connections"),
+        failed
+            .out
+            .contains("User replicate failed on 1 of 3 connections"),
         "{}",
         failed.out
     );
-    let answer = native.ok(&format!("{ADMIN}; {}", replicate("example_user")));
-    let user = serde_json::json!({"username": "example_user", "role": "crypto-user", "locked": "false", "mfa": [], "quorum": [], "cluster-coverage": "full"});
+
+    let response = native.ok(&format!("{ADMIN}; {}", replicate("example_user")));
+    let user = serde_json::json!({
+        "username": "example_user",
+        "role": "crypto-user",
+        "locked": "false",
+        "mfa": [],
+        "quorum": [],
+        "cluster-coverage": "full",
+    });
     let data = serde_json::json!({"user": user, "message": "Successfully replicated user"});
     assert_eq!(
-        answer,
+        response,
         format!("{:#}\n", serde_json::json!({"error_code": 0, "data": data}))
     );
     native.ok("hsm-dojo check w.json 'password example_user is password1 on all'");
@@ -208,7 +207,7 @@ fn replicate_copies_a_user_to_the_hsms_that_lack_it() {
 
 #[test]
 fn every_kind_of_unsupported_call_is_recorded() {
-    for (call, listed) in [
+    for (call, summary) in [
         ("hsm-dojo aws s3 ls", "aws s3"),
         (
             "hsm-dojo cli interactive <<<'user list --config other.cfg'",
@@ -235,6 +234,7 @@ fn every_kind_of_unsupported_call_is_recorded() {
             native.ok(&format!(
                 "export HSM_DOJO_STATE=w.json; HSM_DOJO_STRICT={strict} {call} 2>/dev/null || true"
             ));
+
             let checked = native.bash("hsm-dojo check w.json all-simulated");
             assert_eq!(checked.out, "check failed: all-simulated\n", "{call}");
             assert_eq!(checked.status, Some(1), "{call}");
@@ -245,7 +245,7 @@ fn every_kind_of_unsupported_call_is_recorded() {
                 "{call}: {}",
                 checked.words
             );
-            assert!(checked.words.contains(listed), "{call}: {}", checked.words);
+            assert!(checked.words.contains(summary), "{call}: {}", checked.words);
         }
     }
 }
@@ -255,29 +255,31 @@ fn check_lists_unsupported_calls_even_when_it_passes() {
     let native = Native::installed("--preset single");
     native.ok("hsm-dojo --state w.json <<<'man ls; man ls; man cat'");
     let checked = native.bash("hsm-dojo check w.json 'state ACTIVE'");
-    assert_eq!((checked.out.as_str(), checked.status), ("", Some(0)));
+    assert_eq!(checked.out.as_str(), "");
+    assert_eq!(checked.status, Some(0));
     assert_eq!(
         checked.words,
-        "hsm-dojo: 3 calls weren't simulated, so the real tools may produce a different result:\nhsm-dojo:     HSM \
-         Dojo doesn't include the man page for ls. (2 times)\nhsm-dojo:     HSM Dojo doesn't include the man page for \
-         cat.\n"
+        "hsm-dojo: 3 calls weren't simulated, so the real tools may produce a different result:\n\
+         hsm-dojo:     HSM Dojo doesn't include the man page for ls. (2 times)\n\
+         hsm-dojo:     HSM Dojo doesn't include the man page for cat.\n"
     );
 }
 
 #[test]
-fn calls_beyond_the_list_are_still_counted() {
+fn check_counts_calls_that_it_does_not_list() {
     let native = Native::installed("--preset single");
     native.ok("hsm-dojo --state w.json <<<'for n in $(seq 50); do date -d day$n; done; true'");
-    let words = native.bash("hsm-dojo check w.json healthy").words;
-    assert!(words.starts_with("hsm-dojo: 50 calls"), "{words}");
-    assert!(words.ends_with("and 30 more\n"), "{words}");
+    let report = native.bash("hsm-dojo check w.json healthy").words;
+    assert!(report.starts_with("hsm-dojo: 50 calls"), "{report}");
+    assert!(report.ends_with("and 30 more\n"), "{report}");
 }
 
 #[test]
-fn a_lab_keeps_its_unsupported_calls_until_they_are_undone() {
+fn lab_remembers_unsupported_calls_unless_undone() {
     let native = Native::new();
     native.ok("hsm-dojo --lesson users --state lab.json <<<$':connect\\nman ls\\n:undo'");
     native.ok("hsm-dojo check lab.json all-simulated");
+
     native.ok("hsm-dojo --state lab.json <<<'man ls'; hsm-dojo aws --state lab.json s3 ls || true");
     let checked = native.bash("hsm-dojo check lab.json all-simulated");
     assert_eq!(checked.status, Some(1));
@@ -289,7 +291,7 @@ fn a_lab_keeps_its_unsupported_calls_until_they_are_undone() {
 }
 
 #[test]
-fn the_record_holds_no_password() {
+fn recorded_calls_contain_no_passwords() {
     let native = Native::installed("--preset single");
     native.ok(&format!(
         "{ADMIN}; cloudhsm-cli user create --username ann --role crypto-user --password swordfish"
@@ -305,6 +307,7 @@ fn the_record_holds_no_password() {
             .words
             .starts_with("hsm-dojo: 4 calls")
     );
+
     let saved = fs::read_to_string(native.path("w.json")).unwrap();
     for password in ["swordfish", "Kiyomizu7", "opensesame"] {
         assert!(!saved.contains(password), "{password}");
@@ -312,13 +315,13 @@ fn the_record_holds_no_password() {
 }
 
 #[test]
-fn a_link_to_an_unsupported_tool_is_recorded() {
+fn running_an_unsupported_tool_by_symlink_is_recorded() {
     let native = Native::installed("--preset single");
     assert_eq!(
         native
             .bash("ln -s \"$(command -v hsm-dojo)\" bin/pkpspeed; bin/pkpspeed")
             .status,
-        Some(69)
+        Some(NOT_SIMULATED)
     );
     let checked = native.bash("hsm-dojo check w.json all-simulated");
     assert_eq!(checked.status, Some(1));

@@ -1,12 +1,15 @@
-//! The published sessions on quorum and two-factor authentication, replayed line by line: the utility in one terminal,
-//! OpenSSL in another one (`docs/reference/transcripts/quorum.txt` and `2fa.txt`; `docs/reference/cmu.md` 11.1).
+//! Replays the published sessions for quorum and two-factor authentication line by line, with CMU
+//! in one terminal and OpenSSL in another.
+//!
+//! The sessions are `docs/reference/transcripts/quorum.txt` and `2fa.txt` (`docs/reference/cmu.md`
+//! 11.1).
 
 use std::fs;
 
 use hsm_dojo::{
     clock::LabTime,
     host::{Flavour, Preset, World},
-    hsm::{PublicKey, UserType},
+    hsm::{Hsm, PublicKey, UserType},
     lab::{Effect, FIRST_TERMINAL, Input, PromptKind, TerminalId},
 };
 
@@ -16,14 +19,14 @@ use crate::{
         world_builder::{Account, WorldBuilder},
     },
     tools::{
-        quorum::{HOME, put},
-        transcript_files::compare_page,
+        helpers::{HOME, write_file},
+        transcript_files::compare_with_page,
     },
 };
 
 const PASSPHRASE: &str = "kiyomizu";
 
-/// The two terminals of a session.
+/// A lab with CMU in its first terminal and a shell in a second one.
 struct Session {
     terminal: Terminal,
     shell: TerminalId,
@@ -39,13 +42,14 @@ impl Session {
         Self { terminal, shell }
     }
 
-    fn change(&mut self, change: impl FnOnce(&mut World)) {
+    fn edit_world(&mut self, change: impl FnOnce(&mut World)) {
         let mut world = self.terminal.lab.world().clone();
         change(&mut world);
         self.terminal.lab.set_world(world);
     }
 
-    /// Runs a line of the shell, and returns what it prints, with the questions for a passphrase.
+    /// Runs `line` in the shell, answering any passphrase prompts. Returns the output, including
+    /// those prompts.
     fn run(&mut self, line: &str) -> String {
         let mut printed = String::new();
         let mut input = Input::Line(line.to_owned());
@@ -70,20 +74,21 @@ impl Session {
         }
     }
 
-    /// Types what stands behind the present prompt of the utility. A single Enter is an empty line of its own.
-    fn type_behind_prompt(&mut self, line: &str) {
+    /// If the transcript line starts with CMU's current prompt, types the rest of it. A prompt with
+    /// nothing after it is left for the caller to answer.
+    fn type_if_prompted(&mut self, line: &str) {
         let prompt = self.terminal.prompt();
-        if let Some(typed) = line
-            .strip_prefix(&*prompt)
-            .filter(|typed| !prompt.is_empty() && !typed.is_empty())
+        if !prompt.is_empty()
+            && let Some(typed) = line.strip_prefix(&*prompt)
+            && !typed.is_empty()
         {
             self.terminal.play(&[typed]);
         }
     }
 }
 
-/// Returns the lines of a published session, without its comments. A line of the shell may go on in the next one.
-fn lines(name: &str) -> Vec<String> {
+/// Reads a published session, dropping comments and joining lines that end with a backslash.
+fn session_lines(name: &str) -> Vec<String> {
     let text = fs::read_to_string(format!("docs/reference/transcripts/{name}"))
         .unwrap()
         .replace("\\\n", "");
@@ -93,17 +98,18 @@ fn lines(name: &str) -> Vec<String> {
         .collect()
 }
 
-/// Returns text with the same progress for every key: the number of dots is chance.
-fn without_chance(text: &str) -> String {
-    let dots = |line: &str| match line.trim_start_matches('.') {
-        "+++" if line.starts_with('.') => ".+++\n".to_owned(),
-        _ => format!("{line}\n"),
-    };
-    text.lines().map(dots).collect()
+/// Collapses the progress dots that `openssl genrsa` prints, since their number is random.
+fn collapse_progress_dots(text: &str) -> String {
+    text.lines()
+        .map(|line| match line.trim_start_matches('.') {
+            "+++" if line.starts_with('.') => ".+++\n".to_owned(),
+            _ => format!("{line}\n"),
+        })
+        .collect()
 }
 
-/// Makes the keys of the other officers, and registers them.
-fn register_others(session: &mut Session) {
+/// Generates and registers keys for officers 2 through 5, a step that the published session omits.
+fn register_other_officers(session: &mut Session) {
     for officer in 2..=5 {
         let name = format!("officer{officer}");
         session.run(&format!("openssl genrsa -aes256 -out {name}.key 2048"));
@@ -112,18 +118,17 @@ fn register_others(session: &mut Session) {
         ));
         let key = file(session.terminal.lab.world(), &format!("{HOME}/{name}.pub")).unwrap();
         let key = PublicKey::new(String::from_utf8(key).unwrap());
-        session.change(|world| {
+        session.edit_world(|world| {
             for address in ["10.0.2.14", "10.0.1.4"] {
-                let register = |hsm: &mut hsm_dojo::hsm::Hsm| {
-                    hsm.register_quorum_key(UserType::Co, &name, key.clone())
-                };
+                let register =
+                    |hsm: &mut Hsm| hsm.register_quorum_key(UserType::Co, &name, key.clone());
                 assert_eq!(world.cluster.change_device(address, register), Some(true));
             }
         });
     }
 }
 
-/// The lines of the published approval file (`docs/reference/hsm-model.md` 7.5).
+/// Returns the text of the published approval file (`docs/reference/hsm-model.md` 7.5).
 fn approval_file() -> String {
     let reference = fs::read_to_string("docs/reference/hsm-model.md").unwrap();
     let start = reference.find("Multi Token File Path = ").unwrap();
@@ -131,10 +136,12 @@ fn approval_file() -> String {
 }
 
 #[test]
-fn the_session_on_quorum() {
+fn quorum_session_matches_the_published_output() {
     let mut session = Session::new(None);
-    let (mut expected, mut shell) = (String::new(), None);
-    for line in lines("quorum.txt") {
+    let mut expected = String::new();
+    // The actual and published output of the last shell command, until the next CMU prompt.
+    let mut shell = None;
+    for line in session_lines("quorum.txt") {
         if let Some(typed) = line.strip_prefix("$ ") {
             if typed.starts_with("/opt/cloudhsm/bin/") {
                 session.terminal.play(&[typed]);
@@ -145,49 +152,58 @@ fn the_session_on_quorum() {
             }
             continue;
         }
+
         if line.starts_with("aws-cloudhsm>") {
             if let Some((printed, published)) = shell.take() {
-                assert_eq!(without_chance(&printed), without_chance(&published));
+                assert_eq!(
+                    collapse_progress_dots(&printed),
+                    collapse_progress_dots(&published)
+                );
             }
+
+            // Fill in the steps that the published session doesn't show.
             let is_second_list =
                 expected.contains("registerQuorumPubKey success") && line.ends_with("listUsers");
             if is_second_list && !expected.contains("setMValue") {
-                register_others(&mut session);
+                register_other_officers(&mut session);
             }
             if line.ends_with("approveToken approval.txt") {
-                session.change(|world| {
-                    put(
+                session.edit_world(|world| {
+                    write_file(
                         world,
                         &format!("{HOME}/approval.txt"),
                         approval_file().as_bytes(),
-                    )
+                    );
                 });
             }
             if line.ends_with("listTokens") && !expected.contains("listTokens") {
-                // The page shows 506 seconds of 600.
-                session.change(|world| world.clock = issued(world).plus_micros(93_900_000));
+                // The published output shows 506 of the token's 600 seconds remaining.
+                session.edit_world(|world| {
+                    world.clock = token_issue_time(world).plus_micros(93_900_000);
+                });
             }
         }
-        match &mut shell {
-            Some((_, published)) => *published += &format!("{line}\n"),
-            None => {
-                expected += &format!("{line}\n");
-                session.type_behind_prompt(&line);
-            }
+
+        if let Some((_, published)) = &mut shell {
+            *published += &format!("{line}\n");
+        } else {
+            expected += &format!("{line}\n");
+            session.type_if_prompted(&line);
         }
     }
-    compare_page(expected.trim_end(), &session.terminal.screen).unwrap_or_else(|why| {
-        panic!("{why}\n{}", session.terminal.screen);
+
+    compare_with_page(expected.trim_end(), &session.terminal.screen).unwrap_or_else(|mismatch| {
+        panic!("{mismatch}\n{}", session.terminal.screen);
     });
 }
 
-/// Returns when the last token of the first HSM was issued.
-fn issued(world: &World) -> LabTime {
+/// Returns when the first HSM's newest token was issued, to within a second.
+fn token_issue_time(world: &World) -> LabTime {
     let token = world.cluster.nodes()[0]
         .hsm()
         .tokens()
         .last()
-        .expect("there is a token");
+        .expect("the HSM should have a token");
     let age = (0..600)
         .find(|age| token.seconds_left(world.clock) == 600 - age)
         .unwrap();
@@ -195,7 +211,7 @@ fn issued(world: &World) -> LabTime {
 }
 
 #[test]
-fn the_session_on_two_factor_authentication() {
+fn two_factor_session_matches_the_published_output() {
     let users = vec![Account::new("CO", "admin", "co12345"), Account::app_user()];
     let mut session = Session::new(Some(
         WorldBuilder::hsms(Flavour::Linux, &[("10.0.1.11", users)]).world(),
@@ -203,15 +219,20 @@ fn the_session_on_two_factor_authentication() {
     session.terminal.start_cmu(Flavour::Linux);
     session.terminal.play(&["loginHSM CO admin co12345"]);
     session.terminal.screen = session.terminal.prompt();
-    let (mut expected, mut in_shell, mut signature) = (String::new(), false, String::new());
-    for line in lines("2fa.txt") {
+
+    let mut expected = String::new();
+    let mut in_shell = false;
+    let mut signature = String::new();
+    for line in session_lines("2fa.txt") {
         match line.strip_prefix("$ ") {
-            // The editor writes what the next `cat` shows.
+            // Make the edit that the next `cat` shows.
             Some("vi authdata") => {
-                let text = format!(
-                    "jq --arg s '{signature}' --arg k \"$(cat public_key.pem)\" '.Data[0].Signature = $s | .PublicKey = $k' authdata > new && mv new authdata"
+                let edit = format!(
+                    "jq --arg s '{signature}' --arg k \"$(cat public_key.pem)\" \
+                     '.Data[0].Signature = $s | .PublicKey = $k' authdata > new \
+                     && mv new authdata"
                 );
-                assert_eq!(session.run(&text), "");
+                assert_eq!(session.run(&edit), "");
             }
             Some(typed) => {
                 let printed = session.run(typed);
@@ -224,7 +245,8 @@ fn the_session_on_two_factor_authentication() {
                 {
                     assert!(
                         printed.starts_with(
-                            "{\n \"Version\":\"1.0\",\n \"PublicKey\":\"\",\n \"Data\":[\n {\n \"HsmId\": \"hsm-"
+                            "{\n \"Version\":\"1.0\",\n \"PublicKey\":\"\",\n \"Data\":[\n {\n \
+                             \"HsmId\": \"hsm-"
                         ),
                         "{printed}"
                     );
@@ -236,7 +258,7 @@ fn the_session_on_two_factor_authentication() {
                 in_shell = true;
             }
             None => {
-                // The answer is Enter, and an empty line stands before the success.
+                // An empty line after the shell commands stands for pressing Enter in CMU.
                 if in_shell && line.is_empty() {
                     in_shell = false;
                     session.terminal.play(&[""]);
@@ -246,18 +268,24 @@ fn the_session_on_two_factor_authentication() {
                 }
                 if line.is_empty() && session.terminal.prompt() == "Enter filename:" {
                     session.run("jq -r '.Data[0].Digest' authdata | base64 -d > digest1.bin");
-                    let signed = session.run("openssl pkeyutl -sign -in digest1.bin -inkey private_key.pem -pkeyopt digest:sha256 | base64 -w0");
+                    let signed = session.run(
+                        "openssl pkeyutl -sign -in digest1.bin -inkey private_key.pem \
+                         -pkeyopt digest:sha256 | base64 -w0",
+                    );
                     session.run(&format!(
-                        "jq --arg s '{signed}' '.Data[0].Signature = $s' authdata > new && mv new authdata"
+                        "jq --arg s '{signed}' '.Data[0].Signature = $s' authdata > new \
+                         && mv new authdata"
                     ));
                     session.terminal.play(&[""]);
                 }
                 expected += &format!("{line}\n");
-                session.type_behind_prompt(&line);
+                session.type_if_prompted(&line);
             }
         }
     }
-    let shown = session.terminal.screen.clone();
-    compare_page(expected.trim_end(), &shown).unwrap_or_else(|why| panic!("{why}\n{shown}"));
+
+    let screen = session.terminal.screen.clone();
+    compare_with_page(expected.trim_end(), &screen)
+        .unwrap_or_else(|mismatch| panic!("{mismatch}\n{screen}"));
     assert!(session.terminal.lab.session(FIRST_TERMINAL).is_some());
 }

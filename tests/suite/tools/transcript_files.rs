@@ -1,11 +1,18 @@
-//! Plays each file of `tests/transcripts` in a lab, and compares what the utility prints with the file.
+//! Replays each file in `tests/transcripts` and compares the tool's output with the file.
 //!
-//! A file has the text of the screen, and directions in lines that begin with `#`. The first line names the sections of
-//! the reference. The other directions choose the world and change it ([`Director`]). The text after a prompt is typed.
-//! A file with `compare: page` may lack the result lines that pages lack (`docs/reference/cmu.md` 1.2); all others are
-//! compared exactly.
+//! A transcript is a copy of the screen, and whatever follows a prompt is typed as input. The first
+//! line cites the reference. Other lines that start with `#` are directives:
+//!
+//! - `world`, `host`, and `hsm` choose the preset, the operating system, and each HSM's users.
+//! - `hidden` supplies the input for a password prompt, and `press` presses a key such as `^D`.
+//! - `fault`, `file`, `text`, and `elsewhere` change the world mid-session (see [`Player`]).
+//! - `compare: page` allows the output to have extra result lines that the AWS documentation omits
+//!   (`docs/reference/cmu.md` 1.2). Without it, the output must match exactly.
 
-use std::{fs, path::PathBuf};
+use std::{
+    fs,
+    path::{Path, PathBuf},
+};
 
 use hsm_dojo::{
     cloud::Fault,
@@ -21,24 +28,25 @@ use crate::support::{
     world_builder::{Account, WorldBuilder},
 };
 
-/// The process that is logged in elsewhere.
+/// The client that the `elsewhere` directive logs in from.
 const ELSEWHERE: Client = Client(77);
 
-/// One file: its first line, which names sections of the reference, and the other lines.
 struct Transcript {
     name: String,
+    /// The first line, which cites the reference.
     title: String,
     lines: Vec<String>,
 }
 
-/// Follows the directions.
-struct Director {
+/// Types a transcript's input and carries out its directives.
+struct Player {
     terminal: Terminal,
-    /// The entries for the next hidden prompts.
+    /// Input for upcoming password prompts, in order.
     hidden: Vec<String>,
-    /// The key that is pressed at the next prompt.
+    /// A key to press at the next prompt instead of typing a line.
     key: Option<String>,
-    elsewhere: Vec<(String, SessionHandle)>,
+    /// The IP address and handle of each session that [`ELSEWHERE`] has open.
+    other_sessions: Vec<(String, SessionHandle)>,
 }
 
 impl Transcript {
@@ -49,109 +57,113 @@ impl Transcript {
             .map(|entry| entry.unwrap().path())
             .collect();
         files.sort();
-        let read = |path: PathBuf| {
-            let text = fs::read_to_string(&path).unwrap();
-            let (title, transcript) = text.split_once('\n').unwrap();
-            let name = path.file_stem().unwrap().to_string_lossy().into_owned();
-            Self {
-                name,
-                title: title.to_owned(),
-                lines: transcript.lines().map(str::to_owned).collect(),
-            }
-        };
-        files.into_iter().map(read).collect()
+        files.iter().map(|path| Self::read(path)).collect()
     }
 
-    fn directions(&self) -> impl Iterator<Item = (&str, &str)> {
+    fn read(path: &Path) -> Self {
+        let text = fs::read_to_string(path).unwrap();
+        let (title, transcript) = text.split_once('\n').unwrap();
+        Self {
+            name: path.file_stem().unwrap().to_string_lossy().into_owned(),
+            title: title.to_owned(),
+            lines: transcript.lines().map(str::to_owned).collect(),
+        }
+    }
+
+    fn directives(&self) -> impl Iterator<Item = (&str, &str)> {
         self.lines
             .iter()
             .filter_map(|line| line.strip_prefix("# ")?.split_once(": "))
     }
 
-    fn says(&self, key: &str) -> Option<&str> {
-        self.directions()
+    fn directive(&self, key: &str) -> Option<&str> {
+        self.directives()
             .find(|(name, _)| *name == key)
             .map(|(_, value)| value)
     }
 
-    /// The lab that the transcript begins in, with the utility running unless the file starts it.
-    fn begin(&self) -> Director {
-        let flavour = if self.says("host") == Some("windows") {
+    /// Sets up the lab, and starts CMU unless the transcript begins with a shell command.
+    fn set_up(&self) -> Player {
+        let flavour = if self.directive("host") == Some("windows") {
             Flavour::Windows
         } else {
             Flavour::Linux
         };
         let preset = self
-            .says("world")
+            .directive("world")
             .map_or(Preset::Single, |id| Preset::find(id).expect(id));
         let mut terminal = Terminal::new(Start::sandbox(preset, flavour, 1));
+
         let hsms: Vec<_> = self
-            .directions()
+            .directives()
             .filter(|(key, _)| *key == "hsm")
-            .map(|(_, value)| hsm(value))
+            .map(|(_, value)| parse_hsm(value))
             .collect();
         if !hsms.is_empty() {
             terminal
                 .lab
                 .set_world(WorldBuilder::hsms(flavour, &hsms).world());
         }
+
         terminal.screen.clear();
         let first = self
             .lines
             .iter()
             .find(|line| !line.starts_with('#'))
             .unwrap();
-        if !is_typed_at_the_host(first) {
+        if !is_shell_command(first) {
             terminal.start_cmu(flavour);
         }
-        Director {
+
+        Player {
             terminal,
             hidden: Vec::new(),
             key: None,
-            elsewhere: Vec::new(),
+            other_sessions: Vec::new(),
         }
     }
 
-    /// Plays the transcript. Returns the expected screen and the real one, without the lines that start the utility.
+    /// Replays the transcript and returns the expected and actual screens, both without shell
+    /// commands.
     fn play(&self) -> (String, String) {
-        let mut director = self.begin();
+        let mut player = self.set_up();
         let mut expected = String::new();
         let last = self.lines.len() - 1;
         for (index, line) in self.lines.iter().enumerate() {
-            if let Some(direction) = line.strip_prefix('#') {
-                director.follow(direction);
-            } else if is_typed_at_the_host(line) {
-                director.start(line);
+            if let Some(directive) = line.strip_prefix('#') {
+                player.apply_directive(directive);
+            } else if is_shell_command(line) {
+                player.start_tool(line);
             } else {
                 expected += line;
                 expected += "\n";
-                director.answer(line, index == last);
+                player.type_if_prompted(line, index == last);
             }
         }
         expected.pop();
-        (expected, director.shown())
+        (expected, player.into_screen())
     }
 }
 
-impl Director {
-    fn follow(&mut self, direction: &str) {
-        let Some((key, value)) = direction.trim_start().split_once(": ") else {
+impl Player {
+    fn apply_directive(&mut self, directive: &str) {
+        let Some((key, value)) = directive.trim_start().split_once(": ") else {
             return;
         };
         match key {
             "hidden" => self.hidden.push(value.to_owned()),
             "press" => self.key = Some(value.to_owned()),
-            "fault" => self.change(value),
+            "fault" => self.set_fault(value),
             "file" => self.put_certificate(value),
             "text" => self.put_text(value),
-            "elsewhere" => self.elsewhere(value),
+            "elsewhere" => self.log_in_or_out_elsewhere(value),
             "world" | "host" | "hsm" | "compare" => {}
-            _ => panic!("nobody knows what {key:?} means"),
+            _ => panic!("unknown directive {key:?}"),
         }
     }
 
-    /// Types a line of the shell that starts the utility. Other lines of the shell are ignored.
-    fn start(&mut self, line: &str) {
+    /// Runs a shell command if it starts CMU or CloudHSM CLI, and ignores it otherwise.
+    fn start_tool(&mut self, line: &str) {
         let typed = line.trim_start_matches("$ ");
         let typed = typed
             .split_once('>')
@@ -168,15 +180,20 @@ impl Director {
         }
     }
 
-    /// Types the text after the prompt, if the line begins with the present prompt. A transcript may end at a prompt.
-    fn answer(&mut self, line: &str, last: bool) {
+    /// If the transcript line starts with the current prompt, types the rest of it. A bare prompt
+    /// on the last line is left unanswered.
+    fn type_if_prompted(&mut self, line: &str, last: bool) {
         let prompt = self.terminal.prompt();
-        let typed = line
+        if prompt.is_empty() {
+            return;
+        }
+        let Some(typed) = line
             .strip_prefix(&*prompt)
-            .or_else(|| line.strip_prefix(prompt.trim_end()));
-        let Some(typed) = typed.filter(|_| !prompt.is_empty()) else {
+            .or_else(|| line.strip_prefix(prompt.trim_end()))
+        else {
             return;
         };
+
         let typed = match (self.key.take(), self.terminal.prompt_kind()) {
             (Some(key), _) => key,
             (None, Some(PromptKind::Hidden)) => self.hidden.remove(0),
@@ -186,7 +203,8 @@ impl Director {
         self.terminal.play(&[&typed]);
     }
 
-    fn change(&mut self, value: &str) {
+    /// Handles `fault: <IP address> <fault>`.
+    fn set_fault(&mut self, value: &str) {
         let (address, fault) = value.split_once(' ').unwrap();
         let fault = Fault::find(fault).expect(value);
         assert!(
@@ -195,22 +213,24 @@ impl Director {
         );
     }
 
-    /// Replaces the owner's certificate by another text, or removes it.
+    /// Handles `file: <path> missing|right|foreign`, which deletes the trust anchor, restores it,
+    /// or replaces it with an unrelated certificate.
     fn put_certificate(&mut self, value: &str) {
-        let (path, what) = value.rsplit_once(' ').unwrap();
+        let (path, state) = value.rsplit_once(' ').unwrap();
         let world = Preset::Single.world(Flavour::Linux, 1);
-        let text = |path: &str| Some(String::from_utf8(file(&world, path).unwrap()).unwrap());
-        let text = match what {
+        let read = |path: &str| String::from_utf8(file(&world, path).unwrap()).unwrap();
+        let text = match state {
             "missing" => None,
-            "right" => text("/opt/cloudhsm/etc/customerCA.crt"),
-            "foreign" => text("/opt/cloudhsm/etc/client.crt"),
+            "right" => Some(read("/opt/cloudhsm/etc/customerCA.crt")),
+            "foreign" => Some(read("/opt/cloudhsm/etc/client.crt")),
             _ => panic!("{value}"),
         };
         self.with_world(|world| world.put_file(MachineId::Instance, path, text))
             .unwrap();
     }
 
-    /// Puts any text in the place of a file: a path without blanks, and the text with `\n` for each line break.
+    /// Handles `text: <path> <text>`, which overwrites a file. The path can't contain spaces, and
+    /// `\n` in the text stands for a line break.
     fn put_text(&mut self, value: &str) {
         let (path, text) = value.split_once(' ').unwrap();
         let text = text.replace("\\n", "\n");
@@ -218,13 +238,12 @@ impl Director {
             .unwrap();
     }
 
-    /// Lets a user log in from another client on every HSM, or log out there.
-    fn elsewhere(&mut self, value: &str) {
-        let (at, salt) = (
-            self.terminal.lab.world().clock,
-            self.terminal.lab.world().salt.clone(),
-        );
-        let mut held = std::mem::take(&mut self.elsewhere);
+    /// Handles `elsewhere: <type> <name> <password>`, which logs a user in to every HSM from
+    /// another client, and `elsewhere: nobody`, which closes those sessions.
+    fn log_in_or_out_elsewhere(&mut self, value: &str) {
+        let at = self.terminal.lab.world().clock;
+        let salt = self.terminal.lab.world().salt.clone();
+        let mut sessions = std::mem::take(&mut self.other_sessions);
         self.with_world(|World { cluster, .. }| {
             let addresses: Vec<_> = cluster
                 .nodes()
@@ -233,7 +252,7 @@ impl Director {
                 .collect();
             match value.split(' ').collect::<Vec<_>>()[..] {
                 ["nobody"] => {
-                    for (ip, handle) in held.drain(..) {
+                    for (ip, handle) in sessions.drain(..) {
                         cluster
                             .perform(&ip, at, handle, &Operation::Close(Closing::Quit))
                             .unwrap();
@@ -245,57 +264,43 @@ impl Director {
                         cluster
                             .perform(&ip, at, handle, &Operation::Encrypt)
                             .unwrap();
-                        let (user_type, password) = (
-                            parse_user_type(user_type).unwrap(),
-                            &Secret::new(&salt, password),
-                        );
-                        cluster
-                            .perform(
-                                &ip,
-                                at,
-                                handle,
-                                &Operation::Login {
-                                    user_type,
-                                    name,
-                                    password,
-                                    second_factor: None,
-                                },
-                            )
-                            .unwrap();
-                        held.push((ip, handle));
+                        let login = Operation::Login {
+                            user_type: parse_user_type(user_type).unwrap(),
+                            name,
+                            password: &Secret::new(&salt, password),
+                            second_factor: None,
+                        };
+                        cluster.perform(&ip, at, handle, &login).unwrap();
+                        sessions.push((ip, handle));
                     }
                 }
                 _ => panic!("{value}"),
             }
         });
-        self.elsewhere = held;
+        self.other_sessions = sessions;
     }
 
-    fn with_world<T>(&mut self, act: impl FnOnce(&mut World) -> T) -> T {
+    fn with_world<T>(&mut self, edit: impl FnOnce(&mut World) -> T) -> T {
         let mut world = self.terminal.lab.world().clone();
-        let outcome = act(&mut world);
+        let outcome = edit(&mut world);
         self.terminal.lab.set_world(world);
         outcome
     }
 
-    /// Returns the screen of the utility, without the prompt of the shell.
-    fn shown(self) -> String {
-        let prompt = self.terminal.prompt();
-        match self.terminal.lab.session(1).unwrap().program() {
-            "shell" => self
-                .terminal
-                .screen
-                .strip_suffix(&prompt)
-                .unwrap()
-                .trim_end()
-                .to_owned(),
-            _ => self.terminal.screen,
+    /// Returns the screen, minus the trailing shell prompt if the tool has exited.
+    fn into_screen(self) -> String {
+        if self.terminal.lab.session(1).unwrap().program() != "shell" {
+            return self.terminal.screen;
         }
+        let prompt = self.terminal.prompt();
+        let screen = self.terminal.screen.strip_suffix(&prompt).unwrap();
+        screen.trim_end().to_owned()
     }
 }
 
-/// One HSM with its users, as `10.0.0.1 PCO admin co12345 key, AU app_user`.
-fn hsm(text: &str) -> (&str, Vec<Account<'_>>) {
+/// Parses an `hsm` directive, such as `10.0.0.1 PCO admin co12345 key, AU app_user`, into an IP
+/// address and users. `key` gives the user a quorum key.
+fn parse_hsm(text: &str) -> (&str, Vec<Account<'_>>) {
     let (address, users) = text.split_once(' ').unwrap();
     let users = users
         .split(", ")
@@ -311,12 +316,13 @@ fn hsm(text: &str) -> (&str, Vec<Account<'_>>) {
     (address, users.collect())
 }
 
-fn is_typed_at_the_host(line: &str) -> bool {
+fn is_shell_command(line: &str) -> bool {
     line.starts_with("$ ") || line.starts_with(r"C:\Program Files")
 }
 
-/// Returns true for a line that only the observed form of the tool has (`docs/reference/cmu.md` 1.2).
-fn is_beside_the_page(line: &str) -> bool {
+/// Returns `true` for a result line that the real CMU prints but the AWS documentation omits
+/// (`docs/reference/cmu.md` 1.2).
+fn is_undocumented_result(line: &str) -> bool {
     let commands = ["createUser", "changePswd", "setMValue"];
     line.starts_with("E2E enabled on server ")
         || commands
@@ -324,101 +330,113 @@ fn is_beside_the_page(line: &str) -> bool {
             .any(|command| line.starts_with(&format!("{command} success on server ")))
 }
 
-/// Returns true for a line of a successful start that pages leave out.
-fn is_start(line: &str) -> bool {
-    let begins = [
+/// Returns `true` for a line that CMU prints while it connects, which the AWS documentation omits.
+fn is_startup_line(line: &str) -> bool {
+    let prefixes = [
         "Connecting to ",
         "depending on the server(s) load",
         "Connected to server ",
     ];
-    line.is_empty() || begins.iter().any(|begin| line.starts_with(begin))
+    line.is_empty() || prefixes.iter().any(|prefix| line.starts_with(prefix))
 }
 
-/// Compares by the rule for pages: every line of the page in order, and between them only lines that pages leave out.
-pub fn compare_page(page: &str, shown: &str) -> Result<(), String> {
-    let mut shown = shown.lines();
-    let mut begun = false;
+/// Compares `actual` output with a session from a `page` of the AWS documentation.
+///
+/// Every line of the page must appear in order, with nothing in between except lines that the
+/// documentation is known to omit. Output after the page's last line is ignored. The error
+/// describes the first mismatch.
+pub fn compare_with_page(page: &str, actual: &str) -> Result<(), String> {
+    let mut actual = actual.lines();
+    let mut seen_prompt = false;
     for line in page.lines() {
-        // A blank at the end of a prompt is ignored.
-        let is_it = |next: &str| {
+        // The page doesn't show the space at the end of a prompt.
+        let is_match = |next: &str| {
             next == line || (line.ends_with(':') && next.strip_suffix(' ') == Some(line))
         };
-        match shown
-            .find(|next| is_it(next) || !(is_beside_the_page(next) || !begun && is_start(next)))
-        {
-            Some(next) if is_it(next) => begun |= line.contains('>'),
-            next => return Err(format!("in place of {line:?} there is {next:?}")),
+        let can_skip =
+            |next: &str| is_undocumented_result(next) || (!seen_prompt && is_startup_line(next));
+        match actual.find(|next| is_match(next) || !can_skip(next)) {
+            Some(next) if is_match(next) => seen_prompt |= line.contains('>'),
+            next => return Err(format!("expected {line:?}, found {next:?}")),
         }
     }
     Ok(())
 }
 
 #[test]
-fn every_transcript_is_what_the_utility_prints() {
-    let mut wrong = Vec::new();
+fn every_transcript_matches_the_actual_output() {
+    let mut failures = Vec::new();
     for transcript in Transcript::all() {
-        let (expected, shown) = transcript.play();
-        let outcome = match transcript.says("compare") {
-            Some("page") => compare_page(&expected, &shown),
-            _ if expected == shown => Ok(()),
-            _ => Err(difference(&expected, &shown)),
+        let (expected, actual) = transcript.play();
+        let outcome = if transcript.directive("compare") == Some("page") {
+            compare_with_page(&expected, &actual)
+        } else if expected == actual {
+            Ok(())
+        } else {
+            Err(first_difference(&expected, &actual))
         };
-        if let Err(why) = outcome {
-            wrong.push(format!("{}: {why}\nshown:\n{shown}\n", transcript.name));
+        if let Err(mismatch) = outcome {
+            failures.push(format!(
+                "{}: {mismatch}\nactual output:\n{actual}\n",
+                transcript.name
+            ));
         }
     }
-    assert!(wrong.is_empty(), "{}", wrong.join("\n"));
+    assert!(failures.is_empty(), "{}", failures.join("\n"));
 }
 
-fn difference(expected: &str, shown: &str) -> String {
-    let (mut expected, mut shown) = (expected.split('\n'), shown.split('\n'));
+fn first_difference(expected: &str, actual: &str) -> String {
+    let mut expected = expected.split('\n');
+    let mut actual = actual.split('\n');
     for number in 1.. {
-        let (left, right) = (expected.next(), shown.next());
+        let left = expected.next();
+        let right = actual.next();
         if left != right {
-            return format!("line {number} of the transcript is to be {left:?} and is {right:?}");
+            return format!("line {number}: expected {left:?}, found {right:?}");
         }
     }
     String::new()
 }
 
 #[test]
-fn every_transcript_names_its_source() {
+fn every_transcript_cites_the_reference() {
+    let references = [
+        "cloudhsm-cli",
+        "cmu",
+        "errors",
+        "host",
+        "lifecycle",
+        "README",
+    ];
     for Transcript { name, title, .. } in Transcript::all() {
         let source = title
             .strip_prefix("# docs/reference/")
             .and_then(|title| title.split_once(".md"));
         assert!(
-            source.is_some_and(|(file, _)| [
-                "cloudhsm-cli",
-                "cmu",
-                "errors",
-                "host",
-                "lifecycle",
-                "README"
-            ]
-            .contains(&file)),
+            source.is_some_and(|(file, _)| references.contains(&file)),
             "{name}"
         );
     }
 }
 
 #[test]
-fn a_page_may_lack_only_result_lines() {
+fn page_comparison_skips_only_undocumented_result_lines() {
     let page = "aws-cloudhsm>x\na\n\nb";
-    let beside = "createUser success on server 0(a)";
-    for shown in [
+    let result_line = "createUser success on server 0(a)";
+    for actual in [
         page,
-        &page.replace("a\n\n", &format!("a\n{beside}\n\n")),
+        &page.replace("a\n\n", &format!("a\n{result_line}\n\n")),
         "E2E enabled on server 0(a)\naws-cloudhsm>x\na\n\nb\nmore",
     ] {
-        assert_eq!(compare_page(page, shown), Ok(()), "{shown}");
+        assert_eq!(compare_with_page(page, actual), Ok(()), "{actual}");
     }
-    for shown in [
+
+    for actual in [
         &page.replace("a\n", "a\nx\n"),
         &page.replace("\n\n", "\n"),
         &page.replace('b', " b"),
         "aws-cloudhsm>x\na",
     ] {
-        assert!(compare_page(page, shown).is_err(), "{shown}");
+        assert!(compare_with_page(page, actual).is_err(), "{actual}");
     }
 }

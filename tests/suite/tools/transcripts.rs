@@ -1,5 +1,8 @@
-//! The exact output of the utility: the activation page, and the transcripts of the reference for the commands that are
-//! implemented. Each block names its section.
+//! Tests CMU's exact output against the AWS activation page and the transcripts in the reference.
+//!
+//! `repository/wording.rs` searches this file's source for every line of the activation page. It
+//! depends on the names of the two activation tests, the `activation` function, and the constants
+//! that they use.
 
 use hsm_dojo::{
     host::{Flavour, Preset},
@@ -9,7 +12,8 @@ use hsm_dojo::{
 
 use crate::support::{Terminal, file};
 
-/// The CAUTION box with the empty line before it and the question (`docs/reference/cmu.md` 6.1).
+/// The CAUTION box, from the blank line before it through the confirmation prompt
+/// (`docs/reference/cmu.md` 6.1).
 const BOX: &str = "
 *************************CAUTION********************************
 This is a CRITICAL operation, should be done on all nodes in the
@@ -20,7 +24,7 @@ ensure this operation is executed on all nodes in the cluster.
 
 Do you want to continue(y/n)?";
 
-const START: &str = "\
+const STARTUP: &str = "\
 Connecting to the server(s), it may take time
 depending on the server(s) load, please wait...
 
@@ -47,16 +51,17 @@ Number of users found:2
          2              AU              app_user                                 NO               0               NO
 ";
 
-/// Types lines into a running utility. Returns the screen from the first prompt on.
-fn cmu(preset: Preset, lines: &[&str]) -> String {
+/// Starts CMU, types `lines`, and returns the screen from the first prompt onward.
+fn cmu_screen(preset: Preset, lines: &[&str]) -> String {
     let mut terminal = Terminal::cmu(preset);
     terminal.play(lines);
     terminal.screen
 }
 
+/// Returns the expected screen for [`ACTIVATION_INPUT`], beginning with the command `start`.
 fn activation(start: &str) -> String {
     format!(
-        "{start}\n{START}\
+        "{start}\n{STARTUP}\
          aws-cloudhsm>listUsers\n{USERS_BEFORE}\
          aws-cloudhsm>loginHSM PRECO admin password\n\n\
          loginHSM success on server 0(server1)\n\
@@ -69,7 +74,7 @@ fn activation(start: &str) -> String {
     )
 }
 
-const LINES: &[&str] = &[
+const ACTIVATION_INPUT: &[&str] = &[
     "listUsers",
     "loginHSM PRECO admin password",
     "changePswd PRECO admin NewPassword1",
@@ -83,7 +88,7 @@ fn the_activation_page_on_linux() {
     let mut terminal = Terminal::sandbox(Preset::Activation);
     let start = "/opt/cloudhsm/bin/cloudhsm_mgmt_util /opt/cloudhsm/etc/cloudhsm_mgmt_util.cfg";
     terminal.play(&[start]);
-    terminal.play(LINES);
+    terminal.play(ACTIVATION_INPUT);
     let prompt = "[ec2-user@ip-10-0-0-10 ~]$ ";
     assert_eq!(
         terminal.screen,
@@ -101,8 +106,8 @@ fn the_activation_page_on_windows() {
     let start =
         r"cloudhsm_mgmt_util.exe C:\ProgramData\Amazon\CloudHSM\data\cloudhsm_mgmt_util.cfg";
     terminal.play(&[start]);
-    terminal.play(LINES);
-    // cmd puts an empty line before its prompt (`docs/reference/host.md` 16).
+    terminal.play(ACTIVATION_INPUT);
+    // cmd prints a blank line before its prompt (`docs/reference/host.md` 16).
     assert_eq!(
         terminal.screen,
         format!(
@@ -113,7 +118,7 @@ fn the_activation_page_on_windows() {
 }
 
 #[test]
-fn three_servers_start_and_answer_in_order() {
+fn three_servers_connect_and_respond_in_order() {
     let mut terminal = Terminal::sandbox(Preset::ThreeHsms);
     terminal.play(&[
         "/opt/cloudhsm/bin/cloudhsm_mgmt_util /opt/cloudhsm/etc/cloudhsm_mgmt_util.cfg",
@@ -162,9 +167,9 @@ aws-cloudhsm>"
 }
 
 #[test]
-fn failures_of_login_and_change() {
-    // transcripts/failures.txt, for the commands that are implemented.
-    let screen = cmu(
+fn login_and_password_change_failures() {
+    // Based on transcripts/failures.txt.
+    let screen = cmu_screen(
         Preset::Single,
         &[
             "loginHSM CO admin wrongpass",
@@ -201,9 +206,9 @@ aws-cloudhsm>"
 }
 
 #[test]
-fn answers_at_the_confirmation() {
-    // transcripts/confirm-answers.txt and `docs/reference/cmu.md` 6.3, with a command that is implemented.
-    let screen = cmu(
+fn confirmation_repeats_until_y_or_n() {
+    // Based on transcripts/confirm-answers.txt and `docs/reference/cmu.md` 6.3.
+    let screen = cmu_screen(
         Preset::Activation,
         &[
             "changePswd PRECO admin NewPassword1",
@@ -216,9 +221,10 @@ fn answers_at_the_confirmation() {
             "n",
         ],
     );
-    let again = "Invalid option, please type 'y' or 'n'\n\nDo you want to continue(y/n)?";
+    let reprompt = "Invalid option, please type 'y' or 'n'\n\nDo you want to continue(y/n)?";
     let expected = format!(
-        "aws-cloudhsm>changePswd PRECO admin NewPassword1\n{BOX}x\n{again}\n{again}Y\n{again} y \n\
+        "aws-cloudhsm>changePswd PRECO admin NewPassword1\n\
+         {BOX}x\n{reprompt}\n{reprompt}Y\n{reprompt} y \n\
          Changing password for admin(PRECO) on 1 nodes\n\
          changePswd failed: HSM Error: No user is logged in to do this operation\n\
          Changing password on node 0(server1) failed\n\n\
@@ -229,8 +235,8 @@ fn answers_at_the_confirmation() {
 }
 
 #[test]
-fn hidden_entries_of_a_change_come_before_the_box() {
-    let screen = cmu(
+fn password_prompts_come_before_the_caution_box() {
+    let screen = cmu_screen(
         Preset::Activation,
         &[
             "loginHSM PRECO admin password",
@@ -257,27 +263,28 @@ fn hidden_entries_of_a_change_come_before_the_box() {
 }
 
 #[test]
-fn a_failure_on_one_server_leaves_the_others_changed() {
-    // `docs/reference/cmu.md` 6.5: servers that are done stay done, and Retry continues with the server that failed.
+fn failure_on_one_server_leaves_the_others_changed() {
+    // Servers that succeeded keep the change, and Retry resumes at the server that failed
+    // (`docs/reference/cmu.md` 6.5).
     let mut terminal = Terminal::sandbox(Preset::ThreeHsms);
-    let one = r#"{"servers": [{"name": "10.0.3.11", "hostname": "10.0.3.11"}]}"#;
+    let config = r#"{"servers": [{"name": "10.0.3.11", "hostname": "10.0.3.11"}]}"#;
     let mut effects = terminal.lab.open_cmu(2, Client(2), &["one.cfg".to_owned()]);
-    run(&mut terminal.lab, 2, &mut effects, ("one.cfg", one));
-    let second = |terminal: &mut Terminal, line: &str| {
-        let at = terminal.lab.world().clock;
-        terminal.lab.apply(at, 2, Input::Line(line.into()));
-    };
+    run_until_idle(&mut terminal.lab, 2, &mut effects, ("one.cfg", config));
     terminal
         .play(&["/opt/cloudhsm/bin/cloudhsm_mgmt_util /opt/cloudhsm/etc/cloudhsm_mgmt_util.cfg"]);
     terminal.play(&["loginHSM CO admin co12345"]);
+
+    // The second terminal changes the password on server 1 only.
     for line in [
         "loginHSM CO admin co12345",
         "changePswd CO admin another1",
         "y",
         "quit",
     ] {
-        second(&mut terminal, line);
+        let at = terminal.lab.world().clock;
+        terminal.lab.apply(at, 2, Input::Line(line.into()));
     }
+
     terminal.screen.clear();
     terminal.play(&["logoutHSM", "loginHSM CO admin co12345"]);
     let expected = "\
@@ -292,13 +299,18 @@ loginHSM failed on server 1(10.0.3.11)
 loginHSM success on server 2(10.0.1.12)
 aws-cloudhsm>";
     assert_eq!(terminal.screen, expected);
+
     terminal.screen.clear();
     terminal.play(&["changePswd CO admin newPassword", "y", "R", "I"]);
-    let failed = "changePswd failed: HSM Error: No user is logged in to do this operation\nChanging password on node 1(10.0.3.11) failed\n\n";
+    let failed = "changePswd failed: HSM Error: No user is logged in to do this operation\n\
+                  Changing password on node 1(10.0.3.11) failed\n\n";
     let expected = format!(
-        "changePswd CO admin newPassword\n{BOX}y\nChanging password for admin(CO) on 3 nodes\n\
-         changePswd success on server 0(10.0.2.9)\n{failed}Retry/Ignore/Abort?(R/I/A):R\n\
-         {failed}Retry/Ignore/Abort?(R/I/A):I\nchangePswd success on server 2(10.0.1.12)\naws-cloudhsm>"
+        "changePswd CO admin newPassword\n\
+         {BOX}y\nChanging password for admin(CO) on 3 nodes\n\
+         changePswd success on server 0(10.0.2.9)\n\
+         {failed}Retry/Ignore/Abort?(R/I/A):R\n\
+         {failed}Retry/Ignore/Abort?(R/I/A):I\n\
+         changePswd success on server 2(10.0.1.12)\naws-cloudhsm>"
     );
     assert_eq!(terminal.screen, expected);
 }
@@ -318,18 +330,17 @@ fn retry_ignore_and_abort_on_three_servers() {
     ]);
     let failed = |i: usize, name: &str| {
         format!(
-            "changePswd failed: HSM Error: No user is logged in to do this operation\nChanging password on node {i}({name}) failed\n\n\
-             Retry/Ignore/Abort?(R/I/A):"
+            "changePswd failed: HSM Error: No user is logged in to do this operation\n\
+             Changing password on node {i}({name}) failed\n\nRetry/Ignore/Abort?(R/I/A):"
         )
     };
-    let (first, second, third) = (
-        failed(0, "10.0.2.9"),
-        failed(1, "10.0.3.11"),
-        failed(2, "10.0.1.12"),
-    );
+    let first = failed(0, "10.0.2.9");
+    let second = failed(1, "10.0.3.11");
+    let third = failed(2, "10.0.1.12");
     let expected = format!(
-        "aws-cloudhsm>changePswd CO admin newPassword\n{BOX}y\nChanging password for admin(CO) on 3 nodes\n\
-         {first}?\nRetry/Ignore/Abort?(R/I/A):r\n{first}i\n{second}I\n{third}R\n{third}i\naws-cloudhsm>"
+        "aws-cloudhsm>changePswd CO admin newPassword\n\
+         {BOX}y\nChanging password for admin(CO) on 3 nodes\n{first}?\n\
+         Retry/Ignore/Abort?(R/I/A):r\n{first}i\n{second}I\n{third}R\n{third}i\naws-cloudhsm>"
     );
     assert_eq!(terminal.screen, expected);
 }
@@ -337,7 +348,7 @@ fn retry_ignore_and_abort_on_three_servers() {
 #[test]
 fn password_rules_are_checked_after_the_confirmation() {
     for password in ["short1", &"x".repeat(33)] {
-        let screen = cmu(
+        let screen = cmu_screen(
             Preset::Activation,
             &[
                 "loginHSM PRECO admin password",
@@ -356,9 +367,10 @@ fn password_rules_are_checked_after_the_confirmation() {
             "{screen}"
         );
     }
+
     for password in ["seven77", &"x".repeat(32)] {
         let change = format!("changePswd PRECO admin {password}");
-        let screen = cmu(
+        let screen = cmu_screen(
             Preset::Activation,
             &["loginHSM PRECO admin password", &change, "y"],
         );
@@ -370,28 +382,31 @@ fn password_rules_are_checked_after_the_confirmation() {
 }
 
 #[test]
-fn user_types_and_locks() {
-    let refused = "\n\nloginHSM failed: HSM Error: RET_USER_LOGIN_FAILURE\nloginHSM failed on server 0(server1)\n";
+fn login_checks_lockout_and_user_type() {
+    let login_failure = "\n\nloginHSM failed: HSM Error: RET_USER_LOGIN_FAILURE\n\
+                         loginHSM failed on server 0(server1)\n";
     let mut terminal = Terminal::cmu(Preset::Activation);
     terminal.play(&["loginHSM PRECO admin wrong"; 6]);
     terminal.play(&["loginHSM PRECO admin password"]);
-    assert_eq!(terminal.screen.matches(refused).count(), 7);
+    assert_eq!(terminal.screen.matches(login_failure).count(), 7);
+
     terminal.screen.clear();
     terminal.play(&["listUsers"]);
     let row = "         1              PRECO           admin                                    NO               6               NO\n";
     assert!(terminal.screen.contains(row), "{}", terminal.screen);
+
     for word in ["preco", "AU", "XX"] {
-        let screen = cmu(
+        let screen = cmu_screen(
             Preset::Activation,
             &[&format!("loginHSM {word} admin password")],
         );
-        assert!(
-            screen.ends_with(
-                "\n\nloginHSM failed: invalid user type\nloginHSM failed on server 0(server1)\naws-cloudhsm>"
-            )
-        );
+        assert!(screen.ends_with(
+            "\n\nloginHSM failed: invalid user type\nloginHSM failed on server 0(server1)\n\
+             aws-cloudhsm>"
+        ));
     }
-    let screen = cmu(Preset::Single, &["loginHSM PCO ADMIN co12345"]);
+
+    let screen = cmu_screen(Preset::Single, &["loginHSM PCO ADMIN co12345"]);
     assert!(
         screen.ends_with("\n\nloginHSM success on server 0(10.0.2.9)\naws-cloudhsm>"),
         "PCO means CO: {screen}"
@@ -399,12 +414,14 @@ fn user_types_and_locks() {
 }
 
 #[test]
-fn a_preco_may_change_its_own_password_only_and_logout_needs_a_login() {
-    let screen = cmu(Preset::Activation, &["logoutHSM"]);
-    let expected = "\n\nlogoutHSM failed: HSM Error: No user is logged in to do this operation\nlogoutHSM failed on server 0(server1)\n";
+fn logout_needs_a_login_and_preco_changes_only_its_own_password() {
+    let screen = cmu_screen(Preset::Activation, &["logoutHSM"]);
+    let expected = "\n\nlogoutHSM failed: HSM Error: No user is logged in to do this operation\n\
+                    logoutHSM failed on server 0(server1)\n";
     assert!(screen.contains(expected), "{screen}");
+
     let change = "changePswd CO admin NewPassword1";
-    let screen = cmu(
+    let screen = cmu_screen(
         Preset::Activation,
         &["loginHSM PRECO admin password", change, "y", "A"],
     );
@@ -415,8 +432,8 @@ fn a_preco_may_change_its_own_password_only_and_logout_needs_a_login() {
 }
 
 #[test]
-fn lines_that_are_not_a_command() {
-    for (line, answer) in [
+fn blank_unknown_and_malformed_commands() {
+    for (line, output) in [
         ("", ""),
         ("   ", ""),
         (
@@ -438,7 +455,8 @@ fn lines_that_are_not_a_command() {
         ("listUsers now", "Usage: listUsers\n"),
         (
             "loginHSM CO",
-            "Usage: loginHSM <user-type> <user-name> <password |-hpswd> [-2fa </path/to/authdata>]\n",
+            "Usage: loginHSM <user-type> <user-name> <password |-hpswd> \
+             [-2fa </path/to/authdata>]\n",
         ),
         (
             "LISTUSERS x",
@@ -449,10 +467,10 @@ fn lines_that_are_not_a_command() {
             "Invalid command: ^[[2J\nType 'help' for the list of commands\n",
         ),
     ] {
-        let shown = line.replace('\u{1b}', "^[");
+        let echo = line.replace('\u{1b}', "^[");
         assert_eq!(
-            cmu(Preset::Activation, &[line]),
-            format!("aws-cloudhsm>{shown}\n{answer}aws-cloudhsm>"),
+            cmu_screen(Preset::Activation, &[line]),
+            format!("aws-cloudhsm>{echo}\n{output}aws-cloudhsm>"),
             "{line:?}"
         );
     }
@@ -460,43 +478,51 @@ fn lines_that_are_not_a_command() {
 
 #[test]
 fn help_lists_and_describes_the_commands() {
-    let names = "help\ninfo\nserver\nquit\nloginHSM\nlogoutHSM\nlistUsers\ncreateUser\ndeleteUser\nchangePswd\n\
-                 enable_e2e\ngetHSMInfo\nfindAllKeys\ngetKeyInfo\ngetAttribute\nlistAttributes\nsetAttribute\n\
-                 shareKey\nsyncKey\nsyncUser\ngetCert\n\
-                 registerQuorumPubKey\ngetToken\napproveToken\nlistTokens\ndelToken\ngetMValue\nsetMValue\n";
+    let names = "help\ninfo\nserver\nquit\nloginHSM\nlogoutHSM\nlistUsers\ncreateUser\ndeleteUser\n\
+                 changePswd\nenable_e2e\ngetHSMInfo\nfindAllKeys\ngetKeyInfo\ngetAttribute\n\
+                 listAttributes\nsetAttribute\nshareKey\nsyncKey\nsyncUser\ngetCert\n\
+                 registerQuorumPubKey\ngetToken\napproveToken\nlistTokens\ndelToken\ngetMValue\n\
+                 setMValue\n";
     assert_eq!(
-        cmu(Preset::Activation, &["help"]),
+        cmu_screen(Preset::Activation, &["help"]),
         format!("aws-cloudhsm>help\n{names}aws-cloudhsm>")
     );
+
     for name in names.lines() {
-        let screen = cmu(Preset::Activation, &[&format!("help {name}")]);
+        let screen = cmu_screen(Preset::Activation, &[&format!("help {name}")]);
         assert!(
             screen.starts_with(&format!("aws-cloudhsm>help {name}\n{name}")),
             "{screen}"
         );
         assert!(screen.contains("\nDescription\n***********\n"), "{screen}");
     }
-    // The sibling's own words (`docs/reference/cmu.md` 9.1).
-    let help = "help [Command]\nDescription\n***********\nLists all commands or syntax for specific command.\n";
+
+    // This wording comes from the help of a related tool (`docs/reference/cmu.md` 9.1).
+    let help = "help [Command]\nDescription\n***********\n\
+                Lists all commands or syntax for specific command.\n";
     assert_eq!(
-        cmu(Preset::Activation, &["help help"]),
+        cmu_screen(Preset::Activation, &["help help"]),
         format!("aws-cloudhsm>help help\n{help}aws-cloudhsm>")
     );
+
     let unknown = "Invalid command: exit\nType 'help' for the list of commands\n";
     assert_eq!(
-        cmu(Preset::Activation, &["help exit"]),
+        cmu_screen(Preset::Activation, &["help exit"]),
         format!("aws-cloudhsm>help exit\n{unknown}aws-cloudhsm>")
     );
-    assert!(cmu(Preset::Activation, &["help quit"]).ends_with(
-        "\nquit\nDescription\n***********\nDisconnects from the servers and ends the utility.\naws-cloudhsm>"
+    assert!(cmu_screen(Preset::Activation, &["help quit"]).ends_with(
+        "\nquit\nDescription\n***********\nDisconnects from the servers and ends the utility.\n\
+         aws-cloudhsm>"
     ));
-    assert!(cmu(Preset::Activation, &["help loginHSM"]).contains("\nArguments\n*********\n"));
+    assert!(
+        cmu_screen(Preset::Activation, &["help loginHSM"]).contains("\nArguments\n*********\n")
+    );
 }
 
 #[test]
-fn start_failures() {
-    let cmu = "/opt/cloudhsm/bin/cloudhsm_mgmt_util";
-    for (arguments, answer) in [
+fn startup_rejects_bad_arguments_and_config_files() {
+    let program = "/opt/cloudhsm/bin/cloudhsm_mgmt_util";
+    for (arguments, output) in [
         ("", "Usage: cloudhsm_mgmt_util <config file>\n"),
         (" a b", "Usage: cloudhsm_mgmt_util <config file>\n"),
         (" nope.cfg", "Failed to parse nope.cfg\n"),
@@ -511,18 +537,19 @@ fn start_failures() {
         ),
     ] {
         let mut terminal = Terminal::sandbox(Preset::Activation);
-        terminal.play(&[&format!("{cmu}{arguments}")]);
+        terminal.play(&[&format!("{program}{arguments}")]);
         let prompt = "[ec2-user@ip-10-0-0-10 ~]$ ";
         assert_eq!(
             terminal.screen,
-            format!("{prompt}{cmu}{arguments}\n{answer}{prompt}")
+            format!("{prompt}{program}{arguments}\n{output}{prompt}")
         );
     }
 }
 
-/// Runs a utility without a shell up to its prompt. The files are `name` with this text, and those of the lab. Returns
-/// all effects.
-fn run<'a>(
+/// Drives a standalone CMU until it prompts or exits, and returns the accumulated `effects`.
+///
+/// A request for the file `name` gets `text`. Other files come from the client instance.
+fn run_until_idle<'a>(
     lab: &mut Lab,
     terminal: TerminalId,
     effects: &'a mut Vec<Effect>,
@@ -546,13 +573,15 @@ fn run<'a>(
     }
 }
 
-/// Returns what the utility prints after a start with a configuration file of the front end, until it waits or has
-/// ended.
-fn started_with(config: &str) -> (String, Option<i32>) {
+/// Starts a standalone CMU with `config` as its configuration file. Returns its output and, if it
+/// exited, its exit status.
+fn start_with_config(config: &str) -> (String, Option<i32>) {
     let mut lab = Lab::new(Start::sandbox(Preset::Single, Flavour::Linux, 1), None);
     let mut effects = lab.open_cmu(FIRST_TERMINAL, Client(7), &["my.cfg".to_owned()]);
-    let effects = run(&mut lab, FIRST_TERMINAL, &mut effects, ("my.cfg", config));
-    let (mut printed, mut status) = (String::new(), None);
+    let effects = run_until_idle(&mut lab, FIRST_TERMINAL, &mut effects, ("my.cfg", config));
+
+    let mut printed = String::new();
+    let mut status = None;
     for effect in effects {
         match effect {
             Effect::Print(text) => printed += &text.plain(),
@@ -563,16 +592,19 @@ fn started_with(config: &str) -> (String, Option<i32>) {
     if status.is_some() {
         assert!(
             lab.world().cluster.clients().is_empty(),
-            "nothing is left open"
+            "CMU should close its sessions when it exits"
         );
     }
     (printed, status)
 }
 
 #[test]
-fn one_server_that_does_not_answer_ends_the_utility() {
-    // `docs/reference/host.md` 11.1 and `docs/reference/cmu.md` 3.5.
-    let servers = r#"{"servers": [{"name": "a", "hostname": "10.0.2.9"}, {"name": "b", "hostname": "10.0.9.9"}]}"#;
+fn cmu_exits_if_any_server_is_unreachable() {
+    // See `docs/reference/host.md` 11.1 and `docs/reference/cmu.md` 3.5.
+    let servers = concat!(
+        r#"{"servers": [{"name": "a", "hostname": "10.0.2.9"}, "#,
+        r#"{"name": "b", "hostname": "10.0.9.9"}]}"#,
+    );
     let expected = "\
 Connecting to the server(s), it may take time
 depending on the server(s) load, please wait...
@@ -585,9 +617,10 @@ Connecting to server 'b': hostname '10.0.9.9', port 2225...
 Connection to server 10.0.9.9(10.0.9.9) on port 2225 failed:Connection timed out
 Connection to one of servers failed, exiting...
 ";
-    assert_eq!(started_with(servers), (expected.to_owned(), Some(1)));
+    assert_eq!(start_with_config(servers), (expected.to_owned(), Some(1)));
+
     let port = r#"{"servers": [{"name": "a", "hostname": "10.0.2.9", "port": 2223}]}"#;
-    let (printed, status) = started_with(port);
+    let (printed, status) = start_with_config(port);
     assert!(printed.ends_with(
         "\nConnection to server 10.0.2.9(10.0.2.9) on port 2223 failed:Connection refused\n\
          Connection to one of servers failed, exiting...\n"
@@ -596,7 +629,7 @@ Connection to one of servers failed, exiting...
 }
 
 #[test]
-fn an_interrupt_ends_the_utility_at_every_prompt() {
+fn ctrl_c_exits_cmu_at_every_prompt() {
     for lines in [
         &[][..],
         &["loginHSM PRECO admin -hpswd"],
@@ -618,11 +651,12 @@ fn an_interrupt_ends_the_utility_at_every_prompt() {
 }
 
 #[test]
-fn the_end_of_input_at_every_prompt() {
-    for (lines, shown) in [
+fn ctrl_d_quits_or_cancels_at_every_prompt() {
+    for (lines, suffix) in [
         (
             &[][..],
-            "aws-cloudhsm>\ndisconnecting from servers, please wait...\n[ec2-user@ip-10-0-0-10 ~]$ ",
+            "aws-cloudhsm>\ndisconnecting from servers, please wait...\n\
+             [ec2-user@ip-10-0-0-10 ~]$ ",
         ),
         (
             &["loginHSM PRECO admin -hpswd"],
@@ -641,7 +675,7 @@ fn the_end_of_input_at_every_prompt() {
         terminal.play(lines);
         terminal.play(&["^D"]);
         assert!(
-            terminal.screen.ends_with(shown),
+            terminal.screen.ends_with(suffix),
             "{lines:?}: {}",
             terminal.screen
         );

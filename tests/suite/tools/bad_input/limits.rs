@@ -1,4 +1,5 @@
-//! Input is either processed whole or rejected with an error that names the limit. It's never truncated.
+//! Tests that input is either processed in full or rejected with an error that names the limit. It
+//! must never be truncated.
 
 use std::{
     io::Write,
@@ -14,29 +15,32 @@ use crate::support::{
 
 const MIB: usize = 1 << 20;
 const LOGIN: &str = "export CLOUDHSM_ROLE=crypto-user CLOUDHSM_PIN=alice:password1";
-const USES: &str = "--public-attributes verify=true --private-attributes sign=true";
+const SIGNING_ATTRIBUTES: &str = "--public-attributes verify=true --private-attributes sign=true";
 
-/// A FIPS cluster with its tools installed, and the file `large`, which is just over the limit for files read whole.
-fn cluster() -> Native {
+/// Sets up a FIPS cluster with its tools installed, plus a file named `large` that's one byte over
+/// the limit for files that are read into memory.
+fn cluster_with_large_file() -> Native {
     let native = Native::installed("--preset active-cluster");
     native.put("large", vec![b'x'; MIB + 1]);
     native
 }
 
-fn cli(native: &Native, arguments: &str) -> Run {
+fn run_cli(native: &Native, arguments: &str) -> Run {
     native.bash(&format!("{LOGIN}; cloudhsm-cli {arguments}"))
 }
 
 /// Generates a key pair labeled `private` and `public`, and exports the public key to `public.pem`.
-fn generate(native: &Native, algorithm: &str) {
+fn generate_key_pair(native: &Native, algorithm: &str) {
     native.ok(&format!(
         "{LOGIN}
-        cloudhsm-cli key generate-asymmetric-pair {algorithm} --public-label public --private-label private {USES}
+        cloudhsm-cli key generate-asymmetric-pair {algorithm} --public-label public \
+            --private-label private {SIGNING_ATTRIBUTES}
         cloudhsm-cli key generate-file --encoding pem --path public.pem --filter attr.label=public"
     ));
 }
 
-/// Runs CloudHSM CLI directly, so that the test controls its standard input.
+/// Builds a command that runs CloudHSM CLI without a shell, so the test controls its standard
+/// input.
 fn cli_command(native: &Native, arguments: &str) -> Command {
     let mut command = native.command(
         native.path("bin/cloudhsm-cli"),
@@ -49,9 +53,9 @@ fn cli_command(native: &Native, arguments: &str) -> Command {
 }
 
 #[test]
-fn a_signature_covers_the_whole_file() {
-    let native = cluster();
-    generate(
+fn signature_covers_the_whole_file() {
+    let native = cluster_with_large_file();
+    generate_key_pair(
         &native,
         "rsa --modulus-size-bits 2048 --public-exponent 65537",
     );
@@ -68,13 +72,14 @@ fn a_signature_covers_the_whole_file() {
         );
         native.ok(&format!(
             "{LOGIN}
-            cat large | cloudhsm-cli crypto sign {mechanism} --key-filter attr.label=private --data-path /dev/stdin |
+            cat large | cloudhsm-cli crypto sign {mechanism} --key-filter attr.label=private \
+                --data-path /dev/stdin |
                 jq -r .data.signature | openssl base64 -d -A >signature
             openssl dgst {openssl} -verify public.pem -signature signature large
             cloudhsm-cli {verify} --data-path large
             echo changed >>large"
         ));
-        let changed = cli(&native, &format!("{verify} --data-path large"));
+        let changed = run_cli(&native, &format!("{verify} --data-path large"));
         assert_eq!(changed.status, Some(1));
         assert!(
             changed.out.contains("Signature verification failed"),
@@ -85,16 +90,18 @@ fn a_signature_covers_the_whole_file() {
 }
 
 #[test]
-fn a_signal_stops_the_signing_of_an_endless_stream() {
-    let native = cluster();
-    generate(&native, "ec --curve secp256r1");
-    let sign = "crypto sign ecdsa --hash-function sha256 --key-filter attr.label=private --data-path /dev/stdin";
+fn sigterm_stops_signing_an_endless_stream() {
+    let native = cluster_with_large_file();
+    generate_key_pair(&native, "ec --curve secp256r1");
+    let sign = "crypto sign ecdsa --hash-function sha256 --key-filter attr.label=private \
+                --data-path /dev/stdin";
     let mut child = cli_command(&native, sign)
         .stdin(Stdio::piped())
         .stdout(Stdio::piped())
         .spawn()
         .unwrap();
     let mut input = child.stdin.take().unwrap();
+
     // This is more than a pipe holds, so the tool is hashing by the time the write returns.
     let data = vec![0; 2 * MIB];
     input.write_all(&data).unwrap();
@@ -102,16 +109,18 @@ fn a_signal_stops_the_signing_of_an_endless_stream() {
     let is_closed = (0..1_000).any(|_| input.write_all(&data).is_err());
     drop(input);
     let output = child.wait_with_output().unwrap();
+
     assert!(is_closed);
     assert_eq!(output.status.code(), Some(143));
     assert_eq!(output.stdout, b"");
 }
 
 #[test]
-fn a_file_over_the_limit_is_rejected_by_name() {
-    let native = cluster();
-    generate(&native, "ml-dsa --mldsa-algorithm ML-DSA-44");
-    let sign = "crypto sign ml-dsa --key-filter attr.label=private --data-type raw --hash-function shake256";
+fn oversized_file_error_names_the_file_and_limit() {
+    let native = cluster_with_large_file();
+    generate_key_pair(&native, "ml-dsa --mldsa-algorithm ML-DSA-44");
+    let sign = "crypto sign ml-dsa --key-filter attr.label=private --data-type raw \
+                --hash-function shake256";
     let login = "login --username alice --role crypto-user --password password1";
     let import = "key import pem --label x --key-type-class rsa-public --path";
     for (line, path, status) in [
@@ -147,8 +156,8 @@ fn a_file_over_the_limit_is_rejected_by_name() {
 }
 
 #[test]
-fn an_oversized_configuration_is_not_overwritten() {
-    let native = cluster();
+fn oversized_config_is_not_overwritten() {
+    let native = cluster_with_large_file();
     let rejected = native.bash("cp large etc/cloudhsm-cli.cfg; configure-cli -a 10.0.1.10");
     assert_eq!(rejected.status, Some(1));
     assert!(
@@ -160,8 +169,8 @@ fn an_oversized_configuration_is_not_overwritten() {
 }
 
 #[test]
-fn a_script_stops_at_a_line_that_cannot_be_passed_on_whole() {
-    let native = cluster();
+fn script_stops_at_an_overlong_or_binary_line() {
+    let native = cluster_with_large_file();
     let login = "login --username alice --role crypto-user --password password1\n";
     let generate = "key generate-symmetric aes --key-length-bytes 32 --label a";
     for (rest, cause) in [
@@ -188,6 +197,7 @@ fn a_script_stops_at_a_line_that_cannot_be_passed_on_whole() {
         assert_eq!(stopped.status, Some(1), "{cause}");
         assert!(stopped.words.contains(cause), "{}", stopped.words);
     }
+
     let endless = native.bash("hsm-dojo </dev/zero");
     assert_eq!(endless.status, Some(1));
     assert!(
@@ -195,25 +205,28 @@ fn a_script_stops_at_a_line_that_cannot_be_passed_on_whole() {
         "{}",
         endless.words
     );
-    let argument = cli(&native, &format!("{generate}$'\\xe9'"));
+
+    let argument = run_cli(&native, &format!("{generate}$'\\xe9'"));
     assert_eq!(argument.status, Some(2));
     assert!(
         argument.words.contains("isn't valid UTF-8"),
         "{}",
         argument.words
     );
+
     assert!(
-        cli(&native, "key list")
+        run_cli(&native, "key list")
             .out
             .contains("\"total_key_count\": 0")
     );
 }
 
 #[test]
-fn ed25519_names_its_limit() {
+fn ed25519_reports_its_message_size_limit() {
     let mut shell = Shell::non_fips();
     shell.data(&format!(
-        "key generate-asymmetric-pair ec --curve ed25519 --public-label p --private-label s {USES}"
+        "key generate-asymmetric-pair ec --curve ed25519 --public-label p \
+         --private-label s {SIGNING_ATTRIBUTES}"
     ));
     shell.put_text("message", &"x".repeat(16_001));
     shell.error("crypto sign ed25519 --key-filter attr.label=s --data-path message");
@@ -227,7 +240,7 @@ fn ed25519_names_its_limit() {
 }
 
 #[test]
-fn shell_programs_fail_instead_of_shortening_their_output() {
+fn shell_programs_fail_instead_of_truncating_output() {
     let mut shell = Shell::new(Preset::Single, Flavour::Linux);
     for line in [
         "echo {1..300000}",
@@ -249,7 +262,7 @@ fn shell_programs_fail_instead_of_shortening_their_output() {
 }
 
 #[test]
-fn a_full_pipe_is_reported() {
+fn full_pipe_is_reported() {
     let mut shell = Shell::new(Preset::Single, Flavour::Linux);
     shell.ok("printf %4000s >f; for i in 1 2 3 4 5 6 7; do cat f f >g; mv g f; done");
     let (_, status) = shell.answer("x=$(for i in {1..20}; do cat f; done)");
@@ -288,6 +301,7 @@ fn text_programs_report_bytes_that_they_cannot_preserve() {
         assert_eq!(shell.0.notices.len(), 1, "{line}");
         assert!(shell.0.notices[0].contains("only handles UTF-8"), "{line}");
     }
+
     shell.0.notices.clear();
     assert_eq!(shell.ok("cut -b 4 latin1 | xxd -p"), "e90a\n");
     assert_eq!(shell.0.notices, [""; 0]);

@@ -1,4 +1,5 @@
-//! A file in the wrong encoding or format gets the real tool's error and one notice that names the cause.
+//! Tests that a file in the wrong encoding or format produces the real tool's error, plus one
+//! notice that explains the cause.
 
 use hsm_dojo::host::{Flavour, Preset};
 
@@ -9,13 +10,17 @@ use crate::{
         file,
         key_tools::{CLI, KMU},
     },
-    tools::quorum::{HOME, public_key, put, signature, with_token},
+    tools::{
+        helpers::{HOME, write_file},
+        quorum::with_token,
+        signing::{public_key, signature},
+    },
 };
 
 const TRUST_ANCHOR: &str = "/opt/cloudhsm/etc/customerCA.crt";
 const REGISTER: &str = "user change-quorum token-sign register";
 
-fn with_mark(text: &[u8]) -> Vec<u8> {
+fn with_bom(text: &[u8]) -> Vec<u8> {
     [b"\xef\xbb\xbf", text].concat()
 }
 
@@ -31,18 +36,20 @@ fn der(text: &[u8]) -> Vec<u8> {
     pem::parse(text).unwrap().into_contents()
 }
 
+/// Replaces the label in a PEM file's `BEGIN` and `END` lines.
 fn relabeled(text: &[u8], label: &str) -> Vec<u8> {
     pem::encode(&pem::Pem::new(label, der(text))).into_bytes()
 }
 
-/// Writes a file to the home directory and forgets earlier notices.
-fn write(shell: &mut Shell, name: &str, bytes: &[u8]) {
+/// Writes a file to the home directory and clears earlier notices.
+fn write_home_file(shell: &mut Shell, name: &str, bytes: &[u8]) {
     let mut world = shell.0.lab.world().clone();
-    put(&mut world, &format!("{HOME}/{name}"), bytes);
+    write_file(&mut world, &format!("{HOME}/{name}"), bytes);
     shell.0.lab.set_world(world);
     shell.0.notices.clear();
 }
 
+/// Asserts that there's exactly one new notice and that it begins with `start`.
 #[track_caller]
 fn assert_notice(shell: &mut Shell, start: &str) {
     let notices = std::mem::take(&mut shell.0.notices);
@@ -53,6 +60,7 @@ fn assert_notice(shell: &mut Shell, start: &str) {
     );
 }
 
+/// Returns unusable public key files, each with the start of the notice that it should produce.
 fn bad_public_keys() -> [(Vec<u8>, &'static str); 4] {
     let key = public_key(1);
     [
@@ -75,7 +83,7 @@ fn cloudhsm_cli_explains_rejected_public_keys() {
     let import = "key import pem --path key --label imported --key-type-class";
     shell.register("alice");
     for (bytes, notice) in bad_public_keys() {
-        write(&mut shell, "key", &bytes);
+        write_home_file(&mut shell, "key", &bytes);
         let error = shell.error(&format!("{import} rsa-public"));
         assert_notice(&mut shell, notice);
         assert!(error.contains("public key"), "{error}");
@@ -84,7 +92,7 @@ fn cloudhsm_cli_explains_rejected_public_keys() {
         ));
         assert_notice(&mut shell, notice);
     }
-    write(
+    write_home_file(
         &mut shell,
         "key",
         &relabeled(&public_key(1), "RSA PUBLIC KEY"),
@@ -92,7 +100,7 @@ fn cloudhsm_cli_explains_rejected_public_keys() {
     shell.error(&format!("{import} rsa-public"));
     assert_notice(&mut shell, "key is a public key in PKCS #1 format");
 
-    write(&mut shell, "key", &with_mark(&public_key(1)));
+    write_home_file(&mut shell, "key", &with_bom(&public_key(1)));
     shell.error(&format!("{import} ec-public"));
     assert_notice(&mut shell, "key doesn't contain a supported EC public key.");
     shell.data(&format!("{import} rsa-public"));
@@ -122,7 +130,7 @@ fn cloudhsm_cli_explains_rejected_token_files() {
     let sign =
         "crypto sign ecdsa --hash-function sha256 --data YWJj --key-filter attr.label=payments";
     for (bytes, notice) in [
-        (with_mark(&signed), "token begins with a byte-order mark."),
+        (with_bom(&signed), "token begins with a byte-order mark."),
         (utf_16(&signed), "token is in UTF-16."),
         (
             with_comma.into_bytes(),
@@ -134,7 +142,7 @@ fn cloudhsm_cli_explains_rejected_token_files() {
         ),
         (Vec::new(), "token is empty."),
     ] {
-        write(&mut shell, "token", &bytes);
+        write_home_file(&mut shell, "token", &bytes);
         for command in [
             format!("{REGISTER} --public-key alice.pub --signed-token"),
             format!("{sign} --approval"),
@@ -155,7 +163,7 @@ fn every_tool_explains_a_rejected_trust_anchor() {
     let certificate = file(clean.0.lab.world(), TRUST_ANCHOR).unwrap();
     let mut admin = Shell::cli(Preset::ActiveCluster, "admin");
     for (bytes, cause) in [
-        (with_mark(&certificate), "begins with a byte-order mark."),
+        (with_bom(&certificate), "begins with a byte-order mark."),
         (utf_16(&certificate), "is in UTF-16."),
         (der(&certificate), "is in DER format"),
         (
@@ -171,14 +179,14 @@ fn every_tool_explains_a_rejected_trust_anchor() {
             configure,
         ] {
             let mut shell = clean.clone();
-            write(&mut shell, "anchor", &bytes);
+            write_home_file(&mut shell, "anchor", &bytes);
             shell.ok(&format!("sudo cp anchor {TRUST_ANCHOR}"));
             shell.run(line);
             assert_notice(&mut shell, &format!("{TRUST_ANCHOR} {cause}"));
         }
         // Registration reads certificates as OpenSSL does, which skips a byte-order mark.
         if !cause.contains("byte-order mark") {
-            write(&mut admin, "anchor", &bytes);
+            write_home_file(&mut admin, "anchor", &bytes);
             admin.error("cluster mtls register-trust-anchor --path anchor");
             assert_notice(&mut admin, &format!("anchor {cause}"));
         }
@@ -193,30 +201,30 @@ fn cmu_explains_rejected_keys_and_signatures() {
         let printed = shell.run("y");
         assert!(printed.contains("registerQuorumPubKey failed"), "{printed}");
     };
-    write(&mut shell, "token", b"token");
-    write(&mut shell, "token.sig", &signature(1, b"token"));
+    write_home_file(&mut shell, "token", b"token");
+    write_home_file(&mut shell, "token.sig", &signature(1, b"token"));
     for (bytes, notice) in bad_public_keys() {
-        write(&mut shell, "key", &bytes);
+        write_home_file(&mut shell, "key", &bytes);
         register(&mut shell);
         assert_notice(&mut shell, notice);
     }
-    write(&mut shell, "key", &public_key(1));
-    write(&mut shell, "token.sig", &utf_16(&signature(1, b"token")));
+    write_home_file(&mut shell, "key", &public_key(1));
+    write_home_file(&mut shell, "token.sig", &utf_16(&signature(1, b"token")));
     register(&mut shell);
     assert_notice(&mut shell, "token.sig was saved as text");
 
-    let approval =
-        b"Multi Token File Path = officer1.token;\nToken File Path = ;\nNumber of Approvals = 1;\n\
-                     Approver Type = 2;\nApprover Name = officer1;\nApproval File = token.sig;\n";
+    let approval = b"Multi Token File Path = officer1.token;\n\
+                     Token File Path = ;\nNumber of Approvals = 1;\nApprover Type = 2;\n\
+                     Approver Name = officer1;\nApproval File = token.sig;\n";
     for (bytes, notice) in [
         (
-            with_mark(approval),
+            with_bom(approval),
             "approval begins with a byte-order mark.",
         ),
         (utf_16(approval), "approval is in UTF-16."),
         (approval.to_vec(), "token.sig was saved as text"),
     ] {
-        write(&mut shell, "approval", &bytes);
+        write_home_file(&mut shell, "approval", &bytes);
         assert!(shell.run("approveToken approval").contains("failed"));
         assert_notice(&mut shell, notice);
     }
@@ -227,8 +235,8 @@ fn cmu_explains_a_rejected_two_factor_file() {
     let mut shell = Shell::cmu("admin");
     shell.run("createUser CO kim password1 -2fa authdata");
     shell.run("y");
-    let marked = with_mark(&shell.file("authdata"));
-    write(&mut shell, "authdata", &marked);
+    let authdata = with_bom(&shell.file("authdata"));
+    write_home_file(&mut shell, "authdata", &authdata);
     assert!(shell.run("").contains("createUser failed"));
     assert_notice(&mut shell, "authdata begins with a byte-order mark.");
 }
@@ -240,7 +248,7 @@ fn kmu_explains_a_modulus_file_that_cannot_match() {
         (utf_16(b"c0ffee"), "modulus is in UTF-16."),
         (public_key(1), "modulus is a key or"),
     ] {
-        write(&mut shell, "modulus", &bytes);
+        write_home_file(&mut shell, "modulus", &bytes);
         shell.run("findKey -m modulus");
         assert_notice(&mut shell, notice);
     }

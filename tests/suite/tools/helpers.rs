@@ -1,0 +1,56 @@
+//! Helpers shared by the tool tests.
+
+use hsm_dojo::{
+    cloud::Fault,
+    host::World,
+    lab::{Input, NodeChange},
+};
+
+use crate::support::{Terminal, Utility};
+
+/// The user's home directory on a Linux client instance.
+pub const HOME: &str = "/home/ec2-user";
+
+/// Types `line` and returns its output, without the echo or the next prompt.
+pub fn output_of(terminal: &mut Terminal, line: &str) -> String {
+    terminal.screen.clear();
+    terminal.play(&[line]);
+    let (_echo, output) = terminal.screen.split_once('\n').unwrap();
+    output.strip_suffix(&terminal.prompt()).unwrap().to_owned()
+}
+
+/// Applies `fault` to the HSM at `address`, as a learner would from the Faults tab.
+pub fn set_fault(terminal: &mut Terminal, address: &str, fault: Fault) {
+    terminal.apply(Input::Fault {
+        address: address.to_owned(),
+        change: NodeChange::Faults(vec![fault]),
+    });
+}
+
+/// Writes a file on the client instance as `ec2-user`.
+pub fn write_file(world: &mut World, path: &str, bytes: &[u8]) {
+    let files = &mut world.instance.files;
+    let path = files.style().path(path);
+    files
+        .write(&path, bytes.to_vec(), "ec2-user", world.clock)
+        .unwrap();
+}
+
+/// Types each of `lines` into a standalone tool.
+pub fn enter_lines(tool: &mut Utility, world: &mut World, lines: &[&str]) {
+    for line in lines {
+        tool.enter(world, line);
+    }
+}
+
+/// Returns the reason ID, such as `max-users`, of each rejection that `tool` has reported.
+pub fn rejection_reasons(tool: &Utility) -> Vec<&str> {
+    tool.rejections()
+        .map(|rejection| rejection.reason)
+        .collect()
+}
+
+/// Formats an error response exactly as CloudHSM CLI prints it.
+pub fn cli_error(message: &str) -> String {
+    format!("{{\n  \"error_code\": 1,\n  \"data\": \"{message}\"\n}}\n")
+}

@@ -1,0 +1,55 @@
+//! RSA keys and signatures for the quorum and two-factor authentication tests.
+//!
+//! Each officer is identified by a number that seeds their key, so the same number always produces
+//! the same key.
+
+use hsm_dojo::{
+    bytes::Bytes,
+    crypto::{Form, Job, JobOutput, Search},
+};
+use sha2::{Digest, Sha256};
+
+use crate::support::run_job;
+
+/// Generates an officer's RSA private key in DER format.
+fn private_key(officer: usize) -> Vec<u8> {
+    let mut search = Search::new(2_048, [officer as u8; 32]);
+    loop {
+        match run_job(&Job::Search(search)) {
+            JobOutput::Searched { next, .. } => search = next,
+            JobOutput::Found {
+                key: Bytes(key), ..
+            } => return key,
+            other => panic!("{other:?}"),
+        }
+    }
+}
+
+/// Runs a job that produces bytes, and returns them.
+fn job_bytes(job: &Job) -> Vec<u8> {
+    match run_job(job) {
+        JobOutput::Made(Bytes(bytes)) => bytes,
+        other => panic!("{other:?}"),
+    }
+}
+
+/// Returns an officer's public key in PEM format.
+pub fn public_key(officer: usize) -> Vec<u8> {
+    job_bytes(&Job::Write {
+        key: Bytes(private_key(officer)),
+        form: Form::Public { pem: true },
+    })
+}
+
+/// Signs the SHA-256 digest of `message` with an officer's key.
+pub fn signature(officer: usize, message: &[u8]) -> Vec<u8> {
+    sign_digest(officer, Sha256::digest(message).to_vec())
+}
+
+/// Signs a precomputed digest with an officer's key.
+pub fn sign_digest(officer: usize, digest: Vec<u8>) -> Vec<u8> {
+    job_bytes(&Job::Sign {
+        key: Bytes(private_key(officer)),
+        digest: Bytes(digest),
+    })
+}
