@@ -1,6 +1,10 @@
-//! The interface that front ends use: inputs, undo, and what there is to display.
+//! Tests for the interface that front ends use: sending input to a lab, undoing and saving it, and
+//! getting the data to display.
 
-mod device_sharing;
+mod diagram;
+mod hsm_sharing;
 mod inputs;
 mod random_input;
+mod save_and_load;
+mod undo;
 mod view;

@@ -1,5 +1,5 @@
-//! Random input: lines at every prompt, saved state and keys with random changes. The fuzzer does the same for longer
-//! (`make fuzz`).
+//! Property tests that feed the lab random input and corrupted saves, files, and keys. `make fuzz`
+//! runs the same entry points for much longer.
 
 use std::fs;
 
@@ -20,37 +20,47 @@ proptest! {
     #![proptest_config(effort::long_property(100, 300))]
 
     #[test]
-    fn no_input_breaks_the_utility(inputs in prop::collection::vec(input(), 0..40)) {
+    fn random_input_leaves_cmu_usable_and_saves_no_passwords(
+        inputs in prop::collection::vec(input(), 0..40),
+    ) {
         let mut terminal = Terminal::cmu(Preset::ThreeHsms);
         for input in inputs {
             terminal.apply(match input {
-                // A shell keeps its lines.
+                // Shell input is saved unmasked, so type the secret only into CMU.
                 Input::Line(line) if terminal.lab.session(1).unwrap().program() != cmu::PROGRAM => {
                     Input::Line(line.replace("Sesame", "Barley"))
                 }
                 other => other,
             });
-            prop_assert!(terminal.lab.prompt(1).is_some(), "something always waits");
+            prop_assert!(terminal.lab.prompt(1).is_some(), "there should always be a prompt");
         }
-        prop_assert!(!terminal.screen.contains(|c: char| c.is_control() && c != '\n'), "{:?}", terminal.screen);
+        prop_assert!(
+            !terminal.screen.contains(|c: char| c.is_control() && c != '\n'),
+            "{:?}",
+            terminal.screen
+        );
+
         let saved = terminal.lab.save();
         prop_assert!(!saved.contains("Sesame"), "{}", saved);
         prop_assert_eq!(load(&saved).unwrap().save(), saved);
     }
 
     #[test]
-    fn no_lines_break_the_program(start in any::<u8>(), lines in prop::collection::vec(line(), 0..60)) {
+    fn random_lines_do_not_panic(
+        start in any::<u8>(),
+        lines in prop::collection::vec(line(), 0..60),
+    ) {
         let text = lines.join("\n");
         entries::lines(&[&[start], text.as_bytes()].concat());
     }
 
     #[test]
-    fn no_damaged_save_breaks_the_program(changes in prop::collection::vec(change(), 1..4)) {
-        for (entry, seeds) in [(entries::lab as fn(&[u8]), seeds("lab")), (entries::world, seeds("world"))] {
-            for mut bytes in seeds {
-                changes.iter().for_each(|change| change.apply(&mut bytes));
-                entry(&bytes);
-            }
+    fn corrupted_saves_do_not_panic(mutations in prop::collection::vec(mutation(), 1..4)) {
+        for seed in seeds("lab") {
+            entries::lab(&mutate(seed, &mutations));
+        }
+        for seed in seeds("world") {
+            entries::world(&mutate(seed, &mutations));
         }
     }
 }
@@ -59,25 +69,34 @@ proptest! {
     #![proptest_config(effort::property(60))]
 
     #[test]
-    fn no_damaged_file_breaks_a_tool(changes in prop::collection::vec(change(), 0..4)) {
-        for mut bytes in seeds("files") {
-            changes.iter().for_each(|change| change.apply(&mut bytes));
-            entries::files(&bytes);
+    fn corrupted_files_do_not_panic(mutations in prop::collection::vec(mutation(), 0..4)) {
+        for seed in seeds("files") {
+            entries::files(&mutate(seed, &mutations));
         }
     }
 
     #[test]
-    fn no_damaged_key_breaks_the_program(changes in prop::collection::vec(change(), 0..4), encoded in any::<bool>()) {
+    fn corrupted_keys_do_not_panic(
+        mutations in prop::collection::vec(mutation(), 0..4),
+        as_pem in any::<bool>(),
+    ) {
         for seed in seeds("pem") {
-            let mut bytes = if encoded { seed } else { decoded(&seed) };
-            changes.iter().for_each(|change| change.apply(&mut bytes));
-            entries::pem(&bytes);
+            let bytes = if as_pem { seed } else { pem_to_der(&seed) };
+            entries::pem(&mutate(bytes, &mutations));
         }
     }
 }
 
-/// Returns a seed with its key in DER, so that a change of it does not end at the letters of PEM.
-fn decoded(seed: &[u8]) -> Vec<u8> {
+fn mutate(mut bytes: Vec<u8>, mutations: &[Mutation]) -> Vec<u8> {
+    for mutation in mutations {
+        mutation.apply(&mut bytes);
+    }
+    bytes
+}
+
+/// Converts the key in a seed from PEM to DER, so that mutations reach the key parser instead of
+/// just breaking the base64.
+fn pem_to_der(seed: &[u8]) -> Vec<u8> {
     let start = seed.iter().rposition(|byte| *byte == 0).unwrap() + 1;
     [
         &seed[..start],
@@ -87,13 +106,13 @@ fn decoded(seed: &[u8]) -> Vec<u8> {
 }
 
 #[test]
-fn the_seeds_of_the_fuzzer_cover_their_cases() {
-    seeds("lines")
-        .iter()
-        .for_each(|bytes| entries::lines(bytes));
-    seeds("files")
-        .iter()
-        .for_each(|bytes| entries::files(bytes));
+fn fuzz_seeds_load_and_run() {
+    for bytes in seeds("lines") {
+        entries::lines(&bytes);
+    }
+    for bytes in seeds("files") {
+        entries::files(&bytes);
+    }
     for bytes in seeds("lab") {
         assert!(load(std::str::from_utf8(&bytes).unwrap()).is_ok());
         entries::lab(&bytes);
@@ -102,10 +121,12 @@ fn the_seeds_of_the_fuzzer_cover_their_cases() {
         assert!(saved::read::<World>(std::str::from_utf8(&bytes).unwrap()).is_ok());
         entries::world(&bytes);
     }
-    seeds("pem").iter().for_each(|bytes| entries::pem(bytes));
+    for bytes in seeds("pem") {
+        entries::pem(&bytes);
+    }
 }
 
-/// The seeds of `make fuzz`.
+/// Reads a fuzz target's seed corpus, in file name order.
 fn seeds(target: &str) -> Vec<Vec<u8>> {
     let folder = format!("{}/fuzz/seeds/{target}", env!("CARGO_MANIFEST_DIR"));
     let mut paths: Vec<_> = fs::read_dir(folder)
@@ -119,17 +140,19 @@ fn seeds(target: &str) -> Vec<Vec<u8>> {
         .collect()
 }
 
-/// A change of a text. The position is a fraction of its length.
+/// A corruption of a file. The first field is where it happens, as a fraction of the file's length.
 #[derive(Clone, Debug)]
-enum Change {
-    Byte(f64, u8),
-    /// A number becomes another one.
-    Number(f64, u64),
-    Cut(f64, usize),
-    Double(f64, usize),
+enum Mutation {
+    SetByte(f64, u8),
+    /// Replaces the next run of digits.
+    SetNumber(f64, u64),
+    /// Deletes up to this many bytes, but never the last one.
+    Delete(f64, usize),
+    /// Repeats up to this many bytes.
+    Duplicate(f64, usize),
 }
 
-fn change() -> impl Strategy<Value = Change> {
+fn mutation() -> impl Strategy<Value = Mutation> {
     let position = || 0.0..1.0;
     let number = prop_oneof![
         Just(0),
@@ -140,36 +163,36 @@ fn change() -> impl Strategy<Value = Change> {
         any::<u64>()
     ];
     prop_oneof![
-        (position(), any::<u8>()).prop_map(|(position, byte)| Change::Byte(position, byte)),
-        (position(), number).prop_map(|(position, number)| Change::Number(position, number)),
-        (position(), 1..400usize).prop_map(|(position, length)| Change::Cut(position, length)),
-        (position(), 1..400usize).prop_map(|(position, length)| Change::Double(position, length)),
+        (position(), any::<u8>()).prop_map(|(at, byte)| Mutation::SetByte(at, byte)),
+        (position(), number).prop_map(|(at, number)| Mutation::SetNumber(at, number)),
+        (position(), 1..400usize).prop_map(|(at, length)| Mutation::Delete(at, length)),
+        (position(), 1..400usize).prop_map(|(at, length)| Mutation::Duplicate(at, length)),
     ]
 }
 
-impl Change {
+impl Mutation {
     fn apply(&self, bytes: &mut Vec<u8>) {
-        let at = |position: f64| (position * bytes.len() as f64) as usize;
+        let offset = |position: f64| (position * bytes.len() as f64) as usize;
         match *self {
-            Self::Byte(position, byte) => {
-                let at = at(position);
-                bytes[at] = byte;
+            Self::SetByte(position, byte) => {
+                let index = offset(position);
+                bytes[index] = byte;
             }
-            Self::Number(position, number) => {
-                let from = at(position);
-                let digit = |position: &usize| bytes.get(*position).is_some_and(u8::is_ascii_digit);
-                let start = (from..bytes.len()).find(digit).unwrap_or(from);
+            Self::SetNumber(position, number) => {
+                let from = offset(position);
+                let is_digit = |index: &usize| bytes.get(*index).is_some_and(u8::is_ascii_digit);
+                let start = (from..bytes.len()).find(is_digit).unwrap_or(from);
                 let end = (start..bytes.len())
-                    .find(|position| !digit(position))
+                    .find(|index| !is_digit(index))
                     .unwrap_or(start);
                 bytes.splice(start..end, number.to_string().into_bytes());
             }
-            Self::Cut(position, length) => {
-                let from = at(position);
+            Self::Delete(position, length) => {
+                let from = offset(position);
                 bytes.drain(from..(from + length).min(bytes.len() - 1));
             }
-            Self::Double(position, length) => {
-                let from = at(position);
+            Self::Duplicate(position, length) => {
+                let from = offset(position);
                 let piece = bytes[from..(from + length).min(bytes.len())].to_vec();
                 bytes.splice(from..from, piece);
             }
@@ -177,17 +200,16 @@ impl Change {
     }
 }
 
-/// A line that looks like a command.
+/// Generates a plausible line for [`entries::lines`], which treats a leading control character as a
+/// key press, a fault, or input for a second terminal.
 fn line() -> impl Strategy<Value = String> {
-    let word = || {
-        prop_oneof![
-            6 => prop::sample::select(vec![
-                "CO", "CU", "PRECO", "admin", "bob", "example_user", "co12345", "password1", "-hpswd", "-2fa", "server", "0", "1",
-                "2", "3", "4", "16", "x.crt", "/etc/x", "..",
-            ]).prop_map(str::to_owned),
-            1 => "\\PC{0,12}",
-        ]
-    };
+    let word = prop_oneof![
+        6 => prop::sample::select(vec![
+            "CO", "CU", "PRECO", "admin", "bob", "example_user", "co12345", "password1", "-hpswd",
+            "-2fa", "server", "0", "1", "2", "3", "4", "16", "x.crt", "/etc/x", "..",
+        ]).prop_map(str::to_owned),
+        1 => "\\PC{0,12}",
+    ];
     let command = prop::sample::select(cmu::NAMES.to_vec());
     let answer = prop::sample::select(vec![
         "y",
@@ -209,15 +231,29 @@ fn line() -> impl Strategy<Value = String> {
         "/opt/cloudhsm/bin/cloudhsm_mgmt_util /opt/cloudhsm/etc/cloudhsm_mgmt_util.cfg",
         "rm /opt/cloudhsm/etc/customerCA.crt",
     ]);
-    let other = |line: String, there: bool| if there { format!("\u{2}{line}") } else { line };
+    let command_line = (command, prop::collection::vec(word, 0..4))
+        .prop_map(|(command, words)| format!("{command} {}", words.join(" ")));
+    let fault =
+        (0..3u8, 0..16u8).prop_map(|(hsm, kind)| format!("\u{f}{hsm}{}", char::from(b'0' + kind)));
+
     prop_oneof![
-        8 => (command, prop::collection::vec(word(), 0..4)).prop_map(|(command, words)| format!("{command} {}", words.join(" "))),
+        8 => command_line,
         6 => answer.prop_map(str::to_owned),
-        1 => (0..3u8, 0..16u8).prop_map(|(position, change)| format!("\u{f}{position}{}", char::from(b'0' + change))),
+        1 => fault,
         1 => any::<String>(),
-    ].prop_flat_map(move |line| prop::bool::weighted(0.15).prop_map(move |there| other(line.clone(), there)))
+    ]
+    .prop_flat_map(|line| {
+        prop::bool::weighted(0.15).prop_map(move |in_second_terminal| {
+            if in_second_terminal {
+                format!("\u{2}{line}")
+            } else {
+                line.clone()
+            }
+        })
+    })
 }
 
+/// Generates any kind of input. Passwords that must never be saved start with `Sesame`.
 fn input() -> impl Strategy<Value = Input> {
     let command = prop_oneof![
         Just("listUsers"),

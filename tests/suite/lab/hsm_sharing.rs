@@ -1,33 +1,28 @@
-//! Devices are shared with the snapshots of undo. Reading copies no device, and a change copies only the devices that
-//! it changes.
+//! Tests that undo snapshots are copy-on-write. Reading copies no HSMs, and a change copies only
+//! the HSMs that it affects.
 
 use hsm_dojo::{
     cloud::{Cluster, Fault, Faults},
     host::Preset,
     hsm::HsmError,
-    lab::{Input, NodeChange},
+    lab::Input,
 };
 
-use crate::support::Terminal;
+use crate::{support::Terminal, tools::helpers::set_fault};
 
-/// Returns for each device of the cluster whether it is still shared with the earlier state.
-fn shared(before: &Cluster, terminal: &Terminal) -> Vec<bool> {
-    let nodes = before
+/// Returns whether each HSM still shares its allocation with its counterpart in `before`.
+fn shared_hsms(before: &Cluster, terminal: &Terminal) -> Vec<bool> {
+    let after = &terminal.lab.world().cluster;
+    before
         .nodes()
         .iter()
-        .zip(terminal.lab.world().cluster.nodes());
-    nodes.map(|(old, new)| old.shares_device(new)).collect()
-}
-
-fn set_fault(terminal: &mut Terminal, address: &str, fault: Fault) {
-    terminal.apply(Input::Fault {
-        address: address.to_owned(),
-        change: NodeChange::Faults(vec![fault]),
-    });
+        .zip(after.nodes())
+        .map(|(old, new)| old.shares_device(new))
+        .collect()
 }
 
 #[test]
-fn reading_copies_no_device() {
+fn reading_copies_no_hsms() {
     let mut terminal = Terminal::cmu(Preset::ThreeHsms);
     terminal.play(&["loginHSM CO admin co12345"]);
     let before = terminal.lab.world().cluster.clone();
@@ -46,7 +41,7 @@ fn reading_copies_no_device() {
         "nonsense",
     ] {
         terminal.play(&[line]);
-        assert_eq!(shared(&before, &terminal), [true; 3], "{line}");
+        assert_eq!(shared_hsms(&before, &terminal), [true; 3], "{line}");
     }
     assert!(
         terminal.screen.contains("getCert Success"),
@@ -56,7 +51,7 @@ fn reading_copies_no_device() {
 }
 
 #[test]
-fn a_fault_during_a_read_does_not_copy_the_device() {
+fn fault_during_a_read_copies_no_hsms() {
     let mut terminal = Terminal::cmu(Preset::ThreeHsms);
     let before = terminal.lab.world().cluster.clone();
     set_fault(
@@ -65,26 +60,26 @@ fn a_fault_during_a_read_does_not_copy_the_device() {
         Fault::fails(2, HsmError::InvalidInput),
     );
     terminal.play(&["listUsers"]);
-    let left = Fault::fails(1, HsmError::InvalidInput);
+    let remaining = Fault::fails(1, HsmError::InvalidInput);
     assert_eq!(
         terminal.lab.world().cluster.faults("10.0.3.11"),
-        Some(&Faults::from(vec![left]))
+        Some(&Faults::from(vec![remaining]))
     );
-    assert_eq!(shared(&before, &terminal), [true; 3]);
+    assert_eq!(shared_hsms(&before, &terminal), [true; 3]);
 }
 
 #[test]
-fn a_change_copies_only_its_device() {
+fn change_copies_only_the_affected_hsm() {
     let mut terminal = Terminal::cmu(Preset::ThreeHsms);
     terminal.play(&["server 1"]);
     let before = terminal.lab.world().cluster.clone();
     terminal.play(&["loginHSM CO admin co12345"]);
-    assert_eq!(shared(&before, &terminal), [true, false, true]);
+    assert_eq!(shared_hsms(&before, &terminal), [true, false, true]);
 }
 
-/// A snapshot must not have its own copy of users and files that have not changed.
+/// A snapshot must not duplicate users and files that haven't changed.
 #[test]
-fn a_change_copies_little_of_a_large_cluster() {
+fn change_copies_little_of_a_large_cluster() {
     let mut terminal = Terminal::cmu(Preset::Big);
     let size = terminal.lab.save().len();
     for line in [
@@ -95,13 +90,13 @@ fn a_change_copies_little_of_a_large_cluster() {
     ] {
         let before = terminal.lab.world().clone();
         terminal.play(&[line]);
-        let apart = terminal.lab.world().bytes_apart(&before);
-        assert!(apart < size / 10, "{line}: {apart} of {size} bytes");
+        let copied = terminal.lab.world().bytes_apart(&before);
+        assert!(copied < size / 10, "{line}: {copied} of {size} bytes");
     }
 }
 
 #[test]
-fn undo_is_bounded_by_number_and_by_bytes() {
+fn undo_history_is_limited_by_count_and_size() {
     for (preset, steps) in [(Preset::Single, 100..=100), (Preset::Big, 10..=90)] {
         let mut terminal = Terminal::cmu(preset);
         terminal.play(&["loginHSM CO admin co12345"]);
@@ -111,6 +106,7 @@ fn undo_is_bounded_by_number_and_by_bytes() {
                 _ => terminal.play(&["listUsers"]),
             }
         }
+
         let count = terminal.lab.undo_labels().count();
         assert!(steps.contains(&count), "{preset:?}: {count}");
         terminal.apply(Input::Undo);
