@@ -93,7 +93,7 @@ test-web: ## Test the web app's components in headless Chromium
 		$(LINTED) cargo test --locked --target $(WASM) --test browser $(COMPONENT_TESTS) $(ONLY)
 
 test-plain: ## Test activation and signing on a development build in headless Chromium
-	@$(MAKE) --no-print-directory test-journey ONLY='activate_with_cloudhsm_cli_on_linux an_officer_logs_in_with_a_key'
+	@$(MAKE) --no-print-directory test-journey ONLY='activate_with_cloudhsm_cli_on_linux officer_logs_in_with_two_factor_authentication'
 
 # The browser needs less time for the small build, so the journeys that any build passes run on it too.
 test-shipped: scorm ## Test the release build, offline mode, single file and LMS packages in headless Chromium
@@ -106,7 +106,7 @@ audit: build ## Run axe-core on every page in every theme, and Lighthouse on the
 
 test-firefox: single ## Test both activation lessons in headless Firefox (keyboard, touch and single file)
 	@scripts/setup firefox
-	HSM_DOJO_BROWSER=firefox $(SHIPPED) every_browser:: one_file::
+	HSM_DOJO_BROWSER=firefox $(SHIPPED) every_browser:: single_file::
 
 # There is no WebKitGTK for macOS, and Safari cannot be driven without a window and the consent of its user.
 ifeq ($(shell uname),Darwin)
@@ -116,7 +116,7 @@ else
 WEBKIT = webkit
 test-webkit: single ## Run the Firefox tests in WebKit on a virtual display
 	@scripts/setup webkit
-	HSM_DOJO_BROWSER=webkit $(SHIPPED) every_browser:: one_file::
+	HSM_DOJO_BROWSER=webkit $(SHIPPED) every_browser:: single_file::
 endif
 
 test-journey: ## Run the end-to-end tests on a development build (filter with ONLY=NAME)
@@ -164,7 +164,7 @@ reproducible: ## Build the last commit twice from scratch and check that the res
 
 picture: build ## Regenerate the README's animated demo
 	@scripts/setup browser
-	$(DRIVER) $(SHIPPED) --ignored picture::
+	$(DRIVER) $(SHIPPED) --ignored readme_demo::
 
 renew: ## Update the pinned npm and pip tools to their latest versions
 	@scripts/renew

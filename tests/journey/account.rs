@@ -1,11 +1,11 @@
-//! The picture of an account follows the road, and its waits pass without a query.
+//! The account diagram during cluster setup.
 
 use crate::{lesson::LINUX, page::Page};
 
 #[test]
-fn the_picture_grows_and_a_wait_can_be_skipped() {
+fn diagram_tracks_cluster_setup_and_waits_can_be_skipped() {
     let page = Page::open("#/");
-    // With short waits a change could end by itself before the test has seen it.
+    // Use realistic delays. With short ones, a state could pass before the test sees it.
     page.put_record(
         "hsm-dojo.1.settings",
         r#"{"format":1,"chosen":[["waiting","real"]]}"#,
@@ -14,15 +14,18 @@ fn the_picture_grows_and_a_wait_can_be_skipped() {
     page.goto("#/sandbox?preset=empty-account");
     page.await_prompt(LINUX.instance);
     page.await_text("No cluster yet");
-    let create = "aws cloudhsmv2 create-cluster --hsm-type hsm2m.medium --mode FIPS --subnet-ids subnet-fd54af9b";
+
+    let create = "aws cloudhsmv2 create-cluster --hsm-type hsm2m.medium --mode FIPS \
+                  --subnet-ids subnet-fd54af9b";
     page.run(
         &format!("id=$({create} --query Cluster.ClusterId --output text)"),
         LINUX.instance,
     );
-    page.await_cluster("CREATE_IN_PROGRESS");
+    page.await_cluster_state("CREATE_IN_PROGRESS");
     page.click("Skip the wait");
-    page.await_cluster("UNINITIALIZED");
+    page.await_cluster_state("UNINITIALIZED");
     page.await_text("Security group: closed to client traffic");
+
     page.run(
         "aws cloudhsmv2 create-hsm --cluster-id $id --availability-zone us-west-2a",
         LINUX.instance,
@@ -31,5 +34,5 @@ fn the_picture_grows_and_a_wait_can_be_skipped() {
     page.reload();
     page.click("Skip the wait");
     page.await_text("HSM: ready");
-    page.assert_quiet();
+    page.assert_no_errors();
 }

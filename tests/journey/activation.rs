@@ -1,180 +1,195 @@
-//! The activation lessons from the first prompt to the proof, as a learner goes through them.
+//! The activation lessons from start to finish, and helpers that the release-build tests share.
 
 use crate::{
-    lesson::{CMU, CONNECT, HIDDEN, LINUX, Lesson, PASSWORD, WINDOWS},
+    lesson::{CMU, CONNECT_BUTTON, LINUX, Lesson, PASSWORD, PASSWORD_PROMPT, WINDOWS},
     page::Page,
     transcript::{
-        END, START, appears_in_order, assert_same_lines, page as lines_of_the_page, transcript,
+        EXIT_MESSAGE, STARTUP_BANNER, appears_in_order, assert_same_lines, documented_transcript,
+        full_transcript,
     },
     walk_through::{self, Typewriter},
 };
 
-/// The mask that replaces a secret in everything that is saved.
+/// What the app saves instead of a password.
 const MASK: &str = "********";
 
-/// What the test does at each prompt.
-type AtPrompt = fn(&Page);
-
 #[test]
-fn activate_linux_by_typing_with_a_reload_at_every_prompt() {
-    with_reloads(&LINUX);
+fn linux_activation_survives_reload_at_every_prompt() {
+    activate_with_reloads(&LINUX);
 }
 
 #[test]
-fn activate_windows_by_typing_with_a_reload_at_every_prompt() {
-    with_reloads(&WINDOWS);
+fn windows_activation_survives_reload_at_every_prompt() {
+    activate_with_reloads(&WINDOWS);
 }
 
 #[test]
-fn an_optional_step_can_be_skipped_and_stays_so() {
-    let page = arrive(&LINUX);
-    page.click(CONNECT);
+fn optional_step_stays_skipped_until_it_is_done() {
+    let page = open_lesson(&LINUX);
+    page.click(CONNECT_BUTTON);
     page.await_prompt(LINUX.instance);
     assert!(
         !page.has_button("Skip"),
-        "what is not optional cannot be skipped"
+        "a required step shouldn't be skippable"
     );
+
     page.run(LINUX.start, CMU);
     page.click("Skip");
     let skipped = ("list-users".to_owned(), "skipped".to_owned());
-    page.wait_for("the next step", || {
-        (page.current_steps() == ["log-in"]).then_some(())
-    });
+    page.wait_until("the next step", || page.current_steps() == ["log-in"]);
+
     page.reload();
     page.await_prompt(CMU);
     assert!(page.steps().contains(&skipped), "{:?}", page.steps());
+
     page.run("listUsers", CMU);
-    page.wait_for("a step that is done after all", || {
-        (!page.steps().contains(&skipped)).then_some(())
+    page.wait_until("the skipped step to be completed", || {
+        !page.steps().contains(&skipped)
     });
-    page.assert_quiet();
+    page.assert_no_errors();
 }
 
-/// Types every line, with a reload at every prompt.
-fn with_reloads(lesson: &Lesson) {
-    let page = arrive(lesson);
-    reload_in_place(&page);
+/// Types every line of the lesson, reloading the page at each prompt.
+fn activate_with_reloads(lesson: &Lesson) {
+    let page = open_lesson(lesson);
+    reload_and_check(&page);
     for (line, prompt) in lesson.way {
         page.run(line, prompt);
-        reload_in_place(&page);
+        reload_and_check(&page);
     }
-    activate(&page, lesson, reload_in_place);
-    prove(&page, lesson, reload_in_place);
+
+    activate(&page, lesson, reload_and_check);
+    log_in_with_new_password(&page, lesson, reload_and_check);
     assert_transcript(&page, lesson, MASK, MASK);
     assert_finished(&page);
 }
 
-pub fn arrive(lesson: &Lesson) -> Page {
+/// Opens the lesson and checks that it's in its starting state.
+pub fn open_lesson(lesson: &Lesson) -> Page {
     let page = Page::open(lesson.route);
-    page.await_prompt(lesson.laptop);
-    page.await_cluster("INITIALIZED");
+    page.await_prompt(lesson.laptop_prompt);
+    page.await_cluster_state("INITIALIZED");
     assert_eq!(page.current_steps(), ["connect"]);
+
+    let steps = page.steps();
     assert!(
-        page.steps()
-            .iter()
-            .skip(1)
-            .all(|(_, state)| state == "todo"),
-        "{:?}",
-        page.steps()
+        steps.iter().skip(1).all(|(_, state)| state == "todo"),
+        "{steps:?}"
     );
     page
 }
 
-pub fn activate(page: &Page, lesson: &Lesson, pause: AtPrompt) {
-    for (line, prompt) in lesson.activation() {
+/// Activates the cluster from the client instance's shell, calling `at_prompt` after each line.
+pub fn activate(page: &Page, lesson: &Lesson, at_prompt: fn(&Page)) {
+    for (line, prompt) in lesson.activation_lines() {
         page.run(&line, prompt);
-        pause(page);
+        at_prompt(page);
     }
-    page.await_cluster("ACTIVE");
+    page.await_cluster_state("ACTIVE");
 }
 
-/// Starts the utility again. A hidden entry is not visible; everything else is.
-pub fn prove(page: &Page, lesson: &Lesson, pause: AtPrompt) {
-    for (line, prompt) in lesson.proof() {
+/// Restarts CMU and logs in with the new password, calling `at_prompt` after each line. Also checks
+/// that only the password prompt hides its input.
+pub fn log_in_with_new_password(page: &Page, lesson: &Lesson, at_prompt: fn(&Page)) {
+    for (line, prompt) in lesson.login_lines() {
         page.run(&line, prompt);
-        pause(page);
-        assert_eq!(
-            page.entry().r#type,
-            if prompt == HIDDEN { "password" } else { "text" }
-        );
+        at_prompt(page);
+
+        let input_type = if prompt == PASSWORD_PROMPT {
+            "password"
+        } else {
+            "text"
+        };
+        assert_eq!(page.input().r#type, input_type);
     }
 }
 
-/// Reloads the page. The prompt and the output are the same, with the mask in place of secrets.
-pub fn reload_in_place(page: &Page) {
-    let prompt = page.prompt().expect("a prompt to come back to");
-    let kind = page.entry().r#type;
+/// Reloads the page and checks that the prompt, steps, and output are restored, with passwords
+/// masked.
+pub fn reload_and_check(page: &Page) {
+    let prompt = page.prompt().expect("the terminal should be at a prompt");
+    let input_type = page.input().r#type;
     let steps = page.steps();
-    let masked = page
+    let masked_output = page
         .output()
         .replace(PASSWORD, MASK)
         .replace("PRECO admin password", &format!("PRECO admin {MASK}"));
+
     page.reload();
     page.await_prompt(&prompt);
-    assert_eq!(page.entry().r#type, kind, "at {prompt:?}");
-    page.await_output(&masked);
+    assert_eq!(page.input().r#type, input_type, "at {prompt:?}");
+    page.await_output(&masked_output);
     assert_eq!(page.steps(), steps, "at {prompt:?}");
 }
 
-/// Checks the output to the character, and that it has the lines of the activation page in order.
-pub fn assert_transcript(page: &Page, lesson: &Lesson, new: &str, old: &str) {
-    let Lesson {
-        instance,
-        start,
-        gap,
-        ..
-    } = lesson;
-    let transcript = transcript(new).replace("PRECO admin password", &format!("PRECO admin {old}"));
-    let proof = format!(
-        "aws-cloudhsm>loginHSM CO admin -hpswd\n{HIDDEN}\n\n\
-         loginHSM success on server 0(server1)\naws-cloudhsm>quit\n{END}"
+/// Asserts that the output matches the full transcript exactly and contains AWS's documented lines
+/// in order. Pass each password as it should appear on screen, which is masked after a reload.
+pub fn assert_transcript(page: &Page, lesson: &Lesson, new_password: &str, old_password: &str) {
+    let command_line = format!("{}{}", lesson.instance, lesson.start);
+    let gap = lesson.prompt_gap;
+    let old_credentials = format!("PRECO admin {old_password}");
+    let activation =
+        full_transcript(new_password).replace("PRECO admin password", &old_credentials);
+    let login = format!(
+        "aws-cloudhsm>loginHSM CO admin -hpswd\n{PASSWORD_PROMPT}\n\n\
+         loginHSM success on server 0(server1)\naws-cloudhsm>quit\n{EXIT_MESSAGE}"
     );
     let expected = format!(
-        "{instance}{start}\n{START}\n{transcript}\n{gap}{instance}{start}\n{START}\n{proof}{}",
+        "{command_line}\n{STARTUP_BANNER}\n{activation}\n{gap}\
+         {command_line}\n{STARTUP_BANNER}\n{login}{}",
         gap.trim_end()
     );
+
     let output = page.output();
-    let from = output
-        .find(&format!("{instance}{start}"))
-        .expect("the command that starts the utility");
-    let utility = output[from..].trim_end_matches('\n');
-    assert_same_lines(utility, &expected);
-    let of_the_page =
-        lines_of_the_page(new).replace("PRECO admin password", &format!("PRECO admin {old}"));
-    assert_eq!(appears_in_order(&of_the_page, &output), Ok(()));
+    let cmu_start = output
+        .find(&command_line)
+        .expect("the output should include the command that starts CMU");
+    assert_same_lines(output[cmu_start..].trim_end_matches('\n'), &expected);
+
+    let documented =
+        documented_transcript(new_password).replace("PRECO admin password", &old_credentials);
+    assert_eq!(appears_in_order(&documented, &output), Ok(()));
 }
 
-/// Checks that the lesson is complete, that the console has no complaint, and that no password was kept.
+/// Asserts that the lesson is complete, with no errors and no stored passwords. Leaves the app.
 pub fn assert_finished(page: &Page) {
-    let open: Vec<_> = page
+    let unfinished: Vec<_> = page
         .steps()
         .into_iter()
         .filter(|(_, state)| state != "done")
         .collect();
-    assert_eq!(open, [], "every step is done");
-    page.await_cluster("ACTIVE");
-    assert_keeps_no_secret(page);
-    page.assert_quiet();
+    assert_eq!(unfinished, [], "every step should be done");
+
+    page.await_cluster_state("ACTIVE");
+    assert_no_stored_passwords(page);
+    page.assert_no_errors();
 }
 
-/// Checks that no password is kept, neither while the page is open nor after it was left.
-pub fn assert_keeps_no_secret(page: &Page) {
-    let open = page.storage();
+/// Asserts that browser storage has no passwords, both while the app is open and after leaving it.
+pub fn assert_no_stored_passwords(page: &Page) {
+    let while_open = page.dump_storage();
     page.leave();
-    let left = page.storage();
+    let after_leaving = page.dump_storage();
+
     assert!(
-        left.contains("changePswd PRECO admin"),
-        "the scrollback is kept: {left}"
+        after_leaving.contains("changePswd PRECO admin"),
+        "the scrollback should be saved: {after_leaving}"
     );
     for secret in [PASSWORD, "admin password"] {
-        assert!(!open.contains(secret), "{secret:?} is kept: {open}");
-        assert!(!left.contains(secret), "{secret:?} is kept: {left}");
+        assert!(
+            !while_open.contains(secret),
+            "{secret:?} was stored: {while_open}"
+        );
+        assert!(
+            !after_leaving.contains(secret),
+            "{secret:?} was stored: {after_leaving}"
+        );
     }
 }
 
 impl Typewriter for Page {
     fn prompt(&self) -> String {
-        // While a key is searched, the line has a dot for each candidate.
+        // Key generation prints a line of dots and plus signs, which isn't a prompt.
         let is_prompt = |prompt: &String| !prompt.ends_with(['.', '+']);
         self.wait_for("a prompt", || Self::prompt(self).filter(is_prompt))
     }
@@ -189,13 +204,14 @@ impl Typewriter for Page {
 }
 
 #[test]
-fn the_walk_throughs_do_in_the_browser_what_is_written() {
+fn reference_walkthroughs_match_browser_output() {
     let mut page = Page::open("#/sandbox?preset=empty-account-2023");
     page.run("sudo yum remove -y cloudhsm-client", LINUX.instance);
     assert_eq!(
         walk_through::play(&walk_through::section(15), &mut page),
         walk_through::COMPARED_ON_LINUX
     );
+
     page.goto("#/sandbox?preset=activation&host=windows");
     page.run(r"cd C:\Users\Administrator", r"C:\Users\Administrator>");
     page.run(
@@ -204,5 +220,5 @@ fn the_walk_throughs_do_in_the_browser_what_is_written() {
     );
     assert_eq!(walk_through::play(&walk_through::section(16), &mut page), 3);
     page.await_prompt(CMU);
-    page.assert_quiet();
+    page.assert_no_errors();
 }

@@ -1,51 +1,53 @@
-//! What a screen reader announces: every line of output once, and every step once.
+//! Screen reader announcements. Each line of output and each step must be announced exactly once.
 
 use crate::{
-    lesson::{CONNECT, LINUX, Lesson, WINDOWS},
-    page::{Page, TEXT},
+    lesson::{CONNECT_BUTTON, LINUX, Lesson, WINDOWS},
+    page::{Page, STATIC_TEXT_ROLE},
 };
 
-/// Accessible names of the live regions.
-const OUTPUT: &str = "Terminal output";
-const PROGRESS: &str = "Lesson progress";
-const CLUSTER: &str = "Cluster state";
+// The accessible names of the live regions.
+const OUTPUT_REGION: &str = "Terminal output";
+const PROGRESS_REGION: &str = "Lesson progress";
+const CLUSTER_REGION: &str = "Cluster state";
 
-/// An announcement: the region and its words.
-type Said = (String, String);
+/// The name of a live region and the text that it announced.
+type Announcement = (String, String);
 
 #[test]
-fn activate_linux_is_announced_once() {
-    is_heard_once(&LINUX);
+fn linux_activation_is_announced_once() {
+    assert_lesson_announced_once(&LINUX);
 }
 
 #[test]
-fn activate_windows_is_announced_once() {
-    is_heard_once(&WINDOWS);
+fn windows_activation_is_announced_once() {
+    assert_lesson_announced_once(&WINDOWS);
 }
 
-/// If one pane has the whole window, what happens in the others is announced, too.
+/// A phone shows one pane at a time, but changes in the hidden panes must still be announced.
 #[test]
 fn steps_are_announced_on_a_phone() {
     let page = Page::open(LINUX.route);
-    page.await_prompt(LINUX.laptop);
-    let titles = titles(&page);
-    page.shrink(360);
-    page.await_button(CONNECT);
-    let said = listen(&page, |page| play(page, &LINUX));
-    assert_progress(&said, &titles);
-    let line: String = page.ask("document.querySelector('.step-now').innerText");
+    page.await_prompt(LINUX.laptop_prompt);
+    let titles = step_titles(&page);
+    page.emulate_phone(360);
+    page.await_button(CONNECT_BUTTON);
+
+    let announcements = record_announcements(&page, |page| complete_lesson(page, &LINUX));
+    assert_progress(&announcements, &titles);
+
+    let step_line: String = page.ask("document.querySelector('.step-now').innerText");
     assert!(
-        line.to_lowercase().contains("lesson complete"),
-        "the end is seen beside the terminal too: {line}"
+        step_line.to_lowercase().contains("lesson complete"),
+        "completion should also be shown next to the terminal: {step_line}"
     );
 }
 
-/// What is far up becomes text and stays in the document. That is no news.
+/// The terminal converts old output to plain text, which must not be announced a second time.
 #[test]
-fn a_long_session_is_announced_once() {
+fn long_session_is_announced_once() {
     let page = Page::open("#/sandbox?preset=single");
     page.await_prompt(LINUX.instance);
-    let said = listen(&page, |page| {
+    let announcements = record_announcements(&page, |page| {
         for _ in 0..8 {
             page.paste(&"pwd\n".repeat(100));
             page.await_prompt(LINUX.instance);
@@ -54,128 +56,136 @@ fn a_long_session_is_announced_once() {
     assert!(
         page.ask::<bool>("document.querySelector('[role=log] > .block[aria-live=off]') !== null")
     );
-    let heard: String = words(&said, OUTPUT).concat();
-    let count = |text: &str| text.matches("/home/").count();
-    assert_eq!(
-        (count(&heard), count(&page.output())),
-        (800, 800),
-        "each answer once"
-    );
+
+    let announced = announced_in(&announcements, OUTPUT_REGION).concat();
+    assert_eq!(announced.matches("/home/").count(), 800);
+    assert_eq!(page.output().matches("/home/").count(), 800);
 }
 
 #[test]
-fn the_accessibility_tree_has_each_line_of_output_once() {
+fn accessibility_tree_contains_each_output_line_once() {
     let page = Page::open(LINUX.route);
-    page.await_prompt(LINUX.laptop);
-    play(&page, &LINUX);
-    let (text, around): (Vec<_>, Vec<_>) = page
-        .accessible_within("log", OUTPUT)
+    page.await_prompt(LINUX.laptop_prompt);
+    complete_lesson(&page, &LINUX);
+
+    let (text_nodes, containers): (Vec<_>, Vec<_>) = page
+        .accessible_descendants("log", OUTPUT_REGION)
         .into_iter()
-        .partition(|(role, _)| role == TEXT);
-    let heard: String = text.into_iter().map(|(_, text)| text).collect();
+        .partition(|(role, _)| role == STATIC_TEXT_ROLE);
+    let tree_text: String = text_nodes.into_iter().map(|(_, text)| text).collect();
     let output = page.output();
-    // The tree leaves out some white space, so texts are compared without it.
-    let solid = |text: &str| text.split_whitespace().collect::<String>();
-    assert_eq!(solid(&heard), solid(&output), "each line once, in order");
-    let again: Vec<_> = around
+
+    // The tree omits some whitespace, so ignore all of it.
+    let strip_whitespace = |text: &str| text.split_whitespace().collect::<String>();
+    assert_eq!(
+        strip_whitespace(&tree_text),
+        strip_whitespace(&output),
+        "each line should appear once, in order"
+    );
+
+    let duplicates: Vec<_> = containers
         .iter()
         .filter(|(_, name)| !name.is_empty() && output.contains(name))
         .collect();
     assert!(
-        again.is_empty(),
-        "lines that are also the names of what is around them: {again:?}"
+        duplicates.is_empty(),
+        "some containers repeat the output in their names: {duplicates:?}"
     );
-    page.assert_quiet();
+    page.assert_no_errors();
 }
 
-fn is_heard_once(lesson: &Lesson) {
+fn assert_lesson_announced_once(lesson: &Lesson) {
     let page = Page::open(lesson.route);
-    page.await_prompt(lesson.laptop);
-    let titles = titles(&page);
-    let said = listen(&page, |page| play(page, lesson));
-    let lines: Vec<String> = words(&said, OUTPUT)
-        .iter()
-        .flat_map(|words| words.lines())
-        .map(str::to_owned)
+    page.await_prompt(lesson.laptop_prompt);
+    let titles = step_titles(&page);
+    let announcements = record_announcements(&page, |page| complete_lesson(page, lesson));
+
+    let announced_lines: Vec<_> = announced_in(&announcements, OUTPUT_REGION)
+        .into_iter()
+        .flat_map(nonblank_lines)
         .collect();
-    let spoken = |line: &&str| !line.trim().is_empty();
-    let heard: Vec<&str> = lines.iter().map(String::as_str).filter(spoken).collect();
-    let output = page.output();
     assert_eq!(
-        heard,
-        output.lines().filter(spoken).collect::<Vec<_>>(),
-        "each line once, in order"
+        announced_lines,
+        nonblank_lines(&page.output()),
+        "each line should be announced once, in order"
     );
-    assert_progress(&said, &titles);
-    assert_eq!(words(&said, CLUSTER), ["ACTIVE"]);
-    let elsewhere: Vec<_> = said
+    assert_progress(&announcements, &titles);
+    assert_eq!(announced_in(&announcements, CLUSTER_REGION), ["ACTIVE"]);
+
+    let stray_steps: Vec<_> = announcements
         .iter()
-        .filter(|(region, words)| region != PROGRESS && words.contains("Step "))
+        .filter(|(region, text)| region != PROGRESS_REGION && text.contains("Step "))
         .collect();
     assert!(
-        elsewhere.is_empty(),
-        "nothing else says which step it is: {elsewhere:?}"
+        stray_steps.is_empty(),
+        "only the progress region should announce steps: {stray_steps:?}"
     );
-    page.assert_quiet();
+    page.assert_no_errors();
 }
 
-/// Does the whole lesson, from the learner's own computer to the last step.
-fn play(page: &Page, lesson: &Lesson) {
-    page.click(CONNECT);
-    page.await_prompt(lesson.instance);
-    for (line, prompt) in lesson.activation().into_iter().chain(lesson.proof()) {
-        page.run_by_keys(&line, prompt);
-    }
-    page.wait_for("the end of the lesson", || {
-        page.steps()
-            .iter()
-            .all(|(_, state)| state == "done")
-            .then_some(())
-    });
-}
-
-/// Returns what is announced during an action.
-fn listen(page: &Page, act: impl FnOnce(&Page)) -> Vec<Said> {
-    page.execute(include_str!("announced.js"), Vec::new());
-    act(page);
-    page.ask("window.announced")
-}
-
-/// Returns the announcements of one region.
-fn words<'a>(said: &'a [Said], region: &str) -> Vec<&'a str> {
-    said.iter()
-        .filter(|(name, _)| name == region)
-        .map(|(_, words)| words.as_str())
+fn nonblank_lines(text: &str) -> Vec<&str> {
+    text.lines()
+        .filter(|line| !line.trim().is_empty())
         .collect()
 }
 
-fn titles(page: &Page) -> Vec<String> {
+/// Connects to the client instance and completes every step with real keystrokes.
+fn complete_lesson(page: &Page, lesson: &Lesson) {
+    page.click(CONNECT_BUTTON);
+    page.await_prompt(lesson.instance);
+    for (line, prompt) in lesson.all_lines() {
+        page.run_with_keystrokes(&line, prompt);
+    }
+    page.await_all_steps_done();
+}
+
+/// Returns what a screen reader would announce while `action` runs, as modeled by `announced.js`.
+fn record_announcements(page: &Page, action: impl FnOnce(&Page)) -> Vec<Announcement> {
+    page.execute(include_str!("announced.js"), Vec::new());
+    action(page);
+    page.ask("window.announced")
+}
+
+/// Returns the text of each announcement that came from `region`.
+fn announced_in<'a>(announcements: &'a [Announcement], region: &str) -> Vec<&'a str> {
+    announcements
+        .iter()
+        .filter(|(name, _)| name == region)
+        .map(|(_, text)| text.as_str())
+        .collect()
+}
+
+fn step_titles(page: &Page) -> Vec<String> {
     let first_text = "document.createTreeWalker(step, NodeFilter.SHOW_TEXT).nextNode().data.trim()";
     page.ask(&format!(
         "[...named('Steps').querySelectorAll('[data-step]')].map(step => {first_text})"
     ))
 }
 
-/// Each step except the first is announced when it becomes the current one. The end of the lesson is announced with the
-/// last step, which is optional. Each announcement comes once, in one region.
-fn assert_progress(said: &[Said], titles: &[String]) {
-    let all = titles.len();
-    let position = |(index, title): (usize, &String)| {
-        let complete = if index + 1 == all {
+/// Asserts that each step after the first was announced once, when it became current.
+///
+/// The last step is optional, so the lesson's completion is announced along with it.
+fn assert_progress(announcements: &[Announcement], titles: &[String]) {
+    let total = titles.len();
+    let mut expected = Vec::new();
+    for (number, title) in (1..).zip(titles).skip(1) {
+        let prefix = if number == total {
             "Lesson complete. "
         } else {
             ""
         };
-        format!("{complete}Step {} of {all}: {title}", index + 1)
-    };
-    let mut expected: Vec<_> = titles.iter().enumerate().skip(1).map(position).collect();
+        expected.push(format!("{prefix}Step {number} of {total}: {title}"));
+    }
     expected.push("No steps remaining.".to_owned());
-    assert_eq!(words(said, PROGRESS), expected, "each step once");
     assert_eq!(
-        said.iter()
-            .filter(|(_, words)| words.contains("Lesson complete"))
-            .count(),
-        1,
-        "{said:?}"
+        announced_in(announcements, PROGRESS_REGION),
+        expected,
+        "each step should be announced once"
     );
+
+    let completions = announcements
+        .iter()
+        .filter(|(_, text)| text.contains("Lesson complete"))
+        .count();
+    assert_eq!(completions, 1, "{announcements:?}");
 }

@@ -1,18 +1,32 @@
-//! Unexpected input to the page: unknown addresses, damaged records, keys at every prompt, very long lines. The page
-//! answers, and nothing is lost.
+//! Unexpected input, such as unknown URLs, corrupt saved data, control keys at every prompt, and
+//! very long lines. The app must stay responsive and never lose data.
 
 use std::collections::BTreeMap;
 
 use thirtyfour::Key;
 
 use crate::{
-    lesson::{CMU, CONFIRM, CONNECT, HIDDEN, HOST_KEY, LINUX, RETRY, WINDOWS},
+    lesson::{
+        CMU, CONFIRM_PROMPT, CONNECT_BUTTON, HOST_KEY_PROMPT, LINUX, PASSWORD_PROMPT, RETRY_PROMPT,
+        WINDOWS,
+    },
     page::Page,
-    transcript::END,
+    transcript::EXIT_MESSAGE,
 };
 
+/// Lines to enter, each paired with the prompt that follows it.
+type Lines = &'static [(&'static str, &'static str)];
+
+// How to get from CMU's main prompt to each of its other prompts.
+const TO_CONFIRM_PROMPT: Lines = &[("changePswd PRECO admin Kiyomizu7", CONFIRM_PROMPT)];
+const TO_RETRY_PROMPT: Lines = &[
+    ("changePswd PRECO admin Kiyomizu7", CONFIRM_PROMPT),
+    ("y", RETRY_PROMPT),
+];
+const TO_PASSWORD_PROMPT: Lines = &[("loginHSM PRECO admin -hpswd", PASSWORD_PROMPT)];
+
 #[test]
-fn an_unknown_address_shows_a_page_with_a_link_home() {
+fn unknown_route_shows_link_to_home_page() {
     let page = Page::open("#/");
     for route in [
         "#/nowhere",
@@ -26,38 +40,39 @@ fn an_unknown_address_shows_a_page_with_a_link_home() {
             Some(page.links()).filter(|links| !links.is_empty())
         });
         assert!(links.contains(&"#/".to_owned()), "{links:?} at {route}");
+
         page.execute(
             "document.querySelector('main a[href=\"#/\"]').click()",
             Vec::new(),
         );
-        page.wait_for("the lessons", || {
+        page.wait_until("the lesson links", || {
             let links = page.links();
             [LINUX.route, WINDOWS.route]
                 .iter()
                 .all(|lesson| links.iter().any(|link| link == lesson))
-                .then_some(())
         });
     }
-    page.assert_quiet();
+    page.assert_no_errors();
 }
 
 #[test]
-fn damaged_records_are_quarantined_and_the_app_starts_empty() {
-    assert_quarantined(|_| "{\"format\":1,\"state\":{\"wor".to_owned());
+fn truncated_records_get_recovery_copies() {
+    assert_recovery_copies(|_| "{\"format\":1,\"state\":{\"wor".to_owned());
 }
 
 #[test]
-fn records_of_other_kinds_are_quarantined_and_the_app_starts_empty() {
-    assert_quarantined(|_| "[[[[[[[[\u{0}\u{fffd}\"".to_owned());
+fn garbage_records_get_recovery_copies() {
+    assert_recovery_copies(|_| "[[[[[[[[\u{0}\u{fffd}\"".to_owned());
 }
 
 #[test]
-fn records_of_a_later_version_are_quarantined_and_the_app_starts_empty() {
-    assert_quarantined(|text| {
-        let mut record: serde_json::Value = serde_json::from_str(text).expect("a record in JSON");
+fn records_from_newer_version_get_recovery_copies() {
+    assert_recovery_copies(|text| {
+        let mut record: serde_json::Value =
+            serde_json::from_str(text).expect("records should be JSON");
         assert!(
             record["format"].is_u64(),
-            "a record says its format: {text}"
+            "every record should have a format version: {text}"
         );
         record["format"] = 999.into();
         record["of-the-future"] = "something".into();
@@ -65,132 +80,149 @@ fn records_of_a_later_version_are_quarantined_and_the_app_starts_empty() {
     });
 }
 
-/// Changes every record while the app is closed, and checks that they are quarantined.
-fn assert_quarantined(spoil: impl Fn(&str) -> String) {
-    let page = started();
-    page.run("pwd", LINUX.laptop);
-    page.click(CONNECT);
+/// Rewrites every saved record with `corrupt` while the app is closed. Then checks that the app
+/// starts fresh and preserves the unreadable data.
+fn assert_recovery_copies(corrupt: impl Fn(&str) -> String) {
+    let page = open_lesson();
+    page.run("pwd", LINUX.laptop_prompt);
+    page.click(CONNECT_BUTTON);
     page.await_prompt(LINUX.instance);
     page.leave();
+
     let records = page.records();
     assert!(
         records.len() >= 2,
-        "progress and lab are kept apart: {records:?}"
+        "progress and the lab should be separate records: {records:?}"
     );
-    let spoilt: BTreeMap<_, _> = records
+    let corrupted: BTreeMap<_, _> = records
         .iter()
-        .map(|(key, text)| (key, spoil(text)))
+        .map(|(key, text)| (key, corrupt(text)))
         .collect();
-    spoilt
-        .iter()
-        .for_each(|(key, text)| page.put_record(key, text));
+    for (key, text) in &corrupted {
+        page.put_record(key, text);
+    }
+
     page.goto(LINUX.route);
-    page.await_prompt(LINUX.laptop);
+    page.await_prompt(LINUX.laptop_prompt);
     page.await_text("An unmodified copy");
-    page.run("ls", LINUX.laptop);
-    page.click(CONNECT);
+    page.run("ls", LINUX.laptop_prompt);
+    page.click(CONNECT_BUTTON);
     page.await_prompt(LINUX.instance);
     page.leave();
-    let now = page.records();
-    for (key, text) in &spoilt {
-        // No other attempt needs the place of an attempt, so it stays where it is.
-        let stays = key.starts_with("hsm-dojo.1.attempt.");
-        let kept = now
+
+    let final_records = page.records();
+    for (&key, text) in &corrupted {
+        // An attempt's key is never reused, so its record stays in place. Other records must move
+        // to a new key.
+        let keeps_key = key.starts_with("hsm-dojo.1.attempt.");
+        let is_preserved = final_records
             .iter()
-            .any(|(name, kept)| (name == *key) == stays && kept == text);
-        assert!(kept, "the old text of {key} is gone: {now:#?}");
+            .any(|(final_key, final_text)| (final_key == key) == keeps_key && final_text == text);
+        assert!(
+            is_preserved,
+            "the contents of {key} were lost: {final_records:#?}"
+        );
     }
+
     page.goto(LINUX.route);
     page.await_prompt(LINUX.instance);
-    page.assert_quiet();
+    page.assert_no_errors();
 }
 
 #[test]
-fn control_c_is_answered_at_every_prompt() {
-    let page = started();
+fn ctrl_c_interrupts_every_prompt() {
+    let page = open_lesson();
     page.type_text("half a line");
-    interrupt(&page, LINUX.laptop);
-    assert_eq!(page.entry().value, "", "the half line is gone");
-    page.run(LINUX.way[0].0, HOST_KEY);
-    interrupt(&page, LINUX.laptop);
-    page.click(CONNECT);
+    interrupt(&page, LINUX.laptop_prompt);
+    assert_eq!(
+        page.input().value,
+        "",
+        "Ctrl-C should discard the partial line"
+    );
+
+    page.run(LINUX.way[0].0, HOST_KEY_PROMPT);
+    interrupt(&page, LINUX.laptop_prompt);
+    page.click(CONNECT_BUTTON);
     page.await_prompt(LINUX.instance);
     interrupt(&page, LINUX.instance);
-    for way in [&[][..], TO_CONFIRM, TO_RETRY, TO_HIDDEN] {
+
+    for lines in [&[], TO_CONFIRM_PROMPT, TO_RETRY_PROMPT, TO_PASSWORD_PROMPT] {
         page.run(LINUX.start, CMU);
-        way.iter().for_each(|(line, prompt)| page.run(line, prompt));
+        for (line, prompt) in lines {
+            page.run(line, prompt);
+        }
         interrupt(&page, LINUX.instance);
-        assert_eq!(page.entry().r#type, "text");
+        assert_eq!(page.input().r#type, "text");
     }
-    page.await_cluster("INITIALIZED");
-    page.assert_quiet();
+    page.await_cluster_state("INITIALIZED");
+    page.assert_no_errors();
 }
 
 #[test]
-fn control_d_is_answered_at_every_prompt() {
-    let page = started();
+fn ctrl_d_ends_input_at_every_prompt() {
+    let page = open_lesson();
     page.type_text("half a line");
     page.press_with(Key::Control, "d");
     assert_eq!(
-        page.entry().value,
+        page.input().value,
         "half a line",
-        "end of input is at the start of a line only"
+        "Ctrl-D should end input only on an empty line"
     );
     page.press_with(Key::Control, "u");
-    end_input(&page, LINUX.laptop);
-    page.run(LINUX.way[0].0, HOST_KEY);
-    end_input(&page, LINUX.laptop);
-    page.wait_for("the refusal", || {
-        page.output()
-            .ends_with("Host key verification failed.")
-            .then_some(())
+    end_input(&page, LINUX.laptop_prompt);
+
+    page.run(LINUX.way[0].0, HOST_KEY_PROMPT);
+    end_input(&page, LINUX.laptop_prompt);
+    page.wait_until("ssh to reject the host key", || {
+        page.output().ends_with("Host key verification failed.")
     });
-    page.click(CONNECT);
+
+    page.click(CONNECT_BUTTON);
     page.await_prompt(LINUX.instance);
     page.run(LINUX.start, CMU);
-    for way in [TO_CONFIRM, TO_RETRY, TO_HIDDEN] {
-        way.iter().for_each(|(line, prompt)| page.run(line, prompt));
+    for lines in [TO_CONFIRM_PROMPT, TO_RETRY_PROMPT, TO_PASSWORD_PROMPT] {
+        for (line, prompt) in lines {
+            page.run(line, prompt);
+        }
         end_input(&page, CMU);
-        assert_eq!(page.entry().r#type, "text");
+        assert_eq!(page.input().r#type, "text");
     }
+
     end_input(&page, LINUX.instance);
-    assert!(page.output().ends_with(END), "{}", page.output());
-    end_input(&page, LINUX.laptop);
+    assert!(page.output().ends_with(EXIT_MESSAGE), "{}", page.output());
+    end_input(&page, LINUX.laptop_prompt);
     assert!(
         page.output().ends_with("Connection to 10.0.0.10 closed."),
         "{}",
         page.output()
     );
-    page.await_cluster("INITIALIZED");
-    page.assert_quiet();
+    page.await_cluster_state("INITIALIZED");
+    page.assert_no_errors();
 }
 
 #[test]
-fn a_line_of_a_hundred_thousand_characters_is_rejected_with_a_notice() {
-    let page = started();
+fn oversized_line_is_rejected_with_notice() {
+    let page = open_lesson();
     let line = "x".repeat(100_000);
-    page.set_entry(&line);
+    page.set_input(&line);
     page.press(Key::Enter);
     page.await_text("100000 characters");
-    page.await_prompt(LINUX.laptop);
+    page.await_prompt(LINUX.laptop_prompt);
+
     page.paste(&line);
-    page.wait_for("the pasted line", || {
-        (page.entry().value.len() == line.len()).then_some(())
-    });
+    page.wait_until("the pasted line", || page.input().value.len() == line.len());
     page.press(Key::Enter);
-    page.wait_for("the empty entry", || {
-        page.entry().value.is_empty().then_some(())
-    });
-    page.await_prompt(LINUX.laptop);
+    page.wait_until("the input to clear", || page.input().value.is_empty());
+    page.await_prompt(LINUX.laptop_prompt);
     assert!(!page.output().contains("xxx"), "{}", page.output());
-    page.run("pwd", LINUX.laptop);
-    page.assert_quiet();
+    page.run("pwd", LINUX.laptop_prompt);
+    page.assert_no_errors();
 }
 
 #[test]
-fn control_characters_are_shown_and_have_no_effect() {
-    let page = started();
-    for (line, shown) in [
+fn control_characters_are_displayed_harmlessly() {
+    let page = open_lesson();
+    for (line, displayed) in [
         ("a\u{1b}[2Jb", "a^[[2Jb"),
         ("bell\u{7}rings", "bell^Grings"),
         ("c1\u{9b}31mred", "c1\u{fffd}31mred"),
@@ -198,58 +230,66 @@ fn control_characters_are_shown_and_have_no_effect() {
         ("<b onclick=alert(1)>&amp;", "<b onclick=alert(1)>&amp;"),
         ("Grüße 漢字 🔐", "Grüße 漢字 🔐"),
     ] {
-        page.set_entry(line);
+        page.set_input(line);
         page.press(Key::Enter);
-        let echo = format!("{}{shown}", LINUX.laptop);
-        page.wait_for(&format!("{shown:?}"), || {
-            page.output().lines().any(|line| line == echo).then_some(())
+        let echo = format!("{}{displayed}", LINUX.laptop_prompt);
+        page.wait_until(&format!("{displayed:?}"), || {
+            page.output().lines().any(|line| line == echo)
         });
-        page.await_prompt(LINUX.laptop);
+        page.await_prompt(LINUX.laptop_prompt);
     }
-    // Half of a surrogate pair, as a script can make it. It is not a character, and must not make the app fail.
+
+    // A script can insert an unpaired surrogate. It isn't a valid character, but it must not crash
+    // the app.
     page.execute(
-        "document.querySelector('[role=log]').parentElement.querySelector('input').value = 'x\\ud800y'",
+        "document.querySelector('[role=log]').parentElement.querySelector('input').value =
+            'x\\ud800y'",
         vec![],
     );
     page.press(Key::Enter);
-    page.wait_for("an answer", || {
+    page.wait_until("the echo with a replacement character", || {
         page.output()
             .lines()
             .any(|line| line.contains("$ x\u{fffd}y"))
-            .then_some(())
     });
-    page.run("pwd", LINUX.laptop);
-    page.assert_quiet();
+    page.run("pwd", LINUX.laptop_prompt);
+    page.assert_no_errors();
 }
 
 #[test]
-fn a_paste_of_several_lines_runs_each_complete_line() {
-    let page = started();
-    page.click(CONNECT);
+fn multiline_paste_runs_each_complete_line() {
+    let page = open_lesson();
+    page.click(CONNECT_BUTTON);
     page.await_prompt(LINUX.instance);
     page.paste(&format!(
         "pwd\r\n{}\nlistUsers\nloginHSM PRECO admin -hpswd\npassword\nquit\necho re",
         LINUX.start
     ));
     page.await_prompt(LINUX.instance);
-    page.await_entry("echo re");
-    let from = format!("{}pwd", LINUX.instance);
+    page.await_input("echo re");
+
+    let first_line = format!("{}pwd", LINUX.instance);
     let output = page.output();
-    let typed: Vec<_> = output[output.find(&from).expect("the first line")..]
+    let paste_start = output
+        .find(&first_line)
+        .expect("the first pasted line should be echoed");
+    let echoed_lines: Vec<_> = output[paste_start..]
         .lines()
         .filter(|line| {
-            line.starts_with(CMU) || line.starts_with(LINUX.instance) || line.starts_with(HIDDEN)
+            line.starts_with(CMU)
+                || line.starts_with(LINUX.instance)
+                || line.starts_with(PASSWORD_PROMPT)
         })
         .collect();
-    let start = format!("{}{}", LINUX.instance, LINUX.start);
+    let start_line = format!("{}{}", LINUX.instance, LINUX.start);
     assert_eq!(
-        typed,
+        echoed_lines,
         [
-            &from,
-            &start,
+            &first_line,
+            &start_line,
             "aws-cloudhsm>listUsers",
             "aws-cloudhsm>loginHSM PRECO admin -hpswd",
-            HIDDEN,
+            PASSWORD_PROMPT,
             "aws-cloudhsm>quit"
         ]
     );
@@ -257,81 +297,78 @@ fn a_paste_of_several_lines_runs_each_complete_line() {
         output.contains("loginHSM success on server 0(server1)"),
         "{output}"
     );
-    page.assert_quiet();
+    page.assert_no_errors();
 }
 
 #[test]
-fn after_a_lockout_of_the_officer_undo_and_reset_are_offered() {
-    const BACK: &str = "Undo last command";
-    let page = started();
-    page.click(CONNECT);
+fn lockout_offers_undo_and_start_over() {
+    const UNDO_BUTTON: &str = "Undo last command";
+
+    let page = open_lesson();
+    page.click(CONNECT_BUTTON);
     page.await_prompt(LINUX.instance);
     page.run(LINUX.start, CMU);
     for attempt in 1..=6 {
-        assert!(!page.has_button(BACK), "not before attempt {attempt}");
+        assert!(
+            !page.has_button(UNDO_BUTTON),
+            "undo was offered before attempt {attempt}"
+        );
         page.run(&format!("loginHSM PRECO admin wrong{attempt}"), CMU);
     }
-    page.await_button(BACK);
+    page.await_button(UNDO_BUTTON);
     page.run("loginHSM PRECO admin password", CMU);
     assert!(
         page.output()
             .ends_with("loginHSM failed on server 0(server1)"),
-        "the right one is refused too"
+        "the correct password should be rejected too"
     );
 
-    // One note is about the right password that was refused, one about the wrong password that locked the user.
-    page.click(BACK);
+    // Undo twice: first the rejected correct password, then the wrong one that caused the lockout.
+    page.click(UNDO_BUTTON);
     page.click("Undo");
     page.await_prompt(CMU);
     page.run("loginHSM PRECO admin password", CMU);
-    page.wait_for("a login", || {
+    page.wait_until("a successful login", || {
         page.output()
             .ends_with("loginHSM success on server 0(server1)")
-            .then_some(())
     });
 
-    // Whoever is still logged in can go on, so the end comes with the logout.
-    (1..=6).for_each(|attempt| page.run(&format!("loginHSM PRECO admin wrong{attempt}"), CMU));
-    assert!(!page.has_button(BACK));
+    // A logged-in user can keep working, so this lockout isn't a dead end until they log out.
+    for attempt in 1..=6 {
+        page.run(&format!("loginHSM PRECO admin wrong{attempt}"), CMU);
+    }
+    assert!(!page.has_button(UNDO_BUTTON));
     page.run("logoutHSM", CMU);
-    page.click_beside(BACK, "Start over");
-    page.await_prompt(LINUX.laptop);
+    page.click_beside(UNDO_BUTTON, "Start over");
+    page.await_prompt(LINUX.laptop_prompt);
     page.await_output("");
     assert_eq!(page.current_steps(), ["connect"]);
-    page.assert_quiet();
+    page.assert_no_errors();
 }
 
-/// Lines that lead from the utility's prompt to each of its other prompts.
-type Way = &'static [(&'static str, &'static str)];
-const TO_CONFIRM: Way = &[("changePswd PRECO admin Kiyomizu7", CONFIRM)];
-const TO_RETRY: Way = &[("changePswd PRECO admin Kiyomizu7", CONFIRM), ("y", RETRY)];
-const TO_HIDDEN: Way = &[("loginHSM PRECO admin -hpswd", HIDDEN)];
-
-fn started() -> Page {
+fn open_lesson() -> Page {
     let page = Page::open(LINUX.route);
-    page.await_prompt(LINUX.laptop);
+    page.await_prompt(LINUX.laptop_prompt);
     page
 }
 
-/// Presses Ctrl-C: the terminal shows it and goes on at `prompt`.
+/// Presses Ctrl-C, and waits for the terminal to echo `^C` and show `prompt`.
 #[track_caller]
 fn interrupt(page: &Page, prompt: &str) {
-    let echoes = |page: &Page| page.output().matches("^C").count();
-    let before = echoes(page);
+    let interrupt_count = || page.output().matches("^C").count();
+    let before = interrupt_count();
     page.focus_terminal();
     page.press_with(Key::Control, "c");
-    page.wait_for("^C", || (echoes(page) == before + 1).then_some(()));
+    page.wait_until("^C", || interrupt_count() == before + 1);
     page.await_prompt(prompt);
 }
 
-/// Presses Ctrl-D: the terminal goes on at `prompt`.
+/// Presses Ctrl-D, and waits for the terminal to respond and show `prompt`.
 #[track_caller]
 fn end_input(page: &Page, prompt: &str) {
     let before = page.output();
     page.focus_terminal();
     page.press_with(Key::Control, "d");
-    page.wait_for("an answer to Ctrl-D", || {
-        (page.output() != before).then_some(())
-    });
+    page.wait_until("a response to Ctrl-D", || page.output() != before);
     page.await_prompt(prompt);
 }

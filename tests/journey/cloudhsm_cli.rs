@@ -1,13 +1,13 @@
-//! The activation with CloudHSM CLI, with real keys and a reload at each prompt.
+//! Cluster activation with CloudHSM CLI, reloading the page at every prompt.
 
 use crate::{
     lesson::{LINUX, PASSWORD, WINDOWS},
     page::Page,
 };
 
-const CLI: &str = "aws-cloudhsm > ";
-const ENTER: &str = "Enter password:";
-const CONFIRM: &str = "Confirm password:";
+const CLI_PROMPT: &str = "aws-cloudhsm > ";
+const PASSWORD_PROMPT: &str = "Enter password:";
+const CONFIRM_PROMPT: &str = "Confirm password:";
 
 #[test]
 fn activate_with_cloudhsm_cli_on_linux() {
@@ -27,53 +27,57 @@ fn activate_with_cloudhsm_cli_on_windows() {
     );
 }
 
-/// Activates the cluster, logs in with the new password, and quits.
-fn activate(host: &str, instance: &str, start: &str) {
+/// Activates the cluster and logs in with the new password, then checks that the password wasn't
+/// stored.
+fn activate(host: &str, shell_prompt: &str, start_cli: &str) {
     let page = Page::open(&format!("#/sandbox?preset=activation&host={host}"));
-    page.await_prompt(instance);
-    page.await_cluster("INITIALIZED");
+    page.await_prompt(shell_prompt);
+    page.await_cluster_state("INITIALIZED");
+
     for (line, prompt) in [
-        (start, CLI),
-        ("cluster activate", ENTER),
-        (PASSWORD, CONFIRM),
-        (PASSWORD, CLI),
-        ("login --username admin --role admin", ENTER),
-        (PASSWORD, CLI),
-        ("quit", instance),
+        (start_cli, CLI_PROMPT),
+        ("cluster activate", PASSWORD_PROMPT),
+        (PASSWORD, CONFIRM_PROMPT),
+        (PASSWORD, CLI_PROMPT),
+        ("login --username admin --role admin", PASSWORD_PROMPT),
+        (PASSWORD, CLI_PROMPT),
+        ("quit", shell_prompt),
     ] {
         page.run(line, prompt);
-        reload_in_place(&page, prompt);
-        assert_eq!(
-            page.entry().r#type,
-            if [ENTER, CONFIRM].contains(&prompt) {
-                "password"
-            } else {
-                "text"
-            }
-        );
+        reload_and_check(&page, prompt);
+
+        let is_hidden = [PASSWORD_PROMPT, CONFIRM_PROMPT].contains(&prompt);
+        let input_type = if is_hidden { "password" } else { "text" };
+        assert_eq!(page.input().r#type, input_type);
     }
-    page.await_cluster("ACTIVE");
+    page.await_cluster_state("ACTIVE");
+
     let output = page.output();
-    for answer in [
+    for expected in [
         "\"data\": \"Cluster activation successful\"",
         "\"username\": \"admin\",\n    \"role\": \"admin\"",
     ] {
-        assert!(output.contains(answer), "{output}");
+        assert!(output.contains(expected), "{output}");
     }
-    let open = page.storage();
+
+    let while_open = page.dump_storage();
     page.leave();
-    for kept in [open, page.storage()] {
+    let after_leaving = page.dump_storage();
+    for storage in [while_open, after_leaving] {
         assert!(
-            kept.contains("cluster activate"),
-            "the scrollback is kept: {kept}"
+            storage.contains("cluster activate"),
+            "the scrollback should be saved: {storage}"
         );
-        assert!(!kept.contains(PASSWORD), "a password is kept: {kept}");
+        assert!(
+            !storage.contains(PASSWORD),
+            "the password was stored: {storage}"
+        );
     }
-    page.assert_quiet();
+    page.assert_no_errors();
 }
 
-/// Reloads the page. The output and the prompt are the same.
-fn reload_in_place(page: &Page, prompt: &str) {
+/// Reloads the page and checks that the prompt and output are restored.
+fn reload_and_check(page: &Page, prompt: &str) {
     let output = page.output();
     page.reload();
     page.await_prompt(prompt);

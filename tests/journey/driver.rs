@@ -1,7 +1,7 @@
-//! A browser for each test: its driver on a free port, and one WebDriver session with an empty profile.
+//! Launches a browser for each test, with its own driver process and an empty profile.
 //!
-//! `HSM_DOJO_BROWSER` names the browser: `chromium`, for which some tests use its DevTools protocol beside WebDriver,
-//! `firefox` or `webkit`.
+//! `HSM_DOJO_BROWSER` selects `chromium` (the default), `firefox`, or `webkit`. All three are
+//! controlled through `WebDriver`, and some tests also use Chromium's debugging protocol (CDP).
 
 use std::{
     any::Any,
@@ -20,30 +20,32 @@ use tempfile::TempDir;
 use thirtyfour::{Capabilities, WebDriver};
 use tokio::runtime::{Builder, Runtime};
 
-/// Browsers share the machine. There are as many as tests that run at once. What needs a quiet machine takes
-/// it alone.
-static MACHINE: RwLock<()> = RwLock::new(());
+/// Controls access to the test machine. Browsers normally hold a read lock and run in parallel.
+/// Timing-sensitive work takes the write lock so that it runs alone.
+static MACHINE_LOCK: RwLock<()> = RwLock::new(());
 
-/// Number of attempts to connect to a driver that does not report that it listens.
-const TRIES: usize = 2_000;
-/// How often a program is started that ends before it says where it is.
-const STARTS: usize = 5;
-const PAUSE: Duration = Duration::from_millis(25);
+/// How many times to try connecting to a driver that doesn't report when it's listening.
+const CONNECT_ATTEMPTS_MAX: usize = 2_000;
+/// How many times to launch a program that keeps exiting before it's ready.
+const LAUNCH_ATTEMPTS_MAX: usize = 5;
+const POLL_INTERVAL: Duration = Duration::from_millis(25);
 
-/// Size of the window.
-const WINDOW: (u32, u32) = (1440, 900);
+const WINDOW_WIDTH: u32 = 1440;
+const WINDOW_HEIGHT: u32 = 900;
 
-/// Logs violations of the page's policy to the console, which survives a reload.
-const WATCH_POLICY: &str = "document.addEventListener('securitypolicyviolation', event =>
+/// A script that logs Content Security Policy violations to the console, whose log survives a
+/// reload.
+const LOG_POLICY_VIOLATIONS: &str = "document.addEventListener('securitypolicyviolation', event =>
     console.error('forbidden by the policy:', event.effectiveDirective, event.blockedURI))";
 
-/// Waits until no browser runs. None starts while the result is kept.
+/// Waits for all browsers to close, and keeps new ones from starting until the guard is dropped.
 pub fn lock_browser() -> RwLockWriteGuard<'static, ()> {
-    // A lock poisoned by a failed test is fine, because the failed test leaves nothing behind.
-    MACHINE.write().unwrap_or_else(PoisonError::into_inner)
+    // Poisoning is harmless, because a failed test leaves no shared state behind.
+    MACHINE_LOCK.write().unwrap_or_else(PoisonError::into_inner)
 }
 
-/// Keeps the files of a program in this folder, and hides from it what differs between machines and users.
+/// Makes `command` keep its files in the given directory, and fixes its locale and time zone so
+/// that it behaves the same on every machine.
 pub fn isolate(command: &mut Command, folder: &Path) {
     for variable in [
         "TMPDIR",
@@ -53,7 +55,7 @@ pub fn isolate(command: &mut Command, folder: &Path) {
     ] {
         command.env(variable, folder);
     }
-    // The right to draw on a real screen is in the real home folder.
+    // A visible browser needs the display credentials in the real home directory.
     if !is_headed() {
         command.env("HOME", folder);
     }
@@ -63,42 +65,43 @@ pub fn isolate(command: &mut Command, folder: &Path) {
         .env("TZ", "UTC");
 }
 
-/// Waits until nobody has the machine alone. Browsers on a real screen share its focus and its clipboard, so they come
-/// one after the other.
+/// Takes a shared lock on the machine. Visible browsers take an exclusive lock instead, because
+/// they would compete for the display's focus and clipboard.
 fn share_machine() -> Box<dyn Any> {
     if is_headed() {
         return Box::new(lock_browser());
     }
-    Box::new(MACHINE.read().unwrap_or_else(PoisonError::into_inner))
+    Box::new(MACHINE_LOCK.read().unwrap_or_else(PoisonError::into_inner))
 }
 
-/// A browser that can be driven.
+/// The browsers that the tests support.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
-pub enum Kind {
-    /// Chromium, with chromedriver.
+pub enum BrowserKind {
+    /// Driven by `chromedriver`.
     Chromium,
-    /// Firefox, with geckodriver.
+    /// Driven by `geckodriver`.
     Firefox,
-    /// WebKitGTK's small browser, with WebKitWebDriver. It has no mode without a window, so it gets a screen of its
-    /// own.
+    /// The `WebKitGTK` sample browser, driven by `WebKitWebDriver`. It has no headless mode, so it
+    /// runs on a virtual display.
     Webkit,
 }
 
-impl Kind {
-    /// The browser that the environment variable names.
-    pub fn chosen() -> Self {
+impl BrowserKind {
+    /// Reads the browser from `HSM_DOJO_BROWSER`, defaulting to Chromium.
+    pub fn from_env() -> Self {
         match std::env::var("HSM_DOJO_BROWSER").as_deref() {
             Err(_) | Ok("" | "chromium") => Self::Chromium,
             Ok("firefox") => Self::Firefox,
             Ok("webkit") => Self::Webkit,
             Ok(other) => {
-                panic!("HSM_DOJO_BROWSER is chromium, firefox or webkit, and not {other:?}")
+                panic!("HSM_DOJO_BROWSER must be chromium, firefox, or webkit, not {other:?}")
             }
         }
     }
 
-    /// The program of the driver: from its environment variable, or from the search path.
-    fn program(self) -> OsString {
+    /// Returns the driver executable: the value of its environment variable, or else a name to look
+    /// up on the `PATH`.
+    fn driver_program(self) -> OsString {
         let (variable, name) = match self {
             Self::Chromium => ("CHROMEDRIVER", "chromedriver"),
             Self::Firefox => ("GECKODRIVER", "geckodriver"),
@@ -107,58 +110,66 @@ impl Kind {
         std::env::var_os(variable).unwrap_or_else(|| name.into())
     }
 
-    /// The capabilities that are requested for this browser.
+    /// Builds the session's capabilities from `webdriver.json`.
     fn capabilities(self) -> Capabilities {
         let text = include_str!("../../webdriver.json");
-        let all: Value = serde_json::from_str(text).expect("webdriver.json holds JSON");
+        let config: Value =
+            serde_json::from_str(text).expect("webdriver.json should be valid JSON");
+
         let mut capabilities = Capabilities::new();
-        let mut set = |key: &str, value: Value| capabilities.set(key, value).expect("a capability");
+        let mut set = |key: &str, value: Value| {
+            capabilities
+                .set(key, value)
+                .expect("failed to set a capability");
+        };
         match self {
             Self::Chromium => {
+                let options = config["goog:chromeOptions"].clone();
                 set(
                     "goog:chromeOptions",
-                    shown_or_not(all["goog:chromeOptions"].clone(), "--headless=new"),
+                    apply_headed_mode(options, "--headless=new"),
                 );
                 set("goog:loggingPrefs", json!({ "browser": "ALL" }));
             }
             Self::Firefox => {
+                let options = config["moz:firefoxOptions"].clone();
                 set(
                     "moz:firefoxOptions",
-                    shown_or_not(all["moz:firefoxOptions"].clone(), "-headless"),
+                    apply_headed_mode(options, "-headless"),
                 );
             }
-            // This driver finds the browser and starts it without a profile.
+            // This driver needs no options to find the browser and start it without a profile.
             Self::Webkit => {}
         }
         capabilities
     }
 }
 
-/// Returns true if the browser should be visible.
+/// Returns `true` if the browser window should be visible.
 fn is_headed() -> bool {
     std::env::var_os("HSM_DOJO_HEADED").is_some()
 }
 
-/// Removes the flag that hides the browser, if it should be visible.
-fn shown_or_not(mut options: Value, hiding: &str) -> Value {
+/// Removes `headless_flag` from the browser's arguments if the window should be visible.
+fn apply_headed_mode(mut options: Value, headless_flag: &str) -> Value {
     if is_headed() {
         options["args"]
             .as_array_mut()
-            .expect("the flags of the browser")
-            .retain(|argument| argument != hiding);
+            .expect("the browser options should have an `args` array")
+            .retain(|argument| argument != headless_flag);
     }
     options
 }
 
-/// A browser; it ends when it is dropped, even if the test has failed.
+/// A running browser. It quits when dropped, even if the test panics.
 pub struct Browser {
-    // The order of the fields matters: the WebDriver session ends before its driver, and another browser may start
-    // after both.
+    // Fields drop in this order. The session has to end before its driver exits, and the lock has
+    // to outlast both.
     session: Option<WebDriver>,
     runtime: Runtime,
-    kind: Kind,
+    kind: BrowserKind,
     _driver: Driver,
-    /// The lock of the machine.
+    /// A read or write guard for [`MACHINE_LOCK`].
     _lock: Box<dyn Any>,
 }
 
@@ -168,31 +179,34 @@ impl Browser {
         Self::open_with("normal", share_machine())
     }
 
-    /// Opens a browser beside which no other one runs.
-    pub fn open_alone() -> Self {
+    /// Opens a browser once all others have closed, and keeps new ones from starting.
+    pub fn open_exclusive() -> Self {
         Self::open_with("normal", Box::new(lock_browser()))
     }
 
-    /// Opens a browser that does not wait until a page is complete. Some pages never are.
-    pub fn open_impatient() -> Self {
+    /// Opens a browser whose navigation doesn't wait for the page to load. This is for tests in
+    /// which a page might never finish loading.
+    pub fn open_nonblocking() -> Self {
         Self::open_with("none", share_machine())
     }
 
-    fn open_with(strategy: &str, lock: Box<dyn Any>) -> Self {
-        let kind = Kind::chosen();
+    fn open_with(page_load_strategy: &str, lock: Box<dyn Any>) -> Self {
+        let kind = BrowserKind::from_env();
         let driver = Driver::start(kind);
         let runtime = Builder::new_current_thread()
             .enable_all()
             .build()
-            .expect("a runtime");
-        let address = format!("http://{}", driver.address);
+            .expect("failed to start the Tokio runtime");
+
+        let url = format!("http://{}", driver.address);
         let mut capabilities = kind.capabilities();
         capabilities
-            .set("pageLoadStrategy", strategy)
-            .expect("a capability");
+            .set("pageLoadStrategy", page_load_strategy)
+            .expect("failed to set a capability");
         let session = runtime
-            .block_on(WebDriver::new(address, capabilities))
-            .expect("a browser session");
+            .block_on(WebDriver::new(url, capabilities))
+            .expect("failed to start a browser session");
+
         let browser = Self {
             session: Some(session),
             runtime,
@@ -200,49 +214,52 @@ impl Browser {
             _driver: driver,
             _lock: lock,
         };
-        browser.with(async |session| session.set_window_rect(0, 0, WINDOW.0, WINDOW.1).await);
-        if kind == Kind::Chromium {
+        browser.with(async |session| {
+            session
+                .set_window_rect(0, 0, WINDOW_WIDTH, WINDOW_HEIGHT)
+                .await
+        });
+        if kind == BrowserKind::Chromium {
             browser.cdp(
                 "Page.addScriptToEvaluateOnNewDocument",
-                json!({ "source": WATCH_POLICY }),
+                json!({ "source": LOG_POLICY_VIOLATIONS }),
             );
         }
         browser
     }
 
-    /// Which browser it is.
-    pub fn kind(&self) -> Kind {
+    pub fn kind(&self) -> BrowserKind {
         self.kind
     }
 
-    /// Does something with the WebDriver session, and waits for it.
+    /// Runs `action` on the browser session and blocks until it finishes. Panics if it fails.
     #[track_caller]
     pub fn with<T>(
         &self,
-        act: impl AsyncFnOnce(&WebDriver) -> thirtyfour::error::WebDriverResult<T>,
+        action: impl AsyncFnOnce(&WebDriver) -> thirtyfour::error::WebDriverResult<T>,
     ) -> T {
         let session = self
             .session
             .as_ref()
-            .expect("the session ends with the browser");
+            .expect("the session should be open until the browser is dropped");
         self.runtime
-            .block_on(act(session))
-            .expect("the browser does as it is told")
+            .block_on(action(session))
+            .expect("WebDriver command failed")
     }
 
-    /// Waits between two tries of a condition.
+    /// Sleeps for one polling interval.
     pub fn pause(&self) {
         self.runtime
-            .block_on(async { tokio::time::sleep(PAUSE).await });
+            .block_on(async { tokio::time::sleep(POLL_INTERVAL).await });
     }
 
-    /// Sends a command of the Chrome DevTools Protocol.
+    /// Sends a Chrome `DevTools` Protocol command. Panics if the browser isn't Chromium.
     #[track_caller]
     pub fn cdp(&self, method: &str, params: Value) -> Value {
         assert_eq!(
             self.kind,
-            Kind::Chromium,
-            "only Chromium understands {method}"
+            BrowserKind::Chromium,
+            "{method} requires Chromium"
         );
         self.with(async |session| session.cdp().send_raw(method, params).await)
     }
@@ -251,62 +268,62 @@ impl Browser {
 impl Drop for Browser {
     fn drop(&mut self) {
         if let Some(session) = self.session.take() {
-            // If the browser has gone already, there is nothing to end.
+            // This fails if the browser has already exited, which is fine.
             let _ = self.runtime.block_on(session.quit());
         }
     }
 }
 
-/// A running driver, its screen and its folder.
+/// A running driver process and the resources that it needs.
 struct Driver {
-    // The order of the fields matters: the screen ends after the programs that draw on it.
+    // Fields drop in this order, so the display outlives the programs that use it.
     _process: Process,
     address: SocketAddr,
-    _screen: Option<Process>,
-    /// Folder for temporary files, because driver and browser leave some of them behind.
+    _display: Option<Process>,
+    /// Collects the temporary files that the driver and browser don't clean up themselves.
     _folder: TempDir,
 }
 
 impl Driver {
-    fn start(kind: Kind) -> Self {
-        let folder = tempfile::tempdir().expect("a folder for a while");
-        let mut command = Command::new(kind.program());
+    fn start(kind: BrowserKind) -> Self {
+        let folder = tempfile::tempdir().expect("failed to create a temporary directory");
+        let mut command = Command::new(kind.driver_program());
         isolate(&mut command, folder.path());
-        let mut screen = None;
-        let at = |port: &str| format!("127.0.0.1:{port}").parse().ok();
+
+        let mut display = None;
+        let local_address = |port: &str| format!("127.0.0.1:{port}").parse().ok();
         let (process, address) = match kind {
-            Kind::Chromium => Process::start(command.arg("--port=0"), |line| {
-                at(line
-                    .split_once("successfully on port ")?
-                    .1
-                    .trim_end_matches('.'))
+            BrowserKind::Chromium => Process::start(command.arg("--port=0"), |line| {
+                let (_, port) = line.split_once("successfully on port ")?;
+                local_address(port.trim_end_matches('.'))
             }),
-            Kind::Firefox => Process::start(command.arg("--port=0"), |line| {
-                at(line.split_once("Listening on 127.0.0.1:")?.1)
+            BrowserKind::Firefox => Process::start(command.arg("--port=0"), |line| {
+                let (_, port) = line.split_once("Listening on 127.0.0.1:")?;
+                local_address(port)
             }),
-            Kind::Webkit => {
+            BrowserKind::Webkit => {
                 if !is_headed() {
-                    let (process, display) = open_screen();
+                    let (process, display_number) = start_virtual_display();
                     command
-                        .env("DISPLAY", format!(":{display}"))
+                        .env("DISPLAY", format!(":{display_number}"))
                         .env_remove("WAYLAND_DISPLAY");
-                    screen = Some(process);
+                    display = Some(process);
                 }
-                start_at_a_free_port(&mut command)
+                start_on_free_port(&mut command)
             }
         };
+
         Self {
             _process: process,
             address,
-            _screen: screen,
+            _display: display,
             _folder: folder,
         }
     }
 }
 
-/// Starts a virtual screen. Returns it with its number.
-fn open_screen() -> (Process, u32) {
-    let (width, height) = WINDOW;
+/// Starts `Xvfb` and returns the process and its display number.
+fn start_virtual_display() -> (Process, u32) {
     let mut command = Command::new("Xvfb");
     command.args([
         "-displayfd",
@@ -315,33 +332,37 @@ fn open_screen() -> (Process, u32) {
         "tcp",
         "-screen",
         "0",
-        &format!("{width}x{height}x24"),
+        &format!("{WINDOW_WIDTH}x{WINDOW_HEIGHT}x24"),
     ]);
     Process::start(&mut command, |line| line.parse().ok())
 }
 
-/// Starts a driver that can neither choose a port nor report that it listens. It has an address of this machine that
-/// nothing else uses, so that no other program takes the port before the driver does.
-fn start_at_a_free_port(command: &mut Command) -> (Process, SocketAddr) {
-    let free = TcpListener::bind("127.0.0.2:0").and_then(|listener| listener.local_addr());
-    let address = free.expect("a free port");
+/// Starts a driver that can't pick its own port or report when it's listening.
+///
+/// The driver gets a loopback address that nothing else uses, so that another program can't take
+/// the port first.
+fn start_on_free_port(command: &mut Command) -> (Process, SocketAddr) {
+    let address = TcpListener::bind("127.0.0.2:0")
+        .and_then(|listener| listener.local_addr())
+        .expect("failed to bind a port");
     command
         .arg(format!("--host={}", address.ip()))
         .arg(format!("--port={}", address.port()));
     let process = Process::spawn(command.stdout(Stdio::null()));
-    for _ in 0..TRIES {
+
+    for _ in 0..CONNECT_ATTEMPTS_MAX {
         if TcpStream::connect(address).is_ok() {
             return (process, address);
         }
-        thread::sleep(PAUSE);
+        thread::sleep(POLL_INTERVAL);
     }
     panic!(
-        "{} does not listen at {address}",
+        "{} isn't listening on {address}",
         command.get_program().display()
     );
 }
 
-/// A process; it is killed by its id when it is dropped.
+/// A child process that's killed when dropped.
 struct Process(Child);
 
 impl Process {
@@ -349,31 +370,38 @@ impl Process {
         let child = command.stdin(Stdio::null()).stderr(Stdio::null()).spawn();
         Self(child.unwrap_or_else(|error| {
             panic!(
-                "{} does not start: {error}",
+                "failed to start {}: {error}",
                 command.get_program().display()
             )
         }))
     }
 
-    /// Starts a process and reads its output until `wanted` returns a value. Chromium's driver takes a free port of
-    /// IPv4, and ends if another program has the same port of IPv6. So a process that ends is started again.
-    fn start<T>(command: &mut Command, mut wanted: impl FnMut(String) -> Option<T>) -> (Self, T) {
-        for _ in 0..STARTS {
+    /// Starts a process and reads its output until `parse_line` returns a value.
+    ///
+    /// If the process exits first, it's launched again. `chromedriver` needs this because it picks
+    /// a free IPv4 port, then exits if the same port is taken on IPv6.
+    fn start<T>(
+        command: &mut Command,
+        mut parse_line: impl FnMut(String) -> Option<T>,
+    ) -> (Self, T) {
+        for _ in 0..LAUNCH_ATTEMPTS_MAX {
             let mut process = Self::spawn(command.stdout(Stdio::piped()));
-            let mut output = BufReader::new(process.0.stdout.take().expect("its output is piped"));
-            let found = output
+            let mut output =
+                BufReader::new(process.0.stdout.take().expect("stdout should be piped"));
+            let parsed = output
                 .by_ref()
                 .lines()
                 .map_while(Result::ok)
-                .find_map(&mut wanted);
-            // The output is read to its end, because a process that cannot write would end or block.
+                .find_map(&mut parse_line);
+
+            // Keep draining the pipe, or the process would block or exit on a later write.
             thread::spawn(move || io::copy(&mut output, &mut io::sink()));
-            if let Some(found) = found {
-                return (process, found);
+            if let Some(value) = parsed {
+                return (process, value);
             }
         }
         panic!(
-            "{} does not say where it is",
+            "{} exited before it was ready",
             command.get_program().display()
         )
     }
@@ -381,7 +409,7 @@ impl Process {
 
 impl Drop for Process {
     fn drop(&mut self) {
-        // The process may have ended already. Waiting then removes it from the process table.
+        // `kill` can fail if the process has already exited. `wait` reaps it either way.
         let _ = self.0.kill();
         let _ = self.0.wait();
     }

@@ -1,79 +1,79 @@
-//! Everything can be reached with the keyboard, and the terminal has the usual keys.
+//! Keyboard navigation, and the terminal's key bindings for editing, history, and copying.
 
 use thirtyfour::Key;
 
 use crate::{
-    lesson::{CMU, CONNECT, HIDDEN, LINUX, WINDOWS},
+    lesson::{CMU, CONNECT_BUTTON, LINUX, PASSWORD_PROMPT, WINDOWS},
     page::Page,
 };
 
 #[test]
-fn the_names_that_outside_tools_rely_on_reach_assistive_technology() {
-    let page = at_the_start();
-    let tree = page.accessible();
+fn stable_names_appear_in_accessibility_tree() {
+    let page = open_lesson();
+    let tree = page.accessible_nodes();
     for (role, name) in [
         ("textbox", "Terminal input"),
         ("log", "Terminal output"),
         ("list", "Steps"),
-        ("button", CONNECT),
+        ("button", CONNECT_BUTTON),
     ] {
         assert!(
-            tree.iter().any(|node| node.0 == role && node.1 == name),
+            tree.iter()
+                .any(|(node_role, node_name)| node_role == role && node_name == name),
             "{role} {name:?} in {tree:#?}"
         );
     }
     for name in ["Terminal", "Cluster state"] {
         assert!(
-            tree.iter().any(|node| node.1 == name),
+            tree.iter().any(|(_, node_name)| node_name == name),
             "{name:?} in {tree:#?}"
         );
     }
-    page.assert_quiet();
+    page.assert_no_errors();
 }
 
 #[test]
-fn a_learner_without_a_mouse_gets_to_the_instance_and_back_to_the_terminal() {
-    let page = at_the_start();
-    page.tab_to(CONNECT);
+fn keyboard_reaches_connect_button_and_terminal() {
+    let page = open_lesson();
+    page.tab_to(CONNECT_BUTTON);
     page.press(Key::Enter);
     page.await_prompt(LINUX.instance);
     page.tab_to("Terminal input");
-    page.run_by_keys("pwd", LINUX.instance);
+    page.run_with_keystrokes("pwd", LINUX.instance);
     assert!(
-        page.entry().focused,
-        "the keyboard stays at the prompt after Enter"
+        page.input().focused,
+        "the prompt should keep focus after Enter"
     );
-    page.assert_quiet();
+    page.assert_no_errors();
 }
 
 #[test]
-fn tab_leaves_a_line_with_nothing_to_complete() {
-    let page = at_the_start();
+fn tab_moves_focus_when_there_is_nothing_to_complete() {
+    let page = open_lesson();
     for line in ["", "zzz no such thing"] {
-        for back in [false, true] {
+        for backward in [false, true] {
             page.type_text(line);
-            if back {
-                page.press_with(Key::Shift, Key::Tab)
+            if backward {
+                page.press_with(Key::Shift, Key::Tab);
             } else {
-                page.press(Key::Tab)
+                page.press(Key::Tab);
             }
-            page.wait_for("the focus elsewhere", || {
-                (!page.entry().focused).then_some(())
-            });
-            assert_eq!(page.entry().value, line, "the line is as it was");
+            page.wait_until("focus to leave the prompt", || !page.input().focused);
+            assert_eq!(page.input().value, line, "Tab shouldn't change the line");
+
             page.focus_terminal();
             page.press_with(Key::Control, "u");
-            page.await_entry("");
+            page.await_input("");
         }
     }
-    page.assert_quiet();
+    page.assert_no_errors();
 }
 
 #[test]
-fn up_and_down_go_through_commands_and_back_to_the_draft() {
-    let page = at_the_start();
-    page.run_by_keys("pwd", LINUX.laptop);
-    page.run_by_keys("ls", LINUX.laptop);
+fn arrow_keys_browse_history_and_restore_draft() {
+    let page = open_lesson();
+    page.run_with_keystrokes("pwd", LINUX.laptop_prompt);
+    page.run_with_keystrokes("ls", LINUX.laptop_prompt);
     page.type_text("dra");
     for (key, line) in [
         (Key::Up, "ls"),
@@ -85,65 +85,70 @@ fn up_and_down_go_through_commands_and_back_to_the_draft() {
         (Key::Up, "ls"),
     ] {
         page.press(key);
-        page.await_entry(line);
+        page.await_input(line);
     }
+
     page.press(Key::Enter);
-    let listed = page.wait_for("the files once more", || {
-        Some(page.output()).filter(|all| all.matches("$ ls\n").count() == 2)
+    let output = page.wait_for("ls to run again", || {
+        let output = page.output();
+        (output.matches("$ ls\n").count() == 2).then_some(output)
     });
-    assert!(!listed.contains("dra"), "{listed}");
-    page.assert_quiet();
+    assert!(!output.contains("dra"), "{output}");
+    page.assert_no_errors();
 }
 
 #[test]
-fn hidden_entries_are_never_recalled() {
-    let page = in_the_utility();
-    page.run_by_keys("loginHSM PRECO admin -hpswd", HIDDEN);
+fn hidden_input_never_enters_history() {
+    let page = open_cmu();
+    page.run_with_keystrokes("loginHSM PRECO admin -hpswd", PASSWORD_PROMPT);
     page.type_text("not-the-password");
     page.press(Key::Up);
     page.press(Key::Down);
     assert_eq!(
-        page.entry().value,
+        page.input().value,
         "not-the-password",
-        "the history does not show through a hidden prompt"
+        "history should be disabled at a hidden prompt"
     );
+
     page.press(Key::Enter);
     page.await_prompt(CMU);
     for line in ["loginHSM PRECO admin -hpswd"; 2] {
         page.press(Key::Up);
-        page.await_entry(line);
+        page.await_input(line);
     }
     assert!(!page.output().contains("not-the-password"));
-    assert!(!page.storage().contains("not-the-password"));
-    page.assert_quiet();
+    assert!(!page.dump_storage().contains("not-the-password"));
+    page.assert_no_errors();
 }
 
 #[test]
-fn control_keys_edit_the_line_and_clear_the_screen() {
-    let page = at_the_start();
+fn ctrl_keys_edit_line_and_clear_screen() {
+    let page = open_lesson();
     page.type_text("two words");
     for (key, line) in [("a", "two words"), ("k", "")] {
         page.press_with(Key::Control, key);
-        page.await_entry(line);
+        page.await_input(line);
     }
+
     page.type_text("two words");
     for (key, line) in [("w", "two "), ("a", "two "), ("e", "two "), ("u", "")] {
         page.press_with(Key::Control, key);
-        page.await_entry(line);
+        page.await_input(line);
     }
-    page.run_by_keys("pwd", LINUX.laptop);
+
+    page.run_with_keystrokes("pwd", LINUX.laptop_prompt);
     page.type_text("kept");
     page.press_with(Key::Control, "l");
     page.await_output("");
-    assert_eq!(page.entry().value, "kept");
-    assert_eq!(page.prompt().as_deref(), Some(LINUX.laptop));
-    page.assert_quiet();
+    assert_eq!(page.input().value, "kept");
+    assert_eq!(page.prompt().as_deref(), Some(LINUX.laptop_prompt));
+    page.assert_no_errors();
 }
 
 #[test]
-fn with_a_selection_control_c_copies_exactly_what_the_terminal_shows() {
-    let page = in_the_utility();
-    page.run_by_keys("listUsers", CMU);
+fn ctrl_c_copies_selection_instead_of_interrupting() {
+    let page = open_cmu();
+    page.run_with_keystrokes("listUsers", CMU);
     page.execute(
         "const [log] = document.querySelectorAll('[role=log]');
         getSelection().selectAllChildren(log);",
@@ -153,59 +158,66 @@ fn with_a_selection_control_c_copies_exactly_what_the_terminal_shows() {
     assert_eq!(
         page.prompt().as_deref(),
         Some(CMU),
-        "nothing was interrupted"
+        "Ctrl-C shouldn't interrupt CMU"
     );
+
     let copied: String = page.ask("getSelection().toString()");
     assert_eq!(
         copied.trim_end_matches('\n'),
         page.output(),
-        "what is selected is what is shown"
+        "the selection should match the output"
     );
+
     page.execute("getSelection().removeAllRanges()", Vec::new());
     page.focus_terminal();
-    let first = page.output().lines().next().unwrap_or_default().to_owned();
+    let first_line = page.output().lines().next().unwrap_or_default().to_owned();
     page.press_with(Key::Control, "v");
-    page.wait_for("what was copied", || {
-        page.output().matches(&first).nth(1).map(drop)
+    page.wait_until("the copied text to be pasted", || {
+        page.output().matches(&first_line).count() > 1
     });
-    page.assert_quiet();
+    page.assert_no_errors();
 }
 
 #[test]
-fn drawn_text_has_the_same_lines_as_the_document() {
+fn rendered_lines_match_terminal_output() {
     let page = Page::open(WINDOWS.route);
-    page.await_prompt(WINDOWS.laptop);
-    page.click(CONNECT);
+    page.await_prompt(WINDOWS.laptop_prompt);
+    page.click(CONNECT_BUTTON);
     page.await_prompt(WINDOWS.instance);
-    // cmd ends each command with an empty line.
+    // The Windows command prompt prints a blank line after each command.
     for line in ["cd", "dir", "foo"] {
-        page.run_by_keys(line, WINDOWS.instance);
+        page.run_with_keystrokes(line, WINDOWS.instance);
     }
+
     let log = "document.querySelector('[role=log]')";
-    let drawn: String = page.ask(&format!("{log}.innerText"));
+    let rendered: String = page.ask(&format!("{log}.innerText"));
     let output = page.output();
-    assert_eq!(drawn.trim_end_matches('\n'), output.trim_end_matches('\n'));
+    assert_eq!(
+        rendered.trim_end_matches('\n'),
+        output.trim_end_matches('\n')
+    );
+
     let rows: f64 = page.ask(&format!(
         "{log}.getBoundingClientRect().height / parseFloat(getComputedStyle({log}).lineHeight)"
     ));
     assert_eq!(
         rows.round() as usize,
         output.split('\n').count(),
-        "every line has its row, empty ones too"
+        "every line should take up one row, even if it's blank"
     );
-    page.assert_quiet();
+    page.assert_no_errors();
 }
 
-fn at_the_start() -> Page {
+fn open_lesson() -> Page {
     let page = Page::open(LINUX.route);
-    page.await_prompt(LINUX.laptop);
+    page.await_prompt(LINUX.laptop_prompt);
     page
 }
 
-fn in_the_utility() -> Page {
-    let page = at_the_start();
-    page.click(CONNECT);
+fn open_cmu() -> Page {
+    let page = open_lesson();
+    page.click(CONNECT_BUTTON);
     page.await_prompt(LINUX.instance);
-    page.run_by_keys(LINUX.start, CMU);
+    page.run_with_keystrokes(LINUX.start, CMU);
     page
 }

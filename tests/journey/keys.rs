@@ -1,31 +1,35 @@
-//! Keys in the page: the web worker makes and uses them, and they outlast a reload.
+//! HSM keys, which the web worker generates and uses, and which must survive a reload.
 
 use crate::{lesson::LINUX, page::Page};
 
 const CLI: &str = "/opt/cloudhsm/bin/cloudhsm-cli";
 
 #[test]
-fn a_key_that_is_made_in_the_page_signs_after_a_reload() {
+fn generated_key_signs_after_reload() {
     let page = Page::open("#/sandbox?preset=active-cluster");
     page.await_prompt(LINUX.instance);
     let run = |line: &str| page.run(line, LINUX.instance);
+
     run("export CLOUDHSM_ROLE=crypto-user CLOUDHSM_PIN=alice:password1; echo pay > order");
-    let pair = "rsa --modulus-size-bits 2048 --public-exponent 65537 --public-label pub --private-label signer";
+    let key_options = "rsa --modulus-size-bits 2048 --public-exponent 65537 \
+                       --public-label pub --private-label signer";
     run(&format!(
-        "{CLI} key generate-asymmetric-pair {pair} --private-attributes sign=true > made"
+        "{CLI} key generate-asymmetric-pair {key_options} --private-attributes sign=true > made"
     ));
     page.click("Keys");
     page.await_text("RSA 2048, private");
+
     page.reload();
     page.await_prompt(LINUX.instance);
     run(&format!(
         "{CLI} key generate-file --encoding pem --path pub.pem --filter attr.label=pub"
     ));
-    let sign = "crypto sign rsa-pkcs --key-filter attr.label=signer --hash-function sha256 --data-path order";
+    let sign = "crypto sign rsa-pkcs --key-filter attr.label=signer --hash-function sha256 \
+                --data-path order";
     run(&format!(
         "{CLI} {sign} | jq -r .data.signature | base64 -d > sig"
     ));
     run("openssl dgst -sha256 -verify pub.pem -signature sig order");
     assert!(page.output().contains("\nVerified OK"), "{}", page.output());
-    page.assert_quiet();
+    page.assert_no_errors();
 }

@@ -1,4 +1,4 @@
-//! Where things are: nothing is cut, covered or out of sight, on a wide screen and on a telephone.
+//! Page layout on wide screens and phones. Nothing should be clipped, covered, or out of view.
 
 use thirtyfour::Key;
 
@@ -7,16 +7,18 @@ use crate::{
     page::Page,
 };
 
-const ROOT: &str = "[ec2-user@ip-10-0-0-10 /]$ ";
+/// The shell prompt after `cd /`.
+const ROOT_DIR_PROMPT: &str = "[ec2-user@ip-10-0-0-10 /]$ ";
 
-const THREE: &str = "#/sandbox?preset=three-hsms";
+const THREE_HSMS_ROUTE: &str = "#/sandbox?preset=three-hsms";
 
-/// Width of the terminal, and of what is in it.
-const TERMINAL: &str = "(terminal => [terminal.clientWidth, terminal.scrollWidth])(document.querySelector('.scroller'))";
+/// Evaluates to the terminal's visible width and the width of its content.
+const TERMINAL_WIDTHS: &str = "(terminal => [terminal.clientWidth, terminal.scrollWidth])(
+    document.querySelector('.scroller'))";
 
-/// Opens the world of three HSMs and lists its users.
-fn list_users() -> Page {
-    let page = Page::open(THREE);
+/// Opens the sandbox with three HSMs and runs `listUsers`, whose output has long lines.
+fn open_user_list() -> Page {
+    let page = Page::open(THREE_HSMS_ROUTE);
     page.resize(1440, 900);
     page.await_prompt(LINUX.instance);
     page.run(LINUX.start, CMU);
@@ -25,189 +27,208 @@ fn list_users() -> Page {
     page
 }
 
-/// Waits until nothing in the terminal is cut.
-fn await_whole(page: &Page, when: &str) {
-    page.wait_for(&format!("room for whole lines: {when}"), || {
-        let (room, needed): (u32, u32) = page.ask(TERMINAL);
-        (room >= needed).then_some(())
+/// Waits until the terminal's content fits without scrolling sideways. `context` identifies the
+/// case in a failure message.
+fn await_no_overflow(page: &Page, context: &str) {
+    page.wait_until(&format!("the terminal's lines to fit ({context})"), || {
+        let (visible_width, content_width): (u32, u32) = page.ask(TERMINAL_WIDTHS);
+        visible_width >= content_width
     });
 }
 
 #[test]
-fn a_list_of_users_is_whole_beside_every_tab() {
-    let page = list_users();
+fn user_list_fits_next_to_every_panel_tab() {
+    let page = open_user_list();
     for tab in ["Audit log", "Files", "Commands", "Faults", "Users"] {
         page.click(tab);
-        page.wait_for(tab, || {
-            page.ask::<bool>(&format!(
-                "called(document.querySelector('[aria-selected=true]')) === '{tab}'"
-            ))
-            .then_some(())
-        });
-        await_whole(&page, tab);
-        let lines: u32 = page.ask(
+        page.wait_until_js(
+            tab,
+            &format!("called(document.querySelector('[aria-selected=true]')) === '{tab}'"),
+        );
+        await_no_overflow(&page, tab);
+
+        let tab_rows: u32 = page.ask(
             "new Set([...document.querySelectorAll('[role=tab]')].map(tab => tab.offsetTop)).size",
         );
-        assert_eq!(lines, 1, "the tabs are on one line");
+        assert_eq!(tab_rows, 1, "the tabs should fit on one row");
     }
-    for turn in ["by user", "by HSM"] {
-        let table: (u32, u32) = page
+
+    for orientation in ["by user", "by HSM"] {
+        let (visible_width, content_width): (u32, u32) = page
             .ask("(table => [table.clientWidth, table.scrollWidth])(named('Users on each HSM'))");
-        assert!(table.0 >= table.1, "{table:?} {turn}");
+        assert!(
+            visible_width >= content_width,
+            "the table {orientation} needs {content_width} pixels but has {visible_width}"
+        );
         page.click("One row per HSM");
     }
+
     for view in ["Projector view", "Cluster panel", "Left panel"] {
         page.click(view);
-        await_whole(&page, view);
+        await_no_overflow(&page, view);
     }
-    page.assert_quiet();
+    page.assert_no_errors();
 }
 
 #[test]
-fn a_pane_is_dragged_and_keeps_its_width() {
-    let page = list_users();
-    let bar = "Cluster panel width";
-    let width = |page: &Page| page.ask::<f64>("named('Cluster').getBoundingClientRect().width");
-    let before = width(&page);
-    page.drag(bar, -144.0);
-    page.wait_for("a wider pane", || {
-        (width(&page) > before + 120.0).then_some(())
+fn splitter_resizes_panel_and_width_survives_reload() {
+    let page = open_user_list();
+    let panel_width = || page.ask::<f64>("named('Cluster').getBoundingClientRect().width");
+    let splitter_percent =
+        || page.ask::<u32>("+named('Cluster panel width').getAttribute('aria-valuenow')");
+
+    let default_width = panel_width();
+    page.drag("Cluster panel width", -144.0);
+    page.wait_until("the panel to widen", || {
+        panel_width() > default_width + 120.0
     });
-    let now = || page.ask::<u32>("+named('Cluster panel width').getAttribute('aria-valuenow')");
-    let dragged = page.wait_for("its width in words", || {
-        Some(now()).filter(|now| (29..=34).contains(now))
+    let dragged_percent = page.wait_for("aria-valuenow to update", || {
+        let percent = splitter_percent();
+        (29..=34).contains(&percent).then_some(percent)
     });
+
     page.reload();
     page.await_prompt(CMU);
-    assert_eq!(now(), dragged);
-    let _: u32 = page.ask("(named('Cluster panel width').focus(), 0)");
+    assert_eq!(splitter_percent(), dragged_percent);
+
+    page.ask::<u32>("(named('Cluster panel width').focus(), 0)");
     page.press(Key::Left);
-    page.wait_for("two percent more", || (now() == dragged + 2).then_some(()));
-    page.press(Key::Enter);
-    page.wait_for("the width of the layout", || {
-        ((width(&page) - before).abs() < 1.0).then_some(())
+    page.wait_until("the panel to widen by two percent", || {
+        splitter_percent() == dragged_percent + 2
     });
-    page.assert_quiet();
+    page.press(Key::Enter);
+    page.wait_until("the default width", || {
+        (panel_width() - default_width).abs() < 1.0
+    });
+    page.assert_no_errors();
 }
 
 #[test]
-fn step_and_prompt_stay_in_sight_for_a_projector() {
+fn projector_view_keeps_step_and_prompt_visible() {
     let page = Page::open(LINUX.route);
     page.resize(1440, 900);
     page.click("Connect to the client instance");
     page.await_prompt(LINUX.instance);
     page.run(LINUX.start, CMU);
     page.run("help", CMU);
-    let in_sight = "(() => {
+
+    let are_visible = "(() => {
         const lesson = named('Lesson').getBoundingClientRect();
         const text = document.querySelector('.current-step .prose').getBoundingClientRect();
         const log = document.querySelector('.scroller').getBoundingClientRect();
         const input = named('Terminal input').getBoundingClientRect();
-        return text.top > lesson.top && text.top < lesson.bottom && lesson.bottom <= log.top && input.bottom <= log.bottom;
+        return text.top > lesson.top && text.top < lesson.bottom
+            && lesson.bottom <= log.top && input.bottom <= log.bottom;
     })()";
     for tab in ["Audit log", "Files", "Commands", "Users"] {
         page.click(tab);
         page.click("Projector view");
-        page.wait_for(tab, || page.ask::<bool>(in_sight).then_some(()));
+        page.wait_until_js(tab, are_visible);
         page.click("A+ Larger text");
-        page.wait_for("larger text", || page.ask::<bool>(in_sight).then_some(()));
+        page.wait_until_js("the layout to fit larger text", are_visible);
         page.click("Projector view");
     }
-    page.assert_quiet();
+    page.assert_no_errors();
 }
 
 #[test]
-fn an_open_record_is_as_wide_as_the_log() {
-    let page = list_users();
+fn expanded_audit_record_fits_panel() {
+    let page = open_user_list();
     page.click("Audit log");
-    let open = "(() => {
+
+    let expanded_record_fits = "(() => {
         const log = named('Audit records');
         log.querySelector('details').open = true;
-        return [...log.querySelectorAll('li')].every(line => line.offsetWidth <= log.parentElement.clientWidth);
+        return [...log.querySelectorAll('li')]
+            .every(line => line.offsetWidth <= log.parentElement.clientWidth);
     })()";
-    page.wait_for("a whole record", || page.ask::<bool>(open).then_some(()));
-    page.assert_quiet();
+    page.wait_until_js("the expanded record to fit", expanded_record_fits);
+    page.assert_no_errors();
 }
 
 #[test]
-fn the_current_step_stays_in_sight() {
+fn current_step_stays_visible() {
     let page = Page::open(LINUX.route);
     page.resize(1440, 900);
-    page.await_prompt(LINUX.laptop);
-    let _: u32 = page.ask("(named('Lesson').scrollTop = 100000, 0)");
-    let in_sight = "(({ top, bottom }, pane) => top >= pane.top && bottom <= pane.bottom)(
-        document.querySelector('.step-head h2').getBoundingClientRect(), named('Lesson').getBoundingClientRect())";
-    page.wait_for("the step in sight", || {
-        page.ask::<bool>(in_sight).then_some(())
-    });
-    let _: u32 = page.ask("(named('Lesson').scrollTop = 0, 0)");
-    let undo = in_sight.replace(".step-head h2", ".time-controls button");
-    page.wait_for("the button for undo in sight", || {
-        page.ask::<bool>(&undo).then_some(())
-    });
+    page.await_prompt(LINUX.laptop_prompt);
+
+    page.ask::<u32>("(named('Lesson').scrollTop = 100000, 0)");
+    let step_is_visible = "(({ top, bottom }, pane) => top >= pane.top && bottom <= pane.bottom)(
+        document.querySelector('.step-head h2').getBoundingClientRect(),
+        named('Lesson').getBoundingClientRect())";
+    page.wait_until_js("the step to be visible", step_is_visible);
+
+    page.ask::<u32>("(named('Lesson').scrollTop = 0, 0)");
+    let undo_is_visible = step_is_visible.replace(".step-head h2", ".time-controls button");
+    page.wait_until_js("the Undo button to be visible", &undo_is_visible);
+
     page.click("Left panel");
-    let shown = "document.querySelector('.step-now').checkVisibility()";
-    page.wait_for("the step above the terminal", || {
-        page.ask::<bool>(shown).then_some(())
-    });
-    page.assert_quiet();
+    page.wait_until_js(
+        "the step above the terminal",
+        "document.querySelector('.step-now').checkVisibility()",
+    );
+    page.assert_no_errors();
 }
 
 #[test]
-fn with_a_keyboard_the_last_line_and_the_whole_note_can_be_reached() {
+fn on_screen_keyboard_leaves_prompt_and_note_reachable() {
     let page = Page::open(LINUX.route);
     page.resize(360, 740);
     page.click("Connect to the client instance");
     page.await_prompt(LINUX.instance);
     page.run(LINUX.start, CMU);
     page.run("loginhsm PRECO admin password", CMU);
-    let note = "!!document.querySelector('.note.coach')";
-    page.wait_for("a note", || page.ask::<bool>(note).then_some(()));
+    page.wait_until_js("a coach note", "!!document.querySelector('.note.coach')");
     page.focus_terminal();
-    // As in a browser whose keyboard covers the page and leaves the window as it is.
-    let keyboard = "Object.defineProperty(visualViewport, 'height', { value: 400 });
+
+    // Imitate a browser whose keyboard covers the page instead of resizing the window.
+    let open_keyboard = "Object.defineProperty(visualViewport, 'height', { value: 400 });
         visualViewport.dispatchEvent(new Event('resize'))";
-    page.execute(keyboard, Vec::new());
-    let reached = "(() => {
+    page.execute(open_keyboard, Vec::new());
+
+    let are_reachable = "(() => {
         const input = document.querySelector('.prompt-line input').getBoundingClientRect();
         const log = document.querySelector('.scroller').getBoundingClientRect();
         const notes = document.querySelector('.notes');
         notes.scrollTop = 100000;
-        const [note, all] = [notes.lastElementChild.getBoundingClientRect(), notes.getBoundingClientRect()];
-        return input.bottom <= log.bottom && log.height > 40 && note.bottom <= all.bottom + 1 && all.bottom <= 400;
+        const [note, all] =
+            [notes.lastElementChild.getBoundingClientRect(), notes.getBoundingClientRect()];
+        return input.bottom <= log.bottom && log.height > 40
+            && note.bottom <= all.bottom + 1 && all.bottom <= 400;
     })()";
-    page.wait_for("the last line and the note", || {
-        page.ask::<bool>(reached).then_some(())
-    });
-    page.assert_quiet();
+    page.wait_until_js("the prompt and the note to be reachable", are_reachable);
+    page.assert_no_errors();
 }
 
 #[test]
-fn a_message_about_a_file_does_not_follow_to_the_next_page() {
-    let page = Page::open(THREE);
+fn import_message_clears_on_navigation() {
+    let page = Page::open(THREE_HSMS_ROUTE);
     page.await_prompt(LINUX.instance);
-    page.run("cd /", ROOT);
-    let text = page
+    page.run("cd /", ROOT_DIR_PROMPT);
+
+    let saved_lab = page
         .records()
         .remove("hsm-dojo.1.lab.sandbox.three-hsms.linux")
-        .expect("a saved lab");
-    let folder = tempfile::tempdir().expect("a folder for a while");
+        .expect("the lab should be saved");
+    let folder = tempfile::tempdir().expect("failed to create a temporary directory");
     let file = folder.path().join("hsm-dojo-layout.json");
-    std::fs::write(&file, text).expect("a file");
+    std::fs::write(&file, saved_lab).expect("failed to write the lab file");
+
     page.goto("#/");
     page.click("Settings");
     page.choose_file(&file);
-    page.await_prompt(ROOT);
+    page.await_prompt(ROOT_DIR_PROMPT);
     page.await_text("File imported.");
+
     page.click("Lessons");
-    page.wait_for("no message", || {
-        (!page.text().contains("File imported.")).then_some(())
+    page.wait_until("the message to disappear", || {
+        !page.text().contains("File imported.")
     });
-    page.assert_quiet();
+    page.assert_no_errors();
 }
 
 #[test]
-fn a_page_of_text_stays_where_it_is_scrolled_when_the_address_bar_hides() {
+fn home_page_keeps_scroll_position_when_address_bar_hides() {
     let page = Page::open("#/");
     page.resize(360, 740);
     page.await_text(WINDOWS.title);
@@ -216,92 +237,99 @@ fn a_page_of_text_stays_where_it_is_scrolled_when_the_address_bar_hides() {
 }
 
 #[test]
-fn a_click_in_earlier_output_leaves_it_where_it_is() {
+fn clicking_earlier_output_keeps_scroll_position() {
     let page = Page::open("#/sandbox?preset=single");
     page.await_prompt(LINUX.instance);
     page.paste(&"pwd\n".repeat(60));
     page.await_prompt(LINUX.instance);
+
     let scroller = "document.querySelector('.scroller')";
-    let _: u32 = page.ask(&format!("({scroller}.scrollTop = 100, 0)"));
-    page.element(
+    page.ask::<u32>(&format!("({scroller}.scrollTop = 100, 0)"));
+    page.with_element(
         "document.querySelector('.scroller .block:nth-child(9)')",
         async |line| line.click().await,
     );
-    assert!(page.entry().focused, "what is typed goes to the prompt");
+    assert!(page.input().focused, "the click should focus the prompt");
     assert_eq!(page.ask::<u32>(&format!("{scroller}.scrollTop")), 100);
 }
 
 #[test]
-fn a_lesson_has_room_for_its_commands_and_the_terminal_for_a_list_of_users() {
+fn lesson_commands_and_user_list_fit_common_screens() {
     let page = Page::open(LINUX.route);
     page.click("Connect to the client instance");
     page.await_prompt(LINUX.instance);
-    let rows = "new Set([...document.querySelectorAll('.current-step .piece')].map(piece => piece.offsetTop)).size";
+
+    let command_rows = "new Set([...document.querySelectorAll('.current-step .piece')]
+        .map(piece => piece.offsetTop)).size";
     let screens = [(1280, 720, 2), (1440, 900, 1), (1920, 1080, 1)];
-    for (width, height, most) in screens {
+    for (width, height, rows_max) in screens {
         page.resize(width, height);
-        page.wait_for(&format!("a whole command at {width}"), || {
-            (1..=most).contains(&page.ask::<u32>(rows)).then_some(())
+        page.wait_until(&format!("the command to fit at width {width}"), || {
+            (1..=rows_max).contains(&page.ask::<u32>(command_rows))
         });
     }
+
     page.await_text("1 line");
     page.run(LINUX.start, CMU);
     page.run("listUsers", CMU);
-    let table = "[...document.querySelectorAll('.scroller .block')].findLast(block => block.textContent.includes('app_user'))";
-    let is_unbroken = format!(
-        "(block => block.offsetHeight / parseFloat(getComputedStyle(block).lineHeight) < block.textContent.split('\\n').length + 0.5)({table})"
+
+    let user_table = "[...document.querySelectorAll('.scroller .block')]
+        .findLast(block => block.textContent.includes('app_user'))";
+    let is_unwrapped = format!(
+        "(block => block.offsetHeight / parseFloat(getComputedStyle(block).lineHeight)
+            < block.textContent.split('\\n').length + 0.5)({user_table})"
     );
     for (width, height, _) in screens {
         page.resize(width, height);
-        await_whole(&page, &width.to_string());
-        page.wait_for(&format!("unbroken rows at {width}"), || {
-            page.ask::<bool>(&is_unbroken).then_some(())
-        });
+        await_no_overflow(&page, &width.to_string());
+        page.wait_until_js(&format!("unwrapped rows at width {width}"), &is_unwrapped);
     }
 }
 
 #[test]
-fn a_projector_shows_the_result_and_what_a_lesson_is_about_above_a_large_terminal() {
+fn projector_view_shows_key_content_above_large_terminal() {
     let page = Page::open(LINUX.route);
     page.resize(1280, 720);
     page.click("Projector view");
     page.click("Connect to the client instance");
     page.await_prompt(LINUX.instance);
-    LINUX
-        .activation()
-        .iter()
-        .for_each(|(line, prompt)| page.run(line, prompt));
-    let await_in_sight = |selector: &str| {
-        let is_there = format!(
-            "(part => part?.checkVisibility() && part.getBoundingClientRect().top >= 0
-                && part.getBoundingClientRect().top < named('Terminal').getBoundingClientRect().top
-                && document.getElementById('pane-terminal').offsetHeight > 0.6 * innerHeight)(document.querySelector('{selector}'))"
-        );
-        page.wait_for(selector, || {
-            page.ask::<Option<bool>>(&is_there)
-                .filter(|is_there| *is_there)
-        });
-    };
-    await_in_sight(".finish h2");
-    await_in_sight(".cluster-state");
+    for (line, prompt) in LINUX.activation_lines() {
+        page.run(&line, prompt);
+    }
+    await_above_large_terminal(&page, ".finish h2");
+    await_above_large_terminal(&page, ".cluster-state");
+
     page.goto("#/lesson/audit-log");
-    await_in_sight(".dock-panel:not([hidden])");
+    await_above_large_terminal(&page, ".dock-panel:not([hidden])");
     page.await_text("CN_DELETE_USER");
 }
 
+/// Waits until an element is visible above the terminal, while the terminal fills more than 60% of
+/// the window's height.
+fn await_above_large_terminal(page: &Page, selector: &str) {
+    let is_above = format!(
+        "(part => part?.checkVisibility() && part.getBoundingClientRect().top >= 0
+            && part.getBoundingClientRect().top < named('Terminal').getBoundingClientRect().top
+            && document.getElementById('pane-terminal').offsetHeight > 0.6 * innerHeight
+        )(document.querySelector('{selector}'))"
+    );
+    page.wait_until(selector, || {
+        page.ask::<Option<bool>>(&is_above) == Some(true)
+    });
+}
+
 #[test]
-fn on_a_telephone_both_activations_are_on_the_first_screen() {
+fn phone_shows_both_activation_lessons_without_scrolling() {
     let page = Page::open("#/");
     page.resize(360, 740);
     for name in ["Activate with CMU", "Activate with CloudHSM CLI"] {
         page.await_button(name);
-        assert!(
-            page.ask::<f64>(&format!(
-                "page.button('{name}').getBoundingClientRect().bottom"
-            )) < 740.0,
-            "{name}"
-        );
+        let bottom: f64 = page.ask(&format!(
+            "page.button('{name}').getBoundingClientRect().bottom"
+        ));
+        assert!(bottom < 740.0, "{name}");
     }
+
     let height: u32 = page.ask("document.documentElement.scrollHeight");
     assert!(height < 3_500, "{height}");
 }

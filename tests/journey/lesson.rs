@@ -1,85 +1,98 @@
-//! The two activation lessons, with the words of their machines.
+//! Routes, prompts, and commands for the two activation lessons.
 
-/// Prompt of the utility.
+/// CMU's prompt in global mode.
 pub const CMU: &str = "aws-cloudhsm>";
-/// Prompt for the confirmation of a command.
-pub const CONFIRM: &str = "Do you want to continue(y/n)?";
-/// Prompt after a failure.
-pub const RETRY: &str = "Retry/Ignore/Abort?(R/I/A):";
-/// Prompt of a hidden entry; it ends in a blank.
-pub const HIDDEN: &str = "Enter password: ";
-/// Question of `ssh` at the first connection; it ends in a blank.
-pub const HOST_KEY: &str = "Are you sure you want to continue connecting (yes/no/[fingerprint])? ";
-/// Name of the button that leads to the client instance.
-pub const CONNECT: &str = "Connect to the client instance";
+/// CMU's prompt before it runs a critical command, such as `changePswd`.
+pub const CONFIRM_PROMPT: &str = "Do you want to continue(y/n)?";
+/// CMU's prompt after a command fails on a server.
+pub const RETRY_PROMPT: &str = "Retry/Ignore/Abort?(R/I/A):";
+/// CMU's prompt for a password that isn't echoed (`-hpswd`).
+pub const PASSWORD_PROMPT: &str = "Enter password: ";
+/// The prompt that `ssh` shows the first time it connects to a host.
+pub const HOST_KEY_PROMPT: &str =
+    "Are you sure you want to continue connecting (yes/no/[fingerprint])? ";
+/// The accessible name of the button that completes a lesson's connection step.
+pub const CONNECT_BUTTON: &str = "Connect to the client instance";
 
-/// What the learner changes the password to. Nothing else on the page contains it.
+/// The learner's new admin password. It appears nowhere else in the app, so tests can search for it
+/// to detect leaks.
 pub const PASSWORD: &str = "Kiyomizu7-dera";
 
-/// A lesson with the words of its machines.
+/// The details of an activation lesson that differ between operating systems.
 pub struct Lesson {
-    /// Its address.
+    /// The URL fragment that opens the lesson.
     pub route: &'static str,
-    /// Its title.
     pub title: &'static str,
-    /// Prompt of the learner's own computer.
-    pub laptop: &'static str,
-    /// Lines that lead to the client instance, each with the prompt that follows.
+    /// The shell prompt on the learner's own computer.
+    pub laptop_prompt: &'static str,
+    /// The lines that connect to the client instance, each paired with the prompt that follows it.
     pub way: &'static [(&'static str, &'static str)],
-    /// Prompt of the client instance.
+    /// The shell prompt on the client instance.
     pub instance: &'static str,
-    /// The command that starts the utility.
+    /// The command line that starts CMU.
     pub start: &'static str,
-    /// What the shell prints between the end of a program and its next prompt.
-    pub gap: &'static str,
+    /// What the shell prints between a program's output and the next prompt.
+    pub prompt_gap: &'static str,
 }
 
 impl Lesson {
-    /// Lines that activate the cluster from the client instance on, each with the prompt that follows.
-    pub fn activation(&self) -> [(String, &'static str); 7] {
+    /// Returns the lines that activate the cluster from the client instance's shell, each paired
+    /// with the prompt that follows it.
+    pub fn activation_lines(&self) -> [(String, &'static str); 7] {
         [
             (self.start.to_owned(), CMU),
             ("listUsers".to_owned(), CMU),
             ("loginHSM PRECO admin password".to_owned(), CMU),
-            (format!("changePswd PRECO admin {PASSWORD}"), CONFIRM),
+            (format!("changePswd PRECO admin {PASSWORD}"), CONFIRM_PROMPT),
             ("y".to_owned(), CMU),
             ("listUsers".to_owned(), CMU),
             ("quit".to_owned(), self.instance),
         ]
     }
 
-    /// Lines that log in with the new password, which is a hidden entry.
-    pub fn proof(&self) -> [(String, &'static str); 4] {
+    /// Returns the lines that check the new password by logging in at a hidden prompt, each paired
+    /// with the prompt that follows it.
+    pub fn login_lines(&self) -> [(String, &'static str); 4] {
         [
             (self.start.to_owned(), CMU),
-            ("loginHSM CO admin -hpswd".to_owned(), HIDDEN),
+            ("loginHSM CO admin -hpswd".to_owned(), PASSWORD_PROMPT),
             (PASSWORD.to_owned(), CMU),
             ("quit".to_owned(), self.instance),
         ]
     }
+
+    /// Returns the activation lines followed by the login lines, which together finish the lesson.
+    pub fn all_lines(&self) -> impl Iterator<Item = (String, &'static str)> {
+        self.activation_lines()
+            .into_iter()
+            .chain(self.login_lines())
+    }
 }
 
-/// On Amazon Linux.
+/// The activation lesson for Amazon Linux.
 pub const LINUX: Lesson = Lesson {
     route: "#/lesson/activate-linux",
     title: "Activate a cluster from Linux",
-    laptop: "learner@laptop:~$ ",
+    laptop_prompt: "learner@laptop:~$ ",
     way: &[
-        ("ssh -i cloudhsm-client.pem ec2-user@10.0.0.10", HOST_KEY),
+        (
+            "ssh -i cloudhsm-client.pem ec2-user@10.0.0.10",
+            HOST_KEY_PROMPT,
+        ),
         ("yes", "[ec2-user@ip-10-0-0-10 ~]$ "),
     ],
     instance: "[ec2-user@ip-10-0-0-10 ~]$ ",
     start: "/opt/cloudhsm/bin/cloudhsm_mgmt_util /opt/cloudhsm/etc/cloudhsm_mgmt_util.cfg",
-    gap: "",
+    prompt_gap: "",
 };
 
-/// On Windows Server.
+/// The activation lesson for Windows Server.
 pub const WINDOWS: Lesson = Lesson {
     route: "#/lesson/activate-windows",
     title: "Activate a cluster from Windows",
-    laptop: r"C:\Users\learner>",
+    laptop_prompt: r"C:\Users\learner>",
     way: &[("mstsc /v:10.0.0.11", r"C:\Program Files\Amazon\CloudHSM>")],
     instance: r"C:\Program Files\Amazon\CloudHSM>",
     start: r"cloudhsm_mgmt_util.exe C:\ProgramData\Amazon\CloudHSM\data\cloudhsm_mgmt_util.cfg",
-    gap: "\n",
+    prompt_gap: "\n",
 };

@@ -1,4 +1,4 @@
-//! Runs Lighthouse on the release build. `make audit` and `make bench` fetch it.
+//! Runs Lighthouse against the release build. `make audit` and `make bench` install it.
 
 use std::{
     path::Path,
@@ -9,50 +9,54 @@ use serde_json::Value;
 
 use crate::driver::isolate;
 
-/// The scores from 0 to 100 that Lighthouse gives a page, and its findings.
+/// A summary of one Lighthouse run.
 pub struct Report {
-    /// Category and score.
+    /// Each requested category with its score, from 0 to 100.
     pub scores: Vec<(String, f64)>,
-    /// The findings that cost points, or could.
-    pub complaints: Vec<String>,
+    /// A description of each audit that didn't get a perfect score.
+    pub failed_audits: Vec<String>,
 }
 
-/// Audits the page at an address.
-pub fn look_at(address: &str, categories: &[&str]) -> Report {
+/// Audits the page at `url` in the given Lighthouse categories, such as `accessibility`.
+pub fn look_at(url: &str, categories: &[&str]) -> Report {
     let program = Path::new(env!("CARGO_MANIFEST_DIR")).join(".tools/node_modules/.bin/lighthouse");
-    let folder = tempfile::tempdir().expect("a folder for a while");
+    let folder = tempfile::tempdir().expect("failed to create a temporary directory");
     let mut command = Command::new(&program);
     isolate(&mut command, folder.path());
+
     let output = command
-        .args([address, "--quiet", "--output=json"])
+        .args([url, "--quiet", "--output=json"])
         .arg(format!("--only-categories={}", categories.join(",")))
-        .arg(format!("--chrome-flags={}", flags()))
+        .arg(format!("--chrome-flags={}", chrome_flags()))
         .stdin(Stdio::null())
         .stderr(Stdio::inherit())
         .output()
-        .unwrap_or_else(|error| panic!("{}: {error}; `make audit` fetches it", program.display()));
-    let report: Value = serde_json::from_slice(&output.stdout).expect("a report in JSON");
+        .unwrap_or_else(|error| {
+            panic!(
+                "{}: {error}; run `make audit` to install it",
+                program.display()
+            )
+        });
+    let report: Value =
+        serde_json::from_slice(&output.stdout).expect("Lighthouse should print JSON");
+
+    let scores = categories
+        .iter()
+        .map(|&name| (name.to_owned(), score(&report["categories"][name]) * 100.0))
+        .collect();
     Report {
-        scores: categories
-            .iter()
-            .map(|name| {
-                (
-                    (*name).to_owned(),
-                    score(&report["categories"][name]) * 100.0,
-                )
-            })
-            .collect(),
-        complaints: complaints(&report),
+        scores,
+        failed_audits: failed_audits(&report),
     }
 }
 
-/// The flags with which the other tests start the browser.
-fn flags() -> String {
-    let all: Value = serde_json::from_str(include_str!("../../webdriver.json"))
-        .expect("webdriver.json holds JSON");
-    let flags = all["goog:chromeOptions"]["args"]
+/// Returns the Chromium flags that the other tests use, separated by spaces.
+fn chrome_flags() -> String {
+    let config: Value = serde_json::from_str(include_str!("../../webdriver.json"))
+        .expect("webdriver.json should be valid JSON");
+    let flags = config["goog:chromeOptions"]["args"]
         .as_array()
-        .expect("the flags of the browser");
+        .expect("the browser options should have an `args` array");
     flags
         .iter()
         .filter_map(Value::as_str)
@@ -60,16 +64,18 @@ fn flags() -> String {
         .join(" ")
 }
 
-fn score(part: &Value) -> f64 {
-    part["score"].as_f64().unwrap_or_default()
+/// Returns the score of a category or audit, from 0 to 1. A missing score counts as 0.
+fn score(result: &Value) -> f64 {
+    result["score"].as_f64().unwrap_or_default()
 }
 
-fn complaints(report: &Value) -> Vec<String> {
-    let audits = report["audits"].as_object().expect("a list of audits");
-    let failed = audits
+fn failed_audits(report: &Value) -> Vec<String> {
+    let audits = report["audits"]
+        .as_object()
+        .expect("the report should list its audits");
+    audits
         .values()
-        .filter(|audit| audit["score"].as_f64().is_some_and(|score| score < 1.0));
-    failed
+        .filter(|audit| audit["score"].as_f64().is_some_and(|score| score < 1.0))
         .map(|audit| {
             format!(
                 "{} ({:.2}) {}",

@@ -1,42 +1,51 @@
-//! Tests of the whole page, with real keys in a real browser.
+//! End-to-end tests that drive the web app in a real browser.
 //!
-//! They use the page as learners do: below a path of a static host, with the browser's focus, clipboard, storage and
-//! accessibility tree. Elements are found by their accessible names, roles and data attributes, as outside tools find
-//! them.
+//! The tests use the app the way a learner does. It's served from a subdirectory of a static web
+//! server, and it relies on the browser's real keyboard input, focus, clipboard, storage, and
+//! accessibility tree. Like external tools, the tests find elements by accessible name, role, and
+//! data attribute.
 //!
-//! There are two groups, and `HSM_DOJO_DIST` names the build for them:
+//! Most tests start by opening a [`page::Page`], which owns a fresh [`driver::Browser`] and its own
+//! web server, a [`site::Site`]. Tests never sleep for a fixed time. They poll for a condition, and
+//! give up once the page stops changing.
 //!
-//! - The tests in `shipped/` need the build as it ships: its policy, its parts, offline use, the one file, packages.
-//! - All others need what the app does, and also run on a plain build of Trunk, which is built in much less time.
-//!
-//! To build what a test needs and run it:
+//! The tests in `shipped/` need the release build, because they cover its Content Security Policy,
+//! chunks, offline mode, single-file version, and packages. The rest also run on a development
+//! build, which compiles much faster. These commands build the app and run the matching tests:
 //!
 //! ```text
-//! make test-journey ONLY=an_optional_step
+//! make test-journey ONLY=optional_step
 //! make test-shipped ONLY=shipped::policy
 //! ```
 //!
-//! `HSM_DOJO_HEADED=1` shows the browser. `HSM_DOJO_BROWSER=firefox` or `webkit` selects another browser: the tests in
-//! `every_browser.rs` and `one_file.rs` run in each of them, and the others need Chromium. `BROWSERS=N` says how many
-//! run at once. No test waits for a fixed time: every wait is a condition that is checked until the page stands still.
+//! The following variables control a run:
+//!
+//! - `HSM_DOJO_DIST` is the directory of the build to test. The Makefile sets it.
+//! - `HSM_DOJO_HEADED=1` shows the browser window.
+//! - `HSM_DOJO_BROWSER=firefox` or `webkit` selects another browser. Only the tests in
+//!   `every_browser.rs` and `single_file.rs` support them, and the rest need Chromium.
+//! - `BROWSERS=N` tells `make` how many browsers to run at once.
 
 #![allow(
     clippy::disallowed_macros,
     clippy::disallowed_methods,
     clippy::disallowed_types,
-    reason = "tests"
+    reason = "these lints keep the simulator deterministic, and don't apply to tests"
 )]
 #![cfg(not(target_arch = "wasm32"))]
 
 mod account;
 mod activation;
 mod announcements;
-mod assets;
 mod bad_input;
-mod circumstances;
+mod browser_conditions;
+mod certificates;
 mod cloudhsm_cli;
 mod driver;
-#[allow(dead_code, reason = "no journey is a property test")]
+#[allow(
+    dead_code,
+    reason = "the end-to-end tests don't use the property test helpers"
+)]
 #[path = "../suite/support/effort.rs"]
 mod effort;
 mod keyboard;
@@ -55,22 +64,22 @@ mod transcript;
 #[path = "../suite/support/walk_through.rs"]
 mod walk_through;
 
-/// Tests that need the shipped build.
+/// Tests that need the release build.
 mod shipped {
     mod activation;
-    mod class;
+    mod chunks;
     mod every_browser;
     mod first_load;
     mod jobs;
-    mod later;
     mod lrs;
-    mod news;
+    mod notifications;
     mod offline;
-    mod one_file;
     mod page_audits;
-    mod picture;
     mod platform;
     mod policy;
+    mod readme_demo;
+    mod results;
     mod saved_files;
-    mod worker;
+    mod service_worker;
+    mod single_file;
 }

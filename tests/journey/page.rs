@@ -1,4 +1,4 @@
-//! The app in a browser, with functions that act as a learner and read as an outside tool.
+//! [`Page`], the interface through which tests operate the web app and inspect its state.
 
 use std::{cell::RefCell, collections::BTreeMap, path::Path};
 
@@ -12,27 +12,27 @@ use thirtyfour::{
 use url::Url;
 
 use crate::{
-    driver::{Browser, Kind},
-    site::{Hit, Site},
+    driver::{Browser, BrowserKind},
+    site::{LoggedRequest, Site},
 };
 
-/// Number of checks before a wait looks whether the page has changed meanwhile. On an idle machine they take a quarter
-/// of a minute, and longer where the page answers slowly.
-const TRIES: usize = 500;
+/// How many times a wait polls its condition before checking whether the page is still changing. A
+/// round takes about 15 seconds on an idle machine, and longer if the page is slow to respond.
+const POLLS_PER_ROUND: usize = 500;
 
-/// More often than a page changes for one thing that something waits for.
-const ROUNDS: usize = 20;
+/// The number of rounds after which a wait gives up even though the page is still changing.
+const POLL_ROUNDS_MAX: usize = 20;
 
-/// Attempts to click a covered or hidden element. WebDriver spends about a second on each.
+/// Attempts to click a covered or hidden element. The driver spends about a second on each.
 const BLOCKED_CLICKS_MAX: usize = 30;
 
-/// More presses of Tab than the page has elements that take the focus.
-const STOPS: usize = 80;
+/// An upper bound on the number of focusable elements on a page.
+const TAB_STOPS_MAX: usize = 80;
 
-/// The role of a piece of text in the accessibility tree.
-pub const TEXT: &str = "StaticText";
+/// The role of a text node in Chromium's accessibility tree.
+pub const STATIC_TEXT_ROLE: &str = "StaticText";
 
-/// Script that records errors of the page, for browsers whose console cannot be read.
+/// A script that collects errors in browsers whose console the driver can't read.
 const RECORD_ERRORS: &str = "
     if (!window.complaints) {
         window.complaints = [];
@@ -44,41 +44,44 @@ const RECORD_ERRORS: &str = "
         console.error = note;
     }";
 
-/// A page of the app.
+/// The web app running in its own browser and served by its own [`Site`].
+///
+/// Every constructor starts a browser with an empty profile. Methods that take a `name` find an
+/// element by its accessible name. The `await_*` and `wait_*` methods poll, and panic if the page
+/// stops changing before the condition is met.
 pub struct Page {
     browser: Browser,
     site: Site,
-    /// The complaints of the console so far. The browser reports each only once.
-    complaints: RefCell<Vec<String>>,
+    /// The errors read from the console so far. The browser returns each one only once.
+    console_errors: RefCell<Vec<String>>,
 }
 
-/// The terminal's input.
+/// A snapshot of the terminal's `<input>` element.
 #[derive(Clone, Debug, PartialEq, Eq, serde::Deserialize)]
-pub struct Entry {
-    /// `text`, or `password` where nothing is echoed.
+pub struct TerminalInput {
+    /// `password` at a prompt that hides what's typed, and `text` otherwise.
     pub r#type: String,
-    /// Its text.
     pub value: String,
-    /// It has the focus.
     pub focused: bool,
 }
 
 impl Page {
-    /// Opens this route in a browser with an empty profile.
+    /// Starts a browser and loads the app at `route`, such as `#/sandbox`.
     pub fn open(route: &str) -> Self {
         let page = Self::start();
         page.goto(route);
         page
     }
 
-    /// The same while no other browser runs.
-    pub fn open_alone(route: &str) -> Self {
-        let page = Self::of(Browser::open_alone());
+    /// Like [`Page::open`], but no other browser runs at the same time. Use this for tests that
+    /// depend on timing.
+    pub fn open_exclusive(route: &str) -> Self {
+        let page = Self::new(Browser::open_exclusive());
         page.goto(route);
         page
     }
 
-    /// Opens a page of another folder than that of the app, in a browser with an empty profile.
+    /// Like [`Page::open`], but serves the given directory instead of the build under test.
     pub fn open_folder(folder: &Path, route: &str) -> Self {
         let page = Self::start();
         page.site.serve(folder);
@@ -86,75 +89,81 @@ impl Page {
         page
     }
 
-    /// Continues in the first frame of the page.
+    /// Directs later commands to the page's first frame.
     pub fn enter_frame(&self) {
         self.browser
             .with(async |session| session.enter_frame(0).await);
     }
 
-    /// Continues in the page itself.
+    /// Directs later commands to the top-level page.
     pub fn leave_frame(&self) {
         self.browser
             .with(async |session| session.enter_default_frame().await);
     }
 
-    /// Opens a browser with an empty profile, at no page yet.
+    /// Starts a browser without loading any page.
     pub fn start() -> Self {
-        Self::of(Browser::open())
+        Self::new(Browser::open())
     }
 
-    fn of(browser: Browser) -> Self {
+    fn new(browser: Browser) -> Self {
         Self {
             browser,
             site: Site::start(),
-            complaints: RefCell::default(),
+            console_errors: RefCell::default(),
         }
     }
 
-    /// Opens a browser in which [`Page::visit`] works, at a page without the app.
+    /// Starts a browser that doesn't wait for pages to load, and opens the blank page. Navigate
+    /// with [`Page::visit`].
     pub fn open_impatient() -> Self {
-        let page = Self::of(Browser::open_impatient());
+        let page = Self::new(Browser::open_nonblocking());
         page.leave();
         page
     }
 
-    /// Goes to a route of which some files may never come, and waits for none of them.
+    /// Starts loading the app at `route` without waiting for its files, some of which might never
+    /// arrive.
     pub fn visit(&self, route: &str) {
         self.leave();
-        self.wait_for("the page without the app", || {
-            self.ask::<bool>("document.title === 'Empty'").then_some(())
-        });
-        let address = format!("{}{route}", self.site.app());
-        self.browser
-            .with(async |session| session.goto(address).await);
-        self.wait_for("another page", || {
-            self.ask::<bool>("document.title !== 'Empty'").then_some(())
-        });
+        self.await_empty_page();
+
+        let url = format!("{}{route}", self.site.app());
+        self.browser.with(async |session| session.goto(url).await);
+        self.wait_until_js("the navigation to start", "document.title !== 'Empty'");
     }
 
-    /// Removes what the browser has stored of the app itself, as for a first visit. Saved work stays.
-    pub fn forget_app(&self) {
+    fn await_empty_page(&self) {
+        self.wait_until_js("the blank page", "document.title === 'Empty'");
+    }
+
+    /// Leaves the app and removes its service worker and caches, so that the next load is like a
+    /// first visit. Saved work isn't affected.
+    pub fn clear_app_cache(&self) {
         self.leave();
-        self.wait_for("the page without the app", || {
-            self.ask::<bool>("document.title === 'Empty'").then_some(())
-        });
-        let _: bool = self.ask(
+        self.await_empty_page();
+        self.ask::<bool>(
             "Promise.all([
-                navigator.serviceWorker.getRegistrations().then(all => Promise.all(all.map(one => one.unregister()))),
+                navigator.serviceWorker.getRegistrations()
+                    .then(all => Promise.all(all.map(one => one.unregister()))),
                 caches.keys().then(all => Promise.all(all.map(one => caches.delete(one)))),
             ]).then(() => true)",
         );
     }
 
-    /// Opens this route in a frame of this size, in a browser with an empty profile. Only Chromium can make its window
-    /// as narrow as a phone. For the app, the frame is the window.
+    /// Like [`Page::open`], but loads the app in a frame of the given size, which the app treats as
+    /// its window. This works in every browser, whereas only Chromium can make the window itself as
+    /// narrow as a phone.
     pub fn open_in_frame(route: &str, width: u32, height: u32) -> Self {
         let page = Self::start();
         page.leave();
-        let frame = "return new Promise(resolve => {
+
+        let add_frame = "return new Promise(resolve => {
             const [address, width, height] = arguments;
             const frame = document.createElement('iframe');
-            Object.assign(frame, { src: address, width, height, frameBorder: 0, onload: () => resolve(frame) });
+            Object.assign(frame, {
+                src: address, width, height, frameBorder: 0, onload: () => resolve(frame)
+            });
             frame.style.cssText = 'position: fixed; top: 0; left: 0';
             document.body.append(frame);
         })";
@@ -164,106 +173,112 @@ impl Page {
             json!(height),
         ];
         page.browser.with(async |session| {
-            session
-                .execute(frame, arguments)
-                .await?
-                .element()?
-                .enter_frame()
-                .await
+            let frame = session.execute(add_frame, arguments).await?.element()?;
+            frame.enter_frame().await
         });
-        page.arrive();
+        page.finish_navigation();
         page
     }
 
-    /// Goes to a route and loads the app again, with all its parts.
+    /// Loads the app from scratch at `route` and waits for its chunks.
     pub fn goto(&self, route: &str) {
-        // Goes to the empty page first, because going from route to route does not load the app again.
+        // Changing only the URL fragment wouldn't reload the app, so leave it first.
         self.leave();
-        let address = format!("{}{route}", self.site.app());
-        self.browser
-            .with(async |session| session.goto(address).await);
-        self.arrive();
+        let url = format!("{}{route}", self.site.app());
+        self.browser.with(async |session| session.goto(url).await);
+        self.finish_navigation();
     }
 
-    /// Opens a page on the disk, in a browser with an empty profile.
+    /// Like [`Page::open`], but loads an HTML file from disk. The path must be absolute.
     pub fn open_file(file: &Path, route: &str) -> Self {
         let page = Self::start();
-        let address = Url::from_file_path(file).expect("a whole path");
+        let url = Url::from_file_path(file).expect("the path should be absolute");
         page.browser
-            .with(async |session| session.goto(format!("{address}{route}")).await);
-        page.arrive();
+            .with(async |session| session.goto(format!("{url}{route}")).await);
+        page.finish_navigation();
         page
     }
 
-    fn arrive(&self) {
+    fn finish_navigation(&self) {
         self.record_errors();
-        self.await_parts();
+        self.await_chunks();
     }
 
-    /// Waits until every chunk has either loaded or failed. The shell can respond before that happens.
+    /// Waits until every chunk has either loaded or failed. The shell can respond before that
+    /// happens.
     #[track_caller]
-    pub fn await_parts(&self) {
-        self.wait_for("all parts", || {
-            self.ask::<bool>("!document.querySelector('.loading:not([role=alert])')")
-                .then_some(())
-        });
+    pub fn await_chunks(&self) {
+        self.wait_until_js(
+            "all chunks to load",
+            "!document.querySelector('.loading:not([role=alert])')",
+        );
     }
 
-    /// Starts to record errors. Chromium records them by itself from the start.
+    /// Starts collecting errors. This does nothing in Chromium, whose console log is always
+    /// available.
     fn record_errors(&self) {
-        if self.browser.kind() != Kind::Chromium {
+        if self.browser.kind() != BrowserKind::Chromium {
             self.execute(RECORD_ERRORS, Vec::new());
         }
     }
 
-    /// Gives the window the size of a phone, and loads the page again.
-    pub fn shrink(&self, width: u32) {
-        let measures =
+    /// Emulates a phone whose screen is `width` CSS pixels wide, then reloads the page.
+    pub fn emulate_phone(&self, width: u32) {
+        let metrics =
             json!({ "width": width, "height": 740, "deviceScaleFactor": 2, "mobile": true });
         self.browser
-            .cdp("Emulation.setDeviceMetricsOverride", measures);
+            .cdp("Emulation.setDeviceMetricsOverride", metrics);
         self.reload();
     }
 
-    /// Gives the window another size, without loading the page again.
+    /// Resizes the viewport without reloading the page.
     pub fn resize(&self, width: u32, height: u32) {
-        let measures =
+        let metrics =
             json!({ "width": width, "height": height, "deviceScaleFactor": 1, "mobile": false });
         self.browser
-            .cdp("Emulation.setDeviceMetricsOverride", measures);
+            .cdp("Emulation.setDeviceMetricsOverride", metrics);
     }
 
-    /// Drags the element with this name to the side, with a mouse.
-    pub fn drag(&self, name: &str, by: f64) {
-        let middle = "(({ x, y, width, height }) => [x + width / 2, y + height / 2])";
+    /// Drags an element `distance` pixels to the right with the mouse, or to the left if `distance`
+    /// is negative.
+    pub fn drag(&self, name: &str, distance: f64) {
+        let center_of = "(({ x, y, width, height }) => [x + width / 2, y + height / 2])";
         let (x, y): (f64, f64) = self.ask(&format!(
-            "{middle}(named({}).getBoundingClientRect())",
+            "{center_of}(named({}).getBoundingClientRect())",
             json!(name)
         ));
-        for (kind, x) in [
+
+        for (event_type, x) in [
             ("mousePressed", x),
-            ("mouseMoved", x + by),
-            ("mouseReleased", x + by),
+            ("mouseMoved", x + distance),
+            ("mouseReleased", x + distance),
         ] {
-            let event = json!({ "type": kind, "x": x, "y": y, "button": "left", "buttons": 1, "clickCount": 1 });
+            let event = json!({
+                "type": event_type,
+                "x": x,
+                "y": y,
+                "button": "left",
+                "buttons": 1,
+                "clickCount": 1,
+            });
             self.browser.cdp("Input.dispatchMouseEvent", event);
         }
     }
 
-    /// Shows no scroll bars, as on a phone or a Mac.
+    /// Hides scroll bars, as phones and Macs do.
     pub fn hide_scroll_bars(&self) {
         self.browser
             .cdp("Emulation.setScrollbarsHidden", json!({ "hidden": true }));
     }
 
-    /// Returns a picture of the page, as PNG.
+    /// Captures the viewport as a PNG image.
     pub fn screenshot(&self) -> Vec<u8> {
         self.browser
             .with(async |session| session.screenshot_as_png().await)
     }
 
-    /// Emulates these media features, without loading the page again.
-    pub fn emulate(&self, features: &[(&str, &str)]) {
+    /// Overrides CSS media features, such as `prefers-color-scheme`, without reloading the page.
+    pub fn emulate_media(&self, features: &[(&str, &str)]) {
         let features: Vec<_> = features
             .iter()
             .map(|(name, value)| json!({ "name": name, "value": value }))
@@ -274,13 +289,13 @@ impl Page {
         );
     }
 
-    /// Leaves the app, and removes what it has stored.
+    /// Leaves the app and deletes all saved work and settings from local storage.
     pub fn forget(&self) {
         self.leave();
         self.execute("localStorage.clear()", Vec::new());
     }
 
-    /// Runs a script on every page that is opened from now on, before the page's own.
+    /// Runs `script` in every page that loads from now on, before the page's own scripts.
     pub fn run_first(&self, script: &str) {
         self.browser.cdp(
             "Page.addScriptToEvaluateOnNewDocument",
@@ -288,214 +303,233 @@ impl Page {
         );
     }
 
-    /// Slows the network down to so many bits a second, with a delay of each request in milliseconds.
-    #[allow(dead_code, reason = "only the bench measures times")]
-    pub fn throttle(&self, bits: f64, delay: u32) {
-        let line = json!({ "offline": false, "latency": delay, "downloadThroughput": bits / 8.0, "uploadThroughput": -1 });
+    /// Limits the download speed and adds latency to every request.
+    #[allow(dead_code, reason = "only the benchmark uses it")]
+    pub fn throttle(&self, bits_per_second: f64, latency_ms: u32) {
+        let conditions = json!({
+            "offline": false,
+            "latency": latency_ms,
+            "downloadThroughput": bits_per_second / 8.0,
+            "uploadThroughput": -1,
+        });
         self.browser.cdp("Network.enable", json!({}));
-        self.browser.cdp("Network.emulateNetworkConditions", line);
+        self.browser
+            .cdp("Network.emulateNetworkConditions", conditions);
     }
 
-    /// Does something in a second tab of the same browser, and comes back to the first.
-    pub fn in_second_tab(&self, route: &str, act: impl FnOnce(&Self)) {
-        let first = self.browser.with(async |session| {
-            let first = session.window().await?;
-            let second = session.new_tab().await?;
-            session.switch_to_window(second).await?;
-            Ok(first)
+    /// Opens `route` in a new tab, runs `action` there, and switches back. The new tab stays open.
+    pub fn in_new_tab(&self, route: &str, action: impl FnOnce(&Self)) {
+        let original_tab = self.browser.with(async |session| {
+            let original_tab = session.window().await?;
+            let new_tab = session.new_tab().await?;
+            session.switch_to_window(new_tab).await?;
+            Ok(original_tab)
         });
+
         self.goto(route);
-        act(self);
+        action(self);
         self.browser
-            .with(async |session| session.switch_to_window(first).await);
+            .with(async |session| session.switch_to_window(original_tab).await);
     }
 
-    /// Does something in the second tab, which is open already, and comes back to the first.
-    pub fn in_other_tab(&self, act: impl FnOnce(&Self)) {
-        let first = self.browser.with(async |session| {
-            let (first, all) = (session.window().await?, session.windows().await?);
-            let other = all
+    /// Runs `action` in the tab that [`Page::in_new_tab`] opened earlier, and switches back.
+    pub fn in_other_tab(&self, action: impl FnOnce(&Self)) {
+        let original_tab = self.browser.with(async |session| {
+            let original_tab = session.window().await?;
+            let tabs = session.windows().await?;
+            let other_tab = tabs
                 .into_iter()
-                .find(|window| *window != first)
-                .expect("a second tab");
-            session.switch_to_window(other).await?;
-            Ok(first)
+                .find(|tab| *tab != original_tab)
+                .expect("a second tab should be open");
+            session.switch_to_window(other_tab).await?;
+            Ok(original_tab)
         });
-        act(self);
+
+        action(self);
         self.browser
-            .with(async |session| session.switch_to_window(first).await);
+            .with(async |session| session.switch_to_window(original_tab).await);
     }
 
-    /// Lets the browser save files in a folder without a question.
+    /// Makes the browser save downloads in the given directory without prompting.
     pub fn download_to(&self, folder: &Path) {
-        let how = json!({ "behavior": "allow", "downloadPath": folder });
-        self.browser.cdp("Browser.setDownloadBehavior", how);
+        let behavior = json!({ "behavior": "allow", "downloadPath": folder });
+        self.browser.cdp("Browser.setDownloadBehavior", behavior);
     }
 
-    /// Chooses a file in the page's file input.
+    /// Selects `path` in the page's file input.
     #[track_caller]
     pub fn choose_file(&self, path: &Path) {
-        let path = path.to_str().expect("a plain path").to_owned();
-        // It comes a moment after the page.
-        let is_there = || {
-            self.ask::<bool>("document.querySelector('input[type=file]') !== null")
-                .then_some(())
-        };
-        self.wait_for("the file input", is_there);
-        self.element(
+        let path = path.to_str().expect("the path should be UTF-8").to_owned();
+        // The input is rendered shortly after the rest of the page.
+        self.wait_until_js(
+            "the file input",
+            "document.querySelector('input[type=file]') !== null",
+        );
+        self.with_element(
             "document.querySelector('input[type=file]')",
             async |input| input.send_keys(path).await,
         );
     }
 
-    /// Leaves the app for a page of the same origin on which it does not run.
+    /// Navigates from the app to a blank page on the same origin.
     pub fn leave(&self) {
-        let address = self.site.empty_page();
-        self.browser
-            .with(async |session| session.goto(address).await);
+        let url = self.site.empty_page_url();
+        self.browser.with(async |session| session.goto(url).await);
     }
 
-    /// Loads the page again.
+    /// Reloads the page and waits for its chunks.
     pub fn reload(&self) {
         self.browser.with(async |session| session.refresh().await);
-        self.arrive();
+        self.finish_navigation();
     }
 
-    /// Asks until there is a value, and returns it.
+    /// Polls `probe` until it returns a value. If the wait times out, the panic message includes
+    /// `description`, the page's text, and the console errors.
     #[track_caller]
-    pub fn wait_for<T>(&self, what: &str, ask: impl FnMut() -> Option<T>) -> T {
-        self.try_for(ask).unwrap_or_else(|| {
-            let (text, complaints) = (self.text(), self.complaints());
+    pub fn wait_for<T>(&self, description: &str, probe: impl FnMut() -> Option<T>) -> T {
+        let Some(value) = self.poll(probe) else {
+            let text = self.text();
+            let errors = self.console_errors();
             panic!(
-                "waited in vain: {what}\nThe page says:\n{text}\nThe console says: {complaints:#?}"
-            )
-        })
+                "timed out waiting for {description}\n\
+                 Page text:\n{text}\n\
+                 Console errors: {errors:#?}"
+            );
+        };
+        value
     }
 
-    /// Asks until there is a value. Gives up when the page stands still.
-    fn try_for<T>(&self, mut ask: impl FnMut() -> Option<T>) -> Option<T> {
-        let mut before = None;
-        for _ in 0..ROUNDS {
-            for _ in 0..TRIES {
-                if let Some(answer) = ask() {
-                    return Some(answer);
+    /// Polls `condition` until it returns `true`.
+    #[track_caller]
+    pub fn wait_until(&self, description: &str, mut condition: impl FnMut() -> bool) {
+        self.wait_for(description, || if condition() { Some(()) } else { None });
+    }
+
+    /// Polls a Boolean JavaScript expression until it's true. It can use the helpers in `page.js`.
+    #[track_caller]
+    pub fn wait_until_js(&self, description: &str, expression: &str) {
+        self.wait_until(description, || self.ask(expression));
+    }
+
+    /// Polls `probe` until it returns a value. Returns `None` once the page's text has stayed the
+    /// same for a whole round, or after [`POLL_ROUNDS_MAX`] rounds.
+    fn poll<T>(&self, mut probe: impl FnMut() -> Option<T>) -> Option<T> {
+        let mut previous_text = None;
+        for _ in 0..POLL_ROUNDS_MAX {
+            for _ in 0..POLLS_PER_ROUND {
+                if let Some(value) = probe() {
+                    return Some(value);
                 }
                 self.browser.pause();
             }
-            let now = Some(self.text());
-            if now == before {
+
+            let text = Some(self.text());
+            if text == previous_text {
                 break;
             }
-            before = now;
+            previous_text = text;
         }
         None
     }
 
-    /// The prompt; `None` while the terminal does not wait for a line.
+    /// Returns the terminal's prompt, or `None` if the terminal isn't waiting for a line.
     pub fn prompt(&self) -> Option<String> {
         self.ask("page.prompt()")
     }
 
-    /// Waits until the terminal has exactly this prompt.
+    /// Waits until the terminal shows exactly this prompt.
     #[track_caller]
     pub fn await_prompt(&self, prompt: &str) {
-        let mut last = None;
-        self.wait_for(&format!("the prompt {prompt:?}"), || {
-            last = self.prompt();
-            (last.as_deref() == Some(prompt)).then_some(())
+        self.wait_until(&format!("the prompt {prompt:?}"), || {
+            self.prompt().as_deref() == Some(prompt)
         });
     }
 
-    /// The scrollback, without the present prompt.
+    /// Returns the terminal's scrollback, without the current prompt or the final newline.
     pub fn output(&self) -> String {
-        let text: Option<String> = self.ask("page.output()");
-        let text = text.unwrap_or_default();
+        let text = self
+            .ask::<Option<String>>("page.output()")
+            .unwrap_or_default();
         text.strip_suffix('\n').unwrap_or(&text).to_owned()
     }
 
-    /// Waits until the scrollback is exactly this.
+    /// Waits until the scrollback equals `expected`. On a timeout, reports the first line that
+    /// differs.
     #[track_caller]
     pub fn await_output(&self, expected: &str) {
-        if self
-            .try_for(|| (self.output() == expected).then_some(()))
-            .is_none()
-        {
+        let matched = self.poll(|| (self.output() == expected).then_some(()));
+        if matched.is_none() {
             crate::transcript::assert_same_lines(&self.output(), expected);
         }
     }
 
-    /// The terminal's input.
+    /// Waits for the terminal's input element to exist, and returns its state.
     #[track_caller]
-    pub fn entry(&self) -> Entry {
-        self.wait_for("an input in the terminal", || self.ask("page.input()"))
+    pub fn input(&self) -> TerminalInput {
+        self.wait_for("the terminal's input", || self.ask("page.input()"))
     }
 
-    /// Types a line into the terminal and presses Enter; waits until the terminal has taken it.
+    /// Enters a line and waits for the terminal to echo it, but not for the command to finish.
     #[track_caller]
     pub fn type_line(&self, line: &str) {
         let before = self.output();
         self.submit(line);
-        self.wait_for(&format!("an echo of {line:?}"), || {
-            (self.output() != before).then_some(())
-        });
+        self.wait_until(&format!("the echo of {line:?}"), || self.output() != before);
     }
 
-    /// The same with a tap on the prompt and an on-screen keyboard.
+    /// Like [`Page::type_line`], but taps the prompt to focus it, as a phone user would.
     #[track_caller]
-    pub fn enter_line(&self, line: &str) {
+    pub fn type_line_by_touch(&self, line: &str) {
         let before = self.output();
         self.tap_prompt();
-        self.wait_for("the focus at the prompt", || {
-            self.entry().focused.then_some(())
-        });
+        self.wait_until("the prompt to have focus", || self.input().focused);
         self.submit_at_focus(line);
-        self.wait_for(&format!("an echo of {line:?}"), || {
-            (self.output() != before).then_some(())
-        });
+        self.wait_until(&format!("the echo of {line:?}"), || self.output() != before);
     }
 
-    /// Enters a line at once, and presses Enter. A browser needs as long for a few keys as for the whole line.
+    /// Focuses the terminal, inserts `line`, and presses Enter. Inserting a whole line takes about
+    /// as long as sending a few keystrokes.
     #[track_caller]
     fn submit(&self, line: &str) {
         self.focus_terminal();
         self.submit_at_focus(line);
     }
 
-    /// The same in the terminal that has the focus.
+    /// Inserts `line` into whichever terminal has focus, and presses Enter.
     #[track_caller]
     pub fn submit_at_focus(&self, line: &str) {
         if !line.is_empty() {
-            self.enter_text(line);
+            self.insert_text(line);
         }
         self.press(Key::Enter);
     }
 
-    /// Enters a line and waits for the prompt that follows it.
+    /// Enters a line and waits for the command to finish and show `prompt`.
     #[track_caller]
     pub fn run(&self, line: &str, prompt: &str) {
-        self.await_answer(line, prompt, || self.submit(line));
+        self.await_response(line, prompt, || self.submit(line));
     }
 
-    /// The same with a real key for each character.
+    /// Like [`Page::run`], but sends a real keystroke for each character.
     #[track_caller]
-    pub fn run_by_keys(&self, line: &str, prompt: &str) {
-        self.await_answer(line, prompt, || self.type_text(line + Key::Enter));
+    pub fn run_with_keystrokes(&self, line: &str, prompt: &str) {
+        self.await_response(line, prompt, || self.type_text(line + Key::Enter));
     }
 
+    /// Calls `send_line`, then waits until the scrollback has changed and `prompt` is showing.
     #[track_caller]
-    fn await_answer(&self, line: &str, prompt: &str, enter: impl FnOnce()) {
+    fn await_response(&self, line: &str, prompt: &str, send_line: impl FnOnce()) {
         let before = self.output();
-        enter();
-        self.wait_for(&format!("the prompt {prompt:?} after {line:?}"), || {
-            let (output, now): (String, Option<String>) =
+        send_line();
+        self.wait_until(&format!("the prompt {prompt:?} after {line:?}"), || {
+            let (output, current_prompt): (String, Option<String>) =
                 self.ask("[page.output() ?? '', page.prompt()]");
-            (output.strip_suffix('\n').unwrap_or(&output) != before
-                && now.as_deref() == Some(prompt))
-            .then_some(())
+            let has_new_output = output.strip_suffix('\n').unwrap_or(&output) != before;
+            has_new_output && current_prompt.as_deref() == Some(prompt)
         });
     }
 
-    /// Types into the terminal without Enter.
+    /// Focuses the terminal and sends `text` as keystrokes, without adding Enter.
     #[track_caller]
     pub fn type_text(&self, text: impl Into<TypingData>) {
         let text = text.into();
@@ -504,77 +538,81 @@ impl Page {
             .with(async |session| session.action_chain().send_keys(text).perform().await);
     }
 
-    /// Presses a key on the element with the focus.
+    /// Sends a keystroke to the focused element.
     #[track_caller]
     pub fn press(&self, key: Key) {
         self.browser
             .with(async |session| session.action_chain().send_keys(key + "").perform().await);
     }
 
-    /// Presses a key while another one is held.
+    /// Presses `key` while holding down `modifier`.
     #[track_caller]
-    pub fn press_with(&self, held: Key, key: impl Into<TypingData>) {
+    pub fn press_with(&self, modifier: Key, key: impl Into<TypingData>) {
         let keys = key.into().to_string();
         self.browser.with(async |session| {
             session
                 .action_chain()
-                .key_down(held.clone())
+                .key_down(modifier.clone())
                 .send_keys(keys)
-                .key_up(held)
+                .key_up(modifier)
                 .perform()
                 .await
         });
     }
 
-    /// Presses Tab until an element with this name has the focus, or Shift-Tab if the element comes earlier on the
-    /// page: after the end of the page come the browser's own buttons.
+    /// Presses Tab until the named element has focus.
+    ///
+    /// If the element comes before the focused one, this presses Shift-Tab instead, because tabbing
+    /// past the end of the page moves focus to the browser's own controls.
     #[track_caller]
     pub fn tab_to(&self, name: &str) {
-        self.wait_for(&format!("{name:?}"), || {
-            self.ask::<bool>(&format!("!!page.found({})", json!(name)))
-                .then_some(())
-        });
-        let back: bool = self.ask(&format!("page.isAfter({})", json!(name)));
-        let mut passed = Vec::new();
-        for _ in 0..STOPS {
-            let focused = self.focused();
+        self.wait_until_js(
+            &format!("{name:?}"),
+            &format!("!!page.found({})", json!(name)),
+        );
+        let backward: bool = self.ask(&format!("page.isAfter({})", json!(name)));
+
+        let mut visited = Vec::new();
+        for _ in 0..TAB_STOPS_MAX {
+            let focused = self.focused_name();
             if focused.as_deref() == Some(name) {
                 return;
             }
-            passed.push(focused);
-            if back {
+            visited.push(focused);
+            if backward {
                 self.press_with(Key::Shift, Key::Tab);
             } else {
                 self.press(Key::Tab);
             }
         }
-        panic!("{name:?} is not among {passed:?}");
+        panic!("never reached {name:?}; visited {visited:?}");
     }
 
-    /// Scrolls a button or link into view, and taps on it.
+    /// Scrolls a button or link into view and taps it.
     #[track_caller]
     pub fn tap(&self, name: &str) {
         self.await_button(name);
         self.tap_on(&format!("page.button({})", json!(name)));
     }
 
-    /// Taps on the prompt.
     #[track_caller]
     fn tap_prompt(&self) {
         self.tap_on("named('Terminal input')");
     }
 
+    /// Taps the center of the element that `expression` evaluates to, once nothing covers it.
     #[track_caller]
     fn tap_on(&self, expression: &str) {
-        let point = self.wait_for(&format!("room for a finger on {expression}"), || {
+        let (x, y) = self.wait_for(&format!("{expression} to be tappable"), || {
             self.ask::<Option<(f64, f64)>>(&format!("page.spot({expression})"))
         });
+
         let finger = json!({
             "type": "pointer",
             "id": "finger",
             "parameters": { "pointerType": "touch" },
             "actions": [
-                { "type": "pointerMove", "duration": 0, "x": point.0 as i64, "y": point.1 as i64 },
+                { "type": "pointerMove", "duration": 0, "x": x as i64, "y": y as i64 },
                 { "type": "pointerDown", "button": 0 },
                 { "type": "pointerUp", "button": 0 },
             ],
@@ -584,35 +622,40 @@ impl Page {
             .with(async |session| session.cmd(Command::PerformActions(actions)).await);
     }
 
-    /// Enters text as an on-screen keyboard does: into the element with the focus, at once, without key events.
+    /// Inserts text into the focused element without key events, as an on-screen keyboard does.
     #[track_caller]
-    fn enter_text(&self, text: &str) {
-        let taken = self.execute(
+    fn insert_text(&self, text: &str) {
+        let inserted = self.execute(
             "return document.execCommand('insertText', false, arguments[0])",
             vec![json!(text)],
         );
-        assert_eq!(taken, json!(true), "something takes {text:?}");
+        assert_eq!(
+            inserted,
+            json!(true),
+            "no focused element accepted {text:?}"
+        );
     }
 
-    /// Moves the focus to the terminal, unless it is there.
+    /// Focuses the terminal's input if it doesn't already have focus.
     #[track_caller]
     pub fn focus_terminal(&self) {
-        if !self.entry().focused {
-            self.element("named('Terminal input')", async |input| input.focus().await);
+        if !self.input().focused {
+            self.with_element("named('Terminal input')", async |input| input.focus().await);
         }
     }
 
-    /// Puts text on the clipboard with real keys, and pastes it into the terminal with real keys.
+    /// Pastes `text` into the terminal through the real clipboard, using Ctrl-C and Ctrl-V.
     #[track_caller]
     pub fn paste(&self, text: &str) {
-        let copy_from = "const area = document.createElement('textarea');
+        let add_selected_text_area = "const area = document.createElement('textarea');
             area.value = arguments[0];
             document.body.append(area);
             area.select();
             window.pasted = area;";
-        self.execute(copy_from, vec![json!(text)]);
+        self.execute(add_selected_text_area, vec![json!(text)]);
         self.press_with(Key::Control, "c");
         self.execute("window.pasted.remove()", Vec::new());
+
         self.focus_terminal();
         self.press_with(Key::Control, "v");
     }
@@ -623,25 +666,26 @@ impl Page {
         self.click_on(&format!("page.button({})", json!(name)));
     }
 
-    /// Clicks a button in the same note as another button.
+    /// Clicks the button called `name` that's in the same note, dialog, or form as the button
+    /// called `neighbor`.
     #[track_caller]
-    pub fn click_beside(&self, other: &str, name: &str) {
+    pub fn click_beside(&self, neighbor: &str, name: &str) {
         self.click_on(&format!(
             "page.buttonBeside({}, {})",
-            json!(other),
+            json!(neighbor),
             json!(name)
         ));
     }
 
     /// Waits for an element to appear and clicks it.
     ///
-    /// WebDriver doesn't scroll to an element that's inside the viewport but behind a sticky bar, so a blocked click
-    /// scrolls the element to the center and tries again, as a user would.
+    /// The driver doesn't scroll to an element that's inside the viewport but behind a sticky bar,
+    /// so a blocked click scrolls the element to the center and tries again, as a user would.
     #[track_caller]
     fn click_on(&self, expression: &str) {
-        let script = format!("{}\nreturn {expression};", include_str!("page.js"));
+        let script = script_returning(expression);
         let mut blocked_clicks = 0;
-        self.wait_for(&format!("a click on {expression}"), || {
+        self.wait_for(&format!("{expression} to be clickable"), || {
             let clicked = self.browser.with(async |session| {
                 let found = session.execute(script.as_str(), Vec::new()).await?;
                 if found.json().is_null() {
@@ -652,10 +696,15 @@ impl Page {
             let Err(error) = clicked? else {
                 return Some(());
             };
+
             blocked_clicks += 1;
             assert!(
-                is_early(&error) && blocked_clicks < BLOCKED_CLICKS_MAX,
+                is_retryable_click_error(&error),
                 "can't click {expression}: {error}"
+            );
+            assert!(
+                blocked_clicks < BLOCKED_CLICKS_MAX,
+                "gave up clicking {expression}: {error}"
             );
             self.ask::<bool>(&format!(
                 "({expression}?.scrollIntoView({{ block: 'center' }}), true)"
@@ -664,102 +713,111 @@ impl Page {
         });
     }
 
-    /// Name of the element with the focus; `None` if no element of the page has it.
-    pub fn focused(&self) -> Option<String> {
+    /// Returns the accessible name of the focused element, or `None` if nothing has focus.
+    pub fn focused_name(&self) -> Option<String> {
         self.ask("page.focused()")
     }
 
-    /// The targets of the links in the main part of the page.
+    /// Returns the `href` of each visible link in the page's `<main>` element.
     pub fn links(&self) -> Vec<String> {
         self.ask("page.links()")
     }
 
-    /// Puts text into the terminal's input as an input method or an extension does, without keys.
+    /// Sets the terminal's input without key events, as an input method or browser extension does.
     #[track_caller]
-    pub fn set_entry(&self, text: &str) {
-        let script = "const [input] = [...document.querySelectorAll('input')].filter(input => input.ariaLabel === 'Terminal input');
+    pub fn set_input(&self, text: &str) {
+        let script = "const [input] = [...document.querySelectorAll('input')]
+                .filter(input => input.ariaLabel === 'Terminal input');
             input.value = arguments[0];
             input.dispatchEvent(new Event('input', { bubbles: true }));
             input.focus();";
         self.execute(script, vec![json!(text)]);
     }
 
-    /// Waits until the terminal's input has this text.
+    /// Waits until the terminal's input holds exactly `text`.
     #[track_caller]
-    pub fn await_entry(&self, text: &str) {
-        self.wait_for(&format!("{text:?} in the input"), || {
-            (self.entry().value == text).then_some(())
+    pub fn await_input(&self, text: &str) {
+        self.wait_until(&format!("{text:?} in the input"), || {
+            self.input().value == text
         });
     }
 
     /// Waits for a button or link with this accessible name.
     #[track_caller]
     pub fn await_button(&self, name: &str) {
-        self.wait_for(&format!("the button {name:?}"), || {
-            self.has_button(name).then_some(())
-        });
+        self.wait_until(&format!("the button {name:?}"), || self.has_button(name));
     }
 
-    /// Returns true if there is such a visible button or link.
+    /// Returns `true` if a button or link with this accessible name is visible.
     pub fn has_button(&self, name: &str) -> bool {
         self.ask(&format!("page.button({}) !== null", json!(name)))
     }
 
-    /// The steps with their states.
+    /// Returns the ID and state of each lesson step. States include `todo`, `done`, and `skipped`.
     #[track_caller]
     pub fn steps(&self) -> Vec<(String, String)> {
         self.wait_for("a list of steps", || self.ask("page.steps()"))
     }
 
-    /// The steps that the page marks as current.
+    /// Waits until every lesson step is done, including the optional ones.
+    #[track_caller]
+    pub fn await_all_steps_done(&self) {
+        self.wait_until("every step to be done", || {
+            self.steps().iter().all(|(_, state)| state == "done")
+        });
+    }
+
+    /// Returns the IDs of the steps that are marked with `aria-current`.
     pub fn current_steps(&self) -> Vec<String> {
         self.ask("page.currentSteps()")
     }
 
-    /// Waits until the cluster is in this state.
+    /// Waits until the app shows this cluster state, such as `ACTIVE`.
     #[track_caller]
-    pub fn await_cluster(&self, state: &str) {
-        self.wait_for(&format!("a cluster that is {state}"), || {
-            let now: Option<String> = self.ask("page.clusterState()");
-            (now.as_deref() == Some(state)).then_some(())
+    pub fn await_cluster_state(&self, state: &str) {
+        self.wait_until(&format!("the cluster to be {state}"), || {
+            let current: Option<String> = self.ask("page.clusterState()");
+            current.as_deref() == Some(state)
         });
     }
 
-    /// The visible text of the page.
+    /// Returns all of the page's visible text.
     pub fn text(&self) -> String {
         self.ask("page.text()")
     }
 
-    /// Waits until the visible text of the page contains this.
+    /// Waits until the page's visible text contains `text`.
     #[track_caller]
     pub fn await_text(&self, text: &str) {
-        self.wait_for(&format!("the words {text:?}"), || {
-            self.text().contains(text).then_some(())
-        });
+        self.wait_until(&format!("the text {text:?}"), || self.text().contains(text));
     }
 
-    /// Everything that the browser stores, in one string, except the app's own files.
-    pub fn storage(&self) -> String {
-        let mut kept: Value = self.ask("page.storage()");
-        for cache in kept["caches"].as_array_mut().expect("a list of caches") {
-            let files = cache[1].as_array_mut().expect("a list of files");
+    /// Returns everything that the browser has stored for the app as one JSON string, so that tests
+    /// can search it for secrets. Unmodified cached copies of the app's own files are left out.
+    pub fn dump_storage(&self) -> String {
+        let mut storage: Value = self.ask("page.storage()");
+        for cache in storage["caches"]
+            .as_array_mut()
+            .expect("`caches` should be an array")
+        {
+            let files = cache[1]
+                .as_array_mut()
+                .expect("each cache should list its files");
             files.retain(|file| {
-                let (address, text) = (
-                    file[0].as_str().expect("an address"),
-                    file[1].as_str().expect("its text"),
-                );
-                self.site.text_at(address).as_deref() != Some(text)
+                let url = file[0].as_str().expect("each file should have a URL");
+                let text = file[1].as_str().expect("each file should have contents");
+                self.site.file_text(url).as_deref() != Some(text)
             });
         }
-        kept.to_string()
+        storage.to_string()
     }
 
-    /// The records in the local storage.
+    /// Returns the contents of local storage, by key.
     pub fn records(&self) -> BTreeMap<String, String> {
         self.ask("({ ...localStorage })")
     }
 
-    /// Puts a record into the local storage.
+    /// Writes a record directly to local storage.
     pub fn put_record(&self, key: &str, text: &str) {
         self.execute(
             "localStorage.setItem(arguments[0], arguments[1])",
@@ -767,60 +825,58 @@ impl Page {
         );
     }
 
-    /// Roles and names in the accessibility tree.
-    pub fn accessible(&self) -> Vec<(String, String)> {
-        self.tree()
+    /// Returns the role and name of every node in the accessibility tree.
+    pub fn accessible_nodes(&self) -> Vec<(String, String)> {
+        self.accessibility_tree()
             .iter()
-            .map(|node| (word(&node["role"]), word(&node["name"])))
+            .map(role_and_name)
             .collect()
     }
 
-    /// Roles and names within a node of the accessibility tree, in order.
+    /// Finds a node in the accessibility tree, and returns the role and name of each of its
+    /// descendants in document order.
     #[track_caller]
-    pub fn accessible_within(&self, role: &str, name: &str) -> Vec<(String, String)> {
-        let tree = self.tree();
-        let around = tree
+    pub fn accessible_descendants(&self, role: &str, name: &str) -> Vec<(String, String)> {
+        let tree = self.accessibility_tree();
+        let root = tree
             .iter()
-            .find(|node| word(&node["role"]) == role && word(&node["name"]) == name);
-        let within = |node: &Value| -> Vec<&Value> {
-            // Inline boxes repeat the text of their parent.
-            let ids = node["childIds"]
-                .as_array()
-                .filter(|_| word(&node["role"]) != TEXT);
-            ids.into_iter()
-                .flatten()
-                .filter_map(|id| tree.iter().find(|node| node["nodeId"] == *id))
-                .rev()
-                .collect()
-        };
-        let mut open = within(around.unwrap_or_else(|| panic!("no {role} {name:?}")));
-        let mut found = Vec::new();
-        while let Some(node) = open.pop() {
-            found.push((word(&node["role"]), word(&node["name"])));
-            open.extend(within(node));
+            .find(|node| property(node, "role") == role && property(node, "name") == name)
+            .unwrap_or_else(|| panic!("no {role} {name:?}"));
+
+        let mut stack: Vec<_> = children(&tree, root).into_iter().rev().collect();
+        let mut descendants = Vec::new();
+        while let Some(node) = stack.pop() {
+            descendants.push(role_and_name(node));
+            stack.extend(children(&tree, node).into_iter().rev());
         }
-        found
+        descendants
     }
 
-    fn tree(&self) -> Vec<Value> {
+    /// Returns Chromium's accessibility tree as a flat list of nodes that refer to each other by
+    /// ID.
+    fn accessibility_tree(&self) -> Vec<Value> {
         let tree = self.browser.cdp("Accessibility.getFullAXTree", json!({}));
-        tree["nodes"].as_array().expect("a tree of nodes").clone()
+        tree["nodes"]
+            .as_array()
+            .expect("`nodes` should be an array")
+            .clone()
     }
 
-    /// The host.
+    /// Returns the page's web server, for injecting faults or deploying another version.
     pub fn site(&self) -> &Site {
         &self.site
     }
 
-    /// The requests of the page so far.
-    pub fn hits(&self) -> Vec<Hit> {
-        self.site.hits()
+    /// Returns the requests that have reached the web server, oldest first.
+    pub fn requests(&self) -> Vec<LoggedRequest> {
+        self.site.requests()
     }
 
-    /// What the console complained about so far: errors, uncaught panics, missing files, violations of the policy.
-    pub fn complaints(&self) -> Vec<String> {
-        let news: Vec<String> = match self.browser.kind() {
-            Kind::Chromium => {
+    /// Returns every error that the console has logged, including panics, missing files, and
+    /// Content Security Policy violations.
+    pub fn console_errors(&self) -> Vec<String> {
+        let new_errors: Vec<String> = match self.browser.kind() {
+            BrowserKind::Chromium => {
                 let entries = self
                     .browser
                     .with(async |session| session.browser_log().await);
@@ -830,39 +886,41 @@ impl Page {
                     .map(|entry| entry.message)
                     .collect()
             }
-            Kind::Firefox | Kind::Webkit => self.ask("window.complaints?.splice(0) ?? []"),
+            BrowserKind::Firefox | BrowserKind::Webkit => {
+                self.ask("window.complaints?.splice(0) ?? []")
+            }
         };
-        self.complaints.borrow_mut().extend(news);
-        self.complaints.borrow().clone()
+        self.console_errors.borrow_mut().extend(new_errors);
+        self.console_errors.borrow().clone()
     }
 
-    /// Checks that no file was missing and that the console has no complaint.
+    /// Asserts that the console has logged no errors and that every request succeeded.
     #[track_caller]
-    pub fn assert_quiet(&self) {
+    pub fn assert_no_errors(&self) {
         assert_eq!(
-            self.complaints(),
+            self.console_errors(),
             Vec::<String>::new(),
-            "the console is not empty"
+            "the console has errors"
         );
-        let missing: Vec<_> = self
-            .hits()
+
+        let failed_requests: Vec<_> = self
+            .requests()
             .into_iter()
-            .filter(|hit| hit.status != 200)
+            .filter(|request| request.status != 200)
             .collect();
-        assert_eq!(missing, [], "files are missing");
+        assert_eq!(failed_requests, [], "some requests failed");
     }
 
-    /// Returns the value of an expression that uses `page.js`.
+    /// Evaluates a JavaScript expression and deserializes the result, awaiting it if it's a
+    /// promise. The expression can use the helpers in `page.js`.
     #[track_caller]
     pub fn ask<T: DeserializeOwned>(&self, expression: &str) -> T {
-        let value = self.execute(
-            &format!("{}\nreturn {expression};", include_str!("page.js")),
-            Vec::new(),
-        );
-        serde_json::from_value(value).expect("the page answers in the form that was asked for")
+        let value = self.execute(&script_returning(expression), Vec::new());
+        serde_json::from_value(value).expect("the script's result should have the requested type")
     }
 
-    /// Runs a script on the page as the browser's own tools do. The policy of the page does not apply to it.
+    /// Runs `script` as a function body in the page and returns its result. As in the browser's
+    /// developer tools, the page's Content Security Policy doesn't block it.
     #[track_caller]
     pub fn execute(&self, script: &str, arguments: Vec<Value>) -> Value {
         self.browser
@@ -871,22 +929,30 @@ impl Page {
             .clone()
     }
 
+    /// Runs `action` on the element that a JavaScript expression evaluates to. This doesn't wait
+    /// for the element to appear.
     #[track_caller]
-    pub fn element(
+    pub fn with_element(
         &self,
         expression: &str,
-        act: impl AsyncFnOnce(&WebElement) -> WebDriverResult<()>,
+        action: impl AsyncFnOnce(&WebElement) -> WebDriverResult<()>,
     ) {
-        let script = format!("{}\nreturn {expression};", include_str!("page.js"));
+        let script = script_returning(expression);
         self.browser.with(async |session| {
             let element = session.execute(script, Vec::new()).await?.element()?;
-            act(&element).await
+            action(&element).await
         });
     }
 }
 
-/// Returns true if the browser has not clicked, because the element was covered, hidden or replaced at that moment.
-fn is_early(error: &WebDriverError) -> bool {
+/// Builds a script that defines the helpers in `page.js` and returns the value of `expression`.
+fn script_returning(expression: &str) -> String {
+    format!("{}\nreturn {expression};", include_str!("page.js"))
+}
+
+/// Returns `true` if a click failed because the element was covered, hidden, or replaced, any of
+/// which can be temporary.
+fn is_retryable_click_error(error: &WebDriverError) -> bool {
     use WebDriverErrorInner::{
         ElementClickIntercepted, ElementNotInteractable, StaleElementReference,
     };
@@ -896,7 +962,28 @@ fn is_early(error: &WebDriverError) -> bool {
     )
 }
 
-/// The text in a value of the accessibility tree.
-fn word(value: &Value) -> String {
-    value["value"].as_str().unwrap_or_default().to_owned()
+/// Returns a string property of an accessibility node, or an empty string if it's missing.
+fn property<'a>(node: &'a Value, key: &str) -> &'a str {
+    node[key]["value"].as_str().unwrap_or_default()
+}
+
+fn role_and_name(node: &Value) -> (String, String) {
+    (
+        property(node, "role").to_owned(),
+        property(node, "name").to_owned(),
+    )
+}
+
+/// Looks up the children of an accessibility node in `tree`.
+fn children<'a>(tree: &'a [Value], node: &Value) -> Vec<&'a Value> {
+    // A text node's children are inline boxes that only repeat its text.
+    if property(node, "role") == STATIC_TEXT_ROLE {
+        return Vec::new();
+    }
+    let Some(ids) = node["childIds"].as_array() else {
+        return Vec::new();
+    };
+    ids.iter()
+        .filter_map(|id| tree.iter().find(|child| child["nodeId"] == *id))
+        .collect()
 }

@@ -1,261 +1,274 @@
-//! axe-core on every page in every theme. `make audit` fetches it.
+//! Runs the axe-core accessibility checker on every page in every theme. `make audit` installs it.
 
 use std::{collections::BTreeMap, fs, path::PathBuf};
 
 use serde_json::{Value, json};
 
 use crate::{
-    lesson::{CMU, CONFIRM, CONNECT, HIDDEN, LINUX, Lesson, WINDOWS},
+    lesson::{CMU, CONFIRM_PROMPT, CONNECT_BUTTON, LINUX, PASSWORD_PROMPT, WINDOWS},
     page::Page,
 };
 
-/// A state of the page to audit.
+/// A page in a particular state, ready to be audited.
 struct Scene {
-    /// Its name in a failure.
+    /// Identifies the scene in failure messages.
     name: &'static str,
-    /// Its address.
     route: &'static str,
-    /// The actions that lead from that address to the state.
-    way: fn(&Page),
+    /// Puts the page in the state to audit, after `route` has loaded.
+    setup: fn(&Page),
 }
 
-/// Every page with its states.
+const EXAM_ROUTE: &str = "#/lesson/activate-linux?exam=30";
+
 const SCENES: &[Scene] = &[
     Scene {
-        name: "lessons",
+        name: "the home page",
         route: "#/",
-        way: |page| page.await_text("Lessons"),
+        setup: |page| page.await_text("Lessons"),
     },
     Scene {
-        name: "a lesson at its start",
+        name: "the Linux lesson",
         route: LINUX.route,
-        way: |page| page.await_prompt(LINUX.laptop),
+        setup: |page| page.await_prompt(LINUX.laptop_prompt),
     },
     Scene {
-        name: "the other lesson",
+        name: "the Windows lesson",
         route: WINDOWS.route,
-        way: |page| page.await_prompt(WINDOWS.laptop),
+        setup: |page| page.await_prompt(WINDOWS.laptop_prompt),
     },
     Scene {
         name: "a hint",
         route: LINUX.route,
-        way: |page| page.click("Hint"),
+        setup: |page| page.click("Hint"),
     },
     Scene {
-        name: "a running utility",
+        name: "a CMU session",
         route: LINUX.route,
-        way: |page| _ = list_users(page),
+        setup: list_users,
     },
     Scene {
-        name: "a coach's note",
+        name: "a coach note",
         route: LINUX.route,
-        way: make_a_mistake,
+        setup: trigger_coach_note,
     },
     Scene {
         name: "a dead end",
         route: LINUX.route,
-        way: lock_out,
+        setup: lock_out,
     },
     Scene {
         name: "a hidden prompt",
         route: LINUX.route,
-        way: hide_what_is_typed,
+        setup: reach_password_prompt,
     },
     Scene {
-        name: "a prompt that asks",
+        name: "a confirmation prompt",
         route: LINUX.route,
-        way: ask_to_confirm,
+        setup: reach_confirm_prompt,
     },
     Scene {
         name: "a finished lesson",
         route: WINDOWS.route,
-        way: finish,
+        setup: finish_lesson,
     },
     Scene {
-        name: "lessons with one completed",
+        name: "the home page with a completed lesson",
         route: WINDOWS.route,
-        way: finish_and_leave,
+        setup: finish_lesson_and_go_home,
     },
     Scene {
         name: "the sandbox",
         route: "#/sandbox",
-        way: |page| page.await_prompt(LINUX.instance),
+        setup: |page| page.await_prompt(LINUX.instance),
     },
     Scene {
-        name: "a sandbox of many",
+        name: "the sandbox with three HSMs",
         route: "#/sandbox?preset=three-hsms",
-        way: |page| page.await_prompt(LINUX.instance),
+        setup: |page| page.await_prompt(LINUX.instance),
     },
     Scene {
         name: "registered keys",
         route: "#/lesson/quorum-in-use",
-        way: |page| page.await_prompt(LINUX.laptop),
+        setup: |page| page.await_prompt(LINUX.laptop_prompt),
     },
     Scene {
         name: "an account",
         route: "#/lesson/repair-closed-port",
-        way: |page| page.await_text("Security group"),
+        setup: |page| page.await_text("Security group"),
     },
     Scene {
         name: "the keys",
         route: "#/sandbox?preset=keys",
-        way: |page| page.click("Keys"),
+        setup: |page| page.click("Keys"),
     },
     Scene {
         name: "the audit log",
         route: "#/sandbox?preset=single",
-        way: |page| page.click("Audit log"),
+        setup: |page| page.click("Audit log"),
     },
     Scene {
         name: "the files",
         route: "#/sandbox?preset=single",
-        way: |page| page.click("Files"),
+        setup: |page| page.click("Files"),
     },
     Scene {
         name: "the commands",
         route: "#/sandbox?preset=single",
-        way: |page| page.click("Commands"),
+        setup: |page| page.click("Commands"),
     },
     Scene {
         name: "the faults",
         route: "#/sandbox?preset=three-hsms",
-        way: |page| page.click("Faults"),
+        setup: |page| page.click("Faults"),
     },
     Scene {
         name: "a search in a second terminal",
         route: "#/sandbox",
-        way: search_in_second,
+        setup: search_in_second_terminal,
     },
     Scene {
         name: "the worksheet",
         route: "#/worksheet",
-        way: |page| page.await_text("Password worksheet"),
+        setup: |page| page.await_text("Password worksheet"),
     },
     Scene {
-        name: "the rules of an examination",
-        route: EXAM,
-        way: |page| page.await_text("You have 30 minutes"),
+        name: "the exam rules",
+        route: EXAM_ROUTE,
+        setup: |page| page.await_text("You have 30 minutes"),
     },
     Scene {
-        name: "an examination",
-        route: EXAM,
-        way: |page| _ = begin(page),
+        name: "an exam in progress",
+        route: EXAM_ROUTE,
+        setup: start_exam,
     },
     Scene {
         name: "a result",
-        route: EXAM,
-        way: hand_in,
+        route: EXAM_ROUTE,
+        setup: submit_exam,
     },
     Scene {
-        name: "a task that is made",
+        name: "the task editor",
         route: "#/sandbox?preset=single",
-        way: |page| page.click("Create task"),
+        setup: |page| page.click("Create task"),
     },
     Scene {
         name: "the tasks",
         route: "#/tasks",
-        way: |page| page.await_text("Your tasks"),
+        setup: |page| page.await_text("Your tasks"),
     },
     Scene {
-        name: "for instructors",
+        name: "the instructor overview",
         route: "#/instructors",
-        way: |page| page.await_text("Copy link"),
+        setup: |page| page.await_text("Copy link"),
     },
     Scene {
         name: "the answer key",
         route: "#/instructors/answers",
-        way: |page| page.await_text("Drill 8"),
+        setup: |page| page.await_text("Drill 8"),
     },
     Scene {
         name: "the settings",
         route: "#/",
-        way: |page| page.click("Settings"),
+        setup: |page| page.click("Settings"),
     },
     Scene {
-        name: "an unknown address",
+        name: "an unknown route",
         route: "#/nowhere",
-        way: |page| page.await_text("nowhere"),
+        setup: |page| page.await_text("nowhere"),
     },
     Scene {
-        name: "a failure of the app",
+        name: "the crash page",
         route: LINUX.route,
-        way: break_the_app,
+        setup: crash_app,
     },
 ];
 
-/// A look of the page: its name, the chosen theme, and the media features.
-type Theme = (
-    &'static str,
-    &'static str,
-    &'static [(&'static str, &'static str)],
-);
+/// A combination of the app's theme setting and the operating system's display preferences.
+struct Theme {
+    /// Identifies the theme in failure messages.
+    name: &'static str,
+    /// The value of the root element's `data-theme` attribute.
+    setting: &'static str,
+    media_features: &'static [(&'static str, &'static str)],
+}
 
 const THEMES: &[Theme] = &[
-    ("light", "system", &[("prefers-color-scheme", "light")]),
-    ("dark", "system", &[("prefers-color-scheme", "dark")]),
-    (
-        "light, more contrast",
-        "system",
-        &[
+    Theme {
+        name: "light",
+        setting: "system",
+        media_features: &[("prefers-color-scheme", "light")],
+    },
+    Theme {
+        name: "dark",
+        setting: "system",
+        media_features: &[("prefers-color-scheme", "dark")],
+    },
+    Theme {
+        name: "light, more contrast",
+        setting: "system",
+        media_features: &[
             ("prefers-color-scheme", "light"),
             ("prefers-contrast", "more"),
         ],
-    ),
-    (
-        "dark, more contrast",
-        "system",
-        &[
+    },
+    Theme {
+        name: "dark, more contrast",
+        setting: "system",
+        media_features: &[
             ("prefers-color-scheme", "dark"),
             ("prefers-contrast", "more"),
         ],
-    ),
-    (
-        "light, colours of the system",
-        "system",
-        &[
+    },
+    Theme {
+        name: "light, forced colors",
+        setting: "system",
+        media_features: &[
             ("prefers-color-scheme", "light"),
             ("forced-colors", "active"),
         ],
-    ),
-    (
-        "dark, colours of the system",
-        "system",
-        &[
+    },
+    Theme {
+        name: "dark, forced colors",
+        setting: "system",
+        media_features: &[
             ("prefers-color-scheme", "dark"),
             ("forced-colors", "active"),
         ],
-    ),
-    (
-        "light on a dark system",
-        "light",
-        &[("prefers-color-scheme", "dark")],
-    ),
-    (
-        "dark on a light system",
-        "dark",
-        &[("prefers-color-scheme", "light")],
-    ),
-    (
-        "high contrast on a light system",
-        "contrast",
-        &[("prefers-color-scheme", "light")],
-    ),
-    (
-        "high contrast on a dark system",
-        "contrast",
-        &[("prefers-color-scheme", "dark")],
-    ),
+    },
+    Theme {
+        name: "light on a dark system",
+        setting: "light",
+        media_features: &[("prefers-color-scheme", "dark")],
+    },
+    Theme {
+        name: "dark on a light system",
+        setting: "dark",
+        media_features: &[("prefers-color-scheme", "light")],
+    },
+    Theme {
+        name: "high contrast on a light system",
+        setting: "contrast",
+        media_features: &[("prefers-color-scheme", "light")],
+    },
+    Theme {
+        name: "high contrast on a dark system",
+        setting: "contrast",
+        media_features: &[("prefers-color-scheme", "dark")],
+    },
 ];
 
-/// Panes that have the whole window on a phone.
+/// The panes that a phone shows one at a time.
 const PANES: [&str; 3] = ["Lesson", "Terminal", "Cluster"];
 
-/// The rules whose results depend on colours. The themes differ in nothing else.
-const RULES_OF_COLOUR: [&str; 2] = ["color-contrast", "link-in-text-block"];
+/// The axe rules that depend on color, which is the only difference between themes.
+const COLOR_RULES: [&str; 2] = ["color-contrast", "link-in-text-block"];
 
-/// Script that returns the findings of `axe.run`, a line for each element: of all rules, or of the given ones. With
-/// forced colours, Chromium reports them as `color`, but still reports the page's own colour as the fill of the text,
-/// which axe reads first.
+/// The body of a JavaScript function that runs axe and returns one message for each element that
+/// violates a rule. It checks the rules in its `rules` parameter, or all of them if that's `null`.
+///
+/// In forced-colors mode, Chromium reports the forced color as `color` but still reports the page's
+/// own color as `-webkit-text-fill-color`. Because axe reads the latter first, the script
+/// temporarily redirects that property.
 const RUN_AXE: &str = "
     const given = CSSStyleDeclaration.prototype.getPropertyValue;
     if (matchMedia('(forced-colors: active)').matches)
@@ -266,15 +279,16 @@ const RUN_AXE: &str = "
     const { violations } = await axe.run(document, { resultTypes: ['violations'], ...chosen });
     CSSStyleDeclaration.prototype.getPropertyValue = given;
     return violations.flatMap(({ id, nodes }) =>
-        nodes.map(({ target, failureSummary }) => [id, target.join(' '), failureSummary].join(': ')));";
+        nodes.map(({ target, failureSummary }) =>
+            [id, target.join(' '), failureSummary].join(': ')));";
 
 #[test]
-fn axe_finds_nothing_in_any_lesson_in_any_theme() {
+fn lessons_pass_axe_in_every_theme() {
     assert_no_findings(SCENES.iter().filter(|scene| is_lesson(scene)));
 }
 
 #[test]
-fn axe_finds_nothing_on_any_other_page_in_any_theme() {
+fn other_pages_pass_axe_in_every_theme() {
     assert_no_findings(SCENES.iter().filter(|scene| !is_lesson(scene)));
 }
 
@@ -288,91 +302,95 @@ fn assert_no_findings(scenes: impl Iterator<Item = &'static Scene>) {
     for scene in scenes {
         page.forget();
         page.goto(scene.route);
-        (scene.way)(&page);
+        (scene.setup)(&page);
         findings.extend(axe_in_every_theme(&page, scene.name));
     }
     assert!(findings.is_empty(), "{findings:#?}");
 }
 
 #[test]
-fn axe_finds_nothing_on_a_phone() {
+fn phone_layout_passes_axe_in_every_theme() {
     let page = Page::open(LINUX.route);
-    page.shrink(360);
-    page.click(CONNECT);
+    page.emulate_phone(360);
+    page.click(CONNECT_BUTTON);
     page.await_prompt(LINUX.instance);
     page.run(LINUX.start, CMU);
     page.run("loginHSM CO admin password", CMU);
-    let findings: Vec<_> = PANES
-        .into_iter()
-        .flat_map(|pane| {
-            page.click(pane);
-            axe_in_every_theme(&page, pane)
-        })
-        .collect();
+
+    let mut findings = Vec::new();
+    for pane in PANES {
+        page.click(pane);
+        findings.extend(axe_in_every_theme(&page, pane));
+    }
     assert!(findings.is_empty(), "{findings:#?}");
 }
 
-/// Runs axe on the present page in every theme: all rules in the first one. Each finding has the themes in which it was
-/// found.
+/// Audits the current page in every theme, and maps each finding to the themes that it occurs in.
+///
+/// The first theme is checked against every rule, and the rest against only [`COLOR_RULES`].
 fn axe_in_every_theme(page: &Page, scene: &str) -> BTreeMap<String, Vec<&'static str>> {
-    page.execute(&tool("axe-core/axe.min.js"), Vec::new());
+    page.execute(&read_npm_file("axe-core/axe.min.js"), Vec::new());
+
     let mut findings = BTreeMap::<String, Vec<_>>::new();
-    for (index, (theme, chosen, features)) in THEMES.iter().enumerate() {
-        page.emulate(features);
+    for (index, theme) in THEMES.iter().enumerate() {
+        page.emulate_media(theme.media_features);
         page.execute(
-            &format!("document.documentElement.dataset.theme = '{chosen}'"),
+            &format!(
+                "document.documentElement.dataset.theme = '{}'",
+                theme.setting
+            ),
             Vec::new(),
         );
+
         let rules = if index == 0 {
             Value::Null
         } else {
-            json!(RULES_OF_COLOUR)
+            json!(COLOR_RULES)
         };
-        let found = page.execute(
+        let result = page.execute(
             &format!("return (async rules => {{ {RUN_AXE} }})(arguments[0])"),
             vec![rules],
         );
-        let found: Vec<String> = serde_json::from_value(found).expect("findings in words");
-        for finding in found {
+        let violations: Vec<String> =
+            serde_json::from_value(result).expect("the script should return an array of strings");
+        for violation in violations {
             findings
-                .entry(format!("{scene}: {finding}"))
+                .entry(format!("{scene}: {violation}"))
                 .or_default()
-                .push(*theme);
+                .push(theme.name);
         }
     }
     findings
 }
 
-const EXAM: &str = "#/lesson/activate-linux?exam=30";
-
-fn begin(page: &Page) -> &Page {
+fn start_exam(page: &Page) {
     page.click("Start exam");
-    page.await_prompt(LINUX.laptop);
-    page
+    page.await_prompt(LINUX.laptop_prompt);
 }
 
-fn hand_in(page: &Page) {
-    begin(page).run("pwd", LINUX.laptop);
+fn submit_exam(page: &Page) {
+    start_exam(page);
+    page.run("pwd", LINUX.laptop_prompt);
     page.execute("window.confirm = () => true", Vec::new());
     page.click("Submit");
     page.await_text("Your name");
 }
 
-fn search_in_second(page: &Page) {
+fn search_in_second_terminal(page: &Page) {
     page.click("Open another terminal");
     page.click("Search");
 }
 
-fn list_users(page: &Page) -> &Page {
-    page.click(CONNECT);
+fn list_users(page: &Page) {
+    page.click(CONNECT_BUTTON);
     page.await_prompt(LINUX.instance);
     page.run(LINUX.start, CMU);
     page.run("listUsers", CMU);
-    page
 }
 
-fn make_a_mistake(page: &Page) {
-    list_users(page).run("loginHSM CO admin password", CMU);
+fn trigger_coach_note(page: &Page) {
+    list_users(page);
+    page.run("loginHSM CO admin password", CMU);
     page.await_button("Dismiss message");
 }
 
@@ -384,34 +402,35 @@ fn lock_out(page: &Page) {
     page.await_button("Undo last command");
 }
 
-fn ask_to_confirm(page: &Page) {
-    list_users(page).run("loginHSM PRECO admin password", CMU);
-    page.run("changePswd PRECO admin something", CONFIRM);
+fn reach_confirm_prompt(page: &Page) {
+    list_users(page);
+    page.run("loginHSM PRECO admin password", CMU);
+    page.run("changePswd PRECO admin something", CONFIRM_PROMPT);
 }
 
-fn hide_what_is_typed(page: &Page) {
-    list_users(page).run("loginHSM PRECO admin -hpswd", HIDDEN);
+fn reach_password_prompt(page: &Page) {
+    list_users(page);
+    page.run("loginHSM PRECO admin -hpswd", PASSWORD_PROMPT);
 }
 
-fn finish(page: &Page) {
-    let lesson: &Lesson = &WINDOWS;
-    page.click(CONNECT);
-    page.await_prompt(lesson.instance);
-    for (line, prompt) in lesson.activation().into_iter().chain(lesson.proof()) {
+fn finish_lesson(page: &Page) {
+    page.click(CONNECT_BUTTON);
+    page.await_prompt(WINDOWS.instance);
+    for (line, prompt) in WINDOWS.all_lines() {
         page.run(&line, prompt);
     }
     page.await_text("Lesson complete");
 }
 
-fn finish_and_leave(page: &Page) {
-    finish(page);
+fn finish_lesson_and_go_home(page: &Page) {
+    finish_lesson(page);
     page.click("All lessons");
     page.await_text("Completed");
 }
 
-/// Removes what the app needs, so that it fails at the next change of the page: at Enter, if not earlier.
-fn break_the_app(page: &Page) {
-    page.await_prompt(LINUX.laptop);
+/// Breaks a DOM method so that the app crashes on its next render. Pressing Enter forces one.
+fn crash_app(page: &Page) {
+    page.await_prompt(LINUX.laptop_prompt);
     page.type_text("pwd");
     page.execute(
         "Node.prototype.insertBefore = () => { throw new Error('broken by a test') }",
@@ -421,11 +440,15 @@ fn break_the_app(page: &Page) {
     page.await_text("HSM Dojo stopped working");
 }
 
-/// Returns a file of an npm package.
-fn tool(path: &str) -> String {
+/// Reads a file from an installed npm package. `path` is relative to `node_modules`.
+fn read_npm_file(path: &str) -> String {
     let path = PathBuf::from(env!("CARGO_MANIFEST_DIR"))
         .join(".tools/node_modules")
         .join(path);
-    fs::read_to_string(&path)
-        .unwrap_or_else(|error| panic!("{}: {error}; `make audit` fetches it", path.display()))
+    fs::read_to_string(&path).unwrap_or_else(|error| {
+        panic!(
+            "{}: {error}; run `make audit` to install it",
+            path.display()
+        )
+    })
 }

@@ -1,112 +1,116 @@
-//! The lessons in which the learner writes files, with a reload after every line. A usual run does that in the lesson
-//! that has the most kinds of prompts, and reloads the others after every eighth line.
+//! Completes the lessons in which the learner writes files, reloading the page along the way.
+//!
+//! A full run reloads after every line. A normal run does that only for the lesson with the most
+//! kinds of prompts, and reloads the others after every eighth line.
 
 use hsm_dojo::lab::FIRST_TERMINAL;
 
-use crate::{
-    effort,
-    page::Page,
-    solution::{Typing, solution},
-};
+use crate::{effort, page::Page, solution::solution};
 
-/// Gives a new lab the seed of [`solution`], whose lines have identifiers that come from it.
-const SEED_1: &str = "const random = crypto.getRandomValues.bind(crypto);
-    crypto.getRandomValues = bytes => bytes.length === 8 ? bytes.fill(0).fill(1, 7) : random(bytes);";
+/// A script that makes a new lab use seed 1. [`solution`] uses that seed, and its lines contain IDs
+/// that are derived from it.
+const FORCE_SEED_1: &str = "const random = crypto.getRandomValues.bind(crypto);
+    crypto.getRandomValues = bytes =>
+        bytes.length === 8 ? bytes.fill(0).fill(1, 7) : random(bytes);";
 
-fn play_with_reloads(id: &str, stride: usize) {
-    let lines = solution(id);
+/// Types the solution to a lesson, reloading the page after every `reload_interval` lines.
+fn complete_with_reloads(lesson_id: &str, reload_interval: usize) {
+    let inputs = solution(lesson_id);
     let page = Page::start();
-    page.run_first(SEED_1);
-    page.goto(&format!("#/lesson/{id}"));
-    let (mut shown, mut open) = (FIRST_TERMINAL, FIRST_TERMINAL);
-    for (
-        number,
-        Typing {
-            terminal,
-            before,
-            line,
-            after,
-        },
-    ) in (1..).zip(lines)
-    {
+    page.run_first(FORCE_SEED_1);
+    page.goto(&format!("#/lesson/{lesson_id}"));
+
+    let mut active_terminal = FIRST_TERMINAL;
+    let mut newest_terminal = FIRST_TERMINAL;
+    for (line_number, input) in (1..).zip(inputs) {
+        let terminal = input.terminal;
         let name = if terminal == FIRST_TERMINAL {
             "Terminal".to_owned()
         } else {
             format!("Terminal {terminal}")
         };
-        if terminal > open {
+        if terminal > newest_terminal {
             page.click("Open another terminal");
-        } else if terminal != shown {
-            page.click(if terminal == FIRST_TERMINAL {
+            newest_terminal = terminal;
+        } else if terminal != active_terminal {
+            let tab = if terminal == FIRST_TERMINAL {
                 "Client instance"
             } else {
                 &name
-            });
+            };
+            page.click(tab);
         }
-        (shown, open) = (terminal, open.max(terminal));
-        let output_at = |prompt: &str| -> Option<String> {
-            page.ask(&format!(
-                "page.prompt({name:?})?.endsWith({prompt:?}) ? page.output({name:?}) : null"
-            ))
-        };
-        let output = page.wait_for(&format!("{before:?} before {line:?}"), || {
-            output_at(&before)
+        active_terminal = terminal;
+
+        let line = &input.line;
+        let previous_output = page.wait_for(&format!("{:?} before {line:?}", input.before), || {
+            output_at_prompt(&page, &name, &input.before)
         });
         page.ask::<()>(&format!("named('{name} input').focus()"));
-        page.submit_at_focus(&line);
-        page.wait_for(&format!("{after:?} after {line:?}"), || {
-            output_at(&after).filter(|now| *now != output)
+        page.submit_at_focus(line);
+        page.wait_until(&format!("{:?} after {line:?}", input.after), || {
+            output_at_prompt(&page, &name, &input.after)
+                .is_some_and(|output| output != previous_output)
         });
-        if number % stride == 0 {
+
+        if line_number % reload_interval == 0 {
             page.reload();
         }
     }
+
     let steps = page.steps();
     assert!(steps.iter().all(|(_, state)| state == "done"), "{steps:?}");
-    page.assert_quiet();
+    page.assert_no_errors();
+}
+
+/// Returns the scrollback of the named terminal, or `None` unless its prompt ends with `prompt`.
+fn output_at_prompt(page: &Page, name: &str, prompt: &str) -> Option<String> {
+    page.ask(&format!(
+        "page.prompt({name:?})?.endsWith({prompt:?}) ? page.output({name:?}) : null"
+    ))
 }
 
 #[test]
-fn quorum_first_time() {
-    play_with_reloads("quorum-first-time", 1);
+fn quorum_first_time_survives_reloads() {
+    complete_with_reloads("quorum-first-time", 1);
 }
 
 #[test]
-fn quorum_in_use() {
-    play_with_reloads("quorum-in-use", effort::stride(8, 8));
+fn quorum_in_use_survives_reloads() {
+    complete_with_reloads("quorum-in-use", effort::stride(8, 8));
 }
 
 #[test]
-fn quorum_cloudhsm_cli() {
-    play_with_reloads("quorum-cloudhsm-cli", effort::stride(8, 8));
+fn quorum_cloudhsm_cli_survives_reloads() {
+    complete_with_reloads("quorum-cloudhsm-cli", effort::stride(8, 8));
 }
 
 #[test]
-fn two_factor() {
-    play_with_reloads("two-factor", effort::stride(8, 8));
+fn two_factor_survives_reloads() {
+    complete_with_reloads("two-factor", effort::stride(8, 8));
 }
 
 #[test]
-fn shell_basics() {
-    play_with_reloads("shell-basics", effort::stride(8, 8));
+fn shell_basics_survives_reloads() {
+    complete_with_reloads("shell-basics", effort::stride(8, 8));
 }
 
 #[test]
-fn the_whole_road() {
-    play_with_reloads("the-whole-road", effort::stride(8, 8));
+fn full_cluster_setup_survives_reloads() {
+    complete_with_reloads("the-whole-road", effort::stride(8, 8));
 }
 
 #[test]
-fn verify_identity() {
-    play_with_reloads("verify-identity", effort::stride(8, 8));
+fn verify_identity_survives_reloads() {
+    complete_with_reloads("verify-identity", effort::stride(8, 8));
 }
 
 #[test]
-fn the_road_from_windows() {
+fn windows_cluster_setup_survives_reloads() {
     for id in [
         "create-and-initialize-windows",
         "install-and-configure-windows",
     ] {
-        play_with_reloads(id, effort::stride(8, 8));
+        complete_with_reloads(id, effort::stride(8, 8));
     }
 }

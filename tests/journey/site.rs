@@ -1,5 +1,7 @@
-//! A static host for the release build: files below a path, with content types and compression. It records the
-//! requests, and can answer wrongly in every way that is known of hosts and networks.
+//! A static web server for the built app.
+//!
+//! Like a real host, it serves files from a subdirectory with content types and compression. It
+//! also logs every request, and can inject a [`Fault`] to imitate a broken server or network.
 
 use std::{
     collections::BTreeMap,
@@ -9,129 +11,145 @@ use std::{
     path::{Component, Path, PathBuf},
     process::Command,
     sync::{
-        Arc, Mutex,
+        Arc, Mutex, MutexGuard,
         atomic::{AtomicBool, Ordering},
     },
     thread::{self, JoinHandle},
     time::Duration,
 };
 
-/// The app is below the root, so that an address that is not relative to the page fails.
-const BASE: &str = "/deep/er/";
+/// The URL path of the app. It isn't the root, so any absolute path in the app fails to load.
+const BASE_PATH: &str = "/deep/er/";
 
-/// A page of the same origin without the app, on which a test can change the storage.
+/// A blank page on the app's origin, where a test can edit storage while the app isn't running.
 const EMPTY_PAGE: &str = "empty.html";
 
-/// A request and the status of its answer.
+/// A second name for `index.html`.
+const INDEX_ALIAS: &str = "home.html";
+
+/// The sign-in page of a captive portal, like the ones on guest Wi-Fi networks.
+const PORTAL_PAGE: &str = "portal.html";
+const PORTAL_HTML: &str = "<!doctype html><title>Sign in</title><p>Welcome to the network";
+
+const POLICY_HEADER: &str = "Content-Security-Policy";
+
+/// The Content Security Policy for a development build, which doesn't have its own. It matches the
+/// release build's policy, except that it allows inline scripts.
+const FALLBACK_POLICY: &str = "default-src 'none'; \
+    script-src 'self' 'wasm-unsafe-eval' 'unsafe-inline'; style-src 'self'; img-src 'self'; \
+    font-src 'self'; connect-src 'self'; manifest-src 'self'; worker-src 'self'; \
+    base-uri 'none'; form-action 'none'; require-trusted-types-for 'script'; \
+    trusted-types default";
+
+/// How often a hanging request checks whether its fault has been cleared.
+const POLL_INTERVAL: Duration = Duration::from_millis(10);
+
+/// The size of the largest file that's compressed. Only development builds have larger files, and
+/// compressing those takes seconds.
+const GZIP_BYTES_MAX: usize = 4_000_000;
+
+/// Maps file contents to their compressed form. All servers share it, because `gzip -9` is slow.
+static GZIP_CACHE: Mutex<BTreeMap<Vec<u8>, Vec<u8>>> = Mutex::new(BTreeMap::new());
+
+/// The status that's logged for a request that hangs or is dropped.
+const NO_RESPONSE: u16 = 0;
+
+/// An entry in the server's request log.
 #[derive(Clone, Debug, PartialEq, Eq)]
-pub struct Hit {
-    /// Path and query as the browser sent them.
+pub struct LoggedRequest {
+    /// The path and query string, as the browser sent them.
     pub path: String,
-    /// Status of the answer; 0 where there was none.
+    /// The HTTP status of the response, or 0 if the request hung or was dropped.
     pub status: u16,
 }
 
-/// What is wrong with the answer to a request.
+/// A way for the server to mishandle a request.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub enum Fault {
-    /// The status, with a text of the host's own.
+    /// Responds with this HTTP status and the server's own error page.
     Status(u16),
-    /// A page to sign in, as if it was the file.
-    Portal,
-    /// A redirect to such a page.
+    /// Sends a sign-in page as if it were the requested file.
+    CaptivePortal,
+    /// Redirects to a captive portal's sign-in page.
     RedirectToPortal,
-    /// A redirect to the same file under another name.
-    RedirectToOtherName,
-    /// The connection ends without an answer.
+    /// Redirects to `index.html` under a different name.
+    RedirectToAlias,
+    /// Closes the connection without responding.
     Dropped,
-    /// The same for all files but the service worker, which the browser asks for when it likes.
-    DroppedButWorker,
-    /// The connection ends in the middle of the file.
-    Cut,
-    /// The answer comes only when the fault ends.
+    /// Drops every request except those for the service worker, which the browser can fetch at any
+    /// time.
+    DroppedExceptWorker,
+    /// Closes the connection halfway through the body.
+    Truncated,
+    /// Holds the response until the fault is cleared.
     Hangs,
-    /// One bit in the middle of the file is another one.
-    Flipped,
-    /// The type is that of other data.
-    WrongType,
-    /// The file is empty.
+    /// Flips one bit in the middle of the file.
+    BitFlip,
+    /// Labels the file as `application/octet-stream`.
+    WrongContentType,
+    /// Sends an empty body.
     Empty,
-    /// The file has this text.
-    Text(&'static str),
-    /// The answer may not be stored.
-    VariesByAll,
+    /// Sends this text instead of the file's contents.
+    Body(&'static str),
+    /// Adds `Vary: *`, which makes the response uncacheable.
+    VaryStar,
 }
 
-/// All faults of a single file, as a first visitor may meet them.
-pub const FAULTS: [Fault; 10] = [
+/// The faults that can affect any single file on a first visit.
+pub const FILE_FAULTS: [Fault; 10] = [
     Fault::Status(404),
     Fault::Status(500),
-    Fault::Portal,
+    Fault::CaptivePortal,
     Fault::RedirectToPortal,
     Fault::Dropped,
-    Fault::Cut,
+    Fault::Truncated,
     Fault::Hangs,
-    Fault::Flipped,
-    Fault::WrongType,
+    Fault::BitFlip,
+    Fault::WrongContentType,
     Fault::Empty,
 ];
 
-/// The page of a network that wants its guests to sign in.
-const PORTAL: &str = "<!doctype html><title>Sign in</title><p>Welcome to the network";
-
-/// Another name of the page of the app.
-const HOME_PAGE: &str = "home.html";
-
-/// How long the host sleeps before it looks whether a fault has ended.
-const PAUSE: Duration = Duration::from_millis(10);
-
-/// Where the sign-in page is.
-const PORTAL_PAGE: &str = "portal.html";
-
-/// The host; it stops when it is dropped.
+/// A running web server. It stops when dropped.
 pub struct Site {
     address: SocketAddr,
-    folder: Arc<Folder>,
+    folder: Arc<ServerState>,
     thread: Option<JoinHandle<()>>,
 }
 
-/// Size of the largest file that the host compresses, in bytes. Only a plain build has larger ones: to compress them
-/// takes seconds.
-const PACKED_MAX: usize = 4_000_000;
-
-/// Files and their compressed contents (`gzip -9`), shared by all hosts, because compressing takes time.
-static PACKED: Mutex<BTreeMap<Vec<u8>, Vec<u8>>> = Mutex::new(BTreeMap::new());
-
-/// The folder that the host serves, and its requests so far.
-struct Folder {
-    dist: Mutex<PathBuf>,
-    /// Files whose names contain the text have the fault.
+/// The directory being served, along with the other state that the server's threads share.
+struct ServerState {
+    root: Mutex<PathBuf>,
+    /// The active fault, and the substring that selects the file names it applies to.
     fault: Mutex<Option<(String, Fault)>>,
-    hits: Mutex<Vec<Hit>>,
+    requests: Mutex<Vec<LoggedRequest>>,
     closed: AtomicBool,
 }
 
 impl Site {
-    /// Serves the folder that `HSM_DOJO_DIST` names, at a free port.
+    /// Starts serving the directory in `HSM_DOJO_DIST` on a free port.
     pub fn start() -> Self {
-        let dist = built();
+        let root = built();
         assert!(
-            dist.join("index.html").is_file(),
-            "no built app in {}; `make build` makes it",
-            dist.display()
+            root.join("index.html").is_file(),
+            "no built app in {}; run `make build`",
+            root.display()
         );
-        let listener = TcpListener::bind("127.0.0.1:0").expect("a free port");
-        let address = listener.local_addr().expect("an address with a port");
-        let folder = Arc::new(Folder {
-            dist: Mutex::new(dist),
+
+        let listener = TcpListener::bind("127.0.0.1:0").expect("failed to bind a port");
+        let address = listener
+            .local_addr()
+            .expect("the listener should have an address");
+        let folder = Arc::new(ServerState {
+            root: Mutex::new(root),
             fault: Mutex::default(),
-            hits: Mutex::default(),
+            requests: Mutex::default(),
             closed: AtomicBool::new(false),
         });
         let thread = thread::spawn({
             let folder = Arc::clone(&folder);
-            move || accept(&listener, &folder)
+            move || accept_connections(&listener, &folder)
         });
+
         Self {
             address,
             folder,
@@ -139,301 +157,311 @@ impl Site {
         }
     }
 
-    /// Address of the app, with an empty route.
+    /// Returns the app's URL, which ends in a slash so that a route can be appended.
     pub fn app(&self) -> String {
-        format!("http://{}{BASE}", self.address)
+        format!("http://{}{BASE_PATH}", self.address)
     }
 
-    /// Address of the page without the app.
-    pub fn empty_page(&self) -> String {
+    /// Returns the URL of a blank page on the same origin as the app.
+    pub fn empty_page_url(&self) -> String {
         format!("{}{EMPTY_PAGE}", self.app())
     }
 
-    /// Serves another folder from now on.
-    pub fn serve(&self, dist: &Path) {
-        dist.clone_into(
-            &mut self
-                .folder
-                .dist
-                .lock()
-                .expect("no thread of the host has panicked"),
-        );
+    /// Switches to serving the files in `root`, as if a new version had been deployed.
+    pub fn serve(&self, root: &Path) {
+        root.clone_into(&mut lock(&self.folder.root));
     }
 
-    /// Closes the connection for files whose names contain this text. With `""`, no request gets an answer.
-    pub fn lose(&self, part: Option<&str>) {
-        self.spoil(part.map(|part| (part, Fault::Dropped)));
+    /// Applies `fault` to every file whose name contains `pattern`, replacing any previous fault.
+    pub fn set_fault(&self, pattern: &str, fault: Fault) {
+        *lock(&self.folder.fault) = Some((pattern.to_owned(), fault));
     }
 
-    /// Answers wrongly for files whose names contain the text.
-    pub fn spoil(&self, fault: Option<(&str, Fault)>) {
-        let fault = fault.map(|(part, fault)| (part.to_owned(), fault));
-        *self
-            .folder
-            .fault
-            .lock()
-            .expect("no thread of the host has panicked") = fault;
+    /// Drops every request for the app's files until [`Site::clear_fault`] is called.
+    pub fn go_offline(&self) {
+        self.set_fault("", Fault::Dropped);
     }
 
-    /// Returns the text of the file at an address of the app.
-    pub fn text_at(&self, address: &str) -> Option<String> {
-        let path = address.strip_prefix(&format!("http://{}", self.address))?;
-        let content = fs::read(self.folder.file(path)?).ok()?;
+    /// Restores normal service and releases any hanging requests.
+    pub fn clear_fault(&self) {
+        *lock(&self.folder.fault) = None;
+    }
+
+    /// Reads the file behind `url` from disk. Returns `None` if this server has no such file.
+    pub fn file_text(&self, url: &str) -> Option<String> {
+        let path = url.strip_prefix(&format!("http://{}", self.address))?;
+        let content = fs::read(self.folder.resolve(path)?).ok()?;
         Some(String::from_utf8_lossy(&content).into_owned())
     }
 
-    /// The requests so far.
-    pub fn hits(&self) -> Vec<Hit> {
-        self.folder
-            .hits
-            .lock()
-            .expect("no thread of the host has panicked")
-            .clone()
+    /// Returns the request log, oldest first.
+    pub fn requests(&self) -> Vec<LoggedRequest> {
+        lock(&self.folder.requests).clone()
     }
 }
 
 impl Drop for Site {
     fn drop(&mut self) {
         self.folder.closed.store(true, Ordering::Release);
-        // The listener checks the flag at the next connection.
+
+        // The listener checks the flag only when a connection arrives, so wake it with one.
         if TcpStream::connect(self.address).is_ok()
             && let Some(thread) = self.thread.take()
         {
-            // A panic of that thread has been reported already; a second one here would hide the test's own.
+            // If the thread panicked, that's already been reported. Panicking again here would hide
+            // the test's own failure.
             let _ = thread.join();
         }
     }
 }
 
-/// The folder of the built app.
+/// Returns the directory of the build under test, from `HSM_DOJO_DIST`.
 pub fn built() -> PathBuf {
     let dist = std::env::var_os("HSM_DOJO_DIST");
-    PathBuf::from(dist.expect("HSM_DOJO_DIST names the built app; `make test-journey` sets it"))
+    PathBuf::from(dist.expect("HSM_DOJO_DIST isn't set; run the tests with `make test-journey`"))
 }
 
-/// Each connection has a thread, because a browser opens several at once.
-fn accept(listener: &TcpListener, folder: &Arc<Folder>) {
+fn lock<T>(mutex: &Mutex<T>) -> MutexGuard<'_, T> {
+    mutex.lock().expect("a server thread panicked")
+}
+
+/// Serves each connection on its own thread, because browsers open several at once.
+fn accept_connections(listener: &TcpListener, folder: &Arc<ServerState>) {
     for stream in listener.incoming().map_while(Result::ok) {
         if folder.closed.load(Ordering::Acquire) {
             return;
         }
         let folder = Arc::clone(folder);
-        // A browser may close the connection during an answer.
-        thread::spawn(move || drop(converse(&stream, &folder)));
+        // Ignore I/O errors, since a browser can disconnect in the middle of a response.
+        thread::spawn(move || drop(serve_connection(&stream, &folder)));
     }
 }
 
-/// Answers request after request until the browser hangs up.
-fn converse(mut stream: &TcpStream, folder: &Folder) -> io::Result<()> {
-    let mut requests = BufReader::new(stream);
+/// Handles requests until the browser disconnects or a fault closes the connection.
+fn serve_connection(mut stream: &TcpStream, folder: &ServerState) -> io::Result<()> {
+    let mut reader = BufReader::new(stream);
     loop {
+        // The app's requests never have a body, so each one ends at the first blank line.
         let mut request = String::new();
-        // A request without a body ends in an empty line; the app has no other requests.
-        while requests.read_line(&mut request)? > 2 {}
+        while reader.read_line(&mut request)? > "\r\n".len() {}
         let Some(path) = request.split(' ').nth(1) else {
             return Ok(());
         };
+
         if folder.hangs(path) {
-            folder.note(path, 0);
+            folder.log(path, NO_RESPONSE);
             while folder.hangs(path) && !folder.closed.load(Ordering::Acquire) {
-                thread::sleep(PAUSE);
+                thread::sleep(POLL_INTERVAL);
             }
         }
-        let answer = folder.answer(path);
-        stream.write_all(&answer.bytes)?;
-        if answer.ends {
+
+        let response = folder.respond(path);
+        stream.write_all(&response.bytes)?;
+        if response.closes_connection {
             return Ok(());
         }
     }
 }
 
-/// An answer as it goes over the connection.
-struct Answer {
-    bytes: Vec<u8>,
-    /// The connection ends after it.
-    ends: bool,
+struct Response {
+    status: u16,
+    /// Header lines without line endings. `Content-Type` comes first, except in a redirect.
+    headers: Vec<String>,
+    body: Vec<u8>,
 }
 
-impl Folder {
-    /// Returns what is wrong with this path.
-    fn fault(&self, path: &str) -> Option<Fault> {
-        let name = path
-            .strip_prefix(BASE)
-            .and_then(|below| below.split('?').next())?;
-        let name = if name.is_empty() {
-            "./index.html"
-        } else {
-            name
+impl Response {
+    fn new(status: u16, content_type: &str, body: impl Into<Vec<u8>>) -> Self {
+        Self {
+            status,
+            headers: vec![format!("Content-Type: {content_type}")],
+            body: body.into(),
+        }
+    }
+
+    fn redirect_to(&mut self, page: &str) {
+        self.status = 302;
+        self.headers = vec![format!("Location: {BASE_PATH}{page}")];
+    }
+
+    /// Substitutes an uncompressed body, and removes every header except `Content-Type`.
+    fn replace_body(&mut self, body: Vec<u8>) {
+        self.headers.truncate(1);
+        self.body = body;
+    }
+}
+
+/// The bytes to send in response to a request, which a fault may have left incomplete.
+struct RawResponse {
+    bytes: Vec<u8>,
+    closes_connection: bool,
+}
+
+impl ServerState {
+    /// Returns the active fault if it applies to the URL path.
+    fn fault_for(&self, path: &str) -> Option<Fault> {
+        let name = match file_name(path)? {
+            "" => "./index.html",
+            name => name,
         };
-        let fault = self
-            .fault
-            .lock()
-            .expect("no thread of the host has panicked");
-        fault
+        lock(&self.fault)
             .as_ref()
-            .filter(|(part, _)| name.contains(part.as_str()))
+            .filter(|(pattern, _)| name.contains(pattern.as_str()))
             .map(|(_, fault)| *fault)
     }
 
     fn hangs(&self, path: &str) -> bool {
-        self.fault(path) == Some(Fault::Hangs)
+        self.fault_for(path) == Some(Fault::Hangs)
     }
 
-    fn note(&self, path: &str, status: u16) {
-        let hit = Hit {
+    fn log(&self, path: &str, status: u16) {
+        lock(&self.requests).push(LoggedRequest {
             path: path.to_owned(),
             status,
-        };
-        self.hits
-            .lock()
-            .expect("no thread of the host has panicked")
-            .push(hit);
+        });
     }
 
-    fn answer(&self, path: &str) -> Answer {
-        let fault = self.fault(path);
-        if fault == Some(Fault::Dropped)
-            || fault == Some(Fault::DroppedButWorker) && !path.ends_with("/sw.js")
-        {
-            self.note(path, 0);
-            return Answer {
+    /// Builds the response for a URL path, applies any fault, and logs the request.
+    fn respond(&self, path: &str) -> RawResponse {
+        let fault = self.fault_for(path);
+        let is_dropped = match fault {
+            Some(Fault::Dropped) => true,
+            Some(Fault::DroppedExceptWorker) => !path.ends_with("/sw.js"),
+            _ => false,
+        };
+        if is_dropped {
+            self.log(path, NO_RESPONSE);
+            return RawResponse {
                 bytes: Vec::new(),
-                ends: true,
+                closes_connection: true,
             };
         }
-        let found = self.find(path);
-        let mut status = if found.is_some() { 200 } else { 404 };
-        let (mut headers, mut body) = found.unwrap_or((
-            vec!["Content-Type: text/plain".to_owned()],
-            b"not here".to_vec(),
-        ));
-        let portal = || {
-            (
-                vec!["Content-Type: text/html".to_owned()],
-                PORTAL.as_bytes().to_vec(),
-            )
-        };
-        match fault {
-            Some(Fault::Status(other)) => {
-                status = other;
-                (headers, body) = (
-                    vec!["Content-Type: text/html".to_owned()],
-                    b"<h1>The host has a problem</h1>".to_vec(),
-                );
-            }
-            Some(Fault::Portal) => (headers, body) = portal(),
-            Some(Fault::RedirectToPortal) => {
-                (status, headers) = (302, vec![format!("Location: {BASE}{PORTAL_PAGE}")])
-            }
-            Some(Fault::RedirectToOtherName) => {
-                (status, headers) = (302, vec![format!("Location: {BASE}{HOME_PAGE}")])
-            }
-            Some(Fault::Flipped) => {
-                let mut plain = self
-                    .file(path)
-                    .and_then(|file| fs::read(file).ok())
-                    .unwrap_or_default();
-                let middle = plain.len() / 2;
-                plain[middle] ^= 1;
-                (headers, body) = (vec![headers.swap_remove(0)], plain);
-            }
-            Some(Fault::WrongType) => {
-                headers[0] = "Content-Type: application/octet-stream".to_owned()
-            }
-            Some(Fault::Empty) => (headers, body) = (vec![headers.swap_remove(0)], Vec::new()),
-            Some(Fault::Text(text)) => {
-                (headers, body) = (vec![headers.swap_remove(0)], text.as_bytes().to_vec())
-            }
-            Some(Fault::VariesByAll) => headers.push("Vary: *".to_owned()),
-            Some(Fault::Cut | Fault::Hangs | Fault::Dropped | Fault::DroppedButWorker) | None => {}
+
+        let mut response = self
+            .normal_response(path)
+            .unwrap_or_else(|| Response::new(404, "text/plain", "not here"));
+        if let Some(fault) = fault {
+            self.apply_fault(fault, path, &mut response);
         }
-        self.note(path, status);
+        let Response {
+            status,
+            headers,
+            mut body,
+        } = response;
+        self.log(path, status);
+
         let head = format!(
             "HTTP/1.1 {status} -\r\n{}\r\nContent-Length: {}\r\n\r\n",
             headers.join("\r\n"),
             body.len()
         );
-        let ends = fault == Some(Fault::Cut);
-        body.truncate(if ends { body.len() / 2 } else { body.len() });
-        Answer {
+        let is_truncated = fault == Some(Fault::Truncated);
+        if is_truncated {
+            body.truncate(body.len() / 2);
+        }
+        RawResponse {
             bytes: [head.into_bytes(), body].concat(),
-            ends,
+            closes_connection: is_truncated,
         }
     }
 
-    /// Returns the headers and the body for a path.
-    fn find(&self, path: &str) -> Option<(Vec<String>, Vec<u8>)> {
-        let name = path.strip_prefix(BASE)?.split('?').next()?;
+    fn apply_fault(&self, fault: Fault, path: &str, response: &mut Response) {
+        match fault {
+            Fault::Status(status) => {
+                *response = Response::new(status, "text/html", "<h1>The host has a problem</h1>");
+            }
+            Fault::CaptivePortal => {
+                *response = Response::new(response.status, "text/html", PORTAL_HTML);
+            }
+            Fault::RedirectToPortal => response.redirect_to(PORTAL_PAGE),
+            Fault::RedirectToAlias => response.redirect_to(INDEX_ALIAS),
+            Fault::BitFlip => {
+                let mut content = self
+                    .resolve(path)
+                    .and_then(|file| fs::read(file).ok())
+                    .unwrap_or_default();
+                let middle = content.len() / 2;
+                content[middle] ^= 1;
+                response.replace_body(content);
+            }
+            Fault::WrongContentType => {
+                response.headers[0] = "Content-Type: application/octet-stream".to_owned();
+            }
+            Fault::Empty => response.replace_body(Vec::new()),
+            Fault::Body(text) => response.replace_body(text.as_bytes().to_vec()),
+            Fault::VaryStar => response.headers.push("Vary: *".to_owned()),
+            // These affect how the response is delivered, not what's in it.
+            Fault::Truncated | Fault::Hangs | Fault::Dropped | Fault::DroppedExceptWorker => {}
+        }
+    }
+
+    /// Returns what a healthy server would send for a URL path, or `None` if there's no such file.
+    fn normal_response(&self, path: &str) -> Option<Response> {
+        let name = file_name(path)?;
         if name == PORTAL_PAGE {
-            return Some((
-                vec!["Content-Type: text/html".to_owned()],
-                PORTAL.as_bytes().to_vec(),
-            ));
+            return Some(Response::new(200, "text/html", PORTAL_HTML));
         }
         if name == EMPTY_PAGE {
-            // It has an empty icon, so that the browser does not ask for one at the root.
-            let page = b"<!doctype html><title>Empty</title><link rel=icon href='data:,'>";
-            return Some((vec!["Content-Type: text/html".to_owned()], page.to_vec()));
+            // The empty icon keeps the browser from requesting `/favicon.ico`.
+            let html = "<!doctype html><title>Empty</title><link rel=icon href='data:,'>";
+            return Some(Response::new(200, "text/html", html));
         }
-        let file = self.file(path)?;
-        let content = fs::read(&file).ok()?;
-        let mut headers = vec![format!("Content-Type: {}", kind(&file))];
-        if name.is_empty()
-            && !content
-                .windows(POLICY_NAME.len())
-                .any(|part| part == POLICY_NAME.as_bytes())
-        {
-            headers.push(format!("{POLICY_NAME}: {POLICY}"));
+
+        let file = self.resolve(path)?;
+        let mut response = Response::new(200, content_type(&file), fs::read(&file).ok()?);
+        if name.is_empty() && !declares_policy(&response.body) {
+            response
+                .headers
+                .push(format!("{POLICY_HEADER}: {FALLBACK_POLICY}"));
         }
-        if content.len() > PACKED_MAX {
-            return Some((headers, content));
+        if response.body.len() <= GZIP_BYTES_MAX {
+            response.headers.push("Content-Encoding: gzip".to_owned());
+            response.body = gzip(&file, response.body);
         }
-        headers.push("Content-Encoding: gzip".to_owned());
-        Some((headers, pack(&file, content)))
+        Some(response)
     }
 
-    /// Returns the file for a path, which must stay inside the folder.
-    fn file(&self, path: &str) -> Option<PathBuf> {
-        let below = path.strip_prefix(BASE)?.split('?').next()?;
-        let name = Path::new(if below.is_empty() || below == HOME_PAGE {
-            "index.html"
-        } else {
-            below
-        });
-        let inside = name
+    /// Maps a URL path to a file path. Returns `None` if it would lead outside the directory.
+    fn resolve(&self, path: &str) -> Option<PathBuf> {
+        let name = match file_name(path)? {
+            "" | INDEX_ALIAS => Path::new("index.html"),
+            name => Path::new(name),
+        };
+        let is_inside = name
             .components()
-            .all(|part| matches!(part, Component::Normal(_)));
-        inside.then(|| {
-            self.dist
-                .lock()
-                .expect("no thread of the host has panicked")
-                .join(name)
-        })
+            .all(|component| matches!(component, Component::Normal(_)));
+        is_inside.then(|| lock(&self.root).join(name))
     }
 }
 
-/// The policy for a page that has none, as a plain build: that of the shipped build, but for scripts in the page.
-const POLICY: &str = "default-src 'none'; script-src 'self' 'wasm-unsafe-eval' 'unsafe-inline'; style-src 'self'; \
-                      img-src 'self'; font-src 'self'; connect-src 'self'; manifest-src 'self'; worker-src 'self'; \
-                      base-uri 'none'; form-action 'none'; require-trusted-types-for 'script'; trusted-types default";
-const POLICY_NAME: &str = "Content-Security-Policy";
+/// Strips [`BASE_PATH`] and any query string from a URL path. Returns `None` if the path is outside
+/// the app.
+fn file_name(path: &str) -> Option<&str> {
+    path.strip_prefix(BASE_PATH)?.split('?').next()
+}
 
-/// Compresses a file with this content.
-fn pack(path: &Path, content: Vec<u8>) -> Vec<u8> {
-    let mut packed = PACKED.lock().expect("no thread of the host has panicked");
-    let compress = || {
+/// Returns `true` if the page has its own Content Security Policy.
+fn declares_policy(html: &[u8]) -> bool {
+    html.windows(POLICY_HEADER.len())
+        .any(|window| window == POLICY_HEADER.as_bytes())
+}
+
+/// Compresses the file at `path`, using its `content` as the cache key.
+fn gzip(path: &Path, content: Vec<u8>) -> Vec<u8> {
+    let mut cache = lock(&GZIP_CACHE);
+    let compressed = cache.entry(content).or_insert_with(|| {
         Command::new("gzip")
             .arg("-9cn")
             .arg(path)
             .output()
-            .expect("gzip compresses")
+            .expect("failed to run gzip")
             .stdout
-    };
-    packed.entry(content).or_insert_with(compress).clone()
+    });
+    compressed.clone()
 }
 
-fn kind(name: &Path) -> &'static str {
-    match name.extension().and_then(|extension| extension.to_str()) {
+fn content_type(file: &Path) -> &'static str {
+    match file.extension().and_then(|extension| extension.to_str()) {
         Some("html") => "text/html; charset=utf-8",
         Some("js") => "text/javascript",
         Some("css") => "text/css",

@@ -1,10 +1,11 @@
-//! The transcript of the activation page, and the further lines that the utility prints.
+//! The expected CMU output for cluster activation.
 //!
-//! The page is the source, but the utility prints more than the page shows. So the terminal is compared twice: with the
-//! lines of the page, in order, and with the complete text that this project prints.
+//! The source is the transcript on the activation page of AWS's documentation, which omits some of
+//! what CMU prints. Tests therefore check the terminal twice: it must contain the documented lines
+//! in order, and it must exactly match the full transcript.
 
-/// The console blocks of the activation page in order, verbatim, from the first command on.
-const PAGE: &str = "\
+/// The console blocks from AWS's activation page, verbatim, starting at the first command.
+const DOCUMENTED: &str = "\
 aws-cloudhsm>listUsers
 Users on server 0(server1):
 Number of users found:2
@@ -35,8 +36,8 @@ Number of users found:2
          2              AU              app_user                                 NO               0               NO
 aws-cloudhsm>quit";
 
-/// What the utility prints when it starts.
-pub const START: &str = "\
+/// What CMU prints when it starts.
+pub const STARTUP_BANNER: &str = "\
 Connecting to the server(s), it may take time
 depending on the server(s) load, please wait...
 
@@ -44,76 +45,92 @@ Connecting to server 'server1': hostname '10.0.1.12', port 2225...
 Connected to server 'server1': hostname '10.0.1.12', port 2225.
 E2E enabled on server 0(server1)";
 
-/// The line that the page leaves out of its transcript.
-const RESULT: &str = "changePswd success on server 0(server1)";
+/// The one line of output that the documented transcript omits.
+const OMITTED_LINE: &str = "changePswd success on server 0(server1)";
 
-/// What the utility prints when it ends.
-pub const END: &str = "\ndisconnecting from servers, please wait...";
+/// What CMU prints when it exits.
+pub const EXIT_MESSAGE: &str = "\ndisconnecting from servers, please wait...";
 
-/// The lines of the page with this password in place of the page's placeholder.
-pub fn page(password: &str) -> String {
-    PAGE.replace("<NewPassword>", password)
+/// Returns AWS's documented transcript with `password` substituted for its placeholder.
+pub fn documented_transcript(password: &str) -> String {
+    DOCUMENTED.replace("<NewPassword>", password)
 }
 
-/// The whole transcript that this project prints, from the first prompt of the utility to its end.
-pub fn transcript(password: &str) -> String {
-    let confirmed = "Changing password for admin(PRECO) on 1 nodes";
-    let page = page(password).replace(confirmed, &format!("{confirmed}\n{RESULT}"));
-    format!("{page}\n{END}")
+/// Returns everything that the simulator prints, from CMU's first prompt until it exits.
+pub fn full_transcript(password: &str) -> String {
+    let preceding_line = "Changing password for admin(PRECO) on 1 nodes";
+    let session = documented_transcript(password)
+        .replace(preceding_line, &format!("{preceding_line}\n{OMITTED_LINE}"));
+    format!("{session}\n{EXIT_MESSAGE}")
 }
 
-/// Checks that `screen` has the lines of `page` in order. Between them may be only lines that the page is known to
-/// leave out. Anything may come before the first line and after the last.
-pub fn appears_in_order(page: &str, screen: &str) -> Result<(), String> {
-    let mut wanted = page.lines().peekable();
-    let first = wanted.peek().copied().unwrap_or_default();
+/// Checks that `screen` contains the lines of `documented` in order, and describes the first
+/// mismatch if it doesn't.
+///
+/// Only [`OMITTED_LINE`] may appear between those lines. Anything may come before or after them.
+pub fn appears_in_order(documented: &str, screen: &str) -> Result<(), String> {
+    let mut expected_lines = documented.lines().peekable();
+    let first = expected_lines.peek().copied().unwrap_or_default();
     for line in screen.lines().skip_while(|line| *line != first) {
-        match wanted.peek() {
-            None => return Ok(()),
-            Some(next) if *next == line => _ = wanted.next(),
-            Some(_) if line == RESULT => {}
-            Some(next) => return Err(format!("{line:?} stands where {next:?} should")),
+        let Some(&expected) = expected_lines.peek() else {
+            return Ok(());
+        };
+        if line == expected {
+            expected_lines.next();
+        } else if line != OMITTED_LINE {
+            return Err(format!("expected {expected:?}, found {line:?}"));
         }
     }
-    wanted
-        .next()
-        .map_or(Ok(()), |line| Err(format!("{line:?} is missing")))
+
+    match expected_lines.next() {
+        Some(line) => Err(format!("{line:?} is missing")),
+        None => Ok(()),
+    }
 }
 
-/// Compares line by line, so that a difference is found in a long text.
+/// Asserts that two strings are equal. Unlike `assert_eq!`, it reports the first line that differs,
+/// which is easier to find in long output.
 #[track_caller]
 pub fn assert_same_lines(actual: &str, expected: &str) {
-    let number = actual
+    if actual == expected {
+        return;
+    }
+
+    let index = actual
         .lines()
         .zip(expected.lines())
         .take_while(|(left, right)| left == right)
         .count();
-    let (left, right) = (actual.lines().nth(number), expected.lines().nth(number));
-    assert!(
-        actual == expected,
-        "line {}: there is {left:?} where {right:?} should be; the whole:\n{actual}",
-        number + 1
+    let actual_line = actual.lines().nth(index);
+    let expected_line = expected.lines().nth(index);
+    panic!(
+        "line {}: expected {expected_line:?}, found {actual_line:?}. Full output:\n{actual}",
+        index + 1
     );
 }
 
 #[test]
-fn the_matcher_knows_what_the_page_leaves_out() {
-    let page = page("Kiyomizu7");
-    let screen = format!("$ start\n{START}\n{}\n$ ", transcript("Kiyomizu7"));
-    assert_eq!(appears_in_order(&page, &screen), Ok(()));
+fn matcher_allows_only_the_omitted_line() {
+    let documented = documented_transcript("Kiyomizu7");
+    let screen = format!(
+        "$ start\n{STARTUP_BANNER}\n{}\n$ ",
+        full_transcript("Kiyomizu7")
+    );
+    assert_eq!(appears_in_order(&documented, &screen), Ok(()));
+
     for (from, to) in [
         (
             "Users on server 0(server1):",
             "Users on server 0(server1): ",
         ),
-        (RESULT, "changePswd success on server 1(server1)"),
+        (OMITTED_LINE, "changePswd success on server 1(server1)"),
         ("Number of users found:2\n\n", "Number of users found:2\n"),
         ("aws-cloudhsm>quit", ""),
         ("CO              admin", "CO             admin"),
         ("Kiyomizu7", "kiyomizu7"),
     ] {
         assert!(
-            appears_in_order(&page, &screen.replace(from, to)).is_err(),
+            appears_in_order(&documented, &screen.replace(from, to)).is_err(),
             "{from:?}"
         );
     }

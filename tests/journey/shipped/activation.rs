@@ -1,62 +1,75 @@
-//! The activation lessons by button, and a reload at prompts that hide what is typed, on the page as it ships.
+//! The activation lessons on the release build, including a reload in the middle of a password
+//! change.
 
 use crate::{
     activation::{
-        activate, arrive, assert_finished, assert_keeps_no_secret, assert_transcript, prove,
-        reload_in_place,
+        activate, assert_finished, assert_no_stored_passwords, assert_transcript,
+        log_in_with_new_password, open_lesson, reload_and_check,
     },
-    lesson::{CMU, CONFIRM, CONNECT, LINUX, Lesson, PASSWORD, RETRY, WINDOWS},
-    shipped::offline::KEPT,
+    lesson::{CMU, CONFIRM_PROMPT, CONNECT_BUTTON, LINUX, Lesson, PASSWORD, RETRY_PROMPT, WINDOWS},
+    shipped::offline::OFFLINE_READY,
 };
 
 #[test]
-fn activate_linux_by_button() {
-    straight_through(&LINUX);
+fn linux_activation_completes_without_network_requests() {
+    activate_without_reloads(&LINUX);
 }
 
 #[test]
-fn activate_windows_by_button() {
-    straight_through(&WINDOWS);
+fn windows_activation_completes_without_network_requests() {
+    activate_without_reloads(&WINDOWS);
 }
 
-/// Prompts that the solutions do not reach: between two hidden entries, and after a failure.
+/// Covers two prompts that the lesson's solution never reaches.
 #[test]
-fn a_reload_between_hidden_entries_or_after_a_failure_resumes_there() {
-    let page = arrive(&LINUX);
-    page.click(CONNECT);
+fn reload_resumes_at_retry_and_password_confirmation_prompts() {
+    let page = open_lesson(&LINUX);
+    page.click(CONNECT_BUTTON);
     page.await_prompt(LINUX.instance);
     page.run(LINUX.start, CMU);
-    page.run(&format!("changePswd PRECO admin {PASSWORD}"), CONFIRM);
-    page.run("y", RETRY);
-    reload_in_place(&page);
+
+    page.run(
+        &format!("changePswd PRECO admin {PASSWORD}"),
+        CONFIRM_PROMPT,
+    );
+    page.run("y", RETRY_PROMPT);
+    reload_and_check(&page);
     page.run("A", CMU);
+
     page.run("loginHSM PRECO admin password", CMU);
     page.run("changePswd PRECO admin -hpswd", "Enter new password: ");
     page.run(PASSWORD, "Re-enter new password: ");
-    reload_in_place(&page);
-    page.run(PASSWORD, CONFIRM);
+    reload_and_check(&page);
+    page.run(PASSWORD, CONFIRM_PROMPT);
     page.run("y", CMU);
-    page.await_cluster("ACTIVE");
+    page.await_cluster_state("ACTIVE");
+
     page.run(&format!("loginHSM CO admin {PASSWORD}"), CMU);
-    page.wait_for("a login", || {
+    page.wait_until("a successful login", || {
         page.output()
             .ends_with("loginHSM success on server 0(server1)")
-            .then_some(())
     });
-    assert_keeps_no_secret(&page);
-    page.assert_quiet();
+    assert_no_stored_passwords(&page);
+    page.assert_no_errors();
 }
 
-/// Presses the button and enters the commands. The page sends no request meanwhile.
-fn straight_through(lesson: &Lesson) {
-    let page = arrive(lesson);
-    page.await_text(KEPT);
-    let loaded = page.hits();
-    page.click(CONNECT);
+/// Completes the lesson using the connect button, and checks that the app makes no requests once
+/// it's ready to work offline.
+fn activate_without_reloads(lesson: &Lesson) {
+    let page = open_lesson(lesson);
+    page.await_text(OFFLINE_READY);
+    let initial_requests = page.requests();
+
+    page.click(CONNECT_BUTTON);
     page.await_prompt(lesson.instance);
     activate(&page, lesson, |_| {});
-    prove(&page, lesson, |_| {});
-    assert_eq!(page.hits(), loaded, "the app works without its host");
+    log_in_with_new_password(&page, lesson, |_| {});
+
+    assert_eq!(
+        page.requests(),
+        initial_requests,
+        "the lesson shouldn't need the server"
+    );
     assert_transcript(&page, lesson, PASSWORD, "password");
     assert_finished(&page);
 }

@@ -1,115 +1,118 @@
-//! Both activation lessons in every browser, by keyboard without a mouse, and by touch. Also the input line, which
-//! depends on events that browsers send differently.
+//! Tests that run in every supported browser, and so can't use Chromium's debugging protocol.
 //!
-//! These tests also run in Firefox and WebKit, so they use only WebDriver. WebKitGTK's driver accepts a touch and hands
-//! the page a click of a mouse: there these tests show only that the page can be used at that width.
+//! They complete both activation lessons by keyboard alone and by touch. They also cover the input
+//! line, which depends on events that differ between browsers.
+//!
+//! The `WebKitGTK` driver delivers taps as mouse clicks, so in that browser the touch tests show
+//! only that the app is usable at a phone's width.
 
 use thirtyfour::Key;
 
 use crate::{
-    lesson::{CMU, CONNECT, LINUX, Lesson, WINDOWS},
+    lesson::{CMU, CONNECT_BUTTON, LINUX, Lesson, WINDOWS},
     page::Page,
 };
 
-/// Width and height of a small phone.
-const PHONE: (u32, u32) = (360, 740);
+// The screen size of a small phone, in CSS pixels.
+const PHONE_WIDTH: u32 = 360;
+const PHONE_HEIGHT: u32 = 740;
 
 #[test]
 fn activate_linux_by_keyboard() {
-    by_keyboard(&LINUX);
+    activate_by_keyboard(&LINUX);
 }
 
 #[test]
 fn activate_windows_by_keyboard() {
-    by_keyboard(&WINDOWS);
+    activate_by_keyboard(&WINDOWS);
 }
 
 #[test]
-fn activate_linux_by_touch_on_a_phone() {
-    by_touch(&LINUX);
+fn activate_linux_by_touch() {
+    activate_by_touch(&LINUX);
 }
 
 #[test]
-fn activate_windows_by_touch_on_a_phone() {
-    by_touch(&WINDOWS);
+fn activate_windows_by_touch() {
+    activate_by_touch(&WINDOWS);
 }
 
 #[test]
-fn a_long_line_breaks_and_shows_its_caret() {
-    let (width, height) = PHONE;
-    let page = Page::open_in_frame("#/sandbox?preset=single", width, height);
+fn long_input_line_wraps_and_shows_caret() {
+    let page = Page::open_in_frame("#/sandbox?preset=single", PHONE_WIDTH, PHONE_HEIGHT);
     page.await_prompt(LINUX.instance);
     page.type_text(LINUX.start);
-    let whole = "(whole => whole.checkVisibility() && whole.scrollWidth <= innerWidth ? whole.textContent : '')(
-        document.querySelector('.whole'))";
-    page.wait_for("the whole line", || {
-        (page.ask::<String>(whole) == LINUX.start).then_some(())
+
+    let wrapped_text = "(whole =>
+        whole.checkVisibility() && whole.scrollWidth <= innerWidth ? whole.textContent : ''
+    )(document.querySelector('.whole'))";
+    page.wait_until("the wrapped line", || {
+        page.ask::<String>(wrapped_text) == LINUX.start
     });
+
     page.press(Key::Left);
-    let behind = "document.querySelector('.whole > :last-child').textContent";
-    page.wait_for("the caret before the last character", || {
-        (page.ask::<String>(behind) == "g").then_some(())
+    let text_after_caret = "document.querySelector('.whole > :last-child').textContent";
+    page.wait_until("the caret to move before the last character", || {
+        page.ask::<String>(text_after_caret) == "g"
     });
+
     page.press(Key::Enter);
     page.await_prompt(CMU);
-    assert_eq!(page.ask::<String>(whole), "");
-    page.assert_quiet();
+    assert_eq!(page.ask::<String>(wrapped_text), "");
+    page.assert_no_errors();
 }
 
-/// Every key goes to the element with the focus. Nothing is clicked, and no script moves the focus.
-fn by_keyboard(lesson: &Lesson) {
+/// Completes the lesson from the home page with keystrokes alone. Nothing is clicked, and no script
+/// moves the focus.
+fn activate_by_keyboard(lesson: &Lesson) {
     let page = Page::open("#/");
     page.tab_to(lesson.title);
     page.press(Key::Enter);
-    page.await_prompt(lesson.laptop);
-    page.tab_to(CONNECT);
+    page.await_prompt(lesson.laptop_prompt);
+    page.tab_to(CONNECT_BUTTON);
     page.press(Key::Enter);
     page.await_prompt(lesson.instance);
+
     page.tab_to("Terminal input");
-    for (line, prompt) in lesson.activation().into_iter().chain(lesson.proof()) {
+    for (line, prompt) in lesson.all_lines() {
         assert!(
-            page.entry().focused,
-            "the keyboard stays at the prompt, also before {line:?}"
+            page.input().focused,
+            "the prompt should still have focus before {line:?}"
         );
-        page.run_by_keys(&line, prompt);
+        page.run_with_keystrokes(&line, prompt);
     }
-    page.await_cluster("ACTIVE");
-    assert_done(&page);
+    page.await_cluster_state("ACTIVE");
+    page.await_all_steps_done();
+
     page.tab_to("All lessons");
     page.press(Key::Enter);
     page.await_text("Completed");
-    page.assert_quiet();
+    page.assert_no_errors();
 }
 
-/// Taps on buttons, tabs and the prompt, and enters text as an on-screen keyboard does.
-fn by_touch(lesson: &Lesson) {
-    let (width, height) = PHONE;
-    let page = Page::open_in_frame("#/", width, height);
+/// Completes the lesson on a phone-sized screen, using only taps and on-screen keyboard input.
+fn activate_by_touch(lesson: &Lesson) {
+    let page = Page::open_in_frame("#/", PHONE_WIDTH, PHONE_HEIGHT);
     page.tap(lesson.title);
-    page.tap(CONNECT);
+    page.tap(CONNECT_BUTTON);
     page.await_prompt(lesson.instance);
-    for (line, prompt) in lesson.activation().into_iter().chain(lesson.proof()) {
-        page.enter_line(&line);
+    for (line, prompt) in lesson.all_lines() {
+        page.type_line_by_touch(&line);
         page.await_prompt(prompt);
     }
+
     for pane in ["Cluster", "Terminal", "Lesson"] {
         page.tap(pane);
-        let across: u32 = page.ask("document.documentElement.scrollWidth");
-        assert!(across <= width, "{pane} is {across} wide");
+        let width: u32 = page.ask("document.documentElement.scrollWidth");
+        assert!(
+            width <= PHONE_WIDTH,
+            "the {pane} pane is {width} pixels wide"
+        );
     }
-    page.await_cluster("ACTIVE");
-    assert_done(&page);
+    page.await_cluster_state("ACTIVE");
+    page.await_all_steps_done();
+
     page.tap("All lessons");
     page.await_text("Completed");
-    page.assert_quiet();
-}
-
-#[track_caller]
-fn assert_done(page: &Page) {
-    page.wait_for("the end of the lesson", || {
-        page.steps()
-            .iter()
-            .all(|(_, state)| state == "done")
-            .then_some(())
-    });
+    page.assert_no_errors();
 }

@@ -1,122 +1,138 @@
-//! A bad host or network at the first visit: each file of the first load with each fault. The app works, or the page
-//! says what is wrong. Afterwards, on a healthy host, the app starts and has what was saved.
+//! Server and network faults during a first visit.
+//!
+//! Whichever file fails, the app must either work or explain the problem. Once the server recovers,
+//! the app must start with its saved data intact.
 
 use crate::{
     effort,
     lesson::LINUX,
     page::Page,
-    site::{FAULTS, Fault},
+    site::{FILE_FAULTS, Fault},
 };
 
-/// What has happened: `works`, or the reason why it does not; `null` while neither is there. A message that names no
-/// file is a reason only where a file has not come.
-const END: &str = "(() => {
+/// Evaluates to `works` once the app is usable, to the error message if the page shows one, and to
+/// `null` until then. A message counts only if it names a file or says that something hasn't
+/// loaded.
+const LOAD_OUTCOME: &str = "(() => {
     const styled = getComputedStyle(document.documentElement).getPropertyValue('--space-1') !== '';
     if (styled && page.prompt()) return 'works';
     const texts = [...document.querySelectorAll('main.page p')].map(text => text.textContent);
-    return texts.find(text => /_bg.wasm|hsm-dojo-|styles-|Couldn't load|hasn't loaded yet/.test(text)) ?? null;
+    return texts.find(text =>
+        /_bg.wasm|hsm-dojo-|styles-|Couldn't load|hasn't loaded yet/.test(text)) ?? null;
 })()";
 
-/// What a browser keeps from an earlier visit.
-const KEPT: &str = "hsm-dojo.1.settings";
+// A settings record that represents data saved during an earlier visit.
+const SETTINGS_KEY: &str = "hsm-dojo.1.settings";
 const SETTINGS: &str = r#"{"format":1,"chosen":[["theme","dark"]]}"#;
 
 #[test]
-fn the_program_may_have_any_fault() {
+fn reports_faults_in_wasm_module() {
     visit_with_each_fault("_bg.wasm", 0);
 }
 
 #[test]
-fn the_script_may_have_any_fault() {
+fn reports_faults_in_script() {
     visit_with_each_fault("hsm-dojo-", 1);
 }
 
 #[test]
-fn the_styles_may_have_any_fault() {
+fn reports_faults_in_style_sheet() {
     visit_with_each_fault("styles-", 2);
 }
 
 #[test]
-fn the_lesson_may_have_any_fault() {
+fn reports_faults_in_lesson_file() {
     visit_with_each_fault("activate-linux-", 3);
 }
 
 #[test]
-fn the_icon_may_have_any_fault() {
+fn tolerates_faults_in_icon() {
     visit_with_each_fault("icon.svg", 0);
 }
 
 #[test]
-fn the_manifest_may_have_any_fault() {
+fn tolerates_faults_in_manifest() {
     visit_with_each_fault("manifest", 1);
 }
 
 #[test]
-fn the_certificates_may_have_any_fault() {
+fn tolerates_faults_in_certificates() {
     visit_with_each_fault("assets.pem", 2);
 }
 
 #[test]
-fn the_service_worker_may_have_any_fault() {
+fn tolerates_faults_in_service_worker() {
     visit_with_each_fault("sw.js", 3);
 }
 
 #[test]
-fn a_damaged_page_does_not_promise_to_load_for_ever() {
+fn corrupt_index_page_does_not_appear_to_load_forever() {
     let page = Page::open_impatient();
-    for fault in [Fault::Flipped, Fault::Cut] {
-        page.forget_app();
-        page.site().spoil(Some(("index.html", fault)));
+    for fault in [Fault::BitFlip, Fault::Truncated] {
+        page.clear_app_cache();
+        page.site().set_fault("index.html", fault);
         page.visit(LINUX.route);
-        let advice = "!document.querySelector('.stuck') || document.querySelector('.stuck').checkVisibility({ visibilityProperty: true })";
-        page.wait_for("the app, or advice", || {
-            page.ask::<bool>(advice).then_some(())
-        });
-        page.site().spoil(None);
+
+        let has_started_or_shows_advice = "!document.querySelector('.stuck')
+            || document.querySelector('.stuck').checkVisibility({ visibilityProperty: true })";
+        page.wait_until_js(
+            "the app or troubleshooting advice",
+            has_started_or_shows_advice,
+        );
+        page.site().clear_fault();
     }
 }
 
 #[test]
-fn an_app_that_is_only_late_takes_the_place_of_the_message() {
+fn slow_app_replaces_loading_warning_when_it_starts() {
     let page = Page::open_impatient();
     for file in ["styles-", "_bg.wasm"] {
-        page.forget_app();
-        page.site().spoil(Some((file, Fault::Hangs)));
+        page.clear_app_cache();
+        page.site().set_fault(file, Fault::Hangs);
         page.visit(LINUX.route);
         page.await_text("Part of the app hasn't loaded yet");
-        page.site().spoil(None);
-        page.await_prompt(LINUX.laptop);
+
+        page.site().clear_fault();
+        page.await_prompt(LINUX.laptop_prompt);
         let text = page.text();
         assert!(!text.contains("didn't finish loading"), "{text}");
     }
 }
 
-/// Has the file with this part of its name arrive with each fault: the app works, or the page says why it does not.
-/// A usual run tries each fault with one of the four files that the app needs, and with one of the four others.
-fn visit_with_each_fault(file: &str, part: usize) {
+/// Makes a first visit with each fault applied to the file whose name contains `file`.
+///
+/// A normal run tries only the quarter of the faults that `shard` selects. That covers each fault
+/// with one of the four required files and one of the four optional files.
+fn visit_with_each_fault(file: &str, shard: usize) {
     let page = Page::open_impatient();
-    effort::share(FAULTS, part, 4).for_each(|fault| visit_with(&page, file, fault));
+    for fault in effort::share(FILE_FAULTS, shard, 4) {
+        visit_with_fault(&page, file, fault);
+    }
 }
 
-/// Visits the lesson for the first time while a file has a fault, and then without one.
-fn visit_with(page: &Page, file: &str, fault: Fault) {
-    let with = format!("{file} with {fault:?}");
-    page.forget_app();
-    page.execute(
-        "localStorage.setItem(arguments[0], arguments[1])",
-        vec![KEPT.into(), SETTINGS.into()],
-    );
-    page.site().spoil(Some((file, fault)));
+/// Opens the lesson as a first visit while `file` has a fault, then again without the fault.
+fn visit_with_fault(page: &Page, file: &str, fault: Fault) {
+    let case = format!("{file} with {fault:?}");
+    page.clear_app_cache();
+    page.put_record(SETTINGS_KEY, SETTINGS);
+
+    page.site().set_fault(file, fault);
     page.visit(LINUX.route);
-    let end = page.wait_for(&format!("the app or a reason, for {with}"), || {
-        page.ask::<Option<String>>(END)
+    let outcome = page.wait_for(&format!("the app or an error message ({case})"), || {
+        page.ask::<Option<String>>(LOAD_OUTCOME)
     });
-    let is_needed = ["_bg.wasm", "hsm-dojo-", "styles-", "activate-linux-"].contains(&file);
-    let is_usable = fault == Fault::WrongType && !["hsm-dojo-", "styles-"].contains(&file);
-    assert_eq!(end == "works", !is_needed || is_usable, "{with}: {end}");
-    page.site().spoil(None);
+    let is_required = ["_bg.wasm", "hsm-dojo-", "styles-", "activate-linux-"].contains(&file);
+    // Browsers reject scripts and style sheets that have the wrong content type.
+    let is_usable = fault == Fault::WrongContentType && !["hsm-dojo-", "styles-"].contains(&file);
+    assert_eq!(
+        outcome == "works",
+        !is_required || is_usable,
+        "{case}: {outcome}"
+    );
+
+    page.site().clear_fault();
     page.visit(LINUX.route);
-    page.await_prompt(LINUX.laptop);
+    page.await_prompt(LINUX.laptop_prompt);
     let theme: String = page.ask("document.documentElement.dataset.theme");
-    assert_eq!(theme, "dark", "what was saved is there after {with}");
+    assert_eq!(theme, "dark", "the saved settings should survive {case}");
 }

@@ -1,68 +1,79 @@
-//! Cryptographic jobs in the worker that ships with the page: the page answers meanwhile, and the command survives a
-//! reload, a host without the worker, and no network at all.
+//! Cryptographic jobs in the release build's web worker.
+//!
+//! The app must stay responsive while a job runs. Commands must also survive a reload, a worker
+//! that fails to download, and the loss of the network.
 
 use std::fs;
 
 use thirtyfour::Key;
 
 use crate::{
-    lesson::{CONNECT, LINUX},
+    lesson::{CONNECT_BUTTON, LINUX},
     page::Page,
     site::{Fault, built},
 };
 
-const SANDBOX: &str = "#/sandbox";
+const SANDBOX_ROUTE: &str = "#/sandbox";
 
-/// Part of the names of the worker's files.
-const WORKER: &str = "hsm-dojo-crypto-";
+/// The prefix of the web worker's file names.
+const WORKER_PREFIX: &str = "hsm-dojo-crypto-";
 
-/// What the page says while a command waits in vain.
-const STUCK: &str = "This command needs HSM Dojo's cryptography module";
+/// The message that's shown while a command is waiting for a worker that failed to load.
+const WORKER_MISSING: &str = "This command needs HSM Dojo's cryptography module";
 
-/// Makes a key at once.
-const QUICK: &str = "openssl genrsa -out quick.key 1024";
+/// A command that needs the worker but finishes almost immediately.
+const GENERATE_SMALL_KEY: &str = "openssl genrsa -out quick.key 1024";
 
-/// How often the long tasks are counted. A machine with other work may interrupt any task for longer than 50 ms, and
-/// does not do so each time.
-const TRIES: usize = 20;
+/// How many attempts a test gets to run without a long task. A busy machine can stall any task for
+/// over 50 ms, but is unlikely to do so every time.
+const ATTEMPTS_MAX: usize = 20;
 
-/// Script that counts the tasks of the main thread that take longer than 50 ms.
+/// A script that counts main-thread tasks that take longer than 50 ms.
 const COUNT_LONG_TASKS: &str = "window.longTasks = 0;
-    new PerformanceObserver(list => { window.longTasks += list.getEntries().length; }).observe({ entryTypes: ['longtask'] });";
+    new PerformanceObserver(list => { window.longTasks += list.getEntries().length; })
+        .observe({ entryTypes: ['longtask'] });";
 
-/// Opens the sandbox without a service worker. That one fetches every file.
-fn open_without_copy() -> Page {
+/// Opens the sandbox with the service worker disabled, since it would prefetch every file.
+fn open_without_service_worker() -> Page {
     let page = Page::open_impatient();
     page.run_first("delete Navigator.prototype.serviceWorker");
-    page.visit(SANDBOX);
+    page.visit(SANDBOX_ROUTE);
     page.await_prompt(LINUX.instance);
     page
 }
 
-/// Waits until more candidates than that have been tested for a key, or until it is there.
-fn await_candidates(page: &Page, count: usize) {
-    // The line that is not complete is not in the output of the terminal.
+/// Waits until key generation has finished or printed more than `count` dots, one for each
+/// candidate prime.
+fn await_progress_dots(page: &Page, count: usize) {
+    // The unfinished line isn't in the scrollback yet, so read the whole terminal.
     let dots =
         "named('Terminal').textContent.split('modulus').slice(1).at(-1)?.split('.').length - 1";
-    let is_there = format!("{dots} > {count} || named('Terminal').dataset.busy === 'false'");
-    page.wait_for("candidates", || page.ask::<bool>(&is_there).then_some(()));
+    let has_progressed = format!("{dots} > {count} || named('Terminal').dataset.busy === 'false'");
+    page.wait_until_js("key generation to make progress", &has_progressed);
 }
 
-/// Has a large key made, and works in another terminal meanwhile. Returns the number of long tasks; `None` if the key
-/// was there too early.
-fn long_tasks_beside_a_key(page: &Page) -> Option<u32> {
+/// Starts generating a large key, uses a second terminal in the meantime, then cancels the key.
+///
+/// Returns the number of long tasks, or `None` if the key finished too soon for that to be
+/// meaningful.
+fn long_tasks_during_key_generation(page: &Page) -> Option<u32> {
     page.execute("window.longTasks = 0", Vec::new());
     page.type_line("openssl genrsa -out large.key 4096");
+
     page.click("Open another terminal");
-    page.element("named('Terminal 2 input')", async |input| {
+    page.with_element("named('Terminal 2 input')", async |input| {
         input.send_keys("pwd\n").await
     });
-    let has_answered = "named('Terminal 2 output').textContent.includes('/home/ec2-user')";
-    page.wait_for("an answer", || page.ask::<bool>(has_answered).then_some(()));
-    // The worker has answered several times by then.
-    await_candidates(page, 20);
+    page.wait_until_js(
+        "output in the second terminal",
+        "named('Terminal 2 output').textContent.includes('/home/ec2-user')",
+    );
+
+    // By this point, the worker has sent several progress updates.
+    await_progress_dots(page, 20);
     let (is_busy, long_tasks) =
         page.ask("[named('Terminal').dataset.busy === 'true', window.longTasks]");
+
     page.click("Close terminal 2");
     if is_busy {
         page.press_with(Key::Control, "c");
@@ -72,120 +83,143 @@ fn long_tasks_beside_a_key(page: &Page) -> Option<u32> {
 }
 
 #[test]
-fn the_page_answers_while_a_key_is_made_and_ctrl_c_ends_that() {
-    let page = Page::open_alone(SANDBOX);
+fn key_generation_keeps_app_responsive_and_can_be_interrupted() {
+    let page = Page::open_exclusive(SANDBOX_ROUTE);
     page.await_prompt(LINUX.instance);
     page.execute(COUNT_LONG_TASKS, Vec::new());
-    let tries: Vec<_> = (0..TRIES)
-        .map(|_| long_tasks_beside_a_key(&page))
+
+    let failed_attempts: Vec<_> = (0..ATTEMPTS_MAX)
+        .map(|_| long_tasks_during_key_generation(&page))
         .take_while(|count| *count != Some(0))
         .collect();
-    assert!(tries.len() < TRIES, "{tries:?} long tasks");
-    page.run(QUICK, LINUX.instance);
+    assert!(
+        failed_attempts.len() < ATTEMPTS_MAX,
+        "long tasks per attempt: {failed_attempts:?}"
+    );
+
+    page.run(GENERATE_SMALL_KEY, LINUX.instance);
     page.run("head -1 quick.key", LINUX.instance);
     assert!(
         page.output().contains("-----BEGIN RSA PRIVATE KEY-----"),
         "{}",
         page.output()
     );
-    page.assert_quiet();
+    page.assert_no_errors();
 }
 
 #[test]
-fn the_page_answers_while_certificates_are_made_and_checked() {
-    let page = Page::open_alone("#/lesson/repair-same-file");
-    page.click(CONNECT);
+fn certificate_operations_keep_app_responsive() {
+    let page = Page::open_exclusive("#/lesson/repair-same-file");
+    page.click(CONNECT_BUTTON);
     page.await_prompt(LINUX.instance);
     page.execute(COUNT_LONG_TASKS, Vec::new());
-    // The service checks the signature, and refuses it for another CA. So each try finds the same cluster.
+
+    // AWS checks the signature and rejects the certificate because a different CA issued it. That
+    // leaves the cluster unchanged for the next attempt.
     let lines = [
-        "openssl req -x509 -newkey ec -pkeyopt ec_paramgen_curve:P-384 -nodes -subj /CN=A -keyout a.key -out a.crt",
-        "openssl x509 -req -in *.csr -CA customerCA.crt -CAkey customerCA.key -CAcreateserial -out b.crt",
+        "openssl req -x509 -newkey ec -pkeyopt ec_paramgen_curve:P-384 -nodes -subj /CN=A \
+         -keyout a.key -out a.crt",
+        "openssl x509 -req -in *.csr -CA customerCA.crt -CAkey customerCA.key -CAcreateserial \
+         -out b.crt",
         "openssl verify -CAfile customerCA.crt b.crt",
-        "aws cloudhsmv2 initialize-cluster --cluster-id $(ls *.csr | cut -d_ -f1) --signed-cert file://b.crt --trust-anchor file://a.crt",
+        "aws cloudhsmv2 initialize-cluster --cluster-id $(ls *.csr | cut -d_ -f1) \
+         --signed-cert file://b.crt --trust-anchor file://a.crt",
     ];
-    let long_tasks = |_| {
+    let mut failed_attempts = Vec::new();
+    for _ in 0..ATTEMPTS_MAX {
         page.execute("window.longTasks = 0", Vec::new());
-        lines.iter().for_each(|line| page.run(line, LINUX.instance));
-        page.ask::<u32>("window.longTasks")
-    };
-    let tries: Vec<_> = (0..TRIES)
-        .map(long_tasks)
-        .take_while(|count| *count != 0)
-        .collect();
-    assert!(tries.len() < TRIES, "{tries:?} long tasks");
-    page.wait_for("the refusal", || {
-        page.output()
-            .contains("was not issued by the trust anchor")
-            .then_some(())
+        for line in lines {
+            page.run(line, LINUX.instance);
+        }
+        let long_tasks: u32 = page.ask("window.longTasks");
+        if long_tasks == 0 {
+            break;
+        }
+        failed_attempts.push(long_tasks);
+    }
+    assert!(
+        failed_attempts.len() < ATTEMPTS_MAX,
+        "long tasks per attempt: {failed_attempts:?}"
+    );
+
+    page.wait_until("the certificate to be rejected", || {
+        page.output().contains("was not issued by the trust anchor")
     });
-    page.assert_quiet();
+    page.assert_no_errors();
 }
 
 #[test]
-fn a_search_goes_on_after_a_reload() {
-    let page = Page::open(SANDBOX);
+fn key_generation_resumes_after_reload() {
+    let page = Page::open(SANDBOX_ROUTE);
     page.await_prompt(LINUX.instance);
     page.type_line("openssl genrsa -out new.key 2048");
-    await_candidates(&page, 0);
+    await_progress_dots(&page, 0);
     page.reload();
     page.await_prompt(LINUX.instance);
     assert!(page.output().contains("e is 65537"), "{}", page.output());
 }
 
 #[test]
-fn the_worker_is_fetched_for_the_first_job_only() {
-    let page = open_without_copy();
+fn worker_is_fetched_once_on_first_job() {
+    let page = open_without_service_worker();
     page.run("pwd", LINUX.instance);
-    let fetched = || {
-        page.hits()
+    let worker_requests = || {
+        page.requests()
             .iter()
-            .filter(|hit| hit.path.contains(WORKER))
+            .filter(|request| request.path.contains(WORKER_PREFIX))
             .count()
     };
-    assert_eq!(fetched(), 0);
-    page.run(QUICK, LINUX.instance);
-    page.run(QUICK, LINUX.instance);
-    assert_eq!(fetched(), 2, "a script and its program");
+    assert_eq!(worker_requests(), 0);
+
+    page.run(GENERATE_SMALL_KEY, LINUX.instance);
+    page.run(GENERATE_SMALL_KEY, LINUX.instance);
+    assert_eq!(
+        worker_requests(),
+        2,
+        "the worker is one script and one Wasm module"
+    );
 }
 
 #[test]
-fn a_command_waits_for_a_worker_that_does_not_arrive_and_continues_with_it() {
-    let page = open_without_copy();
-    let names = fs::read_dir(built())
+fn command_resumes_once_failed_worker_loads() {
+    let page = open_without_service_worker();
+    let worker_wasm = fs::read_dir(built())
         .unwrap()
-        .map(|file| file.unwrap().file_name().into_string().unwrap());
-    let program = names
-        .into_iter()
-        .find(|name| name.starts_with(WORKER) && name.ends_with(".wasm"))
+        .map(|file| file.unwrap().file_name().into_string().unwrap())
+        .find(|name| name.starts_with(WORKER_PREFIX) && name.ends_with(".wasm"))
         .unwrap();
     let faults = [
-        (WORKER, Fault::Status(404)),
-        (WORKER, Fault::Portal),
-        (WORKER, Fault::Dropped),
-        (&program, Fault::Dropped),
-        (&program, Fault::Status(500)),
-        (&program, Fault::Flipped),
+        (WORKER_PREFIX, Fault::Status(404)),
+        (WORKER_PREFIX, Fault::CaptivePortal),
+        (WORKER_PREFIX, Fault::Dropped),
+        (&worker_wasm, Fault::Dropped),
+        (&worker_wasm, Fault::Status(500)),
+        (&worker_wasm, Fault::BitFlip),
     ];
-    for fault in faults {
-        page.visit(SANDBOX);
+
+    for (file, fault) in faults {
+        page.visit(SANDBOX_ROUTE);
         page.await_prompt(LINUX.instance);
-        page.site().spoil(Some(fault));
-        page.type_line(QUICK);
-        page.await_text(STUCK);
-        page.site().spoil(None);
+        page.site().set_fault(file, fault);
+        page.type_line(GENERATE_SMALL_KEY);
+        page.await_text(WORKER_MISSING);
+
+        page.site().clear_fault();
         page.await_prompt(LINUX.instance);
-        assert!(!page.text().contains(STUCK), "after {fault:?}");
+        assert!(
+            !page.text().contains(WORKER_MISSING),
+            "after {file} with {fault:?}"
+        );
     }
 }
 
 #[test]
-fn keys_are_made_offline_after_one_visit() {
-    let page = Page::open(SANDBOX);
+fn key_generation_works_offline_after_one_visit() {
+    let page = Page::open(SANDBOX_ROUTE);
     page.await_text("Ready to work offline.");
-    page.site().lose(Some(""));
+    page.site().go_offline();
     page.reload();
     page.await_prompt(LINUX.instance);
-    page.run(QUICK, LINUX.instance);
+    page.run(GENERATE_SMALL_KEY, LINUX.instance);
     assert!(page.output().contains("e is 65537"), "{}", page.output());
 }

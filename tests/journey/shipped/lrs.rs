@@ -1,5 +1,8 @@
-//! A platform for cmi5: it launches a lesson, keeps documents and statements, and checks each request against the
-//! specification, whose sections it cites. It is on another host than the app, so a browser asks first (CORS).
+//! A mock learning record store (LRS) for the cmi5 tests.
+//!
+//! It launches lessons, stores documents and statements, and checks every request against the cmi5
+//! specification. Numbers such as 9.3 refer to sections of that specification. The LRS is on a
+//! different origin from the app, so the browser also sends CORS preflight requests.
 
 use std::{
     collections::BTreeMap,
@@ -20,21 +23,29 @@ const EXTENSIONS: &str = "https://w3id.org/xapi/cmi5/context/extensions";
 const CATEGORIES: &str = "https://w3id.org/xapi/cmi5/context/categories";
 const VERBS: &str = "http://adlnet.gov/expapi/verbs/";
 
-/// How long a request hangs between two looks at the trouble.
-const PAUSE: Duration = Duration::from_millis(20);
+/// The score that's needed to pass, on a scale from 0 to 1.
+const MASTERY_SCORE: f64 = 0.8;
 
-/// What is wrong with the platform.
+/// The length of a UUID in its hyphenated form.
+const UUID_LEN: usize = 36;
+
+const SECONDS_PER_DAY: f64 = 86_400.0;
+
+/// How often a hanging request checks whether its fault has been cleared.
+const POLL_INTERVAL: Duration = Duration::from_millis(20);
+
+/// A way for the LRS to mishandle a request.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
-pub enum Trouble {
-    /// It answers with this status.
+pub enum LrsFault {
+    /// Responds with this HTTP status and an empty body.
     Status(u16),
-    /// It ends the connection.
+    /// Closes the connection without responding.
     Dropped,
-    /// It answers when the trouble is over.
+    /// Holds the response until the fault is cleared.
     Hangs,
 }
 
-/// The platform. Its thread ends with the tests.
+/// A running LRS. Its threads keep running until the test process exits.
 pub struct Lrs {
     address: SocketAddr,
     state: Arc<Mutex<State>>,
@@ -42,150 +53,160 @@ pub struct Lrs {
 
 #[derive(Default)]
 struct State {
-    /// Number of the last session.
-    last: usize,
-    /// Number of the session to which the present request belongs. A page that is left speaks a moment longer.
-    session: usize,
-    /// The token of the session was fetched.
-    has_token: bool,
-    /// What is wrong with the requests in whose method and address this text is.
-    trouble: Option<(&'static str, Trouble)>,
-    /// The record of the app.
+    /// The number of the most recently launched session, starting at 1.
+    latest_session: usize,
+    /// The session that the current request belongs to. This can be an earlier one, because a page
+    /// may still be sending requests just after it's closed.
+    request_session: usize,
+    /// Whether the latest session has fetched its token, which it can do only once.
+    token_issued: bool,
+    /// The active fault, and the substring that selects the request lines it applies to.
+    fault: Option<(&'static str, LrsFault)>,
+    /// The state document in which the app saves the learner's work.
     record: Option<String>,
-    /// Statements by their ids, in the order in which they came.
+    /// Each statement with its ID, in order of arrival.
     statements: Vec<(String, Value)>,
-    complaints: Vec<String>,
+    /// The rules that individual requests have broken.
+    violations: Vec<String>,
     /// The `returnURL` of every launch.
     return_url: String,
-    /// The verbs that had arrived when the browser requested that URL.
+    /// The verbs that had arrived when the browser requested `return_url`.
     verbs_at_return: Option<Vec<String>>,
 }
 
-/// A request.
 struct Request {
-    /// Method and address.
+    /// The method and target, such as `POST /token?session=1`.
     line: String,
     method: String,
     path: String,
     query: BTreeMap<String, String>,
+    /// Header values by lowercase name.
     headers: BTreeMap<String, String>,
     body: String,
 }
 
+/// An HTTP status and body.
+type Response = (u16, String);
+
 impl Lrs {
     pub fn start() -> Self {
-        let listener = TcpListener::bind("127.0.0.1:0").expect("a free port");
-        let address = listener.local_addr().expect("an address");
+        let listener = TcpListener::bind("127.0.0.1:0").expect("failed to bind a port");
+        let address = listener
+            .local_addr()
+            .expect("the listener should have an address");
         let return_url = format!("http://{address}/course");
         let state = Arc::new(Mutex::new(State {
             return_url,
             ..State::default()
         }));
+
         let shared = Arc::clone(&state);
         thread::spawn(move || {
             for stream in listener.incoming().map_while(Result::ok) {
                 let state = Arc::clone(&shared);
-                thread::spawn(move || drop(converse(&stream, &state)));
+                thread::spawn(move || drop(serve_connection(&stream, &state)));
             }
         });
         Self { address, state }
     }
 
     fn state(&self) -> MutexGuard<'_, State> {
-        self.state
-            .lock()
-            .expect("no thread of the platform has panicked")
+        lock(&self.state)
     }
 
-    /// Opens the next session. Returns the parameters with which the lesson is launched (8.1).
+    /// Starts a new session and returns the query string that launches a lesson in it (8.1).
     pub fn launch(&self) -> String {
         let mut state = self.state();
-        (state.last, state.has_token) = (state.last + 1, false);
-        let encode = |text: &str| {
-            text.bytes()
-                .map(|byte| format!("%{byte:02X}"))
-                .collect::<String>()
-        };
+        state.latest_session += 1;
+        state.token_issued = false;
+
         let host = format!("http://{}", self.address);
         [
             ("endpoint", format!("{host}/xapi")),
-            ("fetch", format!("{host}/token?session={}", state.last)),
+            (
+                "fetch",
+                format!("{host}/token?session={}", state.latest_session),
+            ),
             ("actor", ACTOR.to_owned()),
             ("registration", REGISTRATION.to_owned()),
             ("activityId", ACTIVITY.to_owned()),
         ]
-        .map(|(name, value)| format!("{name}={}", encode(&value)))
+        .map(|(name, value)| format!("{name}={}", percent_encode(&value)))
         .join("&")
     }
 
-    /// Fails the requests whose method and URL contain this text. After a launch, all but the last are `PUT`.
-    pub fn fail(&self, trouble: Option<(&'static str, Trouble)>) {
-        self.state().trouble = trouble;
+    /// Applies `fault` to every request whose method and URL contain `pattern`. Once a lesson has
+    /// launched, all of its requests except the last use `PUT`.
+    pub fn set_fault(&self, pattern: &'static str, fault: LrsFault) {
+        self.state().fault = Some((pattern, fault));
     }
 
-    /// The verbs of all statements.
+    /// Restores normal service and releases any hanging requests.
+    pub fn clear_fault(&self) {
+        self.state().fault = None;
+    }
+
+    /// Returns the verb of each statement, in order of arrival.
     pub fn verbs(&self) -> Vec<String> {
-        self.state()
-            .statements
-            .iter()
-            .map(|(_, statement)| verb(statement))
-            .collect()
+        self.state().verbs()
     }
 
-    /// Returns the verbs that had arrived when the learner came back to the course, or `None` before that.
+    /// Returns the number of statements that have this verb.
+    pub fn verb_count(&self, verb: &str) -> usize {
+        with_verb(&self.state().statements, verb).count()
+    }
+
+    /// Returns the verbs that had arrived when the learner came back to the course, or `None`
+    /// before that.
     pub fn verbs_at_return(&self) -> Option<Vec<String>> {
         self.state().verbs_at_return.clone()
     }
 
-    /// Returns true if the app has stored its record.
+    /// Returns `true` once the app has saved the learner's work in a state document.
     pub fn has_record(&self) -> bool {
         self.state().record.is_some()
     }
 
-    /// What was against the specification.
-    pub fn complaints(&self) -> Vec<String> {
+    /// Describes each violation of the specification so far.
+    pub fn violations(&self) -> Vec<String> {
         let state = self.state();
-        let (order, durations) = (
-            faults_of_order(&state.statements),
-            faults_of_duration(&state.statements),
-        );
-        state
-            .complaints
-            .iter()
-            .cloned()
-            .chain(order)
-            .chain(durations)
-            .collect()
+        let mut violations = state.violations.clone();
+        violations.extend(order_violations(&state.statements));
+        violations.extend(duration_violations(&state.statements));
+        violations
     }
 }
 
-fn converse(mut stream: &TcpStream, state: &Mutex<State>) -> io::Result<()> {
-    let mut input = BufReader::new(stream);
-    let lock = || {
-        state
-            .lock()
-            .expect("no thread of the platform has panicked")
-    };
-    while let Some(request) = Request::read(&mut input)? {
-        let trouble = || {
-            lock()
-                .trouble
-                .filter(|(part, _)| request.line.contains(part))
-                .map(|(_, trouble)| trouble)
-        };
-        while trouble() == Some(Trouble::Hangs) {
-            thread::sleep(PAUSE);
+fn lock(state: &Mutex<State>) -> MutexGuard<'_, State> {
+    state.lock().expect("an LRS thread panicked")
+}
+
+/// Handles requests until the browser disconnects or a fault closes the connection.
+fn serve_connection(mut stream: &TcpStream, state: &Mutex<State>) -> io::Result<()> {
+    let mut reader = BufReader::new(stream);
+    while let Some(request) = Request::read(&mut reader)? {
+        // The lock is released after each call, so a test can clear the fault while this waits.
+        let current_fault = || lock(state).fault_for(&request);
+        while current_fault() == Some(LrsFault::Hangs) {
+            thread::sleep(POLL_INTERVAL);
         }
-        let (status, body) = match trouble() {
-            Some(Trouble::Dropped) => return Ok(()),
-            Some(Trouble::Status(status)) => (status, String::new()),
-            _ => lock().answer(&request),
+
+        let (status, body) = match current_fault() {
+            Some(LrsFault::Dropped) => return Ok(()),
+            Some(LrsFault::Status(status)) => (status, String::new()),
+            Some(LrsFault::Hangs) | None => lock(state).respond(&request),
         };
         write!(
             stream,
-            "HTTP/1.1 {status} -\r\nAccess-Control-Allow-Origin: *\r\nAccess-Control-Allow-Methods: GET, POST, PUT\r\n\
-             Access-Control-Allow-Headers: authorization, content-type, x-experience-api-version\r\n\
-             Content-Type: application/json\r\nContent-Length: {}\r\n\r\n{body}",
+            "HTTP/1.1 {status} -\r\n\
+             Access-Control-Allow-Origin: *\r\n\
+             Access-Control-Allow-Methods: GET, POST, PUT\r\n\
+             Access-Control-Allow-Headers: authorization, content-type, \
+                 x-experience-api-version\r\n\
+             Content-Type: application/json\r\n\
+             Content-Length: {}\r\n\
+             \r\n\
+             {body}",
             body.len()
         )?;
     }
@@ -193,155 +214,173 @@ fn converse(mut stream: &TcpStream, state: &Mutex<State>) -> io::Result<()> {
 }
 
 impl Request {
-    fn read(input: &mut impl BufRead) -> io::Result<Option<Self>> {
+    /// Reads the next request, or returns `None` if the browser has closed the connection.
+    fn read(reader: &mut impl BufRead) -> io::Result<Option<Self>> {
         let mut head = String::new();
-        while input.read_line(&mut head)? > 2 {}
+        while reader.read_line(&mut head)? > "\r\n".len() {}
+
         let mut lines = head.lines();
-        let mut words = lines
-            .next()
-            .unwrap_or_default()
-            .split(' ')
-            .map(str::to_owned);
-        let (Some(method), Some(target)) = (words.next(), words.next()) else {
+        let mut request_line = lines.next().unwrap_or_default().split(' ');
+        let method = request_line.next().unwrap_or_default();
+        let Some(target) = request_line.next() else {
             return Ok(None);
         };
-        let headers = lines.filter_map(|line| line.split_once(": "));
-        let headers: BTreeMap<_, _> = headers
+        let headers: BTreeMap<_, _> = lines
+            .filter_map(|line| line.split_once(": "))
             .map(|(name, value)| (name.to_lowercase(), value.to_owned()))
             .collect();
+
         let length = headers
             .get("content-length")
             .and_then(|length| length.parse().ok())
             .unwrap_or(0);
         let mut body = vec![0; length];
-        input.read_exact(&mut body)?;
-        let line = format!("{method} {target}");
-        let (path, query) = target.split_once('?').unwrap_or((&target, ""));
-        let pairs = query.split('&').filter_map(|pair| pair.split_once('='));
-        let query = pairs
-            .map(|(name, value)| (name.to_owned(), decode(value)))
+        reader.read_exact(&mut body)?;
+
+        let (path, query_string) = target.split_once('?').unwrap_or((target, ""));
+        let query = query_string
+            .split('&')
+            .filter_map(|pair| pair.split_once('='))
+            .map(|(name, value)| (name.to_owned(), percent_decode(value)))
             .collect();
-        let body = String::from_utf8_lossy(&body).into_owned();
+
         Ok(Some(Self {
-            line,
-            method,
+            line: format!("{method} {target}"),
+            method: method.to_owned(),
             path: path.to_owned(),
             query,
             headers,
-            body,
+            body: String::from_utf8_lossy(&body).into_owned(),
         }))
     }
 
-    fn is(&self, name: &str, value: &str) -> bool {
-        self.query.get(name).is_some_and(|given| given == value)
+    fn has_param(&self, name: &str, expected: &str) -> bool {
+        self.query.get(name).is_some_and(|value| value == expected)
     }
 }
 
-fn decode(text: &str) -> String {
+fn percent_encode(text: &str) -> String {
+    text.bytes().map(|byte| format!("%{byte:02X}")).collect()
+}
+
+fn percent_decode(text: &str) -> String {
     let mut parts = text.split('%');
     let mut bytes = parts.next().unwrap_or_default().as_bytes().to_vec();
     for part in parts {
-        bytes.push(u8::from_str_radix(&part[..2], 16).expect("two digits"));
+        bytes.push(u8::from_str_radix(&part[..2], 16).expect("two hex digits should follow `%`"));
         bytes.extend(part[2..].bytes());
     }
-    String::from_utf8(bytes).expect("text")
+    String::from_utf8(bytes).expect("query parameters should be UTF-8")
 }
 
 impl State {
-    fn expect(&mut self, holds: bool, rule: &str) {
-        if !holds {
-            self.complaints.push(rule.to_owned());
+    fn fault_for(&self, request: &Request) -> Option<LrsFault> {
+        let (pattern, fault) = self.fault?;
+        request.line.contains(pattern).then_some(fault)
+    }
+
+    fn verbs(&self) -> Vec<String> {
+        self.statements
+            .iter()
+            .map(|(_, statement)| verb_of(statement))
+            .collect()
+    }
+
+    /// Records `rule` as a violation unless `is_met` is true.
+    fn require(&mut self, is_met: bool, rule: &str) {
+        if !is_met {
+            self.violations.push(rule.to_owned());
         }
     }
 
-    fn answer(&mut self, request: &Request) -> (u16, String) {
+    fn respond(&mut self, request: &Request) -> Response {
         if request.method == "OPTIONS" {
             return (204, String::new());
         }
-        if request.path == "/course" {
-            self.verbs_at_return = Some(
-                self.statements
-                    .iter()
-                    .map(|(_, statement)| verb(statement))
-                    .collect(),
-            );
-            return (200, "{}".to_owned());
+        match request.path.as_str() {
+            "/course" => {
+                self.verbs_at_return = Some(self.verbs());
+                (200, "{}".to_owned())
+            }
+            "/favicon.ico" => (204, String::new()),
+            "/token" => self.issue_token(request),
+            _ => self.respond_to_xapi(request),
         }
-        if request.path == "/favicon.ico" {
-            return (204, String::new());
-        }
-        if request.path == "/token" {
-            return self.give_token(request);
-        }
-        let token = request
+    }
+
+    fn respond_to_xapi(&mut self, request: &Request) -> Response {
+        self.request_session = request
             .headers
             .get("authorization")
-            .and_then(|token| token.strip_prefix("Basic token"));
-        self.session = token.and_then(|number| number.parse().ok()).unwrap_or(0);
-        self.expect(
-            (1..=self.last).contains(&self.session),
-            "8.2.2: the token of the session",
+            .and_then(|header| header.strip_prefix("Basic token"))
+            .and_then(|number| number.parse().ok())
+            .unwrap_or(0);
+        self.require(
+            (1..=self.latest_session).contains(&self.request_session),
+            "8.2.2: requests must have a session's token",
         );
         let version = request.headers.get("x-experience-api-version");
-        self.expect(
+        self.require(
             version.is_some_and(|version| version.starts_with("1.0.")),
-            "xAPI: the version",
+            "xAPI: requests must specify version 1.0",
         );
+
         match (request.method.as_str(), request.path.as_str()) {
-            (_, "/xapi/activities/state") => self.document(request),
+            (_, "/xapi/activities/state") => self.access_document(request),
             ("GET", "/xapi/agents/profile") => {
-                let is_right =
-                    request.is("profileId", "cmi5LearnerPreferences") && request.is("agent", ACTOR);
-                self.expect(is_right, "11: the preferences of the learner");
+                let is_preferences = request.has_param("profileId", "cmi5LearnerPreferences")
+                    && request.has_param("agent", ACTOR);
+                self.require(
+                    is_preferences,
+                    "11: the profile must be the learner's preferences",
+                );
                 (404, String::new())
             }
-            ("PUT", "/xapi/statements") => self.keep(request),
-            ("POST", "/xapi/statements") => self.keep_batch(request),
-            other => {
-                self.complaints.push(format!("no such request: {other:?}"));
+            ("PUT", "/xapi/statements") => self.store_statement(request),
+            ("POST", "/xapi/statements") => self.store_batch(request),
+            route => {
+                self.violations
+                    .push(format!("unexpected request: {route:?}"));
                 (400, String::new())
             }
         }
     }
 
-    fn give_token(&mut self, request: &Request) -> (u16, String) {
-        self.expect(
+    fn issue_token(&mut self, request: &Request) -> Response {
+        self.require(
             request.method == "POST",
-            "8.2.1: the token is fetched with POST",
+            "8.2.1: the token must be fetched with POST",
         );
-        if std::mem::replace(&mut self.has_token, true) {
-            return (
-                200,
-                json!({ "error-code": "1", "error-text": "already returned" }).to_string(),
-            );
-        }
-        (
-            200,
-            json!({ "auth-token": format!("token{}", self.last) }).to_string(),
-        )
+        let body = if self.token_issued {
+            json!({ "error-code": "1", "error-text": "already returned" })
+        } else {
+            json!({ "auth-token": format!("token{}", self.latest_session) })
+        };
+        self.token_issued = true;
+        (200, body.to_string())
     }
 
-    fn document(&mut self, request: &Request) -> (u16, String) {
-        let is_right = request.is("activityId", ACTIVITY)
-            && request.is("agent", ACTOR)
-            && request.is("registration", REGISTRATION);
-        self.expect(
-            is_right,
-            "10.1: activity, agent and registration are those of the launch",
+    /// Reads or writes a state document, which is either the launch data or the app's own record.
+    fn access_document(&mut self, request: &Request) -> Response {
+        let matches_launch = request.has_param("activityId", ACTIVITY)
+            && request.has_param("agent", ACTOR)
+            && request.has_param("registration", REGISTRATION);
+        self.require(
+            matches_launch,
+            "10.1: the activity, agent, and registration must match the launch",
         );
-        match (
-            request.method.as_str(),
-            request.query.get("stateId").map(String::as_str),
-        ) {
+
+        let state_id = request.query.get("stateId").map(String::as_str);
+        match (request.method.as_str(), state_id) {
             ("GET", Some("LMS.LaunchData")) => (200, self.launch_data().to_string()),
-            ("GET", Some(_)) => self
-                .record
-                .clone()
-                .map_or((404, String::new()), |record| (200, record)),
+            ("GET", Some(_)) => match &self.record {
+                Some(record) => (200, record.clone()),
+                None => (404, String::new()),
+            },
             ("PUT", Some(name)) => {
-                self.expect(
+                self.require(
                     name != "LMS.LaunchData",
-                    "10.2.1: nobody changes the launch data",
+                    "10.2.1: the launch data is read-only",
                 );
                 self.record = Some(request.body.clone());
                 (204, String::new())
@@ -350,224 +389,277 @@ impl State {
         }
     }
 
+    fn session_id(&self) -> String {
+        format!("session{}", self.request_session)
+    }
+
     fn launch_data(&self) -> Value {
-        let session = format!("session{}", self.session);
         json!({
             "contextTemplate": {
                 "contextActivities": { "grouping": [{ "id": "urn:uuid:publisher" }] },
-                "extensions": { format!("{EXTENSIONS}/sessionid"): session },
+                "extensions": { format!("{EXTENSIONS}/sessionid"): self.session_id() },
             },
             "launchMode": "Normal",
-            "masteryScore": 0.8,
+            "masteryScore": MASTERY_SCORE,
             "moveOn": "Passed",
             "returnURL": self.return_url,
         })
     }
 
-    /// Checks a statement and keeps it.
-    fn keep(&mut self, request: &Request) -> (u16, String) {
+    /// Validates and stores one statement. Responds with 409 if its ID is already stored.
+    fn store_statement(&mut self, request: &Request) -> Response {
         let statement: Value = serde_json::from_str(&request.body).unwrap_or_default();
-        let id = statement["id"].as_str().unwrap_or_default().to_owned();
-        self.expect(
-            request.is("statementId", &id) && id.len() == 36,
-            "9.1: a UUID",
+        let id = id_of(&statement);
+        self.require(
+            request.has_param("statementId", &id) && id.len() == UUID_LEN,
+            "9.1: the statement ID must be a UUID that matches the URL",
         );
-        if self.statements.iter().any(|(other, _)| *other == id) {
+        if self
+            .statements
+            .iter()
+            .any(|(stored_id, _)| *stored_id == id)
+        {
             return (409, String::new());
         }
-        self.check(&statement);
+
+        self.validate(&statement);
         self.statements.push((id, statement));
         (204, String::new())
     }
 
-    /// Checks an array of statements, and keeps all of them or none.
-    fn keep_batch(&mut self, request: &Request) -> (u16, String) {
+    /// Validates and stores an array of statements. If any ID is already stored, this stores none
+    /// of them and responds with 409.
+    fn store_batch(&mut self, request: &Request) -> Response {
         let batch: Vec<Value> = serde_json::from_str(&request.body).unwrap_or_default();
-        self.expect(!batch.is_empty(), "xAPI: an array of statements");
-        let id_of = |statement: &Value| statement["id"].as_str().unwrap_or_default().to_owned();
+        self.require(
+            !batch.is_empty(),
+            "xAPI: the body must be an array of statements",
+        );
         let ids: Vec<_> = batch.iter().map(id_of).collect();
-        self.expect(ids.iter().all(|id| id.len() == 36), "9.1: a UUID");
+        self.require(
+            ids.iter().all(|id| id.len() == UUID_LEN),
+            "9.1: statement IDs must be UUIDs",
+        );
         if self.statements.iter().any(|(id, _)| ids.contains(id)) {
             return (409, String::new());
         }
+
         for statement in batch {
-            self.check(&statement);
+            self.validate(&statement);
             self.statements.push((id_of(&statement), statement));
         }
         (200, json!(ids).to_string())
     }
 
-    fn check(&mut self, statement: &Value) {
-        let verb = verb(statement);
-        let (result, context) = (&statement["result"], &statement["context"]);
-        let has = |list: &Value, id: &str| {
-            list.as_array()
-                .is_some_and(|list| list.iter().any(|entry| entry["id"] == id))
-        };
-        let category = &context["contextActivities"]["category"];
-        let is_end = ["completed", "passed", "failed"].contains(&verb.as_str());
-        let is_judged = ["passed", "failed"].contains(&verb.as_str());
-        // The specification allows further statements, and does not define them (7.1.3).
+    /// Records every rule that a new statement breaks.
+    fn validate(&mut self, statement: &Value) {
+        let session_has_ended = with_verb(&self.statements, "terminated")
+            .any(|terminated| session_of(terminated) == session_of(statement));
+        self.require(
+            verb_of(statement) != "failed" || !session_has_ended,
+            "9.3.8: `failed` must arrive before `terminated`",
+        );
+
+        for (is_met, rule) in self.statement_rules(statement) {
+            self.require(is_met, &format!("{rule}: {statement}"));
+        }
+    }
+
+    /// Evaluates the rules for a single statement, and returns each result with its description.
+    fn statement_rules(&self, statement: &Value) -> Vec<(bool, &'static str)> {
+        let verb = verb_of(statement);
+        let is_outcome = ["completed", "passed", "failed"].contains(&verb.as_str());
+        let is_graded = ["passed", "failed"].contains(&verb.as_str());
+        // cmi5 also allows statements that it doesn't define (7.1.3), such as `answered`.
         let is_defined = verb != "answered";
-        let template = &self.launch_data()["contextTemplate"];
-        let actor: Value = serde_json::from_str(ACTOR).expect("an agent");
+
+        let object = &statement["object"];
+        let result = &statement["result"];
         let score = &result["score"];
-        let rules = [
-            (statement["actor"] == actor, "9.2: the actor of the launch"),
+        let context = &statement["context"];
+        let activities = &context["contextActivities"];
+        let template = &self.launch_data()["contextTemplate"];
+        let actor: Value = serde_json::from_str(ACTOR).expect("ACTOR should be valid JSON");
+        let has_category = |id: String| {
+            activities["category"]
+                .as_array()
+                .is_some_and(|categories| categories.iter().any(|category| category["id"] == id))
+        };
+        let has_duration = result["duration"]
+            .as_str()
+            .is_some_and(|time| time.starts_with("PT"));
+        let is_utc = statement["timestamp"]
+            .as_str()
+            .is_some_and(|time| time.ends_with('Z'));
+
+        vec![
             (
-                (statement["object"]["id"] == ACTIVITY) == is_defined,
-                "9.4: the activity of the launch",
+                statement["actor"] == actor,
+                "9.2: the actor must match the launch",
             ),
             (
-                is_defined || statement["object"]["definition"]["interactionType"].is_string(),
-                "xAPI: an interaction",
+                (object["id"] == ACTIVITY) == is_defined,
+                "9.4: exactly the defined statements must be about the launched activity",
+            ),
+            (
+                is_defined || object["definition"]["interactionType"].is_string(),
+                "xAPI: an interaction must have a type",
             ),
             (
                 context["registration"] == REGISTRATION,
-                "9.6.1: the registration of the launch",
+                "9.6.1: the registration must match the launch",
             ),
             (
-                has(category, &format!("{CATEGORIES}/cmi5")) == is_defined,
-                "9.6.2.1: the category of cmi5",
+                has_category(format!("{CATEGORIES}/cmi5")) == is_defined,
+                "9.6.2.1: the cmi5 category must mark defined statements",
             ),
             (
-                has(category, &format!("{CATEGORIES}/moveon")) == is_end,
-                "9.6.2.2: the category for the end",
+                has_category(format!("{CATEGORIES}/moveon")) == is_outcome,
+                "9.6.2.2: the moveon category must mark outcomes",
             ),
             (
-                context["contextActivities"]["grouping"]
-                    == template["contextActivities"]["grouping"],
-                "9.6.2.3: the publisher",
+                activities["grouping"] == template["contextActivities"]["grouping"],
+                "9.6.2.3: the publisher ID must match the launch",
             ),
             (
-                context["extensions"][format!("{EXTENSIONS}/sessionid")]
-                    == format!("session{}", self.session),
-                "9.6.3.1: the session",
+                *session_of(statement) == self.session_id(),
+                "9.6.3.1: the session ID must match the token",
             ),
             (
-                !is_judged || context["extensions"][format!("{EXTENSIONS}/masteryscore")] == 0.8,
-                "9.6.3.2: the mastery",
+                !is_graded
+                    || context["extensions"][format!("{EXTENSIONS}/masteryscore")] == MASTERY_SCORE,
+                "9.6.3.2: `passed` and `failed` must include the mastery score",
             ),
             (
-                score.is_null() || is_judged,
-                "9.5.1: only a judgement has a score",
+                score.is_null() || is_graded,
+                "9.5.1: only `passed` and `failed` may have a score",
             ),
             (
                 score["scaled"]
                     .as_f64()
-                    .is_none_or(|score| (score >= 0.8) == (verb == "passed")),
-                "9.3.4: the score",
+                    .is_none_or(|score| (score >= MASTERY_SCORE) == (verb == "passed")),
+                "9.3.4: the score must agree with the verb",
             ),
             (
-                !is_defined || result["success"].as_bool() == is_judged.then_some(verb == "passed"),
-                "9.5.2: success",
+                !is_defined || result["success"].as_bool() == is_graded.then_some(verb == "passed"),
+                "9.5.2: `success` must agree with the verb",
             ),
             (
                 result["completion"].as_bool() == (verb == "completed").then_some(true),
-                "9.5.3: completion",
+                "9.5.3: `completion` must agree with the verb",
             ),
             (
-                !is_defined
-                    || verb == "initialized"
-                    || result["duration"]
-                        .as_str()
-                        .is_some_and(|time| time.starts_with("PT")),
-                "9.5.4: duration",
+                !is_defined || verb == "initialized" || has_duration,
+                "9.5.4: the result must include a duration",
             ),
-            (
-                statement["timestamp"]
-                    .as_str()
-                    .is_some_and(|time| time.ends_with('Z')),
-                "9.7: a time in UTC",
-            ),
-        ];
-        let ends_session = |other: &Value| {
-            let session = format!("{EXTENSIONS}/sessionid");
-            self::verb(other) == "terminated"
-                && other["context"]["extensions"][&session] == context["extensions"][&session]
-        };
-        let is_late = self.statements.iter().any(|(_, other)| ends_session(other));
-        self.expect(
-            verb != "failed" || !is_late,
-            "9.3.8: failed arrives before terminated",
-        );
-        for (holds, rule) in rules {
-            self.expect(holds, &format!("{rule}: {statement}"));
-        }
+            (is_utc, "9.7: the timestamp must be in UTC"),
+        ]
     }
 }
 
-/// Returns what is wrong with the order of the verbs, in their sessions and in the enrolment (9.3). The order is that
-/// of their timestamps, so two statements with the same timestamp have no order.
-fn faults_of_order(statements: &[(String, Value)]) -> Vec<String> {
-    // A session has one judgement.
-    const RANKS: [&str; 4] = ["initialized", "completed", "passed or failed", "terminated"];
-    let key = |(_, statement): &(String, Value)| {
-        let session =
-            statement["context"]["extensions"][format!("{EXTENSIONS}/sessionid")].to_string();
-        let rank = RANKS
-            .iter()
-            .position(|name| name.contains(&verb(statement)));
-        (session, statement["timestamp"].to_string(), rank)
-    };
-    let mut sorted: Vec<_> = statements.iter().map(key).collect();
-    sorted.sort();
-    let mut faults = Vec::new();
-    for session in sorted.chunk_by(|one, next| one.0 == next.0) {
-        if !session.is_sorted_by(|one, next| one.1 < next.1) {
-            faults.push(format!("9.3: equal timestamps in {session:?}"));
-        }
-        let verbs: Vec<_> = session.iter().filter_map(|(_, _, rank)| *rank).collect();
-        if verbs.first() != Some(&0) || !verbs.is_sorted_by(|one, next| one < next) {
-            faults.push(format!("9.3: the order of {session:?}"));
-        }
-    }
-    for once in ["completed", "passed"] {
-        if statements
-            .iter()
-            .filter(|(_, statement)| verb(statement) == once)
-            .count()
-            > 1
-        {
-            faults.push(format!("9.3: an enrolment is {once} once"));
-        }
-    }
-    faults
+/// The verbs that cmi5 defines, in the order they must occur within a session. `passed` and
+/// `failed` share a position because a session can have only one of them.
+const VERB_ORDER: [&str; 4] = ["initialized", "completed", "passed or failed", "terminated"];
+
+/// A statement's place in its session. The derived ordering sorts by session, then by time.
+#[derive(Debug, PartialEq, Eq, PartialOrd, Ord)]
+struct TimelineEntry {
+    session: String,
+    timestamp: String,
+    /// The verb's index in [`VERB_ORDER`], or `None` if cmi5 doesn't define it.
+    rank: Option<usize>,
 }
 
-/// Returns the sessions whose `terminated` does not have the time since their `initialized` (9.5.4.1).
-fn faults_of_duration(statements: &[(String, Value)]) -> Vec<String> {
-    let seconds = |text: &Value, range: std::ops::RangeFrom<usize>| {
-        let parts = text.as_str().unwrap_or_default()[range].split([':', 'H', 'M', 'S', 'Z']);
-        parts
-            .filter_map(|part| part.parse::<f64>().ok())
-            .fold(0.0, |sum, part| sum * 60.0 + part)
-    };
-    let of = |name| {
-        statements
-            .iter()
-            .map(|(_, statement)| statement)
-            .filter(move |statement| verb(statement) == name)
-    };
-    let is_wrong = |end: &&Value| {
-        of("initialized")
-            .filter(|begin| begin["context"]["extensions"] == end["context"]["extensions"])
-            .any(|begin| {
-                let between = (seconds(&end["timestamp"], 11..)
-                    - seconds(&begin["timestamp"], 11..))
-                .rem_euclid(86_400.0);
-                // A duration has whole seconds.
-                (between - seconds(&end["result"]["duration"], 2..)).abs() > 1.5
-            })
-    };
-    of("terminated")
-        .filter(is_wrong)
-        .map(|end| format!("9.5.4.1: the duration of {end}"))
-        .collect()
+/// Checks the order of verbs within each session and across the registration (9.3).
+///
+/// Timestamps determine the order, so two statements in one session must not have the same one.
+fn order_violations(statements: &[(String, Value)]) -> Vec<String> {
+    let mut timeline: Vec<_> = statements
+        .iter()
+        .map(|(_, statement)| TimelineEntry {
+            session: session_of(statement).to_string(),
+            timestamp: statement["timestamp"].to_string(),
+            rank: VERB_ORDER
+                .iter()
+                .position(|verbs| verbs.contains(&verb_of(statement))),
+        })
+        .collect();
+    timeline.sort();
+
+    let mut violations = Vec::new();
+    for session in timeline.chunk_by(|a, b| a.session == b.session) {
+        if !session.is_sorted_by(|a, b| a.timestamp < b.timestamp) {
+            violations.push(format!("9.3: equal timestamps in {session:?}"));
+        }
+        let ranks: Vec<_> = session.iter().filter_map(|entry| entry.rank).collect();
+        if ranks.first() != Some(&0) || !ranks.is_sorted_by(|a, b| a < b) {
+            violations.push(format!("9.3: verbs are out of order in {session:?}"));
+        }
+    }
+
+    for verb in ["completed", "passed"] {
+        if with_verb(statements, verb).count() > 1 {
+            violations.push(format!("9.3: a registration can be {verb} only once"));
+        }
+    }
+    violations
 }
 
-/// The verb of a statement.
-fn verb(statement: &Value) -> String {
+/// Checks that the duration of each `terminated` statement is the time since its session's
+/// `initialized` statement (9.5.4.1).
+fn duration_violations(statements: &[(String, Value)]) -> Vec<String> {
+    let mut violations = Vec::new();
+    for end in with_verb(statements, "terminated") {
+        let is_incorrect = with_verb(statements, "initialized")
+            .filter(|start| start["context"]["extensions"] == end["context"]["extensions"])
+            .any(|start| {
+                let elapsed = (time_of_day(end) - time_of_day(start)).rem_euclid(SECONDS_PER_DAY);
+                // Allow for durations being reported in whole seconds.
+                (elapsed - duration(end)).abs() > 1.5
+            });
+        if is_incorrect {
+            violations.push(format!("9.5.4.1: incorrect duration in {end}"));
+        }
+    }
+    violations
+}
+
+/// Returns a statement's timestamp as seconds since midnight.
+fn time_of_day(statement: &Value) -> f64 {
+    let timestamp = statement["timestamp"].as_str().unwrap_or_default();
+    parse_seconds(&timestamp["YYYY-MM-DDT".len()..])
+}
+
+/// Returns the duration that a statement reports, in seconds.
+fn duration(statement: &Value) -> f64 {
+    let duration = statement["result"]["duration"].as_str().unwrap_or_default();
+    parse_seconds(&duration["PT".len()..])
+}
+
+/// Converts hours, minutes, and seconds, such as `01:02:03.5Z` or `1H2M3S`, to seconds.
+fn parse_seconds(text: &str) -> f64 {
+    text.split([':', 'H', 'M', 'S', 'Z'])
+        .filter_map(|field| field.parse::<f64>().ok())
+        .fold(0.0, |total, field| total * 60.0 + field)
+}
+
+fn with_verb<'a>(statements: &'a [(String, Value)], verb: &str) -> impl Iterator<Item = &'a Value> {
+    statements
+        .iter()
+        .map(|(_, statement)| statement)
+        .filter(move |statement| verb_of(statement) == verb)
+}
+
+fn id_of(statement: &Value) -> String {
+    statement["id"].as_str().unwrap_or_default().to_owned()
+}
+
+fn session_of(statement: &Value) -> &Value {
+    &statement["context"]["extensions"][format!("{EXTENSIONS}/sessionid")]
+}
+
+/// Returns a statement's verb without its URL prefix, such as `passed`.
+fn verb_of(statement: &Value) -> String {
     statement["verb"]["id"]
         .as_str()
         .unwrap_or_default()

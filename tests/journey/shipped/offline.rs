@@ -1,4 +1,6 @@
-//! The app without its host, and updates of the app: what is shown is always one complete version.
+//! Offline mode and updates. The app must always run one complete version, never a mix of two.
+//!
+//! The update tests call the build under test version A, and derive a version B from it.
 
 use std::{fs, path::Path, process::Command};
 
@@ -6,48 +8,54 @@ use hsm_dojo::course;
 use tempfile::TempDir;
 
 use crate::{
-    assets,
-    lesson::{CMU, CONNECT, LINUX},
+    certificates,
+    lesson::{CMU, CONNECT_BUTTON, LINUX},
     page::Page,
-    site,
+    site::{self, Fault},
 };
 
-/// What the page says when it works offline.
-pub const KEPT: &str = "Ready to work offline.";
+/// The notification that appears once the service worker has cached the whole app.
+pub const OFFLINE_READY: &str = "Ready to work offline.";
 
-/// What the page says when there is another version.
-pub const NEWS: &str = "An update is available.";
+/// The notification that appears once a new version has been downloaded.
+const UPDATE_AVAILABLE: &str = "An update is available.";
 
-/// The versions of three files: the page, a style sheet whose name differs between versions, and a picture whose name
-/// does not. They show a mixture of versions.
-const VERSIONS: &str = "Promise.all([
+/// Evaluates to the version of three files: the page, a style sheet whose name changes between
+/// versions, and an icon whose name doesn't. They differ if the app is mixing versions.
+const FILE_VERSIONS: &str = "Promise.all([
     document.querySelector('meta[name=build]')?.content ?? 'A',
     getComputedStyle(document.documentElement).getPropertyValue('--build') || 'A',
-    fetch('icon.svg').then(icon => icon.text()).then(text => text.includes('<!--B-->') ? 'B' : 'A'),
+    fetch('icon.svg').then(icon => icon.text())
+        .then(text => text.includes('<!--B-->') ? 'B' : 'A'),
 ])";
 
 #[test]
-fn after_the_first_load_everything_works_without_the_host() {
-    let page = kept();
-    page.site().lose(Some(""));
+fn app_works_offline_after_first_load() {
+    let page = open_cached_lesson();
+    page.site().go_offline();
     page.reload();
-    page.await_prompt(LINUX.laptop);
-    page.click(CONNECT);
+    page.await_prompt(LINUX.laptop_prompt);
+    page.click(CONNECT_BUTTON);
     page.await_prompt(LINUX.instance);
     page.run(LINUX.start, CMU);
     page.reload();
     page.await_prompt(CMU);
+
     page.execute("location.href = './?from=somewhere#/sandbox'", Vec::new());
     page.await_text("Experiment freely on the client instance");
     page.await_prompt(LINUX.instance);
-    assert!(!page.text().contains(KEPT), "that is said once");
+    assert!(
+        !page.text().contains(OFFLINE_READY),
+        "the notification should appear only once"
+    );
 }
 
 #[test]
-fn every_lesson_opens_without_the_host_though_none_of_them_was_opened_before() {
+fn every_lesson_opens_offline_without_earlier_visit() {
     let page = Page::open("#/");
-    page.await_text(KEPT);
-    page.site().spoil(Some(("", site::Fault::DroppedButWorker)));
+    page.await_text(OFFLINE_READY);
+    page.site().set_fault("", Fault::DroppedExceptWorker);
+
     for entry in course::catalogue() {
         page.execute(
             &format!("location.hash = '#/lesson/{}'", entry.id),
@@ -56,331 +64,364 @@ fn every_lesson_opens_without_the_host_though_none_of_them_was_opened_before() {
         page.await_text(entry.title);
         page.wait_for("a prompt", || page.prompt());
         page.reload();
-        page.wait_for("the same after a reload", || page.prompt());
+        page.wait_for("a prompt after the reload", || page.prompt());
         page.execute("location.hash = '#/'", Vec::new());
         page.await_text("You activate a real cluster only once");
     }
-    page.assert_quiet();
+    page.assert_no_errors();
 }
 
 #[test]
-fn certificates_are_fetched_after_the_page_and_work_offline() {
-    let page = Page::open(assets::SANDBOX);
+fn certificates_are_available_offline() {
+    let page = Page::open(certificates::SANDBOX_ROUTE);
     page.await_prompt(LINUX.instance);
-    assets::await_assets(&page);
-    page.await_text(KEPT);
-    page.site().lose(Some(""));
+    certificates::await_download(&page, 0);
+    page.await_text(OFFLINE_READY);
+
+    page.site().go_offline();
     page.reload();
-    assets::enter_server_mode(&page);
-    assets::await_certificate(&page);
+    certificates::enter_server_mode(&page);
+    certificates::get_cert_with_retries(&page);
 }
 
 #[test]
-fn a_failed_lesson_can_be_loaded_again_when_the_host_is_back() {
+fn failed_lesson_loads_once_server_is_back() {
     let page = Page::open("#/");
     page.run_first("delete Navigator.prototype.serviceWorker");
     page.goto(LINUX.route);
-    page.await_prompt(LINUX.laptop);
-    page.click(CONNECT);
+    page.await_prompt(LINUX.laptop_prompt);
+    page.click(CONNECT_BUTTON);
     page.await_prompt(LINUX.instance);
     page.leave();
-    page.site().lose(Some("activate-linux-"));
+
+    page.site().set_fault("activate-linux-", Fault::Dropped);
     page.goto(LINUX.route);
     page.await_text("Either you're offline");
     page.click("Try again");
     page.await_text("Either you're offline");
+
     page.execute("location.hash = '#/sandbox'", Vec::new());
     page.await_text("Experiment freely on the client instance");
     page.execute("history.back()", Vec::new());
     page.await_text("Either you're offline");
-    page.site().lose(None);
+
+    page.site().clear_fault();
     page.click("Try again");
     page.await_prompt(LINUX.instance);
 }
 
 #[test]
-fn requests_outside_the_app_go_to_the_host() {
-    let page = kept();
+fn service_worker_does_not_intercept_other_pages() {
+    let page = open_cached_lesson();
     page.reload();
-    page.await_prompt(LINUX.laptop);
+    page.await_prompt(LINUX.laptop_prompt);
     page.leave();
     let title: String = page.ask("document.title");
-    assert_eq!(title, "Empty", "another page below the same path");
+    assert_eq!(
+        title, "Empty",
+        "other pages under the app's path should still load"
+    );
 }
 
 #[test]
-fn pictures_for_other_sites_exist_and_the_page_loads_none() {
+fn icons_and_social_image_exist_but_are_not_loaded() {
     let page = Page::open("#/");
     page.run_first("delete Navigator.prototype.serviceWorker");
-    let before = page.hits().len();
+    let before = page.requests().len();
     page.goto(LINUX.route);
-    page.await_prompt(LINUX.laptop);
-    let asked: Vec<_> = page
-        .hits()
-        .split_off(before)
-        .into_iter()
-        .map(|hit| hit.path)
-        .collect();
-    assert!(
-        !asked.iter().any(|path| path.ends_with(".png")
-            || path.ends_with("robots.txt")
-            || path.ends_with("sw.js")),
-        "{asked:?}"
-    );
+    page.await_prompt(LINUX.laptop_prompt);
+
+    for request in &page.requests()[before..] {
+        for suffix in [".png", "robots.txt", "sw.js"] {
+            assert!(
+                !request.path.ends_with(suffix),
+                "unexpected request: {request:?}"
+            );
+        }
+    }
+
     let sizes: Vec<(String, u32, u32)> = page.ask(
         "fetch('manifest.webmanifest').then(text => text.json()).then(({ icons }) => Promise.all([
-            ...icons.map(({ src, sizes }) => [src, sizes]), ['apple-touch-icon.png', '180x180'], ['social.png', '1200x630'],
+            ...icons.map(({ src, sizes }) => [src, sizes]),
+            ['apple-touch-icon.png', '180x180'],
+            ['social.png', '1200x630'],
         ].filter(([src]) => src.endsWith('.png')).map(async ([src, sizes]) => {
             const image = new Image();
             image.src = src;
             await image.decode();
-            if (sizes !== `${image.width}x${image.height}`) throw new Error(`${src} is not ${sizes}`);
+            if (sizes !== `${image.width}x${image.height}`)
+                throw new Error(`${src} is not ${sizes}`);
             return [src, image.width, image.height];
         })))",
     );
     assert_eq!(sizes.len(), 5, "{sizes:?}");
-    page.assert_quiet();
+    page.assert_no_errors();
 }
 
 #[test]
-fn a_new_version_waits_for_the_learner_and_is_complete() {
-    let page = kept_sandbox();
+fn update_waits_for_learner_then_replaces_every_file() {
+    let page = open_cached_sandbox();
     page.run("pwd", LINUX.instance);
-    let next = next_version();
-    page.site().serve(next.path());
+
+    let version_b = build_version_b();
+    page.site().serve(version_b.path());
     page.reload();
-    page.await_text(NEWS);
-    assert_shows(&page, "A");
+    page.await_text(UPDATE_AVAILABLE);
+    assert_version(&page, "A");
+
     page.click("Later");
-    page.wait_for("no news", || (!page.text().contains(NEWS)).then_some(()));
+    page.wait_until("the notification to close", || {
+        !page.text().contains(UPDATE_AVAILABLE)
+    });
     page.reload();
-    page.await_text(NEWS);
-    assert_shows(&page, "A");
+    page.await_text(UPDATE_AVAILABLE);
+    assert_version(&page, "A");
+
     page.type_line("ls");
     let output = page.output();
     page.click("Update now");
-    await_b(&page);
+    await_version_b(&page);
     page.await_prompt(LINUX.instance);
     page.await_output(&output);
-    assert_shows(&page, "B");
-    await_one_version(&page);
-    page.site().lose(Some(""));
+    assert_version(&page, "B");
+    await_single_cache(&page);
+
+    page.site().go_offline();
     page.reload();
     page.await_prompt(LINUX.instance);
-    assert_shows(&page, "B");
+    assert_version(&page, "B");
 }
 
 #[test]
-fn a_new_version_is_not_offered_before_the_end_of_a_lesson() {
-    let page = kept_sandbox();
-    let next = next_version();
-    page.site().serve(next.path());
+fn update_is_not_offered_during_lesson() {
+    let page = open_cached_sandbox();
+    let version_b = build_version_b();
+    page.site().serve(version_b.path());
     page.reload();
-    page.await_text(NEWS);
+    page.await_text(UPDATE_AVAILABLE);
+
     page.click("Lessons");
     page.click(LINUX.title);
-    page.click(CONNECT);
+    page.click(CONNECT_BUTTON);
     page.await_prompt(LINUX.instance);
-    for (line, prompt) in LINUX.activation() {
-        assert!(!page.text().contains(NEWS), "before {line}");
+    for (line, prompt) in LINUX.activation_lines() {
+        assert!(!page.text().contains(UPDATE_AVAILABLE), "before {line}");
         page.run(&line, prompt);
     }
-    page.await_text(NEWS);
+    page.await_text(UPDATE_AVAILABLE);
 }
 
 #[test]
-fn an_update_in_one_tab_is_offered_in_the_other() {
+fn update_applied_in_one_tab_is_offered_in_other() {
     let page = Page::start();
-    // The time for reading good news runs out when the test says so.
+    // Intercept the 10-second timer that dismisses the offline notification, so that the test
+    // controls when it fires.
     page.run_first(
         "{
             const [set, clear] = [setTimeout, clearTimeout];
             window.held = new Set();
-            window.setTimeout = (act, delay) => delay === 10000 ? (held.add(act), act) : set(act, delay);
+            window.setTimeout = (act, delay) =>
+                delay === 10000 ? (held.add(act), act) : set(act, delay);
             window.clearTimeout = timer => held.delete(timer) || clear(timer);
         }",
     );
     page.goto(LINUX.route);
-    page.await_text(KEPT);
-    page.wait_for("the timer of the news", || {
-        page.ask::<bool>("held.size > 0").then_some(())
-    });
-    let next = next_version();
-    page.site().serve(next.path());
-    page.in_second_tab("#/", |page| {
+    page.await_text(OFFLINE_READY);
+    page.wait_until_js("the notification's timer", "held.size > 0");
+
+    let version_b = build_version_b();
+    page.site().serve(version_b.path());
+    page.in_new_tab("#/", |page| {
         page.click("Update now");
-        await_b(page);
+        await_version_b(page);
     });
-    page.await_prompt(LINUX.laptop);
+
+    page.await_prompt(LINUX.laptop_prompt);
     page.await_button("Update now");
     page.execute("held.forEach(act => act())", Vec::new());
     page.click("Update now");
-    await_b(&page);
-    page.await_prompt(LINUX.laptop);
-    assert_shows(&page, "B");
+    await_version_b(&page);
+    page.await_prompt(LINUX.laptop_prompt);
+    assert_version(&page, "B");
 }
 
 #[test]
-fn a_failed_update_changes_nothing_and_is_tried_again() {
-    let page = kept_sandbox();
-    let next = next_version();
-    page.site().lose(Some(".wasm"));
-    page.site().serve(next.path());
-    refused(&page);
-    // A host during an update: the worker is new, and one file is still old.
-    fs::write(
-        next.path().join("icon.svg"),
-        fs::read(site::built().join("icon.svg")).expect("an icon"),
-    )
-    .expect("room");
-    page.site().lose(None);
-    refused(&page);
-    page.site().lose(Some(""));
+fn failed_update_keeps_old_version_and_is_retried() {
+    let page = open_cached_sandbox();
+    let version_b = build_version_b();
+
+    page.site().set_fault(".wasm", Fault::Dropped);
+    page.site().serve(version_b.path());
+    assert_update_fails(&page);
+
+    // Imitate a deployment in progress, where the service worker is new but one file is still old.
+    let icon_path = version_b.path().join("icon.svg");
+    let old_icon = fs::read(site::built().join("icon.svg")).expect("failed to read the icon");
+    fs::write(&icon_path, old_icon).expect("failed to write the icon");
+    page.site().clear_fault();
+    assert_update_fails(&page);
+
+    page.site().go_offline();
     page.reload();
     page.await_prompt(LINUX.instance);
-    assert_shows(&page, "A");
-    page.site().lose(None);
-    fs::write(next.path().join("icon.svg"), icon_of_b()).expect("room");
+    assert_version(&page, "A");
+
+    page.site().clear_fault();
+    fs::write(&icon_path, version_b_icon()).expect("failed to write the icon");
     page.reload();
     page.click("Update now");
-    await_b(&page);
+    await_version_b(&page);
     page.await_prompt(LINUX.instance);
-    assert_shows(&page, "B");
+    assert_version(&page, "B");
 }
 
 #[test]
-fn a_browser_without_service_workers_shows_the_app() {
-    for without in [
+fn app_works_without_service_workers() {
+    for disable_workers in [
         "delete Navigator.prototype.serviceWorker",
-        "Object.defineProperty(Navigator.prototype, 'serviceWorker', { get() { throw new DOMException('no', 'SecurityError') } })",
+        "Object.defineProperty(Navigator.prototype, 'serviceWorker', {
+            get() { throw new DOMException('no', 'SecurityError') }
+        })",
         "ServiceWorkerContainer.prototype.register = () => {
             window.refused = true;
             return Promise.reject(new DOMException('no', 'SecurityError'));
         }",
     ] {
         let page = Page::open("#/");
-        page.run_first(without);
+        page.run_first(disable_workers);
         page.goto(LINUX.route);
-        page.await_prompt(LINUX.laptop);
-        if without.contains("refused") {
-            page.wait_for("the refusal", || {
-                page.ask::<bool>("'refused' in window").then_some(())
-            });
+        page.await_prompt(LINUX.laptop_prompt);
+        if disable_workers.contains("refused") {
+            page.wait_until_js("the registration to be rejected", "'refused' in window");
         }
-        page.run("pwd", LINUX.laptop);
-        page.assert_quiet();
+        page.run("pwd", LINUX.laptop_prompt);
+        page.assert_no_errors();
     }
 }
 
-/// The page of the lesson, after it was stored for offline use.
-fn kept() -> Page {
+/// Opens the Linux lesson and waits until the app is cached for offline use.
+fn open_cached_lesson() -> Page {
     let page = Page::open(LINUX.route);
-    page.await_prompt(LINUX.laptop);
-    page.await_text(KEPT);
-    page.assert_quiet();
+    page.await_prompt(LINUX.laptop_prompt);
+    page.await_text(OFFLINE_READY);
+    page.assert_no_errors();
     page
 }
 
-/// The same in the sandbox, where a new version is offered at once.
-fn kept_sandbox() -> Page {
-    let page = kept();
+/// Caches the app and switches to the sandbox, where updates are offered immediately.
+fn open_cached_sandbox() -> Page {
+    let page = open_cached_lesson();
     page.click("Sandbox");
     page.await_prompt(LINUX.instance);
     page
 }
 
-/// Loads the page again and waits until an update has failed.
+/// Checks for an update and waits for it to fail, then asserts that a reload still shows version A.
 #[track_caller]
-fn refused(page: &Page) {
+fn assert_update_fails(page: &Page) {
     page.execute(
-        "navigator.serviceWorker.getRegistration().then(registration => registration.addEventListener('updatefound', () => {
-            const worker = registration.installing;
-            worker.addEventListener('statechange', () => { window.ended = worker.state; });
-        }))",
+        "navigator.serviceWorker.getRegistration().then(registration =>
+            registration.addEventListener('updatefound', () => {
+                const worker = registration.installing;
+                worker.addEventListener('statechange', () => { window.ended = worker.state; });
+            }))",
         Vec::new(),
     );
     page.execute(
-        "navigator.serviceWorker.getRegistration().then(registration => registration.update()).catch(() => {})",
+        "navigator.serviceWorker.getRegistration()
+            .then(registration => registration.update())
+            .catch(() => {})",
         Vec::new(),
     );
-    page.wait_for("the end of the worker", || {
-        page.ask::<bool>("window.ended === 'redundant'")
-            .then_some(())
-    });
-    await_one_version(page);
+    page.wait_until_js(
+        "the new service worker to be discarded",
+        "window.ended === 'redundant'",
+    );
+    await_single_cache(page);
+
     page.reload();
     page.await_prompt(LINUX.instance);
-    assert!(!page.text().contains(NEWS));
-    assert_shows(page, "A");
+    assert!(!page.text().contains(UPDATE_AVAILABLE));
+    assert_version(page, "A");
 }
 
-/// Waits until only one version is stored. The browser may be in the middle of an update of its own.
+/// Waits until only one version is cached. There can briefly be two if the browser has started its
+/// own update check.
 #[track_caller]
-fn await_one_version(page: &Page) {
-    page.wait_for("only one version", || {
-        (page.ask::<Vec<String>>("caches.keys()").len() == 1).then_some(())
+fn await_single_cache(page: &Page) {
+    page.wait_until("a single cache", || {
+        page.ask::<Vec<String>>("caches.keys()").len() == 1
     });
 }
 
-/// Waits for the next version of the page. This asks no worker, because the earlier one stays while it has work.
+/// Waits until the page is version B. This looks only at the document, because any request would
+/// keep the old service worker busy and delay its replacement.
 #[track_caller]
-pub fn await_b(page: &Page) {
+pub fn await_version_b(page: &Page) {
     let is_b = "document.querySelector('meta[name=build]')?.content === 'B'";
-    page.wait_for("the new version", || page.ask::<bool>(is_b).then_some(()));
-}
-
-fn versions(page: &Page) -> Vec<String> {
-    page.ask(VERSIONS)
+    page.wait_until_js("the new version", is_b);
 }
 
 #[track_caller]
-fn assert_shows(page: &Page, version: &str) {
-    assert_eq!(versions(page), [version; 3]);
+fn assert_version(page: &Page, version: &str) {
+    assert_eq!(page.ask::<Vec<String>>(FILE_VERSIONS), [version; 3]);
 }
 
-/// Builds the next version of the app, with the same last build steps.
-pub fn next_version() -> TempDir {
-    let folder = tempfile::tempdir().expect("a folder for a while");
-    let at = |name: &str| folder.path().join(name);
-    let mut html = fs::read_to_string(site::built().join("index.html")).expect("a page");
-    for entry in fs::read_dir(site::built()).expect("the built app") {
-        let (from, name) = entry
-            .map(|entry| (entry.path(), entry.file_name()))
-            .expect("a file");
-        let name = name.to_str().expect("a plain name");
+/// Builds version B in a temporary directory by changing three files of the build under test, then
+/// rerunning the final build step, `scripts/offline`.
+pub fn build_version_b() -> TempDir {
+    let folder = tempfile::tempdir().expect("failed to create a temporary directory");
+    let write = |name: &str, contents: String| {
+        fs::write(folder.path().join(name), contents).expect("failed to write a file");
+    };
+
+    let mut html =
+        fs::read_to_string(site::built().join("index.html")).expect("failed to read index.html");
+    for entry in fs::read_dir(site::built()).expect("failed to list the built app") {
+        let entry = entry.expect("failed to list the built app");
+        let name = entry
+            .file_name()
+            .into_string()
+            .expect("file names should be UTF-8");
         if name.starts_with("styles-") {
-            let style = fs::read_to_string(&from).expect("a style sheet") + ":root{--build:B}";
-            fs::write(at("tokens-b.css"), style).expect("room");
-            html = relinked(&html, name);
+            let css = fs::read_to_string(entry.path()).expect("failed to read the style sheet");
+            write("tokens-b.css", css + ":root{--build:B}");
+            html = replace_style_link(&html, &name);
         } else {
-            fs::copy(&from, at(name)).expect("room");
+            fs::copy(entry.path(), folder.path().join(name)).expect("failed to copy a file");
         }
     }
-    fs::write(
-        at("index.html"),
+    write(
+        "index.html",
         html.replace("</title>", "</title><meta name=\"build\" content=\"B\">"),
-    )
-    .expect("room");
-    fs::write(at("icon.svg"), icon_of_b()).expect("room");
+    );
+    write("icon.svg", version_b_icon());
+
     let script = Path::new(env!("CARGO_MANIFEST_DIR")).join("scripts/offline");
-    let sealed = Command::new(script)
+    let status = Command::new(script)
         .arg(folder.path())
         .status()
-        .expect("scripts/offline");
-    assert!(sealed.success());
+        .expect("failed to run scripts/offline");
+    assert!(status.success());
     folder
 }
 
-/// Returns the page with the style sheet of the next version, with its digest.
-fn relinked(html: &str, name: &str) -> String {
-    let (before, after) = html
+/// Replaces the whole `<link>` tag for the style sheet `name`, including its integrity hash, with a
+/// link to version B's style sheet.
+fn replace_style_link(html: &str, name: &str) -> String {
+    let (before_href, after_href) = html
         .split_once(&format!("./{name}"))
-        .expect("a link to the style sheet");
-    let (before, _) = before.rsplit_once("<link").expect("the start of the link");
-    let (_, after) = after.split_once('>').expect("the end of the link");
-    format!("{before}<link rel=\"stylesheet\" href=\"./tokens-b.css\">{after}")
+        .expect("the page should link to the style sheet");
+    let (before_tag, _) = before_href
+        .rsplit_once("<link")
+        .expect("the tag should have a start");
+    let (_, after_tag) = after_href
+        .split_once('>')
+        .expect("the tag should have an end");
+    format!("{before_tag}<link rel=\"stylesheet\" href=\"./tokens-b.css\">{after_tag}")
 }
 
-fn icon_of_b() -> String {
-    fs::read_to_string(site::built().join("icon.svg")).expect("an icon") + "<!--B-->"
+fn version_b_icon() -> String {
+    let icon = fs::read_to_string(site::built().join("icon.svg")).expect("failed to read the icon");
+    icon + "<!--B-->"
 }

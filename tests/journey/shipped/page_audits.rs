@@ -1,20 +1,20 @@
-//! Lighthouse on the page as it ships.
+//! Lighthouse audits of the release build.
 
 use crate::{driver, lesson::LINUX, lighthouse, site::Site};
 
 #[test]
-fn lighthouse_finds_nothing_on_the_first_page() {
+fn home_and_lesson_pages_get_perfect_lighthouse_scores() {
     let _lock = driver::lock_browser();
     let site = Site::start();
     for route in ["#/", LINUX.route] {
-        let address = format!("{}{route}", site.app());
-        // The fourth category depends on time, so it is not tested. `make bench` shows it.
-        let report = lighthouse::look_at(&address, &["accessibility", "best-practices", "seo"]);
-        let whole = report.scores.iter().all(|(_, score)| *score == 100.0);
+        let url = format!("{}{route}", site.app());
+        // The performance score depends on the machine's speed, so only `make bench` reports it.
+        let report = lighthouse::look_at(&url, &["accessibility", "best-practices", "seo"]);
         assert!(
-            whole,
+            report.scores.iter().all(|(_, score)| *score == 100.0),
             "{route}: {:#?}\n{:#?}",
-            report.scores, report.complaints
+            report.scores,
+            report.failed_audits
         );
     }
 }

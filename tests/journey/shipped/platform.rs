@@ -1,7 +1,8 @@
-//! Packages for learning platforms (`make scorm`): their manifests against the schemas of the standards, and each in a
-//! real platform: launched, left half-way, continued with another profile, and completed.
+//! The SCORM and cmi5 packages that `make scorm` builds for learning platforms.
 //!
-//! The platform for SCORM is `scorm-again`. That for cmi5 is in `lrs.rs`.
+//! Each manifest is validated against its standard's schema. Each package is then launched on a
+//! platform, closed partway through a lesson, resumed in a new browser profile, and completed. The
+//! SCORM platform is the `scorm-again` library, and the cmi5 platform is the mock [`Lrs`].
 
 use std::{
     fs,
@@ -13,55 +14,56 @@ use serde_json::{Value, json};
 use tempfile::TempDir;
 
 use crate::{
-    lesson::{CMU, CONNECT, LINUX},
+    lesson::{CMU, CONNECT_BUTTON, LINUX},
     page::Page,
-    shipped::lrs::{Lrs, Trouble},
+    shipped::lrs::{Lrs, LrsFault},
     site::built,
 };
 
-/// The page of the platform, in the folder of the package.
-const PLATFORM: &str = "platform.html";
+/// The page that acts as the SCORM platform. It's written to the unpacked package's directory.
+const PLATFORM_PAGE: &str = "platform.html";
 
-/// A tool that `scripts/setup` has installed.
-fn tool(path: &str) -> PathBuf {
+/// Returns the path of a file under `.tools`, which `scripts/setup` installs.
+fn tool_path(path: &str) -> PathBuf {
     let path = Path::new(env!("CARGO_MANIFEST_DIR"))
         .join(".tools")
         .join(path);
     assert!(
         path.exists(),
-        "{} is missing; this installs it: scripts/setup platforms",
+        "{} is missing; run `scripts/setup platforms`",
         path.display()
     );
     path
 }
 
-/// A package, unpacked.
+/// Extracts a package, such as `scorm12`, into a temporary directory.
 fn unpack(name: &str) -> TempDir {
-    let folder = tempfile::tempdir().expect("a folder for a while");
+    let folder = tempfile::tempdir().expect("failed to create a temporary directory");
     let package = built()
         .with_file_name("packages")
         .join(format!("hsm-dojo-{name}.zip"));
-    let done = Command::new("python3")
+    let status = Command::new("python3")
         .args(["-m", "zipfile", "-e"])
         .arg(&package)
         .arg(folder.path())
         .status();
     assert!(
-        done.is_ok_and(|status| status.success()),
-        "{}: `make scorm` makes it",
+        status.is_ok_and(|status| status.success()),
+        "failed to extract {}; run `make scorm` to build it",
         package.display()
     );
-    // The host of the tests has a page of the app in each folder.
+
+    // The test server expects every directory that it serves to have an `index.html`.
     fs::copy(
         folder.path().join("hsm-dojo.html"),
         folder.path().join("index.html"),
     )
-    .expect("a page");
+    .expect("failed to copy the app");
     folder
 }
 
 #[test]
-fn the_manifests_fit_their_schemas() {
+fn manifests_match_their_schemas() {
     for (name, manifest) in [
         ("scorm12", "imsmanifest.xml"),
         ("scorm2004", "imsmanifest.xml"),
@@ -71,12 +73,12 @@ fn the_manifests_fit_their_schemas() {
         let output = Command::new("node")
             .arg(Path::new(env!("CARGO_MANIFEST_DIR")).join("tests/journey/shipped/schemas.mjs"))
             .args([
-                tool("node_modules/xmllint-wasm/index-node.js"),
-                tool("scorm-schemas"),
+                tool_path("node_modules/xmllint-wasm/index-node.js"),
+                tool_path("scorm-schemas"),
             ])
             .args([name.into(), package.path().join(manifest)])
             .output()
-            .expect("node runs the check");
+            .expect("failed to run node");
         assert!(
             output.status.success(),
             "{name}: {}",
@@ -85,205 +87,215 @@ fn the_manifests_fit_their_schemas() {
     }
 }
 
-/// An edition of SCORM, with the words for what is checked.
-struct Edition {
+/// A version of SCORM, with the names that it uses for its API and data model elements.
+struct ScormVersion {
     package: &'static str,
-    /// The names of the class and of the object that a lesson looks for.
-    api: [&'static str; 2],
-    learner: &'static str,
-    status: &'static str,
-    step: &'static str,
-    score: &'static str,
-    time: &'static str,
-    record_max: usize,
+    /// The `scorm-again` class that implements this version.
+    api_class: &'static str,
+    /// The global variable in which a lesson looks for the API.
+    api_global: &'static str,
+    learner_element: &'static str,
+    status_element: &'static str,
+    /// The element in which the app reports the current step.
+    location_element: &'static str,
+    score_element: &'static str,
+    time_element: &'static str,
+    /// The value of the score element when the learner gets a perfect score.
+    perfect_score: &'static str,
+    /// The size limit of `cmi.suspend_data`, in characters.
+    suspend_data_max: usize,
 }
 
-const SCORM_12: Edition = Edition {
+const SCORM_12: ScormVersion = ScormVersion {
     package: "scorm12",
-    api: ["Scorm12API", "API"],
-    learner: "cmi.core.student_id",
-    status: "cmi.core.lesson_status",
-    step: "cmi.core.lesson_location",
-    score: "cmi.core.score.raw",
-    time: "cmi.core.session_time",
-    record_max: 4_096,
+    api_class: "Scorm12API",
+    api_global: "API",
+    learner_element: "cmi.core.student_id",
+    status_element: "cmi.core.lesson_status",
+    location_element: "cmi.core.lesson_location",
+    score_element: "cmi.core.score.raw",
+    time_element: "cmi.core.session_time",
+    perfect_score: "100",
+    suspend_data_max: 4_096,
 };
 
-const SCORM_2004: Edition = Edition {
+const SCORM_2004: ScormVersion = ScormVersion {
     package: "scorm2004",
-    api: ["Scorm2004API", "API_1484_11"],
-    learner: "cmi.learner_id",
-    status: "cmi.success_status",
-    step: "cmi.location",
-    score: "cmi.score.scaled",
-    time: "cmi.session_time",
-    record_max: 64_000,
+    api_class: "Scorm2004API",
+    api_global: "API_1484_11",
+    learner_element: "cmi.learner_id",
+    status_element: "cmi.success_status",
+    location_element: "cmi.location",
+    score_element: "cmi.score.scaled",
+    time_element: "cmi.session_time",
+    perfect_score: "1.00",
+    suspend_data_max: 64_000,
 };
 
-impl Edition {
-    /// Launches the lesson in a browser with an empty profile. `before` is what the platform has kept.
-    fn launch(&self, package: &TempDir, before: &Value) -> Page {
-        self.write_platform(package, before, "");
-        let page = Page::open_folder(package.path(), PLATFORM);
+impl ScormVersion {
+    /// Launches the lesson in a new browser profile, on a platform that has `initial_data` stored.
+    fn launch(&self, package: &TempDir, initial_data: &Value) -> Page {
+        self.write_platform_page(package, initial_data, "");
+        let page = Page::open_folder(package.path(), PLATFORM_PAGE);
         page.enter_frame();
         page
     }
 
-    /// Writes the page of the platform. `spoil` is done to its object first.
-    fn write_platform(&self, package: &TempDir, before: &Value, spoil: &str) {
+    /// Writes a page that provides the SCORM API and loads the lesson in a frame. `fault_script`
+    /// runs before the lesson loads, and can replace methods of `api`.
+    fn write_platform_page(&self, package: &TempDir, initial_data: &Value, fault_script: &str) {
         let file = format!("{}.min.js", self.package);
         fs::copy(
-            tool(&format!("node_modules/scorm-again/dist/{file}")),
+            tool_path(&format!("node_modules/scorm-again/dist/{file}")),
             package.path().join(&file),
         )
-        .expect("a script");
-        let [class, object] = self.api;
-        // The platform notes what it is told and with which errors it answers.
-        let page = format!(
-            "<!doctype html><title>Platform</title><link rel=icon href='data:,'><script src='{file}'></script><script>
+        .expect("failed to copy scorm-again");
+
+        // The page records the values that the API accepts in `told`, and the rest in `errors`.
+        let Self {
+            api_class,
+            api_global,
+            ..
+        } = self;
+        let html = format!(
+            "<!doctype html><title>Platform</title><link rel=icon href='data:,'>\
+            <script src='{file}'></script><script>
             window.told = {{}};
             window.errors = [];
-            const api = window.{object} = new {class}({{ logLevel: 5 }});
-            api.loadFromFlattenedJSON({before}, '');
+            const api = window.{api_global} = new {api_class}({{ logLevel: 5 }});
+            api.loadFromFlattenedJSON({initial_data}, '');
             for (const name of ['SetValue', 'LMSSetValue'].filter(name => name in api)) {{
                 const set = api[name].bind(api);
                 api[name] = (element, value) => {{
                     const answer = set(element, value);
-                    if (answer === 'true') told[element] = value; else errors.push([element, value]);
+                    if (answer === 'true') told[element] = value;
+                    else errors.push([element, value]);
                     return answer;
                 }};
             }}
-            {spoil}
-            </script><iframe src='hsm-dojo.html?lesson=activate-linux' width=1400 height=860></iframe>"
+            {fault_script}
+            </script>\
+            <iframe src='hsm-dojo.html?lesson=activate-linux' width=1400 height=860></iframe>"
         );
-        fs::write(package.path().join(PLATFORM), page).expect("a page");
+        fs::write(package.path().join(PLATFORM_PAGE), html)
+            .expect("failed to write the platform page");
     }
 
-    /// Closes the lesson. Returns what the platform was told.
-    fn close(&self, page: &Page) -> Value {
-        page.leave_frame();
-        page.execute("document.querySelector('iframe').remove()", Vec::new());
-        assert_eq!(
-            page.execute("return errors", Vec::new()),
-            json!([]),
-            "the platform refuses nothing"
-        );
-        let told = page.execute("return told", Vec::new());
-        // `scorm-again` takes any number as a score in SCORM 1.2.
-        for (element, value) in told.as_object().expect("elements with their values") {
-            let score: Option<f64> = value
-                .as_str()
-                .filter(|_| element.contains("score"))
-                .map(|text| text.parse().unwrap());
-            let most = if element.ends_with("scaled") {
-                1.0
-            } else {
-                100.0
-            };
-            assert!(
-                score.is_none_or(|score| (0.0..=most).contains(&score)),
-                "{element} is {value}"
-            );
+    /// Converts a SCORM 2004 API function name to this version's name for it.
+    fn function_name(&self, name: &str) -> String {
+        if self.package != SCORM_12.package {
+            name.to_owned()
+        } else if name == "Terminate" {
+            "LMSFinish".to_owned()
+        } else {
+            format!("LMS{name}")
         }
-        told
     }
 
-    fn check(&self) {
+    /// Starts the lesson in one browser profile and finishes it in another, checking what the app
+    /// reports to the platform each time.
+    fn check_resume_and_complete(&self) {
         let package = unpack(self.package);
-        let mut kept = json!({ self.learner: "ann" });
-        let page = self.launch(&package, &kept);
-        page.await_prompt(LINUX.laptop);
+        let mut stored_data = json!({ self.learner_element: "ann" });
+        let page = self.launch(&package, &stored_data);
+        page.await_prompt(LINUX.laptop_prompt);
         page.await_text("administrators can read your lab files");
-        page.click(CONNECT);
+        page.click(CONNECT_BUTTON);
         page.await_prompt(LINUX.instance);
         page.run(LINUX.start, CMU);
         page.run("ls", CMU);
         page.run("ls", CMU);
-        let told = self.close(&page);
+        let reported = close_scorm_lesson(&page);
         drop(page);
-        let interaction =
-            ["0.id", "1.id"].map(|name| told[format!("cmi.interactions.{name}")].as_str());
-        assert_eq!(interaction, [Some("mistake-shell-in-tool"), None], "{told}");
-        assert_eq!(told[self.step], "list-users", "{told}");
-        assert!(
-            ["incomplete", "unknown"].contains(&told[self.status].as_str().unwrap_or_default()),
-            "{told}"
-        );
+
+        let interaction_ids =
+            ["0.id", "1.id"].map(|name| reported[format!("cmi.interactions.{name}")].as_str());
         assert_eq!(
-            told[self.score],
-            Value::Null,
-            "there is no score before the end"
+            interaction_ids,
+            [Some("mistake-shell-in-tool"), None],
+            "{reported}"
         );
-        assert_ne!(told[self.time], Value::Null);
-        let record = told["cmi.suspend_data"].as_str().expect("a record");
+        assert_eq!(reported[self.location_element], "list-users", "{reported}");
+        let status = reported[self.status_element].as_str().unwrap_or_default();
+        assert!(["incomplete", "unknown"].contains(&status), "{reported}");
+        assert_eq!(
+            reported[self.score_element],
+            Value::Null,
+            "an unfinished lesson shouldn't have a score"
+        );
+        assert_ne!(reported[self.time_element], Value::Null);
+        let suspend_data = reported["cmi.suspend_data"]
+            .as_str()
+            .expect("the app should save its state");
         assert!(
-            (100..=self.record_max).contains(&record.len()),
+            (100..=self.suspend_data_max).contains(&suspend_data.len()),
             "{}",
-            record.len()
+            suspend_data.len()
         );
 
-        kept["cmi.suspend_data"] = record.into();
-        let page = self.launch(&package, &kept);
+        stored_data["cmi.suspend_data"] = suspend_data.into();
+        let page = self.launch(&package, &stored_data);
         page.await_prompt(CMU);
-        for (line, prompt) in &LINUX.activation()[1..] {
+        for (line, prompt) in &LINUX.activation_lines()[1..] {
             page.run(line, prompt);
         }
         page.await_text("Lesson complete");
-        let told = self.close(&page);
-        assert_eq!(told[self.status], "passed", "{told}");
-        assert_eq!(
-            told[self.score],
-            if self.package == "scorm12" {
-                "100"
-            } else {
-                "1.00"
-            }
-        );
-        assert_eq!(page.complaints(), Vec::<String>::new());
+
+        let reported = close_scorm_lesson(&page);
+        assert_eq!(reported[self.status_element], "passed", "{reported}");
+        assert_eq!(reported[self.score_element], self.perfect_score);
+        assert_eq!(page.console_errors(), Vec::<String>::new());
     }
 
-    /// A learner who has been shown the repair fails. The drill is an interaction, and the attempt is over.
-    fn check_drill(&self, mastery: (&str, &str), ended: (&str, &str)) {
+    /// Fails a drill by using **Show me**, then checks that the app reports the drill as an
+    /// interaction and ends the attempt.
+    ///
+    /// Each argument pairs a data model element with a value: first the passing score that the
+    /// platform sets, then the exit mode that the app should report.
+    fn check_failed_drill(
+        &self,
+        (mastery_element, mastery_score): (&str, &str),
+        (exit_element, expected_exit): (&str, &str),
+    ) {
         let package = unpack(self.package);
-        self.write_platform(
-            &package,
-            &json!({ self.learner: "ann", mastery.0: mastery.1 }),
-            "",
-        );
-        let path = package.path().join(PLATFORM);
-        let launching = fs::read_to_string(&path)
-            .expect("a page")
+        let initial_data = json!({ self.learner_element: "ann", mastery_element: mastery_score });
+        self.write_platform_page(&package, &initial_data, "");
+
+        let path = package.path().join(PLATFORM_PAGE);
+        let html = fs::read_to_string(&path)
+            .expect("failed to read the platform page")
             .replace("lesson=activate-linux", "drill=easy");
-        fs::write(path, launching).expect("a page");
-        let page = Page::open_folder(package.path(), PLATFORM);
+        fs::write(path, html).expect("failed to write the platform page");
+
+        let page = Page::open_folder(package.path(), PLATFORM_PAGE);
         page.enter_frame();
-        page.click(CONNECT);
+        page.click(CONNECT_BUTTON);
         page.await_prompt(LINUX.instance);
         page.run(LINUX.start, CMU);
         page.run("listUsers", CMU);
         page.await_text("Here's the handoff sheet again");
         page.click("Show me");
         page.await_text("Your score is below");
-        let id = page.ask::<String>("location.hash").replace("#/lesson/", "");
-        let told = self.close(&page);
-        assert!(
-            id.starts_with("drill-easy-") && told["cmi.interactions.0.id"] == id,
-            "{told}"
-        );
-        assert_eq!(
-            [&told[self.status], &told[ended.0]],
-            ["failed", ended.1],
-            "{told}"
-        );
+
+        let drill_id = page.ask::<String>("location.hash").replace("#/lesson/", "");
+        let reported = close_scorm_lesson(&page);
+        assert!(drill_id.starts_with("drill-easy-"), "{drill_id}");
+        assert_eq!(reported["cmi.interactions.0.id"], drill_id, "{reported}");
+        assert_eq!(reported[self.status_element], "failed", "{reported}");
+        assert_eq!(reported[exit_element], expected_exit, "{reported}");
     }
 
-    /// Each function of the platform fails in turn. The learner continues, and is told where something is not taken.
-    fn check_failures(&self) {
+    /// Breaks each API function in turn. The lesson must keep working, and must warn the learner if
+    /// the failure affects their saved progress.
+    fn check_api_failures(&self) {
+        const THROW: &str = "{ throw new Error('down') }";
+        const RETURN_FALSE: &str = "'false'";
+
         let package = unpack(self.package);
-        self.write_platform(&package, &json!({}), "");
-        let page = Page::open_folder(package.path(), PLATFORM);
-        let is_12 = self.package == "scorm12";
-        for name in [
+        self.write_platform_page(&package, &json!({}), "");
+        let page = Page::open_folder(package.path(), PLATFORM_PAGE);
+
+        for function in [
             "Initialize",
             "GetValue",
             "SetValue",
@@ -291,128 +303,157 @@ impl Edition {
             "GetLastError",
             "Terminate",
         ] {
-            let is_told = !["GetLastError", "Terminate"].contains(&name);
-            let name = match name {
-                "Terminate" if is_12 => "LMSFinish".to_owned(),
-                _ if is_12 => format!("LMS{name}"),
-                _ => name.to_owned(),
+            let name = self.function_name(function);
+            let expects_warning = !["GetLastError", "Terminate"].contains(&function);
+            let bodies: &[&str] = if expects_warning {
+                &[THROW, RETURN_FALSE]
+            } else {
+                &[THROW]
             };
-            let bodies = ["{ throw new Error('down') }", "'false'"];
-            for body in &bodies[..if is_told { 2 } else { 1 }] {
+
+            for body in bodies {
                 page.forget();
-                self.write_platform(
+                self.write_platform_page(
                     &package,
-                    &json!({ self.learner: "ann" }),
+                    &json!({ self.learner_element: "ann" }),
                     &format!("api.{name} = () => {body};"),
                 );
-                page.goto(PLATFORM);
+
+                page.goto(PLATFORM_PAGE);
                 page.enter_frame();
-                page.await_prompt(LINUX.laptop);
-                page.click(CONNECT);
+                page.await_prompt(LINUX.laptop_prompt);
+                page.click(CONNECT_BUTTON);
                 page.await_prompt(LINUX.instance);
-                if is_told {
-                    // One note is always there: the platform gets the lab.
-                    let is_warned = || page.text().matches("learning platform").count() > 1;
-                    page.wait_for(&format!("a warning about {name}"), || {
-                        is_warned().then_some(())
+                if expects_warning {
+                    // The page always mentions the platform once, to say that it receives the lab.
+                    page.wait_until(&format!("a warning about {name}"), || {
+                        page.text().matches("learning platform").count() > 1
                     });
                 }
                 page.run("pwd", LINUX.instance);
+
                 page.leave_frame();
                 page.execute("document.querySelector('iframe').remove()", Vec::new());
-                assert_eq!(page.complaints(), Vec::<String>::new(), "{name} {body}");
+                assert_eq!(page.console_errors(), Vec::<String>::new(), "{name} {body}");
             }
         }
     }
 }
 
-#[test]
-fn scorm_12_from_the_launch_to_the_score_with_two_profiles() {
-    SCORM_12.check();
+/// Closes the lesson's frame, checks that every value the app set was valid, and returns those
+/// values by data model element.
+fn close_scorm_lesson(page: &Page) -> Value {
+    page.leave_frame();
+    page.execute("document.querySelector('iframe').remove()", Vec::new());
+    assert_eq!(
+        page.execute("return errors", Vec::new()),
+        json!([]),
+        "the platform rejected some values"
+    );
+
+    // `scorm-again` accepts any number as a SCORM 1.2 score, so check the range here.
+    let reported = page.execute("return told", Vec::new());
+    for (element, value) in reported.as_object().expect("`told` should be an object") {
+        if element.contains("score")
+            && let Some(text) = value.as_str()
+        {
+            let score: f64 = text.parse().unwrap();
+            let score_max = if element.ends_with("scaled") {
+                1.0
+            } else {
+                100.0
+            };
+            assert!((0.0..=score_max).contains(&score), "{element} is {value}");
+        }
+    }
+    reported
 }
 
 #[test]
-fn scorm_2004_from_the_launch_to_the_score_with_two_profiles() {
-    SCORM_2004.check();
+fn scorm_12_resumes_in_new_profile_and_reports_score() {
+    SCORM_12.check_resume_and_complete();
 }
 
 #[test]
-fn scorm_is_told_a_drill_and_that_a_failed_attempt_is_over() {
-    SCORM_12.check_drill(
+fn scorm_2004_resumes_in_new_profile_and_reports_score() {
+    SCORM_2004.check_resume_and_complete();
+}
+
+#[test]
+fn scorm_reports_failed_drill_and_ends_attempt() {
+    SCORM_12.check_failed_drill(
         ("cmi.student_data.mastery_score", "90"),
         ("cmi.core.exit", ""),
     );
-    SCORM_2004.check_drill(("cmi.scaled_passing_score", "0.9"), ("cmi.exit", "normal"));
+    SCORM_2004.check_failed_drill(("cmi.scaled_passing_score", "0.9"), ("cmi.exit", "normal"));
 }
 
 #[test]
-fn a_platform_of_scorm_12_that_fails_at_each_call_stops_nobody() {
-    SCORM_12.check_failures();
+fn scorm_12_lesson_survives_api_failures() {
+    SCORM_12.check_api_failures();
 }
 
 #[test]
-fn a_platform_of_scorm_2004_that_fails_at_each_call_stops_nobody() {
-    SCORM_2004.check_failures();
+fn scorm_2004_lesson_survives_api_failures() {
+    SCORM_2004.check_api_failures();
 }
 
-/// Launches the lesson in a browser with an empty profile.
+/// Starts a new cmi5 session and returns the relative URL that opens the lesson in it.
+fn new_lesson_session(lrs: &Lrs) -> String {
+    format!("hsm-dojo.html?lesson=activate-linux&{}", lrs.launch())
+}
+
+/// Launches the lesson in a new cmi5 session and a new browser profile.
 fn launch_cmi5(package: &TempDir, lrs: &Lrs) -> Page {
-    Page::open_folder(
-        package.path(),
-        &format!("hsm-dojo.html?lesson=activate-linux&{}", lrs.launch()),
-    )
+    Page::open_folder(package.path(), &new_lesson_session(lrs))
 }
 
 #[test]
-fn cmi5_from_the_launch_to_the_score_with_two_profiles() {
-    let (package, lrs) = (unpack("cmi5"), Lrs::start());
+fn cmi5_resumes_in_new_profile_and_reports_score() {
+    let package = unpack("cmi5");
+    let lrs = Lrs::start();
     let page = launch_cmi5(&package, &lrs);
-    page.await_prompt(LINUX.laptop);
-    page.click(CONNECT);
+    page.await_prompt(LINUX.laptop_prompt);
+    page.click(CONNECT_BUTTON);
     page.await_prompt(LINUX.instance);
     page.run(LINUX.start, CMU);
     page.leave();
-    page.wait_for("the end of the session", || {
-        (lrs.verbs() == ["initialized", "terminated"]).then_some(())
+    page.wait_until("the session to end", || {
+        lrs.verbs() == ["initialized", "terminated"]
     });
     drop(page);
 
     let page = launch_cmi5(&package, &lrs);
     page.await_prompt(CMU);
-    for (line, prompt) in &LINUX.activation()[1..] {
+    for (line, prompt) in &LINUX.activation_lines()[1..] {
         page.run(line, prompt);
     }
     page.await_text("Lesson complete");
-    page.wait_for("a passed lesson", || {
-        lrs.verbs().contains(&"passed".to_owned()).then_some(())
-    });
+    page.wait_until("a `passed` statement", || lrs.verb_count("passed") > 0);
+
     page.click("Back to course");
     let verbs = page.wait_for("the redirect to the course", || lrs.verbs_at_return());
     assert_eq!(
         verbs[2..],
         ["initialized", "completed", "passed", "terminated"]
     );
-    assert_eq!(lrs.complaints(), Vec::<String>::new());
+    assert_eq!(lrs.violations(), Vec::<String>::new());
 }
 
 #[test]
-fn cmi5_is_told_a_mistake_and_a_failure_once_and_nothing_for_a_look() {
-    let (package, lrs) = (unpack("cmi5"), Lrs::start());
-    let launch = || format!("hsm-dojo.html?drill=easy&{}", lrs.launch());
-    let await_end = |page: &Page, sessions| {
+fn cmi5_reports_mistake_and_failure_once_across_sessions() {
+    let package = unpack("cmi5");
+    let lrs = Lrs::start();
+    let new_drill_session = || format!("hsm-dojo.html?drill=easy&{}", lrs.launch());
+    let end_session = |page: &Page, session_number| {
         page.leave();
-        let ends = || {
-            lrs.verbs()
-                .iter()
-                .filter(|verb| *verb == "terminated")
-                .count()
-        };
-        page.wait_for("the end of the session", || {
-            (ends() == sessions).then_some(())
+        page.wait_until("the session to end", || {
+            lrs.verb_count("terminated") == session_number
         });
     };
-    let page = Page::open_folder(package.path(), &launch());
-    page.click(CONNECT);
+
+    let page = Page::open_folder(package.path(), &new_drill_session());
+    page.click(CONNECT_BUTTON);
     page.await_prompt(LINUX.instance);
     page.run(LINUX.start, CMU);
     page.run("ls", CMU);
@@ -420,32 +461,35 @@ fn cmi5_is_told_a_mistake_and_a_failure_once_and_nothing_for_a_look() {
     page.await_text("Here's the handoff sheet again");
     page.click("Show me");
     page.await_text("Your score is below");
-    let count = |verb: &str| lrs.verbs().iter().filter(|other| *other == verb).count();
-    page.wait_for("the mistake and the drill", || {
-        (count("answered") == 2).then_some(())
+    page.wait_until("statements for the mistake and the drill", || {
+        lrs.verb_count("answered") == 2
     });
-    await_end(&page, 1);
+    end_session(&page, 1);
     assert_eq!(
         lrs.verbs().last_chunk(),
         Some(&["failed", "terminated"].map(str::to_owned))
     );
-    page.goto(&launch());
+
+    // Reopening the finished drill must not report it again.
+    page.goto(&new_drill_session());
     page.await_text("Lesson complete");
-    await_end(&page, 2);
+    end_session(&page, 2);
     assert_eq!(
-        ["initialized", "answered", "completed", "failed"].map(count),
+        ["initialized", "answered", "completed", "failed"].map(|verb| lrs.verb_count(verb)),
         [2, 2, 1, 1]
     );
-    assert_eq!(lrs.complaints(), Vec::<String>::new());
+    assert_eq!(lrs.violations(), Vec::<String>::new());
 }
 
 #[test]
-fn cmi5_redirects_to_the_course_even_if_the_session_cannot_be_ended() {
-    let (package, lrs) = (unpack("cmi5"), Lrs::start());
+fn cmi5_redirects_to_course_even_if_session_cannot_be_ended() {
+    let package = unpack("cmi5");
+    let lrs = Lrs::start();
     let page = launch_cmi5(&package, &lrs);
-    page.await_prompt(LINUX.laptop);
-    page.wait_for("the record", || lrs.has_record().then_some(()));
-    lrs.fail(Some(("/xapi/", Trouble::Dropped)));
+    page.await_prompt(LINUX.laptop_prompt);
+    page.wait_until("the record to be saved", || lrs.has_record());
+
+    lrs.set_fault("/xapi/", LrsFault::Dropped);
     page.click("Back to course");
     assert_eq!(
         page.wait_for("the redirect to the course", || lrs.verbs_at_return()),
@@ -454,73 +498,74 @@ fn cmi5_redirects_to_the_course_even_if_the_session_cannot_be_ended() {
 }
 
 #[test]
-fn a_platform_of_cmi5_that_fails_is_told_later() {
+fn cmi5_saves_progress_in_next_session_after_failed_writes() {
     let package = unpack("cmi5");
-    for trouble in [Trouble::Status(500), Trouble::Dropped, Trouble::Hangs] {
+    for fault in [LrsFault::Status(500), LrsFault::Dropped, LrsFault::Hangs] {
         let lrs = Lrs::start();
-        lrs.fail(Some(("PUT", trouble)));
+        lrs.set_fault("PUT", fault);
         let page = launch_cmi5(&package, &lrs);
-        page.await_prompt(LINUX.laptop);
-        page.click(CONNECT);
+        page.await_prompt(LINUX.laptop_prompt);
+        page.click(CONNECT_BUTTON);
         page.await_prompt(LINUX.instance);
-        if trouble != Trouble::Hangs {
+        if fault != LrsFault::Hangs {
             page.await_text("Couldn't send your latest progress to the learning platform.");
         }
-        lrs.fail(None);
-        page.goto(&format!(
-            "hsm-dojo.html?lesson=activate-linux&{}",
-            lrs.launch()
-        ));
+
+        lrs.clear_fault();
+        page.goto(&new_lesson_session(&lrs));
         page.await_prompt(LINUX.instance);
-        page.wait_for("the record", || lrs.has_record().then_some(()));
-        assert_eq!(lrs.complaints(), Vec::<String>::new());
+        page.wait_until("the record to be saved", || lrs.has_record());
+        assert_eq!(lrs.violations(), Vec::<String>::new());
     }
 }
 
 #[test]
-fn a_platform_of_cmi5_that_fails_at_the_launch_stops_nobody() {
+fn cmi5_lesson_survives_failed_launch_requests() {
     let package = unpack("cmi5");
-    // The token, the data of the launch, and the record.
+    // These match the requests for the token, the launch data, and the saved record.
     for request in [
         "POST",
         "LMS.LaunchData",
         "GET /xapi/activities/state?activityId",
     ] {
         let lrs = Lrs::start();
-        lrs.fail(Some((request, Trouble::Status(500))));
+        lrs.set_fault(request, LrsFault::Status(500));
         let page = launch_cmi5(&package, &lrs);
-        page.await_prompt(LINUX.laptop);
+        page.await_prompt(LINUX.laptop_prompt);
         page.await_text("The learning platform isn't responding");
-        page.click(CONNECT);
+        page.click(CONNECT_BUTTON);
         page.await_prompt(LINUX.instance);
-        lrs.fail(None);
-        page.goto(&format!(
-            "hsm-dojo.html?lesson=activate-linux&{}",
-            lrs.launch()
-        ));
+
+        lrs.clear_fault();
+        page.goto(&new_lesson_session(&lrs));
         page.await_prompt(LINUX.instance);
-        page.wait_for("the record", || lrs.has_record().then_some(()));
-        assert_eq!(lrs.complaints(), Vec::<String>::new());
+        page.wait_until("the record to be saved", || lrs.has_record());
+        assert_eq!(lrs.violations(), Vec::<String>::new());
     }
 }
 
+/// Browsers limit the total size of pending `keepalive` requests, so the app reserves them for the
+/// end of the session.
 #[test]
-fn with_cmi5_what_is_under_way_leaves_room_for_the_requests_at_the_end() {
-    let (package, lrs) = (unpack("cmi5"), Lrs::start());
+fn cmi5_does_not_use_keepalive_during_session() {
+    let package = unpack("cmi5");
+    let lrs = Lrs::start();
     let page = launch_cmi5(&package, &lrs);
-    page.await_prompt(LINUX.laptop);
-    let watch = "const real = fetch;
+    page.await_prompt(LINUX.laptop_prompt);
+
+    let record_keepalive = "const real = fetch;
         window.fetch = (address, init) => {
             if (init?.method === 'PUT') (window.kept ??= []).push(init.keepalive);
             return real(address, init);
         }";
-    page.execute(watch, Vec::new());
-    page.click(CONNECT);
+    page.execute(record_keepalive, Vec::new());
+
+    page.click(CONNECT_BUTTON);
     page.await_prompt(LINUX.instance);
     page.run(LINUX.start, CMU);
     page.run("ls", CMU);
-    page.wait_for("a statement", || {
-        lrs.verbs().contains(&"answered".to_owned()).then_some(())
-    });
-    assert!(page.ask::<bool>("kept.length > 1 && !kept.includes(true)"));
+    page.wait_until("an `answered` statement", || lrs.verb_count("answered") > 0);
+
+    assert!(page.ask::<bool>("kept.length > 1"));
+    assert!(page.ask::<bool>("!kept.includes(true)"));
 }

@@ -1,9 +1,10 @@
-//! The Content-Security-Policy of the page as it ships: it is present, it works, and the app does not violate it.
+//! The release build's Content Security Policy. It must be present and enforced, and the app must
+//! not violate it.
 
 use crate::{lesson::LINUX, page::Page};
 
 #[test]
-fn the_policy_comes_first_and_allows_only_what_the_app_needs() {
+fn policy_comes_first_and_is_strict() {
     let page = Page::open("#/");
     let policy: String = page.ask("document.head.firstElementChild.content");
     let rules: Vec<_> = policy.split(';').map(str::trim).collect();
@@ -20,21 +21,25 @@ fn the_policy_comes_first_and_allows_only_what_the_app_needs() {
         assert!(rules.contains(&rule), "{rule} in {policy}");
     }
     assert!(!policy.contains("'unsafe-"), "{policy}");
+
     let scripts: usize = page.ask("document.scripts.length");
     assert_eq!(
         scripts, 2,
-        "the app's module, and the script that starts it"
+        "the only scripts should be the app's module and its loader"
     );
 }
 
 #[test]
-fn an_injected_script_does_not_run() {
-    let page = opened();
+fn injected_script_does_not_run() {
+    let page = open_lesson();
     let accepted: Vec<String> = page.ask(
         "[
             () => { document.createElement('script').textContent = 'window.intruded = true'; },
             () => { document.createElement('script').src = 'repair.html'; },
-            () => { document.body.insertAdjacentHTML('beforeend', '<img src=x onerror=\"window.intruded = true\">'); },
+            () => {
+                document.body.insertAdjacentHTML(
+                    'beforeend', '<img src=x onerror=\"window.intruded = true\">');
+            },
             () => { new Worker('icon.svg'); },
         ].filter(attempt => {
             try {
@@ -46,6 +51,7 @@ fn an_injected_script_does_not_run() {
         }).map(String)",
     );
     assert_eq!(accepted, [""; 0]);
+
     page.execute(
         "const script = document.createElement('script');
         script.append('window.intruded = true');
@@ -55,62 +61,66 @@ fn an_injected_script_does_not_run() {
         link.click();",
         Vec::new(),
     );
-    await_refusal(&page, "require-trusted-types-for");
+    await_violation(&page, "require-trusted-types-for");
     let intruded: bool = page.ask("'intruded' in window");
     assert!(!intruded);
 }
 
 #[test]
-fn a_style_attribute_has_no_effect() {
-    let page = opened();
-    let display: String = page
-        .ask("(document.body.setAttribute('style', 'display: inline-block'), getComputedStyle(document.body).display)");
+fn style_attribute_has_no_effect() {
+    let page = open_lesson();
+    let display: String = page.ask(
+        "(document.body.setAttribute('style', 'display: inline-block'),
+          getComputedStyle(document.body).display)",
+    );
     assert_ne!(display, "inline-block");
-    await_refusal(&page, "style-src-attr");
+    await_violation(&page, "style-src-attr");
 }
 
 #[test]
-fn no_request_goes_to_another_host() {
-    let page = opened();
+fn cross_origin_requests_are_blocked() {
+    let page = open_lesson();
     page.execute(
         "fetch('http://localhost:9/away').catch(() => {});
         new Image().src = 'http://localhost:9/away.png';",
         Vec::new(),
     );
-    await_refusal(&page, "connect-src");
-    await_refusal(&page, "img-src");
+    await_violation(&page, "connect-src");
+    await_violation(&page, "img-src");
 }
 
 #[test]
-fn the_app_writes_no_style_attribute_and_no_script() {
+fn app_renders_no_style_attributes_or_scripts() {
     let page = Page::open("#/");
     for route in ["#/", LINUX.route, "#/sandbox", "#/nowhere"] {
         page.goto(route);
-        page.wait_for("a page", || {
-            page.ask::<bool>("document.querySelector('main') !== null")
-                .then_some(())
-        });
-        let found: Vec<String> =
-            page.ask("[...document.querySelectorAll('[style], body script')].map(element => element.outerHTML)");
-        assert_eq!(found, [""; 0], "at {route}");
+        page.wait_until_js(
+            "the page to render",
+            "document.querySelector('main') !== null",
+        );
+
+        let forbidden_elements: Vec<String> = page.ask(
+            "[...document.querySelectorAll('[style], body script')]
+                .map(element => element.outerHTML)",
+        );
+        assert_eq!(forbidden_elements, [""; 0], "at {route}");
     }
-    page.assert_quiet();
+    page.assert_no_errors();
 }
 
-fn opened() -> Page {
+fn open_lesson() -> Page {
     let page = Page::open(LINUX.route);
-    page.await_prompt(LINUX.laptop);
-    page.assert_quiet();
+    page.await_prompt(LINUX.laptop_prompt);
+    page.assert_no_errors();
     page
 }
 
 /// Waits until the browser reports a violation of this directive.
 #[track_caller]
-fn await_refusal(page: &Page, directive: &str) {
-    page.wait_for(&format!("a refusal by {directive}"), || {
-        let complaints = page.complaints();
-        let refused =
-            |said: &String| said.contains("forbidden by the policy") && said.contains(directive);
-        complaints.iter().any(refused).then_some(())
+fn await_violation(page: &Page, directive: &str) {
+    page.wait_until(&format!("a violation of {directive}"), || {
+        page.console_errors()
+            .iter()
+            .any(|error| error.contains("forbidden by the policy") && error.contains(directive))
     });
 }

@@ -1,67 +1,65 @@
-//! Saved work in a real browser: files through the browser's dialogs, two real tabs, and an app that fails.
+//! Saved work in situations that need a real browser: exporting and importing files, conflicts
+//! between tabs, and recovering when the app fails.
 
-use std::fs;
+use std::{fs, path::Path};
 
 use crate::{
-    lesson::{CMU, CONNECT, LINUX},
+    lesson::{CMU, CONNECT_BUTTON, LINUX},
     page::Page,
     site::Fault,
 };
 
-const LAB: &str = "hsm-dojo.1.lab.activate-linux";
+/// The local storage key of the Linux activation lesson's lab.
+const LAB_KEY: &str = "hsm-dojo.1.lab.activate-linux";
 
 #[test]
-fn a_lab_goes_to_another_browser_as_a_file() {
-    let folder = tempfile::tempdir().expect("a folder for a while");
+fn exported_lab_imports_into_another_browser() {
+    let folder = tempfile::tempdir().expect("failed to create a temporary directory");
     let path = folder.path().join("hsm-dojo-activate-linux.json");
     let output = {
-        let page = at_the_utility();
+        let page = open_cmu();
         page.download_to(folder.path());
         page.click("Settings");
         page.click("Export this lab");
-        page.wait_for("the file", || {
-            fs::read_to_string(&path)
-                .is_ok_and(|text| text.ends_with('}'))
-                .then_some(())
-        });
-        page.assert_quiet();
+        await_download(&page, &path);
+        page.assert_no_errors();
         page.output()
     };
+
     let page = Page::open("#/");
     page.click("Settings");
     page.choose_file(&path);
     page.await_prompt(CMU);
     page.await_output(&output);
-    page.await_cluster("INITIALIZED");
+    page.await_cluster_state("INITIALIZED");
     page.await_text("File imported");
-    let in_control = || {
-        page.ask::<bool>("navigator.serviceWorker.controller !== null")
-            .then_some(())
-    };
-    page.wait_for("the app's worker", in_control);
+
+    // The message must still be there after the service worker takes control.
+    page.wait_until_js(
+        "the service worker to take control",
+        "navigator.serviceWorker.controller !== null",
+    );
     page.await_text("File imported");
+
     page.reload();
     page.await_prompt(CMU);
-    page.assert_quiet();
+    page.assert_no_errors();
 }
 
 #[test]
-fn saved_work_leaves_an_app_that_does_not_start() {
-    let folder = tempfile::tempdir().expect("a folder for a while");
+fn saved_work_can_be_downloaded_when_app_fails_to_start() {
+    let folder = tempfile::tempdir().expect("failed to create a temporary directory");
     let path = folder.path().join("hsm-dojo-everything.json");
     {
-        let page = at_the_utility();
-        page.forget_app();
+        let page = open_cmu();
+        page.clear_app_cache();
         page.download_to(folder.path());
-        page.site().spoil(Some(("_bg.wasm", Fault::Status(404))));
+        page.site().set_fault("_bg.wasm", Fault::Status(404));
         page.visit(LINUX.route);
         page.click("Download saved work");
-        page.wait_for("the file", || {
-            fs::read_to_string(&path)
-                .is_ok_and(|text| text.ends_with('}'))
-                .then_some(())
-        });
+        await_download(&page, &path);
     }
+
     let page = Page::open("#/");
     page.click("Settings");
     page.choose_file(&path);
@@ -71,50 +69,52 @@ fn saved_work_leaves_an_app_that_does_not_start() {
 }
 
 #[test]
-fn the_learner_chooses_which_of_two_tabs_continues() {
+fn learner_resolves_conflict_between_tabs() {
     let page = Page::open(LINUX.route);
-    page.await_prompt(LINUX.laptop);
-    page.run("pwd", LINUX.laptop);
-    page.in_second_tab(LINUX.route, |page| {
-        page.await_prompt(LINUX.laptop);
-        page.click(CONNECT);
+    page.await_prompt(LINUX.laptop_prompt);
+    page.run("pwd", LINUX.laptop_prompt);
+    page.in_new_tab(LINUX.route, |page| {
+        page.await_prompt(LINUX.laptop_prompt);
+        page.click(CONNECT_BUTTON);
         page.await_prompt(LINUX.instance);
     });
+
     page.await_button("Keep this version");
-    page.run("ls", LINUX.laptop);
+    page.run("ls", LINUX.laptop_prompt);
     page.click("Keep this version");
-    page.await_prompt(LINUX.laptop);
+    page.await_prompt(LINUX.laptop_prompt);
     page.in_other_tab(|page| {
         page.await_button("Load other version");
         page.run("cd /", "[ec2-user@ip-10-0-0-10 /]$ ");
         page.click("Load other version");
-        page.await_prompt(LINUX.laptop);
+        page.await_prompt(LINUX.laptop_prompt);
     });
+
     page.reload();
-    page.await_prompt(LINUX.laptop);
-    let quarantined: Vec<_> = page
+    page.await_prompt(LINUX.laptop_prompt);
+    let recovery_keys: Vec<_> = page
         .records()
         .into_keys()
         .filter(|key| key.contains("aside"))
         .collect();
     assert_eq!(
-        quarantined,
+        recovery_keys,
         [
-            format!("hsm-dojo.aside.{LAB}.1.tabs"),
-            format!("hsm-dojo.aside.{LAB}.2.tabs")
+            format!("hsm-dojo.aside.{LAB_KEY}.1.tabs"),
+            format!("hsm-dojo.aside.{LAB_KEY}.2.tabs")
         ]
     );
-    page.assert_quiet();
+    page.assert_no_errors();
 }
 
 #[test]
-fn a_lab_that_makes_the_app_fail_can_be_quarantined() {
-    let page = at_the_utility();
-    // While this lab is stored, the app cannot draw its steps.
+fn lab_that_crashes_app_can_be_reset_with_recovery_copy() {
+    let page = open_cmu();
+    // Make the app crash while rendering the step list, but only as long as this lab is saved.
     page.run_first(&format!(
         "const make = Document.prototype.createElement;
         Document.prototype.createElement = function (tag) {{
-            if (tag === 'ol' && '{LAB}' in localStorage) throw new Error('broken');
+            if (tag === 'ol' && '{LAB_KEY}' in localStorage) throw new Error('broken');
             return make.call(this, tag);
         }}"
     ));
@@ -123,24 +123,37 @@ fn a_lab_that_makes_the_app_fail_can_be_quarantined() {
         page.await_text("HSM Dojo stopped working");
         page.await_text("Download saved work");
     }
+
     page.click("Save a copy and reset this lab");
-    page.await_prompt(LINUX.laptop);
+    page.await_prompt(LINUX.laptop_prompt);
     assert_eq!(page.output(), "");
-    let address: String = page.ask("location.search + location.hash");
-    assert_eq!(address, LINUX.route, "a reload does not ask for that again");
-    let quarantined = page
+    let location: String = page.ask("location.search + location.hash");
+    assert_eq!(
+        location, LINUX.route,
+        "reloading shouldn't reset the lab again"
+    );
+
+    let recovery_copy = page
         .records()
-        .remove(&format!("hsm-dojo.aside.{LAB}.1.failure"))
-        .expect("the lab is set aside");
+        .remove(&format!("hsm-dojo.aside.{LAB_KEY}.1.failure"))
+        .expect("the lab should have a recovery copy");
     assert!(
-        quarantined.contains("hsm-dojo.1.screen.activate-linux"),
-        "{quarantined}"
+        recovery_copy.contains("hsm-dojo.1.screen.activate-linux"),
+        "{recovery_copy}"
     );
 }
 
-fn at_the_utility() -> Page {
+/// Waits until the browser has finished writing the JSON file at `path`.
+#[track_caller]
+fn await_download(page: &Page, path: &Path) {
+    page.wait_until("the download to finish", || {
+        fs::read_to_string(path).is_ok_and(|text| text.ends_with('}'))
+    });
+}
+
+fn open_cmu() -> Page {
     let page = Page::open(LINUX.route);
-    page.click(CONNECT);
+    page.click(CONNECT_BUTTON);
     page.await_prompt(LINUX.instance);
     page.run(LINUX.start, CMU);
     page

@@ -1,62 +1,69 @@
-//! What comes after the first screen, in parts. What is done before its part has come waits for it. Where a
-//! part does not arrive, the page says so, and another try brings it.
+//! Chunks, the parts of the app that download after the first screen appears.
+//!
+//! Input that needs a chunk waits in a queue until the chunk has loaded. If a chunk fails to load,
+//! the app reports that and offers to try again.
 
 use thirtyfour::Key;
 
 use crate::{
-    lesson::{CMU, CONNECT, LINUX, WINDOWS},
+    lesson::{CMU, CONNECT_BUTTON, LINUX, WINDOWS},
     page::Page,
     site::Fault,
 };
 
-/// What the names of the files have: of all parts, of the tools, and of the rest.
-const FILE: &str = "hsm-dojo-later-";
-const TOOLS: &str = "-later-tools-";
-const REST: &str = "-later-rest-";
-const MISSING: &str = "Couldn't load this part of HSM Dojo";
+// Substrings of the chunks' file names.
+const ANY_CHUNK: &str = "hsm-dojo-later-";
+const TOOLS_CHUNK: &str = "-later-tools-";
+const REST_CHUNK: &str = "-later-rest-";
 
-/// Download limits in compressed KB. They only catch accidents, such as a large dependency in the first chunk: raise
-/// them when a feature or a simpler design needs more room.
+const LOAD_ERROR: &str = "Couldn't load this part of HSM Dojo";
+
+// Download limits in compressed KB. They only catch accidents, such as a large dependency in the
+// first chunk: raise them when a feature or a simpler design needs more room.
 const FIRST_PROMPT_KB_MAX: f64 = 950.0;
 const FIRST_TOOL_OUTPUT_KB_MAX: f64 = 1_350.0;
 
 #[test]
-fn what_is_done_before_it_has_come_is_carried_out_in_its_order() {
+fn queued_input_runs_in_order_once_chunks_load() {
     let page = Page::open_impatient();
-    page.site().spoil(Some((FILE, Fault::Hangs)));
+    page.site().set_fault(ANY_CHUNK, Fault::Hangs);
     page.visit(LINUX.route);
-    page.await_prompt(LINUX.laptop);
+    page.await_prompt(LINUX.laptop_prompt);
+
     page.type_text("dropped\n");
     page.await_text("1 line queued");
     page.press_with(Key::Control, "c");
     page.type_text("pwd\n");
-    page.click(CONNECT);
+    page.click(CONNECT_BUTTON);
     page.type_text("pwd\nls -");
     page.await_text("2 lines queued");
     page.await_text("Loading…");
-    page.site().spoil(None);
+
+    page.site().clear_fault();
     page.await_prompt(LINUX.instance);
-    page.await_entry("ls -");
+    page.await_input("ls -");
     let output = page.output();
-    let shown: Vec<_> = output
+    let results: Vec<_> = output
         .lines()
         .filter(|line| line.starts_with("/home/") || line.contains("dropped"))
         .collect();
-    assert_eq!(shown, ["/home/learner", "/home/ec2-user"], "{output}");
-    page.await_parts();
-    assert!(!page.text().contains("Loading…") && !page.text().contains(MISSING));
-    assert_eq!(page.complaints(), Vec::<String>::new());
+    assert_eq!(results, ["/home/learner", "/home/ec2-user"], "{output}");
+
+    page.await_chunks();
+    assert!(!page.text().contains("Loading…"));
+    assert!(!page.text().contains(LOAD_ERROR));
+    assert_eq!(page.console_errors(), Vec::<String>::new());
 }
 
 #[test]
-fn the_download_size_stays_within_its_limits() {
+fn download_size_stays_within_limits() {
     let page = Page::open_impatient();
     for (lesson, other_shell) in [(LINUX, "-later-windows-"), (WINDOWS, "-later-linux-")] {
         // Holding back the later chunks shows that the app gets this far without them.
-        page.forget_app();
-        page.site().spoil(Some((FILE, Fault::Hangs)));
+        page.clear_app_cache();
+        page.site().set_fault(ANY_CHUNK, Fault::Hangs);
         page.visit(lesson.route);
-        page.await_prompt(lesson.laptop);
+        page.await_prompt(lesson.laptop_prompt);
         let kilobytes = downloaded_kilobytes(&page, other_shell);
         assert!(
             (100.0..FIRST_PROMPT_KB_MAX).contains(&kilobytes),
@@ -64,10 +71,10 @@ fn the_download_size_stays_within_its_limits() {
             lesson.route
         );
 
-        page.forget_app();
-        page.site().spoil(Some((REST, Fault::Hangs)));
+        page.clear_app_cache();
+        page.site().set_fault(REST_CHUNK, Fault::Hangs);
         page.visit(lesson.route);
-        page.await_prompt(lesson.laptop);
+        page.await_prompt(lesson.laptop_prompt);
         for (line, prompt) in lesson.way {
             page.run(line, prompt);
         }
@@ -81,89 +88,93 @@ fn the_download_size_stays_within_its_limits() {
     }
 }
 
-/// The other host's shell doesn't count: it's fetched in the background, after everything that the lesson needs.
+/// Returns the compressed size of everything downloaded so far, except the `other_shell` chunk.
+/// That one is fetched in the background, after everything that the lesson needs.
 fn downloaded_kilobytes(page: &Page, other_shell: &str) -> f64 {
     page.ask(&format!(
-        "[...performance.getEntriesByType('navigation'), ...performance.getEntriesByType('resource')]
+        "[...performance.getEntriesByType('navigation'),
+          ...performance.getEntriesByType('resource')]
             .filter(({{ name }}) => !name.includes('{other_shell}'))
             .reduce((sum, {{ encodedBodySize }}) => sum + encodedBodySize / 1000, 0)",
     ))
 }
 
 #[test]
-fn a_cluster_is_activated_without_the_rest() {
+fn activation_works_without_rest_chunk() {
     let page = Page::open_impatient();
-    page.site().spoil(Some((REST, Fault::Status(503))));
+    page.site().set_fault(REST_CHUNK, Fault::Status(503));
     page.visit(LINUX.route);
-    page.click(CONNECT);
+    page.click(CONNECT_BUTTON);
     page.await_prompt(LINUX.instance);
-    LINUX
-        .activation()
-        .iter()
-        .for_each(|(line, prompt)| page.run(line, prompt));
-    page.await_cluster("ACTIVE");
-    page.site().spoil(None);
+    for (line, prompt) in LINUX.activation_lines() {
+        page.run(&line, prompt);
+    }
+    page.await_cluster_state("ACTIVE");
+
+    page.site().clear_fault();
     page.visit(LINUX.route);
-    page.await_cluster("ACTIVE");
+    page.await_cluster_state("ACTIVE");
 }
 
 #[test]
-fn a_line_waits_for_its_program_until_ctrl_c_discards_it() {
+fn ctrl_c_discards_lines_waiting_for_chunk() {
     let page = Page::open_impatient();
-    page.site().spoil(Some((REST, Fault::Hangs)));
+    page.site().set_fault(REST_CHUNK, Fault::Hangs);
     page.visit("#/sandbox");
     page.await_prompt(LINUX.instance);
     page.run("pwd", LINUX.instance);
+
     page.type_text("seq 4711 4713\npwd\n");
     page.await_text("2 lines queued");
     page.press_with(Key::Control, "c");
     page.type_text("echo status | tr s S\necho $((6 * 7))nd\n");
     page.await_text("2 lines queued");
     page.await_text("Loading…");
-    page.site().spoil(None);
+
+    page.site().clear_fault();
     page.await_text("42nd");
     let output = page.output();
-    assert!(
-        output.contains("StatuS") && !output.contains("4711"),
-        "{output}"
-    );
+    assert!(output.contains("StatuS"), "{output}");
+    assert!(!output.contains("4711"), "{output}");
+
     await_saved(&page, "42nd");
     assert!(
         !page.text().contains("another tab"),
-        "the lab is still this tab's when the last part has come"
+        "this tab should still own the lab after the last chunk loads"
     );
 }
 
 #[test]
-fn start_over_discards_a_line_that_is_waiting_for_its_program() {
+fn start_over_discards_lines_waiting_for_chunk() {
     let page = Page::open_impatient();
-    page.site().spoil(Some((REST, Fault::Hangs)));
+    page.site().set_fault(REST_CHUNK, Fault::Hangs);
     page.visit("#/sandbox");
     page.await_prompt(LINUX.instance);
     page.run("pwd", LINUX.instance);
+
     page.type_text("seq 4711 4713\n");
     page.await_text("1 line queued");
     page.click("Start over");
-    page.wait_for("an empty queue", || {
-        (!page.text().contains("line queued")).then_some(())
-    });
+    page.wait_until("an empty queue", || !page.text().contains("line queued"));
+
     page.focus_terminal();
     page.type_text("echo $((6 * 7))nd\n");
     page.await_text("42nd");
-    page.site().spoil(None);
-    page.await_parts();
+    page.site().clear_fault();
+    page.await_chunks();
     assert!(!page.output().contains("4711"));
 }
 
 #[test]
-fn nothing_of_a_line_is_run_or_saved_until_all_of_its_programs_have_loaded() {
+fn line_is_not_run_or_saved_until_all_its_programs_load() {
     let page = Page::open_impatient();
-    page.site().spoil(Some((REST, Fault::Status(404))));
+    page.site().set_fault(REST_CHUNK, Fault::Status(404));
     page.visit("#/sandbox");
     page.await_prompt(LINUX.instance);
     page.run("echo first-note > note", LINUX.instance);
+
     page.type_text("echo second-note >> note; seq 4711 4713; cat note\n");
-    page.await_text(MISSING);
+    page.await_text(LOAD_ERROR);
     await_saved(&page, "first-note");
     assert!(
         !page
@@ -171,99 +182,99 @@ fn nothing_of_a_line_is_run_or_saved_until_all_of_its_programs_have_loaded() {
             .values()
             .any(|record| record.contains("second-note"))
     );
-    page.site().spoil(None);
+
+    page.site().clear_fault();
     page.click("Try again");
     page.await_text("4713\nfirst-note\nsecond-note\n");
-    assert_eq!(
-        page.output()
-            .lines()
-            .filter(|line| *line == "second-note")
-            .count(),
-        1
-    );
+    let output = page.output();
+    let occurrences = output.lines().filter(|line| *line == "second-note").count();
+    assert_eq!(occurrences, 1);
 }
 
 #[test]
-fn work_is_saved_before_the_tools_have_loaded() {
+fn work_is_saved_before_tools_chunk_loads() {
     let page = Page::open_impatient();
-    page.site().spoil(Some((TOOLS, Fault::Hangs)));
+    page.site().set_fault(TOOLS_CHUNK, Fault::Hangs);
     page.visit("#/sandbox");
     page.await_prompt(LINUX.instance);
     page.run("echo my-note > note", LINUX.instance);
     await_saved(&page, "my-note");
-    page.site().spoil(None);
+
+    page.site().clear_fault();
     page.visit("#/sandbox");
     page.await_text("echo my-note");
 }
 
 #[test]
-fn a_lesson_that_stages_an_account_opens_before_any_chunk() {
+fn lesson_with_staged_account_opens_before_chunks_load() {
     let page = Page::open_impatient();
-    page.site().spoil(Some((FILE, Fault::Hangs)));
+    page.site().set_fault(ANY_CHUNK, Fault::Hangs);
     page.visit("#/lesson/repair-closed-port");
     page.await_text("Security group");
-    page.await_cluster("INITIALIZED");
+    page.await_cluster_state("INITIALIZED");
 }
 
+/// Waits until some record in local storage contains `text`.
 fn await_saved(page: &Page, text: &str) {
-    page.wait_for(text, || {
-        page.records()
-            .values()
-            .any(|record| record.contains(text))
-            .then_some(())
+    page.wait_until(text, || {
+        page.records().values().any(|record| record.contains(text))
     });
 }
 
 #[test]
-fn a_part_that_does_not_arrive_can_be_fetched_again() {
+fn failed_chunk_can_be_retried() {
     let page = Page::open_impatient();
     for fault in [
         Fault::Status(404),
-        Fault::Portal,
+        Fault::CaptivePortal,
         Fault::Dropped,
-        Fault::Cut,
-        Fault::Flipped,
+        Fault::Truncated,
+        Fault::BitFlip,
     ] {
-        page.forget_app();
+        page.clear_app_cache();
         page.execute("localStorage.clear()", Vec::new());
-        page.site().spoil(Some((FILE, fault)));
+        page.site().set_fault(ANY_CHUNK, fault);
         page.visit("#/sandbox");
         page.await_prompt(LINUX.instance);
         page.type_text("pwd\n");
         page.await_text("1 line queued");
-        page.await_text(MISSING);
-        page.site().spoil(None);
+        page.await_text(LOAD_ERROR);
+
+        page.site().clear_fault();
         page.click("Try again");
         page.await_text("/home/ec2-user");
-        assert!(!page.text().contains(MISSING), "after {fault:?}");
+        assert!(!page.text().contains(LOAD_ERROR), "after {fault:?}");
     }
 }
 
 #[test]
-fn a_stored_lab_waits_for_what_opens_it_and_loses_nothing() {
+fn saved_lab_is_untouched_until_its_chunks_load() {
     let page = Page::open_impatient();
     page.visit(LINUX.route);
-    page.click(CONNECT);
+    page.click(CONNECT_BUTTON);
     page.await_prompt(LINUX.instance);
     await_saved(&page, "sessions");
-    page.forget_app();
+
+    page.clear_app_cache();
     let before = page.records();
-    page.site().spoil(Some((FILE, Fault::Status(500))));
+    page.site().set_fault(ANY_CHUNK, Fault::Status(500));
     page.visit(LINUX.route);
-    page.await_text(MISSING);
+    page.await_text(LOAD_ERROR);
     assert_eq!(page.records(), before);
-    page.site().spoil(None);
+
+    page.site().clear_fault();
     page.click("Try again");
     page.await_prompt(LINUX.instance);
 }
 
 #[test]
-fn a_lesson_before_which_somebody_has_typed_waits_for_what_carries_that_out() {
+fn lesson_with_staged_commands_waits_for_chunks() {
     let page = Page::open_impatient();
-    page.site().spoil(Some((FILE, Fault::Hangs)));
+    page.site().set_fault(ANY_CHUNK, Fault::Hangs);
     page.visit("#/lesson/audit-log");
     page.await_text("Loading…");
     assert_eq!(page.prompt(), None);
-    page.site().spoil(None);
-    page.await_prompt(LINUX.laptop);
+
+    page.site().clear_fault();
+    page.await_prompt(LINUX.laptop_prompt);
 }

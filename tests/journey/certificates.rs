@@ -1,0 +1,62 @@
+//! The HSM certificates in `assets.pem`, which the app downloads after it starts.
+
+use crate::{
+    lesson::{CMU, LINUX},
+    page::Page,
+    site::Fault,
+};
+
+pub const SANDBOX_ROUTE: &str = "#/sandbox?preset=single";
+/// CMU's prompt in server mode.
+const SERVER_PROMPT: &str = "server0>";
+/// Saves the manufacturer's certificate, which isn't among the emulated machine's files and has to
+/// be downloaded.
+const GET_CERT: &str = "getCert manufacturer.crt 1";
+
+/// Waits until the server has sent `assets.pem`, ignoring the first `skip_requests` requests.
+pub fn await_download(page: &Page, skip_requests: usize) {
+    page.wait_until("the certificates to download", || {
+        page.requests()[skip_requests..]
+            .iter()
+            .any(|request| request.path.contains("assets.pem") && request.status == 200)
+    });
+}
+
+/// Starts CMU and enters server mode, which `getCert` requires.
+pub fn enter_server_mode(page: &Page) {
+    page.await_prompt(LINUX.instance);
+    page.run(LINUX.start, CMU);
+    page.run("server 0", SERVER_PROMPT);
+}
+
+/// Repeats `getCert` until it succeeds.
+pub fn get_cert_with_retries(page: &Page) {
+    page.wait_until("getCert to succeed", || {
+        page.run(GET_CERT, SERVER_PROMPT);
+        page.output().contains("getCert Success")
+    });
+}
+
+#[test]
+fn missing_certificates_show_notice_and_are_fetched_again() {
+    let page = Page::open("#/");
+    page.site().set_fault("assets.pem", Fault::Dropped);
+    page.goto(SANDBOX_ROUTE);
+    page.await_prompt(LINUX.instance);
+
+    page.run("cat /opt/cloudhsm/etc/customerCA.crt", LINUX.instance);
+    assert!(
+        page.output().contains("-----END CERTIFICATE-----"),
+        "certificates that are files on the machine shouldn't need the download"
+    );
+
+    enter_server_mode(&page);
+    page.run(GET_CERT, SERVER_PROMPT);
+    page.await_text("HSM Dojo is still loading its certificates");
+    assert!(!page.output().contains("getCert Success"));
+
+    let earlier_requests = page.requests().len();
+    page.site().clear_fault();
+    await_download(&page, earlier_requests);
+    get_cert_with_retries(&page);
+}

@@ -1,0 +1,119 @@
+//! Result files that are saved in a learner's browser, then verified by the instructor's page and
+//! by `hsm-dojo verify`.
+
+use std::{
+    fs,
+    path::{Path, PathBuf},
+    process::Command,
+};
+
+use serde_json::json;
+use tempfile::TempDir;
+
+use crate::{
+    lesson::{CMU, CONNECT_BUTTON, LINUX},
+    page::Page,
+    site::Fault,
+};
+
+/// Enters the learner's name on the result page, downloads the result file, and returns its path.
+fn download_result(page: &Page, folder: &TempDir, name: &str) -> PathBuf {
+    page.await_text("Your name");
+    page.with_element("document.querySelector('main input')", async |field| {
+        field.send_keys(name).await
+    });
+    page.download_to(folder.path());
+    page.click("Download result");
+
+    let path = folder
+        .path()
+        .join(format!("hsm-dojo-result-{name}-activate-linux.json"));
+    page.wait_until("the download to finish", || {
+        fs::read_to_string(&path).is_ok_and(|text| text.ends_with("}\n"))
+    });
+    path
+}
+
+/// Runs `hsm-dojo verify`, asserts that it succeeds, and returns its output.
+fn verify(path: &Path) -> String {
+    let output = Command::new(env!("CARGO_BIN_EXE_hsm-dojo"))
+        .arg("verify")
+        .arg(path)
+        .output()
+        .expect("failed to run hsm-dojo");
+    let stdout = String::from_utf8_lossy(&output.stdout).into_owned();
+    assert!(output.status.success(), "{stdout}");
+    stdout
+}
+
+#[test]
+fn exam_with_key_generation_verifies_natively_and_in_another_browser() {
+    let folder = tempfile::tempdir().expect("failed to create a temporary directory");
+    let page = Page::open(&format!("{}?exam=30", LINUX.route));
+    page.click("Start exam");
+    page.click(CONNECT_BUTTON);
+    page.await_prompt(LINUX.instance);
+    page.run("openssl genrsa -out a.key 1024", LINUX.instance);
+    page.reload();
+    page.await_prompt(LINUX.instance);
+    for (line, prompt) in LINUX.activation_lines() {
+        page.run(&line, prompt);
+    }
+
+    page.await_text("Choose \"Submit\"");
+    page.execute("window.confirm = () => true", Vec::new());
+    page.click("Submit");
+    let path = download_result(&page, &folder, "Ann");
+    page.assert_no_errors();
+
+    let has_teaching_chunk = "performance.getEntriesByType('resource')
+        .some(({ name }) => name.includes('-later-teaching-'))";
+    assert!(
+        !page.ask::<bool>(has_teaching_chunk),
+        "the teaching chunk should load only on demand"
+    );
+    drop(page);
+
+    assert!(verify(&path).contains("attempt 1, 30-minute exam: Complete;"));
+
+    let page = Page::open("#/instructors/results");
+    page.await_text("Open result files");
+    assert!(page.ask::<bool>(has_teaching_chunk));
+
+    let path = path.to_str().expect("the path should be UTF-8").to_owned();
+    page.with_element(
+        "document.querySelector('main input[type=file]')",
+        async |input| input.send_keys(path).await,
+    );
+    page.await_text("1 of 1 file verified.");
+    assert_eq!(
+        page.execute("return Object.keys(localStorage)", Vec::new()),
+        json!([])
+    );
+    page.assert_no_errors();
+}
+
+#[test]
+fn input_queued_before_chunk_loads_is_replayed() {
+    let folder = tempfile::tempdir().expect("failed to create a temporary directory");
+    let page = Page::open_impatient();
+    page.site().set_fault("-later-tools-", Fault::Hangs);
+    page.visit(LINUX.route);
+    page.click(CONNECT_BUTTON);
+    page.await_prompt(LINUX.instance);
+
+    // Interrupting a line that's still waiting for its program must not leave a gap in the
+    // recording.
+    page.type_text(format!("{}\n", LINUX.start));
+    page.await_text("1 line queued");
+    page.press_with(thirtyfour::Key::Control, "c");
+    page.type_text(format!("{}\n", LINUX.start));
+    page.await_text("Loading…");
+
+    page.site().clear_fault();
+    page.await_prompt(CMU);
+    page.run("loginHSM PRECO admin wrong-one", CMU);
+    page.click("Save result");
+    let path = download_result(&page, &folder, "Bob");
+    assert!(verify(&path).contains("attempt 1: 2 of 5 steps;"));
+}

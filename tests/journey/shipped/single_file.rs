@@ -1,0 +1,122 @@
+//! The single-file version of the app, opened from disk in each browser. It must not load any other
+//! files.
+
+use std::{fs, path::PathBuf};
+
+use tempfile::TempDir;
+
+use crate::{
+    lesson::{CMU, LINUX, Lesson, WINDOWS},
+    page::Page,
+    quorum::complete_quorum_workflow,
+    site::built,
+};
+
+/// A file name with spaces, reserved characters, and non-ASCII text, all of which must be encoded
+/// in a URL.
+const FILE_NAME: &str = "HSM Übung 100% #1? 訓練.html";
+
+/// A copy of the single-file app, alone in a temporary directory.
+struct AppFile {
+    path: PathBuf,
+    _folder: TempDir,
+}
+
+impl AppFile {
+    /// Copies the packaged app, passing its HTML through `edit`.
+    fn new(edit: impl FnOnce(String) -> String) -> Self {
+        let package = built().with_file_name("packages").join("hsm-dojo.html");
+        let html = fs::read_to_string(package)
+            .expect("failed to read the single-file app; run `make single`");
+
+        let folder = tempfile::tempdir().expect("failed to create a temporary directory");
+        let path = folder.path().join(FILE_NAME);
+        fs::write(&path, edit(html)).expect("failed to write the copy");
+        Self {
+            path,
+            _folder: folder,
+        }
+    }
+
+    fn open(&self, route: &str) -> Page {
+        Page::open_file(&self.path, route)
+    }
+}
+
+/// Asserts that the page has loaded only `data:` and `blob:` URLs, and has logged no errors.
+fn assert_self_contained(page: &Page) {
+    let urls: Vec<String> =
+        page.ask("performance.getEntriesByType('resource').map(({ name }) => name)");
+    let external_urls: Vec<_> = urls
+        .iter()
+        .filter(|url| !url.starts_with("data:") && !url.starts_with("blob:"))
+        .collect();
+    assert_eq!(external_urls, [""; 0]);
+    page.assert_no_errors();
+}
+
+/// Activates the cluster, reloading the page at the `changePswd` confirmation prompt.
+fn activate(lesson: &Lesson) {
+    let file = AppFile::new(|html| html);
+    let page = file.open(lesson.route);
+    page.await_prompt(lesson.laptop_prompt);
+    for (line, prompt) in lesson.way {
+        page.run(line, prompt);
+    }
+
+    for (index, (line, prompt)) in lesson.activation_lines().into_iter().enumerate() {
+        page.run(&line, prompt);
+        if index == 3 {
+            assert_self_contained(&page);
+            page.reload();
+            page.await_prompt(prompt);
+        }
+    }
+    page.await_cluster_state("ACTIVE");
+    assert_self_contained(&page);
+}
+
+#[test]
+fn activates_cluster_from_linux() {
+    activate(&LINUX);
+}
+
+#[test]
+fn activates_cluster_from_windows() {
+    activate(&WINDOWS);
+}
+
+#[test]
+fn generates_keys_and_signatures() {
+    let file = AppFile::new(|html| html);
+    let page = file.open("#/sandbox?preset=quorum");
+    complete_quorum_workflow(&page);
+    assert_self_contained(&page);
+}
+
+#[test]
+fn reports_truncated_file() {
+    let file = AppFile::new(|html| html[..html.len() / 2].to_owned());
+    file.open("")
+        .await_text("The file is incomplete. Copy or download it again.");
+}
+
+#[test]
+fn works_when_storage_is_blocked() {
+    // Some corporate browser policies deny storage to local files.
+    let block_storage = "<script>Object.defineProperty(window, 'localStorage', \
+                         { get() { throw new Error('blocked') } })</script>";
+    let file = AppFile::new(|html| {
+        html.replacen(
+            "<meta http-equiv",
+            &format!("{block_storage}<meta http-equiv"),
+            1,
+        )
+    });
+
+    let page = file.open("#/sandbox?preset=single");
+    page.await_prompt(LINUX.instance);
+    page.await_text("is blocking storage for this site");
+    page.run(LINUX.start, CMU);
+    assert_self_contained(&page);
+}
