@@ -1,13 +1,15 @@
-//! Compares what the real programs of this machine answer with the record in `tests/suite/shell/real_shell/`.
+//! Checks the recordings in `tests/suite/shell/real_shell/` against the real programs on this
+//! computer. Run it with `make oracle`.
 //!
-//! Without an argument it shows what differs, and fails if a difference has no reason. With `--renew` it also writes
-//! the answers and versions of this machine into the record. A case with a reason keeps what it has.
+//! By default, it prints each difference and fails unless the case gives a reason for it. With
+//! `--renew`, it also updates the recordings with this computer's output and program versions.
+//! Cases that give a reason are never updated.
 
 #![allow(
     clippy::disallowed_macros,
     clippy::disallowed_methods,
     clippy::disallowed_types,
-    reason = "tests"
+    reason = "the oracle runs real programs and prints a report"
 )]
 
 use std::{
@@ -16,132 +18,148 @@ use std::{
     process::{Command, ExitCode, Stdio},
 };
 
-use record::{Answer, Case, Entry, Program};
+use record::{Case, Entry, Outcome, Program};
 
 #[path = "../suite/shell/real_shell/record.rs"]
 mod record;
 
 fn main() -> ExitCode {
-    let arguments: Vec<String> = env::args().skip(1).collect();
-    let renew = match &*arguments.iter().map(String::as_str).collect::<Vec<&str>>() {
+    let args: Vec<String> = env::args().skip(1).collect();
+    let renew = match args.as_slice() {
         [] => false,
-        ["--renew"] => true,
+        [flag] if flag == "--renew" => true,
         _ => {
             eprintln!("usage: oracle [--renew]");
             return ExitCode::from(2);
         }
     };
-    let wrong: usize = record::files()
+
+    let failures: usize = record::files()
         .iter()
-        .map(|file| compare(file, renew))
+        .map(|file| check_file(file, renew))
         .sum();
-    println!(
-        "{wrong} {}",
-        if renew {
-            "could not be renewed"
-        } else {
-            "differ without a reason, or are missing"
-        }
-    );
-    if wrong == 0 {
+    if renew {
+        println!("{failures} couldn't be updated");
+    } else {
+        println!("{failures} unexplained differences or missing programs");
+    }
+
+    if failures == 0 {
         ExitCode::SUCCESS
     } else {
         ExitCode::FAILURE
     }
 }
 
-/// Compares a file, and renews it if asked to. Returns how many of its cases are wrong afterwards; a missing program
-/// counts as one.
-fn compare(file: &Path, renew: bool) -> usize {
+/// Checks one recording, and updates it if `renew` is set. Returns the number of failures.
+///
+/// A missing program counts as one failure. The cases after it are skipped, and the file isn't
+/// updated.
+fn check_file(file: &Path, renew: bool) -> usize {
     println!("{}", file.file_name().unwrap_or_default().display());
-    let mut entries = record::read(&fs::read_to_string(file).unwrap());
-    let mut cases = 0;
-    let mut missing = false;
+    let mut entries = record::parse(&fs::read_to_string(file).unwrap());
+    let mut failures = 0;
+    let mut is_program_missing = false;
     for entry in &mut entries {
         match entry {
             Entry::Program(program) => {
-                let is_missing = !is_there(program, renew);
-                cases += usize::from(is_missing);
-                missing |= is_missing;
+                if !check_program(program, renew) {
+                    failures += 1;
+                    is_program_missing = true;
+                }
+            }
+            Entry::Case(case) => {
+                if !is_program_missing && !check_case(case, renew) {
+                    failures += 1;
+                }
             }
             Entry::Heading(_) => {}
-            Entry::Case(_) if missing => {}
-            Entry::Case(case) => cases += usize::from(!is_right(case, renew)),
         }
     }
-    if renew && !missing {
-        fs::write(file, record::write(&entries)).unwrap();
+
+    if renew && !is_program_missing {
+        fs::write(file, record::serialize(&entries)).unwrap();
     }
-    cases
+    failures
 }
 
-/// Shows a program that is missing here, or has another version than that of the record.
-fn is_there(Program { name, version }: &mut Program, renew: bool) -> bool {
-    if answer(&format!("type {name}")).status != "0" {
-        println!("  {name} is missing on this machine, so the file is not compared");
+/// Returns `true` if the program is installed. Reports a version that differs from the recorded
+/// one, and records the installed version if `renew` is set.
+fn check_program(Program { name, version }: &mut Program, renew: bool) -> bool {
+    if run_in_bash(&format!("type {name}")).status != "0" {
+        println!("  skipping this file because {name} isn't installed");
         return false;
     }
-    let option = match &**name {
+
+    let option = match name.as_str() {
         "awk" => "-W version",
         "openssl" => "version",
         _ => "--version",
     };
-    let here = answer(&format!("{name} {option}"))
+    let installed = run_in_bash(&format!("{name} {option}"))
         .output
         .lines()
         .next()
         .unwrap_or_default()
         .to_owned();
-    if *version != here {
-        println!("  {name} of the record:     {version}\n  {name} of this machine:  {here}");
+    if *version != installed {
+        println!("  recorded {name}:   {version}\n  installed {name}:  {installed}");
     }
     if renew {
-        *version = here;
+        *version = installed;
     }
     true
 }
 
-/// Shows a case that this machine answers in another way. A difference is right if it has a reason, or is renewed.
-fn is_right(case: &mut Case, renew: bool) -> bool {
-    let here = answer(&case.line);
-    let is_same = case
-        .answer
+/// Runs a case and reports any difference from the recording. Returns `true` if the result matches,
+/// the case gives a reason for the difference, or the recording was updated.
+fn check_case(case: &mut Case, renew: bool) -> bool {
+    let actual = run_in_bash(&case.command);
+    let is_match = case
+        .expected
         .as_ref()
-        .is_some_and(|answer| record::plain(answer) == record::plain(&here));
-    match (&case.reason, &case.answer) {
-        _ if is_same => {}
-        (Some(reason), Some(_)) => println!("  differs ({reason}): {}", case.line),
-        (_, answer) => {
-            let recorded = answer
-                .as_ref()
-                .map_or_else(|| "nothing yet\n".to_owned(), shown);
-            println!(
-                "  {}\n    the record has {recorded}    this machine has {}",
-                case.line,
-                shown(&here)
-            );
-        }
+        .is_some_and(|expected| expected.normalized() == actual.normalized());
+    if !is_match {
+        report_difference(case, &actual);
     }
-    let is_renewed = renew && case.reason.is_none();
-    if is_renewed {
-        case.answer = Some(here);
+
+    if renew && case.reason.is_none() {
+        case.expected = Some(actual);
+        return true;
     }
-    is_same || is_renewed || (case.reason.is_some() && case.answer.is_some())
+    is_match || (case.reason.is_some() && case.expected.is_some())
 }
 
-fn shown(Answer { output, status }: &Answer) -> String {
+fn report_difference(case: &Case, actual: &Outcome) {
+    let command = &case.command;
+    let recorded = match (&case.expected, &case.reason) {
+        (Some(_), Some(reason)) => {
+            println!("  differs ({reason}): {command}");
+            return;
+        }
+        (Some(expected), None) => format_outcome(expected),
+        (None, _) => "nothing yet\n".to_owned(),
+    };
+    println!(
+        "  {command}\n    recorded: {recorded}    actual: {}",
+        format_outcome(actual)
+    );
+}
+
+fn format_outcome(Outcome { output, status }: &Outcome) -> String {
     let lines: String = output
         .lines()
         .map(|line| format!("      {line}\n"))
         .collect();
-    format!("status {status} and\n{lines}")
+    format!("status {status}, output:\n{lines}")
 }
 
-/// Returns what the real bash answers to a line, in an empty folder. Nothing of the caller's surroundings counts.
-fn answer(line: &str) -> Answer {
-    // Not where the caller has temporary files: a blank in the path would count.
+/// Runs `command` in the real Bash, in an empty directory and with a fixed environment.
+fn run_in_bash(command: &str) -> Outcome {
+    // Avoid the user's own temporary directory, because a space in its path would change results.
     let folder = tempfile::tempdir_in("/tmp").unwrap();
-    // What ends a shell that runs a script does not end one at which somebody sits.
+    // Some errors exit a script but not an interactive shell. The subshell contains them so that
+    // the status still gets printed.
     let script = "exec 2>&1
         umask 022
         if type -P gawk > /dev/null; then awk() { (exec -a awk gawk \"$@\"); }; fi
@@ -157,15 +175,16 @@ fn answer(line: &str) -> Answer {
             ("TZ", "UTC"),
         ])
         .env("HOME", folder.path())
-        .env("LINE", line)
+        .env("LINE", command)
         .stdin(Stdio::null())
         .output()
-        .expect("bash is missing");
+        .expect("Bash should be installed");
+
     let output = String::from_utf8_lossy(&output.stdout);
     let (output, status) = output
         .rsplit_once("status ")
-        .unwrap_or_else(|| panic!("{line} has ended the shell: {output}"));
-    Answer {
+        .unwrap_or_else(|| panic!("{command} exited the shell: {output}"));
+    Outcome {
         output: output.to_owned(),
         status: status.trim_end().to_owned(),
     }

@@ -1,9 +1,17 @@
-//! The shells and programs of the emulated machines.
+//! Tests for the shells and programs on the emulated machines.
+//!
+//! Most tests compare output with `docs/reference/host.md`. The tests in `real_shell` compare it
+//! with recordings of the real programs instead.
 
+mod bash;
+mod cmd;
+mod helpers;
 mod openssl;
-mod output;
 mod random;
 mod real_shell;
+mod ssh;
 mod system_programs;
+mod unsupported;
 mod waiting_programs;
+mod walkthroughs;
 mod windows;

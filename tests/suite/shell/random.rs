@@ -1,5 +1,7 @@
-//! Random lines, scripts, interrupts and reloads in the shells and tools: nothing panics, something always waits, and a
-//! lab that is saved and opened after every input stays equal to one that is not.
+//! Stress tests for the shells and tools, using random and pathological input.
+//!
+//! Whatever the input, the lab must not panic or hang. A lab that's saved and reloaded after every
+//! input must also stay identical to one that never is.
 
 use hsm_dojo::{
     host::{Flavour, Preset},
@@ -10,10 +12,11 @@ use proptest::prelude::*;
 
 use crate::support::{START_COMMANDS, Terminal, effort, load};
 
-/// Wakes after an input. What runs without end is interrupted then.
-const WAKES: usize = 12;
+/// How many ticks a command can run for before the test sends Ctrl-C.
+const MAX_TICKS: usize = 12;
 
-const LINUX: &[&str] = &[
+/// The fragments that random Bash lines are built from. Duplicates are picked more often.
+const LINUX_WORDS: &[&str] = &[
     "Harbour-Lamp9",
     "--password",
     "'********'",
@@ -135,7 +138,8 @@ const LINUX: &[&str] = &[
     "file",
 ];
 
-const WINDOWS: &[&str] = &[
+/// The fragments that random cmd and PowerShell lines are built from.
+const WINDOWS_WORDS: &[&str] = &[
     "Harbour-Lamp9",
     "set PASSWORD=Kiyomizu7",
     "dir",
@@ -200,7 +204,7 @@ const WINDOWS: &[&str] = &[
     "$x += 1",
 ];
 
-/// Lines that belong together. `§` stands for a random text.
+/// Realistic sequences of input on Linux. Each `§` is replaced with a random string.
 const LINUX_SESSIONS: &[&[&str]] = &[
     &["echo '§' > a", "printf '\\377%s' '§' >> b", "sha256sum a b"],
     &[
@@ -273,7 +277,8 @@ const LINUX_SESSIONS: &[&[&str]] = &[
         "^C",
     ],
     &[
-        "/opt/cloudhsm/bin/cloudhsm_mgmt_util /opt/cloudhsm/etc/cloudhsm_mgmt_util.cfg <<EOF | tee a",
+        "/opt/cloudhsm/bin/cloudhsm_mgmt_util /opt/cloudhsm/etc/cloudhsm_mgmt_util.cfg <<EOF \
+         | tee a",
         "loginHSM CO admin co12345",
         "createUser CU bob §",
         "y",
@@ -295,6 +300,7 @@ const LINUX_SESSIONS: &[&[&str]] = &[
     ],
 ];
 
+/// Realistic sequences of input on Windows. Each `§` is replaced with a random string.
 const WINDOWS_SESSIONS: &[&[&str]] = &[
     &["echo §> a", "type a"],
     &["set TEAM=§", "set /p x=§", "§", "echo %TEAM% %x%"],
@@ -316,8 +322,8 @@ const WINDOWS_SESSIONS: &[&[&str]] = &[
     &[START_COMMANDS[1], "loginHSM CO § -hpswd", "§", "quit"],
 ];
 
-/// Random lines and keys, whole sessions, and beginnings of sessions.
-fn lines(
+/// Generates a mix of random lines, control keys, and complete or truncated sessions.
+fn input_lines(
     words: &'static [&str],
     sessions: &'static [&[&str]],
 ) -> impl Strategy<Value = Vec<String>> {
@@ -326,19 +332,22 @@ fn lines(
     let key = prop::sample::select(&["^C", "^D"]).prop_map(|key| vec![key.to_owned()]);
     let text = prop_oneof![3 => "[A-Z][a-z]{6}[0-9]", 1 => "[ -~é🔑]{0,12}"];
     let session =
-        (prop::sample::select(sessions), text, 1..30_usize).prop_map(|(lines, text, most)| {
+        (prop::sample::select(sessions), text, 1..30_usize).prop_map(|(lines, text, max_lines)| {
             lines
                 .iter()
-                .take(most)
+                .take(max_lines)
                 .map(|line| line.replace('§', &text))
                 .collect()
         });
+
     prop::collection::vec(prop_oneof![6 => line, 1 => key, 5 => session], 1..10)
-        .prop_map(|parts| parts.concat())
+        .prop_map(|groups| groups.concat())
 }
 
-/// Types a line, and lets programs work for a while. `after_input` has the lab after each input, also after a tick. In
-/// an editor the line is its text, and `^D` saves it.
+/// Enters `line` and ticks until the command finishes, or interrupts it after [`MAX_TICKS`]. Calls
+/// `after_input` after every input, including ticks.
+///
+/// If an editor is open, `line` replaces its text, and `^D` saves the file.
 fn enter(lab: &mut Lab, line: &str, mut after_input: impl FnMut(&mut Lab)) -> Vec<Effect> {
     let mut input = match (line, lab.editing(FIRST_TERMINAL)) {
         ("^C", _) => Input::Interrupt,
@@ -352,64 +361,65 @@ fn enter(lab: &mut Lab, line: &str, mut after_input: impl FnMut(&mut Lab)) -> Ve
             Input::Tick
         }
     };
-    let (mut effects, mut at) = (Vec::new(), lab.world().clock);
-    for wakes in 0..WAKES + 2 {
+
+    let mut effects = Vec::new();
+    let mut at = lab.world().clock;
+    // The two extra iterations are for the line itself and the interrupt.
+    for ticks in 0..MAX_TICKS + 2 {
         effects.extend(lab.apply(at, FIRST_TERMINAL, input));
         after_input(lab);
         let Some(Effect::WakeAt(due)) = effects.last() else {
             break;
         };
-        (at, input) = (
-            *due,
-            if wakes < WAKES {
-                Input::Tick
-            } else {
-                Input::Interrupt
-            },
-        );
+        at = *due;
+        input = if ticks < MAX_TICKS {
+            Input::Tick
+        } else {
+            Input::Interrupt
+        };
     }
     effects
 }
 
-fn check(flavour: Flavour, lines: Vec<String>) -> Result<(), TestCaseError> {
-    let mut one = Terminal::new(Start::sandbox(Preset::ThreeHsms, flavour, 1)).lab;
-    let mut other = one.clone();
+/// Enters `lines` in two labs, reloading one of them after every input, and checks that they never
+/// diverge.
+fn check_reloads(flavour: Flavour, lines: Vec<String>) -> Result<(), TestCaseError> {
+    let mut original = Terminal::new(Start::sandbox(Preset::ThreeHsms, flavour, 1)).lab;
+    let mut reloaded = original.clone();
     for line in lines {
         let reload = |lab: &mut Lab| *lab = load(&lab.save()).unwrap();
         prop_assert_eq!(
-            enter(&mut one, &line, |_| {}),
-            enter(&mut other, &line, reload),
+            enter(&mut original, &line, |_| {}),
+            enter(&mut reloaded, &line, reload),
             "{}",
             line
         );
-        // What saving changes or leaves out is the same in both saved forms, so the values are compared too.
-        prop_assert_eq!(one.world(), other.world(), "{}", line);
+
+        // Comparing only the saved text would miss anything that saving drops or alters.
+        prop_assert_eq!(original.world(), reloaded.world(), "{}", line);
         prop_assert_eq!(
-            one.session(FIRST_TERMINAL),
-            other.session(FIRST_TERMINAL),
+            original.session(FIRST_TERMINAL),
+            reloaded.session(FIRST_TERMINAL),
             "{}",
             line
         );
-        prop_assert_eq!(one.save(), other.save(), "{}", line);
+        prop_assert_eq!(original.save(), reloaded.save(), "{}", line);
     }
     Ok(())
 }
 
 #[test]
-fn each_session_goes_on_exactly_after_every_reload() {
+fn sessions_are_unaffected_by_reloads() {
     for (flavour, sessions) in [
         (Flavour::Linux, LINUX_SESSIONS),
         (Flavour::Windows, WINDOWS_SESSIONS),
     ] {
-        for lines in sessions {
-            check(
-                flavour,
-                lines
-                    .iter()
-                    .map(|line| line.replace('§', "Kiyomizu7"))
-                    .collect(),
-            )
-            .unwrap();
+        for session in sessions {
+            let lines = session
+                .iter()
+                .map(|line| line.replace('§', "Kiyomizu7"))
+                .collect();
+            check_reloads(flavour, lines).unwrap();
         }
     }
 }
@@ -418,18 +428,22 @@ proptest! {
     #![proptest_config(effort::long_property(60, 1_000))]
 
     #[test]
-    fn any_line_of_bash_can_be_interrupted_and_saved(lines in lines(LINUX, LINUX_SESSIONS)) {
-        check(Flavour::Linux, lines)?;
+    fn random_bash_input_is_unaffected_by_reloads(
+        lines in input_lines(LINUX_WORDS, LINUX_SESSIONS),
+    ) {
+        check_reloads(Flavour::Linux, lines)?;
     }
 
     #[test]
-    fn any_line_of_cmd_can_be_interrupted_and_saved(lines in lines(WINDOWS, WINDOWS_SESSIONS)) {
-        check(Flavour::Windows, lines)?;
+    fn random_cmd_input_is_unaffected_by_reloads(
+        lines in input_lines(WINDOWS_WORDS, WINDOWS_SESSIONS),
+    ) {
+        check_reloads(Flavour::Windows, lines)?;
     }
 }
 
 #[test]
-fn hard_lines_end() {
+fn bash_survives_deep_nesting_and_huge_expansions() {
     for line in [
         "(".repeat(3000),
         "$(".repeat(3000),
@@ -441,12 +455,12 @@ fn hard_lines_end() {
         "echo {1..100000} | wc -w".to_owned(),
         "echo {1..999}{1..999}{1..999} > no".to_owned(),
     ] {
-        check_end(Flavour::Linux, line);
+        assert_shell_recovers(Flavour::Linux, &line);
     }
 }
 
 #[test]
-fn hard_programs_end() {
+fn bash_survives_runaway_commands() {
     for line in [
         "yes | head -3".to_owned(),
         "yes".to_owned(),
@@ -462,7 +476,9 @@ fn hard_programs_end() {
         format!("echo $(({}1))", "- ".repeat(900)),
         format!("echo $(({}1))", "1?1:".repeat(900)),
         "x=1; for i in {1..20}; do x=\"$x+$x\"; done; echo $(($x))".to_owned(),
-        "a='fi;'; b='if :;then : fi fi;'; for i in {1..10}; do a=$a$a; b=$b$b; done; eval \"$b:;$a\"".to_owned(),
+        "a='fi;'; b='if :;then : fi fi;'; for i in {1..10}; do a=$a$a; b=$b$b; done; \
+         eval \"$b:;$a\""
+            .to_owned(),
         "x=$(printf '%131072s' a); x=${x// /aaaa}; x=${x//a/$x}".to_owned(),
         "x=abc; while true; do x+=$x; done".to_owned(),
         "echo '. ./f' > f; . ./f".to_owned(),
@@ -476,12 +492,12 @@ fn hard_programs_end() {
         "awk 'BEGIN {while (1) x = x x \"a\"}'".to_owned(),
         "yes | head -c 2200000 | xxd | wc -c".to_owned(),
     ] {
-        check_end(Flavour::Linux, line);
+        assert_shell_recovers(Flavour::Linux, &line);
     }
 }
 
 #[test]
-fn hard_lines_of_cmd_end() {
+fn cmd_survives_deep_nesting_and_runaway_commands() {
     for line in [
         "(".repeat(3000),
         "if 1==1 ".repeat(500),
@@ -490,14 +506,22 @@ fn hard_lines_of_cmd_end() {
         "for /l %i in (1,0,2) do @ver".to_owned(),
         "cmd /v:on /c \"set x=x& for /l %i in (1,1,40) do @set x=!x!!x!\"".to_owned(),
     ] {
-        check_end(Flavour::Windows, line);
+        assert_shell_recovers(Flavour::Windows, &line);
     }
 }
 
-/// Checks that a shell takes another line behind one that is hard to carry out.
-fn check_end(flavour: Flavour, line: String) {
+/// Asserts that the shell can still run a command after `line` and Ctrl-C.
+fn assert_shell_recovers(flavour: Flavour, line: &str) {
     let mut lab = Lab::new(Start::sandbox(Preset::Activation, flavour, 1), None);
-    let [.., last] = [&line, "^C", "echo still here"].map(|line| enter(&mut lab, line, |_| {}));
-    let is_answer = |effect: &Effect| matches!(effect, Effect::Print(text) if text.plain().contains("still here"));
-    assert!(last.iter().any(is_answer), "{line:.60} leaves {last:?}");
+    enter(&mut lab, line, |_| {});
+    enter(&mut lab, "^C", |_| {});
+
+    let effects = enter(&mut lab, "echo still here", |_| {});
+    let responded = effects
+        .iter()
+        .any(|effect| matches!(effect, Effect::Print(text) if text.plain().contains("still here")));
+    assert!(
+        responded,
+        "the shell didn't recover from {line:.60}: {effects:?}"
+    );
 }

@@ -1,8 +1,9 @@
-//! Lines of bash, run on the client instance: the same output, errors and status as those of the real programs.
+//! Checks that Bash commands on the client instance produce the same output, errors, and exit
+//! status as the real programs.
 //!
-//! `real_shell/` records what these answer, in the form that `real_shell/record.rs` describes. No program of this
-//! machine is started here: `tests/oracle` compares them with the record, and renews it. Each file has a test of its
-//! own.
+//! The expected results are recorded in `real_shell/`, in the format that [`record`] describes, and
+//! each file there gets its own test. These tests don't start any real programs. `tests/oracle`
+//! does that to check and update the recordings.
 
 use std::{collections::BTreeSet, fs};
 
@@ -10,113 +11,127 @@ use hsm_dojo::{
     host::{Flavour, Preset},
     lab::{Effect, FIRST_TERMINAL, Input, Lab, Start},
 };
-use record::{Answer, Case, Entry};
+use record::{Case, Entry, Outcome};
 
 use crate::support;
 
 pub mod record;
 
-/// Time that a line may take in the lab, in wakes. A line without end is stopped then.
-const WAKES: usize = 200;
+/// How many ticks a command can run for before the test gives up on it.
+const MAX_TICKS: usize = 200;
 
-/// Returns what the client instance answers to a line.
-fn in_the_lab(line: &str) -> Answer {
+/// Runs `command`, which may span several lines, on a new Linux instance.
+fn run_in_lab(command: &str) -> Outcome {
     let mut lab = Lab::new(Start::sandbox(Preset::Activation, Flavour::Linux, 1), None);
     lab.run_jobs_with(Some(support::run_job));
-    let mut run = |line: &str| {
-        let mut shown = String::new();
-        let mut effects = lab.apply(
-            lab.world().clock,
-            FIRST_TERMINAL,
-            Input::Line(line.to_owned()),
-        );
-        for _ in 0..WAKES {
-            let mut due = None;
-            for effect in effects {
-                match effect {
-                    Effect::Print(text) => shown += &text.plain(),
-                    Effect::NotSimulated(text) => shown += &format!("[{text}]\n"),
-                    Effect::WakeAt(at) => due = Some(at),
-                    _ => {}
-                }
-            }
-            let Some(due) = due else { return shown };
-            effects = lab.apply(due, FIRST_TERMINAL, Input::Tick);
-        }
-        shown + "[it does not end]\n"
-    };
-    let output = line.split('\n').map(&mut run).collect();
-    Answer {
-        output,
-        status: run("echo $?").trim_end().to_owned(),
-    }
+    let output = command
+        .split('\n')
+        .map(|line| run_line(&mut lab, line))
+        .collect();
+    let status = run_line(&mut lab, "echo $?").trim_end().to_owned();
+    Outcome { output, status }
 }
 
-/// Makes a test for each file, and one that finds a forgotten file.
-macro_rules! files {
+/// Enters `line` and returns its output. Notices about unsupported features appear in brackets.
+fn run_line(lab: &mut Lab, line: &str) -> String {
+    let mut output = String::new();
+    let mut effects = lab.apply(
+        lab.world().clock,
+        FIRST_TERMINAL,
+        Input::Line(line.to_owned()),
+    );
+    for _ in 0..MAX_TICKS {
+        let mut due = None;
+        for effect in effects {
+            match effect {
+                Effect::Print(text) => output += &text.plain(),
+                Effect::NotSimulated(text) => output += &format!("[{text}]\n"),
+                Effect::WakeAt(at) => due = Some(at),
+                _ => {}
+            }
+        }
+        let Some(due) = due else { return output };
+        effects = lab.apply(due, FIRST_TERMINAL, Input::Tick);
+    }
+    output + "[timed out]\n"
+}
+
+/// Defines a test for each named recording, plus one that fails if the list is incomplete.
+macro_rules! recording_tests {
     ($($name:ident)*) => {
-        $(#[test]
-        fn $name() {
-            compare(stringify!($name));
-        })*
+        $(
+            #[test]
+            fn $name() {
+                assert_matches_recording(stringify!($name));
+            }
+        )*
 
         #[test]
-        fn no_file_is_forgotten() {
-            let found = record::files().into_iter().map(|file| file.file_stem().unwrap().to_str().unwrap().to_owned());
+        fn every_recording_has_a_test() {
+            let recorded: BTreeSet<_> = record::files()
+                .into_iter()
+                .map(|file| file.file_stem().unwrap().to_str().unwrap().to_owned())
+                .collect();
             let tested = [$(stringify!($name).to_owned()),*];
-            assert_eq!(found.collect::<BTreeSet<_>>(), tested.into());
+            assert_eq!(recorded, tested.into());
         }
     };
 }
 
-files!(grammar jq lang openssl scripts system text);
+recording_tests!(grammar jq lang openssl scripts system text);
 
-fn compare(name: &str) {
+fn assert_matches_recording(name: &str) {
     let files = record::files();
     let file = files
         .iter()
         .find(|file| file.file_stem().unwrap() == name)
         .unwrap();
     let text = fs::read_to_string(file).unwrap();
-    let entries = record::read(&text);
-    let written = record::write(&entries);
-    let other = text
+    let entries = record::parse(&text);
+
+    // The oracle rewrites these files, so each one must survive a round trip unchanged.
+    let serialized = record::serialize(&entries);
+    let first_mismatch = text
         .lines()
-        .zip(written.lines())
-        .find(|(line, written)| line != written);
+        .zip(serialized.lines())
+        .find(|(before, after)| before != after);
     assert_eq!(
-        other,
+        first_mismatch,
         None,
-        "{}: a line is not in the form that `record.rs` describes",
+        "{}: a line isn't in the format that `record.rs` describes",
         file.display()
     );
-    let cases = entries.iter().filter_map(|entry| {
-        if let Entry::Case(case) = entry {
-            Some(case)
-        } else {
-            None
-        }
-    });
-    let wrong: Vec<String> = cases.filter_map(difference).collect();
+
+    let failures: Vec<String> = entries
+        .iter()
+        .filter_map(|entry| match entry {
+            Entry::Case(case) => describe_mismatch(case),
+            Entry::Program(_) | Entry::Heading(_) => None,
+        })
+        .collect();
     assert!(
-        wrong.is_empty(),
+        failures.is_empty(),
         "{} lines differ:\n{}",
-        wrong.len(),
-        wrong.join("\n")
+        failures.len(),
+        failures.join("\n")
     );
 }
 
-fn difference(Case { line, answer, .. }: &Case) -> Option<String> {
-    let Some(answer) = answer else {
+/// Runs `case` in the lab. Returns `None` if the result matches the recording.
+fn describe_mismatch(case: &Case) -> Option<String> {
+    let command = &case.command;
+    let Some(expected) = &case.expected else {
         return Some(format!(
-            "{line}\n  has no record yet; `make oracle RENEW=1` asks the real programs"
+            "{command}\n  has no recorded output; run `make oracle RENEW=1` to record it"
         ));
     };
-    let shown = in_the_lab(line);
-    (record::plain(&shown) != record::plain(answer)).then(|| {
-        format!(
-            "{line}\n  is     {}\n{}  should {}\n{}",
-            shown.status, shown.output, answer.status, answer.output
-        )
-    })
+
+    let actual = run_in_lab(command);
+    if actual.normalized() == expected.normalized() {
+        return None;
+    }
+    Some(format!(
+        "{command}\n  actual (status {}):\n{}  expected (status {}):\n{}",
+        actual.status, actual.output, expected.status, expected.output
+    ))
 }

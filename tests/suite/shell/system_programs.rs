@@ -1,5 +1,6 @@
-//! Programs of the client instance that no other machine can judge: other users, packages, services, editors, the disk
-//! (`docs/reference/host.md` 4, 5, 8 and 10).
+//! Tests programs whose output depends on the client instance's users, packages, services, editors,
+//! or disk, and so can't be recorded on a developer's machine (`docs/reference/host.md` 4, 5, 8 and
+//! 10).
 
 use hsm_dojo::{
     clock::LabTime,
@@ -8,36 +9,21 @@ use hsm_dojo::{
     program::FileFailure,
 };
 
+use super::helpers::{PROMPT, last_output};
 use crate::support::{Terminal, load};
 
-const LINUX: &str = "[ec2-user@ip-10-0-0-10 ~]$ ";
-const PACKAGE: &str = "https://s3.amazonaws.com/cloudhsmv2-software/CloudHsmClient/EL7/cloudhsm-client-latest.el7.x86_64.rpm";
+const PACKAGE_URL: &str = "https://s3.amazonaws.com/cloudhsmv2-software/CloudHsmClient/EL7/\
+                           cloudhsm-client-latest.el7.x86_64.rpm";
 
-/// Returns what the last of these lines prints, up to the next prompt.
-fn printed(terminal: &mut Terminal, lines: &[&str]) -> String {
-    let (last, first) = lines.split_last().unwrap();
-    terminal.play(first);
-    terminal.screen.clear();
-    terminal.play(&[last]);
-    let screen = terminal
-        .screen
-        .strip_prefix(&format!("{last}\n"))
-        .unwrap_or(&terminal.screen)
-        .to_owned();
-    screen
-        .strip_suffix(&terminal.prompt())
-        .unwrap_or(&screen)
-        .to_owned()
-}
-
-fn sandbox(lines: &[&str]) -> String {
-    printed(&mut Terminal::sandbox(Preset::Activation), lines)
+/// Enters `lines` in a new sandbox and returns the output of the last one.
+fn run_in_sandbox(lines: &[&str]) -> String {
+    last_output(&mut Terminal::sandbox(Preset::Activation), lines)
 }
 
 #[test]
 fn sudo_and_su_run_programs_as_another_user() {
     let usage = "usage: sudo -h | -K | -k | -V\n";
-    for (lines, answer) in [
+    for (lines, expected) in [
         (&["sudo whoami"][..], "root\n"),
         (&["sudo -u hsmuser whoami"], "hsmuser\n"),
         (
@@ -66,37 +52,43 @@ fn sudo_and_su_run_programs_as_another_user() {
         (&["sudo su nobody2"], "su: user nobody2 does not exist\n"),
         (&["su", "secret"], "\nsu: Authentication failure\n"),
     ] {
-        assert_eq!(sandbox(lines), answer, "{lines:?}");
+        assert_eq!(run_in_sandbox(lines), expected, "{lines:?}");
     }
-    assert!(sandbox(&["sudo"]).starts_with(usage));
+    assert!(run_in_sandbox(&["sudo"]).starts_with(usage));
+
     let mut terminal = Terminal::sandbox(Preset::Activation);
     for (line, prompt) in [
         ("sudo -i", "[root@ip-10-0-0-10 ~]# "),
         ("cd /opt", "[root@ip-10-0-0-10 opt]# "),
-        ("exit", LINUX),
+        ("exit", PROMPT),
         ("sudo su", "[root@ip-10-0-0-10 ec2-user]# "),
-        ("su ec2-user", LINUX),
+        ("su ec2-user", PROMPT),
         ("^D", "[root@ip-10-0-0-10 ec2-user]# "),
-        ("^D", LINUX),
+        ("^D", PROMPT),
     ] {
         terminal.play(&[line]);
         assert_eq!(terminal.prompt(), prompt, "{line}");
     }
-    assert_eq!(terminal.exits, [0; 0], "no one has left the instance");
+    assert!(
+        terminal.exits.is_empty(),
+        "the login shell shouldn't have exited"
+    );
 }
 
 #[test]
-fn the_client_can_be_removed_and_installed_again() {
+fn client_package_can_be_removed_and_reinstalled() {
     let mut terminal = Terminal::sandbox(Preset::Activation);
     let install = "sudo yum install ./cloudhsm-client-latest.el7.x86_64.rpm";
     assert_eq!(
-        printed(&mut terminal, &["yum install -y wget"]),
-        "Loaded plugins: extras_suggestions, langpacks, priorities, update-motd\nYou need to be root to perform this command.\n"
+        last_output(&mut terminal, &["yum install -y wget"]),
+        "Loaded plugins: extras_suggestions, langpacks, priorities, update-motd\n\
+         You need to be root to perform this command.\n"
     );
+
     terminal.play(&[
         "sudo yum remove -y cloudhsm-client",
         "sudo rm -r /opt/cloudhsm",
-        &format!("wget {PACKAGE}"),
+        &format!("wget {PACKAGE_URL}"),
     ]);
     assert!(
         terminal
@@ -104,29 +96,32 @@ fn the_client_can_be_removed_and_installed_again() {
             .contains("‘cloudhsm-client-latest.el7.x86_64.rpm’ saved [1982292/1982292]\n")
     );
     assert_eq!(
-        printed(&mut terminal, &["rpm -q cloudhsm-client"]),
+        last_output(&mut terminal, &["rpm -q cloudhsm-client"]),
         "package cloudhsm-client is not installed\n"
     );
-    let plan = printed(&mut terminal, &[install]);
+
+    let summary = last_output(&mut terminal, &[install]);
     assert!(
-        plan.ends_with("\nTotal size: 5.9 M\nInstalled size: 5.9 M\n"),
-        "{plan}"
+        summary.ends_with("\nTotal size: 5.9 M\nInstalled size: 5.9 M\n"),
+        "{summary}"
     );
     assert_eq!(terminal.prompt(), "Is this ok [y/d/N]: ");
-    // A lab can be saved at the question.
+
+    // The installation survives a reload at the confirmation prompt.
     terminal = Terminal::of(load(&terminal.lab.save()).unwrap());
-    assert!(printed(&mut terminal, &["y"]).ends_with("\nComplete!\n"));
+    assert!(last_output(&mut terminal, &["y"]).ends_with("\nComplete!\n"));
     assert_eq!(
-        printed(&mut terminal, &["rpm -q cloudhsm-client"]),
+        last_output(&mut terminal, &["rpm -q cloudhsm-client"]),
         "cloudhsm-client-3.4.4-1.el7.x86_64\n"
     );
     assert!(
-        printed(&mut terminal, &[install])
+        last_output(&mut terminal, &[install])
             .ends_with(": does not update installed package.\nError: Nothing to do\n")
     );
+
     terminal.play(&["sudo /opt/cloudhsm/bin/configure -a 10.0.1.12"]);
     assert!(
-        printed(
+        last_output(
             &mut terminal,
             &["grep hostname /opt/cloudhsm/etc/cloudhsm_mgmt_util.cfg"]
         )
@@ -135,28 +130,29 @@ fn the_client_can_be_removed_and_installed_again() {
 }
 
 #[test]
-fn the_daemon_finds_the_hsms_when_it_is_started() {
+fn client_daemon_discovers_hsms_on_startup() {
     let mut terminal = Terminal::sandbox(Preset::ThreeHsms);
-    let list = "sudo cat /opt/cloudhsm/daemon/1/cluster.info";
+    let list_hsms = "sudo cat /opt/cloudhsm/daemon/1/cluster.info";
     assert_eq!(
-        printed(&mut terminal, &["systemctl is-active cloudhsm-client"]),
+        last_output(&mut terminal, &["systemctl is-active cloudhsm-client"]),
         "inactive\n"
     );
-    assert!(printed(&mut terminal, &[list]).ends_with("No such file or directory\n"));
+    assert!(last_output(&mut terminal, &[list_hsms]).ends_with("No such file or directory\n"));
+
     assert_eq!(
-        printed(&mut terminal, &["sudo service cloudhsm-client start"]),
+        last_output(&mut terminal, &["sudo service cloudhsm-client start"]),
         "Redirecting to /bin/systemctl start cloudhsm-client.service\n"
     );
     assert_eq!(
-        printed(&mut terminal, &[list]),
+        last_output(&mut terminal, &[list_hsms]),
         "10.0.2.9\n10.0.3.11\n10.0.1.12\n"
     );
     assert!(
-        printed(&mut terminal, &["journalctl -u cloudhsm-client"])
+        last_output(&mut terminal, &["journalctl -u cloudhsm-client"])
             .ends_with(": libevmulti_init: Ready !\n")
     );
     assert_eq!(
-        printed(&mut terminal, &["systemctl is-active cloudhsm-client"]),
+        last_output(&mut terminal, &["systemctl is-active cloudhsm-client"]),
         "active\n"
     );
     for (line, row) in [
@@ -169,21 +165,23 @@ fn the_daemon_finds_the_hsms_when_it_is_started() {
             "cloudhsm-client.service  disabled\n",
         ),
     ] {
-        let listed = printed(&mut terminal, &[line]);
-        assert!(listed.contains(row), "{line} prints {listed}");
+        let output = last_output(&mut terminal, &[line]);
+        assert!(output.contains(row), "{line} printed {output}");
     }
+
     assert_eq!(
-        printed(&mut terminal, &["kill 3122"]),
+        last_output(&mut terminal, &["kill 3122"]),
         "-bash: kill: (3122) - Operation not permitted\n"
     );
     assert_eq!(
-        printed(
+        last_output(
             &mut terminal,
             &["sudo kill 3122", "systemctl is-active cloudhsm-client"]
         ),
         "inactive\n"
     );
-    for (line, answer) in [
+
+    for (line, expected) in [
         (
             "sudo systemctl start nope",
             "Failed to start nope.service: Unit not found.\n",
@@ -194,15 +192,15 @@ fn the_daemon_finds_the_hsms_when_it_is_started() {
         ),
         ("sudo apt install x", "sudo: apt: command not found\n"),
     ] {
-        assert_eq!(printed(&mut terminal, &[line]), answer);
+        assert_eq!(last_output(&mut terminal, &[line]), expected);
     }
 }
 
 #[test]
-fn an_editor_waits_until_the_file_is_saved_or_left() {
+fn editor_stays_open_until_saved_or_closed() {
     let save = |text: &str| Input::File(Ok(text.as_bytes().to_vec()));
     let mut terminal = Terminal::sandbox(Preset::Activation);
-    let open = terminal.lab.apply(
+    let effects = terminal.lab.apply(
         LabTime::default(),
         FIRST_TERMINAL,
         Input::Line("vi notes".to_owned()),
@@ -212,97 +210,101 @@ fn an_editor_waits_until_the_file_is_saved_or_left() {
         text: String::new(),
         draft: None,
     };
-    assert_eq!(open.last(), Some(&Effect::Edit(editing.clone())));
-    // The editor is still there after a reload.
+    assert_eq!(effects.last(), Some(&Effect::Edit(editing.clone())));
+
+    // The editor is still open after a reload.
     terminal = Terminal::of(load(&terminal.lab.save()).unwrap());
     assert_eq!(terminal.lab.editing(FIRST_TERMINAL), Some(editing));
     terminal.apply(save("one\n"));
-    assert_eq!(terminal.prompt(), LINUX);
-    assert_eq!(printed(&mut terminal, &["cat notes"]), "one\n");
+    assert_eq!(terminal.prompt(), PROMPT);
+    assert_eq!(last_output(&mut terminal, &["cat notes"]), "one\n");
+
+    // Closing the editor without saving leaves the file unchanged.
     terminal.play(&["nano notes"]);
     terminal.apply(Input::File(Err(FileFailure)));
-    assert_eq!(printed(&mut terminal, &["cat notes"]), "one\n");
+    assert_eq!(last_output(&mut terminal, &["cat notes"]), "one\n");
 
-    for (editor, words) in [
+    // Only root can save this file.
+    for (editor, error) in [
         ("vim", "E212: Can't open file for writing"),
         ("nano", "[ Error writing /opt/cloudhsm"),
     ] {
         terminal.play(&[&format!("{editor} /opt/cloudhsm/etc/client.crt")]);
         terminal.apply(save("x"));
         assert!(
-            terminal.notices.last().unwrap().contains(words),
+            terminal.notices.last().unwrap().contains(error),
             "{:?}",
             terminal.notices
         );
         assert!(
             terminal.lab.editing(FIRST_TERMINAL).is_some(),
-            "the editor is still open"
+            "the editor should stay open after a failed save"
         );
         terminal.play(&["^C", &format!("sudo {editor} /opt/cloudhsm/etc/client.crt")]);
         terminal.apply(save("x"));
-        assert_eq!(terminal.prompt(), LINUX);
+        assert_eq!(terminal.prompt(), PROMPT);
     }
     assert_eq!(
-        printed(&mut terminal, &["cat /opt/cloudhsm/etc/client.crt"]),
+        last_output(&mut terminal, &["cat /opt/cloudhsm/etc/client.crt"]),
         "x\n",
-        "the last line has an end"
+        "the editor should add a final newline"
     );
 }
 
 #[test]
-fn the_disk_can_be_full() {
+fn writes_fail_when_the_disk_is_full() {
     let full = "No space left on device\n";
     let mut terminal = Terminal::sandbox(Preset::Activation);
-    let line = "x=0123456789012345678901234567890123456789012345678901234567890123; for i in 1 2 3 4 5 6 7 8; do x=$x$x; done";
+    let line = "x=0123456789012345678901234567890123456789012345678901234567890123; \
+                for i in 1 2 3 4 5 6 7 8; do x=$x$x; done";
     terminal.play(&[
         line,
         "echo $x > a; for i in 1 2 3 4; do cat a a > b; mv b a; done",
     ]);
+
     assert_eq!(
-        printed(&mut terminal, &["cat a a a a > b"]),
+        last_output(&mut terminal, &["cat a a a a > b"]),
         format!("cat: write error: {full}")
     );
-    assert_eq!(printed(&mut terminal, &["echo $?"]), "1\n");
+    assert_eq!(last_output(&mut terminal, &["echo $?"]), "1\n");
     assert_eq!(
-        printed(&mut terminal, &["cp a c"]),
+        last_output(&mut terminal, &["cp a c"]),
         format!("cp: error writing ‘c’: {full}")
     );
-    assert!(printed(&mut terminal, &["df / | tail -1"]).contains("% /\n"));
-    assert_eq!(printed(&mut terminal, &["rm b", "cp a c"]), "");
+    assert!(last_output(&mut terminal, &["df / | tail -1"]).contains("% /\n"));
+    assert_eq!(last_output(&mut terminal, &["rm b", "cp a c"]), "");
 }
 
 #[test]
-fn timeout_ends_what_takes_too_long() {
+fn timeout_stops_a_slow_command() {
     for (line, status) in [
         ("timeout 2 sleep 60", "124\n"),
         ("timeout 60 sleep 1", "0\n"),
         ("timeout 1 bash -c 'sleep 5'", "124\n"),
     ] {
-        assert_eq!(sandbox(&[line, "echo $?"]), status, "{line}");
+        assert_eq!(run_in_sandbox(&[line, "echo $?"]), status, "{line}");
     }
 }
 
 #[test]
-fn urandom_has_no_end_and_gives_other_bytes_each_time() {
+fn urandom_is_an_endless_stream_of_seeded_bytes() {
     let mut terminal = Terminal::sandbox(Preset::Activation);
     let line = "P=$(LC_ALL=C tr -dc 'A-Za-z0-9' </dev/urandom | head -c 32); echo \"$P\"";
-    let (first, second) = (
-        printed(&mut terminal, &[line]),
-        printed(&mut terminal, &[line]),
-    );
+    let first = last_output(&mut terminal, &[line]);
+    let second = last_output(&mut terminal, &[line]);
+    assert_eq!(first.len(), 33, "{first}");
     assert!(
-        first.len() == 33
-            && first
-                .trim_end()
-                .chars()
-                .all(|letter| letter.is_ascii_alphanumeric()),
+        first.trim_end().chars().all(|c| c.is_ascii_alphanumeric()),
         "{first}"
     );
-    assert!(
-        first != second && first == sandbox(&[line]),
-        "the seed decides"
+    assert_ne!(first, second);
+    assert_eq!(
+        first,
+        run_in_sandbox(&[line]),
+        "the same seed should produce the same bytes"
     );
-    for (line, answer) in [
+
+    for (line, expected) in [
         ("head -c 5000 /dev/urandom | wc -c", "5000\n"),
         ("cat /dev/random | head -n 3 | wc -l", "3\n"),
         ("od -An -N4 -tx1 /dev/urandom | wc -w", "4\n"),
@@ -310,17 +312,19 @@ fn urandom_has_no_end_and_gives_other_bytes_each_time() {
         ("base64 </dev/urandom | head -n 2 | wc -c", "154\n"),
         ("read -r line </dev/urandom; echo $?", "0\n"),
     ] {
-        assert_eq!(sandbox(&[line]), answer, "{line}");
+        assert_eq!(run_in_sandbox(&[line]), expected, "{line}");
     }
-    // The terminal presses Ctrl-C after a while.
-    assert_eq!(sandbox(&["wc -c /dev/urandom", "echo $?"]), "130\n");
+
+    // The test terminal sends Ctrl-C to a command that keeps running.
+    assert_eq!(run_in_sandbox(&["wc -c /dev/urandom", "echo $?"]), "130\n");
 }
 
 #[test]
-fn nc_finds_the_ports_of_an_hsm_that_answers() {
+fn nc_reports_the_open_ports_of_a_reachable_hsm() {
     let version = "Ncat: Version 7.50 ( https://nmap.org/ncat )\n";
-    let connected = "Ncat: Connected to 10.0.1.12:2223.\nNcat: 0 bytes sent, 0 bytes received in 0.01 seconds.\n";
-    for (line, answer) in [
+    let connected = "Ncat: Connected to 10.0.1.12:2223.\n\
+                     Ncat: 0 bytes sent, 0 bytes received in 0.01 seconds.\n";
+    for (line, expected) in [
         ("nc -z 10.0.1.12 2225", "0\n".to_owned()),
         ("nc -vz 10.0.1.12 2223", format!("{version}{connected}0\n")),
         (
@@ -338,59 +342,43 @@ fn nc_finds_the_ports_of_an_hsm_that_answers() {
         ),
         ("nc 10.0.1.12 2223", "127\n".to_owned()),
     ] {
-        assert_eq!(sandbox(&[&format!("{line}; echo $?")]), answer, "{line}");
+        assert_eq!(
+            run_in_sandbox(&[&format!("{line}; echo $?")]),
+            expected,
+            "{line}"
+        );
     }
-    let from_outside = printed(
+
+    let from_laptop = last_output(
         &mut Terminal::lesson("activate-linux"),
         &["nc -z 10.0.1.12 2223; echo $?"],
     );
-    assert_eq!(from_outside, "1\n");
+    assert_eq!(from_laptop, "1\n");
 }
 
 #[test]
-fn ssh_refuses_a_key_file_that_others_may_read() {
-    let ssh = "ssh -i cloudhsm-client.pem ec2-user@10.0.0.10";
-    let mut terminal = Terminal::lesson("activate-linux");
-    let said = printed(
-        &mut terminal,
-        &["chmod 640 cloudhsm-client.pem", ssh, "yes"],
-    );
-    assert!(
-        said.contains("\nPermissions 0640 for 'cloudhsm-client.pem' are too open.\n"),
-        "{said}"
-    );
-    assert!(
-        said.ends_with(
-            "bad permissions\nPermission denied (publickey,gssapi-keyex,gssapi-with-mic).\n"
-        ),
-        "{said}"
-    );
-    terminal.play(&["chmod 600 cloudhsm-client.pem", ssh]);
-    assert_eq!(terminal.prompt(), LINUX);
-}
-
-#[test]
-fn the_sandbox_says_why_a_name_is_refused() {
+fn sandbox_explains_why_a_username_is_rejected() {
     let mut terminal = Terminal::sandbox(Preset::Single);
     terminal.play(&[
         "export CLOUDHSM_ROLE=admin CLOUDHSM_PIN=admin:co12345",
-        "/opt/cloudhsm/bin/cloudhsm-cli user create --username cu-web-outbound --role crypto-user --password Kiyomizu8",
+        "/opt/cloudhsm/bin/cloudhsm-cli user create --username cu-web-outbound --role crypto-user \
+         --password Kiyomizu8",
     ]);
     assert!(
         terminal.screen.contains("Invalid input data/params"),
         "{}",
         terminal.screen
     );
-    assert!(
-        matches!(&terminal.notices[..], [notice] if notice.contains("letters, digits, or underscores"))
-    );
+    assert_eq!(terminal.notices.len(), 1);
+    assert!(terminal.notices[0].contains("letters, digits, or underscores"));
 }
 
 #[test]
-fn a_configuration_for_the_hsms_of_today_activates() {
+fn cluster_activates_with_an_hsm2m_config() {
     let mut terminal = Terminal::sandbox(Preset::NewClient);
     terminal.play(&[
-        "sudo cp customerCA.crt /opt/cloudhsm/etc; sudo /opt/cloudhsm/bin/configure-cli -a 10.0.1.12",
+        "sudo cp customerCA.crt /opt/cloudhsm/etc; \
+         sudo /opt/cloudhsm/bin/configure-cli -a 10.0.1.12",
         "jq '.clusters[0].type = \"hsm2m\"' /opt/cloudhsm/etc/cloudhsm-cli.cfg > c.json",
         "sudo cp c.json /opt/cloudhsm/etc/cloudhsm-cli.cfg",
         "/opt/cloudhsm/bin/cloudhsm-cli cluster activate --password Kiyomizu7",
@@ -399,16 +387,21 @@ fn a_configuration_for_the_hsms_of_today_activates() {
 }
 
 #[test]
-fn files_and_variables_are_not_masked_by_a_save() {
+fn saving_does_not_mask_files_or_variables() {
     let mut terminal = Terminal::sandbox(Preset::Quorum);
     terminal.play(&[
-        r"printf 'Number of Approvals = 2;\nApprover Type = CO;\nApprover Name = officer3;\n' > approval.txt",
+        "printf 'Number of Approvals = 2;\\nApprover Type = CO;\\nApprover Name = officer3;\\n' \
+         > approval.txt",
         "echo 'I am Captain Nemo' > hello.txt",
         "export TEAM=Harbour-Lamp9",
     ]);
-    let mut opened = Terminal::of(load(&terminal.lab.save()).unwrap());
+    let mut reloaded = Terminal::of(load(&terminal.lab.save()).unwrap());
     assert_eq!(
-        printed(&mut opened, &["cat approval.txt hello.txt; echo \"$TEAM\""]),
-        "Number of Approvals = 2;\nApprover Type = CO;\nApprover Name = officer3;\nI am Captain Nemo\nHarbour-Lamp9\n"
+        last_output(
+            &mut reloaded,
+            &["cat approval.txt hello.txt; echo \"$TEAM\""]
+        ),
+        "Number of Approvals = 2;\nApprover Type = CO;\nApprover Name = officer3;\n\
+         I am Captain Nemo\nHarbour-Lamp9\n"
     );
 }

@@ -1,19 +1,21 @@
-//! Programs that read the keyboard, wait, or never end by themselves: also across a reload, and with Ctrl-C.
+//! Tests programs that read the keyboard, sleep, or run until they're interrupted, including how
+//! they handle a reload and Ctrl-C.
 
 use hsm_dojo::{
+    clock::LabTime,
     host::{MachineId, Preset},
     lab::{Effect, FIRST_TERMINAL, Input, Lab},
 };
 
+use super::helpers::PROMPT;
 use crate::support::{Terminal, load};
 
-const PROMPT: &str = "[ec2-user@ip-10-0-0-10 ~]$ ";
-
-/// Returns what a terminal shows after the first line, with the lab saved and opened before each line if it `reloads`.
-fn shown(lines: &[&str], reloads: bool) -> String {
+/// Enters `lines` and returns the screen without its first line. If `reload` is set, the lab is
+/// saved and reloaded before each line.
+fn screen_after(lines: &[&str], reload: bool) -> String {
     let mut terminal = Terminal::sandbox(Preset::Activation);
     for line in lines {
-        if reloads {
+        if reload {
             terminal.lab = load(&terminal.lab.save()).unwrap();
         }
         terminal.play(&[line]);
@@ -22,8 +24,8 @@ fn shown(lines: &[&str], reloads: bool) -> String {
 }
 
 #[test]
-fn programs_read_the_keyboard_also_across_a_reload() {
-    for (command, output) in [
+fn programs_read_the_keyboard_across_reloads() {
+    for (command, expected) in [
         (
             "cat -n",
             "b 2\n     1\tb 2\nb 2\n     2\tb 2\na 1\n     3\ta 1\n",
@@ -58,29 +60,30 @@ fn programs_read_the_keyboard_also_across_a_reload() {
         ),
         ("cmp - /dev/null", "b 2\nb 2\na 1\ncmp: EOF on /dev/null\n"),
     ] {
-        let lines: &[&str] = if command == "head -n 2" {
+        let input: &[&str] = if command == "head -n 2" {
             &["b 2", "b 2"]
         } else {
             &["b 2", "b 2", "a 1", "^D"]
         };
-        let lines = [&[command], lines].concat();
-        let plain = shown(&lines, false);
+        let lines = [&[command], input].concat();
+        let screen = screen_after(&lines, false);
         assert_eq!(
-            plain.replace(PROMPT, "").replace('\u{4}', ""),
-            output,
+            screen.replace(PROMPT, "").replace('\u{4}', ""),
+            expected,
             "{command}"
         );
-        assert_eq!(shown(&lines, true), plain, "{command}");
+        assert_eq!(screen_after(&lines, true), screen, "{command}");
     }
 }
 
 #[test]
-fn less_and_more_show_page_after_page() {
+fn less_and_more_page_through_a_file() {
     let numbers = |range: std::ops::RangeInclusive<u32>| {
         range
             .map(|number| format!("{number}\n"))
             .collect::<String>()
     };
+
     let less = [
         "seq 60 > f",
         "less f",
@@ -100,13 +103,14 @@ fn less_and_more_show_page_after_page() {
         format!("{}:/5.\n", numbers(2..=24)),
     ]
     .concat();
-    let plain = shown(&less, false);
-    assert!(plain.starts_with(&expected), "{plain}");
+    let screen = screen_after(&less, false);
+    assert!(screen.starts_with(&expected), "{screen}");
     assert!(
-        plain.ends_with(&format!("{}:q\n{PROMPT}", numbers(1..=23))),
-        "{plain}"
+        screen.ends_with(&format!("{}:q\n{PROMPT}", numbers(1..=23))),
+        "{screen}"
     );
-    assert_eq!(shown(&less, true), plain);
+    assert_eq!(screen_after(&less, true), screen);
+
     let more = ["seq 50 > f", "more f", " ", " "];
     let expected = format!(
         "{PROMPT}more f\n{}--More--(42%) \n{}--More--(91%) \n{}{PROMPT}",
@@ -114,18 +118,17 @@ fn less_and_more_show_page_after_page() {
         numbers(24..=46),
         numbers(47..=50)
     );
-    assert_eq!(shown(&more, true), expected);
+    assert_eq!(screen_after(&more, true), expected);
 }
 
 #[test]
-fn tail_shows_what_is_written_to_a_file_until_ctrl_c() {
+fn tail_follows_a_file_until_ctrl_c() {
     let mut terminal = Terminal::sandbox(Preset::Activation);
     terminal.play(&["echo a > f", "tail -f f"]);
-    let (path, text) = ("f".to_owned(), Some("a\nb\n".to_owned()));
     terminal.apply(Input::PutFile {
         machine: MachineId::Instance,
-        path,
-        text,
+        path: "f".to_owned(),
+        text: Some("a\nb\n".to_owned()),
     });
     terminal.play(&["", "^C"]);
     assert!(
@@ -137,11 +140,13 @@ fn tail_shows_what_is_written_to_a_file_until_ctrl_c() {
     );
 }
 
-/// Types a line, and lets the lab run for so many wakes. Returns the output, and when it wants to be woken again.
-fn run(lab: &mut Lab, input: Input, wakes: usize) -> (String, Option<hsm_dojo::clock::LabTime>) {
-    let (mut output, mut input) = (String::new(), input);
-    for wake in 0..=wakes {
-        let mut due = None;
+/// Applies `input`, then up to `max_ticks` ticks without advancing the clock. Returns the output
+/// and, if the program is still waiting, the time when it asked to be woken.
+fn run(lab: &mut Lab, mut input: Input, max_ticks: usize) -> (String, Option<LabTime>) {
+    let mut output = String::new();
+    let mut due = None;
+    for _ in 0..=max_ticks {
+        due = None;
         for effect in lab.apply(lab.world().clock, FIRST_TERMINAL, input) {
             match effect {
                 Effect::Print(text) => output += &text.plain(),
@@ -149,20 +154,21 @@ fn run(lab: &mut Lab, input: Input, wakes: usize) -> (String, Option<hsm_dojo::c
                 _ => {}
             }
         }
-        if due.is_none() || wake == wakes {
-            return (output, due);
+        if due.is_none() {
+            break;
         }
         input = Input::Tick;
     }
-    unreachable!("the last wake returns")
+    (output, due)
 }
 
 #[test]
-fn a_program_without_end_gives_others_their_turn_and_hears_ctrl_c() {
+fn endless_program_yields_and_stops_on_ctrl_c() {
     let mut lab = Terminal::sandbox(Preset::Activation).lab;
     let (output, due) = run(&mut lab, Input::Line("yes".to_owned()), 3);
     assert_eq!(due, Some(lab.world().clock));
     assert!((1000..1 << 20).contains(&output.len()), "{}", output.len());
+
     assert_eq!(run(&mut lab, Input::Interrupt, 3).1, None);
     assert_eq!(
         run(&mut lab, Input::Line("echo $?".to_owned()), 3).0,
@@ -171,31 +177,30 @@ fn a_program_without_end_gives_others_their_turn_and_hears_ctrl_c() {
 }
 
 #[test]
-fn sleep_lasts_as_long_as_it_is_told() {
+fn sleep_waits_for_the_sum_of_its_arguments() {
     let mut lab = Terminal::sandbox(Preset::Activation).lab;
     let start = lab.world().clock;
     let (_, due) = run(&mut lab, Input::Line("sleep 1.5 1m; echo $?".to_owned()), 0);
     assert_eq!(due, Some(start.plus_micros(61_500_000)));
     assert_eq!(run(&mut lab, Input::Tick, 0), (String::new(), due));
-    let output: Vec<Effect> = lab.apply(due.unwrap(), FIRST_TERMINAL, Input::Tick);
+
+    let effects = lab.apply(due.unwrap(), FIRST_TERMINAL, Input::Tick);
     assert!(
-        output
+        effects
             .iter()
             .any(|effect| matches!(effect, Effect::Print(text) if text.plain() == "0\n")),
-        "{output:?}"
+        "{effects:?}"
     );
 }
 
 #[test]
-fn too_much_input_is_refused() {
+fn sort_rejects_endless_input() {
     let mut lab = Terminal::sandbox(Preset::Activation).lab;
     let (output, due) = run(
         &mut lab,
         Input::Line("yes | sort; echo $?".to_owned()),
         2000,
     );
-    assert_eq!(
-        (output.as_str(), due),
-        ("sort: memory exhausted\n2\n", None)
-    );
+    assert_eq!(output, "sort: memory exhausted\n2\n");
+    assert_eq!(due, None);
 }

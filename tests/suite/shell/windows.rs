@@ -1,32 +1,31 @@
-//! Tests the Windows shells. Each file in `tests/suite/shell/windows` is a transcript from the client instance, and the
-//! text after each prompt is the input (`docs/reference/host.md` 14 and 16).
+//! Replays transcripts of the Windows shells (`docs/reference/host.md` 14 and 16).
+//!
+//! Each file in `tests/suite/shell/windows` is a session on the client instance. The text after
+//! each prompt is the input, and everything else is the expected output.
 
 use std::{fs, path::PathBuf};
 
-use hsm_dojo::{
-    host::{Flavour, Preset},
-    lab::Start,
-};
+use super::helpers::windows_terminal;
+use crate::support::load;
 
-use crate::support::{Terminal, load};
-
-/// Plays a screen. Returns what the lab shows, up to the first difference.
-fn played(expected: &str) -> String {
-    let mut terminal = Terminal::new(Start::sandbox(Preset::Activation, Flavour::Windows, 1));
+/// Enters the input from the transcript `expected` and returns the resulting screen. Stops as soon
+/// as the screen differs from the transcript.
+fn replay(expected: &str) -> String {
+    let mut terminal = windows_terminal();
     while terminal.screen.len() < expected.len() && expected.starts_with(&terminal.screen) {
-        let typed = expected[terminal.screen.len()..]
+        let line = expected[terminal.screen.len()..]
             .split('\n')
             .next()
             .unwrap()
             .to_owned();
-        terminal.play(&[typed]);
-        load(&terminal.lab.save()).expect("a lab can be saved and opened at any moment");
+        terminal.play(&[line]);
+        load(&terminal.lab.save()).expect("the lab should reload after every line");
     }
     terminal.screen
 }
 
 #[test]
-fn every_screen_is_what_the_lab_shows() {
+fn output_matches_every_transcript() {
     let folder = PathBuf::from(env!("CARGO_MANIFEST_DIR")).join("tests/suite/shell/windows");
     let mut files: Vec<_> = fs::read_dir(folder)
         .unwrap()
@@ -34,9 +33,10 @@ fn every_screen_is_what_the_lab_shows() {
         .collect();
     files.sort();
     assert!(files.len() > 5);
+
     for path in files {
         let expected = fs::read_to_string(&path).unwrap();
         let expected = expected.strip_suffix('\n').unwrap();
-        assert_eq!(played(expected), expected, "{}", path.display());
+        assert_eq!(replay(expected), expected, "{}", path.display());
     }
 }

@@ -1,103 +1,136 @@
-//! The files of `real_shell/`: lines of bash, each with what real programs answer.
+//! Reads and writes the recordings in `real_shell/`, which pair Bash commands with the output of
+//! the real programs.
 //!
-//! | a line of a file | is |
+//! | Line | Meaning |
 //! | --- | --- |
-//! | `@ jq: jq-1.6` | a program that the lines of the file run, and the version that has answered |
-//! | `# sed` | a heading |
-//! | `= 3` | a line of the output of the case above, errors included |
-//! | `? 1` | its exit status, if that is not 0 |
-//! | `grep x f #! older words` | a case that the emulated version answers in another way, and the reason |
-//! | `echo a` | any other line is a case |
+//! | `@ jq: jq-1.6` | A program that the file's commands use, and the version that was recorded |
+//! | `# sed` | A heading |
+//! | `= 3` | A line of output (stdout or stderr) from the preceding command |
+//! | `? 1` | The preceding command's exit status, if it isn't 0 |
+//! | `grep x f #! older wording` | A command whose output varies by version, and why |
+//! | `echo a` | Any other line is a command |
 //!
-//! `⏎` in a case is a line break. `¬⏎` at the end of the output says that there is none. `␉`, `␍` and the like are
-//! control characters, and `␠` is a blank at the end of a line.
+//! In a command, `⏎` is a line break. In output, a trailing `¬⏎` means there's no final newline,
+//! symbols such as `␉` and `␍` are control characters, and `␠` is a space at the end of a line.
 //!
-//! To add a case, write its line. `make oracle RENEW=1` adds what this machine answers. If the emulated version answers
-//! something else, write that in its place, and the reason.
+//! To add a case, write the command and run `make oracle RENEW=1`, which records the output from
+//! your computer. If the emulated version of the program prints something else, edit the output to
+//! match, and give the reason after `#!`.
 
 use std::{
     fs,
     path::{Path, PathBuf},
 };
 
-/// Ends output whose last line has no line break.
-const NO_LINE_BREAK: &str = "¬⏎";
+/// Marks output that doesn't end with a newline.
+const NO_NEWLINE: &str = "¬⏎";
 
-/// What a line prints, errors included, and its exit status.
+/// The start of Unicode's Control Pictures block. It has a visible symbol for each character from
+/// NUL through space, in the same order.
+const CONTROL_PICTURES: u32 = 0x2400;
+
+/// The result of running a command.
 #[derive(Clone, PartialEq, Eq)]
-pub struct Answer {
+pub struct Outcome {
+    /// Stdout and stderr, interleaved.
     pub output: String,
     pub status: String,
 }
 
-pub struct Case {
-    pub line: String,
-    /// Why programs of other versions answer something else. The answer is then that of the emulated version.
-    pub reason: Option<String>,
-    pub answer: Option<Answer>,
+impl Outcome {
+    /// Returns a copy without the details of error messages that vary by version or by how Bash was
+    /// started: the shell's name, line numbers, and the style of quotation marks.
+    pub fn normalized(&self) -> Self {
+        Self {
+            output: self
+                .output
+                .split_inclusive('\n')
+                .map(normalize_line)
+                .collect(),
+            status: self.status.clone(),
+        }
+    }
 }
 
-/// A program and what it calls its version.
+pub struct Case {
+    pub command: String,
+    /// Why other versions of the program produce different output. If this is set, `expected` is
+    /// the emulated version's result, and the oracle never overwrites it.
+    pub reason: Option<String>,
+    /// The recorded result, or `None` for a new case that hasn't been recorded yet.
+    pub expected: Option<Outcome>,
+}
+
+/// A real program that a recording depends on.
 pub struct Program {
     pub name: String,
+    /// The first line of the program's version output, or an empty string if there's none yet.
     pub version: String,
 }
 
 pub enum Entry {
     Program(Program),
-    /// A heading or an empty line.
+    /// A heading or a blank line, kept so that rewriting the file preserves it.
     Heading(String),
     Case(Case),
 }
 
-/// Returns the files, in the order of their names.
+/// Returns the paths of all recordings, sorted by name.
 pub fn files() -> Vec<PathBuf> {
     let folder = Path::new(env!("CARGO_MANIFEST_DIR")).join("tests/suite/shell/real_shell");
-    let files = fs::read_dir(folder)
+    let mut files: Vec<PathBuf> = fs::read_dir(folder)
         .unwrap()
-        .map(|entry| entry.unwrap().path());
-    let mut files: Vec<PathBuf> = files
-        .filter(|file| file.extension().is_some_and(|end| end == "txt"))
+        .map(|entry| entry.unwrap().path())
+        .filter(|file| file.extension().is_some_and(|extension| extension == "txt"))
         .collect();
     files.sort();
     files
 }
 
-pub fn read(text: &str) -> Vec<Entry> {
-    let mut entries: Vec<Entry> = Vec::new();
+pub fn parse(text: &str) -> Vec<Entry> {
+    let mut entries = Vec::new();
     for line in text.lines() {
-        let (mark, rest) = line.split_once(' ').unwrap_or((line, ""));
-        match (mark, entries.last_mut()) {
-            _ if line.is_empty() || mark == "#" => entries.push(Entry::Heading(line.to_owned())),
-            ("@", _) => {
+        if line.is_empty() {
+            entries.push(Entry::Heading(String::new()));
+            continue;
+        }
+
+        let (marker, rest) = line.split_once(' ').unwrap_or((line, ""));
+        match marker {
+            "#" => entries.push(Entry::Heading(line.to_owned())),
+            "@" => {
                 let (name, version) = rest.split_once(": ").unwrap_or((rest, ""));
                 entries.push(Entry::Program(Program {
                     name: name.to_owned(),
                     version: version.to_owned(),
                 }));
             }
-            ("=" | "?", Some(Entry::Case(case))) => {
-                let none = || Answer {
+            "=" | "?" => {
+                let Some(Entry::Case(case)) = entries.last_mut() else {
+                    panic!("this line doesn't follow a command: {line}");
+                };
+                let expected = case.expected.get_or_insert_with(|| Outcome {
                     output: String::new(),
                     status: "0".to_owned(),
-                };
-                let answer = case.answer.get_or_insert_with(none);
-                match (mark, rest.strip_suffix(NO_LINE_BREAK)) {
-                    ("?", _) => answer.status = rest.to_owned(),
-                    (_, Some(rest)) => answer.output += &hidden(rest),
-                    (_, None) => answer.output += &(hidden(rest) + "\n"),
+                });
+                if marker == "?" {
+                    expected.status = rest.to_owned();
+                } else if let Some(unterminated) = rest.strip_suffix(NO_NEWLINE) {
+                    expected.output += &unescape(unterminated);
+                } else {
+                    expected.output += &unescape(rest);
+                    expected.output.push('\n');
                 }
             }
-            ("=" | "?", _) => panic!("there is no case above: {line}"),
             _ => {
-                let (line, reason) = line
-                    .split_once(" #! ")
-                    .map_or((line, None), |(line, why)| (line, Some(why)));
-                let (line, reason) = (line.replace('⏎', "\n"), reason.map(str::to_owned));
+                let (command, reason) = match line.split_once(" #! ") {
+                    Some((command, reason)) => (command, Some(reason.to_owned())),
+                    None => (line, None),
+                };
                 entries.push(Entry::Case(Case {
-                    line,
+                    command: command.replace('⏎', "\n"),
                     reason,
-                    answer: None,
+                    expected: None,
                 }));
             }
         }
@@ -105,101 +138,92 @@ pub fn read(text: &str) -> Vec<Entry> {
     entries
 }
 
-pub fn write(entries: &[Entry]) -> String {
-    let mut text = String::new();
-    for entry in entries {
-        text += &match entry {
+pub fn serialize(entries: &[Entry]) -> String {
+    entries
+        .iter()
+        .map(|entry| match entry {
             Entry::Program(Program { name, version }) if version.is_empty() => {
                 format!("@ {name}\n")
             }
             Entry::Program(Program { name, version }) => format!("@ {name}: {version}\n"),
             Entry::Heading(line) => format!("{line}\n"),
-            Entry::Case(Case {
-                line,
-                reason,
-                answer,
-            }) => {
-                let reason = reason
-                    .as_ref()
-                    .map_or_else(String::new, |reason| format!(" #! {reason}"));
-                let answer = answer.as_ref().map_or_else(String::new, written);
-                format!("{}{reason}\n{answer}", line.replace('\n', "⏎"))
-            }
-        };
+            Entry::Case(case) => serialize_case(case),
+        })
+        .collect()
+}
+
+fn serialize_case(case: &Case) -> String {
+    let mut text = case.command.replace('\n', "⏎");
+    if let Some(reason) = &case.reason {
+        text += &format!(" #! {reason}");
+    }
+    text.push('\n');
+
+    let Some(Outcome { output, status }) = &case.expected else {
+        return text;
+    };
+    let output = match output.strip_suffix('\n') {
+        Some(output) => output.to_owned(),
+        None => format!("{output}{NO_NEWLINE}"),
+    };
+    for line in output.split('\n') {
+        if line.is_empty() {
+            text += "=\n";
+        } else {
+            text += &format!("= {}\n", escape(line));
+        }
+    }
+    if status != "0" {
+        text += &format!("? {status}\n");
     }
     text
 }
 
-/// Returns an answer as lines of a file.
-fn written(Answer { output, status }: &Answer) -> String {
-    let output = output
-        .strip_suffix('\n')
-        .map_or_else(|| format!("{output}{NO_LINE_BREAK}"), str::to_owned);
-    let line = |line: &str| {
-        if line.is_empty() {
-            "=\n".to_owned()
-        } else {
-            format!("= {}\n", visible(line))
-        }
-    };
-    let status = if status == "0" {
-        String::new()
-    } else {
-        format!("? {status}\n")
-    };
-    output.split('\n').map(line).collect::<String>() + &status
+fn control_picture(c: char) -> char {
+    char::from_u32(CONTROL_PICTURES + u32::from(c)).unwrap_or(c)
 }
 
-/// Where Unicode has a picture for each control character, and for the blank behind them.
-const PICTURES: u32 = 0x2400;
-
-fn picture(c: char) -> char {
-    char::from_u32(PICTURES + u32::from(c)).unwrap_or(c)
-}
-
-/// Returns a line of output with pictures for what nobody sees, or what an editor would remove.
-fn visible(line: &str) -> String {
+/// Replaces control characters with visible symbols. Does the same for a trailing space, which an
+/// editor might otherwise strip.
+fn escape(line: &str) -> String {
     let line: String = line
         .chars()
-        .map(|c| if c < ' ' { picture(c) } else { c })
+        .map(|c| if c < ' ' { control_picture(c) } else { c })
         .collect();
     line.strip_suffix(' ')
-        .map(|rest| format!("{rest}{}", picture(' ')))
+        .map(|rest| format!("{rest}{}", control_picture(' ')))
         .unwrap_or(line)
 }
 
-/// The reverse of `visible`.
-fn hidden(line: &str) -> String {
-    let meant = |c: char| {
-        u32::from(c)
-            .checked_sub(PICTURES)
-            .and_then(char::from_u32)
-            .filter(|meant| *meant <= ' ')
-    };
-    line.chars().map(|c| meant(c).unwrap_or(c)).collect()
+/// Reverses [`escape`].
+fn unescape(line: &str) -> String {
+    line.chars()
+        .map(|c| {
+            u32::from(c)
+                .checked_sub(CONTROL_PICTURES)
+                .and_then(char::from_u32)
+                .filter(|original| *original <= ' ')
+                .unwrap_or(c)
+        })
+        .collect()
 }
 
-/// Returns an answer in a form in which versions do not differ: the name of the shell without a number of a line, and
-/// messages with one kind of quotes.
-pub fn plain(answer: &Answer) -> Answer {
-    let line = |line: &str| {
-        let line = &*line.replace("bash: eval: line", "bash: line");
-        let said = line.strip_prefix("-bash: ").or_else(|| {
-            line.strip_prefix("bash: line ")
-                .map(|rest| rest.split_once(": ").map_or(rest, |(_, rest)| rest))
-        });
-        let line = said.map_or_else(|| line.to_owned(), |said| format!("bash: {said}"));
-        let is_message = line
-            .split_once(": ")
-            .is_some_and(|(name, _)| !name.contains(' '));
-        if is_message {
-            line.replace(['‘', '’', '`'], "'")
-        } else {
-            line
-        }
-    };
-    Answer {
-        output: answer.output.split_inclusive('\n').map(line).collect(),
-        status: answer.status.clone(),
+fn normalize_line(line: &str) -> String {
+    let mut line = line.replace("bash: eval: line", "bash: line");
+    if let Some(message) = line.strip_prefix("-bash: ") {
+        line = format!("bash: {message}");
+    } else if let Some(rest) = line.strip_prefix("bash: line ") {
+        let message = rest.split_once(": ").map_or(rest, |(_, message)| message);
+        line = format!("bash: {message}");
+    }
+
+    // An error message starts with a program's name and a colon.
+    let is_error = line
+        .split_once(": ")
+        .is_some_and(|(name, _)| !name.contains(' '));
+    if is_error {
+        line.replace(['‘', '’', '`'], "'")
+    } else {
+        line
     }
 }
