@@ -1,6 +1,10 @@
-//! Checks on the repository itself: links, citations, tables and lock files.
+//! Checks on the repository itself, such as links in the docs, citations in comments, and lock
+//! files.
 
-mod manual;
+mod activation_page;
+mod citations;
+mod docs;
+mod helpers;
+mod inferred_messages;
 mod tidy;
 mod version_digest;
-mod wording;

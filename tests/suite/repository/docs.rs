@@ -1,4 +1,4 @@
-//! The manual fits the product: its paths and links lead somewhere, and its tables are complete.
+//! Checks that the documentation's paths and links resolve, and that its tables match the code.
 
 use std::{
     collections::BTreeSet,
@@ -12,35 +12,30 @@ use hsm_dojo::{
     course,
 };
 
-fn root() -> &'static Path {
-    Path::new(env!("CARGO_MANIFEST_DIR"))
-}
+use super::helpers::{has_extension, read, root};
 
-fn read(page: impl AsRef<Path>) -> String {
-    fs::read_to_string(root().join(page)).unwrap()
-}
-
+/// Lists the Markdown files in the repository root and in `docs`, but not in their subdirectories.
 fn pages() -> impl Iterator<Item = PathBuf> {
-    let files = [".", "docs"]
+    [".", "docs"]
         .into_iter()
-        .flat_map(|folder| fs::read_dir(root().join(folder)).unwrap());
-    files
-        .map(|file| file.unwrap().path())
-        .filter(|path| path.extension().is_some_and(|end| end == "md"))
+        .flat_map(|folder| fs::read_dir(root().join(folder)).unwrap())
+        .map(|entry| entry.unwrap().path())
+        .filter(|path| has_extension(path, "md"))
 }
 
 #[test]
-fn every_path_and_link_leads_somewhere() {
+fn every_path_and_link_resolves() {
     for page in pages() {
         let text = read(&page);
-        let is_path = |word: &&str| {
+        let is_path = |span: &&str| {
             ["src/", "crates/", "tests/", "static/", "scripts/", "docs/"]
                 .iter()
-                .any(|top| word.starts_with(top))
+                .any(|prefix| span.starts_with(prefix))
         };
         for path in text.split('`').filter(is_path) {
             assert!(root().join(path).exists(), "{}: {path}", page.display());
         }
+
         let links = text
             .split("](")
             .skip(1)
@@ -52,18 +47,19 @@ fn every_path_and_link_leads_somewhere() {
             } else {
                 page.with_file_name(file)
             };
-            let is_heading = |line: &str| {
-                line.to_lowercase()
-                    .replace(' ', "-")
-                    .ends_with(&format!("#-{anchor}"))
-            };
-            assert!(
-                target.exists() && (anchor.is_empty() || read(target).lines().any(is_heading)),
-                "{}: {link}",
-                page.display()
-            );
+            assert!(target.exists(), "{}: {link}", page.display());
+            if !anchor.is_empty() {
+                assert!(has_anchor(&target, anchor), "{}: {link}", page.display());
+            }
         }
     }
+}
+
+fn has_anchor(page: &Path, anchor: &str) -> bool {
+    let heading = format!("#-{anchor}");
+    read(page)
+        .lines()
+        .any(|line| line.to_lowercase().replace(' ', "-").ends_with(&heading))
 }
 
 /// Returns `true` if the loader accepts `fact` with every field except `omitted`.
@@ -79,8 +75,10 @@ fn loads_without(fact: &FactKind, omitted: &str) -> bool {
         (_, "on") => "10.0.2.9",
         _ => "1",
     };
-    let kept = fact.fields.iter().filter(|field| **field != omitted);
-    let fields: Vec<_> = kept
+    let fields: Vec<_> = fact
+        .fields
+        .iter()
+        .filter(|field| **field != omitted)
         .map(|field| ((*field).to_owned(), valid_value(field).to_owned()))
         .collect();
     Fact::read(fact.name, &fields).is_ok()
@@ -88,43 +86,47 @@ fn loads_without(fact: &FactKind, omitted: &str) -> bool {
 
 /// Formats the Fields cell of a row in the table of facts or events.
 fn fields_cell(fields: &[&str], is_marked_optional: impl Fn(&str) -> bool) -> String {
-    let mark = |field| {
-        if is_marked_optional(field) {
-            " (optional)"
-        } else {
-            ""
-        }
-    };
-    let fields: Vec<_> = fields
-        .iter()
-        .map(|field| format!("`{field}`{}", mark(field)))
-        .collect();
     if fields.is_empty() {
-        "None".to_owned()
-    } else {
-        fields.join(", ")
+        return "None".to_owned();
     }
+    let entries: Vec<_> = fields
+        .iter()
+        .map(|field| {
+            let suffix = if is_marked_optional(field) {
+                " (optional)"
+            } else {
+                ""
+            };
+            format!("`{field}`{suffix}")
+        })
+        .collect();
+    entries.join(", ")
+}
+
+/// Returns the first `columns` cells of each row, joined with `|`, from the Markdown table whose
+/// header starts with `header`.
+fn table_rows(markdown: &str, header: &str, columns: usize) -> BTreeSet<String> {
+    markdown
+        .lines()
+        .skip_while(|line| !line.starts_with(header))
+        .skip(2)
+        .take_while(|line| !line.is_empty())
+        .map(|row| {
+            let cells: Vec<_> = row
+                .split('|')
+                .skip(1)
+                .take(columns)
+                .map(str::trim)
+                .collect();
+            cells.join("|")
+        })
+        .collect()
 }
 
 #[test]
 fn every_fact_and_event_is_listed_with_its_fields() {
     let text = read("docs/lesson-format.md");
-    let listed = |head: &str, cells: usize| {
-        let rows = text
-            .lines()
-            .skip_while(|line| !line.starts_with(head))
-            .skip(2)
-            .take_while(|line| !line.is_empty());
-        let row = |row: &str| {
-            row.split('|')
-                .skip(1)
-                .take(cells)
-                .map(str::trim)
-                .collect::<Vec<_>>()
-                .join("|")
-        };
-        rows.map(row).collect::<BTreeSet<_>>()
-    };
+
     let facts = FACTS.iter().map(|fact| {
         format!(
             "`{}`|{}",
@@ -132,21 +134,21 @@ fn every_fact_and_event_is_listed_with_its_fields() {
             fields_cell(fact.fields, |field| loads_without(fact, field))
         )
     });
-    assert_eq!(listed("| Fact |", 2), facts.collect());
-    let mark = |has_origin| if has_origin { "Yes" } else { "No" };
+    assert_eq!(table_rows(&text, "| Fact |", 2), facts.collect());
+
     let events = EVENTS.iter().map(|event| {
         format!(
             "`{}`|{}|{}",
             event.name,
             fields_cell(event.fields, |_| false),
-            mark(event.has_origin)
+            if event.has_origin { "Yes" } else { "No" }
         )
     });
-    assert_eq!(listed("| Event |", 3), events.collect());
+    assert_eq!(table_rows(&text, "| Event |", 3), events.collect());
 }
 
 #[test]
-fn a_lesson_can_take_all_that_the_page_of_the_format_offers_to_share() {
+fn lesson_can_use_every_documented_shared_id() {
     let text = read("docs/lesson-format.md");
     let rows = text
         .lines()
@@ -155,13 +157,18 @@ fn a_lesson_can_take_all_that_the_page_of_the_format_offers_to_share() {
     let ids: Vec<_> = rows
         .flat_map(|row| row.split('`').skip(1).step_by(2))
         .collect();
-    let taken = TEMPLATE
+    assert!(ids.len() > 30);
+
+    let shared_line = TEMPLATE
         .lines()
         .find(|line| line.starts_with("shared"))
         .unwrap();
-    let written =
-        authoring::load("x", &TEMPLATE.replace(taken, &format!("shared = {ids:?}"))).unwrap();
-    assert!(ids.len() > 30 && Trial::new(&written, None, None).all().flaws.is_empty());
+    let lesson = authoring::load(
+        "x",
+        &TEMPLATE.replace(shared_line, &format!("shared = {ids:?}")),
+    )
+    .unwrap();
+    assert!(Trial::new(&lesson, None, None).all().flaws.is_empty());
 }
 
 #[test]

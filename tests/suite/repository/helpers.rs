@@ -1,0 +1,55 @@
+//! Helpers for reading the repository's files and reporting problems in them.
+
+use std::{
+    fs,
+    path::{Path, PathBuf},
+};
+
+pub fn root() -> &'static Path {
+    Path::new(env!("CARGO_MANIFEST_DIR"))
+}
+
+/// Reads a text file. A relative `path` is resolved against the repository root.
+pub fn read(path: impl AsRef<Path>) -> String {
+    fs::read_to_string(root().join(path)).unwrap()
+}
+
+/// Lists the files in `folder` and all of its subdirectories, in no particular order.
+pub fn files_under(folder: &Path) -> Vec<PathBuf> {
+    let mut files = Vec::new();
+    for entry in fs::read_dir(folder).unwrap() {
+        let path = entry.unwrap().path();
+        if path.is_dir() {
+            files.extend(files_under(&path));
+        } else {
+            files.push(path);
+        }
+    }
+    files
+}
+
+pub fn has_extension(path: &Path, extension: &str) -> bool {
+    path.extension().is_some_and(|actual| actual == extension)
+}
+
+/// Returns the sorted, absolute paths of the workspace's Rust files, including tests and
+/// benchmarks.
+pub fn rust_files() -> Vec<PathBuf> {
+    let mut files = vec![root().join("build.rs")];
+    for folder in ["src", "crates", "tests", "benches"] {
+        files.extend(files_under(&root().join(folder)));
+    }
+    files.retain(|path| has_extension(path, "rs"));
+    files.sort();
+    files
+}
+
+/// Panics unless `problems` is empty, listing them all so that they can be fixed in one pass.
+pub fn assert_no_problems(problems: &[String]) {
+    assert!(
+        problems.is_empty(),
+        "{} problems:\n{}",
+        problems.len(),
+        problems.join("\n")
+    );
+}

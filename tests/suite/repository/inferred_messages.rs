@@ -1,0 +1,113 @@
+//! Checks that inferred messages, which no public source confirms, are defined only in
+//! `inferred.rs` and are documented in the reference.
+
+use hsm_dojo::inferred;
+
+use super::helpers::{files_under, read, root};
+
+/// Shorter pieces of a message are too generic to count as duplicates.
+const MIN_DUPLICATE_LEN: usize = 12;
+
+/// Returns the contents of every file in `src` and `crates`, concatenated, without `inferred.rs` or
+/// inline unit tests.
+fn code_outside_inferred_rs() -> String {
+    let mut code = String::new();
+    for folder in ["src", "crates"] {
+        for path in files_under(&root().join(folder)) {
+            if !path.ends_with("inferred.rs") {
+                code += read(path).split("#[cfg(test)]\nmod tests").next().unwrap();
+            }
+        }
+    }
+    code
+}
+
+#[test]
+fn every_inferred_message_cites_the_reference_and_is_used() {
+    let definitions = read("crates/cluster/src/inferred.rs");
+    let code = code_outside_inferred_rs();
+    for (name, _) in inferred::ALL {
+        let (before, _) = definitions.split_once(&format!("    {name} = ")).unwrap();
+        let doc = before.lines().next_back().unwrap();
+        assert!(
+            doc.contains(".md`"),
+            "{name} doesn't cite a section of the reference: {doc}"
+        );
+
+        // A match doesn't count if it's only the prefix of a longer name.
+        let path = format!("inferred::{name}");
+        let is_used = code.match_indices(&path).any(|(start, _)| {
+            !code[start + path.len()..].starts_with(|c: char| c.is_alphanumeric() || c == '_')
+        });
+        assert!(is_used, "{name} is never used");
+    }
+}
+
+#[test]
+fn no_inferred_message_is_duplicated_elsewhere() {
+    let code = code_outside_inferred_rs()
+        // `nc` prints the same system error, and `crates/machine` can't import `inferred.rs`.
+        .replacen("(\"Connection refused.\", context)", "", 1)
+        // In the AWS CLI, this message comes from Python and is attested.
+        .replacen("argument --{}: expected one argument", "", 1)
+        // These messages from KMU and the AWS API are also attested.
+        .replace("(-e) is missing or invalid", "")
+        .replace("'{id}' was not found.", "");
+
+    for (name, text) in inferred::ALL {
+        for piece in text
+            .split(['{', '}', '\n'])
+            .filter(|piece| piece.len() >= MIN_DUPLICATE_LEN)
+        {
+            assert!(
+                !code.contains(piece),
+                "{name}: {piece:?} is repeated in another file"
+            );
+        }
+    }
+}
+
+/// Parses the reference's table of CloudHSM CLI messages into pairs of a message and its evidence
+/// tags.
+fn message_table(reference: &str) -> Vec<(&str, &str)> {
+    let (_, table) = reference.split_once("| Text | Known from |\n").unwrap();
+    table
+        .lines()
+        .take_while(|line| line.starts_with('|'))
+        .filter_map(|line| line.strip_prefix("| `")?.split_once("` | "))
+        .map(|(text, evidence)| {
+            (
+                text.trim_matches(['`', ' ']),
+                evidence.trim_end_matches(" |"),
+            )
+        })
+        .collect()
+}
+
+#[test]
+fn cloudhsm_cli_message_table_matches_the_code() {
+    let reference = read("docs/reference/cloudhsm-cli.md");
+    let table = message_table(&reference);
+    assert!(table.len() > 20, "{table:?}");
+
+    let code = code_outside_inferred_rs();
+    for (text, evidence) in &table {
+        let is_inferred = inferred::ALL.iter().any(|(_, message)| message == text);
+        assert_eq!(is_inferred, *evidence == "`[INF]`", "{text}: {evidence}");
+        assert!(
+            is_inferred || code.contains(&format!("\"{text}")),
+            "{text} is in the table but not in the code"
+        );
+    }
+
+    // Messages about keys have their own table, which the tests in `keys::reference` check.
+    let keys_reference = read("docs/reference/cloudhsm-cli-keys.md");
+    for (name, text) in inferred::ALL
+        .iter()
+        .filter(|(name, _)| name.starts_with("CLI_"))
+    {
+        let is_listed = table.iter().any(|(message, _)| message == text)
+            || keys_reference.contains(&format!("| `{text}` |"));
+        assert!(is_listed, "{name} is missing from the table");
+    }
+}
