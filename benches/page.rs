@@ -1,35 +1,33 @@
-//! Size and speed of the page: the release build in a real browser. docs/benchmarks.md has the results.
+//! Measures the download size and speed of the web app's release build in a real browser. See
+//! `docs/benchmarks.md` for the results.
 //!
-//! Sizes are the bytes that the browser received, compressed by `gzip -9`. Times are measured in the page, on a warm
-//! server. `make bench` builds the app, fetches the tools and runs this bench. It never fails, because times depend on
-//! the machine.
+//! Sizes are the bytes that the browser receives, compressed with `gzip -9`. Times are measured
+//! inside the page, against a warm server. Because they depend on the machine, missing a budget
+//! doesn't fail the run. `make bench` builds the app, fetches the tools, and runs this benchmark.
 
 #![allow(
     clippy::disallowed_macros,
     clippy::disallowed_methods,
     clippy::disallowed_types,
-    reason = "bench"
+    reason = "this benchmark reads files and prints a report"
 )]
 
-#[allow(
-    dead_code,
-    reason = "a bench needs less of a browser than the journeys"
-)]
+#[allow(dead_code, reason = "shared with the journey tests")]
 #[path = "../tests/journey/driver.rs"]
 mod driver;
-#[allow(dead_code, reason = "a bench needs one lesson")]
+#[allow(dead_code, reason = "shared with the journey tests")]
 #[path = "../tests/journey/lesson.rs"]
 mod lesson;
-#[allow(dead_code, reason = "a bench prints scores only")]
+#[allow(dead_code, reason = "shared with the journey tests")]
 #[path = "../tests/journey/lighthouse.rs"]
 mod lighthouse;
-#[allow(dead_code, reason = "a bench needs less than the journeys")]
+#[allow(dead_code, reason = "shared with the journey tests")]
 #[path = "../tests/journey/page.rs"]
 mod page;
-#[allow(dead_code, reason = "a bench does not check requests")]
+#[allow(dead_code, reason = "shared with the journey tests")]
 #[path = "../tests/journey/site.rs"]
 mod site;
-#[allow(dead_code, reason = "only the page helper uses it")]
+#[allow(dead_code, reason = "included only because `page` depends on it")]
 #[path = "../tests/journey/transcript.rs"]
 mod transcript;
 
@@ -40,30 +38,27 @@ use lesson::{CMU, LINUX, WINDOWS};
 use page::Page;
 use serde_json::json;
 
-/// Budgets in milliseconds.
-const SLOW_ANSWER_MAX: f64 = 4500.0;
-const PROMPT_MAX: f64 = 350.0;
-const ENTER_MAX: f64 = 16.0;
-const ROWS_MAX: f64 = 100.0;
+const FIRST_COMMAND_BUDGET_MS: f64 = 4500.0;
+const PAGE_LOAD_BUDGET_MS: f64 = 350.0;
+const FRAME_BUDGET_MS: f64 = 16.0;
+const LARGE_OUTPUT_BUDGET_MS: f64 = 100.0;
+const MEMORY_BUDGET_MB: f64 = 100.0;
 
-/// Budgets for a long session: the work for a command at its end beside its start, and the memory of the program in MB.
-const GROWTH_MAX: f64 = 1.5;
-const MEMORY_MAX: f64 = 100.0;
+/// The budget for the time per command at the end of a long session, relative to a new session.
+const SLOWDOWN_BUDGET: f64 = 1.5;
 
-/// Budget for a first visit, as a part of the time that learnGitBranching takes.
-const VISIT_MAX: f64 = 0.5;
+/// The budget for a first visit, as a fraction of the time that learnGitBranching takes.
+const FIRST_VISIT_BUDGET: f64 = 0.5;
 
-/// Number of measured loads, after one that warms up server and browser.
-const LOADS: usize = 15;
+/// How many page loads to measure. One extra load runs first to warm up the server and browser.
+const PAGE_LOAD_RUNS: usize = 15;
 
-/// Lines of scrollback while Enter is measured, and the number of measured presses.
-const SCROLLBACK: usize = 10_000;
-const ENTERS: usize = 300;
+const FIRST_VISIT_RUNS: usize = 9;
+const SCROLLBACK_RUNS: usize = 300;
+const SCROLLBACK_LINES: usize = 10_000;
+const LARGE_OUTPUT_RUNS: usize = 5;
 
-/// Number of measured `listUsers` commands on the largest cluster.
-const LISTS: usize = 5;
-
-/// Lines that are entered again and again in a long session, from the utility back to the utility.
+/// The input that a long session repeats. It starts and ends at the CMU prompt.
 const ROUND: [&str; 20] = [
     "loginHSM CO admin co12345",
     "listUsers",
@@ -87,15 +82,22 @@ const ROUND: [&str; 20] = [
     LINUX.start,
 ];
 
-/// Number of rounds in a long session, and of those that are compared at its start and at its end.
-const ROUNDS: usize = 250;
-const COMPARED: usize = 10;
+const LONG_SESSION_ROUNDS: usize = 250;
 
-/// Number of `listUsers` commands in a long session on the largest cluster.
-const LONG_LISTS: usize = 100;
+/// How many rounds from the end of the long session are compared with a new session.
+const COMPARED_ROUNDS: usize = 10;
 
-/// Script that keeps the memory of the program.
-const KEEP_MEMORY: &str = "
+/// How many times to run `listUsers` on the largest cluster before measuring memory.
+const LARGE_OUTPUT_MEMORY_RUNS: usize = 100;
+
+const SLOW_BITS_PER_SECOND: f64 = 1.6e6;
+const SLOW_LATENCY_MS: u32 = 150;
+
+/// The environment variable that points to a learnGitBranching build to compare with.
+const COMPARISON_ENV_VAR: &str = "HSM_DOJO_BESIDE";
+
+/// A script that exposes the app's WebAssembly memory as `window.memory`.
+const EXPOSE_MEMORY: &str = "
     const instantiate = WebAssembly.instantiateStreaming;
     WebAssembly.instantiateStreaming = async (...program) => {
         const started = await instantiate(...program);
@@ -103,12 +105,9 @@ const KEEP_MEMORY: &str = "
         return started;
     };";
 
-/// The slow line: bits a second, and milliseconds for each request.
-const SLOW_LINE: (f64, u32) = (1.6e6, 150);
-
-/// Script that enters `LINE` at the first prompt. At the next one it records the time, and the kilobytes of all files
-/// that have come.
-const FIRST_ANSWER: &str = "
+/// A script that enters `LINE` at the first prompt. When the next prompt appears, it sets
+/// `window.answered` to the time and the total kilobytes downloaded.
+const RUN_FIRST_COMMAND: &str = "
     let first;
     new MutationObserver(() => {
         const prompt = document.querySelector('.prompt-line .prompt')?.textContent;
@@ -116,56 +115,67 @@ const FIRST_ANSWER: &str = "
             first = prompt;
             const input = document.querySelector('[aria-label=\"Terminal input\"]');
             input.value = LINE;
-            input.dispatchEvent(new KeyboardEvent('keydown', { key: 'Enter', bubbles: true, cancelable: true }));
+            const key = { key: 'Enter', bubbles: true, cancelable: true };
+            input.dispatchEvent(new KeyboardEvent('keydown', key));
         } else if (prompt && prompt !== first) {
-            const files = [...performance.getEntriesByType('navigation'), ...performance.getEntriesByType('resource')];
-            window.answered ??= [performance.now(), files.reduce((sum, file) => sum + file.encodedBodySize / 1000, 0)];
+            const files = [
+                ...performance.getEntriesByType('navigation'),
+                ...performance.getEntriesByType('resource'),
+            ];
+            window.answered ??= [
+                performance.now(),
+                files.reduce((sum, file) => sum + file.encodedBodySize / 1000, 0),
+            ];
         }
     }).observe(document, { childList: true, subtree: true, characterData: true });";
 
-/// Script that records when a prompt first appears before the input of the terminal, and when the page first shows what
-/// comes with the last part.
-const WATCH: &str = "
+/// A script that sets `window.promptAt` when the first prompt appears, and `window.wholeAt` when
+/// the Users table does. That table needs the last chunk, so it marks the end of loading.
+const WATCH_PAGE_LOAD: &str = "
     const seen = () => {
         const input = document.querySelector('[aria-label=\"Terminal input\"]');
-        const prompt = input?.closest('[aria-label=\"Terminal\"]')?.querySelector('.prompt-line .prompt')?.textContent;
+        const terminal = input?.closest('[aria-label=\"Terminal\"]');
+        const prompt = terminal?.querySelector('.prompt-line .prompt')?.textContent;
         if (prompt && window.promptAt === undefined) window.promptAt = performance.now();
-        if (window.wholeAt === undefined && document.querySelector('#panel-users table')) window.wholeAt = performance.now();
+        if (window.wholeAt === undefined && document.querySelector('#panel-users table')) {
+            window.wholeAt = performance.now();
+        }
     };
-    new MutationObserver(seen).observe(document, { childList: true, subtree: true, characterData: true });";
+    new MutationObserver(seen)
+        .observe(document, { childList: true, subtree: true, characterData: true });";
 
-/// Names the folder of a built learnGitBranching, whose first visit is measured beside ours.
-const BESIDE: &str = "HSM_DOJO_BESIDE";
-
-/// Number of measured first visits to each page.
-const VISITS: usize = 9;
-
-/// Script that records when learnGitBranching has first drawn a picture of a repository.
-const WATCH_PICTURE: &str = "
+/// A script that sets `window.diagramAt` when learnGitBranching draws its first diagram.
+const WATCH_DIAGRAM: &str = "
     new MutationObserver(() => {
-        if (window.pictureAt === undefined && document.querySelector('svg circle')) window.pictureAt = performance.now();
+        if (window.diagramAt === undefined && document.querySelector('svg circle')) {
+            window.diagramAt = performance.now();
+        }
     }).observe(document, { childList: true, subtree: true });";
 
 fn main() {
-    first_answers();
-    loading();
-    visits();
-    enter();
-    rows();
+    first_command();
+    page_load();
+    compare_first_visits();
+    command_response();
+    large_output();
     long_session();
+    lighthouse_scores();
+}
+
+fn lighthouse_scores() {
     for route in ["#/", LINUX.route] {
         let site = site::Site::start();
         let _lock = driver::lock_browser();
         let report = lighthouse::look_at(&format!("{}{route}", site.app()), &["performance"]);
-        report
-            .scores
-            .iter()
-            .for_each(|(name, score)| println!("Lighthouse, {name}, {route:24} {score:6.0}"));
+        for (name, score) in &report.scores {
+            println!("Lighthouse, {name}, {route:24} {score:6.0}");
+        }
     }
 }
 
-/// Measures first visits on the slow line, each with a new profile, up to the answer to the first command.
-fn first_answers() {
+/// Measures the time to open the app and run one command on a slow connection, using a new browser
+/// profile for each visit.
+fn first_command() {
     for (route, line) in [
         (LINUX.route, LINUX.way[0].0),
         (WINDOWS.route, WINDOWS.way[0].0),
@@ -173,198 +183,245 @@ fn first_answers() {
     ] {
         let visit = |_| {
             let page = Page::open_impatient();
-            page.throttle(SLOW_LINE.0, SLOW_LINE.1);
-            page.run_first(&FIRST_ANSWER.replace("LINE", &json!(line).to_string()));
+            page.throttle(SLOW_BITS_PER_SECOND, SLOW_LATENCY_MS);
+            page.run_first(&RUN_FIRST_COMMAND.replace("LINE", &json!(line).to_string()));
             page.visit(route);
-            page.wait_for("an answer", || {
+            page.wait_for("the next prompt", || {
                 page.ask::<Option<(f64, f64)>>("window.answered ?? null")
             })
         };
         let (mut times, mut sizes): (Vec<_>, Vec<_>) = (0..3).map(visit).unzip();
-        println!("first answer at {route}: {line}");
-        println!("{:36} {:8.1} KB", "  files", median(&mut sizes));
-        against(
-            "  time on the slow line",
+
+        println!("First command at {route}: {line}");
+        println!("{:36} {:8.1} KB", "  downloaded", median(&mut sizes));
+        report(
+            "  time on a slow connection",
             median(&mut times),
             "ms",
-            SLOW_ANSWER_MAX,
+            FIRST_COMMAND_BUDGET_MS,
         );
     }
 }
 
-/// Measures the size of each file and the time until the terminal has a prompt.
-fn loading() {
+/// Measures the size of each downloaded file, and the time until the first prompt appears and until
+/// the whole app has loaded.
+fn page_load() {
     let page = Page::open("#/");
-    // Every load must be a first load, not one from the cache of a service worker.
-    let unregister = "navigator.serviceWorker.getRegistrations().then(all => Promise.all(all.map(one => one.unregister())))";
+    // Disable the service worker so that no load is served from its cache.
+    let unregister = "navigator.serviceWorker.getRegistrations()
+        .then(registrations => Promise.all(registrations.map(each => each.unregister())))";
     page.leave();
     page.execute(&format!("return {unregister}"), Vec::new());
     page.run_first("delete Navigator.prototype.serviceWorker");
-    page.run_first(WATCH);
-    let loads = (0..=LOADS).map(|_| {
+    page.run_first(WATCH_PAGE_LOAD);
+
+    let loads = (0..=PAGE_LOAD_RUNS).map(|_| {
         page.goto(LINUX.route);
-        page.wait_for("the whole page", || {
+        page.wait_for("the whole app to load", || {
             page.ask::<Option<(f64, f64)>>("window.wholeAt ? [promptAt, wholeAt] : null")
         })
     });
-    let (mut prompts, mut wholes): (Vec<f64>, Vec<f64>) = loads.skip(1).unzip();
+    let (mut prompt_times, mut load_times): (Vec<f64>, Vec<f64>) = loads.skip(1).unzip();
+
     let files: Vec<(String, f64)> = page.ask(
-        "[...performance.getEntriesByType('navigation'), ...performance.getEntriesByType('resource')]
-            .map(({ name, encodedBodySize }) => [name.split('/').at(-1).split('#')[0], encodedBodySize / 1000])",
+        "[
+            ...performance.getEntriesByType('navigation'),
+            ...performance.getEntriesByType('resource'),
+        ].map(({ name, encodedBodySize }) => [
+            name.split('/').at(-1).split('#')[0],
+            encodedBodySize / 1000,
+        ])",
     );
     for (name, kilobytes) in &files {
         println!("  {kilobytes:6.1} KB  {name}");
     }
-    spread("time to a prompt", &mut prompts, PROMPT_MAX);
-    spread("time to the whole page", &mut wholes, PROMPT_MAX);
+    report_percentiles(
+        "Time to the first prompt",
+        &mut prompt_times,
+        PAGE_LOAD_BUDGET_MS,
+    );
+    report_percentiles(
+        "Time to load the whole app",
+        &mut load_times,
+        PAGE_LOAD_BUDGET_MS,
+    );
 }
 
-/// Measures first visits by turns, each with a new profile and nothing cached: ours to a prompt, and those of another
-/// page to its first picture.
-fn visits() {
-    let Some(beside) = std::env::var_os(BESIDE) else {
-        println!("first visits: skipped, {BESIDE} does not name a built learnGitBranching");
+/// Compares the time to HSM Dojo's first prompt with the time to learnGitBranching's first diagram,
+/// alternating between the two sites.
+fn compare_first_visits() {
+    let Some(their_build) = std::env::var_os(COMPARISON_ENV_VAR) else {
+        println!("First visit: skipped (set {COMPARISON_ENV_VAR} to a learnGitBranching build)");
         return;
     };
-    let visit = |folder: &Path, route: &str, watch: &str, at: &str| {
-        let browser = Browser::open();
-        let site = site::Site::start();
-        site.serve(folder);
-        browser.cdp(
-            "Page.addScriptToEvaluateOnNewDocument",
-            json!({ "source": watch }),
-        );
-        let address = format!("{}{route}", site.app());
-        browser.with(async |session| session.goto(address).await);
-        let ask = format!("return window.{at} ?? null");
-        let answer = || {
-            browser.with(async |session| {
-                session
-                    .execute(&*ask, Vec::new())
-                    .await?
-                    .convert::<Option<f64>>()
-            })
-        };
-        loop {
-            match answer() {
-                Some(time) => return time,
-                None => browser.pause(),
-            }
-        }
-    };
-    let (mut ours, mut theirs) = (Vec::new(), Vec::new());
-    for _ in 0..VISITS {
-        theirs.push(visit(Path::new(&beside), "", WATCH_PICTURE, "pictureAt"));
-        ours.push(visit(&site::built(), LINUX.route, WATCH, "promptAt"));
+
+    let mut our_times = Vec::new();
+    let mut their_times = Vec::new();
+    for _ in 0..FIRST_VISIT_RUNS {
+        their_times.push(time_first_visit(
+            Path::new(&their_build),
+            "",
+            WATCH_DIAGRAM,
+            "diagramAt",
+        ));
+        our_times.push(time_first_visit(
+            &site::built(),
+            LINUX.route,
+            WATCH_PAGE_LOAD,
+            "promptAt",
+        ));
     }
-    let (ours, theirs) = (median(&mut ours), median(&mut theirs));
-    println!(
-        "first visit, to a prompt: {ours:.0} ms; learnGitBranching, to a picture: {theirs:.0} ms"
+
+    let ours = median(&mut our_times);
+    let theirs = median(&mut their_times);
+    println!("First visit: HSM Dojo {ours:.0} ms, learnGitBranching {theirs:.0} ms");
+    report(
+        "  relative to learnGitBranching",
+        ours / theirs,
+        "",
+        FIRST_VISIT_BUDGET,
     );
-    against("first visit, part of theirs", ours / theirs, "", VISIT_MAX);
 }
 
-fn median(times: &mut [f64]) -> f64 {
-    times.sort_by(f64::total_cmp);
-    times[times.len() / 2]
+/// Serves `folder` and opens it in a new browser profile with an empty cache. Returns the time in
+/// milliseconds that `script` stores in the global variable named `variable`.
+fn time_first_visit(folder: &Path, route: &str, script: &str, variable: &str) -> f64 {
+    let browser = Browser::open();
+    let site = site::Site::start();
+    site.serve(folder);
+    browser.cdp(
+        "Page.addScriptToEvaluateOnNewDocument",
+        json!({ "source": script }),
+    );
+    let url = format!("{}{route}", site.app());
+    browser.with(async |session| session.goto(url).await);
+
+    let query = format!("return window.{variable} ?? null");
+    loop {
+        let time = browser.with(async |session| {
+            session
+                .execute(&*query, Vec::new())
+                .await?
+                .convert::<Option<f64>>()
+        });
+        match time {
+            Some(time) => return time,
+            None => browser.pause(),
+        }
+    }
 }
 
-/// Measures the time from pressing Enter to painted output, without scrollback and with a long one.
-fn enter() {
+/// Measures the time from pressing Enter until the output is painted, first in a new terminal and
+/// then with a long scrollback.
+fn command_response() {
     let page = Page::open("#/sandbox?preset=single");
     page.await_prompt(LINUX.instance);
     page.run(LINUX.start, CMU);
-    answers(&page, ENTERS / 10, ENTER_MAX);
-    while page.output().lines().count() < SCROLLBACK {
+    time_list_users(&page, SCROLLBACK_RUNS / 10, FRAME_BUDGET_MS);
+
+    while page.output().lines().count() < SCROLLBACK_LINES {
         page.paste(&"listUsers\n".repeat(100));
         page.await_prompt(CMU);
     }
-    answers(&page, ENTERS, ENTER_MAX);
+    time_list_users(&page, SCROLLBACK_RUNS, FRAME_BUDGET_MS);
 }
 
-/// Measures repeated `listUsers` commands.
-fn answers(page: &Page, times: usize, budget: f64) {
-    println!("listUsers below {} lines", page.output().lines().count());
-    let measured: Vec<Answer> = (0..times)
+/// Runs `listUsers` `runs` times and reports how long each phase takes.
+fn time_list_users(page: &Page, runs: usize, budget: f64) {
+    println!(
+        "listUsers with {} lines of scrollback",
+        page.output().lines().count()
+    );
+    let timings: Vec<Timing> = (0..runs)
         .flat_map(|_| enter_lines(page, &["listUsers"]))
         .collect();
-    let column = |part: fn(&Answer) -> f64| measured.iter().map(part).collect::<Vec<_>>();
-    spread(
-        "  work on the key",
-        &mut column(|answer| answer.key),
-        budget,
-    );
-    spread(
-        "  work on the frame",
-        &mut column(|answer| answer.frame),
-        budget,
-    );
-    spread(
-        "  work, both",
-        &mut column(|answer| answer.key + answer.frame),
-        budget,
-    );
-    spread(
-        "  until painted",
-        &mut column(|answer| answer.painted),
-        budget,
-    );
+
+    let report_phase = |label: &str, phase: fn(&Timing) -> f64| {
+        let mut times: Vec<f64> = timings.iter().map(phase).collect();
+        report_percentiles(label, &mut times, budget);
+    };
+    report_phase("  key handling", |timing| timing.key);
+    report_phase("  frame rendering", |timing| timing.frame);
+    report_phase("  main-thread time", Timing::main_thread);
+    report_phase("  until painted", |timing| timing.painted);
 }
 
-/// Measures `listUsers` on the largest cluster, in the app and in xterm.js.
-fn rows() {
+/// Measures `listUsers` on the largest cluster, then writes the same output to xterm.js for
+/// comparison.
+fn large_output() {
     let page = Page::open("#/sandbox?preset=big");
     page.wait_for("a page", || {
         page.ask::<bool>("document.querySelector('main h1') !== null")
             .then_some(())
     });
     if page.prompt().is_none() && page.text().contains("Page not found") {
-        println!("28,672 rows: skipped, the sandbox has no preset `big`");
+        println!("28,672 rows: skipped because the sandbox has no `big` preset");
         return;
     }
+
     page.await_prompt(LINUX.instance);
     page.run(LINUX.start, CMU);
-    answers(&page, LISTS, ROWS_MAX);
+    time_list_users(&page, LARGE_OUTPUT_RUNS, LARGE_OUTPUT_BUDGET_MS);
+
     let output = page.output();
-    let from = output
+    let start = output
         .rfind("listUsers")
-        .expect("the command is in the output");
-    let list = &output[from..];
-    println!("the same {} lines in xterm.js", list.lines().count());
-    let mut other: Vec<f64> = (0..LISTS).map(|_| xterm(&page, list)).collect();
-    spread("  until painted", &mut other, ROWS_MAX);
+        .expect("the output should include the command");
+    let list = &output[start..];
+    println!("The same {} lines in xterm.js", list.lines().count());
+    let mut times: Vec<f64> = (0..LARGE_OUTPUT_RUNS)
+        .map(|_| time_xterm(&page, list))
+        .collect();
+    report_percentiles("  until painted", &mut times, LARGE_OUTPUT_BUDGET_MS);
 }
 
-/// Measures what commands cost after thousands of others, and what the page keeps of them.
+/// Measures how response time, DOM size, and memory grow over thousands of commands.
 fn long_session() {
     let page = Page::open("#/");
-    page.run_first(KEEP_MEMORY);
-    let long = session(&page, ROUNDS);
-    keeps(&page, &format!("after {} commands", ROUNDS * ROUND.len()));
-    let last = &long[ROUNDS - COMPARED..];
-    // The start of a session is measured right after the end of one, while the machine is as busy with other programs.
-    let first = session(&page, COMPARED);
-    keeps(&page, &format!("after {} commands", COMPARED * ROUND.len()));
-    let (before, after) = (work(&first), work(last));
-    println!("  work for a command: {before:.1} ms at the start, {after:.1} ms at the end");
-    against(
-        "  the second beside the first",
+    page.run_first(EXPOSE_MEMORY);
+    let long_rounds = run_session(&page, LONG_SESSION_ROUNDS);
+    report_memory(
+        &page,
+        &format!("After {} commands", LONG_SESSION_ROUNDS * ROUND.len()),
+    );
+    let last_rounds = &long_rounds[LONG_SESSION_ROUNDS - COMPARED_ROUNDS..];
+
+    // Measure the new session right after the long one ends, so that the machine's background load
+    // is similar for both.
+    let new_rounds = run_session(&page, COMPARED_ROUNDS);
+    report_memory(
+        &page,
+        &format!("After {} commands", COMPARED_ROUNDS * ROUND.len()),
+    );
+
+    let before = time_per_command(&new_rounds);
+    let after = time_per_command(last_rounds);
+    println!("  time per command: {before:.1} ms at the start, {after:.1} ms at the end");
+    report(
+        "  end relative to start",
         after / before,
         "times",
-        GROWTH_MAX,
+        SLOWDOWN_BUDGET,
     );
-    let mut frames: Vec<f64> = last.iter().flatten().map(|answer| answer.frame).collect();
-    spread("  work on the frame at the end", &mut frames, ENTER_MAX);
+    let mut frames: Vec<f64> = last_rounds
+        .iter()
+        .flatten()
+        .map(|timing| timing.frame)
+        .collect();
+    report_percentiles("  frame rendering at the end", &mut frames, FRAME_BUDGET_MS);
 
     page.goto("#/sandbox?preset=big");
     page.await_prompt(LINUX.instance);
     page.run(LINUX.start, CMU);
-    answers(&page, LONG_LISTS, ROWS_MAX);
-    keeps(&page, &format!("after {LONG_LISTS} lists of 28,672 users"));
+    time_list_users(&page, LARGE_OUTPUT_MEMORY_RUNS, LARGE_OUTPUT_BUDGET_MS);
+    report_memory(
+        &page,
+        &format!("After listing 28,672 users {LARGE_OUTPUT_MEMORY_RUNS} times"),
+    );
 }
 
-/// Enters rounds of lines in a new lab.
-fn session(page: &Page, rounds: usize) -> Vec<Vec<Answer>> {
+/// Repeats [`ROUND`] in a new lab and returns the timings for each round.
+fn run_session(page: &Page, rounds: usize) -> Vec<Vec<Timing>> {
     page.forget();
     page.goto("#/sandbox?preset=three-hsms");
     page.await_prompt(LINUX.instance);
@@ -372,44 +429,54 @@ fn session(page: &Page, rounds: usize) -> Vec<Vec<Answer>> {
     (0..rounds).map(|_| enter_lines(page, &ROUND)).collect()
 }
 
-/// Returns the mean work for a line of a round, in milliseconds. Each line counts as in its fastest round, because
-/// other programs of the machine only add to it.
-fn work(rounds: &[Vec<Answer>]) -> f64 {
-    let both = |answer: &Answer| answer.key + answer.frame;
+/// Returns the mean main-thread time per line, in milliseconds. Uses each line's fastest time
+/// across `rounds`, because background load can only make a line slower.
+fn time_per_command(rounds: &[Vec<Timing>]) -> f64 {
     let fastest = |line: usize| {
         rounds
             .iter()
-            .map(|round| both(&round[line]))
+            .map(|round| round[line].main_thread())
             .fold(f64::INFINITY, f64::min)
     };
     (0..ROUND.len()).map(fastest).sum::<f64>() / ROUND.len() as f64
 }
 
-/// Prints what the page keeps in its document and in the memory of the program.
-fn keeps(page: &Page, when: &str) {
+/// Prints the number of DOM nodes and the size of the WebAssembly memory.
+fn report_memory(page: &Page, label: &str) {
     let nodes: u32 = page.ask("document.evaluate('count(//node())', document).numberValue");
-    println!("{when}: {nodes} nodes");
-    against(
-        "  memory of the program",
+    println!("{label}: {nodes} DOM nodes");
+    report(
+        "  WebAssembly memory",
         page.ask::<f64>("memory.buffer.byteLength / 1e6"),
         "MB",
-        MEMORY_MAX,
+        MEMORY_BUDGET_MB,
     );
 }
 
-/// Milliseconds of work on the key event, of work on the next frame, and from the start of the first to the end of the
-/// second, which includes waiting for the screen.
+/// How long the app took to respond to one line, in milliseconds.
 #[derive(serde::Deserialize)]
-struct Answer {
+struct Timing {
+    /// The time spent handling the Enter key.
     key: f64,
+    /// The time spent rendering the next frame, including layout and painting.
     frame: f64,
+    /// The time from the key press to the end of that frame, including the wait for the next screen
+    /// refresh.
     painted: f64,
 }
 
-/// Enters lines by key events, each when the terminal waits for it. The first task after the event that finds the
-/// answer in the document marks the end of the work on the key; Yew divides long work into several tasks. A task queued
-/// after the callback of the next frame marks the end of the work on that frame, which includes layout and painting.
-fn enter_lines(page: &Page, lines: &[&str]) -> Vec<Answer> {
+impl Timing {
+    fn main_thread(&self) -> f64 {
+        self.key + self.frame
+    }
+}
+
+/// Enters each line with a key event as soon as the terminal is ready, and times the response.
+///
+/// Yew splits long work across several tasks, so key handling counts as finished at the first task
+/// that finds the output in the DOM. Rendering counts as finished at a task queued from the next
+/// animation frame.
+fn enter_lines(page: &Page, lines: &[&str]) -> Vec<Timing> {
     let script = "
         const task = () => new Promise(resolve => {
             const { port1, port2 } = new MessageChannel();
@@ -424,68 +491,92 @@ fn enter_lines(page: &Page, lines: &[&str]) -> Vec<Answer> {
             const input = document.querySelector('[aria-label=\"Terminal input\"]');
             const before = log.lastElementChild;
             const length = before?.childNodes.length;
-            const isAnswered = () => log.lastElementChild !== before || before.childNodes.length !== length;
+            const hasOutput = () =>
+                log.lastElementChild !== before || before.childNodes.length !== length;
             await frame();
             await task();
             input.focus();
             input.value = line;
             const start = performance.now();
-            const key = new KeyboardEvent('keydown', { key: 'Enter', bubbles: true, cancelable: true });
+            const key = new KeyboardEvent('keydown', {
+                key: 'Enter',
+                bubbles: true,
+                cancelable: true,
+            });
             input.dispatchEvent(key);
-            do await task(); while (!isAnswered());
-            const worked = performance.now();
+            do await task(); while (!hasOutput());
+            const keyEnd = performance.now();
             await frame();
-            const framed = performance.now();
+            const frameStart = performance.now();
             await task();
             const end = performance.now();
-            return { key: worked - start, frame: end - framed, painted: end - start };
+            return { key: keyEnd - start, frame: end - frameStart, painted: end - start };
         };
         return (async lines => {
-            const answers = [];
-            for (const line of lines) answers.push(await enter(line));
-            return answers;
+            const timings = [];
+            for (const line of lines) timings.push(await enter(line));
+            return timings;
         })(arguments[0]);";
-    let measured = page.execute(script, vec![json!(lines)]);
+    let timings = page.execute(script, vec![json!(lines)]);
     page.await_prompt(CMU);
-    serde_json::from_value(measured).expect("three times for each line")
+    serde_json::from_value(timings).expect("the script should return a timing for each line")
 }
 
-/// Returns the milliseconds until xterm.js has painted a text, on a page of its own.
-fn xterm(page: &Page, text: &str) -> f64 {
+/// Returns the milliseconds that xterm.js takes to paint `text` on an otherwise empty page.
+fn time_xterm(page: &Page, text: &str) -> f64 {
     page.leave();
     let folder = Path::new(env!("CARGO_MANIFEST_DIR")).join(".tools/node_modules/@xterm/xterm");
-    let file =
-        |name: &str| fs::read_to_string(folder.join(name)).expect("`make bench` fetches xterm.js");
-    page.execute(&file("lib/xterm.js"), Vec::new());
+    let read = |name: &str| {
+        fs::read_to_string(folder.join(name)).expect("`make bench` should have fetched xterm.js")
+    };
+    page.execute(&read("lib/xterm.js"), Vec::new());
+
     let script = "
         const style = document.createElement('style');
         style.textContent = arguments[1];
         document.head.append(style);
-        const terminal = new Terminal({ cols: 132, rows: 50, scrollback: 100000, convertEol: true });
+        const terminal = new Terminal({
+            cols: 132,
+            rows: 50,
+            scrollback: 100000,
+            convertEol: true,
+        });
         const element = document.createElement('div');
         document.body.append(element);
         terminal.open(element);
         return new Promise(resolve => requestAnimationFrame(() => {
             const start = performance.now();
-            terminal.write(arguments[0], () => requestAnimationFrame(() => setTimeout(() => resolve(performance.now() - start))));
+            terminal.write(arguments[0], () => requestAnimationFrame(() => {
+                setTimeout(() => resolve(performance.now() - start));
+            }));
         }));";
-    let measured = page.execute(script, vec![json!(text), json!(file("css/xterm.css"))]);
-    measured.as_f64().expect("a time")
+    let elapsed = page.execute(script, vec![json!(text), json!(read("css/xterm.css"))]);
+    elapsed.as_f64().expect("the script should return a number")
 }
 
-/// Prints the median and the 99th percentile of times.
-fn spread(what: &str, times: &mut [f64], budget: f64) {
+fn median(values: &mut [f64]) -> f64 {
+    values.sort_by(f64::total_cmp);
+    values[values.len() / 2]
+}
+
+/// Prints the median and 99th percentile of `times`, which are in milliseconds.
+fn report_percentiles(label: &str, times: &mut [f64], budget: f64) {
     times.sort_by(f64::total_cmp);
-    let percentile = |part: f64| times[((times.len() - 1) as f64 * part).round() as usize];
-    for (name, part) in [("median", 0.5), ("p99", 0.99)] {
-        against(&format!("{what}, {name}"), percentile(part), "ms", budget);
+    let percentile = |fraction: f64| times[((times.len() - 1) as f64 * fraction).round() as usize];
+    for (name, fraction) in [("median", 0.5), ("p99", 0.99)] {
+        report(
+            &format!("{label}, {name}"),
+            percentile(fraction),
+            "ms",
+            budget,
+        );
     }
 }
 
-/// Prints a result and its share of the budget.
-fn against(what: &str, figure: f64, unit: &str, budget: f64) {
+/// Prints a measurement and the fraction of its budget that it uses.
+fn report(label: &str, value: f64, unit: &str, budget: f64) {
     println!(
-        "{what:36} {figure:8.1} {unit}  {:5.2} of the budget",
-        figure / budget
+        "{label:36} {value:8.1} {unit}  {:5.2} of the budget",
+        value / budget
     );
 }

@@ -1,13 +1,13 @@
-//! Time and peak memory of one `hsm-dojo` command, by the number of keys and backups in its state file.
-//! docs/benchmarks.md has the results.
+//! Measures the time and peak memory of one `hsm-dojo` command as the number of keys and backups in
+//! its state file grows. See `docs/benchmarks.md` for the results.
 //!
-//! The target: 50 backups add at most 20% to a command that doesn't use them.
+//! The target is for 50 backups to add at most 20% to a command that doesn't use them.
 
 #![allow(
     clippy::disallowed_macros,
     clippy::disallowed_methods,
     clippy::disallowed_types,
-    reason = "bench"
+    reason = "this benchmark runs processes, times them, and prints a report"
 )]
 
 use std::{
@@ -29,7 +29,7 @@ use serde_json::json;
 const PROGRAM: &str = env!("CARGO_BIN_EXE_hsm-dojo");
 const KEY_COUNTS: [usize; 3] = [10, 1_000, 16_666];
 const BACKUPS: usize = 50;
-const RATIO_MAX: f64 = 1.2;
+const MAX_RATIO: f64 = 1.2;
 const COMMANDS: [&str; 3] = [
     "aws cloudhsmv2 describe-clusters",
     "cli user list",
@@ -37,21 +37,22 @@ const COMMANDS: [&str; 3] = [
 ];
 const RUNS: usize = 61;
 
-/// The first argument of the helper process that measures one run. The system only reports the peak memory of all of a
-/// process's children together, so each run needs a parent of its own.
-const MEASURE: &str = "--measure-one-run";
+/// The first argument of the helper process that measures one run. The operating system reports
+/// peak memory only for all of a process's children together, so each run needs its own parent.
+const MEASURE_FLAG: &str = "--measure-one-run";
 
 fn main() {
     let args: Vec<String> = env::args().collect();
     if let [_, flag, state, line] = &args[..]
-        && flag == MEASURE
+        && flag == MEASURE_FLAG
     {
         return measure_one_run(Path::new(state), line);
     }
-    // `cargo test --all-targets` starts a bench without this flag.
+    // `cargo test --all-targets` runs benchmarks without this flag.
     if !args.iter().any(|arg| arg == "--bench") {
         return;
     }
+
     println!(
         "{:>6}  {:33} {:>20} {:>20}  ratio",
         "keys",
@@ -70,7 +71,7 @@ fn main() {
             let [without, with] =
                 [0, 1].map(|index| Cost::median(runs.iter().map(|run| run[index])));
             let ratio = with.millis / without.millis;
-            let verdict = if ratio <= RATIO_MAX { "" } else { "  MISSED" };
+            let verdict = if ratio <= MAX_RATIO { "" } else { "  MISSED" };
             println!("{keys:>6}  {line:33} {without} {with}  {ratio:5.2}{verdict}");
         }
     }
@@ -104,7 +105,7 @@ impl std::fmt::Display for Cost {
 
 fn measure(state: &Path, line: &str) -> Cost {
     let output = Command::new(env::current_exe().unwrap())
-        .arg(MEASURE)
+        .arg(MEASURE_FLAG)
         .arg(state)
         .arg(line)
         .output()
@@ -118,10 +119,12 @@ fn measure(state: &Path, line: &str) -> Cost {
     Cost { millis, megabytes }
 }
 
+/// The body of the helper process. Runs `line` and prints its time and peak memory as JSON.
 fn measure_one_run(state: &Path, line: &str) {
     let start = Instant::now();
     run(state, line, "");
     let millis = start.elapsed().as_secs_f64() * 1e3;
+
     let bytes_per_unit = if cfg!(target_os = "macos") {
         1.0
     } else {
@@ -132,7 +135,7 @@ fn measure_one_run(state: &Path, line: &str) {
     println!("{}", json!([millis, megabytes]));
 }
 
-/// Runs a command on a state file as the crypto user alice, and returns its output.
+/// Runs `hsm-dojo` on a state file as the crypto user `alice`, and returns its stdout.
 fn run(state: &Path, line: &str, input: &str) -> String {
     let mut child = Command::new(PROGRAM)
         .args(line.split_whitespace())
@@ -153,17 +156,20 @@ fn run(state: &Path, line: &str, input: &str) -> String {
         .unwrap()
         .write_all(input.as_bytes())
         .unwrap();
+
     let output = child.wait_with_output().unwrap();
-    let printed = String::from_utf8(output.stdout).unwrap();
-    assert!(output.status.success(), "{line}: {printed}");
-    printed
+    let stdout = String::from_utf8(output.stdout).unwrap();
+    assert!(output.status.success(), "{line}: {stdout}");
+    stdout
 }
 
-/// Creates a state file for two HSMs with this many AES keys. A key changes between each pair of backups.
+/// Creates a state file for two HSMs with `keys` AES keys and `backups` backups. One key changes
+/// for every two backups, so the backups aren't all identical.
 fn create_state(directory: &Path, keys: usize, backups: usize) -> PathBuf {
     let state = directory.join(format!("backups-{backups}"));
     let mut world = Preset::ActiveCluster.world(Flavour::Linux, 1);
     world.cluster.account_mut().unwrap().backups.clear();
+
     // Copying one key is much quicker than generating thousands.
     let sample = Preset::Keys.world(Flavour::Linux, 1);
     let is_template = |key: &&Rc<Key>| key.class == Class::Secret && key.is_owned_by("alice");
@@ -190,6 +196,7 @@ fn create_state(directory: &Path, keys: usize, backups: usize) -> PathBuf {
     )
     .unwrap();
 
+    // Creating an HSM and deleting one each trigger a backup.
     let cluster = format!("--cluster-id {}", world.cluster.id());
     for round in 0..backups / 2 {
         let key = format!("--filter attr.label=key-{}", round * 64 % keys);
@@ -221,7 +228,8 @@ fn create_state(directory: &Path, keys: usize, backups: usize) -> PathBuf {
         format!("{backups}\n")
     );
 
-    // Both files get audit logs long enough to be saved by appending, as in any state file that has seen some use.
+    // Grow the audit logs until they're saved by appending, as in any state file that's been in use
+    // for a while.
     for _ in 0..30 {
         run(&state, "cli user list", "");
     }

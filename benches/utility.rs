@@ -1,13 +1,14 @@
-//! Commands per second of the utility, through the interface that front ends use.
+//! Benchmarks the simulator natively, through the same interface that the front ends use. See
+//! `docs/benchmarks.md` for the results.
 //!
-//! The budgets: at least 100,000 commands per second with one HSM, and a cost per printed row that does not grow with
-//! the number of rows.
+//! CMU should run at least 100,000 commands per second on one HSM, and its time per row of output
+//! shouldn't grow with the number of rows.
 
 #![allow(
     clippy::disallowed_macros,
     clippy::disallowed_methods,
     clippy::disallowed_types,
-    reason = "bench"
+    reason = "this benchmark reads the clock and prints a report"
 )]
 
 use std::{hint::black_box, time::Instant};
@@ -22,14 +23,15 @@ use hsm_dojo::{
     view,
 };
 
-/// Returns a lab in which only the utility runs, at its prompt and logged in.
-fn utility(preset: Preset) -> Lab {
-    utility_in(preset.world(Flavour::Linux, 1))
+/// Returns a lab where CMU is running without a shell and has attempted to log in as `admin`.
+fn start_cmu(preset: Preset) -> Lab {
+    start_cmu_in(preset.world(Flavour::Linux, 1))
 }
 
-fn utility_in(world: World) -> Lab {
+fn start_cmu_in(world: World) -> Lab {
     let mut lab = Lab::new(Start::sandbox(Preset::Single, Flavour::Linux, 1), None);
     lab.set_world(world);
+
     let path = Flavour::Linux.cmu_config().to_owned();
     let files = lab.world().instance.files.clone();
     let read = |path: &str| {
@@ -53,84 +55,14 @@ fn utility_in(world: World) -> Lab {
     }
     assert!(
         lab.prompt(FIRST_TERMINAL).is_some(),
-        "the utility is at its prompt"
+        "CMU should be at its prompt"
     );
+
     enter(&mut lab, &["loginHSM CO admin co12345"]);
     lab
 }
 
-/// Measures commands that change nothing.
-fn commands(criterion: &mut Criterion) {
-    let mut group = criterion.benchmark_group("commands");
-    group.throughput(Throughput::Elements(1));
-    for (preset, line) in [
-        (Preset::Single, "listUsers"),
-        (Preset::Single, "help"),
-        (Preset::Single, "nonsense with arguments"),
-        (Preset::ThreeHsms, "listUsers"),
-    ] {
-        let mut lab = utility(preset);
-        group.bench_function(
-            format!("{}/{}", preset.id(), line.split(' ').next().unwrap_or(line)),
-            |bencher| {
-                bencher.iter(|| {
-                    black_box(lab.apply(
-                        LabTime::default(),
-                        FIRST_TERMINAL,
-                        Input::Line(line.to_owned()),
-                    ))
-                });
-            },
-        );
-    }
-    group.finish();
-}
-
-/// Measures commands that change users, each followed by commands that restore them. The audit logs grow during a run;
-/// each run begins with the same logs.
-fn changes(criterion: &mut Criterion) {
-    const ROUNDS: u64 = 50;
-    let users = ["createUser CU bob password1", "y", "deleteUser CU bob"];
-    let copies = ["server 0", "syncUser 3 1", "server 1", "deleteUser CU bob"];
-    let mut group = criterion.benchmark_group("changes");
-    for (name, preset, before, lines, commands) in [
-        (
-            "single/createUser and deleteUser",
-            Preset::Single,
-            &[][..],
-            &users[..],
-            2,
-        ),
-        (
-            "three-hsms/createUser and deleteUser",
-            Preset::ThreeHsms,
-            &[],
-            &users,
-            2,
-        ),
-        (
-            "three-hsms/syncUser and deleteUser",
-            Preset::ThreeHsms,
-            &["server 0", "createUser CU bob password1", "y"],
-            &copies,
-            4,
-        ),
-    ] {
-        let mut lab = utility(preset);
-        enter(&mut lab, before);
-        group.throughput(Throughput::Elements(commands * ROUNDS));
-        group.bench_function(name, |bencher| {
-            bencher.iter_batched_ref(
-                || lab.clone(),
-                |lab| (0..ROUNDS).for_each(|_| enter(lab, lines)),
-                BatchSize::LargeInput,
-            );
-        });
-    }
-    group.finish();
-}
-
-/// Enters lines one after the other.
+/// Enters each line without waiting for simulated delays.
 fn enter(lab: &mut Lab, lines: &[&str]) {
     for line in lines {
         black_box(lab.apply(
@@ -141,90 +73,8 @@ fn enter(lab: &mut Lab, lines: &[&str]) {
     }
 }
 
-/// Measures `listUsers` on full HSMs: rows per second, and how the time per row grows with the number of rows.
-fn growth(criterion: &mut Criterion) {
-    const USERS: u64 = 1_024;
-    let mut group = criterion.benchmark_group("listUsers");
-    let mut nanos_per_row = Vec::new();
-    for count in [1, 7, 28] {
-        let addresses: Vec<String> = (1..=count)
-            .map(|number| format!("10.0.0.{number}"))
-            .collect();
-        let mut lab = utility_in(Preset::Big.world_at(Flavour::Linux, 1, &addresses));
-        let rows = count * USERS;
-        group.throughput(Throughput::Elements(rows));
-        group.bench_function(format!("{count} HSMs of {USERS} users"), |bencher| {
-            bencher.iter(|| enter(&mut lab, &["listUsers"]));
-        });
-        let fastest = (0..50).map(|_| {
-            let start = Instant::now();
-            enter(&mut lab, &["listUsers"]);
-            start.elapsed().as_nanos() as f64
-        });
-        nanos_per_row.push(fastest.fold(f64::INFINITY, f64::min) / rows as f64);
-    }
-    group.finish();
-    let (few, some, many) = (nanos_per_row[0], nanos_per_row[1], nanos_per_row[2]);
-    let kept = if many < 3.0 * few { "kept" } else { "MISSED" };
-    println!(
-        "listUsers, a row on 1, 7 and 28 HSMs: {few:.0}, {some:.0} and {many:.0} ns; at most 3 times as long: {kept}"
-    );
-}
-
-/// Measures the activation of a cluster, from the start of the utility to its end.
-fn activation(criterion: &mut Criterion) {
-    let lines = [
-        "loginHSM PRECO admin password",
-        "changePswd PRECO admin NewPassword1",
-        "y",
-        "listUsers",
-        "quit",
-    ];
-    criterion.bench_function("activation", |bencher| {
-        bencher.iter(|| {
-            let mut lab = utility(Preset::Activation);
-            enter(&mut lab, &lines);
-        });
-    });
-}
-
-/// Measures writing the saved state, which the browser does after every command, and how its cost grows with the
-/// number of commands.
-fn saving(criterion: &mut Criterion) {
-    let lab = Lab::new(Start::sandbox(Preset::Activation, Flavour::Linux, 1), None);
-    println!("save of the activation lab: {} bytes", lab.save().len());
-    let mut group = criterion.benchmark_group("save");
-    group.bench_function("activation", |bencher| {
-        bencher.iter(|| black_box(lab.save()))
-    });
-    let mut fastest = Vec::new();
-    for commands in [20, 2_000] {
-        let mut lab = utility(Preset::Single);
-        (0..commands / 2)
-            .for_each(|_| enter(&mut lab, &["logoutHSM", "loginHSM CO admin co12345"]));
-        let mut chunk_writer = ChunkWriter::default();
-        let mut save = || black_box(lab.save_parts(&mut chunk_writer)).head.len();
-        println!("save after {commands} commands: {} bytes", save());
-        group.bench_function(format!("after {commands} commands"), |bencher| {
-            bencher.iter(&mut save)
-        });
-        let nanos = (0..200).map(|_| {
-            let start = Instant::now();
-            save();
-            start.elapsed().as_nanos() as f64
-        });
-        fastest.push(nanos.fold(f64::INFINITY, f64::min));
-    }
-    group.finish();
-    let ratio = fastest[1] / fastest[0];
-    let kept = if ratio <= 1.5 { "kept" } else { "MISSED" };
-    println!(
-        "save after 2,000 commands, beside one after 20: {ratio:.2} times; at most 1.5 times: {kept}"
-    );
-}
-
-/// Enters a line, and skips the waits of its command.
-fn run(lab: &mut Lab, line: &str) {
+/// Enters `line` and ticks through any simulated delays until the command finishes.
+fn run_to_completion(lab: &mut Lab, line: &str) {
     let mut effects = lab.apply(
         LabTime::default(),
         FIRST_TERMINAL,
@@ -236,53 +86,229 @@ fn run(lab: &mut Lab, line: &str) {
     black_box(effects);
 }
 
-/// Returns CloudHSM CLI on two HSMs with this many keys, all of the user who is logged in.
-fn with_keys(count: usize) -> Lab {
+/// Calls `operation` `runs` times and returns its fastest time in nanoseconds.
+fn fastest_nanos<T>(runs: usize, mut operation: impl FnMut() -> T) -> f64 {
+    (0..runs)
+        .map(|_| {
+            let start = Instant::now();
+            operation();
+            start.elapsed().as_nanos() as f64
+        })
+        .fold(f64::INFINITY, f64::min)
+}
+
+/// Measures CMU commands that don't change any state.
+fn read_only_commands(criterion: &mut Criterion) {
+    let mut group = criterion.benchmark_group("commands");
+    group.throughput(Throughput::Elements(1));
+    for (preset, line) in [
+        (Preset::Single, "listUsers"),
+        (Preset::Single, "help"),
+        (Preset::Single, "nonsense with arguments"),
+        (Preset::ThreeHsms, "listUsers"),
+    ] {
+        let mut lab = start_cmu(preset);
+        let command = line.split(' ').next().unwrap_or(line);
+        group.bench_function(format!("{}/{command}", preset.id()), |bencher| {
+            bencher.iter(|| {
+                black_box(lab.apply(
+                    LabTime::default(),
+                    FIRST_TERMINAL,
+                    Input::Line(line.to_owned()),
+                ))
+            });
+        });
+    }
+    group.finish();
+}
+
+/// Measures CMU commands that change users. Each round undoes its own changes. The audit logs still
+/// grow, so every batch starts from a fresh copy of the lab.
+fn user_changes(criterion: &mut Criterion) {
+    const ROUNDS: u64 = 50;
+    let create_and_delete = ["createUser CU bob password1", "y", "deleteUser CU bob"];
+    let sync_and_delete = ["server 0", "syncUser 3 1", "server 1", "deleteUser CU bob"];
+    let mut group = criterion.benchmark_group("changes");
+    for (name, preset, setup, lines, commands_per_round) in [
+        (
+            "single/createUser and deleteUser",
+            Preset::Single,
+            &[][..],
+            &create_and_delete[..],
+            2,
+        ),
+        (
+            "three-hsms/createUser and deleteUser",
+            Preset::ThreeHsms,
+            &[],
+            &create_and_delete,
+            2,
+        ),
+        (
+            "three-hsms/syncUser and deleteUser",
+            Preset::ThreeHsms,
+            &["server 0", "createUser CU bob password1", "y"],
+            &sync_and_delete,
+            4,
+        ),
+    ] {
+        let mut lab = start_cmu(preset);
+        enter(&mut lab, setup);
+        group.throughput(Throughput::Elements(commands_per_round * ROUNDS));
+        group.bench_function(name, |bencher| {
+            bencher.iter_batched_ref(
+                || lab.clone(),
+                |lab| {
+                    for _ in 0..ROUNDS {
+                        enter(lab, lines);
+                    }
+                },
+                BatchSize::LargeInput,
+            );
+        });
+    }
+    group.finish();
+}
+
+/// Measures `listUsers` on HSMs that are at their user limit, and checks that the time per row
+/// doesn't grow much with the size of the cluster.
+fn list_users_scaling(criterion: &mut Criterion) {
+    const USERS: u64 = 1_024;
+    let mut group = criterion.benchmark_group("listUsers");
+    let mut nanos_per_row = Vec::new();
+    for count in [1, 7, 28] {
+        let addresses: Vec<String> = (1..=count)
+            .map(|number| format!("10.0.0.{number}"))
+            .collect();
+        let mut lab = start_cmu_in(Preset::Big.world_at(Flavour::Linux, 1, &addresses));
+        let rows = count * USERS;
+        group.throughput(Throughput::Elements(rows));
+        group.bench_function(format!("{count} HSMs of {USERS} users"), |bencher| {
+            bencher.iter(|| enter(&mut lab, &["listUsers"]));
+        });
+        let nanos = fastest_nanos(50, || enter(&mut lab, &["listUsers"]));
+        nanos_per_row.push(nanos / rows as f64);
+    }
+    group.finish();
+
+    let [small, medium, large] = nanos_per_row[..] else {
+        unreachable!("there are three cluster sizes");
+    };
+    let verdict = if large < 3.0 * small { "met" } else { "MISSED" };
+    println!(
+        "listUsers time per row on 1, 7, and 28 HSMs: {small:.0}, {medium:.0}, and {large:.0} ns \
+         (budget of 3x: {verdict})"
+    );
+}
+
+/// Measures activating a cluster, including the time to create the lab and start CMU.
+fn activation(criterion: &mut Criterion) {
+    let lines = [
+        "loginHSM PRECO admin password",
+        "changePswd PRECO admin NewPassword1",
+        "y",
+        "listUsers",
+        "quit",
+    ];
+    criterion.bench_function("activation", |bencher| {
+        bencher.iter(|| {
+            let mut lab = start_cmu(Preset::Activation);
+            enter(&mut lab, &lines);
+        });
+    });
+}
+
+/// Measures saving a lab, which the web app does after every command, and checks that it doesn't
+/// slow down much as more commands are run.
+fn saving(criterion: &mut Criterion) {
+    let lab = Lab::new(Start::sandbox(Preset::Activation, Flavour::Linux, 1), None);
+    println!(
+        "Size of the saved activation lab: {} bytes",
+        lab.save().len()
+    );
+    let mut group = criterion.benchmark_group("save");
+    group.bench_function("activation", |bencher| {
+        bencher.iter(|| black_box(lab.save()));
+    });
+
+    let mut fastest = Vec::new();
+    for commands in [20, 2_000] {
+        let mut lab = start_cmu(Preset::Single);
+        for _ in 0..commands / 2 {
+            enter(&mut lab, &["logoutHSM", "loginHSM CO admin co12345"]);
+        }
+        let mut chunk_writer = ChunkWriter::default();
+        let mut save = || black_box(lab.save_parts(&mut chunk_writer)).head.len();
+        println!("Size of a save after {commands} commands: {} bytes", save());
+        group.bench_function(format!("after {commands} commands"), |bencher| {
+            bencher.iter(&mut save);
+        });
+        fastest.push(fastest_nanos(200, save));
+    }
+    group.finish();
+
+    let ratio = fastest[1] / fastest[0];
+    let verdict = if ratio <= 1.5 { "met" } else { "MISSED" };
+    println!(
+        "Time to save after 2,000 commands, relative to 20 commands: {ratio:.2}x \
+         (budget of 1.5x: {verdict})"
+    );
+}
+
+fn key_count(lab: &Lab) -> usize {
+    lab.world().cluster.nodes()[0].hsm().keys().len()
+}
+
+/// Returns a lab with `count` keys on each of two HSMs, where CloudHSM CLI is logged in as `alice`.
+fn lab_with_keys(count: usize) -> Lab {
     let mut lab = Lab::new(Start::sandbox(Preset::Keys, Flavour::Linux, 1), None);
-    run(&mut lab, "/opt/cloudhsm/bin/cloudhsm-cli interactive");
-    run(
+    run_to_completion(&mut lab, "/opt/cloudhsm/bin/cloudhsm-cli interactive");
+    run_to_completion(
         &mut lab,
         "login --username alice --role crypto-user --password password1",
     );
-    let held = |lab: &Lab| lab.world().cluster.nodes()[0].hsm().keys().len();
-    for number in held(&lab)..count {
-        run(
+    for number in key_count(&lab)..count {
+        run_to_completion(
             &mut lab,
             &format!("key generate-symmetric aes --key-length-bytes 32 --label key-{number}"),
         );
     }
-    assert_eq!(held(&lab), count);
+    assert_eq!(key_count(&lab), count);
     lab
 }
 
-/// Measures what is done with as many keys as an HSM holds. The budget of each is a frame, 16 ms. A save must not grow
-/// with the keys that are unchanged.
-fn keys(criterion: &mut Criterion) {
+/// Measures operations on HSMs that are at their key limit. Listing keys and computing a view each
+/// have a budget of one frame (16 ms). Unchanged keys shouldn't add to the time it takes to save.
+fn many_keys(criterion: &mut Criterion) {
     let mut group = criterion.benchmark_group("keys");
-    let mut lab = with_keys(3_300);
+    let mut lab = lab_with_keys(3_300);
     for (name, line) in [
         ("first page", "key list --verbose"),
         ("filter", "key list --filter attr.label=key-3000"),
         ("whole list", "key list --max-items 3300"),
     ] {
-        group.bench_function(name, |bencher| bencher.iter(|| run(&mut lab, line)));
+        group.bench_function(name, |bencher| {
+            bencher.iter(|| run_to_completion(&mut lab, line));
+        });
     }
-    group.bench_function("picture", |bencher| {
-        bencher.iter(|| view::picture(&lab, true))
+    group.bench_function("diagram", |bencher| {
+        bencher.iter(|| view::picture(&lab, true));
     });
     group.bench_function("tab", |bencher| {
-        bencher.iter(|| view::keys(lab.world(), "key-30", 50).1)
+        bencher.iter(|| view::keys(lab.world(), "key-30", 50).1);
     });
-    for mut lab in [with_keys(330), lab] {
-        let (count, mut chunk_writer) = (
-            lab.world().cluster.nodes()[0].hsm().keys().len(),
-            ChunkWriter::default(),
-        );
+
+    for mut lab in [lab_with_keys(330), lab] {
+        let count = key_count(&lab);
+        let mut chunk_writer = ChunkWriter::default();
         let mut value = false;
         group.bench_function(format!("change one of {count} and save"), |bencher| {
             bencher.iter(|| {
                 value = !value;
-                run(&mut lab, &format!("key set-attribute --filter key-reference=100 --name encrypt --value {value}"));
+                let line = format!(
+                    "key set-attribute --filter key-reference=100 --name encrypt --value {value}"
+                );
+                run_to_completion(&mut lab, &line);
                 lab.save_parts(&mut chunk_writer).head.len()
             });
         });
@@ -290,5 +316,13 @@ fn keys(criterion: &mut Criterion) {
     group.finish();
 }
 
-criterion_group!(benches, commands, changes, growth, activation, saving, keys);
+criterion_group!(
+    benches,
+    read_only_commands,
+    user_changes,
+    list_users_scaling,
+    activation,
+    saving,
+    many_keys
+);
 criterion_main!(benches);
