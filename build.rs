@@ -1,9 +1,10 @@
-//! Keeps the relocations in the release build of the web app, because `scripts/seal` needs them to split it.
+//! Keeps relocations in the web app's release build, because `scripts/seal` needs them to split the
+//! app into chunks.
 
 #![allow(
     clippy::disallowed_macros,
     clippy::disallowed_methods,
-    reason = "build script"
+    reason = "a build script talks to Cargo through stdout and environment variables"
 )]
 
 fn main() {

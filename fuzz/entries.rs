@@ -1,5 +1,7 @@
-//! Entry points for a fuzzer, and for the suite with random input. Each takes arbitrary bytes and panics if an
-//! invariant does not hold.
+//! Entry points for the fuzz targets. The test suite also calls them, with seed files and random
+//! input.
+//!
+//! Each public function takes arbitrary bytes and panics if the simulator violates an invariant.
 
 use std::rc::Rc;
 
@@ -17,17 +19,24 @@ use hsm_dojo::{
     saved, view,
 };
 
-/// Maximum number of inputs in one run.
-const INPUTS_MAX: usize = 200;
+/// Lines past this limit are ignored.
+const MAX_LINES: usize = 200;
 
-const START: &str = "/opt/cloudhsm/bin/cloudhsm_mgmt_util /opt/cloudhsm/etc/cloudhsm_mgmt_util.cfg";
+/// A program that's still busy after this many ticks and file requests is considered stuck.
+const MAX_STEPS: usize = 1_000;
+
+const START_CMU: &str =
+    "/opt/cloudhsm/bin/cloudhsm_mgmt_util /opt/cloudhsm/etc/cloudhsm_mgmt_util.cfg";
 
 const CMU_LOGIN: &str = "loginHSM CO officer1 password1";
-const CLI: &str = "/opt/cloudhsm/bin/cloudhsm-cli interactive";
+const START_CLI: &str = "/opt/cloudhsm/bin/cloudhsm-cli interactive";
 const CLI_LOGIN: &str = "login --username officer1 --role admin --password password1";
 
-/// Types lines into the utility and the shells below it. The first byte selects the start. A line that begins with a
-/// control character is a key, a fault, or a line for another terminal ([`input`]).
+/// Enters each line of `data` in a terminal, then checks the lab's invariants and that it reloads.
+///
+/// The first byte selects the starting state. Bits 0 and 1 select the preset, bit 2 selects
+/// Windows, and on Linux, bit 3 starts in the shell instead of CMU. A line that starts with `\x02`
+/// goes to a second terminal. `parse_input` handles the other control characters.
 pub fn lines(data: &[u8]) {
     let Some((choice, data)) = data.split_first() else {
         return;
@@ -49,26 +58,25 @@ pub fn lines(data: &[u8]) {
     );
     lab.set_certificates(Rc::new(Certificates::built_in()));
     if choice & 8 == 0 && flavour == Flavour::Linux {
-        apply(&mut lab, FIRST_TERMINAL, Input::Line(START.to_owned()));
+        apply(&mut lab, FIRST_TERMINAL, Input::Line(START_CMU.to_owned()));
     }
+
     let text = String::from_utf8_lossy(data);
-    for line in text.split('\n').take(INPUTS_MAX) {
+    for line in text.split('\n').take(MAX_LINES) {
         let (terminal, line) = match line.strip_prefix('\u{2}') {
             Some(line) => (second_terminal(&mut lab), line),
             None => (FIRST_TERMINAL, line),
         };
-        let input = input(line, lab.world());
+        let input = parse_input(line, lab.world());
         apply(&mut lab, terminal, input);
     }
+
     check_invariants(&lab);
     let saved = lab.save();
-    assert_eq!(
-        load(&saved).expect("what was saved can be opened").save(),
-        saved
-    );
+    assert_eq!(load(&saved).expect("a saved lab should load").save(), saved);
 }
 
-/// Opens a saved lab with its lesson.
+/// Loads a saved lab along with its built-in lesson, if it has one.
 fn load(text: &str) -> Result<Lab, LoadError> {
     let saved = SavedLab::read(text)?;
     let lesson = saved.start().lesson.as_deref().and_then(course::built_in);
@@ -77,23 +85,31 @@ fn load(text: &str) -> Result<Lab, LoadError> {
     Ok(lab)
 }
 
-/// Opens a saved lab, as `--state` and the browser keep it. It must be refused, or every action must work in it.
+/// Loads `data` as a saved lab. Either loading must fail, or the lab must support every input and
+/// view and survive another reload.
 pub fn lab(data: &[u8]) {
     let Ok(mut lab) = load(&String::from_utf8_lossy(data)) else {
         return;
     };
+
     lab.resume(FIRST_TERMINAL);
     view_everything(&lab);
     apply_everything(&mut lab);
     view_everything(&lab);
-    let opened = lab.open_shell();
-    lab.apply(LabTime::default(), opened, Input::Line("pwd".to_owned()));
-    lab.close_shell(opened);
-    let mut again = load(&lab.save()).expect("what was worked with can be saved and opened");
-    assert_eq!(again.load_undo_history(&lab.save_undo_history(4)), Ok(()));
+
+    let terminal = lab.open_shell();
+    lab.apply(LabTime::default(), terminal, Input::Line("pwd".to_owned()));
+    lab.close_shell(terminal);
+
+    let mut reloaded = load(&lab.save()).expect("a lab should reload after it's been used");
+    assert_eq!(
+        reloaded.load_undo_history(&lab.save_undo_history(4)),
+        Ok(())
+    );
 }
 
-/// Opens a shared world, as `HSM_DOJO_STATE` keeps it. It must be refused, or the utility must work in it.
+/// Loads `data` as the world in a state file. Either loading must fail, or CMU must run in the
+/// world without panicking, and the result must survive a reload.
 pub fn world(data: &[u8]) {
     let Ok(world) = saved::read::<World>(&String::from_utf8_lossy(data)) else {
         return;
@@ -103,6 +119,7 @@ pub fn world(data: &[u8]) {
     lab.set_world(world);
     lab.drop_lost_clients(|client| client.0 % 2 == 0);
     view_everything(&lab);
+
     let config = lab.world().instance.cmu_config().to_owned();
     let effects = lab.open_cmu(FIRST_TERMINAL, Client(2), &[config]);
     run_until_idle(&mut lab, FIRST_TERMINAL, effects);
@@ -114,10 +131,6 @@ pub fn world(data: &[u8]) {
         "I",
         "I",
         "I",
-    ] {
-        apply(&mut lab, FIRST_TERMINAL, Input::Line(line.to_owned()));
-    }
-    for line in [
         "server 0",
         "syncUser 3 1",
         "getCert a 4",
@@ -126,24 +139,27 @@ pub fn world(data: &[u8]) {
         "changePswd CU bob password1",
         "y",
         "A",
+        "quit",
     ] {
         apply(&mut lab, FIRST_TERMINAL, Input::Line(line.to_owned()));
     }
-    apply(&mut lab, FIRST_TERMINAL, Input::Line("quit".to_owned()));
     view_everything(&lab);
+
     let text = saved::write(lab.world());
     assert_eq!(saved::read::<World>(&text).as_ref(), Ok(lab.world()));
 }
 
-/// Gives a tool a file that a learner has written: an approval file, or the answer of a second factor. The first byte
-/// selects the command. No bytes are a signature, so no HSM may take a key or an approval.
+/// Passes `data` to a tool as a quorum approval file, a two-factor response, or a public key. The
+/// first byte selects the command.
+///
+/// The fuzzer can't forge a signature, so no HSM should end up with a new key or approval.
 pub fn files(data: &[u8]) {
     let Some((choice, data)) = data.split_first() else {
         return;
     };
     let lines: &[&str] = match choice % 6 {
         0 => &[
-            START,
+            START_CMU,
             CMU_LOGIN,
             "setMValue 3 2",
             "y",
@@ -151,7 +167,7 @@ pub fn files(data: &[u8]) {
             "approveToken file",
         ],
         1 => &[
-            START,
+            START_CMU,
             CMU_LOGIN,
             "createUser CO kim password1 -2fa data",
             "y",
@@ -159,49 +175,51 @@ pub fn files(data: &[u8]) {
             "A",
         ],
         2 => &[
-            START,
+            START_CMU,
             CMU_LOGIN,
             "registerQuorumPubKey CO officer1 file file file",
             "y",
         ],
         3 => &[
-            CLI,
+            START_CLI,
             CLI_LOGIN,
             "quorum token-sign set-quorum-value --service user --value 2",
             "quorum token-sign generate --service user --token token",
             "user delete --username officer5 --role admin --approval file",
         ],
         4 => &[
-            CLI,
+            START_CLI,
             CLI_LOGIN,
-            "user change-mfa token-sign --username officer1 --role admin --change-password password1 --token token",
+            "user change-mfa token-sign --username officer1 --role admin \
+             --change-password password1 --token token",
             "file",
             "file",
         ],
         _ => &[
-            CLI,
+            START_CLI,
             CLI_LOGIN,
             "user change-quorum token-sign register --public-key file --signed-token file",
         ],
     };
+
     let mut lab = Lab::new(Start::sandbox(Preset::Quorum, Flavour::Linux, 1), None);
     let mut world = lab.world().clone();
-    let (files, clock) = (&mut world.instance.files, world.clock);
+    let files = &mut world.instance.files;
     let path = files.style().path("/home/ec2-user/file");
-    // One that is too large is not there.
-    let _ = files.write(&path, data.to_vec(), "ec2-user", clock);
+    // If `data` is too large to write, the tool sees a missing file instead.
+    let _ = files.write(&path, data.to_vec(), "ec2-user", world.clock);
     lab.set_world(world);
     for line in lines {
         apply(&mut lab, FIRST_TERMINAL, Input::Line((*line).to_owned()));
     }
+
     check_invariants(&lab);
     for hsm in lab.world().cluster.nodes().iter().map(|node| node.hsm()) {
         assert_eq!(hsm.users().len(), 7);
-        assert!(
-            !hsm.users()
-                .iter()
-                .any(|user| user.has_quorum_key() || user.has_two_factor())
-        );
+        for user in hsm.users() {
+            assert!(!user.has_quorum_key());
+            assert!(!user.has_two_factor());
+        }
         assert!(
             hsm.tokens()
                 .iter()
@@ -210,27 +228,28 @@ pub fn files(data: &[u8]) {
     }
 }
 
-/// Reads bytes as a key, as `openssl` and the utility do. In front of it are a passphrase and a signature, each with a
-/// zero behind it. They must be refused, or everything must work with the key.
+/// Reads a key file the way `openssl` and CMU do. Either reading must fail, or the key must survive
+/// conversion to each format and produce signatures that verify.
+///
+/// `data` contains a passphrase, a signature, and the key file, separated by zero bytes.
 pub fn pem(data: &[u8]) {
-    let mut parts = data.splitn(3, |byte| *byte == 0).map(<[u8]>::to_vec);
-    let [passphrase, signature, file] = [(); 3].map(|()| parts.next().unwrap_or_default());
-    let (key, passphrase) = (
-        Bytes(file),
-        Some(String::from_utf8_lossy(&passphrase).into_owned()),
-    );
+    let mut fields = data.splitn(3, |byte| *byte == 0);
+    let passphrase = String::from_utf8_lossy(fields.next().unwrap_or_default()).into_owned();
+    let signature = fields.next().unwrap_or_default().to_vec();
+    let key = Bytes(fields.next().unwrap_or_default().to_vec());
+
+    // These jobs can fail, but they must not panic.
     let digest = Bytes(vec![7; 32]);
     for signature in [signature, vec![1; 256]].map(Bytes) {
-        let (bytes, signed) = (digest.clone(), signature.clone());
         dojo_jobs::run(&Job::Verify {
             key: key.clone(),
             digest: digest.clone(),
-            signature,
+            signature: signature.clone(),
         });
         dojo_jobs::run(&Job::VerifyBytes {
             key: key.clone(),
-            bytes,
-            signature: signed,
+            bytes: digest.clone(),
+            signature,
         });
     }
     dojo_jobs::run(&Job::Read {
@@ -238,14 +257,21 @@ pub fn pem(data: &[u8]) {
         passphrase: None,
         is_public: true,
     });
+
     let job = Job::Read {
         key,
-        passphrase,
+        passphrase: Some(passphrase),
         is_public: false,
     };
     let JobOutput::Read { kind, key, .. } = dojo_jobs::run(&job) else {
         return;
     };
+    check_key_round_trips(&key);
+    check_signing(key, kind, digest);
+}
+
+/// Checks that a private key is unchanged after it's written in each format and read back.
+fn check_key_round_trips(key: &Bytes) {
     let encryption = Encryption {
         passphrase: "kiyomizu".to_owned(),
         vector: Bytes(vec![9; 16]),
@@ -261,61 +287,66 @@ pub fn pem(data: &[u8]) {
         },
         Form::Protected(encryption),
     ] {
-        let written = made(Job::Write {
-            key: key.clone(),
-            form,
-        });
         let job = Job::Read {
-            key: written,
+            key: write_key(key, form),
             passphrase: Some("kiyomizu".to_owned()),
             is_public: false,
         };
-        assert!(matches!(dojo_jobs::run(&job), JobOutput::Read { key: again, .. } if again == key));
+        let output = dojo_jobs::run(&job);
+        assert!(matches!(output, JobOutput::Read { key: reread, .. } if reread == *key));
     }
-    let public = made(Job::Write {
-        key: key.clone(),
-        form: Form::Public { pem: true },
-    });
-    if let JobOutput::Made(signature) = dojo_jobs::run(&Job::Sign {
+}
+
+/// Checks that if `key` can sign `digest`, its public key verifies the signature.
+fn check_signing(key: Bytes, kind: KeyKind, digest: Bytes) {
+    let public_key = write_key(&key, Form::Public { pem: true });
+    let job = Job::Sign {
         key,
         digest: digest.clone(),
-    }) {
-        let verified = dojo_jobs::run(&Job::Verify {
-            key: public,
-            digest,
-            signature,
-        });
-        // The library checks no public key that it derives, and reads none of less than 1,024 bits.
-        assert!(
-            matches!(kind, KeyKind::Rsa(..1_024))
-                || verified
-                    == JobOutput::Verified {
-                        kind,
-                        is_valid: true
-                    }
+    };
+    let JobOutput::Made(signature) = dojo_jobs::run(&job) else {
+        return;
+    };
+    let output = dojo_jobs::run(&Job::Verify {
+        key: public_key,
+        digest,
+        signature,
+    });
+
+    // The RSA library derives a public key of any size, but won't read one under 1,024 bits.
+    if !matches!(kind, KeyKind::Rsa(..1_024)) {
+        assert_eq!(
+            output,
+            JobOutput::Verified {
+                kind,
+                is_valid: true
+            }
         );
     }
 }
 
-/// Returns the file that a job makes.
-fn made(job: Job) -> Bytes {
+fn write_key(key: &Bytes, form: Form) -> Bytes {
+    let job = Job::Write {
+        key: key.clone(),
+        form,
+    };
     match dojo_jobs::run(&job) {
         JobOutput::Made(bytes) => bytes,
-        other => panic!("a key that can be read can be written: {other:?}"),
+        other => panic!("failed to write a key that was read successfully: {other:?}"),
     }
 }
 
-/// Returns the second terminal, which is opened if needed.
+/// Returns the second terminal, opening it if necessary.
 fn second_terminal(lab: &mut Lab) -> TerminalId {
-    let open = lab.terminals().nth(1);
-    open.unwrap_or_else(|| lab.open_shell())
+    let existing = lab.terminals().nth(1);
+    existing.unwrap_or_else(|| lab.open_shell())
 }
 
-/// Parses a line into an input.
-fn input(line: &str, world: &World) -> Input {
+/// Converts a line to an input. A leading control character selects a special input, such as an
+/// interrupt or undo. After `\x0f`, the next two bytes select an HSM and a fault to give it.
+fn parse_input(line: &str, world: &World) -> Input {
     let mut characters = line.chars();
-    let (key, digits) = (characters.next(), characters.as_str());
-    match key {
+    match characters.next() {
         Some('\u{3}') => Input::Interrupt,
         Some('\u{4}') => Input::EndOfInput,
         Some('\u{5}') => Input::Tick,
@@ -324,52 +355,51 @@ fn input(line: &str, world: &World) -> Input {
         Some('\u{8}') => Input::Reset,
         Some('\u{e}') => Input::AddHsm,
         Some('\u{f}') => {
-            let digit = |index: usize| {
-                digits
-                    .as_bytes()
-                    .get(index)
-                    .map_or(0, |byte| usize::from(byte % 16))
-            };
+            let args = characters.as_str().as_bytes();
+            let arg = |index: usize| args.get(index).map_or(0, |byte| usize::from(byte % 16));
             let nodes = world.cluster.nodes();
             let address = nodes
-                .get(digit(0) % nodes.len().max(1))
+                .get(arg(0) % nodes.len().max(1))
                 .map_or_else(String::new, |node| node.eni_ip.clone());
             Input::Fault {
                 address,
-                change: change(digit(1)),
+                change: node_change(arg(1)),
             }
         }
         _ => Input::Line(line.to_owned()),
     }
 }
 
-fn change(which: usize) -> NodeChange {
-    NodeChange::Faults(vec![match which {
+fn node_change(choice: usize) -> NodeChange {
+    let fault = match choice {
         0 => Fault::Healthy,
         1 => Fault::Slow,
         2 => Fault::Unreachable,
-        3 | 4 => Fault::drops(which == 4),
+        3 | 4 => Fault::drops(choice == 4),
         5 => return NodeChange::Remove,
         6 => return NodeChange::LogOut,
         other => {
-            // Only errors with a code come from a device.
+            // An HSM can return only the errors that have a code.
             let errors: Vec<_> = HsmError::ALL
                 .iter()
                 .filter(|error| error.code().is_some())
                 .collect();
             Fault::fails(2, *errors[other % errors.len()])
         }
-    }])
+    };
+    NodeChange::Faults(vec![fault])
 }
 
-/// Applies an input and runs the program until it is idle.
+/// Applies `input` and runs the terminal's program until it's idle.
 fn apply(lab: &mut Lab, terminal: TerminalId, input: Input) {
     let effects = lab.apply(lab.world().clock, terminal, input);
     run_until_idle(lab, terminal, effects);
 }
 
+/// Acts as the front end, supplying ticks and files until the program stops requesting them. Also
+/// checks that no control characters other than newlines and tabs reach the terminal.
 fn run_until_idle(lab: &mut Lab, terminal: TerminalId, mut effects: Vec<Effect>) {
-    for _ in 0..1_000 {
+    for _ in 0..MAX_STEPS {
         for effect in &effects {
             let (Effect::Print(text) | Effect::PrintError(text)) = effect else {
                 continue;
@@ -380,57 +410,61 @@ fn run_until_idle(lab: &mut Lab, terminal: TerminalId, mut effects: Vec<Effect>)
                 "{text:?}"
             );
         }
+
         let input = match effects.last() {
             Some(Effect::WakeAt(at)) => {
                 let at = *at;
                 effects = lab.apply(at, terminal, Input::Tick);
                 continue;
             }
-            Some(Effect::ReadFile(path)) => Input::File(configuration(lab.world(), path)),
+            Some(Effect::ReadFile(path)) => Input::File(read_config_file(lab.world(), path)),
             Some(Effect::DigestFile { .. }) => Input::File(Err(FileFailure)),
             Some(Effect::WriteFile { .. }) => Input::File(Ok(Vec::new())),
             _ => return,
         };
         effects = lab.apply(lab.world().clock, terminal, input);
     }
-    panic!("the program never stops asking for something");
+    panic!("the program is still busy after {MAX_STEPS} steps");
 }
 
-/// Gives the utility its configuration, and no other file.
-fn configuration(world: &World, path: &str) -> Result<Vec<u8>, FileFailure> {
+/// Handles a file request. Every file other than CMU's configuration fails.
+fn read_config_file(world: &World, path: &str) -> Result<Vec<u8>, FileFailure> {
     let machine = &world.instance;
-    let file = machine
+    if path != machine.cmu_config() {
+        return Err(FileFailure);
+    }
+    machine
         .files
-        .read(&machine.files.style().path(path), "root");
-    file.map(<[u8]>::to_vec)
-        .ok()
-        .filter(|_| path == machine.cmu_config())
-        .ok_or(FileFailure)
+        .read(&machine.files.style().path(path), "root")
+        .map(<[u8]>::to_vec)
+        .map_err(|_| FileFailure)
 }
 
-/// Checks the invariants of a lab that was not edited (`docs/reference/hsm-model.md` 13).
+/// Checks the invariants in `docs/reference/hsm-model.md` 13. They don't apply to a lab that was
+/// loaded from edited data.
 fn check_invariants(lab: &Lab) {
     for terminal in lab.terminals() {
         assert!(
             !lab.resume(terminal).is_empty(),
-            "terminal {terminal} waits for nothing"
+            "terminal {terminal} isn't waiting for anything"
         );
     }
+
     for hsm in lab.world().cluster.nodes().iter().map(|node| node.hsm()) {
         let log = hsm.audit_log();
         assert!(
             log.iter()
                 .zip(0..)
                 .all(|(event, index)| event.sequence == index),
-            "the log of {} has a gap",
+            "the audit log of {} has a gap",
             hsm.id()
         );
         let ids: Vec<_> = hsm.users().iter().map(|user| user.id()).collect();
-        assert!(ids.is_sorted_by(|one, next| one < next), "{ids:?}");
+        assert!(ids.is_sorted_by(|a, b| a < b), "{ids:?}");
     }
 }
 
-/// Applies one input of every kind.
+/// Applies a fixed mix of commands, control keys, and lab actions, 10 seconds apart.
 fn apply_everything(lab: &mut Lab) {
     let lines = [
         "y",
@@ -444,8 +478,10 @@ fn apply_everything(lab: &mut Lab) {
         "cd ..",
         "exit",
     ];
-    let inputs = lines.map(|line| Input::Line(line.to_owned())).into_iter();
-    let others = [
+    let mut inputs = vec![Input::Tick];
+    inputs.extend(lines.map(|line| Input::Line(line.to_owned())));
+    inputs.extend([
+        Input::Tick,
         Input::Interrupt,
         Input::EndOfInput,
         Input::Connect,
@@ -453,19 +489,15 @@ fn apply_everything(lab: &mut Lab) {
         Input::Redo,
         Input::AddHsm,
         Input::Reset,
-    ];
-    for input in [Input::Tick]
-        .into_iter()
-        .chain(inputs)
-        .chain([Input::Tick])
-        .chain(others)
-    {
+    ]);
+
+    for input in inputs {
         let at = lab.world().clock.plus_micros(10_000_000);
         lab.apply(at, FIRST_TERMINAL, input);
     }
 }
 
-/// Computes everything that front ends show of a lab.
+/// Computes the diagram, user table, summary, and audit log, to check that none of them panics.
 fn view_everything(lab: &Lab) {
     for wide in [false, true] {
         view::picture(lab, wide);

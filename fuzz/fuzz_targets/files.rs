@@ -1,4 +1,4 @@
-//! Fuzz target: files that a learner signs for a quorum or for a second factor.
+//! Fuzzes the signed files that a learner supplies for quorum approval or two-factor login.
 
 #![no_main]
 

@@ -1,4 +1,4 @@
-//! Fuzz target: a saved lab, as `--state` and the browser keep it.
+//! Fuzzes loading a saved lab, as stored by `--state` and the web app.
 
 #![no_main]
 

@@ -1,4 +1,4 @@
-//! Fuzz target: lines typed into the utility and the shells below it.
+//! Fuzzes terminal input to CMU and the shells.
 
 #![no_main]
 

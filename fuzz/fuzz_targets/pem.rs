@@ -1,4 +1,4 @@
-//! Fuzz target: the file of a key, with a passphrase and a signature.
+//! Fuzzes reading and using a key file, along with a passphrase and a signature.
 
 #![no_main]
 

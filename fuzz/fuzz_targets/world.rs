@@ -1,4 +1,4 @@
-//! Fuzz target: a shared world, as `HSM_DOJO_STATE` keeps it.
+//! Fuzzes loading a world from a state file (`HSM_DOJO_STATE`).
 
 #![no_main]
 
