@@ -112,7 +112,7 @@ pub const FILE_FAULTS: [Fault; 10] = [
 /// A running web server. It stops when dropped.
 pub struct Site {
     address: SocketAddr,
-    folder: Arc<ServerState>,
+    state: Arc<ServerState>,
     thread: Option<JoinHandle<()>>,
 }
 
@@ -139,20 +139,20 @@ impl Site {
         let address = listener
             .local_addr()
             .expect("the listener should have an address");
-        let folder = Arc::new(ServerState {
+        let state = Arc::new(ServerState {
             root: Mutex::new(root),
             fault: Mutex::default(),
             requests: Mutex::default(),
             closed: AtomicBool::new(false),
         });
         let thread = thread::spawn({
-            let folder = Arc::clone(&folder);
-            move || accept_connections(&listener, &folder)
+            let state = Arc::clone(&state);
+            move || accept_connections(&listener, &state)
         });
 
         Self {
             address,
-            folder,
+            state,
             thread: Some(thread),
         }
     }
@@ -169,12 +169,12 @@ impl Site {
 
     /// Switches to serving the files in `root`, as if a new version had been deployed.
     pub fn serve(&self, root: &Path) {
-        root.clone_into(&mut lock(&self.folder.root));
+        root.clone_into(&mut lock(&self.state.root));
     }
 
     /// Applies `fault` to every file whose name contains `pattern`, replacing any previous fault.
     pub fn set_fault(&self, pattern: &str, fault: Fault) {
-        *lock(&self.folder.fault) = Some((pattern.to_owned(), fault));
+        *lock(&self.state.fault) = Some((pattern.to_owned(), fault));
     }
 
     /// Drops every request for the app's files until [`Site::clear_fault`] is called.
@@ -184,25 +184,25 @@ impl Site {
 
     /// Restores normal service and releases any hanging requests.
     pub fn clear_fault(&self) {
-        *lock(&self.folder.fault) = None;
+        *lock(&self.state.fault) = None;
     }
 
     /// Reads the file behind `url` from disk. Returns `None` if this server has no such file.
     pub fn file_text(&self, url: &str) -> Option<String> {
         let path = url.strip_prefix(&format!("http://{}", self.address))?;
-        let content = fs::read(self.folder.resolve(path)?).ok()?;
+        let content = fs::read(self.state.resolve(path)?).ok()?;
         Some(String::from_utf8_lossy(&content).into_owned())
     }
 
     /// Returns the request log, oldest first.
     pub fn requests(&self) -> Vec<LoggedRequest> {
-        lock(&self.folder.requests).clone()
+        lock(&self.state.requests).clone()
     }
 }
 
 impl Drop for Site {
     fn drop(&mut self) {
-        self.folder.closed.store(true, Ordering::Release);
+        self.state.closed.store(true, Ordering::Release);
 
         // The listener checks the flag only when a connection arrives, so wake it with one.
         if TcpStream::connect(self.address).is_ok()
@@ -226,19 +226,19 @@ fn lock<T>(mutex: &Mutex<T>) -> MutexGuard<'_, T> {
 }
 
 /// Serves each connection on its own thread, because browsers open several at once.
-fn accept_connections(listener: &TcpListener, folder: &Arc<ServerState>) {
+fn accept_connections(listener: &TcpListener, state: &Arc<ServerState>) {
     for stream in listener.incoming().map_while(Result::ok) {
-        if folder.closed.load(Ordering::Acquire) {
+        if state.closed.load(Ordering::Acquire) {
             return;
         }
-        let folder = Arc::clone(folder);
+        let state = Arc::clone(state);
         // Ignore I/O errors, since a browser can disconnect in the middle of a response.
-        thread::spawn(move || drop(serve_connection(&stream, &folder)));
+        thread::spawn(move || drop(serve_connection(&stream, &state)));
     }
 }
 
 /// Handles requests until the browser disconnects or a fault closes the connection.
-fn serve_connection(mut stream: &TcpStream, folder: &ServerState) -> io::Result<()> {
+fn serve_connection(mut stream: &TcpStream, state: &ServerState) -> io::Result<()> {
     let mut reader = BufReader::new(stream);
     loop {
         // The app's requests never have a body, so each one ends at the first blank line.
@@ -248,14 +248,14 @@ fn serve_connection(mut stream: &TcpStream, folder: &ServerState) -> io::Result<
             return Ok(());
         };
 
-        if folder.hangs(path) {
-            folder.log(path, NO_RESPONSE);
-            while folder.hangs(path) && !folder.closed.load(Ordering::Acquire) {
+        if state.hangs(path) {
+            state.log(path, NO_RESPONSE);
+            while state.hangs(path) && !state.closed.load(Ordering::Acquire) {
                 thread::sleep(POLL_INTERVAL);
             }
         }
 
-        let response = folder.respond(path);
+        let response = state.respond(path);
         stream.write_all(&response.bytes)?;
         if response.closes_connection {
             return Ok(());

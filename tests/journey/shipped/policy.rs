@@ -1,7 +1,7 @@
 //! The release build's Content Security Policy. It must be present and enforced, and the app must
 //! not violate it.
 
-use crate::{lesson::LINUX, page::Page};
+use crate::{lesson::LINUX, page::Page, site::Site};
 
 #[test]
 fn policy_comes_first_and_is_strict() {
@@ -80,13 +80,14 @@ fn style_attribute_has_no_effect() {
 #[test]
 fn cross_origin_requests_are_blocked() {
     let page = open_lesson();
+    let other_origin = Site::start();
     page.execute(
-        "fetch('http://localhost:9/away').catch(() => {});
-        new Image().src = 'http://localhost:9/away.png';",
-        Vec::new(),
+        "fetch(arguments[0]).catch(() => {}); new Image().src = arguments[0];",
+        vec![other_origin.empty_page_url().into()],
     );
     await_violation(&page, "connect-src");
     await_violation(&page, "img-src");
+    assert!(other_origin.requests().is_empty());
 }
 
 #[test]
