@@ -1,13 +1,16 @@
-//! The native suite: one test binary, with a directory for each subject.
+//! The native test suite: one test binary, with a module for each subject.
+//!
+//! Most tests type lines into a lab through [`support::Terminal`] and check the output or the
+//! resulting state. Tests with many cases run only a sample by default; see [`support::effort`].
 
 #![allow(
     clippy::disallowed_macros,
     clippy::disallowed_methods,
     clippy::disallowed_types,
-    reason = "tests"
+    reason = "tests may use files, clocks, and environment variables, unlike the simulator"
 )]
 
-// The entry points of the fuzzer, which are run here with other input.
+// The fuzz targets' entry points, so that the suite can call them without a fuzzer.
 #[path = "../../fuzz/entries.rs"]
 mod entries;
 

@@ -1,4 +1,4 @@
-//! A shell in a lab with an account, and the stretches of the road from an empty one.
+//! Runs commands in a lab's shell, with shortcuts for each stage of cluster setup.
 
 use hsm_dojo::{
     host::{Flavour, Preset},
@@ -7,18 +7,26 @@ use hsm_dojo::{
 
 use crate::support::{self, Terminal};
 
-/// The subnets of the reference, in the zones a and b.
+/// The two subnets that the reference uses, in Availability Zones `a` and `b`.
 pub const SUBNETS: &str = "subnet-fd54af9b subnet-49a1bc00";
 
-/// Makes a CA, and signs `cluster.csr` with it.
-pub const SIGN: &str = "openssl req -x509 -newkey ec -pkeyopt ec_paramgen_curve:P-256 -nodes -days 3652 -subj /CN=Ours \
-    -keyout ca.key -out ca.crt && openssl x509 -req -days 3652 -in cluster.csr -CA ca.crt -CAkey ca.key \
+/// A command line that creates a CA and uses it to sign `cluster.csr`.
+pub const SIGN: &str = "openssl req -x509 -newkey ec -pkeyopt ec_paramgen_curve:P-256 -nodes \
+    -days 3652 -subj /CN=Ours -keyout ca.key -out ca.crt \
+    && openssl x509 -req -days 3652 -in cluster.csr -CA ca.crt -CAkey ca.key \
     -CAcreateserial -out cluster.crt";
 
-/// Hands both certificates to the service.
-pub const INITIALIZE: &str = "aws cloudhsmv2 initialize-cluster --cluster-id {cluster} --signed-cert file://cluster.crt --trust-anchor file://ca.crt";
+/// A command line that initializes the current cluster with the certificates from [`SIGN`].
+pub const INITIALIZE: &str = "aws cloudhsmv2 initialize-cluster --cluster-id {cluster} \
+    --signed-cert file://cluster.crt --trust-anchor file://ca.crt";
 
-/// The shell of a client instance. Nothing in it is paged.
+/// The AWS CLI's exit status when the service returns an error.
+const SERVICE_ERROR_STATUS: i32 = 254;
+
+/// How many times to poll the cluster before giving up on a state change.
+const MAX_POLLS: usize = 8;
+
+/// A shell on the client instance. On Linux, the AWS CLI's pager is turned off.
 #[derive(Clone)]
 pub struct Shell(pub Terminal);
 
@@ -31,12 +39,12 @@ impl Shell {
         shell
     }
 
-    /// The empty account of today, from Linux.
+    /// Opens a Linux shell with an empty AWS account in the current era.
     pub fn empty() -> Self {
         Self::new(Preset::EmptyAccount, Flavour::Linux)
     }
 
-    /// Types a line, and returns what is printed up to the next prompt.
+    /// Types a line and returns its output, without the echo or the next prompt.
     pub fn run(&mut self, line: &str) -> String {
         self.0.screen.clear();
         self.0.play(&[line]);
@@ -45,6 +53,7 @@ impl Shell {
             .screen
             .split_once('\n')
             .map_or("", |(_, printed)| printed);
+
         // cmd prints an empty line before its prompt.
         let gap = if self.0.lab.start().flavour == Flavour::Windows {
             "\n"
@@ -57,24 +66,23 @@ impl Shell {
             .to_owned()
     }
 
-    /// The same, with the exit status.
+    /// Runs a command and returns its output and exit status.
     pub fn answer(&mut self, line: &str) -> (String, i32) {
         let printed = self.run(line);
-        let status = self.run(if self.0.lab.start().flavour == Flavour::Linux {
+
+        let echo_status = if self.0.lab.start().flavour == Flavour::Linux {
             "echo $?"
         } else {
             "echo %ERRORLEVEL%"
-        });
-        (
-            printed,
-            status
-                .trim()
-                .parse()
-                .unwrap_or_else(|_| panic!("{line} has not ended: {status}")),
-        )
+        };
+        let echoed = self.run(echo_status);
+        let Ok(status) = echoed.trim().parse() else {
+            panic!("{line} is still running: {echoed}");
+        };
+        (printed, status)
     }
 
-    /// The same for a line that must succeed.
+    /// Runs a command that must succeed and returns its output.
     #[track_caller]
     pub fn ok(&mut self, line: &str) -> String {
         let (printed, status) = self.answer(line);
@@ -82,32 +90,33 @@ impl Shell {
         printed
     }
 
-    /// Types a call that the service must refuse, and returns its class and its text.
+    /// Runs an AWS CLI command that the service must reject without changing the account.
+    ///
+    /// Returns the error in the form `ExceptionName: message`.
     #[track_caller]
     pub fn refused(&mut self, line: &str) -> String {
         // Every request first brings the account up to date, even one that's then rejected.
         let world = self.0.lab.world();
         let mut before = world.account().cloned();
-        before
-            .iter_mut()
-            .for_each(|account| account.settle(world.clock, &world.salt));
+        if let Some(account) = &mut before {
+            account.settle(world.clock, &world.salt);
+        }
+
         let (printed, status) = self.answer(line);
-        assert_eq!(status, 254, "{line}\n{printed}");
-        assert!(
-            self.0.lab.world().account() == before.as_ref(),
-            "{line} has changed the account"
+        assert_eq!(status, SERVICE_ERROR_STATUS, "{line}\n{printed}");
+        assert_eq!(
+            self.0.lab.world().account(),
+            before.as_ref(),
+            "{line} changed the account"
         );
-        let (class, rest) = printed
-            .split_once('(')
-            .and_then(|(_, rest)| rest.split_once(')'))
-            .unwrap();
-        format!(
-            "{class}: {}",
-            rest.split_once("operation: ").unwrap().1.trim_end()
-        )
+
+        let (_, after_parenthesis) = printed.split_once('(').unwrap();
+        let (exception, rest) = after_parenthesis.split_once(')').unwrap();
+        let (_, message) = rest.split_once("operation: ").unwrap();
+        format!("{exception}: {}", message.trim_end())
     }
 
-    /// Returns the answer to a query about the current cluster, as text.
+    /// Evaluates a JMESPath query, such as `State`, against the current cluster's description.
     #[track_caller]
     pub fn ask(&mut self, query: &str) -> String {
         let describe =
@@ -117,23 +126,24 @@ impl Shell {
             .to_owned()
     }
 
-    /// Asks until the answer is this one.
+    /// Polls the current cluster until `query` returns `expected`.
     #[track_caller]
-    pub fn wait(&mut self, query: &str, wanted: &str) {
-        assert!(
-            (0..8).any(|_| self.ask(query) == wanted),
-            "{query} is {}",
-            self.ask(query)
-        );
+    pub fn wait(&mut self, query: &str, expected: &str) {
+        for _ in 0..MAX_POLLS {
+            if self.ask(query) == expected {
+                return;
+            }
+        }
+        panic!("{query} is {}", self.ask(query));
     }
 
-    /// Returns a file of the home folder.
+    /// Reads a file in the home directory.
     pub fn file(&self, name: &str) -> Vec<u8> {
         support::file(self.0.lab.world(), &format!("/home/ec2-user/{name}"))
-            .unwrap_or_else(|_| panic!("no {name}"))
+            .unwrap_or_else(|_| panic!("couldn't read {name}"))
     }
 
-    /// Puts a file into the home folder, as a learner pastes it.
+    /// Writes a file in the home directory by running `printf` in the shell.
     pub fn put(&mut self, name: &str, text: &str) {
         self.ok(&format!(
             "printf '%b' '{}' > {name}",
@@ -142,33 +152,31 @@ impl Shell {
         assert_eq!(self.file(name), text.as_bytes());
     }
 
-    /// Creates a cluster, and waits for it.
+    /// Creates a cluster and waits until it's `UNINITIALIZED`.
     pub fn with_cluster(mut self) -> Self {
-        let is_old = self.0.lab.start().preset == Preset::EmptyAccount2023;
-        let kind = if is_old {
+        let hsm_type = if self.0.lab.start().preset == Preset::EmptyAccount2023 {
             "hsm1.medium"
         } else {
             "hsm2m.medium --mode FIPS"
         };
         self.ok(&format!(
-            "aws cloudhsmv2 create-cluster --hsm-type {kind} --subnet-ids {SUBNETS}"
+            "aws cloudhsmv2 create-cluster --hsm-type {hsm_type} --subnet-ids {SUBNETS}"
         ));
         self.wait("State", "UNINITIALIZED");
         self
     }
 
-    /// Goes on to the first HSM, and saves its request as `cluster.csr`.
+    /// Creates a cluster and its first HSM, then saves the CSR as `cluster.csr`.
     pub fn with_request(self) -> Self {
         let mut shell = self.with_cluster();
         shell.ok("aws cloudhsmv2 create-hsm --cluster-id {cluster} --availability-zone us-west-2a");
         shell.wait("Hsms[0].State", "ACTIVE");
-        shell.ok(
-            "aws cloudhsmv2 describe-clusters --output text --query Clusters[].Certificates.ClusterCsr >cluster.csr",
-        );
+        shell.ok("aws cloudhsmv2 describe-clusters --output text \
+             --query Clusters[].Certificates.ClusterCsr >cluster.csr");
         shell
     }
 
-    /// Goes on to INITIALIZED.
+    /// Creates a cluster and completes its setup up to the `INITIALIZED` state.
     pub fn initialized(self) -> Self {
         let mut shell = self.with_request();
         shell.ok(SIGN);
@@ -177,14 +185,15 @@ impl Shell {
         shell
     }
 
-    /// The end of `the-whole-road`: an active cluster with two HSMs.
+    /// Completes the lesson `the-whole-road`, which leaves an active cluster with two HSMs.
     pub fn active() -> Self {
         let mut terminal = Terminal::lesson("the-whole-road");
-        // A time of whole seconds is printed without a fraction.
+        // Timestamps on a whole second print without a fraction, so move the clock off of one.
         terminal.play(&["sleep 0.069"]);
         for step in terminal.lab.lesson().unwrap().steps.clone() {
             terminal.attempt(&step.solution);
         }
+
         let mut shell = Self(terminal);
         shell.ok("export AWS_PAGER=");
         shell

@@ -1,15 +1,16 @@
-//! How many cases the suite tries, in tests that have many. `HSM_DOJO_TEST_EFFORT` selects it:
+//! Scales the number of cases in large tests, based on the `HSM_DOJO_TEST_EFFORT` variable:
 //!
-//! - not set: the usual run. The longest tests try a share of their cases, which is the same in each run.
-//! - `full`: all cases, and random ones that differ from run to run.
-//! - `quick`: a small share of each such test. `make mutants` sets it, because it runs the suite once for each mutant.
+//! - Unset: a normal run. The slowest tests try a fixed sample of their cases.
+//! - `full`: every case runs, and property tests use a different random seed each time.
+//! - `quick`: only a small sample runs. `make mutants` uses this because it runs the suite once per
+//!   mutant.
 
 use std::env::{self, VarError};
 
 use proptest::{prelude::ProptestConfig, test_runner::RngSeed};
 
-/// A quick run tries one in this many cases.
-const QUICK_SHARE: u32 = 25;
+/// A quick run tries one out of this many cases.
+const QUICK_DIVISOR: u32 = 25;
 
 #[derive(Clone, Copy, PartialEq)]
 enum Effort {
@@ -23,26 +24,27 @@ fn effort() -> Effort {
         Err(VarError::NotPresent) => Effort::Usual,
         Ok("quick") => Effort::Quick,
         Ok("full") => Effort::Full,
-        other => panic!("HSM_DOJO_TEST_EFFORT is {other:?}, and neither `quick` nor `full`"),
+        other => panic!("HSM_DOJO_TEST_EFFORT must be `quick` or `full`, not {other:?}"),
     }
 }
 
-/// The number of cases to try.
+/// Returns how many cases to try: `all` of them, except in a quick run.
 pub fn cases(all: u32) -> u32 {
     long_cases(all, all)
 }
 
-/// The same for a long test: a usual run tries only the first `usual` cases.
+/// Returns how many cases a slow test should try: `usual` in a normal run and `all` in a full run.
 pub fn long_cases(usual: u32, all: u32) -> u32 {
-    select(all.div_ceil(QUICK_SHARE), usual, all)
+    select(all.div_ceil(QUICK_DIVISOR), usual, all)
 }
 
-/// Settings of a property test with this many cases, which writes no files beside the source.
+/// Configures a property test with `all` cases, or fewer in a quick run. Failures aren't saved to
+/// regression files.
 pub fn property(all: u32) -> ProptestConfig {
     long_property(all, all)
 }
 
-/// The same for a long test: a usual run tries only `usual` cases.
+/// Configures a slow property test, with `usual` cases in a normal run and `all` in a full run.
 pub fn long_property(usual: u32, all: u32) -> ProptestConfig {
     let rng_seed = if effort() == Effort::Full {
         RngSeed::Random
@@ -57,12 +59,12 @@ pub fn long_property(usual: u32, all: u32) -> ProptestConfig {
     }
 }
 
-/// The step between cases for `step_by`: `quick` in a quick run, `usual` in a usual one, and 1 for all cases.
+/// Returns an argument for `step_by` that samples a list of cases. It's 1 in a full run.
 pub fn stride(quick: usize, usual: usize) -> usize {
     select(quick, usual, 1)
 }
 
-/// The number for this run: a quick, a usual or a full one.
+/// Returns the argument that matches the current effort level.
 pub fn select<T>(quick: T, usual: T, full: T) -> T {
     match effort() {
         Effort::Quick => quick,
@@ -71,16 +73,17 @@ pub fn select<T>(quick: T, usual: T, full: T) -> T {
     }
 }
 
-/// The cases of one of several tests that have the same ones: a usual run divides them among `parts` tests.
+/// Divides `cases` among several similar tests and returns the ones for the test at `index`. In a
+/// full run, every test gets every case.
 #[allow(
     dead_code,
-    reason = "only the journeys, which have this file too, divide cases"
+    reason = "only the journey tests, which also include this file, use it"
 )]
 pub fn share<T>(
     cases: impl IntoIterator<Item = T>,
-    part: usize,
-    parts: usize,
+    index: usize,
+    test_count: usize,
 ) -> impl Iterator<Item = T> {
-    let step = stride(parts, parts);
-    cases.into_iter().skip(part % step).step_by(step)
+    let step = stride(test_count, test_count);
+    cases.into_iter().skip(index % step).step_by(step)
 }

@@ -1,4 +1,4 @@
-//! The three tools in a lab with keys, for the tests of keys.
+//! Extends [`Shell`] with helpers for managing keys through CloudHSM CLI, CMU, and KMU.
 
 use hsm_dojo::{
     cloud::Fault,
@@ -8,27 +8,31 @@ use hsm_dojo::{
 };
 use serde_json::Value;
 
-use crate::support::{START_COMMANDS, aws_shell::Shell};
+use crate::support::{
+    self, START_COMMANDS, Terminal,
+    aws_shell::{SUBNETS, Shell},
+};
 
 pub const CLI: &str = "/opt/cloudhsm/bin/cloudhsm-cli";
 pub const CONFIGURE: &str = "sudo /opt/cloudhsm/bin/configure-cli";
 pub const KMU: &str = "/opt/cloudhsm/bin/key_mgmt_util";
 
-/// The addresses of the presets `keys` and `active-cluster`. The first HSM makes new keys.
+/// The HSMs' IP addresses in the `keys` and `active-cluster` presets. New keys are generated on the
+/// first HSM.
 pub const HSMS: [&str; 2] = ["10.0.1.10", "10.0.2.10"];
 
-/// Returns the line with which a user of these presets logs in to CloudHSM CLI.
+/// Returns the CloudHSM CLI login command for a user in the `keys` or `active-cluster` preset.
 pub fn login(user: &str) -> String {
-    let rest = if user == "admin" {
+    let role_and_password = if user == "admin" {
         "admin --password co12345"
     } else {
         "crypto-user --password password1"
     };
-    format!("login --username {user} --role {rest}")
+    format!("login --username {user} --role {role_and_password}")
 }
 
 impl Shell {
-    /// CloudHSM CLI in a preset, with a user logged in.
+    /// Opens a preset, starts CloudHSM CLI, and logs in as `user`.
     pub fn cli(preset: Preset, user: &str) -> Self {
         let mut shell = Self::new(preset, Flavour::Linux);
         shell.start_cli(user);
@@ -40,7 +44,7 @@ impl Shell {
         self.data(&login(user));
     }
 
-    /// CMU in the preset `keys`, with a user logged in.
+    /// Opens the `keys` preset, starts CMU, and logs in as `user`.
     pub fn cmu(user: &str) -> Self {
         let mut shell = Self::new(Preset::Keys, Flavour::Linux);
         shell.start_cmu(user);
@@ -49,15 +53,16 @@ impl Shell {
 
     pub fn start_cmu(&mut self, user: &str) {
         self.run(START_COMMANDS[0]);
-        let line = if user == "admin" {
+        let credentials = if user == "admin" {
             "CO admin co12345".to_owned()
         } else {
             format!("CU {user} password1")
         };
-        assert!(self.run(&format!("loginHSM {line}")).contains("success"));
+        let output = self.run(&format!("loginHSM {credentials}"));
+        assert!(output.contains("success"));
     }
 
-    /// KMU in the preset `keys`, with a user logged in.
+    /// Opens the `keys` preset, starts KMU, and logs in as `user`.
     pub fn kmu(user: &str) -> Self {
         let mut shell = Self::new(Preset::Keys, Flavour::Linux);
         shell.start_kmu(user);
@@ -67,19 +72,17 @@ impl Shell {
     pub fn start_kmu(&mut self, user: &str) {
         self.ok("sudo service cloudhsm-client start");
         self.run(KMU);
-        assert!(
-            self.run(&format!("loginHSM -u CU -s {user} -p password1"))
-                .contains("returned: 0x00")
-        );
+        let output = self.run(&format!("loginHSM -u CU -s {user} -p password1"));
+        assert!(output.contains("returned: 0x00"));
     }
 
-    /// Lets another user log in to CloudHSM CLI.
+    /// Logs out of CloudHSM CLI and logs back in as `user`.
     pub fn become_(&mut self, user: &str) {
         self.run("logout");
         self.data(&login(user));
     }
 
-    /// Types a command of CloudHSM CLI, and returns its answer, which must be JSON.
+    /// Runs a CloudHSM CLI command and parses its JSON response.
     #[track_caller]
     pub fn json(&mut self, line: &str) -> Value {
         let printed = self.run(line);
@@ -87,38 +90,38 @@ impl Shell {
             .unwrap_or_else(|_| panic!("{line}\n{printed}{:?}", self.0.notices.last()))
     }
 
-    /// The same for one that must succeed. Returns its data.
+    /// Runs a CloudHSM CLI command that must succeed and returns the response's `data` field.
     #[track_caller]
     pub fn data(&mut self, line: &str) -> Value {
-        let mut answer = self.json(line);
-        assert_eq!(answer["error_code"], 0, "{line}\n{answer}");
-        answer["data"].take()
+        let mut response = self.json(line);
+        assert_eq!(response["error_code"], 0, "{line}\n{response}");
+        response["data"].take()
     }
 
-    /// The same for one that must fail, and change no key. Returns its words.
+    /// Runs a CloudHSM CLI command that must fail without changing any keys, and returns the error
+    /// message.
     #[track_caller]
     pub fn error(&mut self, line: &str) -> String {
-        let (before, answer) = (self.keys(), self.json(line));
-        assert_eq!(answer["error_code"], 1, "{line}\n{answer}");
-        assert!(before == self.keys(), "{line} has changed keys");
-        answer["data"].as_str().unwrap().to_owned()
+        let before = self.keys();
+        let response = self.json(line);
+        assert_eq!(response["error_code"], 1, "{line}\n{response}");
+        assert_eq!(self.keys(), before, "{line} changed the keys");
+        response["data"].as_str().unwrap().to_owned()
     }
 
-    /// Returns the keys of each HSM.
+    /// Returns a copy of each HSM's keys.
     pub fn keys(&self) -> Vec<Vec<Key>> {
-        let nodes = self.0.lab.world().cluster.nodes().iter();
+        let nodes = self.0.lab.world().cluster.nodes();
         nodes
+            .iter()
             .map(|node| {
-                node.hsm()
-                    .keys()
-                    .iter()
-                    .map(|key| Key::clone(key))
-                    .collect()
+                let keys = node.hsm().keys();
+                keys.iter().map(|key| Key::clone(key)).collect()
             })
             .collect()
     }
 
-    /// Returns the object of the one key with this label.
+    /// Returns the verbose `key list` entry for `label`, which must match exactly one key.
     #[track_caller]
     pub fn shown(&mut self, label: &str) -> Value {
         let mut data = self.data(&format!("key list -v --filter attr.label={label}"));
@@ -126,41 +129,43 @@ impl Shell {
         data["matched_keys"][0].take()
     }
 
-    pub fn fault(&mut self, address: &str, words: &str) {
-        let change = NodeChange::Faults(Fault::find_all(words).unwrap());
+    /// Injects faults into the HSM at `address`. They're written as in a lesson, such as `slow`.
+    pub fn fault(&mut self, address: &str, faults: &str) {
+        let change = NodeChange::Faults(Fault::find_all(faults).unwrap());
         self.0.apply(Input::Fault {
             address: address.to_owned(),
             change,
         });
     }
 
-    /// Puts a text into the home folder, whatever runs in the terminal.
+    /// Writes a file in the home directory without using the shell, so it works while a tool is
+    /// running.
     pub fn put_text(&mut self, name: &str, text: &str) {
-        let (machine, path, text) = (MachineId::Instance, name.to_owned(), Some(text.to_owned()));
         self.0.apply(Input::PutFile {
-            machine,
-            path,
-            text,
+            machine: MachineId::Instance,
+            path: name.to_owned(),
+            text: Some(text.to_owned()),
         });
     }
 
-    /// Types lines into a shell in a second terminal.
+    /// Runs shell commands in a second terminal, leaving the tool in the first one running.
     pub fn beside(&mut self, lines: &[&str]) {
-        lines
-            .iter()
-            .for_each(|line| self.0.play(&[format!("$ {line}")]));
+        for line in lines {
+            self.0.play(&[format!("$ {line}")]);
+        }
     }
 
-    /// Registers a key for quorum for the user who is logged in to CloudHSM CLI. Its files are `USER.key` and
-    /// `USER.pub`.
+    /// Generates a key pair and registers it for quorum authentication. `user` must be logged in to
+    /// CloudHSM CLI. The key files are named `USER.key` and `USER.pub`.
     pub fn register(&mut self, user: &str) -> Value {
         self.data("quorum token-sign generate --service registration --token reg");
         self.beside(&[
             &format!(
-                "openssl genrsa -out {user}.key 2048 2>/dev/null; openssl rsa -in {user}.key -pubout -out {user}.pub"
+                "openssl genrsa -out {user}.key 2048 2>/dev/null; \
+                 openssl rsa -in {user}.key -pubout -out {user}.pub"
             ),
             "jq -r '.tokens[0].unsigned' reg | base64 -d > digest",
-            &format!("s=$(openssl pkeyutl -sign -inkey {user}.key -pkeyopt digest:sha256 -in digest | base64 -w0)"),
+            &sign_digest_command(user),
             "jq --arg s $s '.tokens[0].signed = $s' reg > signed",
         ]);
         self.data(&format!(
@@ -168,57 +173,77 @@ impl Shell {
         ))
     }
 
-    /// Adds the approvals of these users to the file of a token.
+    /// Signs the quorum token in `file` with each user's key and adds the signatures to the file.
     pub fn approve(&mut self, file: &str, users: &[&str]) {
         for user in users {
             self.beside(&[
                 &format!("jq -r .token {file} | base64 -d > digest"),
-                &format!("s=$(openssl pkeyutl -sign -inkey {user}.key -pkeyopt digest:sha256 -in digest | base64 -w0)"),
-                &format!("jq --arg s $s '.signatures += [{{username: \"{user}\", signature: $s}}]' {file} > new; mv new {file}"),
+                &sign_digest_command(user),
+                &format!(
+                    "jq --arg s $s '.signatures += [{{username: \"{user}\", signature: $s}}]' \
+                     {file} > new; mv new {file}"
+                ),
             ]);
         }
     }
 
-    /// Starts over in a cluster outside of FIPS mode, with CloudHSM CLI and `alice` logged in.
+    /// Opens a lab with a non-FIPS cluster, starts CloudHSM CLI, and logs in as `alice`.
     pub fn non_fips() -> Self {
-        let saved = Self::new(Preset::ActiveCluster, Flavour::Linux)
+        let fips = Self::new(Preset::ActiveCluster, Flavour::Linux);
+        let saved = fips
             .0
             .lab
-            .save();
-        let lab = crate::support::load(
-            &saved.replace("\"kind\":\"hsm2m\"", "\"kind\":\"hsm2m-non-fips\""),
-        )
-        .unwrap();
-        let mut shell = Self(crate::support::Terminal::of(lab));
+            .save()
+            .replace("\"kind\":\"hsm2m\"", "\"kind\":\"hsm2m-non-fips\"");
+
+        let mut shell = Self(Terminal::of(support::load(&saved).unwrap()));
         shell.start_cli("alice");
         shell
     }
 
-    /// Creates a second cluster with two HSMs from a backup of the first, and configures both. Returns their ids.
+    /// Restores a backup into a second cluster with two HSMs and configures CloudHSM CLI for both
+    /// clusters. Returns the IDs of the original and the clone.
     pub fn clone_cluster(&mut self) -> [String; 2] {
-        let first = self.0.lab.world().cluster.id().to_owned();
+        let original = self.0.lab.world().cluster.id().to_owned();
         let backups = "aws cloudhsmv2 describe-backups --output text --query 'Backups[0].BackupId'";
-        let create = "aws cloudhsmv2 create-cluster --hsm-type hsm2m.medium --mode FIPS --output text --query Cluster.ClusterId";
+        let create = "aws cloudhsmv2 create-cluster --hsm-type hsm2m.medium --mode FIPS \
+                      --output text --query Cluster.ClusterId";
         self.ok("sleep 600");
-        let subnets = crate::support::aws_shell::SUBNETS;
-        let second = self
+        let clone = self
             .ok(&format!(
-                "{create} --subnet-ids {subnets} --source-backup-id $({backups})"
+                "{create} --subnet-ids {SUBNETS} --source-backup-id $({backups})"
             ))
             .trim()
             .to_owned();
         for zone in ["a", "b"] {
             self.ok(&format!(
-                "sleep 900; aws cloudhsmv2 create-hsm --cluster-id {second} --availability-zone us-west-2{zone}"
+                "sleep 900; aws cloudhsmv2 create-hsm --cluster-id {clone} \
+                 --availability-zone us-west-2{zone}"
             ));
         }
+
+        // The client instance needs to be in both clusters' security groups.
         self.ok(
-            "sleep 900; groups=$(aws cloudhsmv2 describe-clusters --output text --query 'Clusters[].SecurityGroup')",
+            "sleep 900; groups=$(aws cloudhsmv2 describe-clusters --output text \
+             --query 'Clusters[].SecurityGroup')",
         );
-        self.ok("aws ec2 modify-instance-attribute --instance-id i-0c5d9e2a7b1f4836d --groups sg-1a7d3e58 $groups");
-        [&first, &second]
-            .into_iter()
-            .for_each(|id| _ = self.ok(&format!("{CONFIGURE} add-cluster --cluster-id {id}")));
-        [first, second]
+        self.ok(
+            "aws ec2 modify-instance-attribute --instance-id i-0c5d9e2a7b1f4836d \
+             --groups sg-1a7d3e58 $groups",
+        );
+
+        for id in [&original, &clone] {
+            self.ok(&format!("{CONFIGURE} add-cluster --cluster-id {id}"));
+        }
+        [original, clone]
     }
+}
+
+/// Returns a shell command that signs the file `digest` with a user's key and stores the Base64
+/// signature in `$s`.
+fn sign_digest_command(user: &str) -> String {
+    format!(
+        "s=$(openssl pkeyutl -sign -inkey {user}.key -pkeyopt digest:sha256 -in digest \
+         | base64 -w0)"
+    )
 }

@@ -20,13 +20,29 @@ use proptest::{
 
 use crate::support;
 
+/// The timestamp of every attempt and result file that a [`Learner`] produces.
 pub const DATE: &str = "2026-12-26T10:00:00.000Z";
 
-/// A simulated learner in the web app. Time passes before each input, and job results arrive as inputs.
+/// The upper bound on the random pause before each input.
+const MAX_PAUSE_MICROS: usize = 5_000_000;
+
+/// How long each cryptographic job takes.
+const JOB_MICROS: u64 = 30_000;
+
+/// The turn from which a busy program is interrupted with Ctrl-C, and the delay before that.
+const INTERRUPT_TURN: usize = 20;
+const INTERRUPT_MICROS: u64 = 1_000;
+
+/// The most inputs that one line can lead to, including ticks and job results.
+const MAX_TURNS: usize = 1_000;
+
+/// A simulated learner in the web app. Time passes before each input, and job results arrive as
+/// inputs.
 pub struct Learner {
     pub lab: Lab,
+    /// A deterministic source of pauses and random actions.
     pub random: TestRunner,
-    /// Effects that the front end was given.
+    /// Every effect that the lab has returned so far.
     pub effects: Vec<Effect>,
 }
 
@@ -35,29 +51,35 @@ impl Stage for Learner {
         &mut self.lab
     }
 
-    fn enter(&mut self, terminal: TerminalId, input: Input) {
-        let mut next = (self.below(5_000_000) as u64, input);
-        for turn in 0..1_000 {
-            let effects =
-                self.lab
-                    .apply(self.lab.world().clock.plus_micros(next.0), terminal, next.1);
+    fn enter(&mut self, terminal: TerminalId, mut input: Input) {
+        let mut delay_micros = self.below(MAX_PAUSE_MICROS) as u64;
+        for turn in 0..MAX_TURNS {
+            let at = self.lab.world().clock.plus_micros(delay_micros);
+            let effects = self.lab.apply(at, terminal, input);
             self.effects.extend(effects.iter().cloned());
-            next = match effects.last() {
-                Some(Effect::WakeAt(at)) if turn < 20 || *at > self.lab.world().clock => (
-                    at.micros().saturating_sub(self.lab.world().clock.micros()),
-                    Input::Tick,
-                ),
-                Some(Effect::WakeAt(_)) => (1_000, Input::Interrupt),
+
+            let now = self.lab.world().clock;
+            match effects.last() {
+                Some(Effect::WakeAt(due)) if turn < INTERRUPT_TURN || *due > now => {
+                    delay_micros = due.micros().saturating_sub(now.micros());
+                    input = Input::Tick;
+                }
+                Some(Effect::WakeAt(_)) => {
+                    delay_micros = INTERRUPT_MICROS;
+                    input = Input::Interrupt;
+                }
                 Some(Effect::RunJob(job)) => {
-                    (30_000, Input::Job(job.clone(), support::run_job(job)))
+                    delay_micros = JOB_MICROS;
+                    input = Input::Job(job.clone(), support::run_job(job));
                 }
                 _ => return,
-            };
+            }
         }
     }
 }
 
 impl Learner {
+    /// Starts recording attempts in `lab`.
     pub fn of(mut lab: Lab) -> Self {
         lab.set_certificates(Rc::new(Certificates::built_in()));
         lab.run_jobs_with(None);
@@ -69,6 +91,7 @@ impl Learner {
         }
     }
 
+    /// Starts the built-in lesson or drill `id`. If `exam` is set, it's a time limit in minutes.
     pub fn at(id: &str, seed: u64, exam: Option<u32>) -> Self {
         let start = Start {
             exam,
@@ -77,21 +100,24 @@ impl Learner {
         Self::of(Lab::new(start, course::built_in(id).map(Rc::new)))
     }
 
+    /// Returns a random number in `0..limit`.
     pub fn below(&mut self, limit: usize) -> usize {
         (0..limit).new_tree(&mut self.random).unwrap().current()
     }
 
+    /// Runs script lines, which can use the shortcuts in `docs/lesson-format.md`.
     pub fn play(&mut self, lines: &[&str]) -> &mut Self {
         script::play(self, lines).unwrap();
         self
     }
 
+    /// Sends one input, such as a request for a hint, to the first terminal.
     pub fn press(&mut self, input: Input) -> &mut Self {
         self.enter(FIRST_TERMINAL, input);
         self
     }
 
-    /// Saves and opens the lab, its undo history and its attempts, as a reload of the page does.
+    /// Saves and restores the lab, its undo history, and its attempts, like a browser reload.
     pub fn reload(&mut self) {
         let attempts: Vec<Rc<Attempt>> = saved::read(&saved::write(self.lab.attempts())).unwrap();
         let mut lab = SavedLab::read(&self.lab.save())
@@ -105,19 +131,21 @@ impl Learner {
         self.lab = lab;
     }
 
+    /// Returns the recorded attempts, stamped with [`DATE`] and the current version.
     pub fn dated(&self) -> Vec<Dated> {
-        let dated = |attempt: &Rc<Attempt>| {
-            let (began, ended, version) = (DATE.to_owned(), DATE.to_owned(), VERSION.to_owned());
-            Dated {
-                began,
-                ended,
-                version,
+        self.lab
+            .attempts()
+            .iter()
+            .map(|attempt| Dated {
+                began: DATE.to_owned(),
+                ended: DATE.to_owned(),
+                version: VERSION.to_owned(),
                 attempt: Rc::clone(attempt),
-            }
-        };
-        self.lab.attempts().iter().map(dated).collect()
+            })
+            .collect()
     }
 
+    /// Returns the result file that the learner would submit under `name`.
     pub fn result(&self, name: &str) -> ResultFile {
         ResultFile::new(
             name,
@@ -128,17 +156,18 @@ impl Learner {
         )
     }
 
-    /// Does one thing by chance. `lines` are those that a learner may type.
+    /// Performs one random action, such as solving the current step, undoing, reloading, or typing
+    /// one of `lines`.
     pub fn act(&mut self, lines: &[String]) {
         let step = self.lab.current_step().cloned();
         let terminals: Vec<_> = self.lab.terminals().collect();
         let terminal = terminals[self.below(terminals.len())];
         match (self.below(32), step) {
             (0..=7, Some(step)) => script::attempt(self, &step.solution).unwrap(),
-            (8, Some(step)) => self.enter(
-                terminal,
-                Input::Show(script::filled(&self.lab, &step.solution[0])),
-            ),
+            (8, Some(step)) => {
+                let line = script::filled(&self.lab, &step.solution[0]);
+                self.enter(terminal, Input::Show(line));
+            }
             (9, Some(step)) => self.enter(terminal, Input::Skip(step.id)),
             (10, _) => self.enter(terminal, Input::Hint),
             (11, _) => self.enter(terminal, Input::Check),
@@ -146,18 +175,17 @@ impl Learner {
             (15, _) => self.enter(terminal, Input::Redo),
             (16, _) => self.enter(terminal, Input::Reset),
             (17, _) => self.reload(),
-            (18, _) => _ = self.lab.open_shell(),
+            (18, _) => {
+                self.lab.open_shell();
+            }
             (19, _) => self.lab.close_shell(terminal),
             (20, _) => {
-                let (machine, path) = (MachineId::Instance, "notes.txt".to_owned());
-                self.enter(
-                    terminal,
-                    Input::PutFile {
-                        machine,
-                        path,
-                        text: Some("ü\n".to_owned()),
-                    },
-                );
+                let input = Input::PutFile {
+                    machine: MachineId::Instance,
+                    path: "notes.txt".to_owned(),
+                    text: Some("ü\n".to_owned()),
+                };
+                self.enter(terminal, input);
             }
             _ => {
                 let line = &lines[self.below(lines.len())];
@@ -167,6 +195,7 @@ impl Learner {
     }
 }
 
+/// Parses the text of a result file and verifies it by replay.
 pub fn verdict(text: &str) -> Verdict {
     results::verify_now(&ResultFile::read(text).unwrap(), support::run_job)
 }

@@ -1,4 +1,4 @@
-//! Runs the built `hsm-dojo` command in a temporary directory, through pipes.
+//! Runs the built `hsm-dojo` command in a temporary directory, with piped input and output.
 
 use std::{
     fs,
@@ -11,34 +11,37 @@ use std::{
 use hsm_dojo::{course, host::World, hsm::Opcode, saved};
 use tempfile::TempDir;
 
-/// Path of the built program.
+use crate::support::real_programs;
+
+/// The absolute path of the `hsm-dojo` executable under test.
 pub const PROGRAM: &str = env!("CARGO_BIN_EXE_hsm-dojo");
 
-/// Path of CMU's configuration in a lab.
+/// The path of CMU's configuration file on the emulated client instance.
 pub const CONFIG: &str = "/opt/cloudhsm/etc/cloudhsm_mgmt_util.cfg";
 
-/// CMU's main prompt.
+/// CMU's prompt in global mode.
 pub const PROMPT: &str = "aws-cloudhsm>";
 
-/// The names of the tools, under which a test folder has links to the program.
-pub const LINKS: [&str; 3] = ["cloudhsm_mgmt_util", "cloudhsm-cli", "configure-cli"];
+/// The symlinks in each test directory. Started through one of them, `hsm-dojo` acts as that tool.
+const TOOL_LINKS: [&str; 3] = ["cloudhsm_mgmt_util", "cloudhsm-cli", "configure-cli"];
 
-/// A temporary folder with the program under the names of the tools.
+/// A temporary working directory that has a symlink to `hsm-dojo` for each tool.
 pub struct Native {
     folder: TempDir,
 }
 
-/// The result of a run.
+/// The output and exit status of a finished process.
 pub struct Run {
     pub out: String,
     pub words: String,
+    /// `None` if a signal killed the process.
     pub status: Option<i32>,
 }
 
 impl Native {
     pub fn new() -> Self {
         let folder = tempfile::tempdir().unwrap();
-        for name in LINKS {
+        for name in TOOL_LINKS {
             symlink(PROGRAM, folder.path().join(name)).unwrap();
         }
         Self { folder }
@@ -48,21 +51,25 @@ impl Native {
         self.folder.path().join(name)
     }
 
-    /// Returns the names in the folder, but for the links to the program.
+    /// Returns the sorted names of the directory's entries, excluding the tool symlinks.
     pub fn names(&self) -> Vec<String> {
-        let entries = fs::read_dir(self.folder.path()).unwrap();
-        let names = entries.map(|entry| entry.unwrap().file_name().into_string().unwrap());
-        let mut names: Vec<String> = names.filter(|name| !LINKS.contains(&&**name)).collect();
+        let mut names: Vec<String> = fs::read_dir(self.folder.path())
+            .unwrap()
+            .map(|entry| entry.unwrap().file_name().into_string().unwrap())
+            .filter(|name| !TOOL_LINKS.contains(&name.as_str()))
+            .collect();
         names.sort();
         names
     }
 
-    pub fn put(&self, name: &str, text: impl AsRef<[u8]>) -> PathBuf {
-        fs::write(self.path(name), text).unwrap();
+    /// Writes a file in the directory and returns its path.
+    pub fn put(&self, name: &str, contents: impl AsRef<[u8]>) -> PathBuf {
+        fs::write(self.path(name), contents).unwrap();
         self.path(name)
     }
 
-    /// A command without the environment variables of this test.
+    /// Returns a command that runs in the directory with a fixed seed and no inherited environment
+    /// variables.
     pub fn command(&self, program: impl AsRef<Path>, args: &[&str]) -> Command {
         let mut command = Command::new(program.as_ref());
         command
@@ -77,29 +84,31 @@ impl Native {
         self.command(PROGRAM, args)
     }
 
-    /// Runs lines in the real bash, with the program as `hsm-dojo` and with the folder `bin` in `PATH`.
-    pub fn bash(&self, lines: &str) -> Run {
-        let own = Path::new(PROGRAM).parent().unwrap().to_owned();
-        let others = std::env::var_os("PATH").unwrap();
+    /// Runs a script in the real Bash, with `hsm-dojo` and the `bin` subdirectory on the `PATH`.
+    pub fn bash(&self, script: &str) -> Run {
+        let program_directory = Path::new(PROGRAM).parent().unwrap().to_owned();
+        let inherited_path = std::env::var_os("PATH").unwrap();
         let path = std::env::join_paths(
-            [self.path("bin"), own]
+            [self.path("bin"), program_directory]
                 .into_iter()
-                .chain(std::env::split_paths(&others)),
+                .chain(std::env::split_paths(&inherited_path)),
         );
-        let mut command = self.command("bash", &["--norc", "-c", lines]);
-        crate::support::real_programs::surround(&mut command).env("PATH", path.unwrap());
+
+        let mut command = self.command("bash", &["--norc", "-c", script]);
+        real_programs::surround(&mut command).env("PATH", path.unwrap());
         run(command, "")
     }
 
-    /// The same for lines that must all succeed. Returns what they print.
+    /// Runs a Bash script in which every command must succeed, and returns its standard output.
     #[track_caller]
-    pub fn ok(&self, lines: &str) -> String {
-        let run = self.bash(&format!("set -euo pipefail\n{lines}"));
-        assert_eq!(run.status, Some(0), "{lines}\n{}{}", run.out, run.words);
+    pub fn ok(&self, script: &str) -> String {
+        let run = self.bash(&format!("set -euo pipefail\n{script}"));
+        assert_eq!(run.status, Some(0), "{script}\n{}{}", run.out, run.words);
         run.out
     }
 
-    /// A folder with the world `w.json` of these options, and its tools in `bin`.
+    /// Creates a directory with the state file `w.json` and its tools installed in `bin`. The
+    /// `options` are passed to `hsm-dojo init`.
     pub fn installed(options: &str) -> Self {
         let native = Self::new();
         native.ok(&format!(
@@ -112,32 +121,31 @@ impl Native {
         self.command(self.path("cloudhsm_mgmt_util"), &[config])
     }
 
-    /// The utility on the world in the file `world`.
+    /// Returns a command that runs CMU against the state file named `world`.
     pub fn shared(&self) -> Command {
         let mut command = self.utility(CONFIG);
         command.env("HSM_DOJO_STATE", "world");
         command
     }
 
+    /// Loads the state file named `world`.
     pub fn world(&self) -> World {
         let file = saved::parse(&fs::read_to_string(self.path("world")).unwrap()).unwrap();
         saved::read_tree(&file["world"]).unwrap()
     }
 
-    /// A copy of the program. Another process makes it: this one would have the copy open for writing when another test
-    /// starts a program, and a file that is open for writing cannot be run.
+    /// Copies the `hsm-dojo` executable into the directory and returns the copy's path.
+    ///
+    /// The copy is made by `cp`. If this process had the file open for writing, a child spawned by
+    /// another test could inherit the descriptor, and a file that's open for writing can't be run.
     pub fn copy_program(&self, name: &str) -> PathBuf {
-        assert!(
-            Command::new("cp")
-                .arg(PROGRAM)
-                .arg(self.path(name))
-                .status()
-                .unwrap()
-                .success()
-        );
-        self.path(name)
+        let copy = self.path(name);
+        let status = Command::new("cp").arg(PROGRAM).arg(&copy).status().unwrap();
+        assert!(status.success());
+        copy
     }
 
+    /// Returns the opcodes in the first HSM's audit log, from the state file named `world`.
     pub fn opcodes(&self) -> Vec<Opcode> {
         self.world().cluster.nodes()[0]
             .hsm()
@@ -148,25 +156,27 @@ impl Native {
     }
 }
 
-/// Runs a command to its end, with all input at once.
+/// Runs a command to completion with `input` as its standard input.
 pub fn run(mut command: Command, input: impl AsRef<[u8]>) -> Run {
-    let pipes = command
+    let mut child = command
         .stdin(Stdio::piped())
         .stdout(Stdio::piped())
-        .stderr(Stdio::piped());
-    let mut child = pipes.spawn().unwrap();
-    // A program that ends without reading leaves a broken pipe, which is fine.
+        .stderr(Stdio::piped())
+        .spawn()
+        .unwrap();
+    // The write fails with a broken pipe if the program exits without reading, which is fine.
     let _ = child.stdin.take().unwrap().write_all(input.as_ref());
+
     let output = child.wait_with_output().unwrap();
-    let text = |bytes| String::from_utf8(bytes).expect("output is UTF-8");
+    let decode = |bytes| String::from_utf8(bytes).expect("output should be UTF-8");
     Run {
-        out: text(output.stdout),
-        words: text(output.stderr),
+        out: decode(output.stdout),
+        words: decode(output.stderr),
         status: output.status.code(),
     }
 }
 
-/// A running program that gets its input line by line.
+/// A running process that a test drives through pipes, one line at a time.
 pub struct Talk {
     pub child: Child,
     stdin: ChildStdin,
@@ -174,26 +184,27 @@ pub struct Talk {
 }
 
 impl Talk {
-    /// Starts the utility and waits for its first prompt.
+    /// Spawns a CMU command and waits for its first prompt.
     pub fn start(command: Command) -> Self {
         Self::start_at(command, PROMPT)
     }
 
-    /// Starts a command and waits for this prompt.
+    /// Spawns a command and waits for `prompt`.
     pub fn start_at(mut command: Command, prompt: &str) -> Self {
         let mut child = command
             .stdin(Stdio::piped())
             .stdout(Stdio::piped())
             .spawn()
             .unwrap();
-        let (stdin, stdout) = (child.stdin.take().unwrap(), child.stdout.take().unwrap());
-        let mut talk = Self {
+        let stdin = child.stdin.take().unwrap();
+        let stdout = child.stdout.take().unwrap();
+        let mut process = Self {
             child,
             stdin,
             stdout,
         };
-        talk.until(prompt);
-        talk
+        process.until(prompt);
+        process
     }
 
     /// Sends a line and returns the output before the next prompt.
@@ -202,20 +213,21 @@ impl Talk {
         self.until(prompt)
     }
 
+    /// Reads through the next `prompt` and returns the output before it.
     pub fn until(&mut self, prompt: &str) -> String {
-        let mut seen = Vec::new();
+        let mut output = Vec::new();
         let mut byte = [0];
-        while !seen.ends_with(prompt.as_bytes()) {
+        while !output.ends_with(prompt.as_bytes()) {
             assert_eq!(
                 self.stdout.read(&mut byte).unwrap(),
                 1,
-                "ended after {:?}",
-                String::from_utf8_lossy(&seen)
+                "the output ended after {:?}",
+                String::from_utf8_lossy(&output)
             );
-            seen.push(byte[0]);
+            output.push(byte[0]);
         }
-        seen.truncate(seen.len() - prompt.len());
-        String::from_utf8(seen).unwrap()
+        output.truncate(output.len() - prompt.len());
+        String::from_utf8(output).unwrap()
     }
 
     pub fn kill(mut self) {
@@ -223,6 +235,7 @@ impl Talk {
         self.child.wait().unwrap();
     }
 
+    /// Sends `quit` and asserts that the process exits successfully.
     pub fn quit(mut self) {
         writeln!(self.stdin, "quit").unwrap();
         drop(self.stdin);
@@ -230,14 +243,14 @@ impl Talk {
     }
 }
 
-/// Returns the commands in a listing of a lesson, from the line that begins with this text.
-pub fn shown(lesson: &str, first: &str) -> String {
+/// Finds `start` in a code block of a lesson's introduction and returns the block from there on.
+pub fn shown(lesson: &str, start: &str) -> String {
     let text = course::built_in(lesson).unwrap().text;
     let listing = text.0.iter().find_map(|block| match block {
-        course::Block::Listing(code) => code.find(first).map(|offset| &code[offset..]),
+        course::Block::Listing(code) => code.find(start).map(|offset| &code[offset..]),
         _ => None,
     });
     listing
-        .unwrap_or_else(|| panic!("{lesson} shows no {first}"))
+        .unwrap_or_else(|| panic!("{lesson} has no code block that contains {start}"))
         .to_owned()
 }

@@ -17,9 +17,11 @@ use crate::support::native::{CONFIG, Native, PROGRAM};
 
 /// The shell prompt on the client instance.
 pub const INSTANCE: &str = "[ec2-user@ip-10-0-0-10 ~]$ ";
-/// Maximum time of a wait, which is long enough for a busy machine.
+
+/// How long to wait for output. It's generous so that tests pass on a busy machine.
 pub const PATIENCE_MILLIS: u64 = 60_000;
 
+/// What CMU prints at startup, before its first prompt.
 pub const START: &str = "\
 Connecting to the server(s), it may take time\r
 depending on the server(s) load, please wait...\r
@@ -33,14 +35,16 @@ pub const LOGGED_IN: &str = "\r\nloginHSM success on server 0(server1)\r\n";
 
 pub const QUIT: &str = "\r\ndisconnecting from servers, please wait...\r\n";
 
-/// Asks the terminal to stop marking pasted text, when the line editor gives the terminal back.
+/// The escape sequence that turns off bracketed paste. The line editor sends it after each line.
 pub const PASTES_UNMARKED: &str = "\x1b[?2004l";
 
+/// CMU's prompt in global mode.
 pub const MAIN: &str = "aws-cloudhsm>";
 
-/// The script on the terminal. The outer shell prints how the program has ended. The inner shell prints its process id
-/// and executes the program.
-pub const SCRIPT: &str = r#"
+/// Runs the program, then prints its exit status and the terminal settings that it left behind.
+///
+/// The inner shell prints its process ID and then calls `exec`, so the ID is also the program's.
+const SCRIPT: &str = r#"
 trap : INT QUIT
 stty sane columns 120
 sh -c 'echo "process $$"; exec "$0" "$@"' "$0" "$@"
@@ -48,8 +52,9 @@ echo "status $?"
 stty -a | tr ' ;' '\n\n' | grep -x -e echo -e -echo -e icanon -e -icanon
 "#;
 
-/// The script on a terminal with job control. It continues the program each time that it has stopped.
-pub const JOB_SCRIPT: &str = r#"
+/// Runs the program with job control. Each time the program is suspended, the script prints the
+/// terminal settings and resumes it.
+const JOB_SCRIPT: &str = r#"
 stty sane columns 120
 set -m
 echo "process $$"
@@ -65,10 +70,11 @@ echo "status $status"
 stty -a | tr ' ;' '\n\n' | grep -x -e echo -e -echo -e icanon -e -icanon
 "#;
 
-/// A pseudoterminal on which the program runs.
+/// A program running on a pseudoterminal.
 pub struct Terminal {
     pub session: PtySession,
     process: Pid,
+    /// Keeps the temporary directory from being deleted while the program runs.
     _native: Rc<Native>,
 }
 
@@ -77,17 +83,17 @@ impl Terminal {
         Self::on(Rc::new(Native::new()), program, args)
     }
 
-    /// A program in a folder that other terminals share.
+    /// Starts a program in a directory that other terminals can share.
     pub fn on(native: Rc<Native>, program: &str, args: &[&str]) -> Self {
-        Self::in_script(SCRIPT, native, program, args)
+        Self::spawn_script(SCRIPT, native, program, args)
     }
 
-    /// A program with job control.
+    /// Starts a program with job control enabled, so that Ctrl-Z can suspend it.
     pub fn as_job(program: &str, args: &[&str]) -> Self {
-        Self::in_script(JOB_SCRIPT, Rc::new(Native::new()), program, args)
+        Self::spawn_script(JOB_SCRIPT, Rc::new(Native::new()), program, args)
     }
 
-    pub fn in_script(script: &str, native: Rc<Native>, program: &str, args: &[&str]) -> Self {
+    fn spawn_script(script: &str, native: Rc<Native>, program: &str, args: &[&str]) -> Self {
         let mut command = native.command("sh", &["-c", script]);
         command
             .arg(native.path(program))
@@ -95,22 +101,24 @@ impl Terminal {
             .env("TERM", "xterm")
             .env("PATH", env::var_os("PATH").unwrap());
         let mut session = spawn_command(command, Some(PATIENCE_MILLIS)).unwrap();
+
         session.exp_string("process ").unwrap();
-        let process = Pid::from_raw(session.exp_string("\r\n").unwrap().parse().unwrap()).unwrap();
+        let pid = session.exp_string("\r\n").unwrap().parse().unwrap();
         Self {
             session,
-            process,
+            process: Pid::from_raw(pid).unwrap(),
             _native: native,
         }
     }
 
-    /// The utility, up to its first prompt.
+    /// Starts CMU and waits for its first prompt.
     pub fn utility() -> Self {
         let mut terminal = Self::new("cloudhsm_mgmt_util", &[CONFIG]);
         terminal.expect(&format!("{START}{MAIN}"));
         terminal
     }
 
+    /// Starts CMU and logs in as the PRECO.
     pub fn logged_in() -> Self {
         let mut terminal = Self::utility();
         terminal.type_line(
@@ -120,72 +128,74 @@ impl Terminal {
         terminal
     }
 
-    /// Waits for exactly this text, with nothing before it.
+    /// Waits for `text` and asserts that nothing else was printed before it.
     pub fn expect(&mut self, text: &str) {
         let before = self
             .session
             .exp_string(text)
             .unwrap_or_else(|error| panic!("waiting for {text:?}: {error}"));
-        assert_eq!(before, "", "in front of {text:?}");
+        assert_eq!(before, "", "unexpected output before {text:?}");
     }
 
-    /// Types a line that the driver echoes, and waits for the output.
-    pub fn type_line(&mut self, line: &str, then: &str) {
+    /// Types a line and expects its echo, followed by `output`.
+    pub fn type_line(&mut self, line: &str, output: &str) {
         self.session.send_line(line).unwrap();
-        self.expect(&format!("{line}\r\n{then}"));
+        self.expect(&format!("{line}\r\n{output}"));
     }
 
-    /// Types a hidden entry. The utility itself moves to the next line.
-    pub fn type_hidden(&mut self, line: &str, then: &str) {
+    /// Types a line at a password prompt and expects only a line break, followed by `output`.
+    pub fn type_hidden(&mut self, line: &str, output: &str) {
         self.session.send_line(line).unwrap();
-        self.expect(&format!("\r\n{then}"));
+        self.expect(&format!("\r\n{output}"));
     }
 
-    pub fn press(&mut self, key: char, then: &str) {
+    /// Presses `key` together with Ctrl and expects `output`.
+    pub fn press(&mut self, key: char, output: &str) {
         self.session.send_control(key).unwrap();
-        self.expect(then);
+        self.expect(output);
     }
 
     pub fn ask_to_end(&self) {
         kill_process(self.process, Signal::TERM).unwrap();
     }
 
-    /// Presses Ctrl-Z, and waits until the program has stopped with the usual settings and has continued.
+    /// Presses Ctrl-Z and checks that the program restored the terminal settings before it was
+    /// suspended. The job control script then resumes it.
     pub fn stop_and_continue(&mut self) {
         self.session.send_control('z').unwrap();
-        // Some shells say that a job has stopped.
+        // Skip the message that some shells print about a stopped job.
         self.session.exp_string("stopped\r\n").unwrap();
         self.expect("icanon\r\necho\r\n");
     }
 
-    /// Waits until the terminal driver does not echo.
+    /// Waits until the program has turned off the terminal's echo.
     pub fn wait_for_no_echo(&self) {
-        let end = Instant::now() + Duration::from_millis(PATIENCE_MILLIS);
+        let deadline = Instant::now() + Duration::from_millis(PATIENCE_MILLIS);
         let terminal = self.session.process().get_file_handle().unwrap();
         while tcgetattr(&terminal)
             .unwrap()
             .local_modes
             .contains(LocalModes::ECHO)
         {
-            assert!(Instant::now() < end, "the echo stays on");
+            assert!(Instant::now() < deadline, "echo was never turned off");
             yield_now();
         }
     }
 
-    /// The host shell, up to its first prompt.
+    /// Starts the emulated shell and waits for its first prompt.
     pub fn shell() -> Self {
         let mut terminal = Self::new(PROGRAM, &[]);
         terminal.session.exp_string(INSTANCE).unwrap();
         terminal
     }
 
-    /// Types a line at a prompt of the host shell, and waits for exactly what follows it.
-    pub fn type_command(&mut self, line: &str, then: &str) {
+    /// Types a line at the emulated shell's prompt and expects its echo, followed by `output`.
+    pub fn type_command(&mut self, line: &str, output: &str) {
         self.session.send_line(line).unwrap();
-        self.expect(&format!("{line}\r\n{PASTES_UNMARKED}{then}"));
+        self.expect(&format!("{line}\r\n{PASTES_UNMARKED}{output}"));
     }
 
-    /// Checks that the program has ended with this status, and that the terminal settings are restored.
+    /// Asserts that the program exited with `status` and restored the terminal settings.
     pub fn ended(mut self, status: u8) {
         self.expect(&format!("status {status}\r\nicanon\r\necho\r\n"));
         assert_eq!(self.session.exp_eof().unwrap(), "");

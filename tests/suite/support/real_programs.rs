@@ -1,5 +1,5 @@
-//! Programs of this machine that tests run, in surroundings that are the same for everybody. A missing one fails the
-//! test with its name.
+//! Runs real programs, such as OpenSSL and Python, in an environment that's the same on every
+//! developer's machine.
 
 use std::{
     env,
@@ -8,8 +8,8 @@ use std::{
     process::{Command, Output},
 };
 
-/// What a test may need, by its name in `scripts/setup`, with a command that succeeds where it is there.
-const NEEDS: [(&str, &[&str]); 5] = [
+/// Each dependency's name in `scripts/setup`, and a command that succeeds if it's installed.
+const DEPENDENCIES: [(&str, &[&str]); 5] = [
     ("expect", &["expect", "-nN", "-c", "exit"]),
     ("jq", &["jq", "--version"]),
     ("openssl", &["openssl", "version"]),
@@ -17,51 +17,56 @@ const NEEDS: [(&str, &[&str]); 5] = [
     ("python", &["python3", "-c", ""]),
 ];
 
-/// Fails the test if this machine does not have what it needs.
+/// Fails the test with installation instructions if the dependency `name` is missing.
 pub fn need(name: &str) {
-    let (_, command) = NEEDS.iter().find(|(other, _)| *other == name).unwrap();
-    let tried = program(command[0]).args(&command[1..]).output();
-    let is_there = tried.is_ok_and(|output| output.status.success());
+    let (_, probe) = DEPENDENCIES
+        .iter()
+        .find(|(dependency, _)| *dependency == name)
+        .unwrap();
+    let output = program(probe[0]).args(&probe[1..]).output();
     assert!(
-        is_there,
-        "{name} is missing on this machine; this installs it, or says how: scripts/setup {name}"
+        output.is_ok_and(|output| output.status.success()),
+        "{name} isn't installed. To install it or get instructions, run: scripts/setup {name}"
     );
 }
 
+/// Returns a command that has only the environment variables from [`surround`].
 pub fn program(name: impl AsRef<OsStr>) -> Command {
     let mut command = Command::new(name);
     surround(command.env_clear());
     command
 }
 
-/// Sets the environment variables that programs need. A Python may find its modules by the home folder.
+/// Sets the environment variables that real programs need.
 pub fn surround(command: &mut Command) -> &mut Command {
-    command.envs(
-        ["PATH", "HOME"]
-            .into_iter()
-            .filter_map(|name| Some((name, env::var_os(name)?))),
-    );
-    let modules = Path::new(env!("CARGO_MANIFEST_DIR")).join(".tools/python");
-    // Should a script ever start a real AWS CLI of this machine, that finds no settings and asks nobody for any.
-    let nothing =
-        ["AWS_CONFIG_FILE", "AWS_SHARED_CREDENTIALS_FILE"].map(|name| (name, "/dev/null"));
+    // Python may need `HOME` to find its modules.
+    for name in ["PATH", "HOME"] {
+        if let Some(value) = env::var_os(name) {
+            command.env(name, value);
+        }
+    }
+
+    // If a script ever starts the real AWS CLI by accident, it must not find any credentials.
     command
-        .envs(nothing)
+        .env("AWS_CONFIG_FILE", "/dev/null")
+        .env("AWS_SHARED_CREDENTIALS_FILE", "/dev/null")
         .env("AWS_EC2_METADATA_DISABLED", "true");
+
+    let python_modules = Path::new(env!("CARGO_MANIFEST_DIR")).join(".tools/python");
     command
-        .env("PYTHONPATH", modules)
+        .env("PYTHONPATH", python_modules)
         .env("LC_ALL", "C.UTF-8")
         .env("TERM", "dumb")
 }
 
-/// Runs the real OpenSSL in a folder.
-pub fn openssl(folder: &Path, words: &[&str]) -> Output {
+/// Runs the real OpenSSL in the given directory.
+pub fn openssl(folder: &Path, args: &[&str]) -> Output {
     program("openssl")
-        .args(words)
+        .args(args)
         .current_dir(folder)
         .output()
         .unwrap_or_else(|_| {
             need("openssl");
-            panic!("openssl cannot be started in {}", folder.display())
+            panic!("couldn't start openssl in {}", folder.display())
         })
 }

@@ -1,28 +1,32 @@
-//! Looks up a sample of data that an earlier release saved.
+//! Looks up samples of data that earlier releases saved.
 
+/// One sample per line, prefixed with its kind. A line of the kind `name` labels the next sample.
 pub const RECORDS: &str = include_str!("../../samples/saved.txt");
 
-/// The records of one kind, each with its name. The oldest records have none.
+/// Returns the name and text of every sample of one kind. The oldest samples have empty names.
 pub fn named(kind: &str) -> Vec<(&'static str, &'static str)> {
     let mut records = Vec::new();
     let mut name = "";
     for line in RECORDS.lines() {
-        let (word, record) = line.split_once(' ').unwrap();
-        match word {
-            "name" => name = record,
-            word if word == kind => records.push((std::mem::take(&mut name), record)),
-            _ => name = "",
+        let (line_kind, text) = line.split_once(' ').unwrap();
+        if line_kind == "name" {
+            name = text;
+            continue;
         }
+        if line_kind == kind {
+            records.push((name, text));
+        }
+        name = "";
     }
-    assert!(!records.is_empty(), "{kind}");
+    assert!(!records.is_empty(), "no samples of kind {kind}");
     records
 }
 
-/// The record of a kind with this name.
+/// Returns the text of the sample with this kind and name.
 pub fn record(kind: &str, name: &str) -> &'static str {
-    named(kind)
+    let (_, text) = named(kind)
         .into_iter()
-        .find(|(other, _)| *other == name)
-        .unwrap()
-        .1
+        .find(|(sample_name, _)| *sample_name == name)
+        .unwrap();
+    text
 }

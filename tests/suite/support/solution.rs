@@ -1,4 +1,4 @@
-//! The solution of a lesson as a person types it, for tests of front ends. The journeys use this file, too.
+//! Expands a lesson's solution into the exact lines to type, for front-end and journey tests.
 
 use std::rc::Rc;
 
@@ -7,36 +7,37 @@ use hsm_dojo::{
     lab::{Effect, FIRST_TERMINAL, Input, Lab, Start, TerminalId},
 };
 
-/// A line with its terminal and the prompts around it.
+/// One line of a solution, with its placeholders filled in.
 pub struct Typing {
     pub terminal: TerminalId,
+    /// The prompt at which the line is typed.
     pub before: String,
     pub line: String,
+    /// The prompt that appears once the line has been processed.
     pub after: String,
 }
 
-/// Plays a lesson in a lab that is never saved, and returns what was typed.
+/// Completes the built-in lesson `id` in a scratch lab and returns the lines that were typed.
 pub fn solution(id: &str) -> Vec<Typing> {
     let lesson = Rc::new(course::built_in(id).unwrap());
-    let mut lab = Lab::new(
-        Start::lesson(Exercise::find(id).unwrap(), 1).unwrap(),
-        Some(lesson.clone()),
-    );
+    let start = Start::lesson(Exercise::find(id).unwrap(), 1).unwrap();
+    let mut lab = Lab::new(start, Some(lesson.clone()));
+
     let mut typed = Vec::new();
-    for line in lesson.steps.iter().flat_map(|step| &step.solution) {
-        let line = course::filled(
-            line,
-            &Scene {
-                world: lab.world(),
-                session: lab.session(FIRST_TERMINAL),
-            },
-        );
-        let (terminal, line) = lab.place_line(FIRST_TERMINAL, &line).unwrap();
+    for template in lesson.steps.iter().flat_map(|step| &step.solution) {
+        let scene = Scene {
+            world: lab.world(),
+            session: lab.session(FIRST_TERMINAL),
+        };
+        let expanded = course::filled(template, &scene);
+        let (terminal, line) = lab.place_line(FIRST_TERMINAL, &expanded).unwrap();
         let before = lab.prompt(terminal).unwrap().text;
+
         let mut effects = lab.apply(lab.world().clock, terminal, Input::Line(line.to_owned()));
         while let Some(Effect::WakeAt(at)) = effects.pop() {
             effects = lab.apply(at, terminal, Input::Tick);
         }
+
         typed.push(Typing {
             terminal,
             before,

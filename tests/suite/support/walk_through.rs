@@ -1,26 +1,28 @@
-//! The walk-throughs of `docs/reference/host.md` 15 and 16, typed line by line. The journeys do the same in a browser.
+//! Types the walk-throughs in `docs/reference/host.md` 15 and 16 and checks their output. The
+//! journey tests use this file to do the same in a browser.
 //!
-//! Where the reference has only a note in brackets in place of output, or ends, only the next prompt is compared.
+//! Where the reference has a note in parentheses instead of output, only the next prompt is
+//! checked.
 
-/// The lines on Linux whose output is compared.
+/// The number of commands in the Linux walk-through whose output is checked.
 pub const COMPARED_ON_LINUX: usize = 19;
 
-/// The identifier of the cluster in the text. A lab has one of its own.
-const CLUSTER: &str = "cluster-igklspoyj5v";
+/// The cluster ID in the reference. It's replaced with the ID that the lab generated.
+const REFERENCE_CLUSTER_ID: &str = "cluster-igklspoyj5v";
 
-/// A terminal on the client instance.
+/// A terminal that a walk-through can be typed into.
 pub trait Typewriter {
-    /// The prompt, with its trailing blank.
+    /// Returns the current prompt, including its trailing space.
     fn prompt(&self) -> String;
 
-    /// Everything above the prompt.
+    /// Returns everything above the prompt.
     fn output(&self) -> String;
 
-    /// Types a line, and waits for the next prompt.
+    /// Types a line and waits for the next prompt.
     fn type_line(&mut self, line: &str);
 }
 
-/// Returns the block of a section of `host.md`, by its number.
+/// Returns the transcript in section `number` of `host.md`.
 pub fn section(number: u8) -> String {
     let text = std::fs::read_to_string(concat!(
         env!("CARGO_MANIFEST_DIR"),
@@ -33,42 +35,63 @@ pub fn section(number: u8) -> String {
     section.split("```").nth(1).unwrap().trim().to_owned()
 }
 
-/// Types what comes after the prompts of a text, and compares the rest of it with the terminal. Returns the number of
-/// lines whose output was compared.
-pub fn play(text: &str, terminal: &mut impl Typewriter) -> usize {
-    let (mut compared, mut lines) = (0, text.lines().peekable());
+/// Types each command in `transcript` and asserts that the terminal's output matches.
+///
+/// Returns the number of commands whose output was checked.
+pub fn play(transcript: &str, terminal: &mut impl Typewriter) -> usize {
+    let mut compared = 0;
+    let mut lines = transcript.lines().peekable();
     while let Some(line) = lines.next() {
-        let (prompt, before) = (terminal.prompt(), terminal.output());
-        let typed = line
-            .strip_prefix(&prompt)
-            .unwrap_or_else(|| panic!("{line:?} has not the prompt {prompt:?}"));
-        let own = before
-            .split_once("\"ClusterId\": \"")
-            .map_or(CLUSTER, |(_, rest)| &rest[..CLUSTER.len()]);
-        let typed = &typed.replace(CLUSTER, own);
-        terminal.type_line(typed);
-        while terminal.prompt().contains("pass phrase") || terminal.prompt().ends_with("]:") {
-            terminal.type_line(if terminal.prompt().ends_with("]:") {
-                "US"
+        let prompt = terminal.prompt();
+        let earlier_output = terminal.output();
+        let Some(command) = line.strip_prefix(&prompt) else {
+            panic!("{line:?} doesn't start with the prompt {prompt:?}");
+        };
+        let cluster_id = match earlier_output.split_once("\"ClusterId\": \"") {
+            Some((_, rest)) => &rest[..REFERENCE_CLUSTER_ID.len()],
+            None => REFERENCE_CLUSTER_ID,
+        };
+        let command = command.replace(REFERENCE_CLUSTER_ID, cluster_id);
+        terminal.type_line(&command);
+        answer_openssl_prompts(terminal);
+
+        let next_prompt = terminal.prompt();
+        let mut has_note = false;
+        let mut expected = Vec::new();
+        while let Some(line) = lines.next_if(|line| !line.starts_with(&next_prompt)) {
+            if line.starts_with("    (") || line.starts_with("...") {
+                has_note = true;
             } else {
-                "kiyomizu"
-            });
+                expected.push(line);
+            }
         }
-        let next = terminal.prompt();
-        let (mut notes, mut expected) = (Vec::new(), Vec::new());
-        while let Some(line) = lines.next_if(|line| !line.starts_with(&next)) {
-            let is_note = line.starts_with("    (") || line.starts_with("...");
-            if is_note { &mut notes } else { &mut expected }.push(line);
-        }
-        let is_told = !expected.is_empty() || notes.is_empty() && lines.peek().is_some();
-        if next == "> " || !is_told {
+
+        // Empty output is meaningful unless a note replaces it or the transcript ends here.
+        let is_documented = !expected.is_empty() || (!has_note && lines.peek().is_some());
+        if next_prompt == "> " || !is_documented {
             continue;
         }
+
         let output = terminal.output();
-        let printed = output.trim_end().strip_prefix(before.trim_end()).unwrap();
-        let expected = format!("{prompt}{typed}\n{}", expected.join("\n"));
+        let printed = output
+            .trim_end()
+            .strip_prefix(earlier_output.trim_end())
+            .unwrap();
+        let expected = format!("{prompt}{command}\n{}", expected.join("\n"));
         assert_eq!(printed.trim(), expected.trim());
         compared += 1;
     }
     compared
+}
+
+/// Answers OpenSSL's prompts for a passphrase or a subject field, which the transcripts leave out.
+fn answer_openssl_prompts(terminal: &mut impl Typewriter) {
+    while terminal.prompt().contains("pass phrase") || terminal.prompt().ends_with("]:") {
+        let answer = if terminal.prompt().ends_with("]:") {
+            "US"
+        } else {
+            "kiyomizu"
+        };
+        terminal.type_line(answer);
+    }
 }

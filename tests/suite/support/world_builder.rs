@@ -1,4 +1,4 @@
-//! Builds worlds that no preset has: a test names the HSMs, users and files that it needs.
+//! Builds worlds with a specific set of HSMs, users, and files, for tests that no preset fits.
 
 use hsm_dojo::{
     cloud::{Cluster, Node},
@@ -9,14 +9,15 @@ use hsm_dojo::{
     secret::Secret,
 };
 
-/// A user of an HSM.
+/// A user to create on an HSM.
 #[derive(Clone)]
 pub struct Account<'a> {
+    /// The type as CMU spells it, such as `CO`.
     pub user_type: &'a str,
     pub name: &'a str,
-    /// `None` if it is unknown.
+    /// `None` for the appliance user, whose password customers don't know.
     pub password: Option<&'a str>,
-    /// It has a public key that is registered for quorum.
+    /// Whether the user has registered a public key for quorum authentication.
     pub quorum_key: bool,
 }
 
@@ -30,7 +31,7 @@ impl<'a> Account<'a> {
         }
     }
 
-    /// The appliance user, which every initialized HSM has.
+    /// Returns the appliance user, which every initialized HSM has.
     pub fn app_user() -> Self {
         Self {
             user_type: "AU",
@@ -42,18 +43,18 @@ impl<'a> Account<'a> {
 
     fn user_type(&self) -> UserType {
         parse_user_type(self.user_type)
-            .unwrap_or_else(|| panic!("there is no user type {}", self.user_type))
+            .unwrap_or_else(|| panic!("unknown user type {}", self.user_type))
     }
 }
 
-/// A world that is being built.
+/// Customizes a preset's world, then returns it by itself or in a sandbox lab.
 pub struct WorldBuilder {
     start: Start,
     world: World,
 }
 
 impl WorldBuilder {
-    /// The world of a preset on Linux.
+    /// Starts from a preset on Linux.
     pub fn preset(preset: Preset) -> Self {
         let start = Start::sandbox(preset, Flavour::Linux, 1);
         Self {
@@ -62,7 +63,7 @@ impl WorldBuilder {
         }
     }
 
-    /// The world of a preset, with HSMs at these addresses.
+    /// Starts from a preset whose HSMs have the given IP addresses.
     pub fn at(preset: Preset, flavour: Flavour, addresses: &[&str]) -> Self {
         let start = Start::sandbox(preset, flavour, 1);
         let addresses: Vec<String> = addresses
@@ -75,36 +76,41 @@ impl WorldBuilder {
         }
     }
 
-    /// HSMs at these addresses, with these users from id 1 on.
+    /// Starts from a cluster with one HSM for each pair of an IP address and its users. User IDs
+    /// are assigned in order, starting at 1.
     pub fn hsms(flavour: Flavour, hsms: &[(&str, Vec<Account>)]) -> Self {
         let addresses: Vec<&str> = hsms.iter().map(|(address, _)| *address).collect();
-        hsms.iter().fold(
-            Self::at(Preset::Single, flavour, &addresses),
-            |builder, (address, users)| builder.users(address, users),
-        )
+        let mut builder = Self::at(Preset::Single, flavour, &addresses);
+        for (address, users) in hsms {
+            builder = builder.users(address, users);
+        }
+        builder
     }
 
-    /// Replaces the HSM at an address by a new one with these users. The first is the officer of its initialization.
-    /// The second is the appliance user, or there is none.
+    /// Replaces the HSM at `address` with a new one that has exactly these users.
+    ///
+    /// The first user is the officer that the HSM is initialized with. The appliance user, if
+    /// present, must be second.
     pub fn users(mut self, address: &str, users: &[Account]) -> Self {
-        let before = &self.world.cluster;
-        assert!(before.at(address).is_some(), "there is no HSM at {address}");
-        let initialized = |node: &Node| match node.eni_ip == address {
-            true => Node::new(
-                address,
-                &node.availability_zone,
-                self.initialized(node.hsm(), users),
-            ),
-            false => node.clone(),
-        };
-        *self.world.cluster = Cluster::new(
-            before.id(),
-            before.nodes().iter().map(initialized).collect(),
+        let cluster = &self.world.cluster;
+        assert!(
+            cluster.at(address).is_some(),
+            "there is no HSM at {address}"
         );
+
+        let nodes = cluster.nodes().iter().map(|node| {
+            if node.eni_ip == address {
+                let hsm = self.replacement_hsm(node.hsm(), users);
+                Node::new(address, &node.availability_zone, hsm)
+            } else {
+                node.clone()
+            }
+        });
+        *self.world.cluster = Cluster::new(cluster.id(), nodes.collect());
         self
     }
 
-    /// Removes a file of the client instance.
+    /// Removes a file from the client instance.
     pub fn without_file(mut self, path: &str) -> Self {
         self.world
             .put_file(MachineId::Instance, path, None)
@@ -112,45 +118,43 @@ impl WorldBuilder {
         self
     }
 
-    /// The world.
     pub fn world(self) -> World {
         self.world
     }
 
-    /// A sandbox in the world.
+    /// Returns a sandbox lab that contains the world.
     pub fn lab(self) -> Lab {
         let mut lab = Lab::new(self.start, None);
         lab.set_world(self.world);
         lab
     }
 
-    fn initialized(&self, before: &Hsm, users: &[Account]) -> Hsm {
+    fn replacement_hsm(&self, old: &Hsm, users: &[Account]) -> Hsm {
         let secret = |account: &Account| {
             Secret::new(&self.world.salt, account.password.expect(account.name))
         };
         let (officer, others) = users
             .split_first()
-            .expect("an HSM is initialized with an officer");
-        let first = (officer.user_type(), officer.name, secret(officer));
-        let hsm =
-            Hsm::initialized(before.id(), before.policy().clone(), first).on_card(before.card());
+            .expect("an HSM needs at least an officer");
+        let first_user = (officer.user_type(), officer.name, secret(officer));
+        let mut hsm =
+            Hsm::initialized(old.id(), old.policy().clone(), first_user).on_card(old.card());
+
+        // Initialization has already created the appliance user.
         let has_app_user = others
             .first()
             .is_some_and(|account| account.user_type == "AU");
-        let further = others.iter().skip(usize::from(has_app_user));
-        let add = |hsm: Hsm, account: &Account| {
-            hsm.with_user(account.user_type(), account.name, secret(account))
-        };
-        let mut hsm = further.fold(hsm, add);
+        let to_create = if has_app_user { &others[1..] } else { others };
+        for account in to_create {
+            hsm = hsm.with_user(account.user_type(), account.name, secret(account));
+        }
         if !has_app_user {
             assert!(hsm.remove_user(UserType::Au, "app_user"));
         }
+
         for account in users.iter().filter(|account| account.quorum_key) {
-            assert!(hsm.register_quorum_key(
-                account.user_type(),
-                account.name,
-                PublicKey::new("a key")
-            ));
+            let key = PublicKey::new("a key");
+            assert!(hsm.register_quorum_key(account.user_type(), account.name, key));
         }
         hsm
     }
