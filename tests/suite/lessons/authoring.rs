@@ -1,4 +1,5 @@
-//! Lessons of one's own: the template, the schema, errors with their lines, and `hsm-dojo lesson`.
+//! Tests for writing custom lessons: the template, the schema, error messages, and the
+//! `hsm-dojo lesson` command.
 
 use std::{fs, process::Command, rc::Rc};
 
@@ -11,16 +12,14 @@ use hsm_dojo::{
     saved::{self, Value},
 };
 
-use crate::{
-    support,
-    support::{
-        effort,
-        learner::{Learner, verdict},
-    },
+use crate::support::{
+    self, effort,
+    learner::{Learner, verdict},
 };
 
-/// Runs `hsm-dojo lesson` beside a file with this text. Returns its status and all that it has printed.
-fn lesson(text: &str, arguments: &[&str]) -> (i32, String) {
+/// Runs `hsm-dojo lesson` in a directory where `x.toml` contains `text`. Returns the exit status
+/// and the standard output followed by the standard error.
+fn run_lesson_command(text: &str, arguments: &[&str]) -> (i32, String) {
     let folder = tempfile::tempdir().unwrap();
     fs::write(folder.path().join("x.toml"), text).unwrap();
     let output = Command::new(env!("CARGO_BIN_EXE_hsm-dojo"))
@@ -29,29 +28,31 @@ fn lesson(text: &str, arguments: &[&str]) -> (i32, String) {
         .args(arguments)
         .output()
         .unwrap();
-    (
-        output.status.code().unwrap(),
-        String::from_utf8([output.stdout, output.stderr].concat()).unwrap(),
-    )
+    let printed = String::from_utf8([output.stdout, output.stderr].concat()).unwrap();
+    (output.status.code().unwrap(), printed)
 }
 
-fn line_of(text: &str) -> usize {
+/// Returns the 1-based number of the first line in the template that contains `needle`.
+fn template_line(needle: &str) -> usize {
     TEMPLATE
         .lines()
-        .position(|line| line.contains(text))
+        .position(|line| line.contains(needle))
         .unwrap()
         + 1
 }
 
 #[test]
-fn the_template_passes_also_as_windows_saves_it() {
-    assert_eq!(lesson("", &["template"]), (0, TEMPLATE.to_owned()));
+fn template_passes_with_unix_or_windows_line_endings() {
+    assert_eq!(
+        run_lesson_command("", &["template"]),
+        (0, TEMPLATE.to_owned())
+    );
     for text in [
         TEMPLATE.to_owned(),
         format!("\u{feff}{}", TEMPLATE.replace('\n', "\r\n")),
     ] {
         assert_eq!(
-            lesson(&text, &["check", "x.toml"]),
+            run_lesson_command(&text, &["check", "x.toml"]),
             (0, "x.toml: 3 steps, 14 tests passed.\n".to_owned())
         );
     }
@@ -67,38 +68,43 @@ fn guide_blocks(language: &str) -> impl Iterator<Item = &'static str> {
 }
 
 #[test]
-fn the_complete_lessons_in_the_guide_pass_with_the_output_shown() {
+fn complete_lessons_in_the_guide_pass_with_the_output_shown() {
     let lessons: Vec<_> = guide_blocks("toml")
         .filter(|block| block.starts_with("format = "))
         .collect();
     let sessions: Vec<_> = guide_blocks("console").collect();
-    assert_eq!((lessons.len(), sessions.len()), (2, 2));
+    assert_eq!(lessons.len(), 2);
+    assert_eq!(sessions.len(), 2);
+
     for (text, session) in lessons.into_iter().zip(sessions) {
         let output = session
             .strip_prefix("$ hsm-dojo lesson check lesson.toml\n")
             .unwrap();
         assert_eq!(
-            lesson(text, &["check", "x.toml"]),
+            run_lesson_command(text, &["check", "x.toml"]),
             (0, output.replace("lesson.toml", "x.toml"))
         );
     }
 }
 
 #[test]
-fn the_examples_on_the_page_of_the_format_pass_with_the_template() {
+fn snippets_in_the_guide_pass_when_added_to_the_template() {
     let tables: String = guide_blocks("toml")
         .filter(|block| block.starts_with("[["))
         .collect();
     assert_eq!(
-        lesson(&format!("{TEMPLATE}{tables}"), &["check", "x.toml"]),
+        run_lesson_command(&format!("{TEMPLATE}{tables}"), &["check", "x.toml"]),
         (0, "x.toml: 3 steps, 16 tests passed.\n".to_owned())
     );
 }
 
 #[test]
-fn an_error_and_a_test_that_fails_name_line_and_field() {
+#[expect(clippy::too_many_lines, reason = "one flat table of cases")]
+fn errors_and_failed_tests_name_the_line_and_field() {
     let users = "id = \"users\"";
-    for (from, to, at, words) in [
+    // Each case replaces `from` with `to`. The error must be on the template line that contains
+    // `at`.
+    for (from, to, at, message) in [
         (
             "format = 2",
             "format = 3\nnew = 1",
@@ -145,7 +151,8 @@ fn an_error_and_a_test_that_fails_name_line_and_field() {
             "\"y\", \"deleteUser CU old_app\"]\n",
             "\"y\"]\n",
             users,
-            "solution: the solution doesn't complete the step \"users\". The CU user old_app still exists.",
+            "solution: the solution doesn't complete the step \"users\". \
+             The CU user old_app still exists.",
         ),
         (
             "\"y\", \"deleteUser CU old_app\"]\n",
@@ -173,7 +180,8 @@ fn an_error_and_a_test_that_fails_name_line_and_field() {
         ),
         (
             "password = \"password1\" }",
-            "password = \"password1\" }\n[[changes]]\nafter = \"connect\"\nuser = { type = \"CU\", name = \"bbo\", failures = 6 }\n#",
+            "password = \"password1\" }\n[[changes]]\nafter = \"connect\"\n\
+             user = { type = \"CU\", name = \"bbo\", failures = 6 }\n#",
             "",
             "the CU user \"bbo\" doesn't exist",
         ),
@@ -244,36 +252,39 @@ fn an_error_and_a_test_that_fails_name_line_and_field() {
             "coach.example: the note \"officer-for-application\" doesn't appear",
         ),
     ] {
-        let (status, printed) = lesson(&TEMPLATE.replacen(from, to, 1), &["check", "x.toml"]);
-        // Without a text, the flaw is in what was added behind the first change.
+        let (status, printed) =
+            run_lesson_command(&TEMPLATE.replacen(from, to, 1), &["check", "x.toml"]);
+
+        // An empty `at` means that the error is in the text added after the first change.
         let line = if at.is_empty() {
-            line_of("user = { type") + 1
+            template_line("user = { type") + 1
         } else {
-            line_of(at)
+            template_line(at)
         };
+        assert_eq!(status, 1, "{to}: {printed}");
         assert!(
-            status == 1
-                && printed.starts_with(&format!("x.toml:{line}: "))
-                && printed.contains(words),
+            printed.starts_with(&format!("x.toml:{line}: ")),
             "{to}: {printed}"
         );
+        assert!(printed.contains(message), "{to}: {printed}");
     }
 }
 
 #[test]
-fn no_text_makes_the_loader_or_the_tests_panic_or_hang() {
-    let deep = format!(
+fn malformed_lessons_do_not_cause_a_panic_or_hang() {
+    let deeply_nested = format!(
         "{}{{ fact = \"healthy\" }}{}",
         "{ all = [".repeat(5_000),
         "] }".repeat(5_000)
     );
     let mut texts = vec![
-        TEMPLATE.replace("{ event = \"connected\" }", &deep),
+        TEMPLATE.replace("{ event = \"connected\" }", &deeply_nested),
         TEMPLATE.replace("Then delete", &"x".repeat(600_000)),
         TEMPLATE.split("[[changes]]").next().unwrap().to_owned() + "steps = []",
         "[package]\nname = \"other\"".to_owned(),
     ];
     assert!(texts.iter().all(|text| authoring::load("x", text).is_err()));
+
     texts.extend(
         (0..TEMPLATE.len())
             .step_by(effort::stride(197, 29))
@@ -297,51 +308,49 @@ fn no_text_makes_the_loader_or_the_tests_panic_or_hang() {
             texts.push(changed.replace("three-hsms", world));
         }
     }
-    let read = texts
-        .iter()
-        .filter_map(|text| authoring::load("x", text).ok());
-    assert!(
-        read.map(|written| Trial::new(&written, None, None).played)
-            .filter(|played| *played > 0)
-            .count()
-            >= 12
-    );
+
+    // Enough of the inputs have to load that the test runner gets exercised too.
+    let mut tested = 0;
+    for text in &texts {
+        let Ok(loaded) = authoring::load("x", text) else {
+            continue;
+        };
+        if Trial::new(&loaded, None, None).played > 0 {
+            tested += 1;
+        }
+    }
+    assert!(tested >= 12);
 }
 
 #[test]
-fn an_own_lesson_is_learned_and_handed_in_and_its_author_goes_on_in_the_next_version() {
-    let own = authoring::load("x", TEMPLATE).unwrap().own;
-    let mut learner = Learner::of(Lab::of_own(own.start(3), Rc::clone(&own)));
+fn custom_lesson_can_be_played_submitted_and_edited_in_progress() {
+    let custom = authoring::load("x", TEMPLATE).unwrap().own;
+    let mut learner = Learner::of(Lab::of_own(custom.start(3), Rc::clone(&custom)));
     learner.play(&["^before users", "createUser CO billing password2", "y"]);
+
     let result = learner.result("Ann");
     assert_eq!(
         result.attempts[0].claim.mistakes[0].teaches,
         "Applications should log in as crypto users, never as crypto officers."
     );
-    assert!(matches!(verdict(&result.write()), Verdict::Follows(missing) if missing.len() == 2));
-    let version = |from, to| {
-        learner.lab.with_version(
-            authoring::load("x", &TEMPLATE.replace(from, to))
-                .unwrap()
-                .own,
-        )
+    assert!(matches!(verdict(&result.write()), Verdict::Follows(unmet) if unmet.len() == 2));
+
+    let continue_after_edit = |from, to| {
+        let edited = authoring::load("x", &TEMPLATE.replace(from, to)).unwrap();
+        learner.lab.with_version(edited.own)
     };
-    let next = version("Replace the old user", "Swap the users").unwrap();
+    let retitled = continue_after_edit("Replace the old user", "Swap the users").unwrap();
+    let title = &retitled.current_step().unwrap().title;
+    assert!(title.starts_with("Swap the users"));
+    assert_ne!(retitled.start().lesson, learner.lab.start().lesson);
     assert!(
-        next.current_step()
-            .unwrap()
-            .title
-            .starts_with("Swap the users")
-            && next.start().lesson != learner.lab.start().lesson
-    );
-    assert!(
-        version("password1", "password3").is_none(),
-        "that one begins in another world"
+        continue_after_edit("password1", "password3").is_none(),
+        "progress can't carry over if the starting state changes"
     );
 }
 
 #[test]
-fn the_schema_is_that_of_the_types_and_takes_every_lesson() {
+fn the_schema_is_up_to_date_and_accepts_the_built_in_lessons() {
     let schema = saved::write_indented(&loader::schema()) + "\n";
     if std::env::var_os("RENEW").is_some() {
         fs::write(
@@ -350,43 +359,42 @@ fn the_schema_is_that_of_the_types_and_takes_every_lesson() {
         )
         .unwrap();
     }
+    // `assert_eq!` would print two entire schemas.
     assert!(
         SCHEMA == schema,
-        "static/lesson.schema.json is out of date; RENEW=1 lets this test write it"
+        "static/lesson.schema.json is out of date. To regenerate it, rerun this test with RENEW=1"
     );
-    let (mut schemas, mut compiler) = (boon::Schemas::new(), boon::Compiler::new());
+
+    let (_, printed_schema) = run_lesson_command("", &["schema"]);
+    let mut schemas = boon::Schemas::new();
+    let mut compiler = boon::Compiler::new();
     compiler
-        .add_resource(
-            "urn:lesson",
-            saved::parse(&lesson("", &["schema"]).1).unwrap(),
-        )
+        .add_resource("urn:lesson", saved::parse(&printed_schema).unwrap())
         .unwrap();
     let index = compiler.compile("urn:lesson", &mut schemas).unwrap();
-    let fits = |text: &str| {
+    let is_valid = |text: &str| {
         schemas
             .validate(&toml::from_str::<Value>(text).unwrap(), index)
             .is_ok()
     };
+
     for entry in course::catalogue().iter().step_by(effort::stride(9, 4)) {
-        assert!(
-            fits(&support::course_file(entry.id).unwrap()),
-            "{}",
-            entry.id
-        );
+        let text = support::course_file(entry.id).unwrap();
+        assert!(is_valid(&text), "{}", entry.id);
     }
-    assert!(fits(TEMPLATE));
+    assert!(is_valid(TEMPLATE));
     for (from, to) in [
         ("minutes", "minuts"),
         ("\"connected\"", "\"conected\""),
         ("user-type =", "usertype ="),
         ("minutes = 5", "minutes = \"5\""),
     ] {
-        assert!(!fits(&TEMPLATE.replace(from, to)), "{to}");
+        assert!(!is_valid(&TEMPLATE.replace(from, to)), "{to}");
     }
 }
 
 #[test]
-fn the_answer_key_says_what_a_drill_says_at_its_end() {
+fn answer_key_lists_the_drill_findings() {
     for id in [
         "drill-hard-4711",
         "drill-coverage-1",
@@ -394,28 +402,29 @@ fn the_answer_key_says_what_a_drill_says_at_its_end() {
         "drill-7",
         "repair-zone",
     ] {
-        let (drill, (status, printed)) =
-            (course::built_in(id).unwrap(), lesson("", &["answers", id]));
-        let findings = drill
-            .findings
-            .iter()
-            .map(|said| format!("  {}", hsm_dojo::view::plain_sentence(said)));
-        let expected: Vec<_> = [format!("{id}: {}", drill.title)]
-            .into_iter()
-            .chain(findings)
-            .collect();
-        assert!(
-            status == 0 && expected.len() > 1 && printed.lines().eq(&expected),
-            "{printed}"
-        );
+        let drill = course::built_in(id).unwrap();
+        let mut expected = vec![format!("{id}: {}", drill.title)];
+        for finding in &drill.findings {
+            expected.push(format!("  {}", hsm_dojo::view::plain_sentence(finding)));
+        }
+
+        let (status, printed) = run_lesson_command("", &["answers", id]);
+        assert_eq!(status, 0, "{printed}");
+        assert!(expected.len() > 1, "{id} has no findings");
+        assert_eq!(printed.lines().collect::<Vec<_>>(), expected);
     }
-    for wrong in [
+}
+
+#[test]
+fn lesson_command_rejects_invalid_arguments() {
+    for arguments in [
         &["answers", "users"][..],
         &["answers"],
         &["check"],
         &["frobnicate"],
         &[],
     ] {
-        assert_eq!(lesson("", wrong).0, 2, "{wrong:?}");
+        let (status, _) = run_lesson_command("", arguments);
+        assert_eq!(status, 2, "{arguments:?}");
     }
 }

@@ -1,31 +1,35 @@
-//! What holds in every lesson: common slips are answered by their true cause, and steps tick in their turn.
+//! Tests for the coach notes that every lesson must have, and for when steps are marked complete.
 
 use hsm_dojo::{
     course::{self, StepState},
     lab::FIRST_TERMINAL,
 };
 
-use crate::support::{START_COMMANDS, Terminal};
+use super::common::step_state;
+use crate::support::{self, START_COMMANDS, Terminal};
 
-/// Types lines, and returns the ids of the notes after the last one.
+/// Types `lines` and returns the IDs of the coach notes that the last one triggered.
 fn notes_after(terminal: &mut Terminal, lines: &[&str]) -> Vec<String> {
-    let (last, first) = lines.split_last().unwrap();
-    terminal.play(first);
+    let (last, earlier) = lines.split_last().unwrap();
+    terminal.play(earlier);
     terminal.notes.clear();
     terminal.play(&[last]);
     terminal.notes.clone()
 }
 
 #[test]
-fn every_lesson_answers_a_common_slip_with_one_note() {
+fn common_mistakes_trigger_exactly_one_note_in_every_lesson() {
     let script = format!("{} <<EOF", START_COMMANDS[0]);
-    let mut wrong = Vec::new();
+    let create = "user create --username a-b --role crypto-user";
+    let mut failures = Vec::new();
     for lesson in course::lessons() {
-        // The road from an empty account begins without any tool.
+        // Lessons that start from an empty account have no HSM tool installed.
         let has_tool = lesson.client != "none";
-        let (is_linux, has_cmu) = (lesson.host == "linux", has_tool && lesson.client != "sdk-5");
-        let create = "user create --username a-b --role crypto-user";
-        let slips: [(bool, &[&str], &str); 11] = [
+        let has_cmu = has_tool && lesson.client != "sdk-5";
+        let is_linux = lesson.host == "linux";
+
+        // Each case has whether it applies to this lesson, the input, and the expected note.
+        let cases: [(bool, &[&str], &str); 11] = [
             (true, &["Own-Passw0rd"], "password-in-sight"),
             (true, &["^tool", "Own-Passw0rd"], "password-in-sight"),
             (has_tool, &["^tool", "ls -l"], "shell-in-tool"),
@@ -51,7 +55,7 @@ fn every_lesson_answers_a_common_slip_with_one_note() {
                 &[&script, "createUser CU a password1", "quit", "EOF"],
                 "script-lacks-answer",
             ),
-            // The lesson on users has a step for this.
+            // The `users` lesson makes this mistake on purpose in one of its steps.
             (
                 has_cmu && lesson.id != "users",
                 &["^tool", "^as-admin", "createUser CU a-b secret12", "y"],
@@ -63,30 +67,28 @@ fn every_lesson_answers_a_common_slip_with_one_note() {
                 "cli-bad-user-name",
             ),
         ];
-        for (_, lines, note) in slips.into_iter().filter(|(applies, ..)| *applies) {
+
+        for (applies, lines, expected) in cases {
+            if !applies {
+                continue;
+            }
             let mut terminal = Terminal::lesson(&lesson.id);
             terminal.play(&["^connect"]);
-            let mut said = notes_after(&mut terminal, lines);
-            said.retain(|id| {
-                terminal
-                    .lab
-                    .lesson()
-                    .unwrap()
-                    .note(id)
-                    .unwrap()
-                    .teaches
-                    .is_some()
-            });
-            if said != [note] {
-                wrong.push(format!("{}: {lines:?}: {said:?}", lesson.id));
+            let mut notes = notes_after(&mut terminal, lines);
+
+            // Only notes with a takeaway count as mistakes.
+            let loaded = terminal.lab.lesson().unwrap();
+            notes.retain(|id| loaded.note(id).unwrap().teaches.is_some());
+            if notes != [expected] {
+                failures.push(format!("{}: {lines:?}: {notes:?}", lesson.id));
             }
         }
     }
-    assert!(wrong.is_empty(), "{}", wrong.join("\n"));
+    assert!(failures.is_empty(), "{}", failures.join("\n"));
 }
 
 #[test]
-fn the_tries_that_are_said_to_be_left_lead_to_the_lock() {
+fn remaining_login_attempts_count_down_to_the_lockout() {
     for id in [
         "activate-linux",
         "activate-cloudhsm-cli-linux",
@@ -94,23 +96,28 @@ fn the_tries_that_are_said_to_be_left_lead_to_the_lock() {
     ] {
         let mut terminal = Terminal::lesson(id);
         terminal.play(&["^connect", "^tool"]);
-        for left in (0..6).rev() {
-            let said =
-                notes_after(&mut terminal, &["^wrong-password"]).contains(&"tries-left".to_owned());
+        for remaining in (0..6).rev() {
+            let notes = notes_after(&mut terminal, &["^wrong-password"]);
             assert_eq!(
-                (said, terminal.filled("{refused} {tries}")),
-                (left > 0, format!("admin {left}")),
+                notes.contains(&"tries-left".to_owned()),
+                remaining > 0,
+                "{id}"
+            );
+            assert_eq!(
+                terminal.filled("{refused} {tries}"),
+                format!("admin {remaining}"),
                 "{id}"
             );
         }
     }
+
     let mut terminal = Terminal::lesson("activate-linux");
     terminal.play(&["^connect", "^tool", "loginHSM PRECO admin wrong-1"]);
     assert_eq!(terminal.filled("{tries}"), "5");
 }
 
 #[test]
-fn no_step_ticks_before_the_last_line_of_its_solution() {
+fn no_step_completes_before_the_last_line_of_its_solution() {
     let mut early = Vec::new();
     for lesson in course::lessons() {
         let mut terminal = Terminal::lesson(&lesson.id);
@@ -127,42 +134,28 @@ fn no_step_ticks_before_the_last_line_of_its_solution() {
 }
 
 #[test]
-fn a_step_that_is_reached_early_ticks_in_its_turn_and_shows_its_text() {
+fn step_solved_early_is_marked_complete_when_its_turn_comes() {
+    let completed_early = |terminal: &Terminal| -> Vec<String> {
+        let steps = terminal.lab.steps_done_ahead();
+        steps.iter().map(|step| step.id.clone()).collect()
+    };
+
     let mut terminal = Terminal::before("users", "list-users");
-    let state = |terminal: &Terminal| {
-        terminal
-            .lab
-            .steps()
-            .into_iter()
-            .find(|(step, _)| step.id == "log-in")
-            .unwrap()
-            .1
-    };
-    let ahead = |terminal: &Terminal| -> Vec<String> {
-        terminal
-            .lab
-            .steps_done_ahead()
-            .iter()
-            .map(|step| step.id.clone())
-            .collect()
-    };
     terminal.play(&["^log-in"]);
-    assert_eq!(
-        (state(&terminal), ahead(&terminal)),
-        (StepState::Todo, vec![])
-    );
-    terminal = Terminal::of(crate::support::load(&terminal.lab.save()).unwrap());
+    assert_eq!(step_state(&terminal, "log-in"), StepState::Todo);
+    assert!(completed_early(&terminal).is_empty());
+
+    terminal = Terminal::of(support::load(&terminal.lab.save()).unwrap());
     terminal.play(&["^list-users"]);
-    assert_eq!(
-        (state(&terminal), ahead(&terminal)),
-        (StepState::Done, vec!["log-in".to_owned()])
-    );
+    assert_eq!(step_state(&terminal, "log-in"), StepState::Done);
+    assert_eq!(completed_early(&terminal), ["log-in"]);
+
     terminal.play(&["^create"]);
-    assert!(ahead(&terminal).is_empty());
+    assert!(completed_early(&terminal).is_empty());
 }
 
 #[test]
-fn an_optional_step_lacks_nothing_until_the_learner_asks() {
+fn optional_step_gives_feedback_only_on_request() {
     let mut terminal = Terminal::before("activate-linux", "prove");
     terminal.play(&["^start"]);
     assert!(terminal.lab.missing(FIRST_TERMINAL, false).is_empty());
@@ -170,8 +163,8 @@ fn an_optional_step_lacks_nothing_until_the_learner_asks() {
 }
 
 #[test]
-fn only_a_passphrase_that_the_lesson_does_not_know_is_left_to_the_learner() {
-    for (passphrase, is_own) in [("harbor-lamp", false), ("my-own-one", true)] {
+fn learner_types_the_passphrase_only_if_the_lesson_does_not_know_it() {
+    for (passphrase, is_custom) in [("harbor-lamp", false), ("my-own-one", true)] {
         let mut terminal = Terminal::before("quorum-first-time", "make-key");
         terminal.play(&[
             "openssl genrsa -aes256 -out officer1.key 2048",
@@ -180,9 +173,10 @@ fn only_a_passphrase_that_the_lesson_does_not_know_is_left_to_the_learner() {
         ]);
         assert!(
             !terminal.lab.asks_own_passphrase(FIRST_TERMINAL),
-            "the shell asks for none"
+            "the shell prompt isn't a passphrase prompt"
         );
+
         terminal.play(&["openssl rsa -in officer1.key -pubout"]);
-        assert_eq!(terminal.lab.asks_own_passphrase(FIRST_TERMINAL), is_own);
+        assert_eq!(terminal.lab.asks_own_passphrase(FIRST_TERMINAL), is_custom);
     }
 }

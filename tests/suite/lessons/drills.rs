@@ -1,29 +1,20 @@
-//! A thousand drills: each is broken at its start, and its own solution repairs it. Only the state counts.
+//! Tests for generated drills. Each drill must start out broken, and its solution, its hints, and
+//! **Show me** must each be able to repair it.
 
 use std::collections::BTreeSet;
 
 use hsm_dojo::{
     course::{
-        self, Block, Exercise, Guide, Hint, HintLadder, WorldChange,
+        self, Block, Counter, Document, Exercise, Guide, Hint, HintLadder, Step, WorldChange,
         drill::{self, DrillId, Level},
     },
     lab::{FIRST_TERMINAL, Input, Start},
 };
 
+use super::common::is_completed;
 use crate::support::{Terminal, effort};
 
-/// A terminal at the start of a drill. The levels take turns, with drills without a level in between.
-fn terminal(number: u32) -> Terminal {
-    Terminal::lesson(&id(number).to_string())
-}
-
-fn id(number: u32) -> DrillId {
-    DrillId {
-        level: LEVELS[number as usize % LEVELS.len()],
-        number,
-    }
-}
-
+/// The levels of the CMU drills. Consecutive drill numbers cycle through them.
 const LEVELS: [Option<Level>; 4] = [
     Some(Level::Easy),
     None,
@@ -31,51 +22,94 @@ const LEVELS: [Option<Level>; 4] = [
     Some(Level::Hard),
 ];
 
-/// The words of a document.
-fn written(document: &course::Document) -> String {
+/// A drill has one general hint, plus this many for each problem that isn't fixed yet.
+const HINTS_PER_PROBLEM: usize = 3;
+
+fn drill_id(number: u32) -> DrillId {
+    DrillId {
+        level: LEVELS[number as usize % LEVELS.len()],
+        number,
+    }
+}
+
+/// Starts a CMU drill whose level is determined by `number`.
+fn start_drill(number: u32) -> Terminal {
+    Terminal::lesson(&drill_id(number).to_string())
+}
+
+fn start_coverage_drill(number: u32) -> Terminal {
+    let level = Some(Level::Coverage);
+    Terminal::lesson(&DrillId { level, number }.to_string())
+}
+
+fn start_quorum_drill(number: u32) -> Terminal {
+    let level = Some(Level::Quorum);
+    Terminal::lesson(&DrillId { level, number }.to_string())
+}
+
+fn repair_step(drill: &Terminal) -> &Step {
+    drill.lab.lesson().unwrap().step("repair").unwrap()
+}
+
+fn repair_solution(drill: &Terminal) -> Vec<String> {
+    repair_step(drill).solution.clone()
+}
+
+/// Flattens a document into a searchable string.
+fn debug_text(document: &Document) -> String {
     format!("{document:?}")
 }
 
-/// The hints of a drill, in their order.
-fn hints(drill: &Terminal) -> Vec<String> {
-    drill
-        .lab
-        .lesson()
-        .unwrap()
-        .step("repair")
-        .unwrap()
-        .hints
-        .iter()
-        .map(|hint| written(&hint.text))
-        .collect()
+fn first_listing(document: &Document) -> Option<&str> {
+    document.0.iter().find_map(|block| match block {
+        Block::Listing(code) => Some(code.as_str()),
+        _ => None,
+    })
 }
 
-/// The number of troubles: each has one hint with lines to type.
-fn troubles(drill: &Terminal) -> usize {
-    hints(drill)
+fn hint_texts(drill: &Terminal) -> Vec<String> {
+    let hints = &repair_step(drill).hints;
+    hints.iter().map(|hint| debug_text(&hint.text)).collect()
+}
+
+/// Counts a drill's problems. Each one has exactly one hint with a code block.
+fn problem_count(drill: &Terminal) -> usize {
+    hint_texts(drill)
         .iter()
         .filter(|hint| hint.contains("Listing"))
         .count()
 }
 
-fn is_done(terminal: &Terminal, step: &str) -> bool {
-    terminal.lab.progress().unwrap().done().contains(step)
+/// Asserts that the drill is complete and that no coach notes appeared along the way.
+#[track_caller]
+fn assert_solved_cleanly(drill: &Terminal, number: u32) {
+    assert!(
+        drill.lab.is_complete(),
+        "{number}: not solved\n{}",
+        drill.screen
+    );
+    assert!(
+        drill.notes.is_empty(),
+        "{number}: {:?}\n{}",
+        drill.notes,
+        drill.screen
+    );
 }
 
 #[test]
-fn a_thousand_drills_are_solvable_and_none_is_solved_at_its_start() {
+fn drills_start_unsolved_and_their_solutions_work() {
     for number in 0..effort::long_cases(120, 1_000) {
-        let mut terminal = terminal(number);
-        // An input that does nothing, after which the lesson still checks the state.
+        let mut terminal = start_drill(number);
+        // A tick changes nothing, but it makes the lesson evaluate its goals.
         terminal.apply(Input::Tick);
         let lesson = terminal.lab.lesson().unwrap().clone();
-        assert!(
-            lesson
-                .steps
-                .iter()
-                .all(|step| !is_done(&terminal, &step.id)),
-            "{number}: solved at its start"
-        );
+        for step in &lesson.steps {
+            assert!(
+                !is_completed(&terminal, &step.id),
+                "{number}: solved at the start"
+            );
+        }
+
         for step in &lesson.steps {
             assert!(
                 !terminal.lab.is_complete(),
@@ -84,70 +118,67 @@ fn a_thousand_drills_are_solvable_and_none_is_solved_at_its_start() {
             );
             terminal.attempt(&step.solution);
         }
-        assert!(
-            terminal.lab.is_complete(),
-            "{number}: not solved\n{}",
-            terminal.screen
-        );
-        assert!(terminal.notes.is_empty(), "{number}: {:?}", terminal.notes);
+        assert_solved_cleanly(&terminal, number);
     }
 }
 
 #[test]
-fn no_drill_is_solved_by_a_part_of_its_solution() {
+fn partial_solutions_do_not_solve_a_drill() {
+    // The solution's other lines, such as those that quit and restart CMU, don't repair anything.
+    const REPAIR_COMMANDS: [&str; 4] = ["sudo", "syncUser", "changePswd", "deleteUser"];
+
     for number in 0..effort::long_cases(60, 100) {
-        let whole = terminal(number)
-            .lab
-            .lesson()
-            .unwrap()
-            .step("repair")
-            .unwrap()
-            .solution
-            .clone();
-        // Leaving and starting the utility are not repairs, and an answer belongs to the line before it.
-        let repairs = ["sudo", "syncUser", "changePswd", "deleteUser"];
-        let mut looked = terminal(number);
-        looked.play(&["^look"]);
-        for left_out in whole
-            .iter()
-            .map(String::as_str)
-            .filter(|line| repairs.iter().any(|word| line.starts_with(word)))
-        {
-            let mut terminal = looked.clone();
-            let mut lines: Vec<&str> = whole
+        let mut inspected = start_drill(number);
+        let solution = repair_solution(&inspected);
+        inspected.play(&["^look"]);
+
+        for omitted in &solution {
+            if !REPAIR_COMMANDS
                 .iter()
-                .map(String::as_str)
-                .filter(|line| *line != left_out)
-                .collect();
-            if left_out.starts_with("changePswd") {
-                let answers: Vec<usize> = (1..lines.len())
-                    .filter(|i| lines[*i] == "y" && !lines[i - 1].starts_with("changePswd"))
-                    .collect();
-                answers
-                    .into_iter()
-                    .rev()
-                    .for_each(|index| _ = lines.remove(index));
+                .any(|command| omitted.starts_with(command))
+            {
+                continue;
             }
-            terminal.attempt(&lines);
+            let mut terminal = inspected.clone();
+            terminal.attempt(&without_command(&solution, omitted));
             assert!(
                 !terminal.lab.is_complete(),
-                "{number}: solved without {left_out}\n{}",
+                "{number}: solved without {omitted}\n{}",
                 terminal.screen
             );
         }
     }
 }
 
+/// Returns `solution` without the command `omitted` or the `y` that confirms it.
+fn without_command<'a>(solution: &'a [String], omitted: &str) -> Vec<&'a str> {
+    let mut lines: Vec<&str> = solution
+        .iter()
+        .map(String::as_str)
+        .filter(|line| *line != omitted)
+        .collect();
+
+    if omitted.starts_with("changePswd") {
+        for index in (1..lines.len()).rev() {
+            if lines[index] == "y" && !lines[index - 1].starts_with("changePswd") {
+                lines.remove(index);
+            }
+        }
+    }
+    lines
+}
+
 #[test]
-fn a_guide_solves_a_drill() {
+fn show_me_solves_a_drill() {
     for number in 0..effort::long_cases(40, 60) {
-        let mut terminal = terminal(number);
-        for begun in [false, true] {
+        let mut terminal = start_drill(number);
+        for is_in_progress in [false, true] {
             terminal.apply(Input::Reset);
-            if begun {
-                // Starts at positions where a learner may be.
+            if is_in_progress {
+                // The learner might ask for help while CMU is in server mode.
                 terminal.play(&["^look", "server 1"]);
             }
+
             while let Some(step) = terminal.lab.current_step().cloned() {
                 let mut guide = Guide::new(&step);
                 while let Some(line) = terminal.lab.guided_line(FIRST_TERMINAL, &mut guide) {
@@ -155,7 +186,7 @@ fn a_guide_solves_a_drill() {
                 }
                 terminal.apply(Input::Check);
                 assert!(
-                    is_done(&terminal, &step.id),
+                    is_completed(&terminal, &step.id),
                     "{number}: {}\n{}",
                     step.id,
                     terminal.screen
@@ -165,113 +196,93 @@ fn a_guide_solves_a_drill() {
     }
 }
 
-/// Shows one hint after the other, and types the lines in them as they are shown.
 #[test]
-fn the_lines_in_the_hints_repair_a_drill() {
+fn commands_in_the_hints_solve_a_drill() {
     for number in 0..effort::long_cases(80, 200) {
-        let mut terminal = terminal(number);
+        let mut terminal = start_drill(number);
         terminal.play(&["^look"]);
-        let solution = terminal
-            .lab
-            .lesson()
-            .unwrap()
-            .step("repair")
-            .unwrap()
-            .solution
-            .clone();
-        let start = solution
+        let solution = repair_solution(&terminal);
+        let start_cmu = solution
             .iter()
             .find(|line| line.contains("cloudhsm_mgmt_util"));
         let login = solution
             .iter()
             .find(|line| line.starts_with("loginHSM"))
             .unwrap();
+
         let mut ladder = HintLadder::default();
         let mut is_logged_in = false;
         while let Some(hint) = ladder.climb(&terminal.lab.hints(FIRST_TERMINAL)) {
             let Hint::Step { text, .. } = hint else {
                 panic!("{number}: {hint:?}")
             };
-            let shown = terminal.lab.filled(text, FIRST_TERMINAL);
-            let Some(Block::Listing(lines)) = shown
-                .0
-                .iter()
-                .find(|block| matches!(block, Block::Listing(_)))
-            else {
+            let expanded = terminal.lab.filled(text, FIRST_TERMINAL);
+            let Some(listing) = first_listing(&expanded) else {
                 continue;
             };
-            let mut typed: Vec<&str> = lines.lines().collect();
-            if typed[0].starts_with("sudo") {
-                typed.insert(0, "quit");
-                typed.push(start.unwrap());
+
+            // Shell commands require leaving CMU, and CMU commands require a login.
+            let mut lines: Vec<&str> = listing.lines().collect();
+            if lines[0].starts_with("sudo") {
+                lines.insert(0, "quit");
+                lines.push(start_cmu.unwrap());
                 is_logged_in = false;
             } else if !is_logged_in {
-                typed.insert(0, login);
+                lines.insert(0, login);
                 is_logged_in = true;
             }
-            terminal.attempt(&typed);
+            terminal.attempt(&lines);
         }
-        assert!(
-            terminal.lab.is_complete() && terminal.notes.is_empty(),
-            "{number}: {}",
-            terminal.screen
-        );
+        assert_solved_cleanly(&terminal, number);
     }
 }
 
 #[test]
-fn what_is_repaired_is_in_no_hint_and_not_missing_any_more() {
+fn fixed_problems_disappear_from_hints_and_feedback() {
     for number in 0..effort::long_cases(80, 200) {
-        let mut terminal = terminal(number);
+        let mut terminal = start_drill(number);
         terminal.play(&["^look"]);
-        let before = terminal.lab.hints(FIRST_TERMINAL).total();
-        assert_eq!(before, 1 + 3 * troubles(&terminal), "{number}");
-        let solution = terminal
-            .lab
-            .lesson()
-            .unwrap()
-            .step("repair")
-            .unwrap()
-            .solution
-            .clone();
-        terminal.attempt(&solution);
+        assert_eq!(
+            terminal.lab.hints(FIRST_TERMINAL).total(),
+            1 + HINTS_PER_PROBLEM * problem_count(&terminal),
+            "{number}"
+        );
+
+        terminal.attempt(&repair_solution(&terminal));
         assert!(
             terminal.lab.missing(FIRST_TERMINAL, true).is_empty(),
             "{number}"
         );
-        let lesson = terminal.lab.lesson().unwrap();
-        let holding = |hint: &&course::Aside| hint.when.is_reached(&terminal.scene(), &|_| false);
-        assert_eq!(
-            lesson
-                .step("repair")
-                .unwrap()
-                .hints
-                .iter()
-                .filter(holding)
-                .count(),
-            1,
-            "{number}"
-        );
+        let applicable_hints = repair_step(&terminal)
+            .hints
+            .iter()
+            .filter(|hint| hint.when.is_reached(&terminal.scene(), &|_| false));
+        assert_eq!(applicable_hints.count(), 1, "{number}");
     }
 }
 
 #[test]
-fn a_missing_user_has_no_wrong_password() {
-    // `kiosk` is missing on one HSM, and nothing else is wrong.
+fn missing_user_is_not_also_reported_as_a_wrong_password() {
+    // This drill's only problem is that `kiosk` is missing from one HSM.
     let mut terminal = Terminal::lesson("drill-easy-1");
     terminal.play(&["^look"]);
-    let missing = format!("{:?}", terminal.lab.missing(FIRST_TERMINAL, true));
+
+    let feedback = format!("{:?}", terminal.lab.missing(FIRST_TERMINAL, true));
     assert!(
-        missing.contains("is missing from at least one HSM") && !missing.contains("password"),
-        "{missing}"
+        feedback.contains("is missing from at least one HSM"),
+        "{feedback}"
     );
+    assert!(!feedback.contains("password"), "{feedback}");
 }
 
 #[test]
-fn every_kind_of_trouble_occurs_and_drills_differ() {
-    let drills: Vec<_> = (0..300).map(terminal).collect();
-    let pointers: Vec<String> = drills.iter().map(|drill| hints(drill).concat()).collect();
-    for words in [
+fn drills_vary_and_cover_every_kind_of_problem() {
+    let drills: Vec<_> = (0..300).map(start_drill).collect();
+    let hints: Vec<String> = drills
+        .iter()
+        .map(|drill| hint_texts(drill).concat())
+        .collect();
+    for phrase in [
         " is missing from ",
         "The password for ",
         " is locked out on ",
@@ -281,64 +292,69 @@ fn every_kind_of_trouble_occurs_and_drills_differ() {
         "customerCA.crt",
     ] {
         assert!(
-            pointers.iter().any(|pointer| pointer.contains(words)),
-            "{words:?} is never drawn"
+            hints.iter().any(|text| text.contains(phrase)),
+            "no drill has a hint with {phrase:?}"
         );
     }
-    assert!(pointers.iter().collect::<BTreeSet<_>>().len() > 150);
-    let sheets: BTreeSet<_> = drills
+    assert!(hints.iter().collect::<BTreeSet<_>>().len() > 150);
+
+    let introductions: BTreeSet<_> = drills
         .iter()
-        .map(|drill| written(&drill.lab.lesson().unwrap().text))
+        .map(|drill| debug_text(&drill.lab.lesson().unwrap().text))
         .collect();
-    assert_eq!(sheets.len(), drills.len());
+    assert_eq!(introductions.len(), drills.len());
 }
 
 #[test]
-fn a_drill_depends_only_on_its_number() {
-    let save = |number| terminal(number).lab.save();
+fn drill_is_determined_by_its_number() {
+    let save = |number| start_drill(number).lab.save();
     assert_eq!(save(4711), save(4711));
     assert_ne!(save(4711), save(4712));
-    // The solution and the goal are not saved, but depend on the number as well.
-    let made = |number| {
-        format!(
-            "{:?}",
-            drill::lesson(course::built_in(drill::TEMPLATE).unwrap(), id(number))
-        )
+
+    // A saved lab doesn't include the solution or the goal, so compare the lessons too.
+    let generate = |number| {
+        let template = course::built_in(drill::TEMPLATE).unwrap();
+        format!("{:?}", drill::lesson(template, drill_id(number)))
     };
-    assert_eq!(made(4711), made(4711));
-    assert_ne!(made(4711), made(4712));
+    assert_eq!(generate(4711), generate(4711));
+    assert_ne!(generate(4711), generate(4712));
 }
 
 #[test]
-fn a_drill_shows_its_own_handover_sheet_twice() {
-    let template = course::built_in(drill::TEMPLATE).unwrap();
-    let sheet = |text: &course::Document| {
+fn generated_handoff_sheet_appears_in_the_introduction_and_the_step() {
+    let sheet = |text: &Document| {
         let listings: Vec<_> = text
             .0
             .iter()
-            .filter(|block| matches!(block, course::Block::Listing(_)))
+            .filter(|block| matches!(block, Block::Listing(_)))
             .cloned()
             .collect();
         assert_eq!(listings.len(), 1, "{:?}", text.0);
         listings
     };
-    let of_template = sheet(&template.text);
-    assert_eq!(of_template, sheet(&template.step("repair").unwrap().text));
+
+    let template = course::built_in(drill::TEMPLATE).unwrap();
+    let template_sheet = sheet(&template.text);
+    assert_eq!(
+        template_sheet,
+        sheet(&template.step("repair").unwrap().text)
+    );
+
     for number in 0..20 {
-        let terminal = terminal(number);
-        let lesson = terminal.lab.lesson().unwrap();
-        let step = &lesson.step("repair").unwrap().text;
-        assert_eq!(sheet(&lesson.text), sheet(step));
-        assert_ne!(sheet(step), of_template);
-        assert!(
-            !written(&lesson.text).contains("Harbor4821") && !written(step).contains("Harbor4821"),
-            "{number}"
-        );
+        let terminal = start_drill(number);
+        let introduction = &terminal.lab.lesson().unwrap().text;
+        let step_text = &repair_step(&terminal).text;
+        assert_eq!(sheet(introduction), sheet(step_text));
+        assert_ne!(sheet(step_text), template_sheet);
+
+        // This password comes from the template's sample sheet.
+        assert!(!debug_text(introduction).contains("Harbor4821"), "{number}");
+        assert!(!debug_text(step_text).contains("Harbor4821"), "{number}");
     }
 }
 
 #[test]
-fn an_address_names_one_drill() {
+fn each_drill_has_exactly_one_valid_id() {
     for (id, level, number) in [
         ("drill-0", None, 0),
         ("drill-4711", None, 4711),
@@ -349,15 +365,12 @@ fn an_address_names_one_drill() {
         ("drill-quorum-7", Some(Level::Quorum), 7),
     ] {
         let drill = DrillId { level, number };
-        assert_eq!(
-            (DrillId::find(id), drill.to_string().as_str()),
-            (Some(drill), id)
-        );
-        assert!(
-            course::built_in(id).is_some()
-                && Start::lesson(Exercise::find(id).unwrap(), 1).is_some()
-        );
+        assert_eq!(DrillId::find(id), Some(drill));
+        assert_eq!(drill.to_string(), id);
+        assert!(course::built_in(id).is_some());
+        assert!(Start::lesson(Exercise::find(id).unwrap(), 1).is_some());
     }
+
     for (id, title) in [
         ("drill-7", "Drill 7"),
         ("drill-easy-7", "Drill 7 (easy)"),
@@ -365,6 +378,7 @@ fn an_address_names_one_drill() {
     ] {
         assert_eq!(course::built_in(id).unwrap().title, title);
     }
+
     for id in [
         "drill-",
         "drill-x",
@@ -381,69 +395,67 @@ fn an_address_names_one_drill() {
         "drill-easy-01",
         "drill-easy-1-1",
     ] {
-        assert_eq!(
-            (DrillId::find(id), course::built_in(id).is_some()),
-            (None, false),
-            "{id}"
-        );
+        assert_eq!(DrillId::find(id), None, "{id}");
+        assert!(course::built_in(id).is_none(), "{id}");
     }
 }
 
 #[test]
-fn a_level_says_how_many_things_are_wrong() {
+fn level_determines_the_number_of_problems() {
     for number in 0..effort::cases(200) {
-        let drill = terminal(number);
-        let range = match id(number).level {
+        let drill = start_drill(number);
+        let id = drill_id(number);
+        let expected = match id.level {
             Some(Level::Easy) => 1..=1,
             Some(Level::Medium) => 2..=2,
             Some(Level::Hard) => 3..=4,
-            Some(Level::Coverage | Level::Quorum) => unreachable!("they are not among `LEVELS`"),
+            Some(Level::Coverage | Level::Quorum) => unreachable!("not in `LEVELS`"),
             None => 1..=3,
         };
-        assert!(range.contains(&troubles(&drill)), "{}", id(number));
+        assert!(expected.contains(&problem_count(&drill)), "{id}");
     }
 }
 
 #[test]
-fn a_drill_ends_at_a_resting_prompt_and_says_what_is_still_wrong_only_when_asked() {
+fn drill_gives_feedback_only_on_request_and_waits_for_pending_confirmations() {
     for number in 0..effort::cases(40) {
-        let mut terminal = terminal(number);
+        let mut terminal = start_drill(number);
         terminal.play(&["^look"]);
-        let solution = terminal
-            .lab
-            .lesson()
-            .unwrap()
-            .step("repair")
-            .unwrap()
-            .solution
-            .clone();
         assert!(
             !terminal.lab.missing(FIRST_TERMINAL, true).is_empty(),
             "{number}"
         );
-        terminal.attempt(&solution[..solution.len() - 1]);
+
+        let solution = repair_solution(&terminal);
+        let (last_line, earlier_lines) = solution.split_last().unwrap();
+        terminal.attempt(earlier_lines);
         assert!(
             terminal.lab.missing(FIRST_TERMINAL, false).is_empty(),
-            "{number}: says what nobody has asked"
+            "{number}: gave unrequested feedback"
         );
-        if solution.ends_with(&["y".to_owned()]) {
+        if last_line == "y" {
             assert!(
-                !is_done(&terminal, "repair"),
-                "{number}: a question is open"
+                !is_completed(&terminal, "repair"),
+                "{number}: completed at a confirmation prompt"
             );
         }
-        terminal.attempt(&solution[solution.len() - 1..]);
-        assert!(is_done(&terminal, "repair"), "{number}");
+
+        terminal.attempt(&[last_line]);
+        assert!(is_completed(&terminal, "repair"), "{number}");
     }
 }
 
 #[test]
-fn the_utility_reports_what_is_broken_on_the_client_instance() {
-    let has = |drill: &Terminal, which: &str| {
-        let mut changes = drill.lab.lesson().unwrap().changes.iter();
-        changes.any(|change| matches!(&change.what, WorldChange::HasCertificate(found) if found.to_string() == which))
+fn cmu_reports_certificate_problems() {
+    let has_problem = |drill: &Terminal, name: &str| {
+        let changes = &drill.lab.lesson().unwrap().changes;
+        changes.iter().any(|change| match &change.what {
+            WorldChange::HasCertificate(problem) => problem.to_string() == name,
+            _ => false,
+        })
     };
-    for (which, printed) in [
+
+    for (problem, message) in [
         (
             "missing",
             "partition owner certificate not exist at given path",
@@ -454,282 +466,224 @@ fn the_utility_reports_what_is_broken_on_the_client_instance() {
         ),
     ] {
         let mut terminal = (0..300)
-            .map(terminal)
-            .find(|drill| has(drill, which))
+            .map(start_drill)
+            .find(|drill| has_problem(drill, problem))
             .unwrap();
         terminal.play(&["^look"]);
-        assert!(terminal.screen.contains(printed), "{}", terminal.screen);
+        assert!(terminal.screen.contains(message), "{}", terminal.screen);
         assert!(
-            is_done(&terminal, "look"),
-            "a list that is refused is a look as well"
+            is_completed(&terminal, "look"),
+            "trying to list users should complete the step even if it fails"
         );
     }
 }
 
 #[test]
-fn the_utility_connects_to_all_hsms_but_the_one_that_is_not_listed() {
+fn cmu_connects_only_to_the_configured_hsms() {
     const HSMS: [&str; 3] = ["10.0.1.12", "10.0.2.9", "10.0.3.11"];
-    let not_listed = |drill: &Terminal| {
-        drill
-            .lab
-            .lesson()
-            .unwrap()
-            .changes
-            .iter()
-            .find_map(|change| match &change.what {
-                WorldChange::Lists(hosts) => HSMS
-                    .into_iter()
-                    .find(|address| !hosts.iter().any(|host| host == address)),
-                _ => None,
-            })
+    let unconfigured_hsm = |drill: &Terminal| {
+        let changes = &drill.lab.lesson().unwrap().changes;
+        changes.iter().find_map(|change| match &change.what {
+            WorldChange::Lists(hosts) => HSMS
+                .into_iter()
+                .find(|address| !hosts.iter().any(|host| host == address)),
+            _ => None,
+        })
     };
-    let drills = (0..100)
-        .map(terminal)
-        .filter_map(|drill| not_listed(&drill).map(|address| (drill, address)));
-    let mut found = 0;
-    for (mut terminal, address) in drills {
-        terminal.play(&["^look"]);
-        let to = |host: &str| {
-            terminal
-                .screen
-                .contains(&format!("Connected to server '{host}'"))
-        };
-        let others = HSMS.into_iter().filter(|host| *host != address);
-        assert!(
-            !to(address) && others.clone().count() == 2 && others.into_iter().all(to),
-            "{}",
-            terminal.screen
-        );
-        found += 1;
-    }
-    assert!(found > 5, "{found}");
-}
 
-/// A terminal at the start of a drill about coverage.
-fn coverage(number: u32) -> Terminal {
-    Terminal::lesson(
-        &DrillId {
-            level: Some(Level::Coverage),
-            number,
+    let mut tested = 0;
+    for mut terminal in (0..100).map(start_drill) {
+        let Some(unconfigured) = unconfigured_hsm(&terminal) else {
+            continue;
+        };
+        terminal.play(&["^look"]);
+        for host in HSMS {
+            let connected = terminal
+                .screen
+                .contains(&format!("Connected to server '{host}'"));
+            assert_eq!(connected, host != unconfigured, "{}", terminal.screen);
         }
-        .to_string(),
-    )
+        tested += 1;
+    }
+    assert!(tested > 5, "{tested}");
 }
 
 #[test]
-fn a_drill_about_coverage_is_solved_by_its_whole_solution_only() {
+fn coverage_drill_requires_its_whole_solution() {
     for number in 0..effort::long_cases(80, 200) {
-        let mut terminal = coverage(number);
+        let mut terminal = start_coverage_drill(number);
         terminal.play(&["^look"]);
-        assert!(
-            !is_done(&terminal, "repair") && terminal.screen.contains("\"inconsistent\""),
-            "{number}"
-        );
-        let solution = terminal
-            .lab
-            .lesson()
-            .unwrap()
-            .step("repair")
-            .unwrap()
-            .solution
-            .clone();
-        for left_out in 1..solution.len() {
+        assert!(!is_completed(&terminal, "repair"), "{number}");
+        assert!(terminal.screen.contains("\"inconsistent\""), "{number}");
+
+        let solution = repair_solution(&terminal);
+        for index in 1..solution.len() {
+            let mut lines = solution.clone();
+            let omitted = lines.remove(index);
             let mut partial = terminal.clone();
-            let lines = solution
-                .iter()
-                .enumerate()
-                .filter(|(index, _)| *index != left_out);
-            partial.attempt(&lines.map(|(_, line)| line).collect::<Vec<_>>());
+            partial.attempt(&lines);
             assert!(
-                !is_done(&partial, "repair"),
-                "{number}: solved without {}",
-                solution[left_out]
+                !is_completed(&partial, "repair"),
+                "{number}: solved without {omitted}"
             );
         }
+
         terminal.attempt(&solution);
-        assert!(
-            terminal.lab.is_complete() && terminal.notes.is_empty(),
-            "{number}: {}",
-            terminal.screen
-        );
+        assert_solved_cleanly(&terminal, number);
     }
 }
 
 #[test]
-fn the_lines_in_the_hints_repair_a_drill_about_coverage() {
+fn commands_in_the_hints_solve_a_coverage_drill() {
     for number in 0..effort::cases(60) {
-        let mut terminal = coverage(number);
+        let mut terminal = start_coverage_drill(number);
         terminal.play(&[
             "^look",
             "login --username admin --role admin --password co12345",
         ]);
+
         let mut ladder = HintLadder::default();
         while let Some(hint) = ladder.climb(&terminal.lab.hints(FIRST_TERMINAL)) {
             let Hint::Step { text, .. } = hint else {
                 panic!("{number}: {hint:?}")
             };
-            if let Some(Block::Listing(line)) = text
-                .0
-                .iter()
-                .find(|block| matches!(block, Block::Listing(_)))
-            {
-                let line = line.clone();
+            if let Some(listing) = first_listing(text) {
+                let line = listing.to_owned();
                 terminal.attempt(&[line]);
             }
         }
-        assert!(
-            terminal.lab.is_complete() && terminal.notes.is_empty(),
-            "{number}: {}",
-            terminal.screen
-        );
+        assert_solved_cleanly(&terminal, number);
     }
 }
 
 #[test]
-fn every_kind_of_trouble_with_coverage_occurs() {
+fn coverage_drills_include_every_kind_of_problem() {
     let hints: String = (0..40)
-        .map(|number| hints(&coverage(number)).concat())
+        .map(|number| hint_texts(&start_coverage_drill(number)).concat())
         .collect();
-    for words in [
+    for phrase in [
         " is missing from at least one HSM.",
         " is locked out on at least one HSM.",
         " exists on at least one HSM but ",
     ] {
-        assert!(hints.contains(words), "{words:?} is never drawn");
-    }
-}
-
-/// A terminal at the start of a drill about a quorum.
-fn quorum(number: u32) -> Terminal {
-    Terminal::lesson(
-        &DrillId {
-            level: Some(Level::Quorum),
-            number,
-        }
-        .to_string(),
-    )
-}
-
-#[test]
-fn a_drill_about_a_quorum_is_solved_by_its_whole_solution_only() {
-    for number in 0..50 {
-        let mut looked = quorum(number);
-        looked.play(&["^look"]);
-        let solution = looked
-            .lab
-            .lesson()
-            .unwrap()
-            .step("repair")
-            .unwrap()
-            .solution
-            .clone();
-        for left_out in solution.iter().map(Some).chain([None]) {
-            let mut terminal = looked.clone();
-            let is_expired = terminal
-                .lab
-                .lesson()
-                .unwrap()
-                .changes
-                .iter()
-                .any(|change| change.after.is_some());
-            let lines = solution.iter().filter(|line| Some(*line) != left_out);
-            terminal.attempt(&lines.collect::<Vec<_>>());
-            // A token that has not expired is still there.
-            let matters = left_out.is_some_and(|line| is_expired || !line.starts_with("getToken"));
-            assert_eq!(
-                terminal.lab.is_complete(),
-                !matters,
-                "{number}: without {left_out:?}\n{}",
-                terminal.screen
-            );
-            assert!(
-                left_out.is_some() || terminal.notes.is_empty(),
-                "{number}: {:?}",
-                terminal.notes
-            );
-        }
-    }
-}
-
-#[test]
-fn the_lines_in_the_hints_repair_a_drill_about_a_quorum() {
-    for number in 0..40 {
-        let mut terminal = quorum(number);
-        terminal.play(&["^look"]);
-        let mut ladder = HintLadder::default();
-        while let Some(hint) = ladder.climb(&terminal.lab.hints(FIRST_TERMINAL)) {
-            let Hint::Step { text, .. } = hint else {
-                panic!("{number}: {hint:?}")
-            };
-            if let Some(Block::Listing(line)) = text
-                .0
-                .iter()
-                .find(|block| matches!(block, Block::Listing(_)))
-            {
-                let mark = if line.starts_with("sed") { "$ " } else { "" };
-                let line = format!("{mark}{line}");
-                terminal.attempt(&[line]);
-            }
-        }
-        let solution = terminal
-            .lab
-            .lesson()
-            .unwrap()
-            .step("repair")
-            .unwrap()
-            .solution
-            .clone();
-        terminal.attempt(&solution[solution.len() - 4..]);
         assert!(
-            terminal.lab.is_complete() && terminal.notes.is_empty(),
-            "{number}: {}",
-            terminal.screen
+            hints.contains(phrase),
+            "no drill has a hint with {phrase:?}"
         );
     }
 }
 
 #[test]
-fn every_kind_of_trouble_with_a_quorum_occurs() {
-    const TROUBLES: [&str; 3] = [
+fn quorum_drill_requires_its_whole_solution() {
+    for number in 0..50 {
+        let mut inspected = start_quorum_drill(number);
+        inspected.play(&["^look"]);
+        let solution = repair_solution(&inspected);
+        let changes = &inspected.lab.lesson().unwrap().changes;
+        let is_token_expired = changes.iter().any(|change| change.after.is_some());
+
+        for omitted in &solution {
+            let lines: Vec<_> = solution.iter().filter(|line| *line != omitted).collect();
+            let mut terminal = inspected.clone();
+            terminal.attempt(&lines);
+
+            // A new token is needed only if the old one has expired.
+            let is_redundant = omitted.starts_with("getToken") && !is_token_expired;
+            assert_eq!(
+                terminal.lab.is_complete(),
+                is_redundant,
+                "{number}: without {omitted:?}\n{}",
+                terminal.screen
+            );
+        }
+
+        inspected.attempt(&solution);
+        assert_solved_cleanly(&inspected, number);
+    }
+}
+
+#[test]
+fn commands_in_the_hints_solve_a_quorum_drill() {
+    for number in 0..40 {
+        let mut terminal = start_quorum_drill(number);
+        terminal.play(&["^look"]);
+
+        let mut ladder = HintLadder::default();
+        while let Some(hint) = ladder.climb(&terminal.lab.hints(FIRST_TERMINAL)) {
+            let Hint::Step { text, .. } = hint else {
+                panic!("{number}: {hint:?}")
+            };
+            if let Some(listing) = first_listing(text) {
+                // The `$ ` prefix sends a line to a shell instead of the HSM tool.
+                let prefix = if listing.starts_with("sed") { "$ " } else { "" };
+                let line = format!("{prefix}{listing}");
+                terminal.attempt(&[line]);
+            }
+        }
+
+        // The hints only fix the problems. The end of the solution performs the blocked operation.
+        let solution = repair_solution(&terminal);
+        terminal.attempt(&solution[solution.len() - 4..]);
+        assert_solved_cleanly(&terminal, number);
+    }
+}
+
+#[test]
+fn quorum_drills_include_every_kind_of_problem() {
+    const PHRASES: [&str; 3] = [
         " has left the team.",
         "The script signs ",
         "no longer have a quorum token",
     ];
     let hints: Vec<_> = (0..40)
-        .map(|number| hints(&quorum(number)).concat())
+        .map(|number| hint_texts(&start_quorum_drill(number)).concat())
         .collect();
-    let counts = hints.iter().map(|hints| {
-        TROUBLES
-            .iter()
-            .filter(|words| hints.contains(**words))
-            .count()
-    });
-    assert_eq!(counts.collect::<BTreeSet<_>>(), [1, 2].into());
-    for words in TROUBLES {
-        assert!(hints.concat().contains(words), "{words:?} is never drawn");
+
+    let problem_counts: BTreeSet<_> = hints
+        .iter()
+        .map(|text| {
+            PHRASES
+                .into_iter()
+                .filter(|phrase| text.contains(phrase))
+                .count()
+        })
+        .collect();
+    assert_eq!(problem_counts, [1, 2].into());
+
+    for phrase in PHRASES {
+        assert!(
+            hints.concat().contains(phrase),
+            "no drill has a hint with {phrase:?}"
+        );
     }
 }
 
 #[test]
-fn a_drill_ends_by_the_word_of_the_learner_and_names_what_was_wrong() {
-    for mut terminal in [terminal(17), terminal(3), coverage(17), quorum(17)] {
+fn drill_completes_only_on_a_check_and_has_a_finding_per_problem() {
+    for mut terminal in [
+        start_drill(17),
+        start_drill(3),
+        start_coverage_drill(17),
+        start_quorum_drill(17),
+    ] {
         terminal.play(&["^look", "^done"]);
         let lesson = terminal.lab.lesson().unwrap().clone();
-        // Each trouble has three hints until it is repaired, after one for all.
         assert_eq!(
-            1 + 3 * lesson.findings.len(),
             terminal.lab.hints(FIRST_TERMINAL).total(),
+            1 + HINTS_PER_PROBLEM * lesson.findings.len(),
             "{}",
             lesson.id
         );
+
         terminal.play(&lesson.step("repair").unwrap().solution);
         assert!(!terminal.lab.is_complete(), "{}", lesson.id);
+
         terminal.play(&["^done"]);
         assert!(terminal.lab.is_complete(), "{}", lesson.id);
         assert_eq!(
-            terminal.lab.tally().of(course::Counter::Checks),
+            terminal.lab.tally().of(Counter::Checks),
             1,
-            "only the first word came too early"
+            "only the first check should have failed"
         );
     }
 }

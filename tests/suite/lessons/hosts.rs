@@ -1,4 +1,4 @@
-//! Lesson files that describe both Linux and Windows: overrides, `only` and variables.
+//! Tests for lesson files that cover both Linux and Windows with overrides, `only`, and variables.
 
 use std::{fs, process::Command};
 
@@ -47,8 +47,9 @@ fn load(text: &str) -> Result<Vec<Authored>, LessonError> {
     loader::load_all("x.toml", text, ("shared.toml", ""))
 }
 
-fn line_of(text: &str, part: &str) -> usize {
-    text.lines().position(|line| line.contains(part)).unwrap() + 1
+/// Returns the 1-based number of the first line that contains `needle`.
+fn line_of(text: &str, needle: &str) -> usize {
+    text.lines().position(|line| line.contains(needle)).unwrap() + 1
 }
 
 /// Runs `hsm-dojo lesson check` and returns its exit status and output.
@@ -72,22 +73,14 @@ fn each_host_gets_its_own_overrides_entries_and_variables() {
     let [linux, windows] = &load(LESSON).unwrap()[..] else {
         panic!("expected two versions")
     };
-    assert_eq!(
-        (linux.lesson.id.as_str(), linux.lesson.host.as_str()),
-        ("hello-linux", "linux")
-    );
-    assert_eq!(
-        (windows.lesson.id.as_str(), windows.lesson.host.as_str()),
-        ("hello-windows", "windows")
-    );
+    assert_eq!(linux.lesson.id, "hello-linux");
+    assert_eq!(linux.lesson.host, "linux");
+    assert_eq!(windows.lesson.id, "hello-windows");
+    assert_eq!(windows.lesson.host, "windows");
 
-    let titles = |version: &Authored| {
-        version
-            .lesson
-            .steps
-            .iter()
-            .map(|step| step.title.clone())
-            .collect::<Vec<_>>()
+    let titles = |version: &Authored| -> Vec<String> {
+        let steps = &version.lesson.steps;
+        steps.iter().map(|step| step.title.clone()).collect()
     };
     assert_eq!(titles(linux), ["Connect with ssh"]);
     assert_eq!(titles(windows), ["Connect with mstsc", "Disconnect"]);
@@ -221,11 +214,8 @@ fn a_shared_situation_that_does_not_fit_is_reported_at_the_override() {
         "shared = []\n[windows]\nshared = [\"admin-gone\"]\n",
     );
     let error = authoring::load_all("x.toml", &text).unwrap_err();
-    assert_eq!(
-        (error.file.as_str(), error.line),
-        ("x.toml", line_of(&text, "admin-gone")),
-        "{error}"
-    );
+    assert_eq!(error.file, "x.toml", "{error}");
+    assert_eq!(error.line, line_of(&text, "admin-gone"), "{error}");
     assert!(error.message.starts_with("shared: "), "{error}");
     assert!(
         error

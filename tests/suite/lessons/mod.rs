@@ -1,10 +1,22 @@
-//! Built-in and custom lessons, drills and tasks.
+//! Tests for built-in lessons, drills, custom lessons, and tasks.
+//!
+//! Most tests drive a lesson with script lines, which are described in `docs/lesson-format.md`. A
+//! line that starts with `^` is a shortcut: `^log-in` runs the solution of the step `log-in`, and
+//! `^before log-in` completes every earlier step.
+//!
+//! Set `HSM_DOJO_LESSON` to a lesson's ID to limit the slowest tests to that lesson.
 
 mod authoring;
+mod catalog;
 mod coaching;
+mod common;
 mod drills;
 mod hosts;
+mod loader_errors;
+mod lockout;
 mod playing;
+mod random_input;
+mod show_me;
 mod staging;
 mod tally;
 mod tasks;

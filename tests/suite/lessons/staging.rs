@@ -1,4 +1,4 @@
-//! The changes that lessons make to the world of their preset.
+//! Tests for a lesson's `changes`, which customize its preset at the start or after a step.
 
 use std::rc::Rc;
 
@@ -15,40 +15,47 @@ use hsm_dojo::{
 
 use crate::support::{Terminal, file};
 
+// The IP addresses of the HSMs in the `three-hsms` preset.
 const FIRST: &str = "10.0.2.9";
 const SECOND: &str = "10.0.3.11";
 const THIRD: &str = "10.0.1.12";
-const START: &str = "/opt/cloudhsm/bin/cloudhsm_mgmt_util /opt/cloudhsm/etc/cloudhsm_mgmt_util.cfg";
 
-/// The preset of three HSMs.
-fn world() -> World {
+const START_CMU: &str =
+    "/opt/cloudhsm/bin/cloudhsm_mgmt_util /opt/cloudhsm/etc/cloudhsm_mgmt_util.cfg";
+
+fn three_hsms() -> World {
     Preset::ThreeHsms.world(Flavour::Linux, 1)
 }
 
-fn apply(server: Option<&str>, what: WorldChange, world: &mut World) -> bool {
-    staging::apply(
-        &Change {
-            after: None,
-            until: None,
-            server: server.map(str::to_owned),
-            what,
-        },
-        world,
-    )
-    .is_ok()
+/// Returns a change that takes effect at the start of a lesson, on one HSM or on all of them.
+fn initial_change(server: Option<&str>, what: WorldChange) -> Change {
+    Change {
+        after: None,
+        until: None,
+        server: server.map(str::to_owned),
+        what,
+    }
 }
 
-/// Returns the preset with one change, and whether the change was possible.
-fn changed(server: Option<&str>, what: WorldChange) -> (World, bool) {
-    let mut world = world();
-    let found = apply(server, what, &mut world);
-    (world, found)
+/// Applies a change and returns `true` if it succeeded.
+fn apply(server: Option<&str>, what: WorldChange, world: &mut World) -> bool {
+    staging::apply(&initial_change(server, what), world).is_ok()
+}
+
+/// Returns the `three-hsms` preset after one change, which must succeed.
+#[track_caller]
+fn three_hsms_with(server: Option<&str>, what: WorldChange) -> World {
+    let mut world = three_hsms();
+    let change = initial_change(server, what);
+    assert_eq!(staging::apply(&change, &mut world), Ok(()), "{change:?}");
+    world
 }
 
 fn password(text: &str) -> Condition {
     Condition::Password(text.to_owned())
 }
 
+/// Returns a change to the crypto user `bob`.
 fn bob(with: Condition) -> WorldChange {
     WorldChange::HasUser {
         user_type: "CU".to_owned(),
@@ -57,61 +64,50 @@ fn bob(with: Condition) -> WorldChange {
     }
 }
 
+/// Returns the ID and name of each user on an HSM.
 fn users<'a>(world: &'a World, ip: &str) -> Vec<(u32, &'a str)> {
-    world
-        .cluster
-        .at(ip)
-        .unwrap()
-        .users()
+    let hsm = world.cluster.at(ip).unwrap();
+    hsm.users()
         .iter()
         .map(|user| (user.id(), user.name()))
         .collect()
 }
 
 #[test]
-fn changes_of_users_on_one_or_all_hsms_leave_no_records() {
-    let (mut world, found) = changed(None, bob(password("bobs-own")));
-    assert!(found);
+fn user_changes_apply_to_one_or_all_hsms_without_audit_records() {
+    let mut world = three_hsms_with(None, bob(password("bobs-own")));
     for node in world.cluster.nodes() {
         assert_eq!(
             users(&world, &node.eni_ip),
             [(1, "admin"), (2, "app_user"), (3, "bob")]
         );
     }
+
     for with in [password("another"), Condition::FailedLogins(6)] {
         assert!(apply(Some(SECOND), bob(with), &mut world));
     }
-    let found = |ip: &str| {
-        world
-            .cluster
-            .at(ip)
-            .unwrap()
-            .user(UserType::Cu, "bob")
-            .unwrap()
+    let bob_on = |ip: &str| {
+        let hsm = world.cluster.at(ip).unwrap();
+        hsm.user(UserType::Cu, "bob").unwrap()
     };
-    assert!(found(SECOND).has_password(&Secret::new(&world.salt, "another")));
-    assert!(found(FIRST).has_password(&Secret::new(&world.salt, "bobs-own")));
-    assert_eq!(
-        (
-            found(SECOND).login_failures(),
-            found(FIRST).login_failures()
-        ),
-        (6, 0)
-    );
+    assert!(bob_on(SECOND).has_password(&Secret::new(&world.salt, "another")));
+    assert!(bob_on(FIRST).has_password(&Secret::new(&world.salt, "bobs-own")));
+    assert_eq!(bob_on(SECOND).login_failures(), 6);
+    assert_eq!(bob_on(FIRST).login_failures(), 0);
+
     assert!(apply(Some(FIRST), bob(Condition::Absent), &mut world));
-    assert_eq!(
-        (users(&world, FIRST).len(), users(&world, SECOND).len()),
-        (2, 3)
-    );
-    let untouched = self::world();
-    for (node, before) in world.cluster.nodes().iter().zip(untouched.cluster.nodes()) {
+    assert_eq!(users(&world, FIRST).len(), 2);
+    assert_eq!(users(&world, SECOND).len(), 3);
+
+    let original = three_hsms();
+    for (node, before) in world.cluster.nodes().iter().zip(original.cluster.nodes()) {
         assert_eq!(node.hsm().audit_log(), before.hsm().audit_log());
     }
 }
 
 #[test]
-fn a_fault_is_written_as_in_saved_state() {
-    for (written, fault) in [
+fn fault_change_is_parsed_and_applied_to_one_hsm() {
+    for (text, fault) in [
         ("slow", Fault::Slow),
         ("unreachable", Fault::Unreachable),
         ("drops done", Fault::drops(true)),
@@ -121,8 +117,7 @@ fn a_fault_is_written_as_in_saved_state() {
         ),
         ("slow; healthy; drops", Fault::drops(false)),
     ] {
-        let (world, found) = changed(Some(SECOND), WorldChange::HasFault(written.to_owned()));
-        assert!(found, "{written}");
+        let world = three_hsms_with(Some(SECOND), WorldChange::HasFault(text.to_owned()));
         assert_eq!(
             world.cluster.faults(SECOND),
             Some(&Faults::from(vec![fault]))
@@ -132,122 +127,110 @@ fn a_fault_is_written_as_in_saved_state() {
 }
 
 #[test]
-fn a_lesson_plans_several_faults_and_takes_them_back() {
-    let change = |words: &str, world: &mut World| {
-        apply(Some(SECOND), WorldChange::HasFault(words.to_owned()), world)
+fn faults_accumulate_until_healthy_clears_them() {
+    let set_fault = |text: &str, world: &mut World| {
+        apply(Some(SECOND), WorldChange::HasFault(text.to_owned()), world)
     };
-    let mut world = world();
-    assert!(change(
+
+    let mut world = three_hsms();
+    assert!(set_fault(
         "slow; fails createUser payments 1 invalid-input",
         &mut world
     ));
-    assert!(change("fails deleteUser 1 user-busy", &mut world));
-    let planned = [
+    assert!(set_fault("fails deleteUser 1 user-busy", &mut world));
+    let expected = [
         "slow",
         "fails createUser payments 1 invalid-input",
         "fails deleteUser 1 user-busy",
-    ];
-    let list = planned.map(|words| Fault::find(words).unwrap());
-    assert_eq!(world.cluster.faults(SECOND).unwrap().list(), list);
-    for words in ["", "fails", "slow; fails", "fails payments 1 invalid-input"] {
-        assert!(!change(words, &mut world), "{words}");
+    ]
+    .map(|text| Fault::find(text).unwrap());
+    assert_eq!(world.cluster.faults(SECOND).unwrap().list(), expected);
+
+    for invalid in ["", "fails", "slow; fails", "fails payments 1 invalid-input"] {
+        assert!(!set_fault(invalid, &mut world), "{invalid}");
     }
-    assert!(change("healthy", &mut world));
+
+    assert!(set_fault("healthy", &mut world));
     assert!(world.cluster.faults(SECOND).unwrap().is_healthy());
 }
 
 #[test]
-fn the_files_of_the_client_instance_change() {
-    let (world, found) = changed(
-        None,
-        WorldChange::Lists(vec![FIRST.to_owned(), "10.0.9.9".to_owned()]),
-    );
-    assert!(found && !world.is_configured());
+fn changes_can_break_the_client_configuration_and_certificate() {
+    let hosts = vec![FIRST.to_owned(), "10.0.9.9".to_owned()];
+    let world = three_hsms_with(None, WorldChange::Lists(hosts));
+    assert!(!world.is_configured());
     assert_eq!(world.instance.configured_hosts(), ["10.0.2.9", "10.0.9.9"]);
-    for (which, is_there, home) in [
+
+    for (problem, is_installed, home_copy) in [
         ("missing", false, "customerCA.crt"),
         ("foreign", true, "customerCA.crt"),
         ("to-install", false, "customerRootCA.crt"),
     ] {
-        let (world, found) = changed(None, WorldChange::HasCertificate(which.parse().unwrap()));
-        assert!(found && !world.has_right_certificate());
+        let world = three_hsms_with(None, WorldChange::HasCertificate(problem.parse().unwrap()));
+        assert!(!world.has_right_certificate());
         assert_eq!(
             file(&world, "/opt/cloudhsm/etc/customerCA.crt").is_ok(),
-            is_there,
-            "{which}"
+            is_installed,
+            "{problem}"
         );
         assert!(
-            world.has_trust_anchor(&format!("/home/ec2-user/{home}")),
-            "{which}"
+            world.has_trust_anchor(&format!("/home/ec2-user/{home_copy}")),
+            "{problem}"
         );
     }
 }
 
 #[test]
-fn typed_lines_of_another_person_are_logged_and_take_time() {
-    let (world, found) = changed(
-        None,
-        WorldChange::WasTyped(vec![
-            START.to_owned(),
-            "loginHSM CO admin co12345".to_owned(),
-        ]),
-    );
-    assert!(found && world.clock > LabTime::default().plus_micros(40_000_000));
+fn typed_lines_are_audited_and_advance_the_clock() {
+    let lines = vec![START_CMU.to_owned(), "loginHSM CO admin co12345".to_owned()];
+    let world = three_hsms_with(None, WorldChange::WasTyped(lines));
+    assert!(world.clock > LabTime::default().plus_micros(40_000_000));
+
     for node in world.cluster.nodes() {
         let last = node.hsm().audit_log().last().unwrap();
-        assert_eq!((last.opcode, last.response.code), (Opcode::Login, 0));
+        assert_eq!(last.opcode, Opcode::Login);
+        assert_eq!(last.response.code, 0);
         assert_eq!(
             node.hsm().logged_in_users().count(),
             1,
-            "still logged in, elsewhere"
+            "the other client should still be logged in"
         );
         assert_ne!(node.hsm().clients().next(), Some(Client(1)));
     }
 }
 
 #[test]
-fn a_user_logged_in_elsewhere_is_recorded_and_busy() {
-    let mut world = world();
-    assert!(apply(None, bob(password("bobs-own")), &mut world));
+fn login_from_elsewhere_opens_a_session_and_is_audited() {
+    let mut world = three_hsms_with(None, bob(password("bobs-own")));
     assert!(apply(Some(SECOND), bob(Condition::Elsewhere), &mut world));
-    let busy = |ip: &str| {
-        world
-            .cluster
-            .at(ip)
-            .unwrap()
-            .logged_in_users()
-            .map(User::name)
-            .collect::<Vec<_>>()
+
+    let logged_in = |ip: &str| {
+        let hsm = world.cluster.at(ip).unwrap();
+        hsm.logged_in_users().map(User::name).collect::<Vec<_>>()
     };
-    assert_eq!((busy(SECOND), busy(FIRST)), (vec!["bob"], vec![]));
-    assert_eq!(
-        world
-            .cluster
-            .at(SECOND)
-            .unwrap()
-            .audit_log()
-            .last()
-            .unwrap()
-            .opcode,
-        Opcode::Login
-    );
+    assert_eq!(logged_in(SECOND), ["bob"]);
+    assert!(logged_in(FIRST).is_empty());
+
+    let log = world.cluster.at(SECOND).unwrap().audit_log();
+    assert_eq!(log.last().unwrap().opcode, Opcode::Login);
 }
 
 #[test]
-fn a_change_that_is_not_possible_names_its_cause() {
+fn impossible_change_returns_a_specific_error() {
     let broken = "{\"fails\":{\"times\":1,\"error\":\"no-such-error\"}}";
-    let unknown = WorldChange::HasUser {
+    let unknown_type = WorldChange::HasUser {
         user_type: "XX".to_owned(),
         name: "bob".to_owned(),
         with: password("bobs-own"),
     };
     let no_bob = || StagingError::NoSuchUser(UserType::Cu, "bob".to_owned());
-    let key = |words: &str| WorldChange::HasKey(words.to_owned());
+    let key = |text: &str| WorldChange::HasKey(text.to_owned());
     let app_user = WorldChange::HasUser {
         user_type: "AU".to_owned(),
         name: "app_user".to_owned(),
         with: Condition::Elsewhere,
     };
+
     for (server, what, error) in [
         (
             Some("10.0.9.9"),
@@ -274,7 +257,7 @@ fn a_change_that_is_not_possible_names_its_cause() {
         ),
         (
             None,
-            unknown,
+            unknown_type,
             StagingError::InvalidUserType("XX".to_owned()),
         ),
         (
@@ -293,14 +276,9 @@ fn a_change_that_is_not_possible_names_its_cause() {
             StagingError::Stage(Stage::Hsm),
         ),
     ] {
-        let change = Change {
-            after: None,
-            until: None,
-            server: server.map(str::to_owned),
-            what,
-        };
+        let change = initial_change(server, what);
         assert_eq!(
-            staging::apply(&change, &mut world()),
+            staging::apply(&change, &mut three_hsms()),
             Err(error),
             "{change:?}"
         );
@@ -308,12 +286,12 @@ fn a_change_that_is_not_possible_names_its_cause() {
 }
 
 #[test]
-fn every_change_of_the_lessons_names_existing_things() {
+fn every_change_in_the_built_in_lessons_can_be_applied() {
     for lesson in course::lessons() {
         let mut world = Preset::find(&lesson.world)
             .unwrap()
             .world(Flavour::Linux, 1);
-        for change in lesson.changes.iter() {
+        for change in &lesson.changes {
             assert_eq!(
                 staging::apply(change, &mut world),
                 Ok(()),
@@ -325,23 +303,24 @@ fn every_change_of_the_lessons_names_existing_things() {
 }
 
 #[test]
-fn a_change_is_made_when_its_step_is_reached_and_undone_with_it() {
-    let mut terminal = Terminal::lesson("several-hsms");
+fn change_applies_after_its_step_and_is_undone_with_it() {
     let is_healthy = |terminal: &Terminal, ip: &str| {
-        terminal
-            .lab
-            .world()
-            .cluster
-            .faults(ip)
-            .unwrap()
-            .is_healthy()
+        let cluster = &terminal.lab.world().cluster;
+        cluster.faults(ip).unwrap().is_healthy()
     };
-    assert!(!terminal.lab.world().is_configured(), "from the start");
+
+    let mut terminal = Terminal::lesson("several-hsms");
+    assert!(
+        !terminal.lab.world().is_configured(),
+        "this change applies at the start"
+    );
+
     terminal.play(&["^before log-in"]);
     assert!(
         !is_healthy(&terminal, SECOND),
-        "brought about by a step before"
+        "an earlier step should have added a fault"
     );
+
     terminal.play(&[
         "^log-in",
         "^ask",
@@ -351,11 +330,19 @@ fn a_change_is_made_when_its_step_is_reached_and_undone_with_it() {
         "^compare",
     ]);
     assert!(
-        is_healthy(&terminal, SECOND) && is_healthy(&terminal, THIRD),
-        "used up, and not yet"
+        is_healthy(&terminal, SECOND),
+        "its faults should be used up"
     );
+    assert!(
+        is_healthy(&terminal, THIRD),
+        "its fault shouldn't have started yet"
+    );
+
     terminal.play(&["^repair"]);
-    assert!(!is_healthy(&terminal, THIRD), "brought about by the step");
+    assert!(
+        !is_healthy(&terminal, THIRD),
+        "this step should have added a fault"
+    );
     terminal.apply(Input::Undo);
     assert!(is_healthy(&terminal, THIRD));
     terminal.apply(Input::Redo);
@@ -363,19 +350,15 @@ fn a_change_is_made_when_its_step_is_reached_and_undone_with_it() {
 }
 
 #[test]
-fn a_planned_fault_waits_for_its_operation_and_ends_with_its_step() {
-    let mut terminal = Terminal::lesson("several-hsms");
-    let login = "fails loginHSM admin 1 invalid-input";
-    let create = "fails createUser payments 1 invalid-input";
-    let is_planned = |terminal: &Terminal, words| {
-        terminal
-            .lab
-            .world()
-            .cluster
-            .faults(SECOND)
-            .unwrap()
-            .has_planned(words)
+fn scheduled_fault_waits_for_its_operation_and_expires_with_its_step() {
+    let login_fault = "fails loginHSM admin 1 invalid-input";
+    let create_fault = "fails createUser payments 1 invalid-input";
+    let is_scheduled = |terminal: &Terminal, fault| {
+        let cluster = &terminal.lab.world().cluster;
+        cluster.faults(SECOND).unwrap().has_planned(fault)
     };
+
+    let mut terminal = Terminal::lesson("several-hsms");
     terminal.play(&[
         "^connect",
         "^start",
@@ -383,47 +366,59 @@ fn a_planned_fault_waits_for_its_operation_and_ends_with_its_step() {
         "listUsers",
         "loginHSM CO admin wrong-one",
     ]);
-    assert!(is_planned(&terminal, login) && is_planned(&terminal, create));
+    assert!(is_scheduled(&terminal, login_fault));
+    assert!(is_scheduled(&terminal, create_fault));
+
     terminal.play(&["server 0", "loginHSM CO admin co12345", "exit"]);
     assert!(
-        !is_planned(&terminal, login),
-        "its step was reached without it"
+        !is_scheduled(&terminal, login_fault),
+        "completing the step should cancel the unused fault"
     );
+
     terminal.play(&[
         "loginHSM CO admin co12345",
         "createUser CU web_app Own-Passw0rd",
         "y",
     ]);
-    assert!(is_planned(&terminal, create), "another user");
+    assert!(
+        is_scheduled(&terminal, create_fault),
+        "a different user shouldn't trigger the fault"
+    );
+
     terminal.play(&["createUser CU Payments Own-Passw0rd", "y"]);
-    assert!(!is_planned(&terminal, create));
+    assert!(!is_scheduled(&terminal, create_fault));
 }
 
 #[test]
-fn changes_of_the_lesson_do_not_count_as_done_by_the_learner() {
-    let mut terminal = Terminal::lesson("audit-log");
-    let has = |terminal: &Terminal, ip: &str, opcode, code| {
+fn staged_activity_is_not_credited_to_the_learner() {
+    let has_event = |terminal: &Terminal, ip: &str, opcode, code| {
         let log = terminal.lab.world().cluster.at(ip).unwrap().audit_log();
         log.iter()
             .any(|event| event.opcode == opcode && event.response.code == code)
     };
-    assert!(has(&terminal, SECOND, Opcode::DeleteUser, 0));
-    assert!(terminal.done().is_empty() && terminal.notes.is_empty());
+
+    let mut terminal = Terminal::lesson("audit-log");
+    assert!(has_event(&terminal, SECOND, Opcode::DeleteUser, 0));
+    assert!(terminal.done().is_empty());
+    assert!(terminal.notes.is_empty());
     assert_eq!(terminal.lab.undo_labels().count(), 0);
-    assert!(!has(&terminal, "10.0.1.12", Opcode::Login, 163));
+    assert!(!has_event(&terminal, "10.0.1.12", Opcode::Login, 163));
+
     terminal.play(&["^before fail"]);
-    assert!(has(&terminal, "10.0.1.12", Opcode::Login, 163));
+    assert!(has_event(&terminal, "10.0.1.12", Opcode::Login, 163));
+
     terminal.play(&["loginHSM CO nobody co12345"]);
     assert!(!terminal.done().contains(&"fail".to_owned()));
     assert_eq!(terminal.notes, ["no-such-user"]);
 }
 
-/// The TOML of a lesson with one change.
-fn lesson(change: &str) -> Result<loader::Authored, loader::LessonError> {
-    let head = "format = 1\nid = \"x\"\ntitle = \"x\"\nsummary = \"x\"\nminutes = 1\naudience = \"x\"\nhost = \"linux\"\n\
-                world = \"three-hsms\"\ntext = \"x\"\n";
-    let step = "[[steps]]\nid = \"one\"\ntitle = \"x\"\ntext = \"x\"\nhints = [\"x\"]\nsolution = [\"x\"]\n\
-                goal = { event = \"connected\" }\n";
+/// Loads a minimal lesson whose only `[[changes]]` table has the body `change`. The table starts on
+/// line 10.
+fn load_with_change(change: &str) -> Result<loader::Authored, loader::LessonError> {
+    let head = "format = 1\nid = \"x\"\ntitle = \"x\"\nsummary = \"x\"\nminutes = 1\n\
+                audience = \"x\"\nhost = \"linux\"\nworld = \"three-hsms\"\ntext = \"x\"\n";
+    let step = "[[steps]]\nid = \"one\"\ntitle = \"x\"\ntext = \"x\"\nhints = [\"x\"]\n\
+                solution = [\"x\"]\ngoal = { event = \"connected\" }\n";
     let keys = "[[keys]]\nname = \"bob\"\nprivate = \"own\"\npublic = \"known\"\n";
     loader::load(
         "x.toml",
@@ -434,28 +429,24 @@ fn lesson(change: &str) -> Result<loader::Authored, loader::LessonError> {
 
 #[test]
 fn changes_are_read_from_toml() {
-    let everything = Change {
+    let targeted = Change {
         until: None,
         after: Some("one".to_owned()),
         server: Some(FIRST.to_owned()),
         what: WorldChange::HasFault("fails 2 invalid-input".to_owned()),
     };
-    let plain = |what| Change {
-        after: None,
-        until: None,
-        server: None,
-        what,
-    };
+    let plain = |what| initial_change(None, what);
     let file = |text: &str| {
         plain(WorldChange::HasFile {
             name: "a".to_owned(),
             text: text.to_owned(),
         })
     };
-    for (written, change) in [
+
+    for (toml, expected) in [
         (
             "after = \"one\"\nserver = \"10.0.2.9\"\nfault = \"fails 2 invalid-input\"",
-            everything,
+            targeted,
         ),
         (
             "fault = \"slow\"",
@@ -502,17 +493,17 @@ fn changes_are_read_from_toml() {
             plain(WorldChange::WasTyped(vec!["pwd".to_owned()])),
         ),
     ] {
-        let read = lesson(written)
-            .unwrap_or_else(|error| panic!("{error}"))
-            .lesson
-            .changes;
-        assert_eq!(format!("{read:?}"), format!("[{change:?}]"));
+        let authored = load_with_change(toml).unwrap_or_else(|error| panic!("{error}"));
+        assert_eq!(
+            format!("{:?}", authored.lesson.changes),
+            format!("[{expected:?}]")
+        );
     }
 }
 
 #[test]
-fn the_loader_says_what_is_wrong_with_a_change() {
-    for (change, complaint) in [
+fn loader_explains_invalid_changes() {
+    for (change, message) in [
         ("server = \"10.0.2.9\"", "one of the fields \"fault\""),
         (
             "fault = \"slow\"\ncertificate = \"missing\"",
@@ -542,34 +533,40 @@ fn the_loader_says_what_is_wrong_with_a_change() {
         ),
         ("when = \"one\"\nfault = \"slow\"", "when"),
     ] {
-        let error = lesson(change).unwrap_err();
-        assert!(error.message.contains(complaint), "{error}");
+        let error = load_with_change(change).unwrap_err();
+        assert!(error.message.contains(message), "{error}");
         assert!((10..=12).contains(&error.line), "{error}");
     }
 }
 
-/// The web app shows such a lab before any program has loaded.
+/// The web app relies on this to display a new lab before any program has loaded.
 #[test]
 #[expect(deprecated, reason = "the method is still part of the stable API")]
-fn a_lesson_that_begins_without_typed_lines_starts_without_running_a_program() {
-    let mut typed = Vec::new();
+fn lesson_without_typed_lines_starts_without_running_a_program() {
+    let mut with_typed_lines = Vec::new();
     for lesson in course::lessons().into_iter().map(Rc::new) {
         let start = || Start::lesson(Exercise::find(&lesson.id).unwrap(), 1).unwrap();
-        let [whole, without_prelude] = [Lab::new, Lab::new_without_prelude]
-            .map(|new| new(start(), Some(Rc::clone(&lesson))).save());
+        let with_prelude = Lab::new(start(), Some(Rc::clone(&lesson))).save();
+        let without_prelude = Lab::new_without_prelude(start(), Some(Rc::clone(&lesson))).save();
         assert_eq!(
-            whole != without_prelude,
+            with_prelude != without_prelude,
             lesson.has_typed_lines(),
             "{}",
             lesson.id
         );
-        typed.extend(lesson.has_typed_lines().then(|| lesson.id.clone()));
+
+        if lesson.has_typed_lines() {
+            with_typed_lines.push(lesson.id.clone());
+        }
     }
-    assert_eq!(typed, ["audit-log", "quorum-in-use", "drill-quorum"]);
+    assert_eq!(
+        with_typed_lines,
+        ["audit-log", "quorum-in-use", "drill-quorum"]
+    );
 }
 
 #[test]
-fn a_lesson_registers_keys_and_brings_their_files() {
+fn changes_can_register_quorum_keys_and_add_key_files() {
     let terminal = Terminal::lesson("quorum-first-time");
     let world = terminal.lab.world();
     let key = String::from_utf8(file(world, "/home/ec2-user/officer2.key").unwrap()).unwrap();
@@ -577,19 +574,21 @@ fn a_lesson_registers_keys_and_brings_their_files() {
         key.starts_with("-----BEGIN RSA PRIVATE KEY-----\n"),
         "{key}"
     );
+
     for node in world.cluster.nodes() {
-        let has_key = |name: &str| {
-            node.hsm()
-                .user(UserType::Co, name)
-                .unwrap()
-                .has_quorum_key()
-        };
-        assert!(has_key("officer2") && !has_key("officer1"));
+        let officer = |name: &str| node.hsm().user(UserType::Co, name).unwrap();
+        assert!(officer("officer2").has_quorum_key());
+        assert!(!officer("officer1").has_quorum_key());
     }
 }
 
 #[test]
-fn tokens_expire_when_a_lesson_says_so() {
+fn change_can_expire_quorum_tokens() {
+    let token_count = |world: &World| -> usize {
+        let nodes = world.cluster.nodes();
+        nodes.iter().map(|node| node.hsm().tokens().len()).sum()
+    };
+
     let mut terminal = Terminal::cmu(Preset::Quorum);
     terminal.play(&[
         "loginHSM CO officer1 password1",
@@ -598,15 +597,8 @@ fn tokens_expire_when_a_lesson_says_so() {
         "getToken 3 officer1 t",
     ]);
     let mut world = terminal.lab.world().clone();
-    let tokens = |world: &World| {
-        world
-            .cluster
-            .nodes()
-            .iter()
-            .map(|node| node.hsm().tokens().len())
-            .sum::<usize>()
-    };
-    assert_eq!(tokens(&world), 2);
+    assert_eq!(token_count(&world), 2);
+
     assert!(apply(None, WorldChange::TokensExpired, &mut world));
-    assert_eq!(tokens(&world), 0);
+    assert_eq!(token_count(&world), 0);
 }

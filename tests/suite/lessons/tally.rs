@@ -1,4 +1,4 @@
-//! The counts of an attempt at a lesson, and the summary at its end.
+//! Tests for an attempt's totals (time, commands, hints, and mistakes) and the completion summary.
 
 use hsm_dojo::{
     clock::LabTime,
@@ -10,8 +10,8 @@ use hsm_dojo::{
 
 use crate::support::{Terminal, load};
 
-/// A lesson with a command, a hint, a mistake, and an undone command.
-fn used() -> Terminal {
+/// Starts a lesson, then takes a hint, starts CMU, and fails one login.
+fn lesson_in_progress() -> Terminal {
     let mut terminal = Terminal::lesson("activate-linux");
     terminal.apply(Input::Hint);
     terminal.play(&["^connect", "^start", "loginHSM PRECO admin wrong-one", "  "]);
@@ -19,46 +19,36 @@ fn used() -> Terminal {
 }
 
 #[test]
-fn undo_restores_the_state_but_not_the_counts() {
-    let mut terminal = used();
+fn undo_does_not_roll_back_the_counts() {
+    let mut terminal = lesson_in_progress();
     terminal.apply(Input::Undo);
-    let of = |what| terminal.lab.tally().of(what);
-    assert_eq!(
-        (
-            of(Counter::Commands),
-            of(Counter::Hints),
-            of(Counter::TakenBack)
-        ),
-        (2, 1, 1)
-    );
-    assert_eq!(of(Counter::Note("wrong-password")), 1);
+    let tally = terminal.lab.tally();
+    assert_eq!(tally.of(Counter::Commands), 2);
+    assert_eq!(tally.of(Counter::Hints), 1);
+    assert_eq!(tally.of(Counter::TakenBack), 1);
+    assert_eq!(tally.of(Counter::Note("wrong-password")), 1);
+
     terminal.apply(Input::Redo);
     assert_eq!(terminal.lab.tally().of(Counter::TakenBack), 1);
 }
 
 #[test]
 fn undone_time_still_counts() {
-    let mut terminal = Terminal::lesson("activate-linux");
-    let minute = |number: u64| LabTime::from_micros(number * 60_000_000);
-    terminal
-        .lab
-        .apply(minute(3), FIRST_TERMINAL, Input::Line("pwd".into()));
-    terminal.lab.apply(minute(5), FIRST_TERMINAL, Input::Undo);
-    terminal
-        .lab
-        .apply(minute(1), FIRST_TERMINAL, Input::Line("pwd".into()));
-    let now = terminal.lab.world().clock;
-    assert_eq!(terminal.lab.tally().of(Counter::Millis), 5 * 60_000);
-    terminal.lab.apply(
-        now.plus_micros(minute(2).micros()),
-        FIRST_TERMINAL,
-        Input::Line("pwd".into()),
-    );
-    assert_eq!(terminal.lab.tally().of(Counter::Millis), 7 * 60_000);
+    let minutes = |count: u64| LabTime::from_micros(count * 60_000_000);
+    let mut lab = Terminal::lesson("activate-linux").lab;
+
+    lab.apply(minutes(3), FIRST_TERMINAL, Input::Line("pwd".into()));
+    lab.apply(minutes(5), FIRST_TERMINAL, Input::Undo);
+    lab.apply(minutes(1), FIRST_TERMINAL, Input::Line("pwd".into()));
+    assert_eq!(lab.tally().of(Counter::Millis), 5 * 60_000);
+
+    let later = lab.world().clock.plus_micros(minutes(2).micros());
+    lab.apply(later, FIRST_TERMINAL, Input::Line("pwd".into()));
+    assert_eq!(lab.tally().of(Counter::Millis), 7 * 60_000);
 }
 
 #[test]
-fn demonstrated_lines_count_neither_as_commands_nor_as_mistakes() {
+fn show_me_lines_do_not_count_as_commands_or_mistakes() {
     let mut terminal = Terminal::lesson("activate-linux");
     terminal.play(&["^connect", "^start"]);
     for line in [
@@ -72,15 +62,14 @@ fn demonstrated_lines_count_neither_as_commands_nor_as_mistakes() {
         "{}",
         terminal.screen
     );
-    let of = |what| terminal.lab.tally().of(what);
+
+    let tally = terminal.lab.tally();
+    assert_eq!(tally.of(Counter::Commands), 1);
+    assert_eq!(tally.of(Counter::Note("wrong-password")), 0);
     assert_eq!(
-        (of(Counter::Commands), of(Counter::Note("wrong-password"))),
-        (1, 0)
-    );
-    assert_eq!(
-        of(Counter::Shown("list-users")),
+        tally.of(Counter::Shown("list-users")),
         2,
-        "the step that was current"
+        "the lines should be charged to the step that was current"
     );
     assert_eq!(
         terminal.lab.undo_labels().next(),
@@ -89,47 +78,48 @@ fn demonstrated_lines_count_neither_as_commands_nor_as_mistakes() {
 }
 
 #[test]
-fn a_reset_starts_new_counts_and_undo_restores_the_old_ones() {
-    let mut terminal = used();
+fn reset_clears_the_counts_and_undo_restores_them() {
+    let mut terminal = lesson_in_progress();
     let before = terminal.lab.tally().clone();
     terminal.apply(Input::Reset);
     assert_eq!(*terminal.lab.tally(), Tally::default());
+
     terminal.play(&["pwd"]);
     terminal.apply(Input::Undo);
     terminal.apply(Input::Undo);
     assert_eq!(*terminal.lab.tally(), before);
+
     terminal.apply(Input::Redo);
-    assert_eq!(
-        (
-            terminal.lab.tally().of(Counter::Commands),
-            terminal.lab.tally().of(Counter::Hints)
-        ),
-        (1, 0)
-    );
+    assert_eq!(terminal.lab.tally().of(Counter::Commands), 1);
+    assert_eq!(terminal.lab.tally().of(Counter::Hints), 0);
 }
 
 #[test]
-fn counts_are_saved_with_the_lab_and_older_records_have_none() {
-    let terminal = used();
+fn counts_are_saved_and_default_to_zero_in_older_saves() {
+    let terminal = lesson_in_progress();
     let saved = terminal.lab.save();
     assert_eq!(load(&saved).unwrap().tally(), terminal.lab.tally());
-    let mut older: serde_json::Value = serde_json::from_str(&saved).unwrap();
-    older.as_object_mut().unwrap().remove("tally").unwrap();
-    let older = load(&older.to_string()).unwrap();
+
+    let mut without_tally: serde_json::Value = serde_json::from_str(&saved).unwrap();
+    without_tally
+        .as_object_mut()
+        .unwrap()
+        .remove("tally")
+        .unwrap();
+    let older = load(&without_tally.to_string()).unwrap();
+    assert_eq!(older.tally().of(Counter::Commands), 0);
+    assert_eq!(older.progress(), terminal.lab.progress());
+
+    let mut reopened = load(&saved).unwrap();
     assert_eq!(
-        (older.tally().of(Counter::Commands), older.progress()),
-        (0, terminal.lab.progress())
-    );
-    let mut opened = load(&saved).unwrap();
-    assert_eq!(
-        opened.load_undo_history(&terminal.lab.save_undo_history(12)),
+        reopened.load_undo_history(&terminal.lab.save_undo_history(12)),
         Ok(())
     );
-    assert_eq!(opened.tally(), terminal.lab.tally());
+    assert_eq!(reopened.tally(), terminal.lab.tally());
 }
 
 #[test]
-fn the_sandbox_counts_nothing() {
+fn sandbox_has_no_counts_or_summary() {
     let mut terminal = Terminal::cmu(Preset::Activation);
     terminal.play(&["listUsers", "loginHSM PRECO admin wrong-one"]);
     assert_eq!(terminal.lab.tally().of(Counter::Commands), 0);
@@ -137,22 +127,26 @@ fn the_sandbox_counts_nothing() {
 }
 
 #[test]
-fn the_summary_has_time_commands_and_what_the_mistakes_teach() {
-    let mut terminal = used();
+fn summary_lists_the_totals_and_mistakes() {
+    let mut terminal = lesson_in_progress();
     terminal.play(&["loginHSM PRECO admin wrong-two"]);
-    assert_eq!(view::summary(&terminal.lab), None, "not before the end");
+    assert_eq!(
+        view::summary(&terminal.lab),
+        None,
+        "the lesson isn't complete yet"
+    );
+
     terminal.apply(Input::Skip("list-users".into()));
     terminal.apply(Input::Show("loginHSM PRECO admin password".into()));
     terminal.play(&["changePswd PRECO admin Kiyomizu7", "y", "quit"]);
-    let lesson = terminal.lab.lesson().unwrap();
     let summary = view::summary(&terminal.lab).unwrap();
-    let facts: Vec<_> = summary
+    let stats: Vec<_> = summary
         .facts
         .iter()
         .map(|(name, value)| (*name, value.as_str()))
         .collect();
     assert_eq!(
-        facts,
+        stats,
         [
             ("Time", "less than a minute"),
             ("Commands", "5"),
@@ -161,28 +155,21 @@ fn the_summary_has_time_commands_and_what_the_mistakes_teach() {
             ("Skipped", "List the users; Verify the new user type"),
         ]
     );
-    assert_eq!(
-        summary.mistakes,
-        [(
-            lesson
-                .note("wrong-password")
-                .unwrap()
-                .teaches
-                .clone()
-                .unwrap(),
-            2
-        )]
-    );
+
+    let lesson = terminal.lab.lesson().unwrap();
+    let takeaway = lesson.note("wrong-password").unwrap().teaches.clone();
+    assert_eq!(summary.mistakes, [(takeaway.unwrap(), 2)]);
+
     terminal.play(&["pwd", "nonsense"]);
     assert_eq!(
         view::summary(&terminal.lab).unwrap(),
         summary,
-        "what comes later does not count"
+        "input after completion shouldn't change the summary"
     );
 }
 
 #[test]
-fn the_summary_says_once_what_two_notes_teach() {
+fn summary_merges_notes_with_the_same_takeaway() {
     let mut terminal = Terminal::lesson("users");
     terminal.play(&["^connect", "^start"]);
     terminal.play(&[
@@ -195,12 +182,13 @@ fn the_summary_says_once_what_two_notes_teach() {
     while let Some(step) = terminal.lab.current_step().cloned() {
         terminal.play(&step.solution);
     }
+
     for note in ["not-logged-in-retry", "not-logged-in-rollback"] {
         assert_eq!(terminal.lab.tally().of(Counter::Note(note)), 1, "{note}");
     }
-    let said: Vec<_> = view::summary(&terminal.lab).unwrap().lessons().collect();
+    let takeaways: Vec<_> = view::summary(&terminal.lab).unwrap().lessons().collect();
     assert_eq!(
-        said,
+        takeaways,
         ["You must log in before you can create, change, or delete users. (2 times)"]
     );
 }

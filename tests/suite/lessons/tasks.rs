@@ -1,4 +1,5 @@
-//! Tasks of one's own: made in a sandbox, handed out, solved, and handed in.
+//! Tests for tasks, which an instructor builds in a sandbox and shares for learners to solve and
+//! submit.
 
 use std::rc::Rc;
 
@@ -19,6 +20,7 @@ use crate::support::{
     samples::record,
 };
 
+/// The solution to the sample task. The first two lines start CMU and log in.
 const REPAIR: [&str; 5] = [
     "^start",
     "loginHSM CO admin co12345",
@@ -27,8 +29,9 @@ const REPAIR: [&str; 5] = [
     "deleteUser CU intern",
 ];
 
-/// A sandbox in which `bob` is locked and `intern` is left over. The instructor is still logged in.
-fn prepared() -> Terminal {
+/// Returns the instructor's sandbox, where `bob` is locked out and `intern` shouldn't exist. The
+/// instructor is still logged in, and the shell history contains the word `riddle`.
+fn prepared_sandbox() -> Terminal {
     let mut terminal = Terminal::sandbox(Preset::ThreeHsms);
     terminal.play(&["echo riddle", "^start"]);
     terminal.play(&[
@@ -45,7 +48,8 @@ fn prepared() -> Terminal {
 }
 
 fn draft() -> Draft {
-    let (start, mut solved) = (prepared(), prepared());
+    let start = prepared_sandbox();
+    let mut solved = prepared_sandbox();
     solved.play(&REPAIR[2..]);
     let aims = aims_between(start.lab.world(), solved.lab.world());
     Draft {
@@ -57,19 +61,16 @@ fn draft() -> Draft {
 }
 
 fn task() -> Rc<Own> {
-    Rc::new(
-        draft()
-            .task(&prepared().lab, Some(json!("screens")))
-            .unwrap(),
-    )
+    let task = draft().task(&prepared_sandbox().lab, Some(json!("screens")));
+    Rc::new(task.unwrap())
 }
 
-fn learner(own: &Rc<Own>) -> Learner {
-    Learner::of(Lab::of_own(own.start(7), Rc::clone(own)))
+fn start_task(task: &Rc<Own>) -> Learner {
+    Learner::of(Lab::of_own(task.start(7), Rc::clone(task)))
 }
 
 #[test]
-fn a_solved_copy_gives_the_goal() {
+fn criteria_are_suggested_from_a_solved_copy() {
     let sentences: Vec<_> = draft().aims.iter().map(Aim::sentence).collect();
     assert_eq!(
         sentences,
@@ -81,131 +82,140 @@ fn a_solved_copy_gives_the_goal() {
         ]
     );
     assert_eq!(
-        aims_between(prepared().lab.world(), prepared().lab.world()),
+        aims_between(
+            prepared_sandbox().lab.world(),
+            prepared_sandbox().lab.world()
+        ),
         []
     );
 }
 
 #[test]
-fn a_task_is_solved_by_its_goal_and_its_result_is_replayed() {
-    let own = task();
-    let mut cheap = learner(&own);
-    cheap
+fn task_completes_when_its_goal_is_met_and_the_result_is_verified() {
+    let task = task();
+    let mut learner = start_task(&task);
+    learner
         .play(&REPAIR[..2])
         .play(&["deleteUser CU bob", "deleteUser CU intern", "^done"]);
     assert!(
-        !cheap.lab.is_complete(),
-        "to delete a user does not unlock it"
+        !learner.lab.is_complete(),
+        "deleting a user isn't the same as unlocking it"
     );
-    let Verdict::Follows(missing) = verdict(&cheap.result("Bob").write()) else {
-        panic!("it follows")
+
+    let Verdict::Follows(unmet) = verdict(&learner.result("Bob").write()) else {
+        panic!("the result should be verified")
     };
     assert_eq!(
-        missing[0],
+        unmet[0],
         "Goal not met: bob exists on every HSM and isn't locked out on any of them."
     );
-    let checked = Checked {
+    let class = Class::of(&[Checked {
         file: String::new(),
-        result: cheap.result("Bob"),
-        verdict: Verdict::Follows(missing),
-    };
-    assert_eq!(
-        Class::of(&[checked]).mistakes[0]
-            .text
-            .matches("Goal not met")
-            .count(),
-        1
+        result: learner.result("Bob"),
+        verdict: Verdict::Follows(unmet),
+    }]);
+    assert_eq!(class.mistakes[0].text.matches("Goal not met").count(), 1);
+
+    learner.press(Input::Reset).play(&REPAIR);
+    assert!(
+        !learner.lab.is_complete(),
+        "the learner has to request a check"
     );
-    cheap.press(Input::Reset).play(&REPAIR);
-    assert!(!cheap.lab.is_complete(), "the learner says when it is done");
-    assert!(cheap.press(Input::Check).lab.is_complete());
+    learner.press(Input::Check);
+    assert!(learner.lab.is_complete());
     assert_eq!(
-        verdict(&cheap.result("Bob").write()),
+        verdict(&learner.result("Bob").write()),
         Verdict::Follows(Vec::new())
     );
-    assert!(
-        matches!(&own.lesson().steps[0].text.0[..], [Block::Paragraph(said), Block::Listing(code)]
-        if view::plain_sentence(said) == "Unlock bob. Remove the intern." && code == "listUsers")
+
+    let lesson = task.lesson();
+    let [Block::Paragraph(instructions), Block::Listing(code)] = &lesson.steps[0].text.0[..] else {
+        panic!("expected a paragraph and a code block")
+    };
+    assert_eq!(
+        view::plain_sentence(instructions),
+        "Unlock bob. Remove the intern."
     );
+    assert_eq!(code, "listUsers");
 }
 
 #[test]
-fn an_examination_ends_with_the_goal_as_it_stands() {
-    let own = task();
-    let mut learner = Learner::of(Lab::of_own(
-        Start {
-            exam: Some(30),
-            ..own.start(7)
-        },
-        own,
-    ));
+fn exam_is_graded_on_the_state_at_submission() {
+    let task = task();
+    let start = Start {
+        exam: Some(30),
+        ..task.start(7)
+    };
+    let mut learner = Learner::of(Lab::of_own(start, task));
+
     for (lines, is_complete) in [
         (&REPAIR[..4], false),
         (&REPAIR[4..], true),
         (&["deleteUser CU bob"][..], false),
     ] {
         let result = learner.play(lines).result("Ann");
-        assert_eq!(
-            (result.attempts[0].claim.complete, learner.lab.is_complete()),
-            (is_complete, false),
-            "{lines:?}"
-        );
-        assert!(
-            matches!(verdict(&result.write()), Verdict::Follows(missing) if missing.is_empty() == is_complete)
-        );
+        assert_eq!(result.attempts[0].claim.complete, is_complete, "{lines:?}");
+        assert!(!learner.lab.is_complete(), "{lines:?}");
+
+        let Verdict::Follows(unmet) = verdict(&result.write()) else {
+            panic!("the result should be verified")
+        };
+        assert_eq!(unmet.is_empty(), is_complete);
     }
 }
 
 #[test]
-fn what_is_hidden_is_not_in_the_task() {
-    let hidden = learner(&task()).lab;
-    assert!(
-        !hidden.save().contains("riddle")
-            && hidden.own().unwrap().screens().is_none()
-            && !hidden.offers_faults()
-    );
-    assert!(hidden.world().cluster.clients().is_empty() && hidden.undo_labels().next().is_none());
-    let open = Draft {
+fn task_omits_what_the_instructor_hides() {
+    let lab = start_task(&task()).lab;
+    assert!(!lab.save().contains("riddle"));
+    assert!(lab.own().unwrap().screens().is_none());
+    assert!(!lab.offers_faults());
+    assert!(lab.world().cluster.clients().is_empty());
+    assert_eq!(lab.undo_labels().next(), None);
+
+    let hides_only_users = Draft {
         hidden: vec!["users".to_owned()],
         ..draft()
-    }
-    .task(&prepared().lab, Some(json!("screens")))
-    .unwrap();
-    let mut open = learner(&Rc::new(open));
-    assert!(
-        open.lab.save().contains("riddle")
-            && open.lab.own().unwrap().screens().is_some()
-            && open.lab.conceals("users")
-    );
+    };
+    let task = hides_only_users.task(&prepared_sandbox().lab, Some(json!("screens")));
+    let mut learner = start_task(&Rc::new(task.unwrap()));
+    assert!(learner.lab.save().contains("riddle"));
+    assert!(learner.lab.own().unwrap().screens().is_some());
+    assert!(learner.lab.conceals("users"));
     assert_eq!(
-        open.lab.prompt(FIRST_TERMINAL).unwrap().text,
+        learner.lab.prompt(FIRST_TERMINAL).unwrap().text,
         "aws-cloudhsm>"
     );
-    open.press(Input::Fault {
+
+    learner.press(Input::Fault {
         address: "10.0.2.9".into(),
         change: NodeChange::Faults(vec![Fault::Slow]),
-    })
-    .play(&REPAIR[2..]);
+    });
+    learner.play(&REPAIR[2..]);
     assert!(
-        matches!(verdict(&open.result("Ann").write()), Verdict::Follows(_)),
-        "the tab Faults is offered"
+        matches!(verdict(&learner.result("Ann").write()), Verdict::Follows(_)),
+        "injecting a fault is allowed when the Faults tab is visible"
     );
 }
 
 #[test]
-fn a_lab_carries_its_task_in_one_text_and_in_parts() {
-    let mut learner = learner(&task());
+fn task_is_saved_with_the_lab_whole_or_in_chunks() {
+    let mut learner = start_task(&task());
     learner
         .play(&REPAIR[..2])
         .play(&["logoutHSM", "loginHSM CO admin co12345"].repeat(40));
-    let (text, mut writer) = (learner.lab.save(), ChunkWriter::default());
-    let parts = learner.lab.save_parts(&mut writer);
-    assert!(!parts.chunks.is_empty());
-    let from_parts =
-        SavedLab::read_parts(&parts.head, &mut ChunkReader::new(|key| writer.text(key)));
-    for saved in [SavedLab::read(&text), from_parts] {
+
+    let text = learner.lab.save();
+    let mut writer = ChunkWriter::default();
+    let chunked = learner.lab.save_parts(&mut writer);
+    assert!(!chunked.chunks.is_empty());
+
+    let from_chunks =
+        SavedLab::read_parts(&chunked.head, &mut ChunkReader::new(|key| writer.text(key)));
+    for saved in [SavedLab::read(&text), from_chunks] {
         assert_eq!(saved.unwrap().open(None).save(), text);
     }
+
     let error = SavedLab::read(&text.replace("Monday", "Friday")).unwrap_err();
     assert_eq!(
         error.to_string(),
@@ -214,39 +224,33 @@ fn a_lab_carries_its_task_in_one_text_and_in_parts() {
 }
 
 #[test]
-fn a_file_and_a_link_give_the_same_task_and_a_damaged_one_is_refused() {
+fn shared_file_and_link_round_trip_and_reject_corruption() {
     let handout = Handout {
         own: task(),
         exam: Some(30),
     };
-    let (text, link) = (handout.write(), handout.link().unwrap());
-    assert_eq!(
-        [Handout::read(&text), Handout::read_link(&link)],
-        [Ok(handout.clone()), Ok(handout)]
-    );
-    for length in (0..link.len()).step_by(13) {
-        assert!(
-            Handout::read_link(&link[..length])
-                .unwrap_err()
-                .contains("truncated or corrupted"),
-            "{length}"
-        );
-        let other = if &link[length..=length] == "A" {
+    let text = handout.write();
+    let link = handout.link().unwrap();
+    assert_eq!(Handout::read(&text), Ok(handout.clone()));
+    assert_eq!(Handout::read_link(&link), Ok(handout));
+
+    for index in (0..link.len()).step_by(13) {
+        let error = Handout::read_link(&link[..index]).unwrap_err();
+        assert!(error.contains("truncated or corrupted"), "{index}");
+
+        // Changing one character must never produce a different task.
+        let replacement = if &link[index..=index] == "A" {
             "B"
         } else {
             "A"
         };
-        let changed = Handout::read_link(&format!(
-            "{}{other}{}",
-            &link[..length],
-            &link[length + 1..]
-        ));
-        assert!(
-            changed.is_err() || changed.is_ok_and(|changed| changed.own == task()),
-            "{length}"
-        );
+        let corrupted = format!("{}{replacement}{}", &link[..index], &link[index + 1..]);
+        if let Ok(decoded) = Handout::read_link(&corrupted) {
+            assert_eq!(decoded.own, task(), "{index}");
+        }
     }
-    for (other, why) in [
+
+    for (invalid, message) in [
         (text[..999].to_owned(), "truncated or corrupted"),
         (
             text.replace("Monday", "Friday"),
@@ -272,48 +276,39 @@ fn a_file_and_a_link_give_the_same_task_and_a_damaged_one_is_refused() {
             text.replace("Monday", &"x".repeat(1_100_000)),
             "KB, and the limit is 1000 KB",
         ),
-        (prepared().lab.save(), "saved work, not a task"),
+        (prepared_sandbox().lab.save(), "saved work, not a task"),
     ] {
-        assert!(
-            Handout::read(&other).unwrap_err().contains(why),
-            "{why}: {:?}",
-            Handout::read(&other).err()
-        );
+        let error = Handout::read(&invalid).unwrap_err();
+        assert!(error.contains(message), "{message}: {error:?}");
     }
 }
 
 #[test]
-fn tasks_results_and_attempts_of_earlier_versions_open() {
+fn opens_tasks_results_and_attempts_from_earlier_releases() {
     let handout = Handout::read(record("task", "monday")).unwrap();
     assert_eq!(
         Handout::read_link(record("link", "monday")).unwrap(),
         handout
     );
-    assert!(
-        learner(&handout.own)
-            .play(&REPAIR)
-            .press(Input::Check)
-            .lab
-            .is_complete()
-            && handout.exam == Some(30)
-    );
+    assert_eq!(handout.exam, Some(30));
+
+    let mut learner = start_task(&handout.own);
+    learner.play(&REPAIR).press(Input::Check);
+    assert!(learner.lab.is_complete());
+
     let text = record("result", "monday");
     let Opened { result, changed } = ResultFile::read(text).unwrap();
-    assert_eq!(
-        (
-            result.name.as_str(),
-            changed,
-            result.attempts[0].claim.complete
-        ),
-        ("Ann", None, true)
-    );
+    assert_eq!(result.name, "Ann");
+    assert_eq!(changed, None);
+    assert!(result.attempts[0].claim.complete);
     assert!(!verdict(text).is_wrong(), "{}", verdict(text));
+
     let dated: Dated = saved::read(record("attempt", "monday")).unwrap();
     assert_eq!(dated.attempt.inputs, result.attempts[0].inputs);
 }
 
 #[test]
-fn a_lab_with_many_keys_is_too_large_for_a_link() {
+fn large_task_fits_in_a_file_but_not_a_link() {
     let mut terminal = Terminal::sandbox(Preset::Keys);
     terminal.play(&["head -c 9000 /dev/urandom > noise"]);
     let draft = Draft {
@@ -324,15 +319,13 @@ fn a_lab_with_many_keys_is_too_large_for_a_link() {
         own: Rc::new(draft.task(&terminal.lab, None).unwrap()),
         exam: None,
     };
-    assert_eq!(
-        (handout.link(), Handout::read(&handout.write()).is_ok()),
-        (None, true)
-    );
+    assert_eq!(handout.link(), None);
+    assert!(Handout::read(&handout.write()).is_ok());
 }
 
 #[test]
-fn a_draft_says_what_it_lacks() {
-    for (draft, why) in [
+fn invalid_draft_is_rejected_with_a_reason() {
+    for (draft, message) in [
         (
             Draft {
                 title: " ".into(),
@@ -376,28 +369,27 @@ fn a_draft_says_what_it_lacks() {
             "the \"Password\" field is empty",
         ),
     ] {
-        assert!(
-            draft.task(&prepared().lab, None).unwrap_err().contains(why),
-            "{why}"
-        );
+        let error = draft.task(&prepared_sandbox().lab, None).unwrap_err();
+        assert!(error.contains(message), "{message}");
     }
 }
 
 #[test]
-fn every_fact_of_the_list_can_be_chosen() {
+fn every_kind_of_criterion_can_be_built_described_and_saved() {
+    let sample_value = |(label, choices): &(&str, &[&'static str])| match *label {
+        "Number" | "Value" => "2",
+        label if label.starts_with("Attributes") => "label=a",
+        _ => choices.first().copied().unwrap_or("bob"),
+    };
+
     for kind in AIMS {
-        let value = |(label, words): &(&str, &[&'static str])| match *label {
-            "Number" | "Value" => "2",
-            _ if label.starts_with("Attributes") => "label=a",
-            _ => words.first().copied().unwrap_or("bob"),
-        };
-        let values: Vec<_> = kind.fields.iter().map(value).collect();
-        let aim = Aim::new(kind.id, &values);
-        assert!(
-            aim.goal().is_ok() && values.iter().all(|value| aim.sentence().contains(value)),
-            "{}",
-            kind.id
-        );
-        assert!(!kind.label().contains('{') && saved::read::<Aim>(&saved::write(&aim)) == Ok(aim));
+        let values: Vec<_> = kind.fields.iter().map(sample_value).collect();
+        let criterion = Aim::new(kind.id, &values);
+        assert!(criterion.goal().is_ok(), "{}", kind.id);
+        for value in &values {
+            assert!(criterion.sentence().contains(value), "{}", kind.id);
+        }
+        assert!(!kind.label().contains('{'));
+        assert_eq!(saved::read::<Aim>(&saved::write(&criterion)), Ok(criterion));
     }
 }

@@ -4,54 +4,61 @@ use hsm_dojo::course;
 
 use crate::support::{authored, course_file};
 
-/// The lines of a file without comments and ids, with their numbers.
-fn lines(text: &str) -> impl Iterator<Item = (usize, &str)> {
+/// The keys in a lesson file whose values are displayed to the learner as prose.
+const PROSE_KEYS: [&str; 5] = ["text", "because", "teaches", "title", "summary"];
+
+/// Returns a lesson file's lines with their line numbers, skipping comments and IDs.
+fn numbered_lines(text: &str) -> impl Iterator<Item = (usize, &str)> {
     (1..)
         .zip(text.lines())
         .filter(|(_, line)| !line.starts_with('#') && !line.starts_with("id ="))
 }
 
-/// Returns true if the text has these words, with no letter before or after them.
-fn has_words(text: &str, words: &str) -> bool {
+/// Returns `true` if `text` contains the lowercase `phrase` as whole words, ignoring case.
+fn contains_phrase(text: &str, phrase: &str) -> bool {
     let text = text.to_lowercase();
-    text.match_indices(words).any(|(start, found)| {
-        let is_letter = |c: Option<char>| c.is_some_and(char::is_alphabetic);
-        !is_letter(text[..start].chars().next_back())
-            && !is_letter(text[start + found.len()..].chars().next())
+    text.match_indices(phrase).any(|(start, _)| {
+        let before = &text[..start];
+        let after = &text[start + phrase.len()..];
+        !before.ends_with(char::is_alphabetic) && !after.starts_with(char::is_alphabetic)
     })
 }
 
 #[test]
-fn words_are_found_as_words() {
-    assert!(has_words("Type it anew.", "anew") && has_words("Press the Button", "button"));
-    assert!(!has_words("buttons", "button") && !has_words("", "button"));
+fn contains_phrase_matches_whole_words() {
+    assert!(contains_phrase("Type it anew.", "anew"));
+    assert!(contains_phrase("Press the Button", "button"));
+    assert!(!contains_phrase("buttons", "button"));
+    assert!(!contains_phrase("", "button"));
 }
 
 #[test]
-fn a_planned_fault_names_its_command_its_server_and_its_step() {
+fn scheduled_faults_specify_a_command_server_and_step() {
     for entry in course::catalogue() {
         for change in &authored(entry.id).unwrap().lesson.changes {
-            let what = format!("{:?}", change.what);
-            let Some(fault) = what.strip_prefix("HasFault(\"") else {
+            let debug = format!("{:?}", change.what);
+            let Some(fault) = debug.strip_prefix("HasFault(\"") else {
                 continue;
             };
             if !fault.starts_with("fails") && !fault.starts_with("drops") {
                 continue;
             }
+
+            // CMU commands are in camel case, which tells them apart from the other arguments.
             let command = fault.split(' ').nth(1).unwrap_or_default();
             assert!(
                 command.contains(char::is_uppercase),
-                "{}: {fault} names no command",
+                "{}: {fault} doesn't specify a command",
                 entry.id
             );
             assert!(
                 change.server.is_some(),
-                "{}: {fault} names no server",
+                "{}: {fault} doesn't specify a server",
                 entry.id
             );
             assert!(
                 change.until.is_some(),
-                "{}: {fault} belongs to no step",
+                "{}: {fault} doesn't specify the step that ends it",
                 entry.id
             );
         }
@@ -59,98 +66,100 @@ fn a_planned_fault_names_its_command_its_server_and_its_step() {
 }
 
 #[test]
-fn each_note_has_lines_after_which_it_is_not_said() {
+fn every_coach_note_has_a_counterexample() {
     for entry in course::catalogue() {
         let authored = authored(entry.id).unwrap();
-        for (note, silences) in authored.lesson.coach.iter().zip(&authored.silences) {
-            assert!(!silences.is_empty(), "{}: {}", entry.id, note.id);
+        for (note, counterexamples) in authored.lesson.coach.iter().zip(&authored.silences) {
+            assert!(!counterexamples.is_empty(), "{}: {}", entry.id, note.id);
         }
     }
 }
 
 #[test]
-fn plain_fields_have_no_markdown() {
+fn plain_text_fields_have_no_markdown() {
     for entry in course::catalogue() {
         let lesson = authored(entry.id).unwrap().lesson;
-        let steps = lesson
-            .steps
-            .iter()
-            .flat_map(|step| step.irreversible.iter().chain([&step.title]));
-        let notes = lesson.coach.iter().filter_map(|note| note.teaches.as_ref());
-        for text in steps
-            .chain(notes)
-            .chain([&lesson.title, &lesson.summary, &lesson.audience])
-        {
+        let mut fields = vec![&lesson.title, &lesson.summary, &lesson.audience];
+        for step in &lesson.steps {
+            fields.push(&step.title);
+            fields.extend(&step.irreversible);
+        }
+        fields.extend(lesson.coach.iter().filter_map(|note| note.teaches.as_ref()));
+
+        for text in fields {
             assert!(!text.contains(['`', '*']), "{}: {text}", entry.id);
         }
     }
 }
 
 #[test]
-fn a_step_that_says_log_out_asks_for_it() {
+fn steps_that_say_to_log_out_require_a_logout() {
     for entry in course::catalogue() {
         for step in authored(entry.id).unwrap().lesson.steps {
-            let says = format!("{:?}", step.text).contains("Log out");
-            assert!(
-                !says || format!("{:?}", step.goal).contains("CN_LOGOUT"),
-                "{}: {}",
-                entry.id,
-                step.id
-            );
+            if format!("{:?}", step.text).contains("Log out") {
+                let goal = format!("{:?}", step.goal);
+                assert!(goal.contains("CN_LOGOUT"), "{}: {}", entry.id, step.id);
+            }
         }
     }
 }
 
-/// What a question asks for is concealed from the first step on.
+/// A view that would give away the answer to a question has to be hidden from the first step on.
 #[test]
-fn steps_conceal_from_the_first_one_until_the_last_question_is_answered() {
+fn views_are_never_concealed_after_being_visible() {
     for entry in course::catalogue() {
         let steps = authored(entry.id).unwrap().lesson.steps;
-        for part in ["users", "picture", "audit"] {
+        for view in ["users", "picture", "audit"] {
             let concealed: Vec<bool> = steps
                 .iter()
-                .map(|step| step.conceals.iter().any(|one| one == part))
+                .map(|step| step.conceals.iter().any(|name| name == view))
                 .collect();
             assert!(
-                concealed.is_sorted_by(|one, next| one >= next),
-                "{}: {part} {concealed:?}",
+                concealed.is_sorted_by(|earlier, later| earlier >= later),
+                "{}: {view} {concealed:?}",
                 entry.id
             );
         }
     }
 }
 
-/// The worlds in which the learner's configuration decides the numbers of the servers.
+/// With several HSMs, server numbers depend on how the learner configured CMU, so the text has to
+/// use placeholders for them.
 #[test]
-fn a_lesson_on_several_hsms_fills_in_the_numbers_of_servers() {
-    let several = course::catalogue()
+fn multi_hsm_lessons_do_not_hard_code_server_numbers() {
+    let entries = course::catalogue()
         .iter()
         .filter(|entry| matches!(entry.world, "three-hsms" | "out-of-sync"));
-    for entry in several {
+    for entry in entries {
         let text = course_file(entry.id).unwrap();
-        let is_said = |line: &&str| {
-            ["text", "because", "teaches", "title", "summary"]
-                .iter()
-                .any(|key| line.starts_with(key))
-        };
-        let mut in_text = false;
-        for (number, line) in lines(&text) {
-            let opens = is_said(&line);
-            let ends = line.matches("\"\"\"").count();
-            // Listings are typed or printed somewhere else.
-            if (opens || in_text) && !line.starts_with("    ") {
-                let literal = (0..3).any(|digit| {
-                    has_words(line, &format!("server {digit}"))
-                        && !line.contains(&format!("server {digit}0"))
-                });
-                // A number that is a made-up example says so in the line.
-                assert!(!literal, "{}.toml:{number}: {line}", entry.id);
+        let mut in_multiline_prose = false;
+        for (number, line) in numbered_lines(&text) {
+            let starts_prose = PROSE_KEYS.iter().any(|key| line.starts_with(key));
+            // Code blocks are exempt because they show input and output verbatim.
+            let is_code_block = line.starts_with("    ");
+            if (starts_prose || in_multiline_prose) && !is_code_block {
+                assert!(
+                    !has_server_number(line),
+                    "{}.toml:{number}: {line}",
+                    entry.id
+                );
             }
-            in_text = if opens {
-                ends == 1
-            } else {
-                in_text && ends == 0
-            };
+
+            let delimiters = line.matches("\"\"\"").count();
+            if starts_prose {
+                in_multiline_prose = delimiters == 1;
+            } else if delimiters > 0 {
+                in_multiline_prose = false;
+            }
         }
     }
+}
+
+/// Returns `true` if `line` mentions server 0, 1, or 2. The start of an IP address, as in "server
+/// 10.0.1.12", doesn't count.
+fn has_server_number(line: &str) -> bool {
+    (0..3).any(|digit| {
+        contains_phrase(line, &format!("server {digit}"))
+            && !line.contains(&format!("server {digit}0"))
+    })
 }

@@ -1,0 +1,123 @@
+//! Helpers for tests that run against every built-in lesson.
+
+use dojo_lesson::loader::{Authored, StepTests};
+use hsm_dojo::{
+    course::{self, Guide, Lesson, Step, StepState},
+    lab::{FIRST_TERMINAL, Input},
+};
+
+use crate::support::{self, Terminal};
+
+/// How many lines from the bottom of the screen a failure report includes.
+const SCREEN_TAIL_LINES: usize = 8;
+
+/// Returns the IDs of the lessons to test: all of them, or only the one in `HSM_DOJO_LESSON`.
+pub fn selected_ids() -> Vec<String> {
+    let mut ids: Vec<_> = course::lessons()
+        .into_iter()
+        .map(|lesson| lesson.id)
+        .collect();
+    if let Ok(only) = std::env::var("HSM_DOJO_LESSON") {
+        ids.retain(|id| *id == only);
+    }
+    ids
+}
+
+/// Loads the selected lessons along with their test scripts, which aren't compiled into the app.
+pub fn authored_lessons() -> Vec<Authored> {
+    selected_ids()
+        .iter()
+        .map(|id| support::authored(id).unwrap())
+        .collect()
+}
+
+/// Loads a lesson from its source file.
+pub fn load_lesson(id: &str) -> Lesson {
+    Terminal::lesson(id).lab.lesson().unwrap().clone()
+}
+
+pub fn selected_lessons() -> Vec<Lesson> {
+    selected_ids().iter().map(|id| load_lesson(id)).collect()
+}
+
+/// Starts a lesson and completes every step before `step`.
+pub fn terminal_before(authored: &Authored, step: &str) -> Terminal {
+    Terminal::before(&authored.lesson.id, step)
+}
+
+pub fn terminal_at_start(authored: &Authored) -> Terminal {
+    terminal_before(authored, &authored.lesson.steps[0].id)
+}
+
+/// Pairs each step's ID with its test scripts.
+pub fn step_tests(authored: &Authored) -> impl Iterator<Item = (&str, &StepTests)> {
+    authored
+        .lesson
+        .steps
+        .iter()
+        .map(|step| step.id.as_str())
+        .zip(&authored.trials)
+}
+
+pub fn is_completed(terminal: &Terminal, step: &str) -> bool {
+    terminal.lab.progress().unwrap().done().contains(step)
+}
+
+pub fn step_state(terminal: &Terminal, id: &str) -> StepState {
+    let steps = terminal.lab.steps();
+    let (_, state) = steps.into_iter().find(|(step, _)| step.id == id).unwrap();
+    state
+}
+
+/// Returns the ID of the situation that the learner is in, if any.
+pub fn current_situation(terminal: &Terminal) -> Option<String> {
+    let situation = terminal.lab.situation(FIRST_TERMINAL)?;
+    Some(situation.id.clone())
+}
+
+/// Returns `true` if the learner is in a situation that has no recovery steps.
+pub fn is_dead_end(terminal: &Terminal) -> bool {
+    terminal
+        .lab
+        .situation(FIRST_TERMINAL)
+        .is_some_and(|situation| situation.way.is_empty())
+}
+
+/// Types every line that **Show me** offers for `step`, then requests a check.
+pub fn follow_guide(terminal: &mut Terminal, step: &Step) {
+    // The guide leaves a placeholder wherever the learner has to choose a password.
+    let password = if step.id == "change-password" {
+        "<Own-Passw0rd>"
+    } else {
+        "Own-Passw0rd"
+    };
+
+    let mut guide = Guide::new(step);
+    while let Some(line) = terminal.lab.guided_line(FIRST_TERMINAL, &mut guide) {
+        terminal.play(&[line.replace(course::YOURS, password)]);
+    }
+    terminal.apply(Input::Check);
+}
+
+/// Collects failures across lessons so that an author sees all of them in one run.
+#[derive(Default)]
+pub struct Failures(pub Vec<String>);
+
+impl Failures {
+    /// Records a failure, along with the lesson's ID and the last few lines of the screen.
+    pub fn add(&mut self, terminal: &Terminal, message: &str) {
+        let lesson = &terminal.lab.lesson().unwrap().id;
+        let lines: Vec<_> = terminal.screen.lines().collect();
+        let tail = lines[lines.len().saturating_sub(SCREEN_TAIL_LINES)..].join("\n  ");
+        self.0.push(format!("{lesson}: {message}\n  {tail}"));
+    }
+
+    pub fn assert_none(&self) {
+        assert!(
+            self.0.is_empty(),
+            "{} failures\n{}",
+            self.0.len(),
+            self.0.join("\n")
+        );
+    }
+}

@@ -1,0 +1,224 @@
+//! Types random lines into every built-in lesson and checks that its text and **Show me** stay
+//! correct. The lines come from the lesson's own test scripts, so they're plausible.
+
+use std::collections::BTreeSet;
+
+use dojo_lesson::loader::Authored;
+use hsm_dojo::{
+    course::{Counter, Goal},
+    lab::PromptKind,
+    saved,
+};
+use proptest::{
+    strategy::{Strategy, ValueTree},
+    test_runner::TestRunner,
+};
+
+use super::common::{
+    Failures, authored_lessons, current_situation, follow_guide, is_completed, is_dead_end,
+    terminal_at_start,
+};
+use crate::support::{Terminal, effort};
+
+/// The number of random walks through each lesson in a full run.
+const WALKS: u32 = 2;
+
+/// A walk restarts at a random step about once in this many moves.
+const RESTART_ODDS: usize = 40;
+
+/// A walk solves the current step about once in this many moves.
+const SOLVE_ODDS: usize = 3;
+
+/// How many of the most recent lines a failure report includes.
+const REPORTED_LINES: usize = 12;
+
+/// How many times a full run tries **Show me** in each lesson.
+const GUIDE_RUNS: u32 = 60;
+
+/// The most random lines that are typed before **Show me** takes over.
+const MAX_LINES_BEFORE_GUIDE: usize = 16;
+
+/// A random number generator that produces the same sequence in every run.
+struct Prng(TestRunner);
+
+impl Prng {
+    fn new() -> Self {
+        Self(TestRunner::deterministic())
+    }
+
+    fn below(&mut self, limit: usize) -> usize {
+        (0..limit).new_tree(&mut self.0).unwrap().current()
+    }
+
+    fn choose<'a, T>(&mut self, items: &'a [T]) -> &'a T {
+        &items[self.below(items.len())]
+    }
+}
+
+#[test]
+fn lesson_text_is_accurate_whenever_it_appears() {
+    let mut failures = Failures::default();
+    for authored in &authored_lessons() {
+        let mut random = Prng::new();
+        for _ in 0..effort::long_cases(1, WALKS) {
+            random_walk(authored, &mut random, &mut failures);
+        }
+    }
+    failures.assert_none();
+}
+
+#[test]
+fn guide_completes_the_step_after_random_input() {
+    let mut failures = Failures::default();
+    for authored in &authored_lessons() {
+        let mut random = Prng::new();
+        let plausible = plausible_lines(authored);
+        for _ in 0..effort::long_cases(6, GUIDE_RUNS) {
+            let first_step = &random.choose(&authored.lesson.steps).id;
+            let mut lines = vec![format!("^before {first_step}")];
+            for _ in 0..=random.below(MAX_LINES_BEFORE_GUIDE) {
+                lines.push(random.choose(&plausible).clone());
+            }
+
+            let mut terminal = terminal_at_start(authored);
+            for line in &lines {
+                type_line(&mut terminal, line);
+            }
+            let Some(step) = terminal.lab.current_step().cloned() else {
+                continue;
+            };
+            follow_guide(&mut terminal, &step);
+
+            // During cluster setup, a random line can become the CA key's passphrase. **Show me**
+            // doesn't know it, so it has to stop and let the learner type it.
+            let needs_passphrase = authored.lesson.client == "none"
+                && terminal.lab.tally().of(Counter::OwnPassphrases) > 0;
+            if !is_completed(&terminal, &step.id) && !is_dead_end(&terminal) && !needs_passphrase {
+                let message = format!("the guide didn't complete {} after {lines:?}", step.id);
+                failures.add(&terminal, &message);
+            }
+        }
+    }
+    failures.assert_none();
+}
+
+/// Types random lines and checks the lesson's claims after each one. The walk occasionally restarts
+/// at a random step so that it visits all of them.
+fn random_walk(authored: &Authored, random: &mut Prng, failures: &mut Failures) {
+    let steps = &authored.lesson.steps;
+    let plausible = plausible_lines(authored);
+    let claims = Claims::new(authored);
+    let mut terminal = terminal_at_start(authored);
+    let mut history: Vec<String> = Vec::new();
+
+    // Quick runs are for mutation testing. They use a long walk because few other tests cover as
+    // much code.
+    for _ in 0..effort::select(500, 150, 500) {
+        if random.below(RESTART_ODDS) == 0 {
+            let step = &random.choose(steps).id;
+            terminal = terminal_at_start(authored);
+            history = vec![format!("^before {step}")];
+            terminal.play(&history);
+        }
+
+        let choice = match terminal.lab.current_step() {
+            Some(step) if random.below(SOLVE_ODDS) == 0 => format!("^{}", step.id),
+            _ => random.choose(&plausible).clone(),
+        };
+
+        // A note only has to be accurate when it appears, so check a solution line by line.
+        let solved_step = choice
+            .strip_prefix('^')
+            .and_then(|id| steps.iter().find(|step| step.id == id));
+        let lines = match solved_step {
+            Some(step) => step.solution.clone(),
+            None => vec![choice],
+        };
+        for line in lines {
+            terminal.notes.clear();
+            type_line(&mut terminal, &line);
+            history.push(line);
+            claims.check(&terminal, &history, failures);
+        }
+
+        if !failures.0.is_empty() {
+            return;
+        }
+    }
+}
+
+/// Types a line, unless it's `yes` at a command prompt. The scripts use `yes` to answer `ssh`, but
+/// as a command it would run forever.
+fn type_line(terminal: &mut Terminal, line: &str) {
+    if line != "yes" || terminal.prompt_kind() != Some(PromptKind::Command) {
+        terminal.play(&[line]);
+    }
+}
+
+/// Returns the distinct lines in a lesson's solutions and test scripts.
+fn plausible_lines(authored: &Authored) -> Vec<String> {
+    let mut lines = BTreeSet::<&String>::new();
+    lines.extend(authored.lesson.steps.iter().flat_map(|step| &step.solution));
+    for tests in &authored.trials {
+        lines.extend(tests.alternatives.iter().flatten());
+        lines.extend(tests.near_misses.iter().flatten());
+    }
+    lines.extend(authored.silences.iter().flatten().flatten());
+    lines.extend(authored.routes.iter().flat_map(|route| &route.lines));
+    lines.extend(authored.examples.iter().flatten());
+    lines.extend(authored.arrivals.iter().flatten());
+
+    // These shortcuts expand to many lines, but claims have to be checked after every line.
+    lines
+        .into_iter()
+        .filter(|line| !line.starts_with("^before") && !line.starts_with("^token-in-hand"))
+        .cloned()
+        .collect()
+}
+
+/// The conditions that a lesson's text assumes (its `states` fields). Each is paired with the ID of
+/// its step, situation, or coach note.
+struct Claims {
+    steps: Vec<(String, Goal)>,
+    situations: Vec<(String, Goal)>,
+    notes: Vec<(String, Goal)>,
+}
+
+impl Claims {
+    fn new(authored: &Authored) -> Self {
+        // Goals go through JSON, as they do when a lesson is compiled into the app.
+        let convert = |claims: &[(String, dojo_lesson::Goal)]| {
+            claims
+                .iter()
+                .map(|(id, goal)| (id.clone(), saved::read(&saved::write(goal)).unwrap()))
+                .collect()
+        };
+        Self {
+            steps: convert(&authored.step_claims),
+            situations: convert(&authored.situation_claims),
+            notes: convert(&authored.note_claims),
+        }
+    }
+
+    /// Checks the claims of the step, situation, and notes that the learner can currently see.
+    fn check(&self, terminal: &Terminal, history: &[String], failures: &mut Failures) {
+        let recent = &history[history.len().saturating_sub(REPORTED_LINES)..];
+        let step = terminal.lab.current_step().map(|step| step.id.clone());
+        let situation = current_situation(terminal);
+
+        for (kind, claims, visible_ids) in [
+            ("step", &self.steps, step.as_slice()),
+            ("situation", &self.situations, situation.as_slice()),
+            ("note", &self.notes, terminal.notes.as_slice()),
+        ] {
+            for (id, claim) in claims {
+                if visible_ids.contains(id) && !claim.is_reached(&terminal.scene(), &|_| false) {
+                    failures.add(
+                        terminal,
+                        &format!("{kind} {id} is inaccurate after {recent:?}"),
+                    );
+                }
+            }
+        }
+    }
+}

@@ -1,0 +1,77 @@
+//! Tests for the guide behind **Show me**, which has to complete a step from wherever the learner
+//! is.
+
+use dojo_lesson::loader::Authored;
+use hsm_dojo::{
+    course::Guide,
+    lab::{FIRST_TERMINAL, Input},
+};
+
+use super::common::{
+    Failures, authored_lessons, follow_guide, is_completed, is_dead_end, step_tests,
+    terminal_before,
+};
+use crate::support::{Terminal, effort};
+
+/// The most starting points to try per lesson. Without a limit, the lessons with many test scripts
+/// would take up most of the suite's running time.
+const MAX_STARTING_POINTS: usize = 60;
+
+/// Returns a lesson's test scripts, each paired with the step that it starts at.
+fn starting_points(authored: &Authored) -> Vec<(&str, &Vec<String>)> {
+    let mut points = Vec::new();
+    for (step, tests) in step_tests(authored) {
+        for script in tests.near_misses.iter().chain(&tests.alternatives) {
+            points.push((step, script));
+        }
+    }
+
+    let first_step = authored.lesson.steps[0].id.as_str();
+    for script in authored.examples.iter().chain(&authored.arrivals) {
+        points.push((first_step, script));
+    }
+    points
+}
+
+#[test]
+fn guide_finishes_the_lesson_after_any_test_script() {
+    let mut failures = Failures::default();
+    for authored in &authored_lessons() {
+        let points = starting_points(authored);
+        let stride = effort::stride(18, 18).max(points.len().div_ceil(MAX_STARTING_POINTS));
+        for (first_step, script) in points.into_iter().step_by(stride) {
+            let mut terminal = terminal_before(authored, first_step);
+            terminal.play(script);
+
+            while let Some(step) = terminal.lab.current_step().cloned() {
+                if is_dead_end(&terminal) {
+                    break;
+                }
+                follow_guide(&mut terminal, &step);
+                if !is_completed(&terminal, &step.id) {
+                    let message = format!("the guide didn't complete {} after {script:?}", step.id);
+                    failures.add(&terminal, &message);
+                    break;
+                }
+            }
+        }
+    }
+    failures.assert_none();
+}
+
+#[test]
+fn guide_offers_nothing_for_another_step_or_at_a_dead_end() {
+    let mut terminal = Terminal::lesson("activate-linux");
+    let lesson = terminal.lab.lesson().unwrap();
+    let mut later_guide = Guide::new(lesson.step("quit").unwrap());
+    assert_eq!(
+        terminal.lab.guided_line(FIRST_TERMINAL, &mut later_guide),
+        None
+    );
+
+    terminal.play(&["^connect", "^start"]);
+    terminal.apply(Input::Skip("list-users".into()));
+    terminal.play(&["loginHSM PRECO admin wrong-one"; 6]);
+    let mut guide = Guide::new(terminal.lab.current_step().unwrap());
+    assert_eq!(terminal.lab.guided_line(FIRST_TERMINAL, &mut guide), None);
+}
