@@ -1,5 +1,5 @@
-//! Packages for learning platforms, as `scripts/scorm` makes them. `tests/journey/shipped/platform.rs` has the schemas
-//! of their manifests.
+//! Tests for the SCORM and cmi5 packages that `scripts/scorm` builds.
+//! `tests/journey/shipped/platform.rs` validates their manifests against the schemas.
 
 use std::{
     fs,
@@ -13,8 +13,9 @@ use tempfile::TempDir;
 
 use crate::support::real_programs;
 
-/// As much of the app in one file as the script looks at.
-const PAGE: &str = "<!doctype html><html lang=en><meta content=\"default-src 'none'; connect-src 'none'\"><title>ü</title>";
+/// A stand-in for the single-file web app, with only the parts that the script looks at.
+const PAGE: &str = "<!doctype html><html lang=en>\
+    <meta content=\"default-src 'none'; connect-src 'none'\"><title>ü</title>";
 
 const PACKAGES: [&str; 3] = [
     "hsm-dojo-scorm12.zip",
@@ -22,8 +23,9 @@ const PACKAGES: [&str; 3] = [
     "hsm-dojo-cmi5.zip",
 ];
 
-/// Makes packages of a page in a folder.
-fn package(page: &str, lesson: &[&str]) -> (TempDir, Output) {
+/// Runs `scripts/scorm` on `page` and returns the directory that it wrote the packages to. If
+/// `lessons` is empty, the packages contain the whole course.
+fn build_packages(page: &str, lessons: &[&str]) -> (TempDir, Output) {
     let folder = tempfile::tempdir().unwrap();
     let path = folder.path().join("page.html");
     fs::write(&path, page).unwrap();
@@ -31,113 +33,111 @@ fn package(page: &str, lesson: &[&str]) -> (TempDir, Output) {
         .args(["--list", "--json"])
         .output()
         .unwrap();
+
     real_programs::need("python");
-    let mut script =
-        real_programs::program(Path::new(env!("CARGO_MANIFEST_DIR")).join("scripts/scorm"));
-    script.arg(path).arg(folder.path()).args(lesson);
-    let piped = script
+    let script = Path::new(env!("CARGO_MANIFEST_DIR")).join("scripts/scorm");
+    let mut child = real_programs::program(script)
+        .arg(path)
+        .arg(folder.path())
+        .args(lessons)
         .stdin(Stdio::piped())
         .stdout(Stdio::piped())
-        .stderr(Stdio::piped());
-    let mut child = piped.spawn().unwrap();
-    // A script that refuses its arguments does not read the list.
+        .stderr(Stdio::piped())
+        .spawn()
+        .unwrap();
+    // The write can fail, because the script doesn't read its input if it rejects the arguments.
     _ = child.stdin.take().unwrap().write_all(&list.stdout);
     let output = child.wait_with_output().unwrap();
     (folder, output)
 }
 
-/// The text of a file in a package.
-fn text(folder: &TempDir, package: &str, file: &str) -> String {
-    let read = "import sys, zipfile; sys.stdout.buffer.write(zipfile.ZipFile(sys.argv[1]).read(sys.argv[2]))";
+fn read_from_package(folder: &TempDir, package: &str, file: &str) -> String {
+    let unzip = "import sys, zipfile; \
+                 sys.stdout.buffer.write(zipfile.ZipFile(sys.argv[1]).read(sys.argv[2]))";
     let output = real_programs::program("python3")
-        .args(["-c", read])
+        .args(["-c", unzip])
         .arg(folder.path().join(package))
         .arg(file)
         .output();
     String::from_utf8(output.unwrap().stdout).unwrap()
 }
 
+/// Returns the value that follows each occurrence of `prefix` in a manifest's launch URLs.
+fn query_values<'a>(manifest: &'a str, prefix: &str) -> Vec<&'a str> {
+    manifest
+        .split(prefix)
+        .skip(1)
+        .map(|rest| rest.split(['"', '<']).next().unwrap())
+        .collect()
+}
+
 #[test]
-fn a_course_has_every_lesson_in_the_order_of_the_catalogue() {
-    let (folder, output) = package(PAGE, &[]);
+fn full_course_lists_every_lesson_in_catalog_order() {
+    let (folder, output) = build_packages(PAGE, &[]);
     assert!(
         output.status.success(),
         "{}",
         String::from_utf8_lossy(&output.stderr)
     );
+
     let lessons: Vec<_> = catalogue()
         .iter()
         .map(|lesson| lesson.id)
         .filter(|id| !id.starts_with("drill"))
         .collect();
-    for (name, manifest) in
-        PACKAGES
-            .into_iter()
-            .zip(["imsmanifest.xml", "imsmanifest.xml", "cmi5.xml"])
-    {
-        let manifest = text(&folder, name, manifest);
-        let launched = manifest
-            .split("?lesson=")
-            .skip(1)
-            .map(|rest| rest.split(['"', '<']).next().unwrap());
-        assert_eq!(launched.collect::<Vec<_>>(), lessons, "{name}");
-        let drills = manifest
-            .split("?drill=")
-            .skip(1)
-            .map(|rest| rest.split(['"', '<']).next().unwrap());
+    let manifest_names = ["imsmanifest.xml", "imsmanifest.xml", "cmi5.xml"];
+    for (package, manifest_name) in PACKAGES.into_iter().zip(manifest_names) {
+        let manifest = read_from_package(&folder, package, manifest_name);
+        assert_eq!(query_values(&manifest, "?lesson="), lessons, "{package}");
         assert_eq!(
-            drills.collect::<Vec<_>>(),
+            query_values(&manifest, "?drill="),
             Level::ALL.map(Level::word),
-            "{name}"
+            "{package}"
         );
     }
 }
 
 #[test]
-fn a_package_may_have_one_drill_with_its_number() {
-    let manifest = text(
-        &package(PAGE, &["drill-hard-4711"]).0,
-        PACKAGES[0],
-        "imsmanifest.xml",
-    );
-    assert!(
-        manifest.contains("?lesson=drill-hard-4711") && manifest.matches("<item").count() == 1,
-        "{manifest}"
-    );
+fn package_can_contain_a_single_numbered_drill() {
+    let (folder, _) = build_packages(PAGE, &["drill-hard-4711"]);
+    let manifest = read_from_package(&folder, PACKAGES[0], "imsmanifest.xml");
+    assert!(manifest.contains("?lesson=drill-hard-4711"), "{manifest}");
+    assert_eq!(manifest.matches("<item").count(), 1, "{manifest}");
 }
 
 #[test]
-fn each_page_names_its_standard_and_only_cmi5_may_send_requests() {
-    let (folder, _) = package(PAGE, &["users"]);
-    for (name, standard) in PACKAGES
-        .into_iter()
-        .zip(["scorm-1.2", "scorm-2004", "cmi5"])
-    {
-        let marked = PAGE.replace("<html", &format!("<html data-platform={standard}"));
-        let expected = match standard {
-            "cmi5" => marked.replace("connect-src 'none'", "connect-src https: http:"),
-            _ => marked,
-        };
-        assert_eq!(text(&folder, name, "hsm-dojo.html"), expected, "{name}");
+fn page_is_tagged_with_its_standard_and_only_cmi5_allows_network_requests() {
+    let (folder, _) = build_packages(PAGE, &["users"]);
+    let standards = ["scorm-1.2", "scorm-2004", "cmi5"];
+    for (package, standard) in PACKAGES.into_iter().zip(standards) {
+        let mut expected = PAGE.replace("<html", &format!("<html data-platform={standard}"));
+        if standard == "cmi5" {
+            expected = expected.replace("connect-src 'none'", "connect-src https: http:");
+        }
+        assert_eq!(
+            read_from_package(&folder, package, "hsm-dojo.html"),
+            expected,
+            "{package}"
+        );
     }
-    assert_eq!(
-        text(&folder, PACKAGES[0], "imsmanifest.xml")
-            .matches("<item")
-            .count(),
-        1
-    );
+
+    let manifest = read_from_package(&folder, PACKAGES[0], "imsmanifest.xml");
+    assert_eq!(manifest.matches("<item").count(), 1);
 }
 
 #[test]
-fn the_same_page_gives_the_same_bytes() {
-    let bytes = |folder: &TempDir| PACKAGES.map(|name| fs::read(folder.path().join(name)).unwrap());
-    let ((first, _), (second, _)) = (package(PAGE, &[]), package(PAGE, &[]));
-    assert!(bytes(&first) == bytes(&second));
+fn packages_are_reproducible() {
+    let (first, _) = build_packages(PAGE, &[]);
+    let (second, _) = build_packages(PAGE, &[]);
+    for package in PACKAGES {
+        let read = |folder: &TempDir| fs::read(folder.path().join(package)).unwrap();
+        assert_eq!(read(&first), read(&second), "{package}");
+    }
 }
 
 #[test]
-fn an_unknown_lesson_and_another_page_are_refused() {
-    for (page, lesson, why) in [
+fn rejects_an_unknown_lesson_or_an_unexpected_page() {
+    for (page, lessons, message) in [
         (
             PAGE,
             vec!["no-such-lesson"],
@@ -149,9 +149,9 @@ fn an_unknown_lesson_and_another_page_are_refused() {
             "expected exactly one occurrence of connect-src 'none' in the page",
         ),
     ] {
-        let (_, output) = package(page, &lesson);
+        let (_, output) = build_packages(page, &lessons);
         assert!(!output.status.success());
-        let said = String::from_utf8(output.stderr).unwrap();
-        assert!(said.contains(why), "{said}");
+        let stderr = String::from_utf8(output.stderr).unwrap();
+        assert!(stderr.contains(message), "{stderr}");
     }
 }

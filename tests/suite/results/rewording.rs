@@ -1,4 +1,5 @@
-//! Rewording a lesson doesn't invalidate results, whether they have IDs or were saved before results had any.
+//! Checks that rewording a lesson doesn't invalidate results, including those saved before results
+//! had step and note IDs.
 
 use std::rc::Rc;
 
@@ -10,15 +11,16 @@ use hsm_dojo::{
 };
 use serde_json::json;
 
-use crate::{
-    support,
-    support::learner::{Learner, verdict},
+use crate::support::{
+    self,
+    learner::{Learner, verdict},
 };
 
 /// Results in the format and wording of the first release, one per line. Never edit them.
 const FIRST_RELEASE: &str = include_str!("../../samples/results_1.txt");
 
-/// Plays an unfinished attempt at the activation lesson, with one mistake and one use of `Show me`.
+/// Plays an unfinished attempt at the activation lesson, with one mistake and one use of
+/// **Show me**. Returns the result file as JSON.
 fn unfinished_attempt(lesson: Lesson, seed: u64) -> Value {
     let start = Start::lesson(Exercise::find(&lesson.id).unwrap(), seed).unwrap();
     let mut learner = Learner::of(Lab::new(start, Some(Rc::new(lesson))));
@@ -37,12 +39,10 @@ fn reworded_lesson() -> Lesson {
     for step in &mut lesson.steps {
         step.title = format!("An older title for {}", step.id);
     }
-    for teaches in lesson
-        .coach
-        .iter_mut()
-        .filter_map(|note| note.teaches.as_mut())
-    {
-        *teaches = "An older takeaway.".to_owned();
+    for note in &mut lesson.coach {
+        if let Some(takeaway) = &mut note.teaches {
+            *takeaway = "An older takeaway.".to_owned();
+        }
     }
     lesson
 }
@@ -92,9 +92,13 @@ fn a_class_groups_a_mistake_across_wordings() {
 }
 
 #[test]
-fn a_resealed_result_with_the_wrong_ids_fails_verification() {
+fn wrong_ids_fail_verification_despite_a_recomputed_checksum() {
     let result = unfinished_attempt(current_lesson(), 1);
-    let ids = json!({ "stopped_at": "log-in", "shown": ["list-users"], "mistakes": { "wrong-password": 1 } });
+    let ids = json!({
+        "stopped_at": "log-in",
+        "shown": ["list-users"],
+        "mistakes": { "wrong-password": 1 },
+    });
     assert_eq!(result["attempts"][0]["claim"]["ids"], ids);
 
     for (field, value) in [
@@ -104,11 +108,10 @@ fn a_resealed_result_with_the_wrong_ids_fails_verification() {
     ] {
         let mut forged = result.clone();
         forged["attempts"][0]["claim"]["ids"][field] = value;
-        let verdict = verdict(&results::sealed(forged));
-        assert!(
-            matches!(&verdict, Verdict::DoesNotFollow(how) if how.starts_with("attempt 1, ids")),
-            "{verdict}"
-        );
+        let Verdict::DoesNotFollow(reason) = verdict(&results::sealed(forged)) else {
+            panic!("editing {field} should fail verification")
+        };
+        assert!(reason.starts_with("attempt 1, ids"), "{reason}");
     }
 }
 

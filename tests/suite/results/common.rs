@@ -1,0 +1,103 @@
+//! Sample attempts and results for the tests in this module.
+
+use hsm_dojo::{
+    course::Exercise,
+    lab::Input,
+    results::ResultFile,
+    saved::{self, Value},
+};
+use proptest::test_runner::TestRunner;
+
+use crate::support::{self, learner::Learner};
+
+/// Exercises that don't generate an RSA key, which would take about a second for each seed.
+const FAST_EXERCISES: [&str; 10] = [
+    "activate-linux",
+    "activate-windows",
+    "activate-cloudhsm-cli-linux",
+    "users",
+    "lockout",
+    "several-hsms",
+    "users-cloudhsm-cli",
+    "drill-medium-4711",
+    "drill-coverage-7",
+    "shell-basics",
+];
+
+/// The most random actions that one learner takes.
+const MAX_ACTIONS: usize = 30;
+
+/// Returns the lines in an exercise's test scripts, except for shortcuts that expand to many lines.
+fn plausible_lines(id: &str) -> Vec<String> {
+    let authored = support::authored(Exercise::find(id).unwrap().entry.id).unwrap();
+    let step_scripts = authored
+        .trials
+        .iter()
+        .flat_map(|tests| tests.alternatives.iter().chain(&tests.near_misses));
+    step_scripts
+        .chain(&authored.examples)
+        .chain(authored.silences.iter().flatten())
+        .flatten()
+        .filter(|line| !line.starts_with("^before") && *line != "^token-in-hand")
+        .cloned()
+        .collect()
+}
+
+/// Simulates learners who act at random and passes each one's result to `check`, until the results
+/// contain at least `min_attempts` attempts in total.
+pub fn for_random_results(min_attempts: u32, mut check: impl FnMut(&Learner, ResultFile)) {
+    let lines = FAST_EXERCISES.map(plausible_lines);
+    let mut random = TestRunner::deterministic();
+    let mut attempts = 0;
+
+    for seed in 0.. {
+        let index = seed % FAST_EXERCISES.len();
+        let exam_minutes = (seed % 7 == 0).then_some(30);
+        let mut learner = Learner {
+            random,
+            ..Learner::at(FAST_EXERCISES[index], seed as u64, exam_minutes)
+        };
+        for _ in 0..=learner.below(MAX_ACTIONS) {
+            learner.act(&lines[index]);
+        }
+
+        let result = learner.result("Learner");
+        attempts += result.attempts.len();
+        check(&learner, result);
+        if attempts >= min_attempts as usize {
+            return;
+        }
+
+        // The next learner continues the same random sequence.
+        random = learner.random;
+    }
+}
+
+/// Returns a learner who made two attempts at `activate-linux`. The first uses a hint and
+/// **Show me** and is abandoned. The second completes the lesson after one wrong password.
+pub fn two_attempts() -> Learner {
+    let mut learner = Learner::at("activate-linux", 1, None);
+    learner
+        .play(&["^connect", "^start"])
+        .press(Input::Hint)
+        .press(Input::Show("loginHSM PRECO admin password".into()));
+    learner.press(Input::Reset).play(&[
+        "^connect",
+        "^start",
+        "loginHSM PRECO admin Wrong-one1",
+        "^log-in",
+    ]);
+    learner.play(&[
+        "changePswd PRECO admin -hpswd",
+        "Kiyomizu7",
+        "Kiyomizu7",
+        "y",
+        "quit",
+    ]);
+    learner
+}
+
+/// Returns the learner's result file as JSON, so that a test can edit it.
+pub fn result_json(learner: &Learner) -> Value {
+    saved::parse(&learner.result("Ann").write()).unwrap()
+}

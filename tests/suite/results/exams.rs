@@ -1,0 +1,109 @@
+//! Tests for exam mode and how exam attempts are graded.
+
+use hsm_dojo::{
+    course::Counter,
+    lab::{Effect, FIRST_TERMINAL, Input},
+    results::{self, Dated, ResultFile, Verdict},
+};
+
+use crate::support::learner::{DATE, Learner, verdict};
+
+/// Returns the learner's latest attempt with the given start and end times, written as `HH:MM`.
+fn attempt_between(learner: &Learner, start: &str, end: &str) -> Dated {
+    let timestamp = |time| format!("2026-12-26T{time}:00.000Z");
+    Dated {
+        began: timestamp(start),
+        ended: timestamp(end),
+        ..learner.dated().pop().unwrap()
+    }
+}
+
+#[test]
+fn exam_disables_help_and_grades_the_first_attempt() {
+    let mut exam = Learner::at("activate-linux", 1, Some(30));
+    exam.play(&["^connect", "^start"])
+        .play(&["loginHSM PRECO admin wrong-one"; 6]);
+
+    let cluster_before = exam.lab.world().cluster.clone();
+    let commands_before = exam.lab.tally().of(Counter::Commands);
+    for input in [
+        Input::Undo,
+        Input::Reset,
+        Input::Hint,
+        Input::Show("quit".into()),
+    ] {
+        exam.press(input);
+    }
+    assert_eq!(exam.lab.world().cluster, cluster_before);
+    assert_eq!(exam.lab.tally().of(Counter::Commands), commands_before);
+
+    let resumed = exam.lab.resume(FIRST_TERMINAL);
+    let mut effects = exam.effects.iter().chain(&resumed);
+    assert!(!effects.any(|effect| matches!(effect, Effect::Coach(_))));
+    assert_eq!(exam.lab.hints(FIRST_TERMINAL).total(), 0);
+    assert!(exam.lab.missing(FIRST_TERMINAL, false).is_empty());
+
+    let mut retake = Learner::at("activate-linux", 2, Some(60));
+    retake.play(&["^connect", "^start", "^activate", "quit"]);
+    let mut later = retake.dated();
+    later[0].began = "2026-12-26T11:00:00.000Z".to_owned();
+    let result = ResultFile::new(
+        "Ann",
+        DATE,
+        exam.lab.lesson().unwrap(),
+        None,
+        [later, exam.dated()].concat(),
+    );
+
+    let graded = &result.attempts[result.counting().unwrap()].claim;
+    assert!(!graded.complete);
+    assert_eq!(graded.hints, 0);
+    assert!(graded.shown.is_empty());
+    assert_eq!(graded.undone, 0);
+    assert!(
+        graded.mistake_count() > 0,
+        "mistakes should be counted even though no coach notes appear"
+    );
+}
+
+#[test]
+fn remarks_flag_irregular_exam_attempts() {
+    let mut exam = Learner::at("users", 1, Some(30));
+    let earlier_copy = attempt_between(exam.play(&["pwd"]), "10:00", "10:01");
+    exam.play(&["^connect"]);
+
+    let mut other_tab = Learner::at("users", 1, Some(30));
+    other_tab.play(&["pwd", "ls"]);
+
+    let mut practice = Learner::at("users", 2, None);
+    practice.play(&["pwd"]);
+
+    let mut resumed = Learner::at("users", 3, None);
+    resumed.play(&["pwd"]).lab.record_after(Vec::new());
+
+    let attempts = vec![
+        attempt_between(&exam, "10:00", "10:31"),
+        attempt_between(&other_tab, "10:00", "10:02"),
+        earlier_copy,
+        attempt_between(&practice, "10:10", "10:11"),
+        attempt_between(&resumed, "09:00", "09:01"),
+    ];
+    let result = ResultFile::new("Ann", DATE, exam.lab.lesson().unwrap(), None, attempts);
+    assert!(matches!(verdict(&result.write()), Verdict::Follows(_)));
+    assert_eq!(result.attempts[result.counting().unwrap()].claim.reached, 1);
+
+    let remarks = results::remarks(&result);
+    let prefixes = [
+        "3 exceeded the 30-minute",
+        "1 wasn't replayed",
+        "2 is the same exam attempt",
+        "4 is a practice attempt",
+    ];
+    assert_eq!(remarks.len(), 4, "{remarks:?}");
+    for (remark, prefix) in remarks.iter().zip(prefixes) {
+        assert!(
+            remark["Attempt ".len()..].starts_with(prefix),
+            "{remarks:?}"
+        );
+    }
+}
