@@ -1,4 +1,4 @@
-//! The certificates of the emulated world, checked with the real OpenSSL: issuers, subjects and dates.
+//! Checks the issuers, subjects, and validity of the built-in certificates with a real OpenSSL.
 
 use std::{fs, path::PathBuf};
 
@@ -13,7 +13,19 @@ use tempfile::TempDir;
 
 use crate::support::{Terminal, load, real_programs};
 
-/// A folder with the files of OpenSSL, and the certificates of the devices.
+const YEAR_SECONDS: u64 = 365 * 24 * 60 * 60;
+
+// The numbers that identify an HSM's certificates (`docs/reference/cmu.md` 9.22).
+const MANUFACTURER_ROOT: u32 = 1;
+const CARD_CERT: u32 = 2;
+const CUSTOMER_ROOT: u32 = 4;
+const CLUSTER_CERT: u32 = 8;
+const HSM_CERT: u32 = 16;
+
+const MANUFACTURER_SUBJECT: &str = "C=US,ST=California,L=San Jose,O=Cavium\\, Inc. (SIMULATED),\
+    OU=LiquidSecurity,CN=localca.liquidsecurity.cavium.com";
+
+/// A temporary working directory for OpenSSL, along with the built-in certificates to check.
 struct OpensslFolder {
     folder: TempDir,
     certificates: Certificates,
@@ -27,11 +39,11 @@ impl OpensslFolder {
         }
     }
 
-    /// Returns a certificate of a device by its number.
-    fn certificate(&self, device: &Hsm, number: u32) -> &str {
-        let name = device.certificate(CertificateKind::from_number(number).unwrap());
+    /// Returns one of the HSM's certificates in PEM format.
+    fn certificate(&self, hsm: &Hsm, number: u32) -> &str {
+        let name = hsm.certificate(CertificateKind::from_number(number).unwrap());
         name.and_then(|name| self.certificates.text(&name))
-            .unwrap_or_else(|| panic!("{number}"))
+            .unwrap_or_else(|| panic!("the HSM has no certificate number {number}"))
     }
 
     fn put(&self, name: &str, text: &str) -> PathBuf {
@@ -40,198 +52,208 @@ impl OpensslFolder {
         path
     }
 
-    /// Runs OpenSSL. Returns its output, and whether it succeeded.
+    /// Runs OpenSSL and returns its combined output and whether it succeeded.
     fn openssl(&self, line: &str) -> (String, bool) {
-        let words: Vec<&str> = line.split_whitespace().collect();
-        let output = real_programs::openssl(self.folder.path(), &words);
+        let args: Vec<&str> = line.split_whitespace().collect();
+        let output = real_programs::openssl(self.folder.path(), &args);
         (
             String::from_utf8_lossy(&[output.stdout, output.stderr].concat()).into_owned(),
             output.status.success(),
         )
     }
 
-    /// Returns what OpenSSL prints about a certificate.
-    fn show(&self, text: &str, options: &str) -> String {
-        self.put("shown.crt", text);
-        let (printed, done) = self.openssl(&format!("x509 -in shown.crt -noout {options}"));
-        assert!(done, "{printed}");
+    /// Returns what `openssl x509 -noout` prints for the certificate with the given options.
+    fn inspect(&self, pem: &str, options: &str) -> String {
+        self.put("shown.crt", pem);
+        let (printed, succeeded) = self.openssl(&format!("x509 -in shown.crt -noout {options}"));
+        assert!(succeeded, "{printed}");
         printed.trim_end().to_owned()
     }
 
-    /// Verifies a certificate as a learner does, at the start time of every lab and nine years later.
-    fn verifies(&self, text: &str, chain: &[&str]) -> bool {
-        self.put("verified.crt", text);
+    /// Returns `true` if the certificate verifies against `chain`, both at the default lab time and
+    /// nine years later.
+    fn verifies(&self, pem: &str, chain: &[&str]) -> bool {
+        self.put("verified.crt", pem);
         self.put("chain.crt", &chain.concat());
-        let begin = LabTime::default().unix_micros() / 1_000_000;
-        [begin, begin + 9 * YEAR_SECONDS].iter().all(|time| {
-            let (printed, done) = self.openssl(&format!(
+        let start = LabTime::default().unix_micros() / 1_000_000;
+        [start, start + 9 * YEAR_SECONDS].iter().all(|time| {
+            let (printed, succeeded) = self.openssl(&format!(
                 "verify -attime {time} -CAfile chain.crt verified.crt"
             ));
-            // A failure must be about the chain, not about the arguments.
-            assert!(done || printed.contains("depth lookup"), "{printed}");
-            done
+            // Make sure that a failure is caused by the chain and not by bad arguments.
+            assert!(succeeded || printed.contains("depth lookup"), "{printed}");
+            succeeded
         })
     }
 }
 
-const YEAR_SECONDS: u64 = 365 * 24 * 60 * 60;
-
-/// The devices of the largest cluster, each on another card.
-fn devices() -> Vec<Hsm> {
+/// Returns the HSMs of the largest preset. Each one is on a different card.
+fn hsms() -> Vec<Hsm> {
     let world = Preset::Big.world(Flavour::Linux, 1);
-    world
-        .cluster
-        .nodes()
-        .iter()
-        .map(|node| node.hsm().clone())
-        .collect()
+    let nodes = world.cluster.nodes();
+    nodes.iter().map(|node| node.hsm().clone()).collect()
 }
 
-const MAKER: &str = "C=US,ST=California,L=San Jose,O=Cavium\\, Inc. (SIMULATED),OU=LiquidSecurity,CN=localca.liquidsecurity.cavium.com";
-
 #[test]
-fn every_hsm_leads_to_the_manufacturer_over_its_own_card() {
-    let (folder, devices) = (OpensslFolder::new(), devices());
-    for (index, device) in devices.iter().enumerate() {
-        let [root, card, hsm] = [1, 2, 16].map(|number| folder.certificate(device, number));
-        assert!(folder.verifies(card, &[root]), "{}", device.serial_number());
+fn each_hsm_chains_to_the_manufacturer_through_its_own_card() {
+    let folder = OpensslFolder::new();
+    let hsms = hsms();
+    for (index, hsm) in hsms.iter().enumerate() {
+        let serial = hsm.serial_number();
+        let root = folder.certificate(hsm, MANUFACTURER_ROOT);
+        let card_cert = folder.certificate(hsm, CARD_CERT);
+        let hsm_cert = folder.certificate(hsm, HSM_CERT);
+        assert!(folder.verifies(card_cert, &[root]), "{serial}");
+        assert!(folder.verifies(hsm_cert, &[card_cert, root]), "{serial}");
         assert!(
-            folder.verifies(hsm, &[card, root]),
-            "{}",
-            device.serial_number()
+            !folder.verifies(hsm_cert, &[root]),
+            "{serial} verifies without its card"
         );
+
+        let other_card_cert = folder.certificate(&hsms[(index + 1) % hsms.len()], CARD_CERT);
         assert!(
-            !folder.verifies(hsm, &[root]),
-            "without its card: {}",
-            device.serial_number()
-        );
-        let other = folder.certificate(&devices[(index + 1) % devices.len()], 2);
-        assert!(
-            !folder.verifies(hsm, &[other, root]),
-            "over another card: {}",
-            device.serial_number()
+            !folder.verifies(hsm_cert, &[other_card_cert, root]),
+            "{serial} verifies with another card"
         );
     }
 }
 
 #[test]
-fn subjects_are_those_of_real_cards() {
-    // One attribute with five parts, and then the name, as in `docs/reference/lifecycle.md` 9.2.
-    let of = |name: &str| {
+fn subjects_match_real_cards() {
+    // One RDN with five values, followed by the common name (`docs/reference/lifecycle.md` 9.2).
+    let subject = |name: &str| {
         format!("C=US+ST=CA+O=Cavium+OU=N3FIPS+L=SanJose,CN=HSM:{name}\\, for FIPS mode")
     };
-    let (folder, options) = (
-        OpensslFolder::new(),
-        "-subject -issuer -serial -nameopt RFC2253,-dn_rev",
-    );
-    for device in devices() {
-        let serial = device.serial_number();
-        let card = folder.show(folder.certificate(&device, 2), options);
+    let folder = OpensslFolder::new();
+    let options = "-subject -issuer -serial -nameopt RFC2253,-dn_rev";
+    for hsm in hsms() {
+        let serial = hsm.serial_number();
+        let card_subject = subject(serial);
+        let card_fields = folder.inspect(folder.certificate(&hsm, CARD_CERT), options);
+        let expected = format!("subject={card_subject}\nissuer={MANUFACTURER_SUBJECT}\n");
+        assert!(card_fields.starts_with(&expected), "{card_fields}");
+
+        let hsm_fields = folder.inspect(folder.certificate(&hsm, HSM_CERT), options);
+        let (_, rest) = hsm_fields.split_once(":PARTN:").unwrap();
+        let partition = rest.split('\\').next().unwrap();
         assert!(
-            card.starts_with(&format!("subject={}\nissuer={MAKER}\n", of(serial))),
-            "{card}"
+            (1..=32).contains(&partition.parse().unwrap()),
+            "{hsm_fields}"
         );
-        let hsm = folder.show(folder.certificate(&device, 16), options);
-        let partition = hsm
-            .split(":PARTN:")
-            .nth(1)
-            .unwrap()
-            .split('\\')
-            .next()
-            .unwrap();
-        assert!((1..=32).contains(&partition.parse().unwrap()), "{hsm}");
-        let name = of(&format!("{serial}:PARTN:{partition}"));
+        let hsm_subject = subject(&format!("{serial}:PARTN:{partition}"));
         assert_eq!(
-            hsm,
-            format!("subject={name}\nissuer={}\nserial=01", of(serial))
+            hsm_fields,
+            format!("subject={hsm_subject}\nissuer={card_subject}\nserial=01")
         );
     }
-    let root = folder.show(
-        folder.certificate(&devices()[0], 1),
+
+    let root_fields = folder.inspect(
+        folder.certificate(&hsms()[0], MANUFACTURER_ROOT),
         "-subject -issuer -nameopt RFC2253,-dn_rev",
     );
-    assert_eq!(root, format!("subject={MAKER}\nissuer={MAKER}"));
+    assert_eq!(
+        root_fields,
+        format!("subject={MANUFACTURER_SUBJECT}\nissuer={MANUFACTURER_SUBJECT}")
+    );
 }
 
-/// `docs/reference/host.md` 7.3, as OpenSSL 3.0 prints it.
+/// The expected text is the subject from `docs/reference/host.md` 7.3, in OpenSSL 3.0's format.
 #[test]
-fn subjects_are_printed_as_the_reference_prints_them() {
+fn one_line_subject_matches_the_reference() {
     let folder = OpensslFolder::new();
-    let printed = folder.show(
-        folder.certificate(&devices()[0], 16),
+    let printed = folder.inspect(
+        folder.certificate(&hsms()[0], HSM_CERT),
         "-subject -nameopt oneline",
     );
-    let subject = r#"C = US + ST = CA + O = Cavium + OU = N3FIPS + L = SanJose, CN = "HSM:5.3G1953-ICM001225:PARTN:7, for FIPS mode""#;
+    let subject = "C = US + ST = CA + O = Cavium + OU = N3FIPS + L = SanJose, \
+        CN = \"HSM:5.3G1953-ICM001225:PARTN:7, for FIPS mode\"";
     assert_eq!(printed, format!("subject={subject}"));
 }
 
 #[test]
-fn the_owner_claimed_the_first_hsm() {
-    let (folder, devices) = (OpensslFolder::new(), devices());
-    let [anchor, cluster, hsm] = [4, 8, 16].map(|number| folder.certificate(&devices[0], number));
-    assert!(folder.verifies(cluster, &[anchor]) && folder.verifies(anchor, &[anchor]));
-    assert!(
-        !folder.verifies(hsm, &[anchor])
-            && !folder.verifies(cluster, &[folder.certificate(&devices[0], 1)])
-    );
+fn customer_ca_issued_the_cluster_certificate_for_the_first_hsm() {
+    let folder = OpensslFolder::new();
+    let hsms = hsms();
+    let anchor = folder.certificate(&hsms[0], CUSTOMER_ROOT);
+    let cluster_cert = folder.certificate(&hsms[0], CLUSTER_CERT);
+    let hsm_cert = folder.certificate(&hsms[0], HSM_CERT);
+    let manufacturer_root = folder.certificate(&hsms[0], MANUFACTURER_ROOT);
+    assert!(folder.verifies(cluster_cert, &[anchor]));
+    assert!(folder.verifies(anchor, &[anchor]));
+    assert!(!folder.verifies(hsm_cert, &[anchor]));
+    assert!(!folder.verifies(cluster_cert, &[manufacturer_root]));
     assert_eq!(anchor, assets::installed(assets::CUSTOMER_CA).unwrap());
-    // Both issuers signed the same request, which has one key.
+
+    // Both issuers signed the same CSR, so the certificates have the same key and subject.
     assert_eq!(
-        folder.show(cluster, "-pubkey -subject"),
-        folder.show(hsm, "-pubkey -subject")
+        folder.inspect(cluster_cert, "-pubkey -subject"),
+        folder.inspect(hsm_cert, "-pubkey -subject")
     );
-    assert!(folder.show(cluster, "-text").contains("Version: 1 (0x0)"));
-    for other in &devices[1..] {
-        assert_eq!(
-            [4, 8].map(|number| folder.certificate(other, number)),
-            [anchor, cluster]
-        );
+    assert!(
+        folder
+            .inspect(cluster_cert, "-text")
+            .contains("Version: 1 (0x0)")
+    );
+
+    for other in &hsms[1..] {
+        assert_eq!(folder.certificate(other, CUSTOMER_ROOT), anchor);
+        assert_eq!(folder.certificate(other, CLUSTER_CERT), cluster_cert);
         assert_ne!(
-            folder.show(folder.certificate(other, 16), "-pubkey"),
-            folder.show(hsm, "-pubkey")
+            folder.inspect(folder.certificate(other, HSM_CERT), "-pubkey"),
+            folder.inspect(hsm_cert, "-pubkey")
         );
     }
 }
 
 #[test]
-fn only_signing_certificates_may_sign() {
+fn only_issuers_are_ca_certificates() {
     let folder = OpensslFolder::new();
-    for (index, device) in devices().iter().enumerate() {
-        for (number, authority) in [(1, true), (2, true), (4, true), (8, false), (16, false)] {
-            // Certificates that are the same on all devices are checked once.
-            if index > 0 && !matches!(number, 2 | 16) {
+    for (index, hsm) in hsms().iter().enumerate() {
+        for (number, is_ca) in [
+            (MANUFACTURER_ROOT, true),
+            (CARD_CERT, true),
+            (CUSTOMER_ROOT, true),
+            (CLUSTER_CERT, false),
+            (HSM_CERT, false),
+        ] {
+            // Certificates that all HSMs share only need to be checked once.
+            if index > 0 && !matches!(number, CARD_CERT | HSM_CERT) {
                 continue;
             }
-            let printed = folder.show(folder.certificate(device, number), "-text");
-            let about = format!("{number} of {}", device.serial_number());
-            assert_eq!(printed.contains("CA:TRUE"), authority, "{about}");
-            assert!(
-                printed.contains("sha256WithRSAEncryption") && printed.contains("(2048 bit)"),
-                "{about}"
-            );
+            let printed = folder.inspect(folder.certificate(hsm, number), "-text");
+            let context = format!("certificate {number} of {}", hsm.serial_number());
+            assert_eq!(printed.contains("CA:TRUE"), is_ca, "{context}");
+            assert!(printed.contains("sha256WithRSAEncryption"), "{context}");
+            assert!(printed.contains("(2048 bit)"), "{context}");
         }
     }
 }
 
 #[test]
-fn keys_and_certificates_of_the_machines_belong_together() {
+fn installed_keys_are_valid_and_the_client_key_matches_its_certificate() {
     let folder = OpensslFolder::new();
-    let text = |name: &str| assets::installed(name).unwrap();
-    folder.put("client.key", text(assets::CLIENT_KEY));
-    folder.put("learner.key", text(assets::LEARNER_KEY));
+    let asset = |name: &str| assets::installed(name).unwrap();
+    folder.put("client.key", asset(assets::CLIENT_KEY));
+    folder.put("learner.key", asset(assets::LEARNER_KEY));
+
+    let (public_key, _) = folder.openssl("pkey -in client.key -pubout");
     assert_eq!(
-        folder.openssl("pkey -in client.key -pubout").0.trim_end(),
-        folder.show(text(assets::CLIENT_CRT), "-pubkey")
+        public_key.trim_end(),
+        folder.inspect(asset(assets::CLIENT_CRT), "-pubkey")
     );
-    assert!(folder.openssl("pkey -in learner.key -noout").1);
+
+    let (printed, succeeded) = folder.openssl("pkey -in learner.key -noout");
+    assert!(succeeded, "{printed}");
 }
 
 #[test]
-fn a_certificate_rewritten_by_openssl_is_still_the_owners() {
-    let (folder, device) = (OpensslFolder::new(), &devices()[0]);
-    folder.put("anchor.crt", folder.certificate(device, 4));
+fn trust_anchor_is_recognized_after_openssl_reformats_it() {
+    let folder = OpensslFolder::new();
+    let hsm = &hsms()[0];
+    folder.put("anchor.crt", folder.certificate(hsm, CUSTOMER_ROOT));
     let verdict = |options: &str| {
-        device.verify_trust_anchor(folder.openssl(&format!("x509 {options}")).0.as_bytes())
+        let (printed, _) = folder.openssl(&format!("x509 {options}"));
+        hsm.verify_trust_anchor(printed.as_bytes())
     };
     assert_eq!(verdict("-in anchor.crt -text"), Verdict::Right);
     assert_eq!(verdict("-in anchor.crt -subject -issuer"), Verdict::Right);
@@ -239,16 +261,19 @@ fn a_certificate_rewritten_by_openssl_is_still_the_owners() {
         verdict("-in anchor.crt -pubkey -noout"),
         Verdict::NotACertificate
     );
-    // Not every machine has a configuration of OpenSSL.
+
+    // Some systems have no default OpenSSL configuration file.
     folder.put("new.cnf", "[req]\ndistinguished_name = name\n[name]\n");
-    let made = folder
-        .openssl("req -config new.cnf -x509 -newkey rsa:2048 -nodes -keyout new.key -subj /CN=another -out new.crt");
-    assert!(made.1, "{}", made.0);
+    let (printed, succeeded) = folder.openssl(
+        "req -config new.cnf -x509 -newkey rsa:2048 -nodes -keyout new.key -subj /CN=another \
+         -out new.crt",
+    );
+    assert!(succeeded, "{printed}");
     assert_eq!(verdict("-in new.crt"), Verdict::Foreign);
 }
 
-/// The owner's certificate of labs that were saved before the chain existed. It is in a file of the client instance.
-const ANCHOR_BEFORE: &str = "\
+/// The contents of `customerCA.crt` in labs that were saved without a certificate chain.
+const LEGACY_TRUST_ANCHOR: &str = "\
 -----BEGIN CERTIFICATE-----
 MIIDlzCCAn+gAwIBAgIBATANBgkqhkiG9w0BAQsFADB1MQswCQYDVQQGEwJVUzEL
 MAkGA1UECAwCV0ExEDAOBgNVBAcMB1NlYXR0bGUxFTATBgNVBAoMDEV4YW1wbGUg
@@ -274,28 +299,25 @@ NBvn3Fcjbvk/9V8=
 ";
 
 #[test]
-fn a_lab_saved_before_the_chain_existed_still_works() {
+fn lab_saved_without_a_certificate_chain_still_connects() {
     let mut terminal = Terminal::sandbox(Preset::ThreeHsms);
     let mut saved: Value = serde_json::from_str(&terminal.lab.save()).unwrap();
     let world = &mut saved["state"]["world"];
     for node in world["cluster"]["nodes"].as_array_mut().unwrap() {
+        let hsm = node["device"].as_object_mut().unwrap();
         for field in ["card", "unclaimed"] {
-            assert!(
-                node["device"]
-                    .as_object_mut()
-                    .unwrap()
-                    .remove(field)
-                    .is_some()
-            );
+            assert!(hsm.remove(field).is_some());
         }
     }
     let file =
         &mut world["instance"]["files"]["entries"]["opt/cloudhsm/etc/customerCA.crt"]["contents"];
     assert_eq!(file.take(), json!({ "asset": assets::CUSTOMER_CA }));
-    *file = json!({ "text": ANCHOR_BEFORE });
+    *file = json!({ "text": LEGACY_TRUST_ANCHOR });
+
     terminal.lab = load(&saved.to_string()).unwrap();
     terminal.play(&["cat /opt/cloudhsm/etc/customerCA.crt"]);
-    assert!(terminal.screen.contains(ANCHOR_BEFORE));
+    assert!(terminal.screen.contains(LEGACY_TRUST_ANCHOR));
+
     terminal
         .play(&["/opt/cloudhsm/bin/cloudhsm_mgmt_util /opt/cloudhsm/etc/cloudhsm_mgmt_util.cfg"]);
     assert_eq!(

@@ -1,4 +1,5 @@
-//! Option placement, global options, shorthand, validation messages and pagination, as the real AWS CLI has them.
+//! Tests the AWS CLI's own behavior: option parsing, shorthand syntax, validation messages,
+//! pagination, and output.
 
 use hsm_dojo::host::{Flavour, Preset};
 
@@ -7,12 +8,12 @@ use crate::support::{aws_shell::Shell, native::Native};
 const TAG: &str = "aws cloudhsmv2 tag-resource --resource-id {cluster}";
 const LIST_TAGS: &str = "aws cloudhsmv2 list-tags --resource-id {cluster}";
 
-fn active() -> Shell {
+fn active_cluster() -> Shell {
     Shell::new(Preset::ActiveCluster, Flavour::Linux)
 }
 
 fn with_five_tags() -> Shell {
-    let mut shell = active();
+    let mut shell = active_cluster();
     shell.ok(&format!(
         "{TAG} --tag-list Key=a,Value=1 Key=b,Value=2 Key=c,Value=3 Key=d,Value=4 Key=e,Value=5"
     ));
@@ -27,8 +28,8 @@ fn assert_fails(shell: &mut Shell, line: &str, expected_status: i32, message: &s
 }
 
 #[test]
-fn options_may_come_before_the_operation() {
-    let mut shell = active();
+fn options_can_precede_the_operation() {
+    let mut shell = active_cluster();
     for (line, count) in [
         (
             "cloudhsmv2 --filters=states=ACTIVE describe-clusters",
@@ -49,6 +50,7 @@ fn options_may_come_before_the_operation() {
             "{line}"
         );
     }
+
     let separate = "aws cloudhsmv2 --filters states=ACTIVE describe-clusters";
     assert_fails(
         &mut shell,
@@ -65,41 +67,78 @@ fn real_options_are_never_reported_as_unknown() {
     let instance = "ec2 modify-instance-attribute --instance-id i-0c5d9e2a7b1f4836d";
     let store = "kms create-custom-key-store --custom-key-store-name s --custom-key-store-type";
     for (line, status) in [
-        (format!("{key} --key-spec SYMMETRIC_DEFAULT --key-usage ENCRYPT_DECRYPT --tags TagKey=a,TagValue=b"), 254),
+        (
+            format!(
+                "{key} --key-spec SYMMETRIC_DEFAULT --key-usage ENCRYPT_DECRYPT \
+                 --tags TagKey=a,TagValue=b"
+            ),
+            254,
+        ),
         (format!("{key} --policy {{}}"), 69),
         ("kms create-key".to_owned(), 69),
         (format!("{store} AWS_CLOUDHSM"), 254),
         (format!("{store} EXTERNAL_KEY_STORE"), 69),
         ("kms describe-custom-key-stores --max-items 1".to_owned(), 0),
-        ("ec2 describe-availability-zones --all-availability-zones".to_owned(), 69),
-        ("ec2 describe-availability-zones --no-all-availability-zones".to_owned(), 0),
-        ("ec2 describe-instances --filters Name=image-id,Values=ami-1".to_owned(), 69),
-        ("ec2 authorize-security-group-ingress --group-name default --protocol all --cidr 10.0.0.0/8".to_owned(), 69),
+        (
+            "ec2 describe-availability-zones --all-availability-zones".to_owned(),
+            69,
+        ),
+        (
+            "ec2 describe-availability-zones --no-all-availability-zones".to_owned(),
+            0,
+        ),
+        (
+            "ec2 describe-instances --filters Name=image-id,Values=ami-1".to_owned(),
+            69,
+        ),
+        (
+            "ec2 authorize-security-group-ingress --group-name default --protocol all \
+             --cidr 10.0.0.0/8"
+                .to_owned(),
+            69,
+        ),
         (format!("{instance} --no-source-dest-check"), 69),
         (format!("{instance} --source-dest-check"), 69),
         (format!("{instance} --instance-type t3.small"), 69),
-        ("cloudhsmv2 modify-cluster --cluster-id cluster-aaaaaaaaaaa --hsm-type hsm2m.medium".to_owned(), 69),
-        ("cloudhsmv2 create-hsm --generate-cli-skeleton".to_owned(), 69),
+        (
+            "cloudhsmv2 modify-cluster --cluster-id cluster-aaaaaaaaaaa --hsm-type hsm2m.medium"
+                .to_owned(),
+            69,
+        ),
+        (
+            "cloudhsmv2 create-hsm --generate-cli-skeleton".to_owned(),
+            69,
+        ),
         ("sts get-caller-identity --no-sign-request".to_owned(), 69),
         ("sts get-caller-identity --deb".to_owned(), 69),
-        ("sts get-caller-identity --color on --output table".to_owned(), 69),
-        ("sts get-caller-identity --color off --cli-read-timeout 5 --cli-binary-format base64".to_owned(), 0),
+        (
+            "sts get-caller-identity --color on --output table".to_owned(),
+            69,
+        ),
+        (
+            "sts get-caller-identity --color off --cli-read-timeout 5 --cli-binary-format base64"
+                .to_owned(),
+            0,
+        ),
     ] {
-        let run = native.bash(&format!("HSM_DOJO_STRICT=1 hsm-dojo aws --state w.json {line}"));
+        let run = native.bash(&format!(
+            "HSM_DOJO_STRICT=1 hsm-dojo aws --state w.json {line}"
+        ));
         assert_eq!(run.status, Some(status), "{line}\n{}", run.words);
     }
 }
 
+#[expect(clippy::too_many_lines, reason = "one flat table of cases")]
 #[test]
-fn mistakes_get_the_status_and_message_of_the_real_program() {
-    let mut shell = active();
+fn invalid_arguments_get_the_real_status_and_message() {
+    let mut shell = active_cluster();
     let clusters = "aws cloudhsmv2 describe-clusters";
     let backup = "--backup-id backup-aaaaaaaaaaa";
     let arn = "arn:aws:cloudhsm:us-west-2:111122223333:backup/backup-aaaaaaaaaaa";
     let retention =
         "aws cloudhsmv2 modify-cluster --cluster-id {cluster} --backup-retention-policy";
-    let not_a_list = "Invalid type for parameter Filters.states, value: ACTIVE, type: <class 'str'>, \
-        valid types: <class 'list'>, <class 'tuple'>";
+    let not_a_list = "Invalid type for parameter Filters.states, value: ACTIVE, type: \
+        <class 'str'>, valid types: <class 'list'>, <class 'tuple'>";
     for (line, status, message) in [
         (
             format!("{TAG} --tag-list Key=,Value=1"),
@@ -207,14 +246,10 @@ fn mistakes_get_the_status_and_message_of_the_real_program() {
 }
 
 #[test]
-fn help_lists_the_options_that_work() {
+fn help_lists_the_supported_options() {
     let mut shell = Shell::empty();
-    assert_eq!(
-        shell
-            .answer("aws cloudhsmv2 modify-cluster --cluster-id x help")
-            .1,
-        127
-    );
+    let (_, status) = shell.answer("aws cloudhsmv2 modify-cluster --cluster-id x help");
+    assert_eq!(status, 127);
     let notice = shell.0.notices.pop().unwrap();
     assert!(
         notice.contains(
@@ -225,7 +260,7 @@ fn help_lists_the_options_that_work() {
 }
 
 #[test]
-fn the_service_does_not_echo_a_password() {
+fn validation_error_does_not_echo_the_password() {
     let password = "p".repeat(33);
     let update = format!(
         "aws kms update-custom-key-store --custom-key-store-id x --key-store-password {password}"
@@ -239,10 +274,9 @@ fn the_service_does_not_echo_a_password() {
 
 #[test]
 fn values_can_come_from_files_and_json_input() {
-    let mut shell = active();
-    shell.ok(
-        "printf stored > value; echo '{\"ResourceId\":\"x\",\"TagList\":[{\"Key\":\"c\",\"Value\":\"3\"}]}' > input",
-    );
+    let mut shell = active_cluster();
+    shell.ok("printf stored > value; \
+        echo '{\"ResourceId\":\"x\",\"TagList\":[{\"Key\":\"c\",\"Value\":\"3\"}]}' > input");
     shell.ok(&format!(
         "cd /tmp; {TAG} --tag-list Key=a,Value@=file://~/value 'Key=b,Value = v'; cd"
     ));
@@ -254,9 +288,10 @@ fn values_can_come_from_files_and_json_input() {
 }
 
 #[test]
-fn a_script_has_only_the_profiles_that_it_configured() {
+fn profile_must_be_configured_before_use() {
     let native = Native::installed("--preset empty-account");
-    let identity = "hsm-dojo aws --state w.json sts get-caller-identity --query Account --output text --profile";
+    let identity = "hsm-dojo aws --state w.json sts get-caller-identity --query Account \
+        --output text --profile";
     let run = native.bash(&format!("{identity} nope"));
     assert_eq!(run.status, Some(255));
     assert!(
@@ -265,6 +300,7 @@ fn a_script_has_only_the_profiles_that_it_configured() {
         "{}",
         run.words
     );
+
     for (profile, setting) in [
         ("a", "region us-west-2"),
         ("b", "aws_access_key_id AKIDEXAMPLE"),
@@ -297,7 +333,8 @@ fn text_output_queries_each_page_and_prints_the_token_last() {
         list("--max-items 5 --query 'TagList[].Key' --output text"),
         "a\tb\tc\td\te\n"
     );
-    // The token is the Base64 of {"NextToken": null, "boto_truncate_amount": 1}.
+
+    // The token is `{"NextToken": null, "boto_truncate_amount": 1}` in Base64.
     let token = "eyJOZXh0VG9rZW4iOiBudWxsLCAiYm90b190cnVuY2F0ZV9hbW91bnQiOiAxfQ==";
     assert_eq!(
         list("--max-items 1 --output text"),
@@ -306,7 +343,7 @@ fn text_output_queries_each_page_and_prints_the_token_last() {
 }
 
 #[test]
-fn following_the_tokens_yields_every_item_once() {
+fn pagination_yields_every_item_once() {
     let mut shell = with_five_tags();
     for (size, token_option) in [
         ("--max-items 2", "--starting-token"),
@@ -331,7 +368,7 @@ fn following_the_tokens_yields_every_item_once() {
 }
 
 #[test]
-fn deleting_the_items_of_a_page_does_not_skip_the_next_ones() {
+fn deleting_items_between_pages_skips_nothing() {
     let mut shell = with_five_tags();
     shell.ok(&format!(
         "token=$({LIST_TAGS} --max-results 2 --query NextToken --output text)"
@@ -346,7 +383,7 @@ fn deleting_the_items_of_a_page_does_not_skip_the_next_ones() {
 }
 
 #[test]
-fn conflicting_page_options_and_foreign_tokens_are_rejected() {
+fn conflicting_page_options_and_invalid_tokens_are_rejected() {
     let mut shell = with_five_tags();
     let conflict = "Cannot specify --no-paginate along with pagination arguments: --max-items";
     assert_fails(
@@ -367,6 +404,7 @@ fn conflicting_page_options_and_foreign_tokens_are_rejected() {
         254,
         "token is not valid",
     );
+
     shell.ok(&format!(
         "token=$({LIST_TAGS} --max-results 2 --query NextToken --output text)"
     ));
@@ -382,6 +420,7 @@ fn conflicting_page_options_and_foreign_tokens_are_rejected() {
         254,
         "InvalidMarkerException",
     );
+
     assert_eq!(
         shell.ok("aws kms list-keys --no-paginate --query Truncated"),
         "false\n"
@@ -398,7 +437,8 @@ fn tag_keys_cannot_have_the_reserved_prefix() {
         "aws cloudhsmv2 copy-backup-to-region --backup-id {}",
         backup.trim()
     );
-    let create = "aws cloudhsmv2 create-cluster --hsm-type hsm2m.medium --mode FIPS --subnet-ids subnet-fd54af9b";
+    let create = "aws cloudhsmv2 create-cluster --hsm-type hsm2m.medium --mode FIPS \
+        --subnet-ids subnet-fd54af9b";
     let key =
         "aws kms create-key --origin AWS_CLOUDHSM --custom-key-store-id cks-00000000000000000";
     for line in [
@@ -411,6 +451,7 @@ fn tag_keys_cannot_have_the_reserved_prefix() {
     ] {
         assert_fails(&mut shell, &line, 254, "reserved for AWS");
     }
+
     shell.ok(&format!(
         "{TAG} --tag-list Key=aws,Value=aws:x Key=my:aws:x,Value=1"
     ));
@@ -421,7 +462,7 @@ fn tag_keys_cannot_have_the_reserved_prefix() {
 }
 
 #[test]
-fn every_output_format_prints_floats_as_python_does() {
+fn every_output_format_prints_floats_like_python() {
     let mut shell = Shell::empty();
     let mut print = |format: &str| {
         shell.ok(&format!(
@@ -437,13 +478,13 @@ fn every_output_format_prints_floats_as_python_does() {
 }
 
 #[test]
-fn a_notice_names_the_option_that_was_typed() {
+fn unsupported_feature_notice_names_the_option() {
     let mut shell = Shell::empty();
     let rule = "ec2 authorize-security-group-ingress";
     let by_name = "referring to a security group by name instead of by ID, so it can't handle";
     let attributes =
         "changes to instance attributes other than security groups, so it can't handle";
-    for (line, what) in [
+    for (line, feature) in [
         (
             format!("{rule} --group-name default"),
             format!("{by_name} --group-name"),
@@ -468,7 +509,84 @@ fn a_notice_names_the_option_that_was_typed() {
         assert_eq!(shell.answer(&format!("aws {line}")).1, 127, "{line}");
         assert_eq!(
             shell.0.notices.pop().unwrap(),
-            format!("HSM Dojo doesn't simulate {what}. No request was sent.")
+            format!("HSM Dojo doesn't simulate {feature}. No request was sent.")
         );
     }
+}
+
+#[test]
+fn pager_opens_only_for_long_terminal_output() {
+    let mut shell = Shell::empty().with_request();
+    shell.ok("unset AWS_PAGER");
+    let prompt = shell.0.prompt();
+    for suffix in [
+        "--query Clusters[].State",
+        "--no-cli-pager",
+        "| cat",
+        "> file",
+    ] {
+        shell.run(&format!("aws cloudhsmv2 describe-clusters {suffix}"));
+        assert_eq!(shell.0.prompt(), prompt, "{suffix}");
+    }
+
+    shell.run("aws cloudhsmv2 describe-clusters");
+    assert_eq!(shell.0.prompt(), ":");
+    shell.run("q");
+    assert_eq!(shell.0.prompt(), prompt);
+}
+
+#[test]
+fn query_with_a_huge_result_is_rejected() {
+    let mut shell = Shell::empty();
+    let zeros = format!("`[{}]`", ["0"; 40].join(","));
+    let nested = (0..5).fold(zeros.clone(), |inner, _| format!("map(&{inner},{zeros})"));
+    let doubled = vec![format!("[{}]", ["@"; 20].join(",")); 3].join("|");
+    for query in [nested, doubled] {
+        assert_eq!(
+            shell.answer(&format!("aws ec2 describe-subnets --query '{query}'")),
+            (String::new(), 127)
+        );
+        let notice = shell.0.notices.pop().unwrap();
+        assert!(
+            notice.contains("doesn't simulate a --query that produces"),
+            "{notice}"
+        );
+    }
+}
+
+#[test]
+fn file_url_expands_a_tilde() {
+    let mut shell = Shell::empty();
+    shell.ok("echo '{\"states\":[\"ACTIVE\"]}' > filters; cd /tmp");
+    assert_eq!(
+        shell.ok("aws cloudhsmv2 describe-clusters --filters file://~/filters --query Clusters"),
+        "[]\n"
+    );
+
+    let native = Native::new();
+    native.ok(
+        "echo '{}' > filters; HOME=$PWD hsm-dojo aws cloudhsmv2 describe-clusters \
+         --filters file://~/filters",
+    );
+}
+
+#[test]
+fn aws_link_is_installed_on_request_and_never_saves_secrets() {
+    let native = Native::installed("--preset empty-account");
+    assert!(!native.path("bin/aws").exists());
+    native.ok("hsm-dojo install bin --state w.json --aws; bin/aws configure set output text");
+    for name in [
+        "aws_secret_access_key",
+        "prod.aws_secret_access_key",
+        "AWS_SECRET_ACCESS_KEY",
+        "aws_security_token",
+    ] {
+        native.ok(&format!(
+            "bin/aws configure set {name} wJalrEXAMPLEKEY; if grep wJalr w.json; then false; fi"
+        ));
+    }
+    assert_eq!(
+        native.ok("bin/aws sts get-caller-identity --query Account"),
+        "111122223333\n"
+    );
 }

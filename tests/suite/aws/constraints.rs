@@ -1,4 +1,5 @@
-//! Walks the operation table and violates each constraint once, through the AWS CLI and directly at the service.
+//! Violates each constraint in the operation table once, both through the AWS CLI and by calling
+//! the service directly.
 
 use dojo_base::{
     clock::{Era, LabTime},
@@ -46,9 +47,9 @@ const SAMPLES: [&str; 19] = [
 /// A value that breaks exactly one constraint.
 struct Case {
     value: Value,
-    /// Part of the CLI's error, or `None` if the CLI sends the value on.
+    /// A substring of the CLI's error, or `None` if the CLI passes the value to the service.
     client_error: Option<String>,
-    /// Part of the service's error, or `None` if the service ignores the mistake.
+    /// A substring of the service's error, or `None` if the service ignores the violation.
     service_error: Option<String>,
 }
 
@@ -69,6 +70,7 @@ impl Case {
         }
     }
 
+    /// Nests the invalid value inside a larger one, keeping the expected errors.
     fn inside(self, wrap: impl FnOnce(Value) -> Value) -> Self {
         Self {
             value: wrap(self.value),
@@ -77,7 +79,7 @@ impl Case {
     }
 }
 
-fn valid(shape: &Shape) -> Value {
+fn valid_value(shape: &Shape) -> Value {
     match *shape {
         Shape::String {
             length, pattern, ..
@@ -96,35 +98,37 @@ fn valid(shape: &Shape) -> Value {
         Shape::Integer(bounds) => bounds.min.unwrap_or(1).into(),
         Shape::Boolean => true.into(),
         Shape::Blob => "YQ==".into(),
-        Shape::List { item, .. } => json!([valid(item)]),
-        Shape::Map { value, .. } => json!({ "states": valid(value) }),
-        Shape::Structure(members) => smallest_structure(members).into(),
+        Shape::List { item, .. } => json!([valid_value(item)]),
+        Shape::Map { value, .. } => json!({ "states": valid_value(value) }),
+        Shape::Structure(members) => minimal_structure(members).into(),
     }
 }
 
-fn smallest_structure(members: &[Member]) -> Request {
-    let required = members.iter().filter(|member| member.is_required);
-    required
-        .map(|member| (member.name.to_owned(), valid(&member.shape)))
+/// Returns a valid structure that has only the required members.
+fn minimal_structure(members: &[Member]) -> Request {
+    members
+        .iter()
+        .filter(|member| member.is_required)
+        .map(|member| (member.name.to_owned(), valid_value(&member.shape)))
         .collect()
 }
 
-fn length_cases(bounds: Bounds, of_length: impl Fn(usize) -> Value) -> Vec<Case> {
-    let too_short = bounds.min.filter(|min| *min > 0).map(|min| {
-        let service_error = format!("length greater than or equal to {min}");
-        Case::for_client(
-            of_length(min as usize - 1),
+fn length_cases(bounds: Bounds, value_of_length: impl Fn(usize) -> Value) -> Vec<Case> {
+    let mut found = Vec::new();
+    if let Some(min) = bounds.min.filter(|min| *min > 0) {
+        found.push(Case::for_client(
+            value_of_length(min as usize - 1),
             &format!("valid min length: {min}"),
-            &service_error,
-        )
-    });
-    let too_long = bounds.max.map(|max| {
-        Case::for_service(
-            of_length(max as usize + 1),
+            &format!("length greater than or equal to {min}"),
+        ));
+    }
+    if let Some(max) = bounds.max {
+        found.push(Case::for_service(
+            value_of_length(max as usize + 1),
             &format!("length less than or equal to {max}"),
-        )
-    });
-    too_short.into_iter().chain(too_long).collect()
+        ));
+    }
+    found
 }
 
 fn pattern_case(length: Bounds, pattern: Pattern) -> Case {
@@ -166,30 +170,28 @@ fn cases(shape: &Shape) -> Vec<Case> {
         Shape::Boolean | Shape::Blob => {}
         Shape::List { item, length } => {
             found.extend(length_cases(length, |count| {
-                vec![valid(item); count].into()
+                vec![valid_value(item); count].into()
             }));
-            found.extend(
-                cases(item)
-                    .into_iter()
-                    .map(|case| case.inside(|value| json!([value]))),
-            );
+            for case in cases(item) {
+                found.push(case.inside(|value| json!([value])));
+            }
         }
         Shape::Map { key, value, length } => {
             found.extend(length_cases(length, |count| {
                 (0..count)
-                    .map(|n| (format!("k{n}"), valid(value)))
+                    .map(|n| (format!("k{n}"), valid_value(value)))
                     .collect()
             }));
-            let key_cases = cases(key).into_iter().filter(|case| case.value.is_string());
-            found.extend(
-                key_cases
-                    .map(|case| case.inside(|key| json!({ key.as_str().unwrap(): valid(value) }))),
-            );
-            found.extend(
-                cases(value)
-                    .into_iter()
-                    .map(|case| case.inside(|value| json!({ "states": value }))),
-            );
+            for case in cases(key) {
+                if case.value.is_string() {
+                    found.push(
+                        case.inside(|key| json!({ key.as_str().unwrap(): valid_value(value) })),
+                    );
+                }
+            }
+            for case in cases(value) {
+                found.push(case.inside(|value| json!({ "states": value })));
+            }
         }
         Shape::Structure(members) => found.extend(structure_cases(members)),
     }
@@ -197,20 +199,20 @@ fn cases(shape: &Shape) -> Vec<Case> {
 }
 
 fn structure_cases(members: &[Member]) -> Vec<Case> {
-    let with = |name: &str, value| {
-        let mut structure = smallest_structure(members);
+    let with_member = |name: &str, value| {
+        let mut structure = minimal_structure(members);
         structure.insert(name.to_owned(), value);
         Value::from(structure)
     };
-    let client_error = Some("\"Bogus\", must be one of".to_owned());
+
     let mut found = vec![Case {
-        value: with("Bogus", json!(1)),
-        client_error,
+        value: with_member("Bogus", json!(1)),
+        client_error: Some("\"Bogus\", must be one of".to_owned()),
         service_error: None,
     }];
     for member in members {
         if member.is_required {
-            let mut structure = smallest_structure(members);
+            let mut structure = minimal_structure(members);
             structure.remove(member.name);
             found.push(Case::for_client(
                 structure.into(),
@@ -218,30 +220,24 @@ fn structure_cases(members: &[Member]) -> Vec<Case> {
                 "must not be null",
             ));
         }
-        found.extend(
-            cases(&member.shape)
-                .into_iter()
-                .map(|case| case.inside(|value| with(member.name, value))),
-        );
+        for case in cases(&member.shape) {
+            found.push(case.inside(|value| with_member(member.name, value)));
+        }
     }
     found
 }
 
-/// An empty account that the CLI and the service can be called on without a shell.
-struct Bench {
+/// An empty account for calling the CLI and the service without a shell.
+struct Harness {
     account: Account,
     clock: LabTime,
     salt: Salt,
 }
 
-impl Bench {
+impl Harness {
     fn new() -> Self {
-        let salt = Shell::new(Preset::EmptyAccount, Flavour::Linux)
-            .0
-            .lab
-            .world()
-            .salt
-            .clone();
+        let shell = Shell::new(Preset::EmptyAccount, Flavour::Linux);
+        let salt = shell.0.lab.world().salt.clone();
         Self {
             account: Account::empty(Era::Y2026, "10.0.0.10"),
             clock: Era::Y2026.beginning(),
@@ -249,8 +245,8 @@ impl Bench {
         }
     }
 
-    /// Returns the exit status and what the command wrote to standard error.
-    fn cli(&mut self, operation: &Operation, options: &[String]) -> (i32, String) {
+    /// Runs the AWS CLI and returns its exit status and standard error.
+    fn run_cli(&mut self, operation: &Operation, options: &[String]) -> (i32, String) {
         let command = [
             operation.service.name().to_owned(),
             operation.command(),
@@ -261,60 +257,48 @@ impl Bench {
             ..Home::default()
         };
         let mut console = Console::default();
-        let Self {
-            account,
-            clock,
-            salt,
-        } = self;
         let mut context = Context {
             has_windows_instance: false,
-            account,
-            clock,
+            account: &mut self.account,
+            clock: &mut self.clock,
             real_time: None,
-            salt,
+            salt: &self.salt,
             version: Version::V2_36,
             home: &mut home,
             console: &mut console,
         };
-        let end = AwsCli::default()
+        let exit = AwsCli::default()
             .handle(Event::Started([&command, options].concat()), &mut context)
             .unwrap();
-        let errors = console
-            .into_effects()
-            .into_iter()
-            .filter_map(|effect| match effect {
-                Effect::PrintError(text) => {
-                    Some(text.0.into_iter().map(|span| span.text).collect::<String>())
-                }
-                _ => None,
-            });
-        (end.status, errors.collect())
+
+        let mut stderr = String::new();
+        for effect in console.into_effects() {
+            if let Effect::PrintError(text) = effect {
+                stderr.extend(text.0.into_iter().map(|span| span.text));
+            }
+        }
+        (exit.status, stderr)
     }
 
     fn service_error(&mut self, operation: &Operation, request: &Request) -> Option<ApiError> {
-        let Self {
-            account,
-            clock,
-            salt,
-        } = self;
-        let job = &mut |job| Err(Need::Job(job));
-        match operation.invoke(&mut Call {
-            account,
-            clock,
+        let mut call = Call {
+            account: &mut self.account,
+            clock: &mut self.clock,
             real_time: None,
-            salt,
+            salt: &self.salt,
             region: REGION,
             has_role: true,
             request,
-            job,
-        }) {
+            job: &mut |job| Err(Need::Job(job)),
+        };
+        match operation.invoke(&mut call) {
             Err(Stop::Ended(error)) => Some(error),
             _ => None,
         }
     }
 }
 
-/// Spells a request as one option for each member.
+/// Converts a request to command-line options, one per member.
 fn as_options(request: &Request) -> Vec<String> {
     let option = |(name, value): (&String, &Value)| match value {
         Value::Bool(true) => format!("--{}", kebab_case(name)),
@@ -326,8 +310,8 @@ fn as_options(request: &Request) -> Vec<String> {
 
 #[test]
 fn each_constraint_is_enforced_by_the_client_or_the_service() {
-    let mut bench = Bench::new();
-    let untouched = bench.account.clone();
+    let mut harness = Harness::new();
+    let untouched = harness.account.clone();
     let mut count = 0;
     for operation in OPERATIONS {
         for case in structure_cases(operation.members) {
@@ -345,17 +329,17 @@ fn each_constraint_is_enforced_by_the_client_or_the_service() {
             };
 
             let (status, error) =
-                bench.cli(operation, &[format!("--cli-input-json={}", case.value)]);
+                harness.run_cli(operation, &[format!("--cli-input-json={}", case.value)]);
             assert_eq!(status, expected_status, "{label}\n{error}");
             assert!(error.contains(expected), "{label}\n{error}");
 
-            // An option can't give its member a value of another type.
+            // Only JSON input can give a member a value of the wrong type.
             if !request.values().any(Value::is_f64) {
-                let (status, error) = bench.cli(operation, &as_options(request));
+                let (status, error) = harness.run_cli(operation, &as_options(request));
                 assert_eq!(status, expected_status, "{label}\n{error}");
             }
             if let Some(expected) = &case.service_error {
-                let message = bench
+                let message = harness
                     .service_error(operation, request)
                     .expect(&label)
                     .message;
@@ -368,18 +352,18 @@ fn each_constraint_is_enforced_by_the_client_or_the_service() {
             count += 1;
         }
     }
-    assert_eq!(bench.account, untouched);
+    assert_eq!(harness.account, untouched);
     assert!(count > 600, "only {count} constraints");
 }
 
 #[test]
 fn each_member_has_an_option_that_works_or_gets_a_notice() {
-    let mut bench = Bench::new();
+    let mut harness = Harness::new();
     for operation in OPERATIONS {
         for member in operation.members {
-            let mut request = smallest_structure(operation.members);
-            request.insert(member.name.to_owned(), valid(&member.shape));
-            let (status, error) = bench.cli(operation, &as_options(&request));
+            let mut request = minimal_structure(operation.members);
+            request.insert(member.name.to_owned(), valid_value(&member.shape));
+            let (status, error) = harness.run_cli(operation, &as_options(&request));
             let label = format!(
                 "{} {}: status {status}\n{error}",
                 operation.name, member.name

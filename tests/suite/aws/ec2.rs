@@ -1,23 +1,21 @@
-//! EC2's filters, dry runs and security group rules.
+//! Tests the EC2 API: filters, dry runs, security group rules, and response fields.
 
 use dojo_base::clock::Era;
 use dojo_cluster::service::table::{OPERATIONS, Service};
 use hsm_dojo::host::{Flavour, Preset};
 use serde_json::Value;
 
-use crate::{
-    support,
-    support::{aws_shell::Shell, native::Native},
-};
+use crate::support::{self, aws_shell::Shell, native::Native};
 
 const AUTHORIZE: &str = "aws ec2 authorize-security-group-ingress --group-id sg-1a7d3e58";
 const REVOKE: &str = "aws ec2 revoke-security-group-ingress --group-id sg-1a7d3e58";
 
-/// Returns the rules that were added to the default group, one on each line.
+/// Returns the rules that the test added to the default security group, one per line.
 fn added_rules(shell: &mut Shell) -> String {
     let columns = "[IpProtocol, FromPort, ToPort, IpRanges[0].CidrIp, IpRanges[0].Description]";
     shell.ok(&format!(
-        "aws ec2 describe-security-groups --output text --query 'SecurityGroups[0].IpPermissions[2:].{columns}'"
+        "aws ec2 describe-security-groups --output text \
+         --query 'SecurityGroups[0].IpPermissions[2:].{columns}'"
     ))
 }
 
@@ -65,6 +63,7 @@ fn filters_select_by_attribute_tag_and_wildcard() {
         ));
         assert_eq!(printed, format!("{count}\n"), "{filters}");
     }
+
     let error = shell.refused("aws ec2 describe-vpcs --filters Name=color,Values=red");
     assert_eq!(
         error,
@@ -73,20 +72,17 @@ fn filters_select_by_attribute_tag_and_wildcard() {
 }
 
 #[test]
-fn a_dry_run_changes_nothing() {
+fn dry_run_changes_nothing() {
     let mut shell = Shell::empty();
     let rule = format!("{AUTHORIZE} --protocol tcp --port 443 --cidr 10.0.0.0/8");
-    assert!(
-        shell
-            .refused(&format!("{rule} --dry-run"))
-            .starts_with("DryRunOperation")
-    );
+    let error = shell.refused(&format!("{rule} --dry-run"));
+    assert!(error.starts_with("DryRunOperation"), "{error}");
     shell.ok(&format!("{rule} --no-dry-run"));
     assert_eq!(added_rules(&mut shell), "tcp\t443\t443\t10.0.0.0/8\tNone\n");
 }
 
 #[test]
-fn rules_can_be_written_in_every_form() {
+fn rules_accept_every_syntax() {
     let mut shell = Shell::empty();
     shell.ok(&format!(
         "{AUTHORIZE} --protocol icmp --port -1 --cidr 10.0.0.0/8"
@@ -105,21 +101,19 @@ fn rules_can_be_written_in_every_form() {
         "tcp\t80\t80\t10.0.0.0/8\tweb\n",
     ];
     assert_eq!(added_rules(&mut shell), expected.concat());
+
     let reopened = support::load(&shell.0.lab.save()).unwrap();
     assert_eq!(reopened.world().account(), shell.0.lab.world().account());
 
     let without_description = "--protocol tcp --port 80 --cidr 10.0.0.0/8";
-    assert!(
-        shell
-            .refused(&format!("{AUTHORIZE} {without_description}"))
-            .starts_with("InvalidPermission.Duplicate")
-    );
+    let error = shell.refused(&format!("{AUTHORIZE} {without_description}"));
+    assert!(error.starts_with("InvalidPermission.Duplicate"), "{error}");
     shell.ok(&format!("{REVOKE} {without_description}"));
     assert_eq!(added_rules(&mut shell), expected[..3].concat());
 }
 
 #[test]
-fn a_rule_can_be_revoked_by_its_id() {
+fn rule_can_be_revoked_by_id() {
     let mut shell = Shell::empty();
     let query = "--query SecurityGroupRules[0].SecurityGroupRuleId --output text";
     shell.ok(&format!(
@@ -128,10 +122,10 @@ fn a_rule_can_be_revoked_by_its_id() {
     let revoke = format!("{REVOKE} --security-group-rule-ids $id");
     shell.ok(&revoke);
     assert_eq!(added_rules(&mut shell), "");
+    let error = shell.refused(&revoke);
     assert!(
-        shell
-            .refused(&revoke)
-            .starts_with("InvalidSecurityGroupRuleId.NotFound")
+        error.starts_with("InvalidSecurityGroupRuleId.NotFound"),
+        "{error}"
     );
 }
 
@@ -148,7 +142,8 @@ fn incomplete_and_conflicting_rules_are_rejected() {
         ("--protocol tcp --port 22", 254),
         ("--protocol all --cidr 10.0.0.0/8 --cidr-ip 10.0.0.0/8", 254),
         (
-            "--ip-permissions 'IpProtocol=-1,IpRanges=[{CidrIp=10.0.0.0/8}],Ipv6Ranges=[{CidrIpv6=::/0}]'",
+            "--ip-permissions \
+             'IpProtocol=-1,IpRanges=[{CidrIp=10.0.0.0/8}],Ipv6Ranges=[{CidrIpv6=::/0}]'",
             127,
         ),
         (
@@ -166,7 +161,7 @@ fn incomplete_and_conflicting_rules_are_rejected() {
 }
 
 #[test]
-fn a_rejected_rule_or_group_list_is_explained() {
+fn rejected_rule_or_group_list_is_explained() {
     let mut shell = Shell::empty();
     let modify = "aws ec2 modify-instance-attribute --instance-id i-0c5d9e2a7b1f4836d";
     for (line, message, cause) in [
@@ -204,7 +199,7 @@ fn a_rejected_rule_or_group_list_is_explained() {
 }
 
 #[test]
-fn the_network_of_another_region_is_not_simulated() {
+fn networks_in_other_regions_are_not_simulated() {
     let native = Native::installed("--preset empty-account");
     let run = |line: &str| {
         native.bash(&format!(
@@ -225,6 +220,7 @@ fn the_network_of_another_region_is_not_simulated() {
         assert_eq!(run(line).status, Some(status), "{line}");
     }
     native.ok("hsm-dojo check w.json all-simulated");
+
     for line in [
         "ec2 describe-availability-zones",
         "ec2 describe-vpcs",
@@ -308,7 +304,7 @@ fn responses_have_the_fields_that_scripts_use() {
 }
 
 #[test]
-fn a_query_for_an_omitted_field_gets_a_notice_before_anything_is_sent() {
+fn query_for_an_omitted_field_gets_a_notice_and_sends_no_request() {
     let mut shell = Shell::empty();
     let rule = format!("{AUTHORIZE} --protocol tcp --port 443 --cidr 10.0.0.0/8");
     for (line, field) in [
@@ -333,6 +329,7 @@ fn a_query_for_an_omitted_field_gets_a_notice_before_anything_is_sent() {
         );
     }
     assert_eq!(added_rules(&mut shell), "");
+
     for query in [
         "Subnets[0].OutpostArn",
         "Subnets[0].Nonsense",
@@ -344,20 +341,22 @@ fn a_query_for_an_omitted_field_gets_a_notice_before_anything_is_sent() {
             "{query}"
         );
     }
-    let mut old = Shell::new(Preset::EmptyAccount2023, Flavour::Linux);
+
+    let mut shell_2023 = Shell::new(Preset::EmptyAccount2023, Flavour::Linux);
     assert_eq!(
-        old.ok("aws ec2 describe-vpcs --query Vpcs[0].BlockPublicAccessStates"),
+        shell_2023.ok("aws ec2 describe-vpcs --query Vpcs[0].BlockPublicAccessStates"),
         "null\n"
     );
 }
 
 #[test]
-fn omitted_fields_belong_to_structures_in_the_response_that_lack_them() {
+fn omitted_fields_are_missing_from_structures_that_exist() {
     let mut shell = Shell::empty();
-    let describes = OPERATIONS
+    let describe_operations = OPERATIONS
         .iter()
-        .filter(|operation| operation.name.starts_with("Describe"));
-    for operation in describes.filter(|operation| operation.service == Service::Ec2) {
+        .filter(|operation| operation.name.starts_with("Describe"))
+        .filter(|operation| operation.service == Service::Ec2);
+    for operation in describe_operations {
         let response: Value =
             serde_json::from_str(&shell.ok(&format!("aws ec2 {}", operation.command()))).unwrap();
         let paths = operation.omitted_fields(Era::Y2026, true);
@@ -375,12 +374,24 @@ fn omitted_fields_belong_to_structures_in_the_response_that_lack_them() {
 
 #[test]
 fn platform_is_null_for_linux_and_not_simulated_for_windows() {
-    let line = "aws ec2 describe-instances --region us-west-2 --query Reservations[0].Instances[0].Platform";
+    let line = "aws ec2 describe-instances --region us-west-2 \
+        --query Reservations[0].Instances[0].Platform";
     assert_eq!(Shell::empty().ok(line), "null\n");
-    assert_eq!(
-        Shell::new(Preset::EmptyAccount, Flavour::Windows)
-            .answer(line)
-            .1,
-        127
-    );
+
+    let (_, status) = Shell::new(Preset::EmptyAccount, Flavour::Windows).answer(line);
+    assert_eq!(status, 127);
+}
+
+#[test]
+fn removing_the_default_group_warns_about_lockout() {
+    let mut shell = Shell::empty().with_cluster();
+    for (groups, expects_warning) in [("sg-1a7d3e58 {group}", false), ("{group}", true)] {
+        shell.0.notices.clear();
+        shell.ok(&format!(
+            "aws ec2 modify-instance-attribute --instance-id i-0c5d9e2a7b1f4836d --groups {groups}"
+        ));
+        let notices = &shell.0.notices;
+        let has_warning = notices.iter().any(|notice| notice.contains("locked out"));
+        assert_eq!(has_warning, expects_warning);
+    }
 }

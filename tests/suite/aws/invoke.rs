@@ -1,4 +1,4 @@
-//! `service::invoke` on its own, used the way an SDK would use it, with no command line in between.
+//! Calls `service::invoke` directly, the way an SDK would, without going through the AWS CLI.
 
 use dojo_base::replay::Need;
 use hsm_dojo::{
@@ -47,7 +47,7 @@ fn two_clusters() -> (World, [String; 2]) {
 }
 
 #[test]
-fn a_new_cluster_becomes_uninitialized_as_time_passes() {
+fn new_cluster_becomes_uninitialized_over_time() {
     let (mut world, [_, created]) = two_clusters();
     let request = json!({"Filters": {"clusterIds": [created]}});
     let state = |world: &mut World| {
@@ -60,7 +60,7 @@ fn a_new_cluster_becomes_uninitialized_as_time_passes() {
 }
 
 #[test]
-fn a_call_first_completes_the_changes_that_are_due() {
+fn call_first_completes_changes_that_are_due() {
     let (mut world, [_, created]) = two_clusters();
     world.clock = world.clock.plus_micros(HOUR);
     // This request fails validation, so no handler runs.
@@ -70,7 +70,7 @@ fn a_call_first_completes_the_changes_that_are_due() {
 }
 
 #[test]
-fn an_unknown_operation_is_reported_as_not_simulated() {
+fn unknown_operation_is_reported_as_not_simulated() {
     let (mut world, _) = two_clusters();
     let error = invoke(&mut world, "RebootCluster", &json!({})).unwrap_err();
     assert!(error.is_not_simulated());
@@ -78,7 +78,7 @@ fn an_unknown_operation_is_reported_as_not_simulated() {
 }
 
 #[test]
-fn selecting_a_cluster_changes_no_cluster_and_survives_saving() {
+fn selecting_a_cluster_modifies_nothing_and_survives_saving() {
     let (mut world, ids) = two_clusters();
     world.clock = world.clock.plus_micros(HOUR);
     let described = invoke(&mut world, "DescribeClusters", &json!({})).unwrap();

@@ -1,4 +1,4 @@
-//! The life of a CloudHSM key store: creating, connecting, moving and deleting it, and the KMS keys inside it.
+//! Tests the lifecycle of a CloudHSM key store and of the KMS keys in it.
 
 use hsm_dojo::host::{Flavour, Preset};
 
@@ -8,27 +8,30 @@ use crate::support::{
 };
 
 const CREATE_KEY: &str = "aws kms create-key --origin AWS_CLOUDHSM --custom-key-store-id {store}";
-const CREATE_KMS_USER: &str = "CLOUDHSM_ROLE=admin CLOUDHSM_PIN=admin:co12345 /opt/cloudhsm/bin/cloudhsm-cli user create \
-    --username kmsuser --role crypto-user --password password1";
+const CREATE_KMS_USER: &str = "CLOUDHSM_ROLE=admin CLOUDHSM_PIN=admin:co12345 \
+    /opt/cloudhsm/bin/cloudhsm-cli user create --username kmsuser --role crypto-user \
+    --password password1";
 
 fn create_store(name: &str, cluster: &str) -> String {
     format!(
-        "aws kms create-custom-key-store --custom-key-store-name {name} --cloud-hsm-cluster-id {cluster} \
-        --key-store-password password1 --trust-anchor-certificate file:///opt/cloudhsm/etc/customerCA.crt"
+        "aws kms create-custom-key-store --custom-key-store-name {name} \
+         --cloud-hsm-cluster-id {cluster} --key-store-password password1 \
+         --trust-anchor-certificate file:///opt/cloudhsm/etc/customerCA.crt"
     )
 }
 
 /// Returns the command that applies a verb such as `connect` to the key store.
-fn store(verb: &str) -> String {
+fn store_command(verb: &str) -> String {
     format!("aws kms {verb}-custom-key-store --custom-key-store-id {{store}}")
 }
 
-/// Returns a shell with a connected key store. `$key` is the ID of its only key, and `$old` the ID of its cluster.
+/// Returns a shell with a connected key store. `$key` is the ID of the store's only key, and `$old`
+/// is the ID of its cluster.
 fn with_key() -> Shell {
     let mut shell = Shell::new(Preset::ActiveCluster, Flavour::Linux);
     shell.ok(&format!("old={{cluster}}; {CREATE_KMS_USER}"));
     shell.ok(&create_store("payments", "$old"));
-    shell.ok(&store("connect"));
+    shell.ok(&store_command("connect"));
     shell.ok(&format!(
         "key=$({CREATE_KEY} --output text --query KeyMetadata.KeyId)"
     ));
@@ -44,7 +47,10 @@ fn restore_cluster(shell: &mut Shell) {
     let create = format!(
         "aws cloudhsmv2 create-cluster --hsm-type hsm2m.medium --mode FIPS --subnet-ids {SUBNETS}"
     );
-    shell.ok(&format!("new=$({create} --source-backup-id $backup --output text --query Cluster.ClusterId); sleep 600"));
+    shell.ok(&format!(
+        "new=$({create} --source-backup-id $backup --output text --query Cluster.ClusterId); \
+         sleep 600"
+    ));
     for zone in ["us-west-2a", "us-west-2b"] {
         shell.ok(&format!(
             "aws cloudhsmv2 create-hsm --cluster-id $new --availability-zone {zone}; sleep 600"
@@ -64,6 +70,7 @@ fn key_state(shell: &mut Shell) -> String {
     )
 }
 
+/// Counts the keys that KMS has created on each HSM.
 fn backing_keys(shell: &Shell) -> Vec<usize> {
     let nodes = shell.0.lab.world().cluster.nodes().iter();
     nodes
@@ -80,27 +87,28 @@ fn backing_keys(shell: &Shell) -> Vec<usize> {
 #[test]
 fn connecting_twice_is_valid_but_disconnecting_twice_is_not() {
     let mut shell = with_key();
-    shell.ok(&store("connect"));
+    shell.ok(&store_command("connect"));
     assert_eq!(key_state(&mut shell), "Enabled\tTrue\n");
-    shell.ok(&store("disconnect"));
+    shell.ok(&store_command("disconnect"));
     assert_eq!(key_state(&mut shell), "Unavailable\tFalse\n");
     assert_rejected(
         &mut shell,
-        &store("disconnect"),
+        &store_command("disconnect"),
         "CustomKeyStoreInvalidStateException",
     );
 }
 
 #[test]
-fn a_key_store_is_described_by_id_or_by_name() {
-    let both = "aws kms describe-custom-key-stores --custom-key-store-id {store} --custom-key-store-name payments";
+fn describe_rejects_an_id_together_with_a_name() {
+    let both = "aws kms describe-custom-key-stores --custom-key-store-id {store} \
+        --custom-key-store-name payments";
     assert_rejected(&mut with_key(), both, "ValidationException");
 }
 
 #[test]
-fn an_update_needs_a_disconnected_key_store_and_two_hsms() {
+fn update_requires_a_disconnected_key_store_and_two_hsms() {
     let mut shell = with_key();
-    let set_password = format!("{} --key-store-password password2", store("update"));
+    let set_password = format!("{} --key-store-password password2", store_command("update"));
     assert_rejected(
         &mut shell,
         &set_password,
@@ -108,10 +116,10 @@ fn an_update_needs_a_disconnected_key_store_and_two_hsms() {
     );
     shell.ok(&format!(
         "{} --new-custom-key-store-name cards",
-        store("update")
+        store_command("update")
     ));
     shell.ok("aws kms describe-custom-key-stores --custom-key-store-name cards");
-    shell.ok(&store("disconnect"));
+    shell.ok(&store_command("disconnect"));
     shell.ok("aws cloudhsmv2 delete-hsm --cluster-id $old --eni-ip {address}");
     assert_rejected(
         &mut shell,
@@ -121,9 +129,9 @@ fn an_update_needs_a_disconnected_key_store_and_two_hsms() {
 }
 
 #[test]
-fn a_key_store_moves_to_a_restored_cluster_after_its_own_is_deleted() {
+fn key_store_moves_to_a_restored_cluster_after_the_original_is_deleted() {
     let mut shell = with_key();
-    shell.ok(&store("disconnect"));
+    shell.ok(&store_command("disconnect"));
     restore_cluster(&mut shell);
     assert_rejected(
         &mut shell,
@@ -131,13 +139,17 @@ fn a_key_store_moves_to_a_restored_cluster_after_its_own_is_deleted() {
         "CloudHsmClusterInUseException",
     );
 
-    let hsms = "aws cloudhsmv2 describe-clusters --filters clusterIds=$old --output text --query Clusters[].Hsms[].HsmId";
+    let hsms = "aws cloudhsmv2 describe-clusters --filters clusterIds=$old --output text \
+        --query Clusters[].Hsms[].HsmId";
     shell.ok(&format!(
         "for id in $({hsms}); do aws cloudhsmv2 delete-hsm --cluster-id $old --hsm-id $id; done"
     ));
     shell.ok("sleep 600; aws cloudhsmv2 delete-cluster --cluster-id $old; sleep 600");
-    shell.ok(&format!("{} --cloud-hsm-cluster-id $new", store("update")));
-    shell.ok(&store("connect"));
+    shell.ok(&format!(
+        "{} --cloud-hsm-cluster-id $new",
+        store_command("update")
+    ));
+    shell.ok(&store_command("connect"));
     assert_eq!(key_state(&mut shell), "Enabled\tTrue\n");
     assert_eq!(
         shell.ok(&format!(
@@ -148,35 +160,41 @@ fn a_key_store_moves_to_a_restored_cluster_after_its_own_is_deleted() {
 }
 
 #[test]
-fn a_key_store_does_not_move_to_an_unrelated_cluster() {
+fn key_store_cannot_move_to_an_unrelated_cluster() {
     let mut shell = with_key();
-    shell.ok(&store("disconnect"));
+    shell.ok(&store_command("disconnect"));
     let create = format!(
         "aws cloudhsmv2 create-cluster --hsm-type hsm2m.medium --mode FIPS --subnet-ids {SUBNETS}"
     );
     shell.ok(&format!(
         "new=$({create} --output text --query Cluster.ClusterId); sleep 600"
     ));
-    let update = format!("{} --cloud-hsm-cluster-id $new", store("update"));
+    let update = format!("{} --cloud-hsm-cluster-id $new", store_command("update"));
     assert_rejected(&mut shell, &update, "CloudHsmClusterNotActiveException");
 
     shell.ok(
         "aws cloudhsmv2 create-hsm --cluster-id $new --availability-zone us-west-2a; sleep 600",
     );
-    shell.ok("aws cloudhsmv2 describe-clusters --output text --query Clusters[].Certificates.ClusterCsr >cluster.csr");
+    shell.ok("aws cloudhsmv2 describe-clusters --output text \
+        --query Clusters[].Certificates.ClusterCsr >cluster.csr");
     shell.ok(SIGN);
     shell.ok(INITIALIZE);
     shell.wait("State", "INITIALIZED");
-    shell.ok("aws ec2 authorize-security-group-ingress --group-id {group} --protocol all --cidr 10.0.0.0/16");
-    shell.ok("sudo cp ca.crt /opt/cloudhsm/etc/customerCA.crt; sudo /opt/cloudhsm/bin/configure-cli --cluster-id $new");
+    shell.ok(
+        "aws ec2 authorize-security-group-ingress --group-id {group} --protocol all \
+         --cidr 10.0.0.0/16",
+    );
+    shell.ok("sudo cp ca.crt /opt/cloudhsm/etc/customerCA.crt; \
+        sudo /opt/cloudhsm/bin/configure-cli --cluster-id $new");
     shell.ok("/opt/cloudhsm/bin/cloudhsm-cli cluster activate --password Kiyomizu7");
     assert_rejected(&mut shell, &update, "CloudHsmClusterNotRelatedException");
 }
 
 #[test]
-fn a_key_and_its_material_are_deleted_when_the_waiting_period_is_over() {
+fn key_and_its_material_are_deleted_after_the_waiting_period() {
     let mut shell = with_key();
-    let schedule = "aws kms schedule-key-deletion --key-id $key --output text --query [KeyState,PendingWindowInDays]";
+    let schedule = "aws kms schedule-key-deletion --key-id $key --output text \
+        --query [KeyState,PendingWindowInDays]";
     for days in [6, 31] {
         assert_rejected(
             &mut shell,
@@ -210,19 +228,19 @@ fn a_key_and_its_material_are_deleted_when_the_waiting_period_is_over() {
 }
 
 #[test]
-fn a_disconnected_key_store_leaves_its_key_material_behind() {
+fn disconnected_key_store_leaves_key_material_behind() {
     let mut shell = with_key();
-    shell.ok(&store("disconnect"));
+    shell.ok(&store_command("disconnect"));
     assert_eq!(
         shell.ok("aws kms schedule-key-deletion --key-id $key --query PendingWindowInDays"),
         "30\n"
     );
     assert_rejected(
         &mut shell,
-        &store("delete"),
+        &store_command("delete"),
         "CustomKeyStoreHasCMKsException",
     );
-    shell.ok(&format!("sleep 30d; {}", store("delete")));
+    shell.ok(&format!("sleep 30d; {}", store_command("delete")));
     assert_eq!(
         shell.ok("aws kms describe-custom-key-stores --query CustomKeyStores"),
         "[]\n"
@@ -231,7 +249,7 @@ fn a_disconnected_key_store_leaves_its_key_material_behind() {
 }
 
 #[test]
-fn a_canceled_deletion_leaves_the_key_disabled() {
+fn canceling_deletion_leaves_the_key_disabled() {
     let mut shell = with_key();
     assert_rejected(
         &mut shell,
@@ -253,7 +271,7 @@ fn a_canceled_deletion_leaves_the_key_disabled() {
 }
 
 #[test]
-fn a_key_store_holds_only_symmetric_encryption_keys() {
+fn key_store_supports_only_symmetric_encryption_keys() {
     let mut shell = with_key();
     for option in [
         "--key-spec RSA_2048",
@@ -272,7 +290,9 @@ fn a_key_store_holds_only_symmetric_encryption_keys() {
         &format!("{CREATE_KEY} --tags TagKey=a,TagValue=1 TagKey=a,TagValue=2"),
         "TagException",
     );
-    let options = "--key-spec SYMMETRIC_DEFAULT --no-multi-region --description cards --tags TagKey=team,TagValue=pay";
+
+    let options = "--key-spec SYMMETRIC_DEFAULT --no-multi-region --description cards \
+        --tags TagKey=team,TagValue=pay";
     shell.ok(&format!(
         "key=$({CREATE_KEY} {options} --output text --query KeyMetadata.KeyId)"
     ));
@@ -288,7 +308,7 @@ fn a_key_store_holds_only_symmetric_encryption_keys() {
 }
 
 #[test]
-fn the_keys_of_a_state_file_without_a_key_list_can_be_deleted() {
+fn keys_can_be_deleted_from_a_state_file_without_a_key_list() {
     let native = Native::new();
     native.put(
         "w.json",

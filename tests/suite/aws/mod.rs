@@ -8,6 +8,8 @@ mod ec2;
 mod initialize_checks;
 mod invoke;
 mod key_store;
+mod lessons;
+mod reference;
 mod retention;
 mod service;
 mod settings;

@@ -1,4 +1,4 @@
-//! What the service keeps for a while and then removes: deleted clusters and expired backups.
+//! Tests how long the service keeps deleted clusters and expired backups.
 
 use hsm_dojo::host::{Flavour, Preset};
 
@@ -24,11 +24,13 @@ fn backup_id(shell: &mut Shell, position: usize) -> String {
 }
 
 fn set_retention(shell: &mut Shell, days: u16) {
-    shell
-        .ok(&format!("{AWS} modify-cluster --cluster-id {{cluster}} --backup-retention-policy Type=DAYS,Value={days}"));
+    shell.ok(&format!(
+        "{AWS} modify-cluster --cluster-id {{cluster}} \
+         --backup-retention-policy Type=DAYS,Value={days}"
+    ));
 }
 
-/// An active cluster with three backups that were all made on the same day.
+/// Returns an active cluster with three backups, all created on the same day.
 fn with_three_backups() -> Shell {
     let mut shell = Shell::new(Preset::ActiveCluster, Flavour::Linux);
     for _ in 0..2 {
@@ -42,7 +44,7 @@ fn with_three_backups() -> Shell {
 }
 
 #[test]
-fn expired_backups_can_be_restored_for_a_week_and_the_last_one_stays() {
+fn expired_backups_are_deleted_after_a_week_except_the_last() {
     let mut shell = with_three_backups();
     set_retention(&mut shell, 7);
     shell.ok("sleep 6d");
@@ -59,7 +61,7 @@ fn expired_backups_can_be_restored_for_a_week_and_the_last_one_stays() {
 }
 
 #[test]
-fn the_default_is_90_days_however_seldom_anyone_looks() {
+fn default_retention_is_90_days_even_without_polling() {
     let mut shell = with_three_backups();
     shell.ok("sleep 89d");
     assert_eq!(states(&mut shell), "READY READY READY");
@@ -68,7 +70,7 @@ fn the_default_is_90_days_however_seldom_anyone_looks() {
 }
 
 #[test]
-fn a_shorter_policy_does_not_skip_the_week_for_restoring() {
+fn shortening_retention_keeps_the_restore_window() {
     let mut shell = with_three_backups();
     shell.ok("sleep 60d");
     set_retention(&mut shell, 7);
@@ -115,20 +117,21 @@ fn copies_in_another_region_never_expire() {
 }
 
 #[test]
-fn a_deleted_cluster_is_listed_as_deleted_and_then_not_at_all() {
+fn deleted_cluster_is_listed_as_deleted_and_then_disappears() {
     let mut shell = Shell::empty().with_cluster();
     let id = shell.ask("ClusterId");
     shell.ok(&format!("{AWS} delete-cluster --cluster-id {id}"));
     let poll = format!(
-        "{AWS} describe-clusters --filters clusterIds={id} --query 'Clusters[0].State' --output text"
+        "{AWS} describe-clusters --filters clusterIds={id} --query 'Clusters[0].State' \
+         --output text"
     );
-    let mut seen: Vec<String> = (0..15).map(|_| shell.ok(&poll)).collect();
-    seen.dedup();
-    assert_eq!(seen, ["DELETE_IN_PROGRESS\n", "DELETED\n", "None\n"]);
+    let mut observed: Vec<String> = (0..15).map(|_| shell.ok(&poll)).collect();
+    observed.dedup();
+    assert_eq!(observed, ["DELETE_IN_PROGRESS\n", "DELETED\n", "None\n"]);
 }
 
 #[test]
-fn a_deleted_cluster_comes_last_and_can_no_longer_be_used() {
+fn deleted_cluster_is_listed_last_and_cannot_be_used() {
     let mut shell = Shell::empty().with_cluster();
     let id = shell.ask("ClusterId");
     shell.ok(&format!(
@@ -137,14 +140,16 @@ fn a_deleted_cluster_comes_last_and_can_no_longer_be_used() {
     shell.ok(&format!(
         "{AWS} create-cluster --hsm-type hsm2m.medium --mode FIPS --subnet-ids subnet-fd54af9b"
     ));
-    let list = |shell: &mut Shell, words: &str| {
+
+    let list = |shell: &mut Shell, options: &str| {
         shell.ok(&format!(
-            "{AWS} describe-clusters {words} --query 'Clusters[].State' --output text"
+            "{AWS} describe-clusters {options} --query 'Clusters[].State' --output text"
         ))
     };
     assert_eq!(list(&mut shell, ""), "CREATE_IN_PROGRESS\tDELETED\n");
     assert_eq!(list(&mut shell, "--filters states=DELETED"), "DELETED\n");
     assert_eq!(list(&mut shell, "--region us-east-1"), "");
+
     let (output, status) = shell.answer(&format!("{AWS} delete-cluster --cluster-id {id}"));
     assert!(
         output.contains("CloudHsmResourceNotFoundException"),

@@ -1,13 +1,13 @@
-//! Where a native run of the AWS CLI gets its Region and profile.
+//! Tests how `hsm-dojo aws` chooses its Region and profile.
 
 use crate::support::native::Native;
 
 const AWS: &str = "hsm-dojo aws --state w.json";
 
-/// Prints 1 in the lab's Region and 0 in any other.
+/// Counts the clusters, which gives 1 in the lab's Region and 0 in any other.
 const COUNT: &str = "cloudhsmv2 describe-clusters --query 'length(Clusters)'";
 
-/// Returns a world whose profile `dr` is in another Region, and whose profile `plain` has no Region.
+/// Sets up two profiles: `dr`, which is in another Region, and `plain`, which has no Region.
 fn with_profiles() -> Native {
     let native = Native::installed("--preset active-cluster");
     native.ok(&format!(
@@ -17,6 +17,7 @@ fn with_profiles() -> Native {
     native
 }
 
+/// Checks the cluster count for each case of environment variables, options, and expected count.
 #[track_caller]
 fn assert_counts(native: &Native, cases: &[(&str, &str, u32)]) {
     for (variables, options, count) in cases {
@@ -26,7 +27,7 @@ fn assert_counts(native: &Native, cases: &[(&str, &str, u32)]) {
 }
 
 #[test]
-fn the_region_comes_from_the_option_the_variables_the_profile_or_the_lab() {
+fn region_precedence_is_option_then_environment_then_profile_then_lab() {
     let native = with_profiles();
     native.ok("echo '{}' > input.json");
     assert_counts(
@@ -68,7 +69,7 @@ fn aws_profile_applies_only_if_the_state_file_has_that_profile() {
 }
 
 #[test]
-fn a_profile_outside_the_state_file_is_an_unsupported_call() {
+fn unknown_profile_is_recorded_as_an_unsupported_call() {
     for (strict, status) in [(0, 255), (1, 69)] {
         let native = Native::installed("--preset active-cluster");
         let run = native.bash(&format!(
@@ -86,7 +87,7 @@ fn a_profile_outside_the_state_file_is_an_unsupported_call() {
 }
 
 #[test]
-fn an_empty_profile_is_ignored_but_an_empty_region_is_not() {
+fn empty_profile_is_ignored_but_empty_region_is_an_error() {
     let native = with_profiles();
     assert_counts(
         &native,

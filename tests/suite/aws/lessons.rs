@@ -1,0 +1,60 @@
+//! Plays the lessons about cluster setup and repair against the simulated service.
+
+use crate::support::{self, Terminal, aws_shell::Shell};
+
+#[test]
+fn reloading_after_each_line_does_not_affect_cluster_setup() {
+    for id in [
+        "the-whole-road",
+        "verify-identity",
+        "create-and-initialize-windows",
+        "install-and-configure-windows",
+    ] {
+        let mut uninterrupted = Terminal::lesson(id);
+        let mut reloaded = Terminal::lesson(id);
+        let lesson = uninterrupted.lab.lesson().unwrap().clone();
+        for line in lesson.steps.iter().flat_map(|step| &step.solution) {
+            uninterrupted.play(&[line]);
+            reloaded.play(&[line]);
+            reloaded = Terminal::of(support::load(&reloaded.lab.save()).unwrap());
+            assert_eq!(
+                reloaded.lab.world(),
+                uninterrupted.lab.world(),
+                "{id}: {line}"
+            );
+        }
+        assert!(
+            reloaded.lab.progress().unwrap().is_complete(&lesson),
+            "{id}"
+        );
+    }
+}
+
+#[test]
+fn each_repair_drill_quotes_the_actual_output() {
+    let drills = hsm_dojo::course::lessons()
+        .into_iter()
+        .filter(|lesson| lesson.id.starts_with("repair-"));
+    assert_eq!(drills.clone().count(), 17);
+
+    // The message in `repair-key-approval` takes two terminals to produce, so that drill's near
+    // miss covers it instead.
+    for drill in drills.filter(|drill| drill.id != "repair-key-approval") {
+        let text = support::course_file(&drill.id).unwrap();
+        let (_, rest) = text.split_once("\n    $ ").unwrap();
+        let listing = rest.split("\n\n").next().unwrap();
+        let (setup, example) = listing.split_once("\n    $ ").unwrap_or(("true", listing));
+        let (command, quoted_output) = example.split_once('\n').unwrap();
+
+        let mut shell = Shell(Terminal::before(&drill.id, "repair"));
+        shell.ok(setup);
+        let printed = shell.run(command).replace('\t', "  ");
+        for line in quoted_output.lines() {
+            assert!(
+                printed.contains(shell.0.filled(line.trim()).as_str()),
+                "{}: {line}\n{printed}",
+                drill.id
+            );
+        }
+    }
+}
