@@ -1,4 +1,4 @@
-//! `ClusterClient` on its own, used the way an application would use it, with no tool in between.
+//! Calls `ClusterClient` directly, the way an application would, without going through a tool.
 
 use dojo_base::replay::{Given, Need, Replay, Stop};
 use hsm_dojo::{
@@ -22,13 +22,13 @@ const SEED: [u8; 32] = [7; 32];
 fn with_jobs<T>(
     mut call: impl FnMut(&mut Replay<Given>) -> Result<T, Stop<ClientError>>,
 ) -> Result<T, ClientError> {
-    let mut answers = Vec::new();
+    let mut job_results = Vec::new();
     loop {
-        match call(&mut Replay::new(&answers)) {
+        match call(&mut Replay::new(&job_results)) {
             Ok(value) => return Ok(value),
             Err(Stop::Ended(error)) => return Err(error),
-            Err(Stop::Waits(Need::Job(job))) => answers.push(Given::Job(run_job(&job))),
-            Err(Stop::Waits(need)) => panic!("the client asked for {need:?}"),
+            Err(Stop::Waits(Need::Job(job))) => job_results.push(Given::Job(run_job(&job))),
+            Err(Stop::Waits(need)) => panic!("the client requested {need:?}"),
         }
     }
 }
@@ -135,7 +135,7 @@ impl Application {
 }
 
 #[test]
-fn the_wrong_trust_anchor_leaves_no_session_open() {
+fn wrong_trust_anchor_leaves_no_session_open() {
     let mut application = Application::new();
     assert_eq!(
         application.client().connect(b"not a certificate", &[]),
@@ -145,7 +145,7 @@ fn the_wrong_trust_anchor_leaves_no_session_open() {
 }
 
 #[test]
-fn a_login_error_does_not_reveal_whether_the_user_exists() {
+fn login_error_does_not_reveal_whether_the_user_exists() {
     let mut application = Application::connected();
     let rejected = Err(LoginError::Rejected(HsmError::LoginFailure));
     assert_eq!(application.log_in("alice", "wrong-password"), rejected);
@@ -158,7 +158,7 @@ fn a_login_error_does_not_reveal_whether_the_user_exists() {
 }
 
 #[test]
-fn a_new_key_pair_reaches_both_hsms_and_verifies_only_what_it_signed() {
+fn new_key_pair_reaches_both_hsms_and_verifies_only_what_it_signed() {
     let mut application = Application::logged_in();
     let [public, private] = application.generate_pair();
     assert_eq!(private.servers(), [0, 1]);
@@ -185,7 +185,7 @@ fn a_new_key_pair_reaches_both_hsms_and_verifies_only_what_it_signed() {
 }
 
 #[test]
-fn a_weak_hash_is_rejected_unless_the_configuration_allows_it() {
+fn weak_hash_is_rejected_unless_the_configuration_allows_it() {
     let mut application = Application::logged_in();
     let [_, private] = application.generate_pair();
     let weak = message(Hash::Sha256, "data");

@@ -1,37 +1,46 @@
-//! A real OpenSSL checks what the HSMs make, and the HSMs check what it makes.
+//! Exchanges signatures and wrapped keys between the simulated HSMs and a real OpenSSL.
 
 use std::fs;
 
 use base64::{Engine, prelude::BASE64_STANDARD};
 use hsm_dojo::{
     bytes::{Bytes, from_hex, to_hex},
-    crypto::keys::{Algorithm, Answer, Reading, Task},
+    crypto::keys::{Algorithm, Answer, Material, Message, Reading, Scheme, Task},
     host::keys::numbers,
 };
+use serde_json::Value;
 use tempfile::TempDir;
 
 use crate::support::{aws_shell::Shell, real_programs, run_job};
 
-const USES: &str = "--public-attributes verify=true --private-attributes sign=true";
+const SIGN_AND_VERIFY: &str = "--public-attributes verify=true --private-attributes sign=true";
 
-/// CloudHSM CLI, and a folder of the real machine. Both have the file `data`.
-struct Both(Shell, TempDir);
+/// CloudHSM CLI in a lab, and a real directory to run OpenSSL in. Both have the same `data` file.
+struct Fixture {
+    shell: Shell,
+    directory: TempDir,
+}
 
-impl Both {
+impl Fixture {
     fn new() -> Self {
-        let mut both = Self(Shell::non_fips(), tempfile::tempdir().unwrap());
-        both.0.put_text("data", "Pay 100 EUR.\n");
-        both.put("data", b"Pay 100 EUR.\n");
-        both
+        let mut fixture = Self {
+            shell: Shell::non_fips(),
+            directory: tempfile::tempdir().unwrap(),
+        };
+        fixture.shell.put_text("data", "Pay 100 EUR.\n");
+        fixture.put("data", b"Pay 100 EUR.\n");
+        fixture
     }
 
+    /// Writes a file in OpenSSL's directory.
     fn put(&self, name: &str, bytes: &[u8]) {
-        fs::write(self.1.path().join(name), bytes).unwrap();
+        fs::write(self.directory.path().join(name), bytes).unwrap();
     }
 
     #[track_caller]
     fn openssl(&self, line: &str) -> Vec<u8> {
-        let output = real_programs::openssl(self.1.path(), &line.split(' ').collect::<Vec<_>>());
+        let output =
+            real_programs::openssl(self.directory.path(), &line.split(' ').collect::<Vec<_>>());
         assert!(
             output.status.success(),
             "{line}: {}",
@@ -40,72 +49,110 @@ impl Both {
         output.stdout
     }
 
-    /// Makes a pair with the labels `NAME` and `NAME.pub`, and gives the real machine its public key as `pub`.
-    fn generate(&mut self, name: &str, how: &str) {
-        self.0.data(&format!(
-            "key generate-asymmetric-pair {how} --private-label {name} --public-label {name}.pub"
+    /// Generates a key pair in the HSM with the labels `{name}` and `{name}.pub`, and exports the
+    /// public key to OpenSSL's directory as `pub`.
+    fn generate(&mut self, name: &str, options: &str) {
+        self.shell.data(&format!(
+            "key generate-asymmetric-pair {options} --private-label {name} \
+             --public-label {name}.pub"
         ));
-        self.0.data(&format!(
+        self.shell.data(&format!(
             "key generate-file --encoding pem --path pub --filter attr.label={name}.pub"
         ));
-        self.put("pub", &self.0.file("pub"));
+        self.put("pub", &self.shell.file("pub"));
     }
 
-    /// Lets OpenSSL make the key `own`, and imports its public key under this label.
-    fn import(&mut self, label: &str, how: &str, class: &str) {
-        self.openssl(&format!("genpkey -out own -algorithm {how}"));
-        self.0.put_text(
+    /// Generates a private key with OpenSSL in the file `own`, and imports its public key into the
+    /// HSM.
+    fn import(&mut self, label: &str, algorithm: &str, class: &str) {
+        self.openssl(&format!("genpkey -out own -algorithm {algorithm}"));
+        self.shell.put_text(
             "own.pub",
             &String::from_utf8(self.openssl("pkey -in own -pubout")).unwrap(),
         );
-        self.0.data(&format!(
-            "key import pem --path own.pub --label {label} --key-type-class {class} --attributes verify=true wrap=true"
+        self.shell.data(&format!(
+            "key import pem --path own.pub --label {label} --key-type-class {class} \
+             --attributes verify=true wrap=true"
         ));
     }
 
+    /// Runs a CloudHSM CLI command and decodes a Base64 field of its response.
     fn bytes(&mut self, line: &str, member: &str) -> Vec<u8> {
         BASE64_STANDARD
-            .decode(self.0.data(line)[member].as_str().unwrap())
+            .decode(self.shell.data(line)[member].as_str().unwrap())
             .unwrap()
     }
 
-    /// Checks that the HSMs take a signature, and refuse it with one bit changed.
+    /// Checks that the HSMs accept a signature, and that they reject it with one bit flipped.
     #[track_caller]
     fn verify(&mut self, command: &str, mut signature: Vec<u8>) {
-        // The larger signatures of ML-DSA are too long for a line of a terminal.
-        let line = |both: &mut Self, signature: &[u8]| {
-            if signature.len() < 2_500 {
-                return format!(
-                    "crypto verify {command} --signature {}",
-                    BASE64_STANDARD.encode(signature)
-                );
-            }
-            both.0
-                .put_text("long.b64", &BASE64_STANDARD.encode(signature));
-            both.0.beside(&["base64 -d long.b64 > long.sig"]);
-            format!("crypto verify {command} --signature-path long.sig")
-        };
-        let right = line(self, &signature);
-        self.0.data(&right);
+        let valid = self.verify_command(command, &signature);
+        self.shell.data(&valid);
+
         signature[9] ^= 1;
-        let wrong = line(self, &signature);
-        assert_eq!(self.0.error(&wrong), "Signature verification failed");
+        let corrupted = self.verify_command(command, &signature);
+        assert_eq!(
+            self.shell.error(&corrupted),
+            "Signature verification failed"
+        );
+    }
+
+    /// Returns the command that verifies `signature`. The larger ML-DSA signatures don't fit on a
+    /// terminal line, so they're passed in a file.
+    fn verify_command(&mut self, command: &str, signature: &[u8]) -> String {
+        const MAX_INLINE_BYTES: usize = 2_500;
+
+        let encoded = BASE64_STANDARD.encode(signature);
+        if signature.len() < MAX_INLINE_BYTES {
+            return format!("crypto verify {command} --signature {encoded}");
+        }
+        self.shell.put_text("long.b64", &encoded);
+        self.shell.beside(&["base64 -d long.b64 > long.sig"]);
+        format!("crypto verify {command} --signature-path long.sig")
+    }
+
+    /// Unwraps `wrapped` into a new key called `label`, and returns that key's check value.
+    fn unwrap_key(
+        &mut self,
+        mechanism: &str,
+        unwrapping_label: &str,
+        label: &str,
+        class: &str,
+        wrapped: &[u8],
+    ) -> Value {
+        let data = BASE64_STANDARD.encode(wrapped);
+        let uses = if class == "aes" {
+            "wrap=true unwrap=true"
+        } else {
+            "sign=true"
+        };
+        let line = format!(
+            "key unwrap {mechanism} --filter attr.label={unwrapping_label} --label {label} \
+             --key-type-class {class} --data {data} --attributes {uses}"
+        );
+        self.shell.data(&line)["key"]["attributes"]["check-value"].take()
+    }
+
+    /// Encrypts a file with OpenSSL, using the public key that `generate` exported.
+    fn rsa_encrypt(&self, file: &str, options: &str) -> Vec<u8> {
+        self.openssl(&format!(
+            "pkeyutl -encrypt -pubin -inkey pub -in {file}{options}"
+        ))
     }
 }
 
 #[test]
-fn signatures_of_rsa_go_both_ways() {
-    let mut both = Both::new();
-    both.generate(
+fn rsa_signatures_interoperate() {
+    let mut fixture = Fixture::new();
+    fixture.generate(
         "rsa",
-        &format!("rsa --modulus-size-bits 2304 --public-exponent 65541 {USES}"),
+        &format!("rsa --modulus-size-bits 2304 --public-exponent 65541 {SIGN_AND_VERIFY}"),
     );
-    let text = String::from_utf8(both.openssl("pkey -pubin -in pub -text -noout")).unwrap();
-    assert!(
-        text.contains("(2304 bit)") && text.contains("Exponent: 65541"),
-        "{text}"
-    );
-    both.import("theirs", "RSA", "rsa-public");
+    let text = String::from_utf8(fixture.openssl("pkey -pubin -in pub -text -noout")).unwrap();
+    assert!(text.contains("(2304 bit)"), "{text}");
+    assert!(text.contains("Exponent: 65541"), "{text}");
+
+    fixture.import("theirs", "RSA", "rsa-public");
     for hash in ["sha1", "sha224", "sha256", "sha384", "sha512"] {
         let pss = (
             format!("rsa-pkcs-pss --mgf mgf1-{hash} --salt-length 10"),
@@ -114,78 +161,91 @@ fn signatures_of_rsa_go_both_ways() {
         for (mechanism, options) in [("rsa-pkcs".to_owned(), ""), pss] {
             let command =
                 format!("{mechanism} --hash-function {hash} --data-path data --key-filter");
-            let signature = both.bytes(
+            let signature = fixture.bytes(
                 &format!("crypto sign {command} attr.label=rsa"),
                 "signature",
             );
-            both.put("sig", &signature);
-            both.openssl(&format!(
+            fixture.put("sig", &signature);
+            fixture.openssl(&format!(
                 "dgst -{hash}{options} -verify pub -signature sig data"
             ));
-            both.verify(
+            fixture.verify(
                 &format!("{command} attr.label=theirs"),
-                both.openssl(&format!("dgst -{hash}{options} -sign own data")),
+                fixture.openssl(&format!("dgst -{hash}{options} -sign own data")),
             );
         }
     }
-    let info = [
-        from_hex("3031300d060960864801650304020105000420").unwrap(),
-        both.openssl("dgst -sha256 -binary data"),
-    ];
+
+    // To sign a digest with PKCS #1 v1.5, the caller has to wrap it in a `DigestInfo`.
+    let digest_info_prefix = from_hex("3031300d060960864801650304020105000420").unwrap();
+    let digest = fixture.openssl("dgst -sha256 -binary data");
+    let digest_info = [&digest_info_prefix[..], &digest].concat();
     let sign = |bytes: &[u8]| {
         let data = BASE64_STANDARD.encode(bytes);
         format!(
-            "crypto sign rsa-pkcs --hash-function sha256 --key-filter attr.label=rsa --data-type digest --data {data}"
+            "crypto sign rsa-pkcs --hash-function sha256 --key-filter attr.label=rsa \
+             --data-type digest --data {data}"
         )
     };
-    let signature = both.bytes(&sign(&info.concat()), "signature");
-    both.put("sig", &signature);
-    both.openssl("dgst -sha256 -verify pub -signature sig data");
-    both.0.error(&sign(&info[1]));
-    both.0
+    let signature = fixture.bytes(&sign(&digest_info), "signature");
+    fixture.put("sig", &signature);
+    fixture.openssl("dgst -sha256 -verify pub -signature sig data");
+    fixture.shell.error(&sign(&digest));
+
+    fixture
+        .shell
         .data("key generate-file --encoding reference-pem --path fake --filter attr.label=rsa");
-    both.put("fake", &both.0.file("fake"));
-    assert_eq!(both.openssl("pkey -in fake -pubout"), both.0.file("pub"));
+    fixture.put("fake", &fixture.shell.file("fake"));
+    assert_eq!(
+        fixture.openssl("pkey -in fake -pubout"),
+        fixture.shell.file("pub")
+    );
 }
 
-/// Returns r and s as DER has them.
-fn in_der(signature: &[u8]) -> Vec<u8> {
-    let integer = |half: &[u8]| {
-        let digits = &half[half.iter().position(|byte| *byte != 0).unwrap()..];
-        let sign = vec![0; usize::from(digits[0] > 127)];
-        [&[2, (sign.len() + digits.len()) as u8], &sign[..], digits].concat()
-    };
-    let both: Vec<u8> = signature
-        .chunks(signature.len() / 2)
-        .flat_map(integer)
-        .collect();
-    [
-        &[0x30],
-        &vec![0x81; usize::from(both.len() > 127)][..],
-        &[both.len() as u8],
-        &both,
-    ]
-    .concat()
+const DER_INTEGER: u8 = 0x02;
+const DER_SEQUENCE: u8 = 0x30;
+/// Precedes a DER length from 128 to 255.
+const DER_LONG_LENGTH: u8 = 0x81;
+
+/// Converts an ECDSA signature from the HSM's format, `r` followed by `s`, to DER.
+fn to_der(signature: &[u8]) -> Vec<u8> {
+    let mut contents = Vec::new();
+    for half in signature.chunks(signature.len() / 2) {
+        let start = half.iter().position(|byte| *byte != 0).unwrap();
+        let mut digits = half[start..].to_vec();
+        // DER integers are signed, so a leading zero keeps this one positive.
+        if digits[0] > 127 {
+            digits.insert(0, 0);
+        }
+        contents.extend([DER_INTEGER, digits.len() as u8]);
+        contents.extend(digits);
+    }
+
+    let mut der = vec![DER_SEQUENCE];
+    if contents.len() > 127 {
+        der.push(DER_LONG_LENGTH);
+    }
+    der.push(contents.len() as u8);
+    der.extend(contents);
+    der
 }
 
-/// Returns r and s of DER, each with so many bytes.
+/// Converts an ECDSA signature from DER to `r` followed by `s`, each padded to `length` bytes.
 fn from_der(der: &[u8], length: usize) -> Vec<u8> {
-    let r = &der[if der[1] == 0x81 { 3 } else { 2 }..];
+    let header_length = if der[1] == DER_LONG_LENGTH { 3 } else { 2 };
+    let r = &der[header_length..];
     let s = &r[2 + usize::from(r[1])..];
-    let half = |integer: &[u8]| {
-        let padded = [
-            &vec![0; length][..],
-            &integer[2..2 + usize::from(integer[1])],
-        ]
-        .concat();
+    let fixed_width = |integer: &[u8]| {
+        let digits = &integer[2..2 + usize::from(integer[1])];
+        let padded = [&vec![0; length][..], digits].concat();
         padded[padded.len() - length..].to_vec()
     };
-    [half(r), half(s)].concat()
+    [fixed_width(r), fixed_width(s)].concat()
 }
 
 #[test]
-fn signatures_on_every_curve_go_both_ways() {
-    let mut both = Both::new();
+fn signatures_interoperate_on_every_curve() {
+    let mut fixture = Fixture::new();
     for (curve, length) in [
         ("secp224r1", 28),
         ("prime256v1", 32),
@@ -193,8 +253,8 @@ fn signatures_on_every_curve_go_both_ways() {
         ("secp384r1", 48),
         ("secp521r1", 66),
     ] {
-        both.generate(curve, &format!("ec --curve {curve} {USES}"));
-        both.import(
+        fixture.generate(curve, &format!("ec --curve {curve} {SIGN_AND_VERIFY}"));
+        fixture.import(
             &format!("{curve}.own"),
             &format!("EC -pkeyopt ec_paramgen_curve:{curve}"),
             "ec-public",
@@ -203,58 +263,60 @@ fn signatures_on_every_curve_go_both_ways() {
             let command = format!(
                 "ecdsa --hash-function {hash} --data-path data --key-filter attr.label={curve}"
             );
-            let signature = both.bytes(&format!("crypto sign {command}"), "signature");
+            let signature = fixture.bytes(&format!("crypto sign {command}"), "signature");
             assert_eq!(signature.len(), 2 * length);
-            both.put("sig", &in_der(&signature));
-            both.openssl(&format!("dgst -{hash} -verify pub -signature sig data"));
-            both.verify(
+            fixture.put("sig", &to_der(&signature));
+            fixture.openssl(&format!("dgst -{hash} -verify pub -signature sig data"));
+            fixture.verify(
                 &format!("{command}.own"),
                 from_der(
-                    &both.openssl(&format!("dgst -{hash} -sign own data")),
+                    &fixture.openssl(&format!("dgst -{hash} -sign own data")),
                     length,
                 ),
             );
         }
     }
-    both.generate("ed", &format!("ec --curve ed25519 {USES}"));
-    let signature = both.bytes(
+
+    fixture.generate("ed", &format!("ec --curve ed25519 {SIGN_AND_VERIFY}"));
+    let signature = fixture.bytes(
         "crypto sign ed25519 --data-path data --key-filter attr.label=ed",
         "signature",
     );
-    both.put("sig", &signature);
-    both.openssl("pkeyutl -verify -pubin -inkey pub -rawin -in data -sigfile sig");
-    both.import("ed.own", "ed25519", "ec-public");
-    both.verify(
+    fixture.put("sig", &signature);
+    fixture.openssl("pkeyutl -verify -pubin -inkey pub -rawin -in data -sigfile sig");
+    fixture.import("ed.own", "ed25519", "ec-public");
+    fixture.verify(
         "ed25519 --data-path data --key-filter attr.label=ed.own",
-        both.openssl("pkeyutl -sign -inkey own -rawin -in data"),
+        fixture.openssl("pkeyutl -sign -inkey own -rawin -in data"),
     );
 }
 
-/// The OpenSSL of many systems has neither Ed25519ph nor ML-DSA. So these are signatures of a newer one, and the
-/// schemes are compared with themselves.
+/// Many systems have an OpenSSL without Ed25519ph or ML-DSA. This test uses signatures recorded
+/// with a newer version instead, and has the HSMs verify their own signatures.
 #[test]
-fn the_newest_schemes_agree_with_recorded_signatures() {
-    let mut both = Both::new();
-    let recorded: serde_json::Value =
-        serde_json::from_str(include_str!("newer_signatures.json")).unwrap();
+fn ed25519ph_and_ml_dsa_agree_with_recorded_signatures() {
+    let mut fixture = Fixture::new();
+    let recorded: Value = serde_json::from_str(include_str!("newer_signatures.json")).unwrap();
     let decoded = |scheme: &str, member: &str| {
         BASE64_STANDARD
             .decode(recorded[scheme][member].as_str().unwrap())
             .unwrap()
     };
-    both.put("own.der", &decoded("ed25519ph", "public"));
-    both.0.put_text(
+
+    fixture.put("own.der", &decoded("ed25519ph", "public"));
+    fixture.shell.put_text(
         "own.pub",
-        &String::from_utf8(both.openssl("pkey -pubin -inform DER -in own.der")).unwrap(),
+        &String::from_utf8(fixture.openssl("pkey -pubin -inform DER -in own.der")).unwrap(),
     );
-    both.0.data("key import pem --path own.pub --label ed.own --key-type-class ec-public --attributes verify=true");
-    let digest = BASE64_STANDARD.encode(both.openssl("dgst -sha512 -binary data"));
-    let (raw, hashed) = (
-        "--data-type raw --data-path data",
-        format!("--data-type digest --data {digest}"),
+    fixture.shell.data(
+        "key import pem --path own.pub --label ed.own --key-type-class ec-public \
+         --attributes verify=true",
     );
-    both.generate("ed", &format!("ec --curve ed25519 {USES}"));
-    let own = both.bytes(
+    let digest = BASE64_STANDARD.encode(fixture.openssl("dgst -sha512 -binary data"));
+    let raw = "--data-type raw --data-path data";
+    let hashed = format!("--data-type digest --data {digest}");
+    fixture.generate("ed", &format!("ec --curve ed25519 {SIGN_AND_VERIFY}"));
+    let hsm_signature = fixture.bytes(
         &format!(
             "crypto sign ed25519ph --hash-function sha512 {hashed} --key-filter attr.label=ed"
         ),
@@ -263,22 +325,23 @@ fn the_newest_schemes_agree_with_recorded_signatures() {
     for (data, label, signature) in [
         (raw, "ed.own", decoded("ed25519ph", "signature")),
         (&hashed, "ed.own", decoded("ed25519ph", "signature")),
-        (raw, "ed.pub", own),
+        (raw, "ed.pub", hsm_signature),
     ] {
-        both.verify(
+        fixture.verify(
             &format!("ed25519ph --hash-function sha512 {data} --key-filter attr.label={label}"),
             signature,
         );
     }
-    // A public key of ML-DSA cannot be imported, so the job is asked.
-    let key = hsm_dojo::crypto::keys::Material {
+
+    // ML-DSA public keys can't be imported, so run the verification job directly.
+    let key = Material {
         algorithm: Algorithm::MlDsa(44),
         public: Bytes(decoded("ml-dsa-44", "public")),
         ..numbers("ec-1").unwrap()
     };
-    let message = hsm_dojo::crypto::keys::Message {
-        scheme: hsm_dojo::crypto::keys::Scheme::MlDsa,
-        data: Bytes(both.0.file("data")),
+    let message = Message {
+        scheme: Scheme::MlDsa,
+        data: Bytes(fixture.shell.file("data")),
         is_digest: false,
     };
     let task = Task::Verify(key, message, Bytes(decoded("ml-dsa-44", "signature")));
@@ -286,204 +349,226 @@ fn the_newest_schemes_agree_with_recorded_signatures() {
         Answer::from(&run_job(&(&task).into())),
         Answer::Verified(true)
     );
-    for (set, public, private, signed) in [
+
+    for (set, public_length, private_length, signature_length) in [
         (44, 1_312, 2_560, 2_420),
         (65, 1_952, 4_032, 3_309),
         (87, 2_592, 4_896, 4_627),
     ] {
-        both.generate(
+        fixture.generate(
             &format!("m{set}"),
-            &format!("ml-dsa --mldsa-algorithm ML-DSA-{set} {USES}"),
+            &format!("ml-dsa --mldsa-algorithm ML-DSA-{set} {SIGN_AND_VERIFY}"),
         );
         let lengths = [".pub", ""].map(|half| {
-            both.0.shown(&format!("m{set}{half}"))["attributes"]["key-length-bytes"].take()
+            fixture.shell.shown(&format!("m{set}{half}"))["attributes"]["key-length-bytes"].take()
         });
-        assert_eq!(lengths, [public, private]);
-        let der = pem::parse(both.0.file("pub")).unwrap().into_contents();
-        both.put("bits", &der[der.len() - public..]);
-        both.put(
+        assert_eq!(lengths, [public_length, private_length]);
+
+        let der = pem::parse(fixture.shell.file("pub"))
+            .unwrap()
+            .into_contents();
+        fixture.put("bits", &der[der.len() - public_length..]);
+        fixture.put(
             "hashed",
             &[
-                both.openssl("dgst -shake256 -xoflen 64 -binary bits"),
+                fixture.openssl("dgst -shake256 -xoflen 64 -binary bits"),
                 vec![0, 0],
-                both.0.file("data"),
+                fixture.shell.file("data"),
             ]
             .concat(),
         );
-        let mu = BASE64_STANDARD.encode(both.openssl("dgst -shake256 -xoflen 64 -binary hashed"));
+        let mu =
+            BASE64_STANDARD.encode(fixture.openssl("dgst -shake256 -xoflen 64 -binary hashed"));
         let command = format!("ml-dsa --hash-function shake256 --key-filter attr.label=m{set}");
-        let signature = both.bytes(
+        let signature = fixture.bytes(
             &format!("crypto sign {command} --data-type external-mu --data {mu}"),
             "signature",
         );
-        assert_eq!(signature.len(), signed);
-        both.verify(&format!("{command}.pub {raw}"), signature);
+        assert_eq!(signature.len(), signature_length);
+        fixture.verify(&format!("{command}.pub {raw}"), signature);
     }
 }
 
+/// The key-encryption key for the wrapping tests.
+const KEK: [u8; 32] = [7; 32];
+/// The 192-bit AES key that gets wrapped and unwrapped.
+const PAYLOAD: [u8; 24] = [9; 24];
+const OPENSSL_OAEP: &str = " -pkeyopt rsa_padding_mode:oaep -pkeyopt rsa_oaep_md:sha256";
+const CLI_OAEP: &str = "--hash-function sha256 --mgf mgf1-sha256";
+
+/// Returns the OpenSSL command for AES key wrap, with or without padding.
+fn aes_wrap_command(key: &[u8], is_padded: bool) -> String {
+    let (name, iv) = if is_padded {
+        ("wrap-pad", "A65959A6")
+    } else {
+        ("wrap", "A6A6A6A6A6A6A6A6")
+    };
+    format!("enc -id-aes256-{name} -K {} -iv {iv}", to_hex(key))
+}
+
+fn wrap_command(mechanism: &str, payload_label: &str, wrapping_label: &str) -> String {
+    format!(
+        "key wrap {mechanism} --payload-filter attr.label={payload_label} \
+         --wrapping-filter attr.label={wrapping_label}"
+    )
+}
+
 #[test]
-fn wrapped_keys_go_both_ways() {
-    let mut both = Both::new();
-    let (kek, payload) = ([7_u8; 32], [9_u8; 24]);
-    both.generate(
+fn wrapped_keys_interoperate() {
+    let mut fixture = Fixture::new();
+    fixture.generate(
         "rsa",
         "rsa --modulus-size-bits 2048 --public-exponent 65537 --private-attributes unwrap=true",
     );
-    both.import("theirs", "RSA", "rsa-public");
-    both.put("kek", &kek);
-    both.put("payload", &payload);
-    both.put("padded", &[&payload[..], &[8; 8]].concat());
-    both.put("zeros", &[0; 16]);
-    let oaep = " -pkeyopt rsa_padding_mode:oaep -pkeyopt rsa_oaep_md:sha256";
-    let encrypted = |both: &Both, file, options| {
-        both.openssl(&format!(
-            "pkeyutl -encrypt -pubin -inkey pub -in {file}{options}"
-        ))
-    };
-    let unwrap = |both: &mut Both,
-                  how: &str,
-                  with: &str,
-                  label: &str,
-                  class: &str,
-                  bytes: &[u8]| {
-        let (data, uses) = (
-            BASE64_STANDARD.encode(bytes),
-            if class == "aes" {
-                "wrap=true unwrap=true"
-            } else {
-                "sign=true"
-            },
-        );
-        let line = format!(
-            "key unwrap {how} --filter attr.label={with} --label {label} --key-type-class {class} --data {data} --attributes {uses}"
-        );
-        both.0.data(&line)["key"]["attributes"]["check-value"].take()
-    };
-    let hashes = "--hash-function sha256 --mgf mgf1-sha256";
-    let bytes = encrypted(&both, "kek", oaep);
-    unwrap(
-        &mut both,
-        &format!("rsa-oaep {hashes}"),
+    fixture.import("theirs", "RSA", "rsa-public");
+    fixture.put("kek", &KEK);
+    fixture.put("payload", &PAYLOAD);
+    fixture.put("padded", &[&PAYLOAD[..], &[8; 8]].concat());
+    fixture.put("zeros", &[0; 16]);
+
+    let wrapped_kek = fixture.rsa_encrypt("kek", OPENSSL_OAEP);
+    fixture.unwrap_key(
+        &format!("rsa-oaep {CLI_OAEP}"),
         "rsa",
         "kek",
         "aes",
-        &bytes,
+        &wrapped_kek,
     );
-    let cipher = |key: &[u8], pad| {
-        let (name, iv) = if pad {
-            ("wrap-pad", "A65959A6")
-        } else {
-            ("wrap", "A6A6A6A6A6A6A6A6")
-        };
-        format!("enc -id-aes256-{name} -K {} -iv {iv}", to_hex(key))
-    };
-    let check = format!(
-        "0x{}",
-        to_hex(
-            &both.openssl(&format!(
-                "enc -aes-192-ecb -K {} -in zeros",
-                to_hex(&payload)
-            ))[..3]
-        )
-    );
-    let (plain, padded) = (cipher(&kek, false), cipher(&kek, true));
-    let with_aes = [
-        ("aes-no-pad", both.openssl(&format!("{plain} -in payload"))),
-        (
-            "aes-pkcs5-pad",
-            both.openssl(&format!("{plain} -in padded")),
-        ),
-        (
-            "aes-zero-pad",
-            both.openssl(&format!("{padded} -in payload")),
-        ),
-    ];
-    for (how, wrapped) in &with_aes {
-        assert_eq!(unwrap(&mut both, how, "kek", how, "aes", wrapped), check);
-        let line = format!(
-            "key wrap {how} --payload-filter attr.label={how} --wrapping-filter attr.label=kek"
-        );
-        assert_eq!(&both.bytes(&line, "wrapped_key_data"), wrapped);
-    }
-    let in_two = [encrypted(&both, "kek", oaep), with_aes[2].1.clone()].concat();
-    for (how, bytes) in [
-        ("rsa-pkcs".to_owned(), encrypted(&both, "payload", "")),
-        (format!("rsa-aes {hashes}"), in_two),
+
+    // An AES key's check value is the first three bytes of an encrypted block of zeros.
+    let encrypted_zeros = fixture.openssl(&format!(
+        "enc -aes-192-ecb -K {} -in zeros",
+        to_hex(&PAYLOAD)
+    ));
+    let check_value = format!("0x{}", to_hex(&encrypted_zeros[..3]));
+
+    // The later steps use the keys that the first one unwraps.
+    check_secret_key_wrapping(&mut fixture, &check_value);
+    check_private_key_wrapping(&mut fixture);
+    check_gcm_wrapping(&mut fixture, &check_value);
+}
+
+/// Exchanges `PAYLOAD` using the AES key wrap and RSA mechanisms. Each AES mechanism leaves a copy
+/// of the key in the HSM, labeled with the mechanism's name.
+fn check_secret_key_wrapping(fixture: &mut Fixture, check_value: &str) {
+    let unpadded = aes_wrap_command(&KEK, false);
+    let padded = aes_wrap_command(&KEK, true);
+    let no_pad = fixture.openssl(&format!("{unpadded} -in payload"));
+    let pkcs5_pad = fixture.openssl(&format!("{unpadded} -in padded"));
+    let zero_pad = fixture.openssl(&format!("{padded} -in payload"));
+    for (mechanism, wrapped) in [
+        ("aes-no-pad", &no_pad),
+        ("aes-pkcs5-pad", &pkcs5_pad),
+        ("aes-zero-pad", &zero_pad),
     ] {
-        assert_eq!(unwrap(&mut both, &how, "rsa", "more", "aes", &bytes), check);
-    }
-    let wrap = |how: &str, label: &str, with: &str| {
-        format!(
-            "key wrap {how} --payload-filter attr.label={label} --wrapping-filter attr.label={with}"
-        )
-    };
-    for (how, options) in [
-        ("rsa-pkcs".to_owned(), ""),
-        (format!("rsa-oaep {hashes}"), oaep),
-    ] {
-        both.0.data(&format!(
-            "{} --path out",
-            wrap(&how, "aes-no-pad", "theirs")
-        ));
-        both.put("out", &both.0.file("out"));
         assert_eq!(
-            both.openssl(&format!("pkeyutl -decrypt -inkey own -in out{options}")),
-            payload
+            fixture.unwrap_key(mechanism, "kek", mechanism, "aes", wrapped),
+            check_value
+        );
+        let line = format!(
+            "key wrap {mechanism} --payload-filter attr.label={mechanism} \
+             --wrapping-filter attr.label=kek"
+        );
+        assert_eq!(&fixture.bytes(&line, "wrapped_key_data"), wrapped);
+    }
+
+    let rsa_aes = [fixture.rsa_encrypt("kek", OPENSSL_OAEP), zero_pad].concat();
+    for (mechanism, wrapped) in [
+        ("rsa-pkcs".to_owned(), fixture.rsa_encrypt("payload", "")),
+        (format!("rsa-aes {CLI_OAEP}"), rsa_aes),
+    ] {
+        assert_eq!(
+            fixture.unwrap_key(&mechanism, "rsa", "more", "aes", &wrapped),
+            check_value
         );
     }
-    // A private key leaves under RSA and AES, and OpenSSL finds the public key of the pair in it.
-    let wrapped = both.bytes(
-        &wrap(&format!("rsa-aes {hashes}"), "rsa", "theirs"),
+
+    for (mechanism, options) in [
+        ("rsa-pkcs".to_owned(), ""),
+        (format!("rsa-oaep {CLI_OAEP}"), OPENSSL_OAEP),
+    ] {
+        fixture.shell.data(&format!(
+            "{} --path out",
+            wrap_command(&mechanism, "aes-no-pad", "theirs")
+        ));
+        fixture.put("out", &fixture.shell.file("out"));
+        assert_eq!(
+            fixture.openssl(&format!("pkeyutl -decrypt -inkey own -in out{options}")),
+            PAYLOAD
+        );
+    }
+}
+
+fn check_private_key_wrapping(fixture: &mut Fixture) {
+    // Export a private key with `rsa-aes`, and check that OpenSSL derives the right public key.
+    let wrapped = fixture.bytes(
+        &wrap_command(&format!("rsa-aes {CLI_OAEP}"), "rsa", "theirs"),
         "wrapped_key_data",
     );
-    both.put("first", &wrapped[..256]);
-    both.put("rest", &wrapped[256..]);
-    let once = both.openssl(&format!("pkeyutl -decrypt -inkey own -in first{oaep}"));
-    both.openssl(&format!("{} -d -in rest -out left", cipher(&once, true)));
+    fixture.put("first", &wrapped[..256]);
+    fixture.put("rest", &wrapped[256..]);
+    let ephemeral_key = fixture.openssl(&format!(
+        "pkeyutl -decrypt -inkey own -in first{OPENSSL_OAEP}"
+    ));
+    fixture.openssl(&format!(
+        "{} -d -in rest -out left",
+        aes_wrap_command(&ephemeral_key, true)
+    ));
     assert_eq!(
-        both.openssl("pkey -inform DER -in left -pubout"),
-        both.0.file("pub")
+        fixture.openssl("pkey -inform DER -in left -pubout"),
+        fixture.shell.file("pub")
     );
-    // A private key of OpenSSL comes in, and signs.
-    both.openssl("genpkey -out ec -algorithm EC -pkeyopt ec_paramgen_curve:secp384r1");
-    both.openssl("pkcs8 -topk8 -nocrypt -in ec -outform DER -out ec.der");
-    let bytes = both.openssl(&format!("{padded} -in ec.der"));
-    unwrap(&mut both, "aes-zero-pad", "kek", "ec", "ec-private", &bytes);
-    let signature = both.bytes(
+
+    // Import a private key from OpenSSL, and sign with it.
+    fixture.openssl("genpkey -out ec -algorithm EC -pkeyopt ec_paramgen_curve:secp384r1");
+    fixture.openssl("pkcs8 -topk8 -nocrypt -in ec -outform DER -out ec.der");
+    let wrapped = fixture.openssl(&format!("{} -in ec.der", aes_wrap_command(&KEK, true)));
+    fixture.unwrap_key("aes-zero-pad", "kek", "ec", "ec-private", &wrapped);
+    let signature = fixture.bytes(
         "crypto sign ecdsa --hash-function sha384 --data-path data --key-filter attr.label=ec",
         "signature",
     );
-    both.put("sig", &in_der(&signature));
-    both.openssl("dgst -sha384 -prverify ec -signature sig data");
-    // `openssl enc` has no GCM. Its ciphertext is that of counter mode from the block 2, and the tag comes back.
+    fixture.put("sig", &to_der(&signature));
+    fixture.openssl("dgst -sha384 -prverify ec -signature sig data");
+}
+
+/// `openssl enc` doesn't support GCM, so this compares the ciphertext with CTR mode starting at
+/// counter 2, and checks the tag by unwrapping the key again.
+fn check_gcm_wrapping(fixture: &mut Fixture, check_value: &str) {
     let gcm = "cloudhsm-aes-gcm --tag-length-bits 96 --aad 0x10";
-    let mut wrapped = both.bytes(&wrap(gcm, "aes-no-pad", "kek"), "wrapped_key_data");
-    let counter = format!(
+    let mut wrapped = fixture.bytes(&wrap_command(gcm, "aes-no-pad", "kek"), "wrapped_key_data");
+    assert_eq!(wrapped.len(), 48);
+
+    let iv = &wrapped[..12];
+    let ciphertext = &wrapped[12..36];
+    let ctr_command = format!(
         "enc -aes-256-ctr -K {} -iv {}00000002 -in payload",
-        to_hex(&kek),
-        to_hex(&wrapped[..12])
+        to_hex(&KEK),
+        to_hex(iv)
     );
+    assert_eq!(ciphertext, fixture.openssl(&ctr_command));
     assert_eq!(
-        (&wrapped[12..36], wrapped.len()),
-        (&*both.openssl(&counter), 48)
+        fixture.unwrap_key(gcm, "kek", "back", "aes", &wrapped),
+        check_value
     );
-    assert_eq!(
-        unwrap(&mut both, gcm, "kek", "back", "aes", &wrapped),
-        check
-    );
-    let line = |how: &str, bytes: &[u8]| {
+
+    // Unwrapping fails with different additional data or a corrupted tag.
+    let unwrap_command = |mechanism: &str, bytes: &[u8]| {
         format!(
-            "key unwrap {how} --filter attr.label=kek --label no --key-type-class aes --data {}",
+            "key unwrap {mechanism} --filter attr.label=kek --label no --key-type-class aes \
+             --data {}",
             BASE64_STANDARD.encode(bytes)
         )
     };
-    both.0.error(&line(&gcm.replace("0x10", "0x11"), &wrapped));
+    fixture
+        .shell
+        .error(&unwrap_command(&gcm.replace("0x10", "0x11"), &wrapped));
     wrapped[47] ^= 1;
-    both.0.error(&line(gcm, &wrapped));
+    fixture.shell.error(&unwrap_command(gcm, &wrapped));
 }
 
 #[test]
-fn the_numbers_that_are_made_ahead_are_keys() {
+fn pregenerated_key_material_is_valid() {
     for name in [
         "aes-1", "aes-2", "aes-3", "secret-1", "rsa-1", "ec-1", "ec-2",
     ] {

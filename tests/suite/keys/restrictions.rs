@@ -1,4 +1,5 @@
-//! Restrictions on the `derive` attribute, mechanisms that FIPS mode has dropped, and key reference files.
+//! Tests restrictions on the `derive` attribute, mechanisms that FIPS mode no longer allows, and
+//! key reference files.
 
 use hsm_dojo::{
     clock::LabTime,
@@ -6,7 +7,7 @@ use hsm_dojo::{
     lab::Input,
 };
 
-use crate::{keys::commands::set, support::aws_shell::Shell};
+use crate::{keys::common::set_attribute, support::aws_shell::Shell};
 
 const POLICY: &str = "This operation violates the current configured/FIPS policies";
 const NEW_YEAR_2024: u64 = 1_704_067_200;
@@ -18,8 +19,9 @@ const UNWRAP: &str =
 fn generate_wrapping_keys(shell: &mut Shell) {
     shell.data("key generate-symmetric aes --label payload --key-length-bytes 32");
     shell.data(
-        "key generate-asymmetric-pair rsa --modulus-size-bits 2048 --public-exponent 65537 --public-label public \
-         --private-label private --public-attributes wrap=true --private-attributes unwrap=true",
+        "key generate-asymmetric-pair rsa --modulus-size-bits 2048 --public-exponent 65537 \
+         --public-label public --private-label private --public-attributes wrap=true \
+         --private-attributes unwrap=true",
     );
 }
 
@@ -57,12 +59,13 @@ fn rsa_pkcs_wrapping_works_outside_fips_mode() {
 }
 
 #[test]
-fn rsa_pkcs_wrapping_ends_with_2023() {
+fn rsa_pkcs_wrapping_is_rejected_from_2024() {
     let mut shell = Shell::cli(Preset::Keys, "alice");
     generate_wrapping_keys(&mut shell);
     wait_until(&mut shell, NEW_YEAR_2024 - 60);
     shell.data(&format!("{WRAP} --path wrapped"));
     shell.data(&format!("{UNWRAP} --data-path wrapped"));
+
     wait_until(&mut shell, NEW_YEAR_2024);
     assert_eq!(shell.error(WRAP), POLICY);
     assert_eq!(
@@ -72,10 +75,11 @@ fn rsa_pkcs_wrapping_ends_with_2023() {
 }
 
 #[test]
-fn triple_des_key_generation_ends_with_2023() {
+fn triple_des_key_generation_is_rejected_from_2024() {
     let mut shell = Shell::kmu("alice");
     let generate = "genSymKey -t 21 -s 24 -l legacy";
     assert!(shell.run(generate).contains("Symmetric Key Created"));
+
     wait_until(&mut shell, NEW_YEAR_2024);
     let before = shell.keys();
     let printed = shell.run(generate);
@@ -85,17 +89,21 @@ fn triple_des_key_generation_ends_with_2023() {
 }
 
 #[test]
-fn a_public_key_cannot_derive() {
+fn public_key_cannot_derive() {
     let mut shell = Shell::cli(Preset::ActiveCluster, "alice");
-    let generate = "key generate-asymmetric-pair ec --curve secp256r1 --public-label public --private-label private";
+    let generate = "key generate-asymmetric-pair ec --curve secp256r1 --public-label public \
+        --private-label private";
     shell.error(&format!("{generate} --public-attributes derive=true"));
     shell.data(&format!(
         "{generate} --public-attributes derive=false --private-attributes derive=true"
     ));
-    shell.error(&set("public", "derive", "true"));
-    shell.data(&set("public", "derive", "false"));
+    shell.error(&set_attribute("public", "derive", "true"));
+    shell.data(&set_attribute("public", "derive", "false"));
     shell.data("key generate-file --encoding pem --path public.pem --filter attr.label=public");
-    shell.error("key import pem --path public.pem --label copy --key-type-class ec-public --attributes derive=true");
+    shell.error(
+        "key import pem --path public.pem --label copy --key-type-class ec-public \
+         --attributes derive=true",
+    );
 
     let mut cmu = Shell::new(Preset::Keys, Flavour::Linux);
     cmu.start_cmu("alice");
@@ -111,18 +119,21 @@ fn a_public_key_cannot_derive() {
 }
 
 #[test]
-fn hsm1_sets_derive_on_every_key_but_rsa() {
+fn hsm1_allows_derive_on_every_key_type_except_rsa() {
     let mut shell = Shell::cli(Preset::Keys, "alice");
-    shell.data("key generate-asymmetric-pair ec --curve secp256r1 --public-label public --private-label private");
+    shell.data(
+        "key generate-asymmetric-pair ec --curve secp256r1 --public-label public \
+         --private-label private",
+    );
     for label in ["private", "card-data"] {
-        shell.data(&set(label, "derive", "true"));
+        shell.data(&set_attribute(label, "derive", "true"));
         assert_eq!(shell.shown(label)["attributes"]["derive"], true);
     }
-    shell.error(&set("statements", "derive", "true"));
+    shell.error(&set_attribute("statements", "derive", "true"));
 }
 
 #[test]
-fn a_key_reference_file_comes_with_a_warning() {
+fn key_reference_file_comes_with_a_warning() {
     let mut shell = Shell::cli(Preset::Keys, "alice");
     shell.data(
         "key generate-file --encoding pem --path public.pem --filter attr.label=statements-public",

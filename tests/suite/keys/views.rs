@@ -1,0 +1,56 @@
+//! Tests how keys appear in the Keys tab and the cluster diagram.
+
+use hsm_dojo::view;
+
+use crate::support::{aws_shell::Shell, key_tools::HSMS};
+
+#[test]
+fn keys_tab_and_diagram_show_which_hsms_have_each_key() {
+    let mut shell = Shell::kmu("alice");
+    shell.fault(HSMS[1], "unreachable");
+    shell.run("genSymKey -t 31 -s 16 -l half");
+
+    let (rows, _) = view::keys(shell.0.lab.world(), "", 99);
+    let summary = |label: &str| {
+        let row = rows.iter().find(|row| row.key.label == label).unwrap();
+        format!(
+            "{}; {}; {}; {}; {}; {}",
+            row.handle,
+            row.kind,
+            row.uses.join(" "),
+            row.leaves,
+            row.place,
+            row.is_odd
+        )
+    };
+    assert_eq!(
+        summary("payments"),
+        "11 (0xb); secp256r1, private; sign; not extractable; on both HSMs; false"
+    );
+    assert_eq!(
+        summary("statements-public"),
+        "8 (0x8); RSA 2048, public; verify wrap; ; on both HSMs; false"
+    );
+    assert_eq!(
+        summary("half"),
+        "16 (0x10); AES 128; encrypt decrypt wrap unwrap; extractable; on 10.0.1.10 only; true"
+    );
+
+    for wide in [false, true] {
+        let cards = view::picture(&shell.0.lab, wide).cards;
+        let lines: Vec<_> = cards
+            .iter()
+            .flat_map(|card| &card.labels)
+            .filter(|label| label.text.contains("key"))
+            .map(|label| &*label.text)
+            .collect();
+        assert_eq!(
+            lines,
+            [
+                "11 keys, 6 extractable",
+                "key sent",
+                "10/11 keys, 5 extractable"
+            ]
+        );
+    }
+}
