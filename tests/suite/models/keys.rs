@@ -1,4 +1,5 @@
-//! A model of keys. CloudHSM CLI, CMU and KMU work at once on one to three HSMs, of which one may fail at each command.
+//! A property test for keys. CloudHSM CLI, CMU, and KMU run side by side on one to three HSMs, and
+//! any command can fail on one of the HSMs.
 
 use std::collections::{BTreeMap, BTreeSet};
 
@@ -9,169 +10,328 @@ use hsm_dojo::{
     host::{Flavour, MachineId, Preset, Session, Tool, World},
     hsm::{Client, Flag},
 };
-use proptest::prelude::*;
+use proptest::{prelude::*, test_runner::TestCaseResult};
+use serde_json::Value;
 
 use crate::support::{Utility, effort, key_tools::login};
 
 const USERS: [&str; 3] = ["alice", "bob", "carol"];
+/// The ID of the first of the `USERS`. The others follow in order.
+const FIRST_USER_ID: usize = 3;
 const ADDRESSES: [&str; 3] = ["10.0.0.1", "10.0.0.2", "10.0.0.3"];
+/// The handle of the first generated key. The preset's own keys have used up the lower ones.
+const FIRST_HANDLE: u32 = 16;
+/// Enough time for the service to synchronize keys between HSMs.
+const SYNC_WAIT_MICROS: u64 = 20 * 60_000_000;
 
+/// The expected state of a key on one HSM. Users are indexes into `USERS`.
 #[derive(Clone, Debug, PartialEq, Eq)]
 struct Key {
     owner: usize,
-    shared: BTreeSet<usize>,
-    decrypts: bool,
+    shared_with: BTreeSet<usize>,
+    can_decrypt: bool,
+}
+
+impl Key {
+    fn is_visible_to(&self, user: usize) -> bool {
+        self.owner == user || self.shared_with.contains(&user)
+    }
 }
 
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
-enum By {
+enum ToolKind {
     Cli,
     Cmu,
     Kmu,
 }
 
 #[derive(Clone, Copy, Debug)]
-enum Act {
+enum Action {
     Generate,
     Delete,
-    Share(usize, bool),
-    Decrypts(bool),
-    Sync(usize, usize),
+    /// Shares the key with a user, or unshares it.
+    Share {
+        user: usize,
+        is_shared: bool,
+    },
+    SetDecrypt(bool),
+    /// Copies the key between two HSMs with CMU's `syncKey`.
+    Sync {
+        from: usize,
+        to: usize,
+    },
+    /// Waits for the service to synchronize keys.
     Wait,
 }
 
-/// A command on a key. One HSM may be away meanwhile, or else refuse it.
+/// A fault that lasts for one step.
+#[derive(Clone, Copy, Debug)]
+struct StepFault {
+    hsm: usize,
+    /// Whether the HSM is unreachable, as opposed to rejecting the operation.
+    is_unreachable: bool,
+}
+
 #[derive(Clone, Copy, Debug)]
 struct Step {
-    act: Act,
-    with_cli: bool,
+    action: Action,
+    /// Whether to use CloudHSM CLI if it supports the action.
+    prefers_cli: bool,
     user: usize,
+    /// Selects one of the handles that have been assigned so far, or the next unused one.
     key: usize,
-    fault: Option<(usize, bool)>,
+    fault: Option<StepFault>,
+}
+
+impl Step {
+    /// Wraps the HSM indexes to the size of the cluster, and removes the fault from a wait.
+    fn normalized(mut self, hsm_count: usize) -> Self {
+        match &mut self.action {
+            Action::Sync { from, to } => {
+                *from %= hsm_count;
+                *to %= hsm_count;
+            }
+            Action::Wait => self.fault = None,
+            _ => {}
+        }
+        if let Some(fault) = &mut self.fault {
+            fault.hsm %= hsm_count;
+        }
+        self
+    }
+
+    fn tool(self) -> ToolKind {
+        let sdk3_tool = match self.action {
+            Action::Sync { .. } => return ToolKind::Cmu,
+            Action::Wait => return ToolKind::Kmu,
+            Action::Generate | Action::Delete => ToolKind::Kmu,
+            Action::Share { .. } | Action::SetDecrypt(_) => ToolKind::Cmu,
+        };
+        if self.prefers_cli {
+            ToolKind::Cli
+        } else {
+            sdk3_tool
+        }
+    }
+
+    fn fails_on(self, hsm: usize) -> bool {
+        self.fault.is_some_and(|fault| fault.hsm == hsm)
+    }
+
+    fn can_reach(self, hsm: usize) -> bool {
+        self.fault
+            .is_none_or(|fault| fault.hsm != hsm || !fault.is_unreachable)
+    }
+
+    /// Returns the lines to enter in the tool, separated by newlines.
+    fn input(self, handle: u32) -> String {
+        let filter = format!("--filter key-reference={handle}");
+        match (self.action, self.tool()) {
+            (Action::Generate, ToolKind::Cli) => {
+                "key generate-symmetric aes --label k --key-length-bytes 16".to_owned()
+            }
+            (Action::Generate, _) => "genSymKey -t 31 -s 16 -l k".to_owned(),
+            (Action::Delete, ToolKind::Cli) => format!("key delete {filter}"),
+            (Action::Delete, _) => format!("deleteKey -k {handle}"),
+            (Action::Share { user, is_shared }, ToolKind::Cli) => {
+                let verb = if is_shared { "share" } else { "unshare" };
+                let name = USERS[user];
+                format!("key {verb} {filter} --username {name} --role crypto-user")
+            }
+            (Action::Share { user, is_shared }, _) => {
+                let user_id = FIRST_USER_ID + user;
+                format!("shareKey {handle} {user_id} {}\ny", u8::from(is_shared))
+            }
+            (Action::SetDecrypt(value), ToolKind::Cli) => {
+                format!("key set-attribute {filter} --name decrypt --value {value}")
+            }
+            (Action::SetDecrypt(value), _) => {
+                format!("setAttribute {handle} 261 {}\ny", u8::from(value))
+            }
+            (Action::Sync { from, to }, _) => format!("server {from}\nsyncKey {handle} {to}\nexit"),
+            (Action::Wait, _) => "findKey".to_owned(),
+        }
+    }
+}
+
+impl StepFault {
+    /// Returns the simulator's fault that makes `action` fail.
+    fn to_fault(self, action: Action) -> Fault {
+        if self.is_unreachable {
+            return Fault::find("unreachable").unwrap();
+        }
+        let operation = match action {
+            Action::Generate | Action::Sync { .. } => "syncKey",
+            Action::Delete => "deleteKey",
+            Action::Share { .. } => "shareKey",
+            Action::SetDecrypt(_) => "setAttribute",
+            Action::Wait => unreachable!("a wait has no fault"),
+        };
+        Fault::find(&format!("fails {operation} 9 max-keys")).unwrap()
+    }
 }
 
 fn any_step() -> impl Strategy<Value = Step> {
-    let act = prop_oneof![
-        3 => Just(Act::Generate),
-        2 => Just(Act::Delete),
-        4 => (0..3_usize, any::<bool>()).prop_map(|(user, begins)| Act::Share(user, begins)),
-        2 => any::<bool>().prop_map(Act::Decrypts),
-        2 => (0..3_usize, 0..3_usize).prop_map(|(from, to)| Act::Sync(from, to)),
-        1 => Just(Act::Wait),
+    let action = prop_oneof![
+        3 => Just(Action::Generate),
+        2 => Just(Action::Delete),
+        4 => (0..3_usize, any::<bool>())
+            .prop_map(|(user, is_shared)| Action::Share { user, is_shared }),
+        2 => any::<bool>().prop_map(Action::SetDecrypt),
+        2 => (0..3_usize, 0..3_usize).prop_map(|(from, to)| Action::Sync { from, to }),
+        1 => Just(Action::Wait),
     ];
     let user = prop_oneof![4 => Just(0), 1 => 1..3_usize];
-    (
-        act,
-        any::<bool>(),
-        user,
-        0..8_usize,
-        prop::option::weighted(0.4, (0..3_usize, any::<bool>())),
-    )
-        .prop_map(|(act, with_cli, user, key, fault)| Step {
-            act,
-            with_cli,
+    let fault = prop::option::weighted(0.4, (0..3_usize, any::<bool>()));
+    (action, any::<bool>(), user, 0..8_usize, fault).prop_map(
+        |(action, prefers_cli, user, key, fault)| Step {
+            action,
+            prefers_cli,
             user,
             key,
-            fault,
-        })
+            fault: fault.map(|(hsm, is_unreachable)| StepFault {
+                hsm,
+                is_unreachable,
+            }),
+        },
+    )
 }
 
 struct Model {
+    /// The keys on each HSM, by handle.
     hsms: Vec<BTreeMap<u32, Key>>,
-    next: u32,
-    checks: bool,
-    /// The keys that were deleted on some HSM.
+    next_handle: u32,
+    /// Whether CloudHSM CLI's key availability check is enabled.
+    checks_availability: bool,
+    /// The keys that have been deleted from at least one HSM, which the service doesn't restore.
     deleted: BTreeSet<u32>,
 }
 
 impl Model {
-    fn finds(key: &Key, user: usize) -> bool {
-        key.owner == user || key.shared.contains(&user)
-    }
-
-    fn apply(&mut self, step: Step, by: By, handle: u32) {
-        let Step {
-            act, user, fault, ..
-        } = step;
-        let (failing, away) = (
-            fault.map(|(hsm, _)| hsm),
-            fault.filter(|(_, is_away)| *is_away).map(|(hsm, _)| hsm),
-        );
-        let reached: Vec<_> = (0..self.hsms.len())
-            .filter(|hsm| Some(*hsm) != away)
+    fn apply(&mut self, step: Step, handle: u32) {
+        let reachable: Vec<_> = (0..self.hsms.len())
+            .filter(|hsm| step.can_reach(*hsm))
             .collect();
-        let least = if by == By::Cli && self.checks { 2 } else { 1 };
-        match act {
-            // The first HSM has the highest node id. It makes the key, and sends it.
-            Act::Generate if self.hsms.len() >= least && !reached.is_empty() => {
-                let has = |hsm: &usize| {
-                    *hsm == reached[0] || ![Some(*hsm), Some(reached[0])].contains(&failing)
-                };
-                let having: Vec<_> = reached.iter().copied().filter(has).collect();
-                let key = Key {
-                    owner: user,
-                    shared: BTreeSet::new(),
-                    decrypts: by == By::Kmu,
-                };
-                having
-                    .iter()
-                    .filter(|_| having.len() >= least)
-                    .for_each(|hsm| _ = self.hsms[*hsm].insert(self.next, key.clone()));
-                self.next += 1;
-            }
-            Act::Generate => {}
-            Act::Sync(from, to) => {
-                let key = self.hsms[from]
-                    .get(&handle)
-                    .filter(|key| key.owner == user)
-                    .cloned();
-                if let Some(key) = key.filter(|_| ![Some(from), Some(to)].contains(&failing)) {
-                    self.hsms[to].entry(handle).or_insert(key);
+        let min_hsms = if step.tool() == ToolKind::Cli && self.checks_availability {
+            2
+        } else {
+            1
+        };
+
+        match step.action {
+            Action::Generate => self.generate(step, &reachable, min_hsms),
+            Action::Sync { from, to } => self.copy_key(step, handle, from, to),
+            Action::Wait => self.synchronize(),
+            Action::Delete | Action::Share { .. } | Action::SetDecrypt(_) => {
+                if reachable.len() < min_hsms {
+                    return;
                 }
-            }
-            Act::Wait => {
-                let mut all = BTreeMap::new();
-                self.hsms
-                    .iter()
-                    .flatten()
-                    .for_each(|(handle, key)| _ = all.entry(*handle).or_insert(key.clone()));
-                all.retain(|handle, _| !self.deleted.contains(handle));
-                self.hsms.iter_mut().for_each(|keys| {
-                    all.iter()
-                        .for_each(|(handle, key)| _ = keys.entry(*handle).or_insert(key.clone()))
-                });
-            }
-            _ if reached.len() < least => {}
-            _ => {
-                for hsm in reached.into_iter().filter(|hsm| Some(*hsm) != failing) {
-                    let Some(key) = self.hsms[hsm]
-                        .get_mut(&handle)
-                        .filter(|key| key.owner == user)
-                    else {
-                        continue;
-                    };
-                    match act {
-                        Act::Share(other, true) if other != user => _ = key.shared.insert(other),
-                        Act::Share(other, _) => _ = key.shared.remove(&other),
-                        Act::Decrypts(is_on) => key.decrypts = is_on,
-                        _ => {
-                            self.hsms[hsm].remove(&handle);
-                            self.deleted.insert(handle);
-                        }
+                for hsm in reachable {
+                    if !step.fails_on(hsm) {
+                        self.modify_key(step, handle, hsm);
                     }
                 }
             }
         }
     }
+
+    fn generate(&mut self, step: Step, reachable: &[usize], min_hsms: usize) {
+        if self.hsms.len() < min_hsms || reachable.is_empty() {
+            return;
+        }
+
+        // The first reachable HSM has the highest node ID, so it generates the key and sends it to
+        // the others.
+        let source = reachable[0];
+        let holders: Vec<_> = reachable
+            .iter()
+            .copied()
+            .filter(|&hsm| hsm == source || !(step.fails_on(source) || step.fails_on(hsm)))
+            .collect();
+        if holders.len() >= min_hsms {
+            let key = Key {
+                owner: step.user,
+                shared_with: BTreeSet::new(),
+                can_decrypt: step.tool() == ToolKind::Kmu,
+            };
+            for hsm in holders {
+                self.hsms[hsm].insert(self.next_handle, key.clone());
+            }
+        }
+        self.next_handle += 1;
+    }
+
+    fn copy_key(&mut self, step: Step, handle: u32, from: usize, to: usize) {
+        let Some(key) = self.hsms[from].get(&handle).cloned() else {
+            return;
+        };
+        if key.owner == step.user && !step.fails_on(from) && !step.fails_on(to) {
+            self.hsms[to].entry(handle).or_insert(key);
+        }
+    }
+
+    /// Copies each key from the first HSM that has it to those that don't, unless it was deleted.
+    fn synchronize(&mut self) {
+        let mut all_keys = BTreeMap::new();
+        for (handle, key) in self.hsms.iter().flatten() {
+            if !self.deleted.contains(handle) {
+                all_keys.entry(*handle).or_insert(key.clone());
+            }
+        }
+        for keys in &mut self.hsms {
+            for (handle, key) in &all_keys {
+                keys.entry(*handle).or_insert(key.clone());
+            }
+        }
+    }
+
+    /// Changes or deletes a key on one HSM, provided that the step's user owns it.
+    fn modify_key(&mut self, step: Step, handle: u32, hsm: usize) {
+        let Some(key) = self.hsms[hsm].get_mut(&handle) else {
+            return;
+        };
+        if key.owner != step.user {
+            return;
+        }
+
+        match step.action {
+            Action::Share { user, is_shared } => {
+                if is_shared && user != key.owner {
+                    key.shared_with.insert(user);
+                } else {
+                    key.shared_with.remove(&user);
+                }
+            }
+            Action::SetDecrypt(value) => key.can_decrypt = value,
+            Action::Delete => {
+                self.hsms[hsm].remove(&handle);
+                self.deleted.insert(handle);
+            }
+            other => unreachable!("{other:?} doesn't modify a key"),
+        }
+    }
+
+    /// Counts the distinct keys that a user can see across all HSMs.
+    fn visible_key_count(&self, user: usize) -> usize {
+        let handles: BTreeSet<_> = self
+            .hsms
+            .iter()
+            .flatten()
+            .filter(|(_, key)| key.is_visible_to(user))
+            .map(|(handle, _)| handle)
+            .collect();
+        handles.len()
+    }
 }
 
-fn start(by: By, world: &mut World) -> Utility {
-    let client = Client(by as u32 + 1);
+/// Starts a tool, closing any sessions that its previous run left open.
+fn start(kind: ToolKind, world: &mut World) -> Utility {
+    let client = Client(kind as u32 + 1);
     world.cluster.drop_client(world.clock, client);
-    match by {
-        By::Cli => Utility::start_cli(client, world),
-        By::Cmu => Utility::start(client, world),
-        By::Kmu => {
+    match kind {
+        ToolKind::Cli => Utility::start_cli(client, world),
+        ToolKind::Cmu => Utility::start(client, world),
+        ToolKind::Kmu => {
             let mut console = Console::default();
             let session = Session::alone(
                 Tool::Kmu,
@@ -186,197 +346,133 @@ fn start(by: By, world: &mut World) -> Utility {
     }
 }
 
-/// Returns the lines of a step, with the name of its operation for a planned fault.
-fn lines(step: Step, by: By, handle: u32) -> (Vec<String>, &'static str) {
-    let filter = format!("--filter key-reference={handle}");
-    let (lines, operation) = match (step.act, by) {
-        (Act::Generate, By::Cli) => (
-            "key generate-symmetric aes --label k --key-length-bytes 16".to_owned(),
-            "syncKey",
-        ),
-        (Act::Generate, _) => ("genSymKey -t 31 -s 16 -l k".to_owned(), "syncKey"),
-        (Act::Delete, By::Cli) => (format!("key delete {filter}"), "deleteKey"),
-        (Act::Delete, _) => (format!("deleteKey -k {handle}"), "deleteKey"),
-        (Act::Share(user, begins), By::Cli) => {
-            let word = if begins { "share" } else { "unshare" };
-            (
-                format!(
-                    "key {word} {filter} --username {} --role crypto-user",
-                    USERS[user]
-                ),
-                "shareKey",
-            )
-        }
-        (Act::Share(user, begins), _) => (
-            format!("shareKey {handle} {} {}\ny", user + 3, u8::from(begins)),
-            "shareKey",
-        ),
-        (Act::Decrypts(is_on), By::Cli) => (
-            format!("key set-attribute {filter} --name decrypt --value {is_on}"),
-            "setAttribute",
-        ),
-        (Act::Decrypts(is_on), _) => (
-            format!("setAttribute {handle} 261 {}\ny", u8::from(is_on)),
-            "setAttribute",
-        ),
-        (Act::Sync(from, to), _) => (
-            format!("server {from}\nsyncKey {handle} {to}\nexit"),
-            "syncKey",
-        ),
-        (Act::Wait, _) => ("findKey".to_owned(), ""),
-    };
-    (lines.lines().map(str::to_owned).collect(), operation)
-}
-
-fn log_in(by: By, user: usize, tool: &mut Utility, world: &mut World) {
+fn log_in(kind: ToolKind, user: usize, tool: &mut Utility, world: &mut World) {
     let name = USERS[user];
-    let lines = match by {
-        By::Cli => vec!["logout".to_owned(), login(name)],
-        By::Cmu => vec![format!("loginHSM CU {name} password1")],
-        By::Kmu => vec![format!("loginHSM -u CU -s {name} -p password1")],
-    };
-    lines.iter().for_each(|line| tool.enter(world, line));
+    match kind {
+        ToolKind::Cli => {
+            tool.enter(world, "logout");
+            tool.enter(world, &login(name));
+        }
+        ToolKind::Cmu => tool.enter(world, &format!("loginHSM CU {name} password1")),
+        ToolKind::Kmu => tool.enter(world, &format!("loginHSM -u CU -s {name} -p password1")),
+    }
     tool.take_printed();
 }
 
-fn run(count: usize, checks: bool, steps: &[Step]) -> Result<(), TestCaseError> {
-    let addresses: Vec<_> = ADDRESSES[..count]
+/// Builds a world that has the users of the `keys` preset but none of its keys.
+fn build_world(hsm_count: usize, checks_availability: bool) -> World {
+    let addresses: Vec<_> = ADDRESSES[..hsm_count]
         .iter()
         .map(|address| (*address).to_owned())
         .collect();
-    let world = &mut Preset::Keys.world_at(Flavour::Linux, 1, &addresses);
-    world
-        .cluster
-        .devices_mut()
-        .for_each(|hsm| hsm.remove_keys(|_| true));
+    let mut world = Preset::Keys.world_at(Flavour::Linux, 1, &addresses);
+    for hsm in world.cluster.devices_mut() {
+        hsm.remove_keys(|_| true);
+    }
+
     let path = "/opt/cloudhsm/etc/cloudhsm-cli.cfg";
-    let mut config: serde_json::Value =
-        serde_json::from_slice(world.instance.bytes(path).unwrap()).unwrap();
+    let mut config: Value = serde_json::from_slice(world.instance.bytes(path).unwrap()).unwrap();
     config["clusters"][0]["cluster"]["options"]["disable_key_availability_check"] =
-        (!checks).into();
+        (!checks_availability).into();
     world
         .put_file(MachineId::Instance, path, Some(config.to_string()))
         .unwrap();
+    world
+}
+
+/// Runs a step in the simulator, with its fault in effect, and returns the tool's output.
+fn run_step(step: Step, handle: u32, tool: &mut Utility, world: &mut World) -> String {
+    log_in(step.tool(), step.user, tool, world);
+    if let Some(fault) = step.fault {
+        world
+            .cluster
+            .set_fault(ADDRESSES[fault.hsm], fault.to_fault(step.action));
+    }
+    if matches!(step.action, Action::Wait) {
+        world.clock = world.clock.plus_micros(SYNC_WAIT_MICROS);
+    }
+    for line in step.input(handle).lines() {
+        tool.enter(world, line);
+    }
+    tool.take_printed()
+}
+
+fn run(hsm_count: usize, checks_availability: bool, steps: &[Step]) -> TestCaseResult {
+    let world = &mut build_world(hsm_count, checks_availability);
     let mut model = Model {
-        hsms: vec![BTreeMap::new(); count],
-        next: 16,
-        checks,
+        hsms: vec![BTreeMap::new(); hsm_count],
+        next_handle: FIRST_HANDLE,
+        checks_availability,
         deleted: BTreeSet::new(),
     };
-    let mut tools = [By::Cli, By::Cmu, By::Kmu].map(|by| start(by, world));
+    let mut tools = [ToolKind::Cli, ToolKind::Cmu, ToolKind::Kmu].map(|kind| start(kind, world));
+
     for step in steps {
-        let (act, by) = match step.act {
-            Act::Sync(from, to) => (Act::Sync(from % count, to % count), By::Cmu),
-            Act::Wait => (Act::Wait, By::Kmu),
-            act if step.with_cli => (act, By::Cli),
-            act @ (Act::Generate | Act::Delete) => (act, By::Kmu),
-            act => (act, By::Cmu),
-        };
-        let fault = step
-            .fault
-            .filter(|_| !matches!(act, Act::Wait))
-            .map(|(hsm, is_away)| (hsm % count, is_away));
-        let step = Step {
-            act,
-            fault,
-            ..*step
-        };
-        let (handle, tool) = (
-            16 + step.key as u32 % (model.next - 15),
-            &mut tools[by as usize],
-        );
-        log_in(by, step.user, tool, world);
-        let (lines, operation) = lines(step, by, handle);
-        if let Some((hsm, is_away)) = fault {
-            let words = if is_away {
-                "unreachable".to_owned()
-            } else {
-                format!("fails {operation} 9 max-keys")
-            };
+        let step = step.normalized(hsm_count);
+        let kind = step.tool();
+        let tool = &mut tools[kind as usize];
+        let handle = FIRST_HANDLE + step.key as u32 % (model.next_handle - FIRST_HANDLE + 1);
+
+        let printed = run_step(step, handle, tool, world);
+        if kind == ToolKind::Cli {
+            let json = printed.trim_end_matches("aws-cloudhsm > ");
+            prop_assert!(serde_json::from_str::<Value>(json).is_ok(), "{printed}");
+        }
+        model.apply(step, handle);
+
+        if let Some(fault) = step.fault {
             world
                 .cluster
-                .set_fault(ADDRESSES[hsm], Fault::find(&words).unwrap());
-        }
-        world.clock = world.clock.plus_micros(if matches!(act, Act::Wait) {
-            20 * 60_000_000
-        } else {
-            0
-        });
-        lines.iter().for_each(|line| tool.enter(world, line));
-        let printed = tool.take_printed();
-        if by == By::Cli {
-            prop_assert!(
-                serde_json::from_str::<serde_json::Value>(
-                    printed.trim_end_matches("aws-cloudhsm > ")
-                )
-                .is_ok(),
-                "{printed}"
-            );
-        }
-        model.apply(step, by, handle);
-        if let Some((hsm, is_away)) = fault {
-            world.cluster.set_fault(ADDRESSES[hsm], Fault::Healthy);
-            // Only the daemon connects again by itself, and only while it has an HSM.
-            if is_away && (by != By::Kmu || count == 1) {
-                *tool = start(by, world);
+                .set_fault(ADDRESSES[fault.hsm], Fault::Healthy);
+            // Only KMU's daemon reconnects automatically, and only if it still has another HSM.
+            if fault.is_unreachable && (kind != ToolKind::Kmu || hsm_count == 1) {
+                *tool = start(kind, world);
             }
         }
-        compare(&model, world, &format!("{step:?}\n{printed}"))?;
-        let found: BTreeSet<_> = model
-            .hsms
-            .iter()
-            .flatten()
-            .filter(|(_, key)| Model::finds(key, step.user))
-            .map(|(handle, _)| handle)
-            .collect();
-        for (by, line, words) in [
-            (By::Kmu, "findKey", "keys present"),
-            (By::Cli, "key list", "\"total_key_count\":"),
+        compare_keys(&model, world, &format!("{step:?}\n{printed}"))?;
+
+        let key_count = model.visible_key_count(step.user);
+        for (kind, line, prefix) in [
+            (ToolKind::Kmu, "findKey", "keys present"),
+            (ToolKind::Cli, "key list", "\"total_key_count\":"),
         ] {
-            log_in(by, step.user, &mut tools[by as usize], world);
-            tools[by as usize].enter(world, line);
-            let (printed, is_refused) = (
-                tools[by as usize].take_printed(),
-                by == By::Cli && checks && count == 1,
-            );
-            prop_assert!(
-                printed.contains(&format!("{words} {}", found.len())) != is_refused,
-                "{step:?}\n{printed}"
-            );
+            let tool = &mut tools[kind as usize];
+            log_in(kind, step.user, tool, world);
+            tool.enter(world, line);
+            let printed = tool.take_printed();
+            let has_count = printed.contains(&format!("{prefix} {key_count}"));
+            let is_rejected = kind == ToolKind::Cli && checks_availability && hsm_count == 1;
+            prop_assert_eq!(has_count, !is_rejected, "{:?}\n{}", step, printed);
         }
     }
     Ok(())
 }
 
-/// Compares the keys of each HSM with the model, and their hashes with each other.
-fn compare(model: &Model, world: &World, after: &str) -> Result<(), TestCaseError> {
-    let place = |name: &String| USERS.iter().position(|user| user == name).unwrap();
-    let devices: Vec<_> = world
-        .cluster
-        .nodes()
-        .iter()
-        .map(|node| node.hsm())
-        .collect();
-    for (hsm, expected) in devices.iter().zip(&model.hsms) {
-        let keys = hsm.keys().iter().map(|key| {
-            (
-                key.handle,
-                Key {
-                    owner: place(&key.owner),
-                    shared: key.shared.iter().map(place).collect(),
-                    decrypts: key.has(Flag::Decrypt),
-                },
-            )
-        });
-        prop_assert_eq!(&keys.collect::<BTreeMap<_, _>>(), expected, "{}", after);
-        let users = |keys: &BTreeMap<u32, Key>| {
-            keys.iter()
-                .map(|(handle, key)| (*handle, key.owner, key.shared.clone()))
-                .collect::<Vec<_>>()
-        };
+/// Checks each HSM's keys against the model. Also checks that an HSM has the same key hash as the
+/// first HSM exactly when their keys have the same ownership and sharing.
+fn compare_keys(model: &Model, world: &World, context: &str) -> TestCaseResult {
+    let user_index = |name: &String| USERS.iter().position(|user| user == name).unwrap();
+    let ownership = |keys: &BTreeMap<u32, Key>| {
+        keys.iter()
+            .map(|(handle, key)| (*handle, key.owner, key.shared_with.clone()))
+            .collect::<Vec<_>>()
+    };
+
+    let nodes = world.cluster.nodes();
+    for (node, expected) in nodes.iter().zip(&model.hsms) {
+        let mut actual = BTreeMap::new();
+        for key in node.hsm().keys() {
+            let summary = Key {
+                owner: user_index(&key.owner),
+                shared_with: key.shared.iter().map(user_index).collect(),
+                can_decrypt: key.has(Flag::Decrypt),
+            };
+            actual.insert(key.handle, summary);
+        }
+        prop_assert_eq!(&actual, expected, "{}", context);
         prop_assert_eq!(
-            hsm.key_hash() == devices[0].key_hash(),
-            users(expected) == users(&model.hsms[0])
+            node.hsm().key_hash() == nodes[0].hsm().key_hash(),
+            ownership(expected) == ownership(&model.hsms[0])
         );
     }
     Ok(())
@@ -386,7 +482,11 @@ proptest! {
     #![proptest_config(effort::long_property(60, 2_000))]
 
     #[test]
-    fn three_tools_agree_with_a_model_of_keys(count in 1..=3_usize, checks: bool, steps in prop::collection::vec(any_step(), 1..25)) {
-        run(count, checks, &steps)?;
+    fn all_three_tools_match_the_key_model(
+        hsm_count in 1..=3_usize,
+        checks_availability: bool,
+        steps in prop::collection::vec(any_step(), 1..25),
+    ) {
+        run(hsm_count, checks_availability, &steps)?;
     }
 }

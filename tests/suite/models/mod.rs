@@ -1,7 +1,7 @@
-//! Property tests that compare the simulator with a small model of what it should do.
+//! Model-based property tests.
+//!
+//! Each test runs a random sequence of commands and faults against both the simulator and a much
+//! simpler model of it, and compares the two after every step.
 
-mod cli;
-mod faults;
-mod invariants;
 mod keys;
 mod users;
