@@ -34,7 +34,7 @@ mod transcript;
 use std::{fs, path::Path};
 
 use driver::Browser;
-use lesson::{CMU, LINUX, WINDOWS};
+use lesson::{CMU_PROMPT, LINUX, WINDOWS};
 use page::Page;
 use serde_json::json;
 
@@ -79,7 +79,7 @@ const ROUND: [&str; 20] = [
     "pwd",
     "ls /opt/cloudhsm",
     "cat /opt/cloudhsm/etc/cloudhsm_mgmt_util.cfg",
-    LINUX.start,
+    LINUX.cmu_command,
 ];
 
 const LONG_SESSION_ROUNDS: usize = 250;
@@ -165,8 +165,8 @@ fn main() {
 fn lighthouse_scores() {
     for route in ["#/", LINUX.route] {
         let site = site::Site::start();
-        let _lock = driver::lock_browser();
-        let report = lighthouse::look_at(&format!("{}{route}", site.app()), &["performance"]);
+        let _lock = driver::lock_machine();
+        let report = lighthouse::audit(&format!("{}{route}", site.app_url()), &["performance"]);
         for (name, score) in &report.scores {
             println!("Lighthouse, {name}, {route:24} {score:6.0}");
         }
@@ -177,17 +177,17 @@ fn lighthouse_scores() {
 /// profile for each visit.
 fn first_command() {
     for (route, line) in [
-        (LINUX.route, LINUX.way[0].0),
-        (WINDOWS.route, WINDOWS.way[0].0),
-        ("#/sandbox", LINUX.start),
+        (LINUX.route, LINUX.connect_lines[0].0),
+        (WINDOWS.route, WINDOWS.connect_lines[0].0),
+        ("#/sandbox", LINUX.cmu_command),
     ] {
         let visit = |_| {
-            let page = Page::open_impatient();
+            let page = Page::start_nonblocking();
             page.throttle(SLOW_BITS_PER_SECOND, SLOW_LATENCY_MS);
-            page.run_first(&RUN_FIRST_COMMAND.replace("LINE", &json!(line).to_string()));
-            page.visit(route);
+            page.add_init_script(&RUN_FIRST_COMMAND.replace("LINE", &json!(line).to_string()));
+            page.goto_nonblocking(route);
             page.wait_for("the next prompt", || {
-                page.ask::<Option<(f64, f64)>>("window.answered ?? null")
+                page.eval::<Option<(f64, f64)>>("window.answered ?? null")
             })
         };
         let (mut times, mut sizes): (Vec<_>, Vec<_>) = (0..3).map(visit).unzip();
@@ -212,18 +212,18 @@ fn page_load() {
         .then(registrations => Promise.all(registrations.map(each => each.unregister())))";
     page.leave();
     page.execute(&format!("return {unregister}"), Vec::new());
-    page.run_first("delete Navigator.prototype.serviceWorker");
-    page.run_first(WATCH_PAGE_LOAD);
+    page.add_init_script("delete Navigator.prototype.serviceWorker");
+    page.add_init_script(WATCH_PAGE_LOAD);
 
     let loads = (0..=PAGE_LOAD_RUNS).map(|_| {
         page.goto(LINUX.route);
         page.wait_for("the whole app to load", || {
-            page.ask::<Option<(f64, f64)>>("window.wholeAt ? [promptAt, wholeAt] : null")
+            page.eval::<Option<(f64, f64)>>("window.wholeAt ? [promptAt, wholeAt] : null")
         })
     });
     let (mut prompt_times, mut load_times): (Vec<f64>, Vec<f64>) = loads.skip(1).unzip();
 
-    let files: Vec<(String, f64)> = page.ask(
+    let files: Vec<(String, f64)> = page.eval(
         "[
             ...performance.getEntriesByType('navigation'),
             ...performance.getEntriesByType('resource'),
@@ -265,7 +265,7 @@ fn compare_first_visits() {
             "diagramAt",
         ));
         our_times.push(time_first_visit(
-            &site::built(),
+            &site::dist_dir(),
             LINUX.route,
             WATCH_PAGE_LOAD,
             "promptAt",
@@ -283,22 +283,22 @@ fn compare_first_visits() {
     );
 }
 
-/// Serves `folder` and opens it in a new browser profile with an empty cache. Returns the time in
+/// Serves `directory` and opens it in a new browser profile with an empty cache. Returns the time in
 /// milliseconds that `script` stores in the global variable named `variable`.
-fn time_first_visit(folder: &Path, route: &str, script: &str, variable: &str) -> f64 {
+fn time_first_visit(directory: &Path, route: &str, script: &str, variable: &str) -> f64 {
     let browser = Browser::open();
     let site = site::Site::start();
-    site.serve(folder);
+    site.serve(directory);
     browser.cdp(
         "Page.addScriptToEvaluateOnNewDocument",
         json!({ "source": script }),
     );
-    let url = format!("{}{route}", site.app());
-    browser.with(async |session| session.goto(url).await);
+    let url = format!("{}{route}", site.app_url());
+    browser.with_session(async |session| session.goto(url).await);
 
     let query = format!("return window.{variable} ?? null");
     loop {
-        let time = browser.with(async |session| {
+        let time = browser.with_session(async |session| {
             session
                 .execute(&*query, Vec::new())
                 .await?
@@ -315,13 +315,13 @@ fn time_first_visit(folder: &Path, route: &str, script: &str, variable: &str) ->
 /// then with a long scrollback.
 fn command_response() {
     let page = Page::open("#/sandbox?preset=single");
-    page.await_prompt(LINUX.instance);
-    page.run(LINUX.start, CMU);
+    page.await_prompt(LINUX.instance_prompt);
+    page.run(LINUX.cmu_command, CMU_PROMPT);
     time_list_users(&page, SCROLLBACK_RUNS / 10, FRAME_BUDGET_MS);
 
     while page.output().lines().count() < SCROLLBACK_LINES {
         page.paste(&"listUsers\n".repeat(100));
-        page.await_prompt(CMU);
+        page.await_prompt(CMU_PROMPT);
     }
     time_list_users(&page, SCROLLBACK_RUNS, FRAME_BUDGET_MS);
 }
@@ -351,7 +351,7 @@ fn time_list_users(page: &Page, runs: usize, budget: f64) {
 fn large_output() {
     let page = Page::open("#/sandbox?preset=big");
     page.wait_for("a page", || {
-        page.ask::<bool>("document.querySelector('main h1') !== null")
+        page.eval::<bool>("document.querySelector('main h1') !== null")
             .then_some(())
     });
     if page.prompt().is_none() && page.text().contains("Page not found") {
@@ -359,8 +359,8 @@ fn large_output() {
         return;
     }
 
-    page.await_prompt(LINUX.instance);
-    page.run(LINUX.start, CMU);
+    page.await_prompt(LINUX.instance_prompt);
+    page.run(LINUX.cmu_command, CMU_PROMPT);
     time_list_users(&page, LARGE_OUTPUT_RUNS, LARGE_OUTPUT_BUDGET_MS);
 
     let output = page.output();
@@ -378,7 +378,7 @@ fn large_output() {
 /// Measures how response time, DOM size, and memory grow over thousands of commands.
 fn long_session() {
     let page = Page::open("#/");
-    page.run_first(EXPOSE_MEMORY);
+    page.add_init_script(EXPOSE_MEMORY);
     let long_rounds = run_session(&page, LONG_SESSION_ROUNDS);
     report_memory(
         &page,
@@ -411,8 +411,8 @@ fn long_session() {
     report_percentiles("  frame rendering at the end", &mut frames, FRAME_BUDGET_MS);
 
     page.goto("#/sandbox?preset=big");
-    page.await_prompt(LINUX.instance);
-    page.run(LINUX.start, CMU);
+    page.await_prompt(LINUX.instance_prompt);
+    page.run(LINUX.cmu_command, CMU_PROMPT);
     time_list_users(&page, LARGE_OUTPUT_MEMORY_RUNS, LARGE_OUTPUT_BUDGET_MS);
     report_memory(
         &page,
@@ -422,10 +422,10 @@ fn long_session() {
 
 /// Repeats [`ROUND`] in a new lab and returns the timings for each round.
 fn run_session(page: &Page, rounds: usize) -> Vec<Vec<Timing>> {
-    page.forget();
+    page.clear_local_storage();
     page.goto("#/sandbox?preset=three-hsms");
-    page.await_prompt(LINUX.instance);
-    page.run(LINUX.start, CMU);
+    page.await_prompt(LINUX.instance_prompt);
+    page.run(LINUX.cmu_command, CMU_PROMPT);
     (0..rounds).map(|_| enter_lines(page, &ROUND)).collect()
 }
 
@@ -443,11 +443,11 @@ fn time_per_command(rounds: &[Vec<Timing>]) -> f64 {
 
 /// Prints the number of DOM nodes and the size of the WebAssembly memory.
 fn report_memory(page: &Page, label: &str) {
-    let nodes: u32 = page.ask("document.evaluate('count(//node())', document).numberValue");
+    let nodes: u32 = page.eval("document.evaluate('count(//node())', document).numberValue");
     println!("{label}: {nodes} DOM nodes");
     report(
         "  WebAssembly memory",
-        page.ask::<f64>("memory.buffer.byteLength / 1e6"),
+        page.eval::<f64>("memory.buffer.byteLength / 1e6"),
         "MB",
         MEMORY_BUDGET_MB,
     );
@@ -518,16 +518,16 @@ fn enter_lines(page: &Page, lines: &[&str]) -> Vec<Timing> {
             return timings;
         })(arguments[0]);";
     let timings = page.execute(script, vec![json!(lines)]);
-    page.await_prompt(CMU);
+    page.await_prompt(CMU_PROMPT);
     serde_json::from_value(timings).expect("the script should return a timing for each line")
 }
 
 /// Returns the milliseconds that xterm.js takes to paint `text` on an otherwise empty page.
 fn time_xterm(page: &Page, text: &str) -> f64 {
     page.leave();
-    let folder = Path::new(env!("CARGO_MANIFEST_DIR")).join(".tools/node_modules/@xterm/xterm");
+    let directory = Path::new(env!("CARGO_MANIFEST_DIR")).join(".tools/node_modules/@xterm/xterm");
     let read = |name: &str| {
-        fs::read_to_string(folder.join(name)).expect("`make bench` should have fetched xterm.js")
+        fs::read_to_string(directory.join(name)).expect("`make bench` should have fetched xterm.js")
     };
     page.execute(&read("lib/xterm.js"), Vec::new());
 

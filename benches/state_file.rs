@@ -179,14 +179,14 @@ fn create_state(directory: &Path, keys: usize, backups: usize) -> PathBuf {
         .iter()
         .find(is_template)
         .unwrap();
-    for (number, handle) in (world.cluster.next_key()..).take(keys).enumerate() {
+    for (number, handle) in (world.cluster.next_key_handle()..).take(keys).enumerate() {
         let key = Rc::new(Key {
             handle,
             label: format!("key-{number}"),
-            shared: Vec::new(),
+            shared_with: Vec::new(),
             ..Key::clone(template)
         });
-        for hsm in world.cluster.devices_mut() {
+        for hsm in world.cluster.hsms_mut() {
             assert!(hsm.put_key(&key));
         }
     }

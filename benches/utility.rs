@@ -49,7 +49,7 @@ fn start_cmu_in(world: World) -> Lab {
         };
         let due = lab
             .session(FIRST_TERMINAL)
-            .and_then(|session| session.due(lab.world()));
+            .and_then(|session| session.wake_time(lab.world()));
         let at = due.unwrap_or(lab.world().clock);
         effects = lab.apply(at, FIRST_TERMINAL, input);
     }
@@ -238,7 +238,7 @@ fn saving(criterion: &mut Criterion) {
             enter(&mut lab, &["logoutHSM", "loginHSM CO admin co12345"]);
         }
         let mut chunk_writer = ChunkWriter::default();
-        let mut save = || black_box(lab.save_parts(&mut chunk_writer)).head.len();
+        let mut save = || black_box(lab.save_chunked(&mut chunk_writer)).head.len();
         println!("Size of a save after {commands} commands: {} bytes", save());
         group.bench_function(format!("after {commands} commands"), |bencher| {
             bencher.iter(&mut save);
@@ -292,7 +292,7 @@ fn many_keys(criterion: &mut Criterion) {
         });
     }
     group.bench_function("diagram", |bencher| {
-        bencher.iter(|| view::picture(&lab, true));
+        bencher.iter(|| view::diagram(&lab, true));
     });
     group.bench_function("tab", |bencher| {
         bencher.iter(|| view::keys(lab.world(), "key-30", 50).1);
@@ -309,7 +309,7 @@ fn many_keys(criterion: &mut Criterion) {
                     "key set-attribute --filter key-reference=100 --name encrypt --value {value}"
                 );
                 run_to_completion(&mut lab, &line);
-                lab.save_parts(&mut chunk_writer).head.len()
+                lab.save_chunked(&mut chunk_writer).head.len()
             });
         });
     }

@@ -11,7 +11,7 @@ use hsm_dojo::{
     clock::LabTime,
     cloud::Fault,
     course,
-    crypto::{Encryption, Form, Job, JobOutput, KeyKind},
+    crypto::{Encryption, Job, JobOutput, KeyFormat, KeyKind},
     host::{ClientFiles, Flavour, NodeChange, Preset, World},
     hsm::{Client, HsmError},
     lab::{Effect, FIRST_TERMINAL, Input, Lab, LoadError, SavedLab, Start, TerminalId},
@@ -274,18 +274,18 @@ pub fn pem(data: &[u8]) {
 fn check_key_round_trips(key: &Bytes) {
     let encryption = Encryption {
         passphrase: "kiyomizu".to_owned(),
-        vector: Bytes(vec![9; 16]),
+        iv: Bytes(vec![9; 16]),
     };
     for form in [
-        Form::Traditional {
+        KeyFormat::Traditional {
             pem: true,
             encryption: Some(encryption.clone()),
         },
-        Form::Traditional {
+        KeyFormat::Traditional {
             pem: false,
             encryption: None,
         },
-        Form::Protected(encryption),
+        KeyFormat::Protected(encryption),
     ] {
         let job = Job::Read {
             key: write_key(key, form),
@@ -299,12 +299,12 @@ fn check_key_round_trips(key: &Bytes) {
 
 /// Checks that if `key` can sign `digest`, its public key verifies the signature.
 fn check_signing(key: Bytes, kind: KeyKind, digest: Bytes) {
-    let public_key = write_key(&key, Form::Public { pem: true });
+    let public_key = write_key(&key, KeyFormat::Public { pem: true });
     let job = Job::Sign {
         key,
         digest: digest.clone(),
     };
-    let JobOutput::Made(signature) = dojo_jobs::run(&job) else {
+    let JobOutput::Data(signature) = dojo_jobs::run(&job) else {
         return;
     };
     let output = dojo_jobs::run(&Job::Verify {
@@ -325,13 +325,13 @@ fn check_signing(key: Bytes, kind: KeyKind, digest: Bytes) {
     }
 }
 
-fn write_key(key: &Bytes, form: Form) -> Bytes {
+fn write_key(key: &Bytes, form: KeyFormat) -> Bytes {
     let job = Job::Write {
         key: key.clone(),
-        form,
+        format: form,
     };
     match dojo_jobs::run(&job) {
-        JobOutput::Made(bytes) => bytes,
+        JobOutput::Data(bytes) => bytes,
         other => panic!("failed to write a key that was read successfully: {other:?}"),
     }
 }
@@ -500,15 +500,15 @@ fn apply_everything(lab: &mut Lab) {
 /// Computes the diagram, user table, summary, and audit log, to check that none of them panics.
 fn view_everything(lab: &Lab) {
     for wide in [false, true] {
-        view::picture(lab, wide);
+        view::diagram(lab, wide);
     }
     view::users(lab.world(), "");
     view::summary(lab);
     let filter = view::AuditFilter {
         hsm: None,
-        find: "",
+        query: "",
         failed_only: false,
     };
     let (rows, _) = view::audit(lab.world(), &filter, 100);
-    view::raw(lab.world(), &rows);
+    view::raw_audit_log(lab.world(), &rows);
 }

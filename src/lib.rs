@@ -42,8 +42,12 @@ pub use dojo_cluster::{
     assets, aws_cli, client, cloud, cloudhsm_cli, cmu, hsm, hsm_text, inferred, kmu, secret,
     service,
 };
-pub use dojo_lab::{authoring, course, handed, host, lab, platform, results, view};
+pub use dojo_lab::{authoring, course, exchange_file, host, lab, platform, results, view};
 pub use dojo_machine::files;
+
+#[doc(hidden)]
+#[expect(deprecated, reason = "this keeps the old path working")]
+pub use dojo_lab::handed;
 
 #[cfg(not(target_arch = "wasm32"))]
 pub use dojo_cli as tty;

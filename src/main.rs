@@ -19,19 +19,19 @@ fn main() {
 mod chunks {
     use hsm_dojo::{
         host::Flavour,
-        web::deferred::{self, Part},
+        web::deferred::{self, Chunk},
     };
     use wasm_split_helpers::{SplitLoaderError, wasm_split};
 
-    pub fn fetch(chunk: Part, on_done: Box<dyn FnOnce()>) {
+    pub fn fetch(chunk: Chunk, on_done: Box<dyn FnOnce()>) {
         wasm_bindgen_futures::spawn_local(async move {
-            // The caller detects a failed download with `deferred::has`.
+            // The caller detects a failed download with `deferred::is_loaded`.
             _ = match chunk {
-                Part::Shell(Flavour::Linux) => linux().await,
-                Part::Shell(Flavour::Windows) => windows().await,
-                Part::Tools => tools().await,
-                Part::Rest => rest().await,
-                Part::Teaching => teaching().await,
+                Chunk::Shell(Flavour::Linux) => linux().await,
+                Chunk::Shell(Flavour::Windows) => windows().await,
+                Chunk::Tools => tools().await,
+                Chunk::Rest => rest().await,
+                Chunk::Teaching => teaching().await,
             };
             on_done();
         });
@@ -63,7 +63,7 @@ mod chunks {
 
     #[wasm_split(teaching, fallible)]
     fn teaching() -> Result<(), SplitLoaderError> {
-        deferred::register_deferred();
+        deferred::register_all();
         Ok(())
     }
 }

@@ -65,9 +65,9 @@ pub fn App(AppProps { certificates }: &AppProps) -> Html {
     let lesson = network::use_lesson(&route);
     let needs_rest =
         *route_needs_rest || matches!(&lesson, Ok(Some(lesson)) if lesson.has_typed_lines());
-    let missing = loading::next_chunk(&route, needs_rest);
-    let placeholder = loading::use_chunk(missing, needs_rest || lesson.is_ok());
-    let is_waiting = missing.is_some() && needs_rest;
+    let next_chunk = loading::next_chunk(&route, needs_rest);
+    let placeholder = loading::use_chunk(next_chunk, needs_rest || lesson.is_ok());
+    let is_waiting = next_chunk.is_some() && needs_rest;
     let offline_status = network::use_offline(placeholder.is_none());
     let in_lab = matches!(route, Route::Lab(_)) && lesson.is_ok() && !is_waiting;
     let in_lesson = use_state_eq(|| false);
@@ -75,13 +75,13 @@ pub fn App(AppProps { certificates }: &AppProps) -> Html {
     let title = route.title();
     let dialog = SettingsDialog {
         settings: *settings,
-        choose: &choose,
-        said: &status_message,
+        on_change: &choose,
+        status: &status_message,
         in_lab,
-        reopen: &reopen,
+        on_import: &reopen,
     };
     let header = masthead(
-        network::notice(&offline_status, &status_message, *in_lesson),
+        network::notification_area(&offline_status, &status_message, *in_lesson),
         settings_dialog(&dialog, &placeholder.clone().unwrap_or_default()),
     );
 
@@ -102,15 +102,15 @@ pub fn App(AppProps { certificates }: &AppProps) -> Html {
                     {address}
                     lesson={lesson.clone()}
                     certificates={certificates.clone()}
-                    {missing}
-                    instead={placeholder.unwrap_or_default()}
+                    {next_chunk}
+                    placeholder={placeholder.unwrap_or_default()}
                     settings={*settings}
-                    {choose}
+                    on_settings_change={choose}
                     in_lesson={in_lesson.setter()}
                 />
             };
             match deferred::learner_pages() {
-                Some(pages) => (pages.around_lab)(address, lesson, workspace),
+                Some(pages) => (pages.wrap_lab)(address, lesson, workspace),
                 None => workspace,
             }
         }
@@ -139,7 +139,7 @@ fn masthead(notice: Html, settings_dialog: Html) -> Html {
     html! {
         <header class="masthead">
             <a class="brand" href={addresses::HOME}>
-                <img src={browser::icon()} alt="" width="28" height="28" />{ "HSM Dojo" }
+                <img src={browser::icon_url()} alt="" width="28" height="28" />{ "HSM Dojo" }
             </a>
             { notice }
             <nav aria-label="Main">
@@ -180,7 +180,7 @@ fn use_title(route: &Route, status_message: &UseStateHandle<String>) {
 fn use_root_attributes(settings: Settings) {
     use_memo(settings, |settings| {
         for setting in &SETTINGS {
-            browser::mark_root(setting.id, settings.word(setting.id));
+            browser::set_root_data(setting.id, settings.value(setting.id));
         }
         for (id, percent) in WIDTHS.into_iter().zip(settings.widths()) {
             browser::set_root_style(id, &view::percentage(percent));

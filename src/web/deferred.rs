@@ -21,13 +21,16 @@ use super::{
 };
 use crate::{
     course::Lesson,
-    host::{Flavour, LATE_CODE, TOOL_CODE, registry},
-    lab::Own,
+    host::{DEFERRED_TOOL_CODE, Flavour, TOOL_CODE, registry},
+    lab::CustomLesson,
 };
+
+#[doc(hidden)]
+pub use crate::web::deprecated::deferred::*;
 
 /// A separately downloaded part of the web app. Chunks load in the order of these variants.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
-pub enum Part {
+pub enum Chunk {
     /// The shell and the most common programs of one operating system.
     Shell(Flavour),
     /// CMU, CloudHSM CLI, and their configuration tools.
@@ -42,15 +45,15 @@ pub enum Part {
 pub(super) struct LearnerPages {
     pub page: fn(&Route, Option<Rc<Lesson>>) -> Html,
     /// Wraps a lab in the exam page, if there's an exam.
-    pub around_lab: fn(LabAddress, Option<Rc<Lesson>>, Html) -> Html,
+    pub wrap_lab: fn(LabAddress, Option<Rc<Lesson>>, Html) -> Html,
     pub settings: fn(&SettingsDialog<'_>) -> Vec<Html>,
     pub connect_platform: fn(&str, fn()),
 }
 
 static LEARNER_PAGES: LearnerPages = LearnerPages {
-    page: pages::later,
-    around_lab: pages::around_lab,
-    settings: settings::contents,
+    page: pages::deferred_page,
+    wrap_lab: pages::wrap_lab,
+    settings: settings::dialog_contents,
     connect_platform: platform::connect,
 };
 
@@ -71,7 +74,7 @@ static SAVED_LABS: SavedLabs = SavedLabs {
 /// The pages for instructors, and the lesson loader that they share with the tasks page.
 pub(super) struct InstructorPages {
     pub page: fn(&str, Option<Rc<Certificates>>) -> Html,
-    pub load_lesson: fn(&str, &str) -> Result<Rc<Own>, String>,
+    pub load_lesson: fn(&str, &str) -> Result<Rc<CustomLesson>, String>,
 }
 
 static INSTRUCTOR_PAGES: InstructorPages = InstructorPages {
@@ -89,13 +92,13 @@ thread_local! {
 }
 
 /// Returns `true` if a chunk has loaded.
-pub fn has(chunk: Part) -> bool {
+pub fn is_loaded(chunk: Chunk) -> bool {
     match chunk {
-        Part::Shell(Flavour::Linux) => HAS_LINUX.get(),
-        Part::Shell(Flavour::Windows) => HAS_WINDOWS.get(),
-        Part::Tools => HAS_TOOLS.get(),
-        Part::Rest => learner_pages().is_some(),
-        Part::Teaching => instructor_pages().is_some(),
+        Chunk::Shell(Flavour::Linux) => HAS_LINUX.get(),
+        Chunk::Shell(Flavour::Windows) => HAS_WINDOWS.get(),
+        Chunk::Tools => HAS_TOOLS.get(),
+        Chunk::Rest => learner_pages().is_some(),
+        Chunk::Teaching => instructor_pages().is_some(),
     }
 }
 
@@ -111,40 +114,40 @@ pub(super) fn instructor_pages() -> Option<&'static InstructorPages> {
     INSTRUCTOR.get()
 }
 
-/// Registers [`Part::Shell`] for Linux.
+/// Registers [`Chunk::Shell`] for Linux.
 pub fn register_linux() {
     registry::register(LINUX_CODE);
     HAS_LINUX.set(true);
 }
 
-/// Registers [`Part::Shell`] for Windows.
+/// Registers [`Chunk::Shell`] for Windows.
 pub fn register_windows() {
     registry::register(WINDOWS_CODE);
     HAS_WINDOWS.set(true);
 }
 
-/// Registers [`Part::Tools`].
+/// Registers [`Chunk::Tools`].
 pub fn register_tools() {
     registry::register(TOOL_CODE);
     HAS_TOOLS.set(true);
 }
 
-/// Registers [`Part::Rest`] and the chunks before it.
+/// Registers [`Chunk::Rest`] and the chunks before it.
 pub fn register_rest() {
-    if has(Part::Rest) {
+    if is_loaded(Chunk::Rest) {
         return;
     }
     register_linux();
     register_windows();
     register_tools();
-    registry::register(LATE_CODE);
+    registry::register(DEFERRED_TOOL_CODE);
     registry::register(OTHER_CODE);
     SAVED.set(Some(&SAVED_LABS));
     LEARNER.set(Some(&LEARNER_PAGES));
 }
 
 /// Registers every chunk.
-pub fn register_deferred() {
+pub fn register_all() {
     register_rest();
     INSTRUCTOR.set(Some(&INSTRUCTOR_PAGES));
 }

@@ -5,14 +5,14 @@
 
 use std::rc::Rc;
 
-use dojo_base::text::undirected;
+use dojo_base::text::escape_bidi;
 use yew::{prelude::*, virtual_dom::VNode};
 
 use super::browser;
 
 /// Escapes bidirectional formatting characters so that `text` is safe in an attribute or text node.
 pub fn safe_text(text: &str) -> AttrValue {
-    undirected(text).into_owned().into()
+    escape_bidi(text).into_owned().into()
 }
 
 /// Wraps `children` in a `tag` element. Pass an empty `class` for no class.
@@ -133,7 +133,7 @@ pub fn status(text: &str) -> Html {
 
 /// Renders a labeled, single-line text input. The input keeps its own value and passes each edit to
 /// `on_change`.
-pub fn field(label: &str, initial_value: &str, on_change: Callback<String>) -> Html {
+pub fn text_field(label: &str, initial_value: &str, on_change: Callback<String>) -> Html {
     let oninput = move |event: InputEvent| on_change.emit(browser::event_value(&event));
     let input = html! {
         <input
@@ -165,7 +165,7 @@ pub fn file_button(
 }
 
 /// Renders a bulleted list of plain text items.
-pub fn points(items: impl IntoIterator<Item = String>) -> Html {
+pub fn bullet_list(items: impl IntoIterator<Item = String>) -> Html {
     let items = items
         .into_iter()
         .map(|item| text_element("li", "", &item))
@@ -174,7 +174,7 @@ pub fn points(items: impl IntoIterator<Item = String>) -> Html {
 }
 
 /// Renders `(name, value)` pairs as a description list, skipping pairs with an empty value.
-pub fn facts(entries: &[(&str, String)]) -> Html {
+pub fn description_list(entries: &[(&str, String)]) -> Html {
     let rows = entries
         .iter()
         .filter(|(_, value)| !value.is_empty())

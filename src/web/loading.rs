@@ -7,7 +7,7 @@ use yew::prelude::*;
 
 use super::{
     addresses::{LabAddress, Route},
-    deferred::{self, Part},
+    deferred::{self, Chunk},
     storage,
 };
 use crate::host::Flavour;
@@ -32,7 +32,7 @@ enum Status {
 }
 
 /// A function that downloads and registers a chunk, then calls `on_done` even if that failed.
-pub type Fetch = fn(Part, on_done: Box<dyn FnOnce()>);
+pub type Fetch = fn(Chunk, on_done: Box<dyn FnOnce()>);
 
 /// Set by `src/main.rs`, and only in builds that are split into chunks.
 static FETCHER: OnceLock<Fetch> = OnceLock::new();
@@ -45,18 +45,18 @@ pub fn set_fetcher(fetcher: Fetch) {
 /// Downloads a chunk, then calls `on_done` whether or not the download succeeded.
 ///
 /// In a build that isn't split into chunks, this calls `on_done` immediately.
-pub fn fetch(chunk: Part, on_done: Box<dyn FnOnce()>) {
+pub fn fetch(chunk: Chunk, on_done: Box<dyn FnOnce()>) {
     match FETCHER.get() {
         Some(fetcher) => fetcher(chunk, on_done),
         None => on_done(),
     }
 }
 
-/// Returns `true` for a page that can't open until [`Part::Rest`] has loaded. Besides the pages in
+/// Returns `true` for a page that can't open until [`Chunk::Rest`] has loaded. Besides the pages in
 /// that chunk, this is any lab that starts from saved state, which can include any program.
 pub fn needs_rest_chunk(route: &Route) -> bool {
     match route {
-        Route::Lab(LabAddress::Own { .. }) => true,
+        Route::Lab(LabAddress::Custom { .. }) => true,
         Route::Lab(address) => address.exam().is_some() || storage::has_saved_state(*address),
         Route::Home | Route::Unknown(_) => false,
         _ => true,
@@ -64,20 +64,23 @@ pub fn needs_rest_chunk(route: &Route) -> bool {
 }
 
 /// Returns the next chunk to download for a page, or `None` if all of its chunks have loaded.
-pub fn next_chunk(route: &Route, needs_rest: bool) -> Option<Part> {
+pub fn next_chunk(route: &Route, needs_rest: bool) -> Option<Chunk> {
     let flavour = if let Route::Lab(address) = route {
         address.start(0).flavour
     } else {
         Flavour::default()
     };
-    let order: &[Part] = if matches!(route, Route::Instructors(_)) {
-        &[Part::Teaching]
+    let order: &[Chunk] = if matches!(route, Route::Instructors(_)) {
+        &[Chunk::Teaching]
     } else if needs_rest {
-        &[Part::Rest]
+        &[Chunk::Rest]
     } else {
-        &[Part::Shell(flavour), Part::Tools, Part::Rest]
+        &[Chunk::Shell(flavour), Chunk::Tools, Chunk::Rest]
     };
-    order.iter().copied().find(|chunk| !deferred::has(*chunk))
+    order
+        .iter()
+        .copied()
+        .find(|chunk| !deferred::is_loaded(*chunk))
 }
 
 /// Downloads `chunk` and returns a placeholder to show in the meantime, or `None` if there's no
@@ -85,7 +88,7 @@ pub fn next_chunk(route: &Route, needs_rest: bool) -> Option<Part> {
 ///
 /// The download starts after a short delay unless `immediately` is set, and is retried if it fails.
 #[hook]
-pub fn use_chunk(chunk: Option<Part>, immediately: bool) -> Option<Html> {
+pub fn use_chunk(chunk: Option<Chunk>, immediately: bool) -> Option<Html> {
     // Setting this renders the caller again, which then requests the next chunk.
     let last_attempt = use_state(|| None);
     let status = match *last_attempt {
@@ -102,7 +105,7 @@ pub fn use_chunk(chunk: Option<Part>, immediately: bool) -> Option<Html> {
             setter.set(Some((chunk, Status::Retrying)));
         }
         let on_done = move || {
-            let has_failed = !deferred::has(chunk);
+            let has_failed = !deferred::is_loaded(chunk);
             setter.set(has_failed.then_some((chunk, Status::Failed)));
         };
         fetch(chunk, Box::new(on_done));

@@ -13,7 +13,7 @@
 //! teaching
 //! pages   settings   panic_page   platform
 //! loading
-//! lesson   dock   terminal   network
+//! lesson  panel   terminal   network
 //! effects   storage
 //! state
 //! addresses
@@ -25,13 +25,15 @@ pub mod addresses;
 pub mod app;
 pub mod browser;
 pub mod deferred;
-pub mod dock;
+#[doc(hidden)]
+mod deprecated;
 pub mod effects;
 pub mod elements;
 pub mod lesson;
 pub mod loading;
 pub mod network;
 pub mod pages;
+pub mod panel;
 pub mod panic_page;
 pub mod platform;
 pub mod settings;
@@ -40,25 +42,28 @@ pub mod storage;
 pub mod teaching;
 pub mod terminal;
 
+#[doc(hidden)]
+pub use deprecated::root::*;
+
 /// Installs the crash page, connects to the learning platform if there is one, and mounts the app
 /// in the `#app` element.
 pub fn run() {
     // A plain Trunk build is a single module, so everything is available from the start.
     #[cfg(not(in_parts))]
     {
-        deferred::register_deferred();
-        network::include_lessons(crate::course::TEXTS);
+        deferred::register_all();
+        network::include_lessons(crate::course::LESSON_FILES);
     }
     panic_page::install();
-    _ = panic_page::quarantine_if_asked();
-    platform::connect_first(loading::fetch, mount);
+    _ = panic_page::reset_lab_if_requested();
+    platform::connect_if_packaged(loading::fetch, mount);
 }
 
 fn mount() {
     if let Some(root) = browser::element("app") {
         browser::fit_above_keyboard();
         let mut app = yew::Renderer::<app::App>::with_root(root).render();
-        network::fetch_later(move |certificates| {
+        network::fetch_certificates(move |certificates| {
             app.update(app::AppProps {
                 certificates: Some(certificates),
             });

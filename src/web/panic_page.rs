@@ -12,7 +12,7 @@ use web_sys::{Document, Element, Storage, console};
 use super::{
     addresses::{HOME, Route},
     browser,
-    storage::{self, QuarantineReason},
+    storage::{self, RecoveryReason},
 };
 
 /// The query string that requests a reset of the URL's lab at startup.
@@ -83,8 +83,8 @@ pub fn show(summary: &str) -> Option<()> {
 
 /// Adds a link that downloads all saved work.
 fn offer_download(document: &Document, page: &Element) -> Option<()> {
-    child(document, page, "p", storage::READABLE)?;
-    let url = browser::file_url(&storage::everything_file(Vec::new()));
+    child(document, page, "p", storage::EXPORT_WARNING)?;
+    let url = browser::file_url(&storage::export_everything(Vec::new()));
     let download = link(document, page, "Download saved work", &url)?;
     // Dropping the URL would revoke it, and the link has to work until the page is closed.
     std::mem::forget(url);
@@ -120,7 +120,7 @@ fn offer_reset(document: &Document, page: &Element) -> Option<()> {
 /// Resets a lab, keeping a recovery copy, if the learner followed the crash page's reset link.
 ///
 /// Returns `None` if the URL doesn't request a reset or the request couldn't be removed from it.
-pub fn quarantine_if_asked() -> Option<()> {
+pub fn reset_lab_if_requested() -> Option<()> {
     let window = web_sys::window()?;
     let offered = take_offered_reset();
     if window.location().search().ok()? != RESET_QUERY {
@@ -132,7 +132,7 @@ pub fn quarantine_if_asked() -> Option<()> {
         && offered.as_ref() == Some(&hash)
     {
         // If there's no room for the recovery copy, the lab is left as it is.
-        _ = storage::clear_lab(address, QuarantineReason::Failure);
+        _ = storage::clear_lab(address, RecoveryReason::Crash);
     }
 
     // Remove the query so that reloading the page doesn't request another reset.

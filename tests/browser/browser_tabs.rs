@@ -146,7 +146,7 @@ async fn progress_is_saved_even_if_lab_does_not_fit() {
     page.click("Connect to the client instance").await;
     assert_contains(&page.notes(), "storage for this site is full");
     assert_eq!(read_record(LESSON_LAB), None);
-    assert_contains(&read_record(storage::PROGRESS).unwrap(), "connect");
+    assert_contains(&read_record(storage::PROGRESS_KEY).unwrap(), "connect");
     assert!(
         !dispatch_to_window("beforeunload"),
         "leaving should warn about the unsaved lab"

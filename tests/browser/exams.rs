@@ -1,7 +1,7 @@
 //! Exams from start to submission, and the attempts that a result file records.
 
 use hsm_dojo::{
-    lab::Done,
+    lab::RecordedInput,
     web::{browser, settings::import_text},
 };
 use wasm_bindgen_test::wasm_bindgen_test;
@@ -37,11 +37,11 @@ async fn attempts_survive_starting_over_and_importing_older_files() {
     let (result, _) = download_result(&page, ID, "Ann").await;
 
     // Each attempt's hint count, command count, and whether its recording starts with a gap.
-    let summarize = |entry: &hsm_dojo::results::Entry| {
+    let summarize = |entry: &hsm_dojo::results::AttemptEntry| {
         (
             entry.claim.hints,
             entry.claim.commands,
-            entry.inputs[0].input == Done::Gap,
+            entry.inputs[0].input == RecordedInput::Gap,
         )
     };
     assert_eq!(
@@ -71,10 +71,10 @@ async fn exported_lab_carries_attempt_to_another_browser() {
 async fn result_requires_attempt_and_name() {
     let page = TestPage::fresh("#/result/users").await;
     assert_eq!(page.text("h1"), "No result yet");
-    browser::go(LESSON);
+    browser::navigate(LESSON);
     wait_for_lab(&page).await;
     page.submit("pwd").await;
-    browser::go("#/result/activate-linux");
+    browser::navigate("#/result/activate-linux");
     wait_for_text(&page, "Your name").await;
 
     page.click("Download result").await;
@@ -86,7 +86,7 @@ async fn exam_is_timed_disables_help_and_cannot_be_retaken() {
     let _confirm = accept_confirmations();
     let page = TestPage::fresh(LESSON).await;
     page.submit("touch mine").await;
-    browser::go(EXAM);
+    browser::navigate(EXAM);
     wait_for_text(&page, "You have 30 minutes to complete").await;
     assert!(page.find("[aria-label='Terminal']").is_none());
 
@@ -112,7 +112,7 @@ async fn exam_is_timed_disables_help_and_cannot_be_retaken() {
         "#/result/activate-linux",
         "#/lesson/activate-linux?exam=31",
     ] {
-        browser::go(address);
+        browser::navigate(address);
         wait_until("the redirect to the exam", || {
             browser::hash() == EXAM && page.button("Submit").is_some()
         })
@@ -122,9 +122,9 @@ async fn exam_is_timed_disables_help_and_cannot_be_retaken() {
 
     page.click("Submit").await;
     wait_for_text(&page, "Exam result").await;
-    browser::go("#/lesson/activate-linux?exam=31");
+    browser::navigate("#/lesson/activate-linux?exam=31");
     wait_for_text(&page, "Only the first exam attempt counts").await;
-    browser::go(EXAM);
+    browser::navigate(EXAM);
     wait_until("the redirect to the result", || {
         browser::hash() == "#/result/activate-linux"
     })
@@ -137,7 +137,7 @@ async fn exam_is_timed_disables_help_and_cannot_be_retaken() {
         .map(|entry| (entry.start.exam, entry.claim.mistake_count()))
         .collect();
     assert_eq!(exams, [(None, 0), (Some(30), 1)]);
-    assert_eq!(result.counting(), Some(1));
+    assert_eq!(result.graded_index(), Some(1));
     assert!(!text.contains("Wrong-one1"));
     assert!(
         all_records()

@@ -378,23 +378,23 @@ async fn imported_progress_is_merged() {
         let text = serde_json::to_string(progress).unwrap();
         format!(
             "{{\"program\":\"hsm-dojo\",\"format\":1,\"records\":{{\"{}\":{text}}}}}",
-            storage::PROGRESS
+            storage::PROGRESS_KEY
         )
     };
-    let other_progress = read_record(storage::PROGRESS)
+    let other_progress = read_record(storage::PROGRESS_KEY)
         .unwrap()
         .replace("connect", "quit")
         .replace("activate-linux", "activate-windows");
     settings::import_text(&file_with_progress(&other_progress)).unwrap();
-    let merged = read_record(storage::PROGRESS).unwrap();
+    let merged = read_record(storage::PROGRESS_KEY).unwrap();
     for id in ["connect", "quit", "activate-linux", "activate-windows"] {
         assert_contains(&merged, id);
     }
 
     settings::import_text(&file_with_progress("damaged")).unwrap();
-    assert_eq!(read_record(storage::PROGRESS), Some(merged));
+    assert_eq!(read_record(storage::PROGRESS_KEY), Some(merged));
     assert_eq!(
-        read_record(&format!("hsm-dojo.aside.{}.1", storage::PROGRESS)).as_deref(),
+        read_record(&format!("hsm-dojo.aside.{}.1", storage::PROGRESS_KEY)).as_deref(),
         Some("damaged")
     );
 }
@@ -592,15 +592,18 @@ async fn import_keeps_unreadable_progress_if_recovery_copy_fails() {
     let page = TestPage::fresh(LESSON).await;
     page.click("Connect to the client instance").await;
     page.close().await;
-    let file = full_export(&[(storage::PROGRESS, &read_record(storage::PROGRESS).unwrap())]);
+    let file = full_export(&[(
+        storage::PROGRESS_KEY,
+        &read_record(storage::PROGRESS_KEY).unwrap(),
+    )]);
     local_storage()
-        .set_item(storage::PROGRESS, "of a later version")
+        .set_item(storage::PROGRESS_KEY, "of a later version")
         .unwrap();
     let full = fail_writes_if("key.includes('aside')");
     settings::import_text(&file).unwrap_err();
     drop(full);
     assert_eq!(
-        read_record(storage::PROGRESS).as_deref(),
+        read_record(storage::PROGRESS_KEY).as_deref(),
         Some("of a later version")
     );
 }
@@ -611,7 +614,10 @@ async fn imported_progress_and_settings_apply_immediately() {
     page.click("Connect to the client instance").await;
     page.close().await;
     let file = full_export(&[
-        (storage::PROGRESS, &read_record(storage::PROGRESS).unwrap()),
+        (
+            storage::PROGRESS_KEY,
+            &read_record(storage::PROGRESS_KEY).unwrap(),
+        ),
         ("hsm-dojo.1.settings", "theme=dark"),
     ]);
     let page = TestPage::fresh("#/").await;

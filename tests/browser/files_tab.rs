@@ -167,7 +167,7 @@ async fn installed_certificate_is_available_before_hsm_certificates_load() {
     assert_contains(&page.output(), "getCert Success");
 
     // A lab that's opened later also gets the certificates.
-    browser::go("#/sandbox?preset=single");
+    browser::navigate("#/sandbox?preset=single");
     wait_until("another lab", || !page.output().contains("getCert")).await;
     page.submit_all(&[CMU, "server 0", "getCert root.crt 1"])
         .await;

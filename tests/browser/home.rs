@@ -29,9 +29,9 @@ fn links(parent: &Element, selector: &str) -> Vec<String> {
 /// separately.
 fn lesson_addresses(predicate: fn(&Entry) -> bool) -> Vec<String> {
     let is_listed_separately = |entry: &Entry| {
-        drill::is_template(entry.id) || entry.is_repair() || entry.id == "shell-basics"
+        drill::is_template(entry.id) || entry.is_repair_drill() || entry.id == "shell-basics"
     };
-    course::catalogue()
+    course::catalog()
         .iter()
         .filter(|entry| !is_listed_separately(entry) && predicate(entry))
         .map(|entry| format!("#/lesson/{}", entry.id))
@@ -100,7 +100,8 @@ async fn suggests_lesson_after_last_completed_one() {
         ("quorum-cloudhsm-cli", "activate-cloudhsm-cli-linux"),
     ] {
         let page =
-            TestPage::with_record("#/", storage::PROGRESS, &progress_with_completed(last)).await;
+            TestPage::with_record("#/", storage::PROGRESS_KEY, &progress_with_completed(last))
+                .await;
         assert_eq!(
             links(&page.get(".next-step"), "a")[0],
             format!("#/lesson/{next}")
@@ -114,7 +115,7 @@ async fn drill_number_selects_fixed_drills() {
     let page = TestPage::fresh("#/").await;
     let drills = || links(&page.get(".beside:has(.drill-number)"), "a");
     let random = drills();
-    let levels = drill::Level::ALL.map(|level| format!("#/lesson/drill-{}-4711", level.word()));
+    let levels = drill::Level::ALL.map(|level| format!("#/lesson/drill-{}-4711", level.name()));
     let numbered: Vec<_> = ["#/lesson/drill-4711".to_owned()]
         .into_iter()
         .chain(levels)

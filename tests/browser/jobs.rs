@@ -320,7 +320,7 @@ fn job_events_do_not_stop_demonstration() {
         digest: Default::default(),
         signature: Default::default(),
     };
-    let input = Input::Job(job, JobOutput::Made(Default::default()));
-    assert!(!Action::Input(input).is_learner_move());
-    assert!(!Action::JobsFailed.is_learner_move());
+    let input = Input::Job(job, JobOutput::Data(Default::default()));
+    assert!(!Action::Input(input).is_learner_action());
+    assert!(!Action::JobsFailed.is_learner_action());
 }

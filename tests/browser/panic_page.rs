@@ -3,7 +3,7 @@
 use hsm_dojo::web::{
     addresses::Route,
     browser, panic_page,
-    storage::{self, QuarantineReason},
+    storage::{self, RecoveryReason},
 };
 use wasm_bindgen::JsValue;
 use wasm_bindgen_test::wasm_bindgen_test;
@@ -59,7 +59,7 @@ async fn lab_can_be_moved_to_recovery_copy_without_opening_it() {
     let prompt = page.prompt();
     page.close().await;
     assert_eq!(
-        panic_page::quarantine_if_asked(),
+        panic_page::reset_lab_if_requested(),
         None,
         "this URL doesn't request a recovery copy"
     );
@@ -68,7 +68,7 @@ async fn lab_can_be_moved_to_recovery_copy_without_opening_it() {
     let Route::Lab(lab_address) = Route::parse(&browser::hash()) else {
         panic!("expected a lab's address")
     };
-    storage::clear_lab(lab_address, QuarantineReason::Failure).unwrap();
+    storage::clear_lab(lab_address, RecoveryReason::Crash).unwrap();
     let recovery_copy = read_record(&format!("hsm-dojo.aside.{LAB}.1.failure")).unwrap();
     assert_contains(&recovery_copy, "\"screens\":");
     assert!(
@@ -102,7 +102,7 @@ fn only_link_from_crash_page_moves_lab_to_recovery_copy() {
     // The link does nothing if there hasn't been a crash.
     local_storage().set_item(LAB, "kept").unwrap();
     follow_link(&start_over_link);
-    panic_page::quarantine_if_asked();
+    panic_page::reset_lab_if_requested();
     assert!(read_record(LAB).is_some());
     assert_eq!(
         window().location().search().unwrap(),
@@ -114,20 +114,20 @@ fn only_link_from_crash_page_moves_lab_to_recovery_copy() {
     follow_link("#/lesson/activate-windows");
     panic_page::show("something odd").unwrap();
     follow_link(&start_over_link);
-    panic_page::quarantine_if_asked();
+    panic_page::reset_lab_if_requested();
     assert!(read_record(LAB).is_some());
     remove_crash_page();
 
     // It works after this lab crashes.
     panic_page::show("something odd").unwrap();
     follow_link(&start_over_link);
-    panic_page::quarantine_if_asked();
+    panic_page::reset_lab_if_requested();
     assert!(read_record(LAB).is_none());
 
     // It works only once.
     local_storage().set_item(LAB, "kept").unwrap();
     follow_link(&start_over_link);
-    panic_page::quarantine_if_asked();
+    panic_page::reset_lab_if_requested();
     assert!(read_record(LAB).is_some());
     remove_crash_page();
     local_storage().clear().unwrap();

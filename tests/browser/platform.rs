@@ -58,9 +58,9 @@ impl Launch {
         history
             .replace_state_with_url(&JsValue::NULL, "", Some("?lesson=activate-linux"))
             .unwrap();
-        browser::mark_root("platform", "scorm-1.2");
-        deferred::register_deferred();
-        platform::connect_first(|_, then| then(), || {});
+        browser::set_root_data("platform", "scorm-1.2");
+        deferred::register_all();
+        platform::connect_if_packaged(|_, then| then(), || {});
         assert_eq!(browser::hash(), LESSON);
 
         let page = TestPage::open(LESSON).await;
@@ -333,7 +333,7 @@ async fn warning_clears_when_platform_recovers() {
 #[wasm_bindgen_test]
 async fn other_lesson_warns_that_it_is_not_tracked() {
     let launch = Launch::new("ann", reset_browser().await, "").await;
-    browser::go("#/lesson/users");
+    browser::navigate("#/lesson/users");
     // The list of notes doesn't exist while the other lesson is loading.
     let notes = || {
         launch
@@ -354,10 +354,10 @@ async fn standalone_app_does_not_look_for_platform() {
     let invalid_api = Override::new(&window, "API", |_| JsValue::from_str("not an object"));
     let root = root_element();
     root.remove_attribute("data-platform").unwrap();
-    platform::connect_first(
+    platform::connect_if_packaged(
         |_, _| panic!("nothing should be fetched"),
-        || browser::mark_root("drawn", "yes"),
+        || browser::set_root_data("drawn", "yes"),
     );
-    assert_eq!(browser::root_mark("drawn").as_deref(), Some("yes"));
+    assert_eq!(browser::root_data("drawn").as_deref(), Some("yes"));
     drop(invalid_api);
 }

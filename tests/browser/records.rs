@@ -123,15 +123,15 @@ async fn damaged_progress_becomes_recovery_copy_and_resets() {
     ] {
         local_storage().clear().unwrap();
         local_storage()
-            .set_item(storage::PROGRESS, damaged)
+            .set_item(storage::PROGRESS_KEY, damaged)
             .unwrap();
         let page = TestPage::open("#/").await;
         assert_contains(
             &page.text("main"),
-            &format!("hsm-dojo.aside.{}.1", storage::PROGRESS),
+            &format!("hsm-dojo.aside.{}.1", storage::PROGRESS_KEY),
         );
         assert_eq!(
-            recovery_copy(storage::PROGRESS, 1).as_deref(),
+            recovery_copy(storage::PROGRESS_KEY, 1).as_deref(),
             Some(damaged)
         );
 
@@ -152,12 +152,12 @@ async fn progress_from_earlier_version_is_extended() {
     };
     local_storage().clear().unwrap();
     local_storage()
-        .set_item(storage::PROGRESS, &progress_with_steps("\"a\""))
+        .set_item(storage::PROGRESS_KEY, &progress_with_steps("\"a\""))
         .unwrap();
     let page = TestPage::open("#/lesson/activate-linux").await;
     page.click("Connect to the client instance").await;
     assert_eq!(
-        read_record(storage::PROGRESS),
+        read_record(storage::PROGRESS_KEY),
         Some(progress_with_steps("\"a\",\"connect\""))
     );
 }
@@ -169,7 +169,9 @@ async fn sample_progress_record_loads_without_loss() {
         .find_map(|line| line.strip_prefix("progress "))
         .unwrap();
     local_storage().clear().unwrap();
-    local_storage().set_item(storage::PROGRESS, sample).unwrap();
+    local_storage()
+        .set_item(storage::PROGRESS_KEY, sample)
+        .unwrap();
     let (progress, warning) = storage::read_progress();
     assert_eq!(warning, None);
     assert!(progress.lesson("activate-linux").complete);
@@ -178,7 +180,7 @@ async fn sample_progress_record_loads_without_loss() {
     let page = TestPage::open("#/lesson/users").await;
     page.click("Connect to the client instance").await;
     let updated: serde_json::Value =
-        serde_json::from_str(&read_record(storage::PROGRESS).unwrap()).unwrap();
+        serde_json::from_str(&read_record(storage::PROGRESS_KEY).unwrap()).unwrap();
     let original: serde_json::Value = serde_json::from_str(sample).unwrap();
     for lesson in ["activate-linux", "drill-7"] {
         assert_eq!(updated["lessons"][lesson], original["lessons"][lesson]);
@@ -346,7 +348,7 @@ async fn less_important_records_are_evicted_for_progress_and_lab() {
         "{}",
         page.notes()
     );
-    assert_contains(&read_record(storage::PROGRESS).unwrap(), "connect");
+    assert_contains(&read_record(storage::PROGRESS_KEY).unwrap(), "connect");
 
     page.close().await;
     drop(full);

@@ -323,7 +323,7 @@ async fn full_export_restores_chunks() {
     let mut headless = HeadlessLab::start();
     headless.run_commands_up_to(251);
     headless.save();
-    let file = storage::everything_file(Vec::new());
+    let file = storage::export_everything(Vec::new());
     local_storage().clear().unwrap();
     storage::import(&storage::read_file(&file).unwrap()).unwrap();
     let opened = storage::open_lab(sandbox_address(), None);
@@ -351,7 +351,7 @@ async fn import_leaves_no_stray_chunks_on_success_or_failure() {
             .count()
     };
     let original_count = chunk_count();
-    let full_export = storage::everything_file(Vec::new());
+    let full_export = storage::export_everything(Vec::new());
     storage::import(&storage::read_file(&short_lab).unwrap()).unwrap();
     assert_eq!(chunk_count(), 0);
 
@@ -433,7 +433,7 @@ async fn backups_share_keys_in_storage_and_survive_export_and_import() {
     };
     let mut world = headless.lab.world().clone();
     let sample = Preset::Keys.world(Flavour::Linux, 1);
-    for hsm in world.cluster.devices_mut() {
+    for hsm in world.cluster.hsms_mut() {
         assert!(hsm.put_key(sample.cluster.nodes()[0].hsm().key(6).unwrap()));
     }
 

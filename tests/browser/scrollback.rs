@@ -92,7 +92,7 @@ struct HeadlessLab(Rc<Model>);
 
 impl HeadlessLab {
     fn start(route: &str) -> Self {
-        deferred::register_deferred();
+        deferred::register_all();
         let Route::Lab(address) = Route::parse(route) else {
             panic!("{route} isn't a lab's address")
         };
@@ -149,7 +149,7 @@ fn undo_snapshots_do_not_retain_dropped_output() {
     assert!(first_list.upgrade().is_none());
     lab.dispatch(Action::UndoRedo(-3));
     assert!(
-        lab.screen().is_cut(),
+        lab.screen().is_truncated(),
         "undo shouldn't restore dropped output"
     );
     assert!(
@@ -178,7 +178,7 @@ fn clearing_screen_frees_long_output() {
 
         lab.dispatch(Action::UndoRedo(-1));
         assert!(
-            lab.screen().is_cut(),
+            lab.screen().is_truncated(),
             "the restored screen should be marked as truncated"
         );
     }

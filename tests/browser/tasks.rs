@@ -41,7 +41,7 @@ async fn task_keeps_learners_work_and_hides_authors_history() {
     let page = TestPage::fresh(SANDBOX).await;
     page.submit("touch mine").await;
     let learners_lab = read_record(LAB);
-    browser::go("#/tasks");
+    browser::navigate("#/tasks");
     wait_for_text(&page, "Your tasks").await;
 
     choose_files(&page, &[("cut.json", &file[..500])]);
@@ -101,7 +101,7 @@ async fn task_link_can_include_history_and_exam_time_limit() {
     assert_eq!(page.text("h1"), "This link doesn't work");
     assert!(all_records().is_empty());
 
-    browser::go(address);
+    browser::navigate(address);
     wait_for_text(&page, "You have 20 minutes to complete").await;
     page.click("Start exam").await;
     wait_for_lab(&page).await;
@@ -129,7 +129,7 @@ async fn condition_can_be_added_and_task_removed() {
     page.click("Preview").await;
     wait_for_text(&page, "I'm done").await;
     page.submit("pwd").await;
-    browser::go("#/tasks");
+    browser::navigate("#/tasks");
     wait_for_text(&page, "Your tasks").await;
     page.click("Remove").await;
     let remaining: Vec<_> = all_records()

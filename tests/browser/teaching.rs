@@ -76,7 +76,7 @@ async fn answer_key_and_exam_link_update_with_their_fields() {
 
     fill_field(&page, "Drill numbers", "1-4000000000").await;
     wait_for_text(&page, "You can look up 100 drills at most").await;
-    browser::go("#/instructors");
+    browser::navigate("#/instructors");
     wait_for_text(&page, "Give an exam").await;
     fill_field(&page, "Time limit", "45").await;
     assert!(
@@ -135,11 +135,11 @@ async fn watched_lesson_file_reloads_and_keeps_authors_place() {
     assert_eq!(lab_and_lesson_records, 2);
 
     // Opening another file stops the watch. A learner opens a lesson file from the Tasks page.
-    browser::go("#/instructors/lesson");
+    browser::navigate("#/instructors/lesson");
     wait_for_text(&page, "Open lesson file").await;
     choose_files(&page, &[("y.toml", "")]);
     wait_for_text(&page, "y.toml: the file is empty.").await;
-    browser::go("#/tasks");
+    browser::navigate("#/tasks");
     wait_for_text(&page, "Your tasks").await;
 
     choose_files(&page, &[("z.toml", TEMPLATE)]);

@@ -12,14 +12,14 @@ fn diagram_tracks_cluster_setup_and_waits_can_be_skipped() {
     );
     page.reload();
     page.goto("#/sandbox?preset=empty-account");
-    page.await_prompt(LINUX.instance);
+    page.await_prompt(LINUX.instance_prompt);
     page.await_text("No cluster yet");
 
     let create = "aws cloudhsmv2 create-cluster --hsm-type hsm2m.medium --mode FIPS \
                   --subnet-ids subnet-fd54af9b";
     page.run(
         &format!("id=$({create} --query Cluster.ClusterId --output text)"),
-        LINUX.instance,
+        LINUX.instance_prompt,
     );
     page.await_cluster_state("CREATE_IN_PROGRESS");
     page.click("Skip the wait");
@@ -28,7 +28,7 @@ fn diagram_tracks_cluster_setup_and_waits_can_be_skipped() {
 
     page.run(
         "aws cloudhsmv2 create-hsm --cluster-id $id --availability-zone us-west-2a",
-        LINUX.instance,
+        LINUX.instance_prompt,
     );
     page.await_text("HSM: creating");
     page.reload();

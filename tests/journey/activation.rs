@@ -1,13 +1,13 @@
 //! The activation lessons from start to finish, and helpers that the release-build tests share.
 
 use crate::{
-    lesson::{CMU, CONNECT_BUTTON, LINUX, Lesson, PASSWORD, PASSWORD_PROMPT, WINDOWS},
+    lesson::{CMU_PROMPT, CONNECT_BUTTON, LINUX, Lesson, PASSWORD, PASSWORD_PROMPT, WINDOWS},
     page::Page,
     transcript::{
         EXIT_MESSAGE, STARTUP_BANNER, appears_in_order, assert_same_lines, documented_transcript,
         full_transcript,
     },
-    walk_through::{self, Typewriter},
+    walk_through::{self, WalkThroughTerminal},
 };
 
 /// What the app saves instead of a password.
@@ -27,22 +27,22 @@ fn windows_activation_survives_reload_at_every_prompt() {
 fn optional_step_stays_skipped_until_it_is_done() {
     let page = open_lesson(&LINUX);
     page.click(CONNECT_BUTTON);
-    page.await_prompt(LINUX.instance);
+    page.await_prompt(LINUX.instance_prompt);
     assert!(
         !page.has_button("Skip"),
         "a required step shouldn't be skippable"
     );
 
-    page.run(LINUX.start, CMU);
+    page.run(LINUX.cmu_command, CMU_PROMPT);
     page.click("Skip");
     let skipped = ("list-users".to_owned(), "skipped".to_owned());
     page.wait_until("the next step", || page.current_steps() == ["log-in"]);
 
     page.reload();
-    page.await_prompt(CMU);
+    page.await_prompt(CMU_PROMPT);
     assert!(page.steps().contains(&skipped), "{:?}", page.steps());
 
-    page.run("listUsers", CMU);
+    page.run("listUsers", CMU_PROMPT);
     page.wait_until("the skipped step to be completed", || {
         !page.steps().contains(&skipped)
     });
@@ -53,7 +53,7 @@ fn optional_step_stays_skipped_until_it_is_done() {
 fn activate_with_reloads(lesson: &Lesson) {
     let page = open_lesson(lesson);
     reload_and_check(&page);
-    for (line, prompt) in lesson.way {
+    for (line, prompt) in lesson.connect_lines {
         page.run(line, prompt);
         reload_and_check(&page);
     }
@@ -125,7 +125,7 @@ pub fn reload_and_check(page: &Page) {
 /// Asserts that the output matches the full transcript exactly and contains AWS's documented lines
 /// in order. Pass each password as it should appear on screen, which is masked after a reload.
 pub fn assert_transcript(page: &Page, lesson: &Lesson, new_password: &str, old_password: &str) {
-    let command_line = format!("{}{}", lesson.instance, lesson.start);
+    let command_line = format!("{}{}", lesson.instance_prompt, lesson.cmu_command);
     let gap = lesson.prompt_gap;
     let old_credentials = format!("PRECO admin {old_password}");
     let activation =
@@ -187,7 +187,7 @@ pub fn assert_no_stored_passwords(page: &Page) {
     }
 }
 
-impl Typewriter for Page {
+impl WalkThroughTerminal for Page {
     fn prompt(&self) -> String {
         // Key generation prints a line of dots and plus signs, which isn't a prompt.
         let is_prompt = |prompt: &String| !prompt.ends_with(['.', '+']);
@@ -206,10 +206,10 @@ impl Typewriter for Page {
 #[test]
 fn reference_walkthroughs_match_browser_output() {
     let mut page = Page::open("#/sandbox?preset=empty-account-2023");
-    page.run("sudo yum remove -y cloudhsm-client", LINUX.instance);
+    page.run("sudo yum remove -y cloudhsm-client", LINUX.instance_prompt);
     assert_eq!(
         walk_through::play(&walk_through::section(15), &mut page),
-        walk_through::COMPARED_ON_LINUX
+        walk_through::LINUX_CHECKED_COMMANDS
     );
 
     page.goto("#/sandbox?preset=activation&host=windows");
@@ -219,6 +219,6 @@ fn reference_walkthroughs_match_browser_output() {
         r"C:\Users\Administrator>",
     );
     assert_eq!(walk_through::play(&walk_through::section(16), &mut page), 3);
-    page.await_prompt(CMU);
+    page.await_prompt(CMU_PROMPT);
     page.assert_no_errors();
 }

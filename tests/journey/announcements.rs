@@ -35,7 +35,7 @@ fn steps_are_announced_on_a_phone() {
     let announcements = record_announcements(&page, |page| complete_lesson(page, &LINUX));
     assert_progress(&announcements, &titles);
 
-    let step_line: String = page.ask("document.querySelector('.step-now').innerText");
+    let step_line: String = page.eval("document.querySelector('.step-now').innerText");
     assert!(
         step_line.to_lowercase().contains("lesson complete"),
         "completion should also be shown next to the terminal: {step_line}"
@@ -46,15 +46,15 @@ fn steps_are_announced_on_a_phone() {
 #[test]
 fn long_session_is_announced_once() {
     let page = Page::open("#/sandbox?preset=single");
-    page.await_prompt(LINUX.instance);
+    page.await_prompt(LINUX.instance_prompt);
     let announcements = record_announcements(&page, |page| {
         for _ in 0..8 {
             page.paste(&"pwd\n".repeat(100));
-            page.await_prompt(LINUX.instance);
+            page.await_prompt(LINUX.instance_prompt);
         }
     });
     assert!(
-        page.ask::<bool>("document.querySelector('[role=log] > .block[aria-live=off]') !== null")
+        page.eval::<bool>("document.querySelector('[role=log] > .block[aria-live=off]') !== null")
     );
 
     let announced = announced_in(&announcements, OUTPUT_REGION).concat();
@@ -132,7 +132,7 @@ fn nonblank_lines(text: &str) -> Vec<&str> {
 /// Connects to the client instance and completes every step with real keystrokes.
 fn complete_lesson(page: &Page, lesson: &Lesson) {
     page.click(CONNECT_BUTTON);
-    page.await_prompt(lesson.instance);
+    page.await_prompt(lesson.instance_prompt);
     for (line, prompt) in lesson.all_lines() {
         page.run_with_keystrokes(&line, prompt);
     }
@@ -143,7 +143,7 @@ fn complete_lesson(page: &Page, lesson: &Lesson) {
 fn record_announcements(page: &Page, action: impl FnOnce(&Page)) -> Vec<Announcement> {
     page.execute(include_str!("announced.js"), Vec::new());
     action(page);
-    page.ask("window.announced")
+    page.eval("window.announced")
 }
 
 /// Returns the text of each announcement that came from `region`.
@@ -157,7 +157,7 @@ fn announced_in<'a>(announcements: &'a [Announcement], region: &str) -> Vec<&'a 
 
 fn step_titles(page: &Page) -> Vec<String> {
     let first_text = "document.createTreeWalker(step, NodeFilter.SHOW_TEXT).nextNode().data.trim()";
-    page.ask(&format!(
+    page.eval(&format!(
         "[...named('Steps').querySelectorAll('[data-step]')].map(step => {first_text})"
     ))
 }

@@ -7,8 +7,8 @@ use thirtyfour::Key;
 
 use crate::{
     lesson::{
-        CMU, CONFIRM_PROMPT, CONNECT_BUTTON, HOST_KEY_PROMPT, LINUX, PASSWORD_PROMPT, RETRY_PROMPT,
-        WINDOWS,
+        CMU_PROMPT, CONFIRM_PROMPT, CONNECT_BUTTON, HOST_KEY_PROMPT, LINUX, PASSWORD_PROMPT,
+        RETRY_PROMPT, WINDOWS,
     },
     page::Page,
     transcript::EXIT_MESSAGE,
@@ -86,7 +86,7 @@ fn assert_recovery_copies(corrupt: impl Fn(&str) -> String) {
     let page = open_lesson();
     page.run("pwd", LINUX.laptop_prompt);
     page.click(CONNECT_BUTTON);
-    page.await_prompt(LINUX.instance);
+    page.await_prompt(LINUX.instance_prompt);
     page.leave();
 
     let records = page.records();
@@ -107,7 +107,7 @@ fn assert_recovery_copies(corrupt: impl Fn(&str) -> String) {
     page.await_text("An unmodified copy");
     page.run("ls", LINUX.laptop_prompt);
     page.click(CONNECT_BUTTON);
-    page.await_prompt(LINUX.instance);
+    page.await_prompt(LINUX.instance_prompt);
     page.leave();
 
     let final_records = page.records();
@@ -125,7 +125,7 @@ fn assert_recovery_copies(corrupt: impl Fn(&str) -> String) {
     }
 
     page.goto(LINUX.route);
-    page.await_prompt(LINUX.instance);
+    page.await_prompt(LINUX.instance_prompt);
     page.assert_no_errors();
 }
 
@@ -140,18 +140,18 @@ fn ctrl_c_interrupts_every_prompt() {
         "Ctrl-C should discard the partial line"
     );
 
-    page.run(LINUX.way[0].0, HOST_KEY_PROMPT);
+    page.run(LINUX.connect_lines[0].0, HOST_KEY_PROMPT);
     interrupt(&page, LINUX.laptop_prompt);
     page.click(CONNECT_BUTTON);
-    page.await_prompt(LINUX.instance);
-    interrupt(&page, LINUX.instance);
+    page.await_prompt(LINUX.instance_prompt);
+    interrupt(&page, LINUX.instance_prompt);
 
     for lines in [&[], TO_CONFIRM_PROMPT, TO_RETRY_PROMPT, TO_PASSWORD_PROMPT] {
-        page.run(LINUX.start, CMU);
+        page.run(LINUX.cmu_command, CMU_PROMPT);
         for (line, prompt) in lines {
             page.run(line, prompt);
         }
-        interrupt(&page, LINUX.instance);
+        interrupt(&page, LINUX.instance_prompt);
         assert_eq!(page.input().r#type, "text");
     }
     page.await_cluster_state("INITIALIZED");
@@ -171,24 +171,24 @@ fn ctrl_d_ends_input_at_every_prompt() {
     page.press_with(Key::Control, "u");
     end_input(&page, LINUX.laptop_prompt);
 
-    page.run(LINUX.way[0].0, HOST_KEY_PROMPT);
+    page.run(LINUX.connect_lines[0].0, HOST_KEY_PROMPT);
     end_input(&page, LINUX.laptop_prompt);
     page.wait_until("ssh to reject the host key", || {
         page.output().ends_with("Host key verification failed.")
     });
 
     page.click(CONNECT_BUTTON);
-    page.await_prompt(LINUX.instance);
-    page.run(LINUX.start, CMU);
+    page.await_prompt(LINUX.instance_prompt);
+    page.run(LINUX.cmu_command, CMU_PROMPT);
     for lines in [TO_CONFIRM_PROMPT, TO_RETRY_PROMPT, TO_PASSWORD_PROMPT] {
         for (line, prompt) in lines {
             page.run(line, prompt);
         }
-        end_input(&page, CMU);
+        end_input(&page, CMU_PROMPT);
         assert_eq!(page.input().r#type, "text");
     }
 
-    end_input(&page, LINUX.instance);
+    end_input(&page, LINUX.instance_prompt);
     assert!(page.output().ends_with(EXIT_MESSAGE), "{}", page.output());
     end_input(&page, LINUX.laptop_prompt);
     assert!(
@@ -260,15 +260,15 @@ fn control_characters_are_displayed_harmlessly() {
 fn multiline_paste_runs_each_complete_line() {
     let page = open_lesson();
     page.click(CONNECT_BUTTON);
-    page.await_prompt(LINUX.instance);
+    page.await_prompt(LINUX.instance_prompt);
     page.paste(&format!(
         "pwd\r\n{}\nlistUsers\nloginHSM PRECO admin -hpswd\npassword\nquit\necho re",
-        LINUX.start
+        LINUX.cmu_command
     ));
-    page.await_prompt(LINUX.instance);
+    page.await_prompt(LINUX.instance_prompt);
     page.await_input("echo re");
 
-    let first_line = format!("{}pwd", LINUX.instance);
+    let first_line = format!("{}pwd", LINUX.instance_prompt);
     let output = page.output();
     let paste_start = output
         .find(&first_line)
@@ -276,12 +276,12 @@ fn multiline_paste_runs_each_complete_line() {
     let echoed_lines: Vec<_> = output[paste_start..]
         .lines()
         .filter(|line| {
-            line.starts_with(CMU)
-                || line.starts_with(LINUX.instance)
+            line.starts_with(CMU_PROMPT)
+                || line.starts_with(LINUX.instance_prompt)
                 || line.starts_with(PASSWORD_PROMPT)
         })
         .collect();
-    let start_line = format!("{}{}", LINUX.instance, LINUX.start);
+    let start_line = format!("{}{}", LINUX.instance_prompt, LINUX.cmu_command);
     assert_eq!(
         echoed_lines,
         [
@@ -306,17 +306,17 @@ fn lockout_offers_undo_and_start_over() {
 
     let page = open_lesson();
     page.click(CONNECT_BUTTON);
-    page.await_prompt(LINUX.instance);
-    page.run(LINUX.start, CMU);
+    page.await_prompt(LINUX.instance_prompt);
+    page.run(LINUX.cmu_command, CMU_PROMPT);
     for attempt in 1..=6 {
         assert!(
             !page.has_button(UNDO_BUTTON),
             "undo was offered before attempt {attempt}"
         );
-        page.run(&format!("loginHSM PRECO admin wrong{attempt}"), CMU);
+        page.run(&format!("loginHSM PRECO admin wrong{attempt}"), CMU_PROMPT);
     }
     page.await_button(UNDO_BUTTON);
-    page.run("loginHSM PRECO admin password", CMU);
+    page.run("loginHSM PRECO admin password", CMU_PROMPT);
     assert!(
         page.output()
             .ends_with("loginHSM failed on server 0(server1)"),
@@ -326,8 +326,8 @@ fn lockout_offers_undo_and_start_over() {
     // Undo twice: first the rejected correct password, then the wrong one that caused the lockout.
     page.click(UNDO_BUTTON);
     page.click("Undo");
-    page.await_prompt(CMU);
-    page.run("loginHSM PRECO admin password", CMU);
+    page.await_prompt(CMU_PROMPT);
+    page.run("loginHSM PRECO admin password", CMU_PROMPT);
     page.wait_until("a successful login", || {
         page.output()
             .ends_with("loginHSM success on server 0(server1)")
@@ -335,10 +335,10 @@ fn lockout_offers_undo_and_start_over() {
 
     // A logged-in user can keep working, so this lockout isn't a dead end until they log out.
     for attempt in 1..=6 {
-        page.run(&format!("loginHSM PRECO admin wrong{attempt}"), CMU);
+        page.run(&format!("loginHSM PRECO admin wrong{attempt}"), CMU_PROMPT);
     }
     assert!(!page.has_button(UNDO_BUTTON));
-    page.run("logoutHSM", CMU);
+    page.run("logoutHSM", CMU_PROMPT);
     page.click_beside(UNDO_BUTTON, "Start over");
     page.await_prompt(LINUX.laptop_prompt);
     page.await_output("");

@@ -1,7 +1,7 @@
 //! The HSM certificates in `assets.pem`, which the app downloads after it starts.
 
 use crate::{
-    lesson::{CMU, LINUX},
+    lesson::{CMU_PROMPT, LINUX},
     page::Page,
     site::Fault,
 };
@@ -24,8 +24,8 @@ pub fn await_download(page: &Page, skip_requests: usize) {
 
 /// Starts CMU and enters server mode, which `getCert` requires.
 pub fn enter_server_mode(page: &Page) {
-    page.await_prompt(LINUX.instance);
-    page.run(LINUX.start, CMU);
+    page.await_prompt(LINUX.instance_prompt);
+    page.run(LINUX.cmu_command, CMU_PROMPT);
     page.run("server 0", SERVER_PROMPT);
 }
 
@@ -42,9 +42,12 @@ fn missing_certificates_show_notice_and_are_fetched_again() {
     let page = Page::open("#/");
     page.site().set_fault("assets.pem", Fault::Dropped);
     page.goto(SANDBOX_ROUTE);
-    page.await_prompt(LINUX.instance);
+    page.await_prompt(LINUX.instance_prompt);
 
-    page.run("cat /opt/cloudhsm/etc/customerCA.crt", LINUX.instance);
+    page.run(
+        "cat /opt/cloudhsm/etc/customerCA.crt",
+        LINUX.instance_prompt,
+    );
     assert!(
         page.output().contains("-----END CERTIFICATE-----"),
         "certificates that are files on the machine shouldn't need the download"

@@ -13,7 +13,7 @@ const CONFIRM_PROMPT: &str = "Confirm password:";
 fn activate_with_cloudhsm_cli_on_linux() {
     activate(
         "linux",
-        LINUX.instance,
+        LINUX.instance_prompt,
         "/opt/cloudhsm/bin/cloudhsm-cli interactive",
     );
 }
@@ -22,7 +22,7 @@ fn activate_with_cloudhsm_cli_on_linux() {
 fn activate_with_cloudhsm_cli_on_windows() {
     activate(
         "windows",
-        WINDOWS.instance,
+        WINDOWS.instance_prompt,
         r"bin\cloudhsm-cli.exe interactive",
     );
 }

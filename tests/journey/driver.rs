@@ -39,25 +39,25 @@ const LOG_POLICY_VIOLATIONS: &str = "document.addEventListener('securitypolicyvi
     console.error('forbidden by the policy:', event.effectiveDirective, event.blockedURI))";
 
 /// Waits for all browsers to close, and keeps new ones from starting until the guard is dropped.
-pub fn lock_browser() -> RwLockWriteGuard<'static, ()> {
+pub fn lock_machine() -> RwLockWriteGuard<'static, ()> {
     // Poisoning is harmless, because a failed test leaves no shared state behind.
     MACHINE_LOCK.write().unwrap_or_else(PoisonError::into_inner)
 }
 
 /// Makes `command` keep its files in the given directory, and fixes its locale and time zone so
 /// that it behaves the same on every machine.
-pub fn isolate(command: &mut Command, folder: &Path) {
+pub fn isolate(command: &mut Command, directory: &Path) {
     for variable in [
         "TMPDIR",
         "XDG_CACHE_HOME",
         "XDG_CONFIG_HOME",
         "XDG_DATA_HOME",
     ] {
-        command.env(variable, folder);
+        command.env(variable, directory);
     }
     // A visible browser needs the display credentials in the real home directory.
     if !is_headed() {
-        command.env("HOME", folder);
+        command.env("HOME", directory);
     }
     command
         .env("LC_ALL", "C.UTF-8")
@@ -69,7 +69,7 @@ pub fn isolate(command: &mut Command, folder: &Path) {
 /// they would compete for the display's focus and clipboard.
 fn share_machine() -> Box<dyn Any> {
     if is_headed() {
-        return Box::new(lock_browser());
+        return Box::new(lock_machine());
     }
     Box::new(MACHINE_LOCK.read().unwrap_or_else(PoisonError::into_inner))
 }
@@ -181,7 +181,7 @@ impl Browser {
 
     /// Opens a browser once all others have closed, and keeps new ones from starting.
     pub fn open_exclusive() -> Self {
-        Self::open_with("normal", Box::new(lock_browser()))
+        Self::open_with("normal", Box::new(lock_machine()))
     }
 
     /// Opens a browser whose navigation doesn't wait for the page to load. This is for tests in
@@ -214,7 +214,7 @@ impl Browser {
             _driver: driver,
             _lock: lock,
         };
-        browser.with(async |session| {
+        browser.with_session(async |session| {
             session
                 .set_window_rect(0, 0, WINDOW_WIDTH, WINDOW_HEIGHT)
                 .await
@@ -234,7 +234,7 @@ impl Browser {
 
     /// Runs `action` on the browser session and blocks until it finishes. Panics if it fails.
     #[track_caller]
-    pub fn with<T>(
+    pub fn with_session<T>(
         &self,
         action: impl AsyncFnOnce(&WebDriver) -> thirtyfour::error::WebDriverResult<T>,
     ) -> T {
@@ -261,7 +261,7 @@ impl Browser {
             BrowserKind::Chromium,
             "{method} requires Chromium"
         );
-        self.with(async |session| session.cdp().send_raw(method, params).await)
+        self.with_session(async |session| session.cdp().send_raw(method, params).await)
     }
 }
 
@@ -281,14 +281,14 @@ struct Driver {
     address: SocketAddr,
     _display: Option<Process>,
     /// Collects the temporary files that the driver and browser don't clean up themselves.
-    _folder: TempDir,
+    _directory: TempDir,
 }
 
 impl Driver {
     fn start(kind: BrowserKind) -> Self {
-        let folder = tempfile::tempdir().expect("failed to create a temporary directory");
+        let directory = tempfile::tempdir().expect("failed to create a temporary directory");
         let mut command = Command::new(kind.driver_program());
-        isolate(&mut command, folder.path());
+        isolate(&mut command, directory.path());
 
         let mut display = None;
         let local_address = |port: &str| format!("127.0.0.1:{port}").parse().ok();
@@ -317,7 +317,7 @@ impl Driver {
             _process: process,
             address,
             _display: display,
-            _folder: folder,
+            _directory: directory,
         }
     }
 }

@@ -3,7 +3,7 @@
 use thirtyfour::Key;
 
 use crate::{
-    lesson::{CMU, CONNECT_BUTTON, LINUX, PASSWORD_PROMPT, WINDOWS},
+    lesson::{CMU_PROMPT, CONNECT_BUTTON, LINUX, PASSWORD_PROMPT, WINDOWS},
     page::Page,
 };
 
@@ -37,9 +37,9 @@ fn keyboard_reaches_connect_button_and_terminal() {
     let page = open_lesson();
     page.tab_to(CONNECT_BUTTON);
     page.press(Key::Enter);
-    page.await_prompt(LINUX.instance);
+    page.await_prompt(LINUX.instance_prompt);
     page.tab_to("Terminal input");
-    page.run_with_keystrokes("pwd", LINUX.instance);
+    page.run_with_keystrokes("pwd", LINUX.instance_prompt);
     assert!(
         page.input().focused,
         "the prompt should keep focus after Enter"
@@ -111,7 +111,7 @@ fn hidden_input_never_enters_history() {
     );
 
     page.press(Key::Enter);
-    page.await_prompt(CMU);
+    page.await_prompt(CMU_PROMPT);
     for line in ["loginHSM PRECO admin -hpswd"; 2] {
         page.press(Key::Up);
         page.await_input(line);
@@ -148,7 +148,7 @@ fn ctrl_keys_edit_line_and_clear_screen() {
 #[test]
 fn ctrl_c_copies_selection_instead_of_interrupting() {
     let page = open_cmu();
-    page.run_with_keystrokes("listUsers", CMU);
+    page.run_with_keystrokes("listUsers", CMU_PROMPT);
     page.execute(
         "const [log] = document.querySelectorAll('[role=log]');
         getSelection().selectAllChildren(log);",
@@ -157,11 +157,11 @@ fn ctrl_c_copies_selection_instead_of_interrupting() {
     page.press_with(Key::Control, "c");
     assert_eq!(
         page.prompt().as_deref(),
-        Some(CMU),
+        Some(CMU_PROMPT),
         "Ctrl-C shouldn't interrupt CMU"
     );
 
-    let copied: String = page.ask("getSelection().toString()");
+    let copied: String = page.eval("getSelection().toString()");
     assert_eq!(
         copied.trim_end_matches('\n'),
         page.output(),
@@ -183,21 +183,21 @@ fn rendered_lines_match_terminal_output() {
     let page = Page::open(WINDOWS.route);
     page.await_prompt(WINDOWS.laptop_prompt);
     page.click(CONNECT_BUTTON);
-    page.await_prompt(WINDOWS.instance);
+    page.await_prompt(WINDOWS.instance_prompt);
     // The Windows command prompt prints a blank line after each command.
     for line in ["cd", "dir", "foo"] {
-        page.run_with_keystrokes(line, WINDOWS.instance);
+        page.run_with_keystrokes(line, WINDOWS.instance_prompt);
     }
 
     let log = "document.querySelector('[role=log]')";
-    let rendered: String = page.ask(&format!("{log}.innerText"));
+    let rendered: String = page.eval(&format!("{log}.innerText"));
     let output = page.output();
     assert_eq!(
         rendered.trim_end_matches('\n'),
         output.trim_end_matches('\n')
     );
 
-    let rows: f64 = page.ask(&format!(
+    let rows: f64 = page.eval(&format!(
         "{log}.getBoundingClientRect().height / parseFloat(getComputedStyle({log}).lineHeight)"
     ));
     assert_eq!(
@@ -217,7 +217,7 @@ fn open_lesson() -> Page {
 fn open_cmu() -> Page {
     let page = open_lesson();
     page.click(CONNECT_BUTTON);
-    page.await_prompt(LINUX.instance);
-    page.run_with_keystrokes(LINUX.start, CMU);
+    page.await_prompt(LINUX.instance_prompt);
+    page.run_with_keystrokes(LINUX.cmu_command, CMU_PROMPT);
     page
 }

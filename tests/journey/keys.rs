@@ -7,8 +7,8 @@ const CLI: &str = "/opt/cloudhsm/bin/cloudhsm-cli";
 #[test]
 fn generated_key_signs_after_reload() {
     let page = Page::open("#/sandbox?preset=active-cluster");
-    page.await_prompt(LINUX.instance);
-    let run = |line: &str| page.run(line, LINUX.instance);
+    page.await_prompt(LINUX.instance_prompt);
+    let run = |line: &str| page.run(line, LINUX.instance_prompt);
 
     run("export CLOUDHSM_ROLE=crypto-user CLOUDHSM_PIN=alice:password1; echo pay > order");
     let key_options = "rsa --modulus-size-bits 2048 --public-exponent 65537 \
@@ -20,7 +20,7 @@ fn generated_key_signs_after_reload() {
     page.await_text("RSA 2048, private");
 
     page.reload();
-    page.await_prompt(LINUX.instance);
+    page.await_prompt(LINUX.instance_prompt);
     run(&format!(
         "{CLI} key generate-file --encoding pem --path pub.pem --filter attr.label=pub"
     ));

@@ -3,7 +3,7 @@
 use thirtyfour::Key;
 
 use crate::{
-    lesson::{CMU, LINUX, WINDOWS},
+    lesson::{CMU_PROMPT, LINUX, WINDOWS},
     page::Page,
 };
 
@@ -20,10 +20,10 @@ const TERMINAL_WIDTHS: &str = "(terminal => [terminal.clientWidth, terminal.scro
 fn open_user_list() -> Page {
     let page = Page::open(THREE_HSMS_ROUTE);
     page.resize(1440, 900);
-    page.await_prompt(LINUX.instance);
-    page.run(LINUX.start, CMU);
-    page.run("loginHSM CO admin co12345", CMU);
-    page.run("listUsers", CMU);
+    page.await_prompt(LINUX.instance_prompt);
+    page.run(LINUX.cmu_command, CMU_PROMPT);
+    page.run("loginHSM CO admin co12345", CMU_PROMPT);
+    page.run("listUsers", CMU_PROMPT);
     page
 }
 
@@ -31,7 +31,7 @@ fn open_user_list() -> Page {
 /// case in a failure message.
 fn await_no_overflow(page: &Page, context: &str) {
     page.wait_until(&format!("the terminal's lines to fit ({context})"), || {
-        let (visible_width, content_width): (u32, u32) = page.ask(TERMINAL_WIDTHS);
+        let (visible_width, content_width): (u32, u32) = page.eval(TERMINAL_WIDTHS);
         visible_width >= content_width
     });
 }
@@ -47,7 +47,7 @@ fn user_list_fits_next_to_every_panel_tab() {
         );
         await_no_overflow(&page, tab);
 
-        let tab_rows: u32 = page.ask(
+        let tab_rows: u32 = page.eval(
             "new Set([...document.querySelectorAll('[role=tab]')].map(tab => tab.offsetTop)).size",
         );
         assert_eq!(tab_rows, 1, "the tabs should fit on one row");
@@ -55,7 +55,7 @@ fn user_list_fits_next_to_every_panel_tab() {
 
     for orientation in ["by user", "by HSM"] {
         let (visible_width, content_width): (u32, u32) = page
-            .ask("(table => [table.clientWidth, table.scrollWidth])(named('Users on each HSM'))");
+            .eval("(table => [table.clientWidth, table.scrollWidth])(named('Users on each HSM'))");
         assert!(
             visible_width >= content_width,
             "the table {orientation} needs {content_width} pixels but has {visible_width}"
@@ -73,9 +73,9 @@ fn user_list_fits_next_to_every_panel_tab() {
 #[test]
 fn splitter_resizes_panel_and_width_survives_reload() {
     let page = open_user_list();
-    let panel_width = || page.ask::<f64>("named('Cluster').getBoundingClientRect().width");
+    let panel_width = || page.eval::<f64>("named('Cluster').getBoundingClientRect().width");
     let splitter_percent =
-        || page.ask::<u32>("+named('Cluster panel width').getAttribute('aria-valuenow')");
+        || page.eval::<u32>("+named('Cluster panel width').getAttribute('aria-valuenow')");
 
     let default_width = panel_width();
     page.drag("Cluster panel width", -144.0);
@@ -88,10 +88,10 @@ fn splitter_resizes_panel_and_width_survives_reload() {
     });
 
     page.reload();
-    page.await_prompt(CMU);
+    page.await_prompt(CMU_PROMPT);
     assert_eq!(splitter_percent(), dragged_percent);
 
-    page.ask::<u32>("(named('Cluster panel width').focus(), 0)");
+    page.eval::<u32>("(named('Cluster panel width').focus(), 0)");
     page.press(Key::Left);
     page.wait_until("the panel to widen by two percent", || {
         splitter_percent() == dragged_percent + 2
@@ -108,9 +108,9 @@ fn projector_view_keeps_step_and_prompt_visible() {
     let page = Page::open(LINUX.route);
     page.resize(1440, 900);
     page.click("Connect to the client instance");
-    page.await_prompt(LINUX.instance);
-    page.run(LINUX.start, CMU);
-    page.run("help", CMU);
+    page.await_prompt(LINUX.instance_prompt);
+    page.run(LINUX.cmu_command, CMU_PROMPT);
+    page.run("help", CMU_PROMPT);
 
     let are_visible = "(() => {
         const lesson = named('Lesson').getBoundingClientRect();
@@ -152,13 +152,13 @@ fn current_step_stays_visible() {
     page.resize(1440, 900);
     page.await_prompt(LINUX.laptop_prompt);
 
-    page.ask::<u32>("(named('Lesson').scrollTop = 100000, 0)");
+    page.eval::<u32>("(named('Lesson').scrollTop = 100000, 0)");
     let step_is_visible = "(({ top, bottom }, pane) => top >= pane.top && bottom <= pane.bottom)(
         document.querySelector('.step-head h2').getBoundingClientRect(),
         named('Lesson').getBoundingClientRect())";
     page.wait_until_js("the step to be visible", step_is_visible);
 
-    page.ask::<u32>("(named('Lesson').scrollTop = 0, 0)");
+    page.eval::<u32>("(named('Lesson').scrollTop = 0, 0)");
     let undo_is_visible = step_is_visible.replace(".step-head h2", ".time-controls button");
     page.wait_until_js("the Undo button to be visible", &undo_is_visible);
 
@@ -175,9 +175,9 @@ fn on_screen_keyboard_leaves_prompt_and_note_reachable() {
     let page = Page::open(LINUX.route);
     page.resize(360, 740);
     page.click("Connect to the client instance");
-    page.await_prompt(LINUX.instance);
-    page.run(LINUX.start, CMU);
-    page.run("loginhsm PRECO admin password", CMU);
+    page.await_prompt(LINUX.instance_prompt);
+    page.run(LINUX.cmu_command, CMU_PROMPT);
+    page.run("loginhsm PRECO admin password", CMU_PROMPT);
     page.wait_until_js("a coach note", "!!document.querySelector('.note.coach')");
     page.focus_terminal();
 
@@ -203,15 +203,15 @@ fn on_screen_keyboard_leaves_prompt_and_note_reachable() {
 #[test]
 fn import_message_clears_on_navigation() {
     let page = Page::open(THREE_HSMS_ROUTE);
-    page.await_prompt(LINUX.instance);
+    page.await_prompt(LINUX.instance_prompt);
     page.run("cd /", ROOT_DIR_PROMPT);
 
     let saved_lab = page
         .records()
         .remove("hsm-dojo.1.lab.sandbox.three-hsms.linux")
         .expect("the lab should be saved");
-    let folder = tempfile::tempdir().expect("failed to create a temporary directory");
-    let file = folder.path().join("hsm-dojo-layout.json");
+    let directory = tempfile::tempdir().expect("failed to create a temporary directory");
+    let file = directory.path().join("hsm-dojo-layout.json");
     std::fs::write(&file, saved_lab).expect("failed to write the lab file");
 
     page.goto("#/");
@@ -233,31 +233,31 @@ fn home_page_keeps_scroll_position_when_address_bar_hides() {
     page.resize(360, 740);
     page.await_text(WINDOWS.title);
     let scroll = "(scrollTo(0, 200), visualViewport.dispatchEvent(new Event('resize')), scrollY)";
-    assert_eq!(page.ask::<f64>(scroll), 200.0);
+    assert_eq!(page.eval::<f64>(scroll), 200.0);
 }
 
 #[test]
 fn clicking_earlier_output_keeps_scroll_position() {
     let page = Page::open("#/sandbox?preset=single");
-    page.await_prompt(LINUX.instance);
+    page.await_prompt(LINUX.instance_prompt);
     page.paste(&"pwd\n".repeat(60));
-    page.await_prompt(LINUX.instance);
+    page.await_prompt(LINUX.instance_prompt);
 
     let scroller = "document.querySelector('.scroller')";
-    page.ask::<u32>(&format!("({scroller}.scrollTop = 100, 0)"));
+    page.eval::<u32>(&format!("({scroller}.scrollTop = 100, 0)"));
     page.with_element(
         "document.querySelector('.scroller .block:nth-child(9)')",
         async |line| line.click().await,
     );
     assert!(page.input().focused, "the click should focus the prompt");
-    assert_eq!(page.ask::<u32>(&format!("{scroller}.scrollTop")), 100);
+    assert_eq!(page.eval::<u32>(&format!("{scroller}.scrollTop")), 100);
 }
 
 #[test]
 fn lesson_commands_and_user_list_fit_common_screens() {
     let page = Page::open(LINUX.route);
     page.click("Connect to the client instance");
-    page.await_prompt(LINUX.instance);
+    page.await_prompt(LINUX.instance_prompt);
 
     let command_rows = "new Set([...document.querySelectorAll('.current-step .piece')]
         .map(piece => piece.offsetTop)).size";
@@ -265,13 +265,13 @@ fn lesson_commands_and_user_list_fit_common_screens() {
     for (width, height, rows_max) in screens {
         page.resize(width, height);
         page.wait_until(&format!("the command to fit at width {width}"), || {
-            (1..=rows_max).contains(&page.ask::<u32>(command_rows))
+            (1..=rows_max).contains(&page.eval::<u32>(command_rows))
         });
     }
 
     page.await_text("1 line");
-    page.run(LINUX.start, CMU);
-    page.run("listUsers", CMU);
+    page.run(LINUX.cmu_command, CMU_PROMPT);
+    page.run("listUsers", CMU_PROMPT);
 
     let user_table = "[...document.querySelectorAll('.scroller .block')]
         .findLast(block => block.textContent.includes('app_user'))";
@@ -292,7 +292,7 @@ fn projector_view_shows_key_content_above_large_terminal() {
     page.resize(1280, 720);
     page.click("Projector view");
     page.click("Connect to the client instance");
-    page.await_prompt(LINUX.instance);
+    page.await_prompt(LINUX.instance_prompt);
     for (line, prompt) in LINUX.activation_lines() {
         page.run(&line, prompt);
     }
@@ -314,7 +314,7 @@ fn await_above_large_terminal(page: &Page, selector: &str) {
         )(document.querySelector('{selector}'))"
     );
     page.wait_until(selector, || {
-        page.ask::<Option<bool>>(&is_above) == Some(true)
+        page.eval::<Option<bool>>(&is_above) == Some(true)
     });
 }
 
@@ -324,12 +324,12 @@ fn phone_shows_both_activation_lessons_without_scrolling() {
     page.resize(360, 740);
     for name in ["Activate with CMU", "Activate with CloudHSM CLI"] {
         page.await_button(name);
-        let bottom: f64 = page.ask(&format!(
+        let bottom: f64 = page.eval(&format!(
             "page.button('{name}').getBoundingClientRect().bottom"
         ));
         assert!(bottom < 740.0, "{name}");
     }
 
-    let height: u32 = page.ask("document.documentElement.scrollHeight");
+    let height: u32 = page.eval("document.documentElement.scrollHeight");
     assert!(height < 3_500, "{height}");
 }

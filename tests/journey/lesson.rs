@@ -1,7 +1,7 @@
 //! Routes, prompts, and commands for the two activation lessons.
 
 /// CMU's prompt in global mode.
-pub const CMU: &str = "aws-cloudhsm>";
+pub const CMU_PROMPT: &str = "aws-cloudhsm>";
 /// CMU's prompt before it runs a critical command, such as `changePswd`.
 pub const CONFIRM_PROMPT: &str = "Do you want to continue(y/n)?";
 /// CMU's prompt after a command fails on a server.
@@ -26,11 +26,11 @@ pub struct Lesson {
     /// The shell prompt on the learner's own computer.
     pub laptop_prompt: &'static str,
     /// The lines that connect to the client instance, each paired with the prompt that follows it.
-    pub way: &'static [(&'static str, &'static str)],
+    pub connect_lines: &'static [(&'static str, &'static str)],
     /// The shell prompt on the client instance.
-    pub instance: &'static str,
+    pub instance_prompt: &'static str,
     /// The command line that starts CMU.
-    pub start: &'static str,
+    pub cmu_command: &'static str,
     /// What the shell prints between a program's output and the next prompt.
     pub prompt_gap: &'static str,
 }
@@ -40,13 +40,13 @@ impl Lesson {
     /// with the prompt that follows it.
     pub fn activation_lines(&self) -> [(String, &'static str); 7] {
         [
-            (self.start.to_owned(), CMU),
-            ("listUsers".to_owned(), CMU),
-            ("loginHSM PRECO admin password".to_owned(), CMU),
+            (self.cmu_command.to_owned(), CMU_PROMPT),
+            ("listUsers".to_owned(), CMU_PROMPT),
+            ("loginHSM PRECO admin password".to_owned(), CMU_PROMPT),
             (format!("changePswd PRECO admin {PASSWORD}"), CONFIRM_PROMPT),
-            ("y".to_owned(), CMU),
-            ("listUsers".to_owned(), CMU),
-            ("quit".to_owned(), self.instance),
+            ("y".to_owned(), CMU_PROMPT),
+            ("listUsers".to_owned(), CMU_PROMPT),
+            ("quit".to_owned(), self.instance_prompt),
         ]
     }
 
@@ -54,10 +54,10 @@ impl Lesson {
     /// with the prompt that follows it.
     pub fn login_lines(&self) -> [(String, &'static str); 4] {
         [
-            (self.start.to_owned(), CMU),
+            (self.cmu_command.to_owned(), CMU_PROMPT),
             ("loginHSM CO admin -hpswd".to_owned(), PASSWORD_PROMPT),
-            (PASSWORD.to_owned(), CMU),
-            ("quit".to_owned(), self.instance),
+            (PASSWORD.to_owned(), CMU_PROMPT),
+            ("quit".to_owned(), self.instance_prompt),
         ]
     }
 
@@ -74,15 +74,15 @@ pub const LINUX: Lesson = Lesson {
     route: "#/lesson/activate-linux",
     title: "Activate a cluster from Linux",
     laptop_prompt: "learner@laptop:~$ ",
-    way: &[
+    connect_lines: &[
         (
             "ssh -i cloudhsm-client.pem ec2-user@10.0.0.10",
             HOST_KEY_PROMPT,
         ),
         ("yes", "[ec2-user@ip-10-0-0-10 ~]$ "),
     ],
-    instance: "[ec2-user@ip-10-0-0-10 ~]$ ",
-    start: "/opt/cloudhsm/bin/cloudhsm_mgmt_util /opt/cloudhsm/etc/cloudhsm_mgmt_util.cfg",
+    instance_prompt: "[ec2-user@ip-10-0-0-10 ~]$ ",
+    cmu_command: "/opt/cloudhsm/bin/cloudhsm_mgmt_util /opt/cloudhsm/etc/cloudhsm_mgmt_util.cfg",
     prompt_gap: "",
 };
 
@@ -91,8 +91,8 @@ pub const WINDOWS: Lesson = Lesson {
     route: "#/lesson/activate-windows",
     title: "Activate a cluster from Windows",
     laptop_prompt: r"C:\Users\learner>",
-    way: &[("mstsc /v:10.0.0.11", r"C:\Program Files\Amazon\CloudHSM>")],
-    instance: r"C:\Program Files\Amazon\CloudHSM>",
-    start: r"cloudhsm_mgmt_util.exe C:\ProgramData\Amazon\CloudHSM\data\cloudhsm_mgmt_util.cfg",
+    connect_lines: &[("mstsc /v:10.0.0.11", r"C:\Program Files\Amazon\CloudHSM>")],
+    instance_prompt: r"C:\Program Files\Amazon\CloudHSM>",
+    cmu_command: r"cloudhsm_mgmt_util.exe C:\ProgramData\Amazon\CloudHSM\data\cloudhsm_mgmt_util.cfg",
     prompt_gap: "\n",
 };

@@ -18,11 +18,11 @@ pub struct Report {
 }
 
 /// Audits the page at `url` in the given Lighthouse categories, such as `accessibility`.
-pub fn look_at(url: &str, categories: &[&str]) -> Report {
+pub fn audit(url: &str, categories: &[&str]) -> Report {
     let program = Path::new(env!("CARGO_MANIFEST_DIR")).join(".tools/node_modules/.bin/lighthouse");
-    let folder = tempfile::tempdir().expect("failed to create a temporary directory");
+    let directory = tempfile::tempdir().expect("failed to create a temporary directory");
     let mut command = Command::new(&program);
-    isolate(&mut command, folder.path());
+    isolate(&mut command, directory.path());
 
     let output = command
         .args([url, "--quiet", "--output=json"])

@@ -82,9 +82,9 @@ impl Page {
     }
 
     /// Like [`Page::open`], but serves the given directory instead of the build under test.
-    pub fn open_folder(folder: &Path, route: &str) -> Self {
+    pub fn open_directory(directory: &Path, route: &str) -> Self {
         let page = Self::start();
-        page.site.serve(folder);
+        page.site.serve(directory);
         page.goto(route);
         page
     }
@@ -92,13 +92,13 @@ impl Page {
     /// Directs later commands to the page's first frame.
     pub fn enter_frame(&self) {
         self.browser
-            .with(async |session| session.enter_frame(0).await);
+            .with_session(async |session| session.enter_frame(0).await);
     }
 
     /// Directs later commands to the top-level page.
     pub fn leave_frame(&self) {
         self.browser
-            .with(async |session| session.enter_default_frame().await);
+            .with_session(async |session| session.enter_default_frame().await);
     }
 
     /// Starts a browser without loading any page.
@@ -115,8 +115,8 @@ impl Page {
     }
 
     /// Starts a browser that doesn't wait for pages to load, and opens the blank page. Navigate
-    /// with [`Page::visit`].
-    pub fn open_impatient() -> Self {
+    /// with [`Page::goto_nonblocking`].
+    pub fn start_nonblocking() -> Self {
         let page = Self::new(Browser::open_nonblocking());
         page.leave();
         page
@@ -124,12 +124,13 @@ impl Page {
 
     /// Starts loading the app at `route` without waiting for its files, some of which might never
     /// arrive.
-    pub fn visit(&self, route: &str) {
+    pub fn goto_nonblocking(&self, route: &str) {
         self.leave();
         self.await_empty_page();
 
-        let url = format!("{}{route}", self.site.app());
-        self.browser.with(async |session| session.goto(url).await);
+        let url = format!("{}{route}", self.site.app_url());
+        self.browser
+            .with_session(async |session| session.goto(url).await);
         self.wait_until_js("the navigation to start", "document.title !== 'Empty'");
     }
 
@@ -142,7 +143,7 @@ impl Page {
     pub fn clear_app_cache(&self) {
         self.leave();
         self.await_empty_page();
-        self.ask::<bool>(
+        self.eval::<bool>(
             "Promise.all([
                 navigator.serviceWorker.getRegistrations()
                     .then(all => Promise.all(all.map(one => one.unregister()))),
@@ -168,11 +169,11 @@ impl Page {
             document.body.append(frame);
         })";
         let arguments = vec![
-            json!(format!("{}{route}", page.site.app())),
+            json!(format!("{}{route}", page.site.app_url())),
             json!(width),
             json!(height),
         ];
-        page.browser.with(async |session| {
+        page.browser.with_session(async |session| {
             let frame = session.execute(add_frame, arguments).await?.element()?;
             frame.enter_frame().await
         });
@@ -184,8 +185,9 @@ impl Page {
     pub fn goto(&self, route: &str) {
         // Changing only the URL fragment wouldn't reload the app, so leave it first.
         self.leave();
-        let url = format!("{}{route}", self.site.app());
-        self.browser.with(async |session| session.goto(url).await);
+        let url = format!("{}{route}", self.site.app_url());
+        self.browser
+            .with_session(async |session| session.goto(url).await);
         self.finish_navigation();
     }
 
@@ -194,7 +196,7 @@ impl Page {
         let page = Self::start();
         let url = Url::from_file_path(file).expect("the path should be absolute");
         page.browser
-            .with(async |session| session.goto(format!("{url}{route}")).await);
+            .with_session(async |session| session.goto(format!("{url}{route}")).await);
         page.finish_navigation();
         page
     }
@@ -243,7 +245,7 @@ impl Page {
     /// is negative.
     pub fn drag(&self, name: &str, distance: f64) {
         let center_of = "(({ x, y, width, height }) => [x + width / 2, y + height / 2])";
-        let (x, y): (f64, f64) = self.ask(&format!(
+        let (x, y): (f64, f64) = self.eval(&format!(
             "{center_of}(named({}).getBoundingClientRect())",
             json!(name)
         ));
@@ -274,7 +276,7 @@ impl Page {
     /// Captures the viewport as a PNG image.
     pub fn screenshot(&self) -> Vec<u8> {
         self.browser
-            .with(async |session| session.screenshot_as_png().await)
+            .with_session(async |session| session.screenshot_as_png().await)
     }
 
     /// Overrides CSS media features, such as `prefers-color-scheme`, without reloading the page.
@@ -290,13 +292,13 @@ impl Page {
     }
 
     /// Leaves the app and deletes all saved work and settings from local storage.
-    pub fn forget(&self) {
+    pub fn clear_local_storage(&self) {
         self.leave();
         self.execute("localStorage.clear()", Vec::new());
     }
 
     /// Runs `script` in every page that loads from now on, before the page's own scripts.
-    pub fn run_first(&self, script: &str) {
+    pub fn add_init_script(&self, script: &str) {
         self.browser.cdp(
             "Page.addScriptToEvaluateOnNewDocument",
             json!({ "source": script }),
@@ -319,7 +321,7 @@ impl Page {
 
     /// Opens `route` in a new tab, runs `action` there, and switches back. The new tab stays open.
     pub fn in_new_tab(&self, route: &str, action: impl FnOnce(&Self)) {
-        let original_tab = self.browser.with(async |session| {
+        let original_tab = self.browser.with_session(async |session| {
             let original_tab = session.window().await?;
             let new_tab = session.new_tab().await?;
             session.switch_to_window(new_tab).await?;
@@ -329,12 +331,12 @@ impl Page {
         self.goto(route);
         action(self);
         self.browser
-            .with(async |session| session.switch_to_window(original_tab).await);
+            .with_session(async |session| session.switch_to_window(original_tab).await);
     }
 
     /// Runs `action` in the tab that [`Page::in_new_tab`] opened earlier, and switches back.
     pub fn in_other_tab(&self, action: impl FnOnce(&Self)) {
-        let original_tab = self.browser.with(async |session| {
+        let original_tab = self.browser.with_session(async |session| {
             let original_tab = session.window().await?;
             let tabs = session.windows().await?;
             let other_tab = tabs
@@ -347,12 +349,12 @@ impl Page {
 
         action(self);
         self.browser
-            .with(async |session| session.switch_to_window(original_tab).await);
+            .with_session(async |session| session.switch_to_window(original_tab).await);
     }
 
     /// Makes the browser save downloads in the given directory without prompting.
-    pub fn download_to(&self, folder: &Path) {
-        let behavior = json!({ "behavior": "allow", "downloadPath": folder });
+    pub fn download_to(&self, directory: &Path) {
+        let behavior = json!({ "behavior": "allow", "downloadPath": directory });
         self.browser.cdp("Browser.setDownloadBehavior", behavior);
     }
 
@@ -374,12 +376,14 @@ impl Page {
     /// Navigates from the app to a blank page on the same origin.
     pub fn leave(&self) {
         let url = self.site.empty_page_url();
-        self.browser.with(async |session| session.goto(url).await);
+        self.browser
+            .with_session(async |session| session.goto(url).await);
     }
 
     /// Reloads the page and waits for its chunks.
     pub fn reload(&self) {
-        self.browser.with(async |session| session.refresh().await);
+        self.browser
+            .with_session(async |session| session.refresh().await);
         self.finish_navigation();
     }
 
@@ -408,7 +412,7 @@ impl Page {
     /// Polls a Boolean JavaScript expression until it's true. It can use the helpers in `page.js`.
     #[track_caller]
     pub fn wait_until_js(&self, description: &str, expression: &str) {
-        self.wait_until(description, || self.ask(expression));
+        self.wait_until(description, || self.eval(expression));
     }
 
     /// Polls `probe` until it returns a value. Returns `None` once the page's text has stayed the
@@ -434,7 +438,7 @@ impl Page {
 
     /// Returns the terminal's prompt, or `None` if the terminal isn't waiting for a line.
     pub fn prompt(&self) -> Option<String> {
-        self.ask("page.prompt()")
+        self.eval("page.prompt()")
     }
 
     /// Waits until the terminal shows exactly this prompt.
@@ -448,7 +452,7 @@ impl Page {
     /// Returns the terminal's scrollback, without the current prompt or the final newline.
     pub fn output(&self) -> String {
         let text = self
-            .ask::<Option<String>>("page.output()")
+            .eval::<Option<String>>("page.output()")
             .unwrap_or_default();
         text.strip_suffix('\n').unwrap_or(&text).to_owned()
     }
@@ -466,7 +470,7 @@ impl Page {
     /// Waits for the terminal's input element to exist, and returns its state.
     #[track_caller]
     pub fn input(&self) -> TerminalInput {
-        self.wait_for("the terminal's input", || self.ask("page.input()"))
+        self.wait_for("the terminal's input", || self.eval("page.input()"))
     }
 
     /// Enters a line and waits for the terminal to echo it, but not for the command to finish.
@@ -523,7 +527,7 @@ impl Page {
         send_line();
         self.wait_until(&format!("the prompt {prompt:?} after {line:?}"), || {
             let (output, current_prompt): (String, Option<String>) =
-                self.ask("[page.output() ?? '', page.prompt()]");
+                self.eval("[page.output() ?? '', page.prompt()]");
             let has_new_output = output.strip_suffix('\n').unwrap_or(&output) != before;
             has_new_output && current_prompt.as_deref() == Some(prompt)
         });
@@ -535,21 +539,22 @@ impl Page {
         let text = text.into();
         self.focus_terminal();
         self.browser
-            .with(async |session| session.action_chain().send_keys(text).perform().await);
+            .with_session(async |session| session.action_chain().send_keys(text).perform().await);
     }
 
     /// Sends a keystroke to the focused element.
     #[track_caller]
     pub fn press(&self, key: Key) {
-        self.browser
-            .with(async |session| session.action_chain().send_keys(key + "").perform().await);
+        self.browser.with_session(async |session| {
+            session.action_chain().send_keys(key + "").perform().await
+        });
     }
 
     /// Presses `key` while holding down `modifier`.
     #[track_caller]
     pub fn press_with(&self, modifier: Key, key: impl Into<TypingData>) {
         let keys = key.into().to_string();
-        self.browser.with(async |session| {
+        self.browser.with_session(async |session| {
             session
                 .action_chain()
                 .key_down(modifier.clone())
@@ -570,7 +575,7 @@ impl Page {
             &format!("{name:?}"),
             &format!("!!page.found({})", json!(name)),
         );
-        let backward: bool = self.ask(&format!("page.isAfter({})", json!(name)));
+        let backward: bool = self.eval(&format!("page.isAfter({})", json!(name)));
 
         let mut visited = Vec::new();
         for _ in 0..TAB_STOPS_MAX {
@@ -604,7 +609,7 @@ impl Page {
     #[track_caller]
     fn tap_on(&self, expression: &str) {
         let (x, y) = self.wait_for(&format!("{expression} to be tappable"), || {
-            self.ask::<Option<(f64, f64)>>(&format!("page.spot({expression})"))
+            self.eval::<Option<(f64, f64)>>(&format!("page.spot({expression})"))
         });
 
         let finger = json!({
@@ -619,7 +624,7 @@ impl Page {
         });
         let actions = Actions::from(json!([finger]));
         self.browser
-            .with(async |session| session.cmd(Command::PerformActions(actions)).await);
+            .with_session(async |session| session.cmd(Command::PerformActions(actions)).await);
     }
 
     /// Inserts text into the focused element without key events, as an on-screen keyboard does.
@@ -686,7 +691,7 @@ impl Page {
         let script = script_returning(expression);
         let mut blocked_clicks = 0;
         self.wait_for(&format!("{expression} to be clickable"), || {
-            let clicked = self.browser.with(async |session| {
+            let clicked = self.browser.with_session(async |session| {
                 let found = session.execute(script.as_str(), Vec::new()).await?;
                 if found.json().is_null() {
                     return Ok(None);
@@ -706,7 +711,7 @@ impl Page {
                 blocked_clicks < BLOCKED_CLICKS_MAX,
                 "gave up clicking {expression}: {error}"
             );
-            self.ask::<bool>(&format!(
+            self.eval::<bool>(&format!(
                 "({expression}?.scrollIntoView({{ block: 'center' }}), true)"
             ));
             None
@@ -715,12 +720,12 @@ impl Page {
 
     /// Returns the accessible name of the focused element, or `None` if nothing has focus.
     pub fn focused_name(&self) -> Option<String> {
-        self.ask("page.focused()")
+        self.eval("page.focused()")
     }
 
     /// Returns the `href` of each visible link in the page's `<main>` element.
     pub fn links(&self) -> Vec<String> {
-        self.ask("page.links()")
+        self.eval("page.links()")
     }
 
     /// Sets the terminal's input without key events, as an input method or browser extension does.
@@ -750,13 +755,13 @@ impl Page {
 
     /// Returns `true` if a button or link with this accessible name is visible.
     pub fn has_button(&self, name: &str) -> bool {
-        self.ask(&format!("page.button({}) !== null", json!(name)))
+        self.eval(&format!("page.button({}) !== null", json!(name)))
     }
 
     /// Returns the ID and state of each lesson step. States include `todo`, `done`, and `skipped`.
     #[track_caller]
     pub fn steps(&self) -> Vec<(String, String)> {
-        self.wait_for("a list of steps", || self.ask("page.steps()"))
+        self.wait_for("a list of steps", || self.eval("page.steps()"))
     }
 
     /// Waits until every lesson step is done, including the optional ones.
@@ -769,21 +774,21 @@ impl Page {
 
     /// Returns the IDs of the steps that are marked with `aria-current`.
     pub fn current_steps(&self) -> Vec<String> {
-        self.ask("page.currentSteps()")
+        self.eval("page.currentSteps()")
     }
 
     /// Waits until the app shows this cluster state, such as `ACTIVE`.
     #[track_caller]
     pub fn await_cluster_state(&self, state: &str) {
         self.wait_until(&format!("the cluster to be {state}"), || {
-            let current: Option<String> = self.ask("page.clusterState()");
+            let current: Option<String> = self.eval("page.clusterState()");
             current.as_deref() == Some(state)
         });
     }
 
     /// Returns all of the page's visible text.
     pub fn text(&self) -> String {
-        self.ask("page.text()")
+        self.eval("page.text()")
     }
 
     /// Waits until the page's visible text contains `text`.
@@ -795,7 +800,7 @@ impl Page {
     /// Returns everything that the browser has stored for the app as one JSON string, so that tests
     /// can search it for secrets. Unmodified cached copies of the app's own files are left out.
     pub fn dump_storage(&self) -> String {
-        let mut storage: Value = self.ask("page.storage()");
+        let mut storage: Value = self.eval("page.storage()");
         for cache in storage["caches"]
             .as_array_mut()
             .expect("`caches` should be an array")
@@ -814,7 +819,7 @@ impl Page {
 
     /// Returns the contents of local storage, by key.
     pub fn records(&self) -> BTreeMap<String, String> {
-        self.ask("({ ...localStorage })")
+        self.eval("({ ...localStorage })")
     }
 
     /// Writes a record directly to local storage.
@@ -879,7 +884,7 @@ impl Page {
             BrowserKind::Chromium => {
                 let entries = self
                     .browser
-                    .with(async |session| session.browser_log().await);
+                    .with_session(async |session| session.browser_log().await);
                 entries
                     .into_iter()
                     .filter(|entry| entry.level == "SEVERE")
@@ -887,7 +892,7 @@ impl Page {
                     .collect()
             }
             BrowserKind::Firefox | BrowserKind::Webkit => {
-                self.ask("window.complaints?.splice(0) ?? []")
+                self.eval("window.complaints?.splice(0) ?? []")
             }
         };
         self.console_errors.borrow_mut().extend(new_errors);
@@ -914,7 +919,7 @@ impl Page {
     /// Evaluates a JavaScript expression and deserializes the result, awaiting it if it's a
     /// promise. The expression can use the helpers in `page.js`.
     #[track_caller]
-    pub fn ask<T: DeserializeOwned>(&self, expression: &str) -> T {
+    pub fn eval<T: DeserializeOwned>(&self, expression: &str) -> T {
         let value = self.execute(&script_returning(expression), Vec::new());
         serde_json::from_value(value).expect("the script's result should have the requested type")
     }
@@ -924,7 +929,7 @@ impl Page {
     #[track_caller]
     pub fn execute(&self, script: &str, arguments: Vec<Value>) -> Value {
         self.browser
-            .with(async |session| session.execute(script, arguments).await)
+            .with_session(async |session| session.execute(script, arguments).await)
             .json()
             .clone()
     }
@@ -938,7 +943,7 @@ impl Page {
         action: impl AsyncFnOnce(&WebElement) -> WebDriverResult<()>,
     ) {
         let script = script_returning(expression);
-        self.browser.with(async |session| {
+        self.browser.with_session(async |session| {
             let element = session.execute(script, Vec::new()).await?.element()?;
             action(&element).await
         });

@@ -5,7 +5,7 @@ use std::{collections::BTreeMap, fs, path::PathBuf};
 use serde_json::{Value, json};
 
 use crate::{
-    lesson::{CMU, CONFIRM_PROMPT, CONNECT_BUTTON, LINUX, PASSWORD_PROMPT, WINDOWS},
+    lesson::{CMU_PROMPT, CONFIRM_PROMPT, CONNECT_BUTTON, LINUX, PASSWORD_PROMPT, WINDOWS},
     page::Page,
 };
 
@@ -79,12 +79,12 @@ const SCENES: &[Scene] = &[
     Scene {
         name: "the sandbox",
         route: "#/sandbox",
-        setup: |page| page.await_prompt(LINUX.instance),
+        setup: |page| page.await_prompt(LINUX.instance_prompt),
     },
     Scene {
         name: "the sandbox with three HSMs",
         route: "#/sandbox?preset=three-hsms",
-        setup: |page| page.await_prompt(LINUX.instance),
+        setup: |page| page.await_prompt(LINUX.instance_prompt),
     },
     Scene {
         name: "registered keys",
@@ -300,7 +300,7 @@ fn assert_no_findings(scenes: impl Iterator<Item = &'static Scene>) {
     let page = Page::open("#/");
     let mut findings = Vec::new();
     for scene in scenes {
-        page.forget();
+        page.clear_local_storage();
         page.goto(scene.route);
         (scene.setup)(&page);
         findings.extend(axe_in_every_theme(&page, scene.name));
@@ -313,9 +313,9 @@ fn phone_layout_passes_axe_in_every_theme() {
     let page = Page::open(LINUX.route);
     page.emulate_phone(360);
     page.click(CONNECT_BUTTON);
-    page.await_prompt(LINUX.instance);
-    page.run(LINUX.start, CMU);
-    page.run("loginHSM CO admin password", CMU);
+    page.await_prompt(LINUX.instance_prompt);
+    page.run(LINUX.cmu_command, CMU_PROMPT);
+    page.run("loginHSM CO admin password", CMU_PROMPT);
 
     let mut findings = Vec::new();
     for pane in PANES {
@@ -383,28 +383,28 @@ fn search_in_second_terminal(page: &Page) {
 
 fn list_users(page: &Page) {
     page.click(CONNECT_BUTTON);
-    page.await_prompt(LINUX.instance);
-    page.run(LINUX.start, CMU);
-    page.run("listUsers", CMU);
+    page.await_prompt(LINUX.instance_prompt);
+    page.run(LINUX.cmu_command, CMU_PROMPT);
+    page.run("listUsers", CMU_PROMPT);
 }
 
 fn trigger_coach_note(page: &Page) {
     list_users(page);
-    page.run("loginHSM CO admin password", CMU);
+    page.run("loginHSM CO admin password", CMU_PROMPT);
     page.await_button("Dismiss message");
 }
 
 fn lock_out(page: &Page) {
     list_users(page);
     for _ in 0..6 {
-        page.run("loginHSM PRECO admin wrong", CMU);
+        page.run("loginHSM PRECO admin wrong", CMU_PROMPT);
     }
     page.await_button("Undo last command");
 }
 
 fn reach_confirm_prompt(page: &Page) {
     list_users(page);
-    page.run("loginHSM PRECO admin password", CMU);
+    page.run("loginHSM PRECO admin password", CMU_PROMPT);
     page.run("changePswd PRECO admin something", CONFIRM_PROMPT);
 }
 
@@ -415,7 +415,7 @@ fn reach_password_prompt(page: &Page) {
 
 fn finish_lesson(page: &Page) {
     page.click(CONNECT_BUTTON);
-    page.await_prompt(WINDOWS.instance);
+    page.await_prompt(WINDOWS.instance_prompt);
     for (line, prompt) in WINDOWS.all_lines() {
         page.run(&line, prompt);
     }

@@ -7,7 +7,7 @@ use crate::{lesson::LINUX, page::Page};
 /// Opens a second terminal and starts CMU in it.
 fn open_cmu_terminal(page: &Page) {
     page.click("Open another terminal");
-    run_in_tool(page, LINUX.start, "aws-cloudhsm>");
+    run_in_tool(page, LINUX.cmu_command, "aws-cloudhsm>");
 }
 
 /// Enters a line in the second terminal, and waits until it prints `expected` and accepts input
@@ -15,7 +15,7 @@ fn open_cmu_terminal(page: &Page) {
 #[track_caller]
 fn run_in_tool(page: &Page, line: &str, expected: &str) {
     page.click("Terminal 2");
-    let previous_length: usize = page.ask("named('Terminal 2 output').textContent.length");
+    let previous_length: usize = page.eval("named('Terminal 2 output').textContent.length");
     page.with_element("named('Terminal 2 input')", async |input| {
         input.focus().await
     });
@@ -33,7 +33,7 @@ fn run_in_tool(page: &Page, line: &str, expected: &str) {
 fn run_in_shell(page: &Page, lines: &[&str]) {
     page.click("Client instance");
     for line in lines {
-        page.run(line, LINUX.instance);
+        page.run(line, LINUX.instance_prompt);
     }
 }
 
@@ -75,7 +75,7 @@ fn two_officers_approve_new_user_in_cmu() {
 /// Has two officers generate and register keys, enable quorum authentication, and approve a new
 /// user. `page` must be showing the sandbox with the `quorum` preset.
 pub fn complete_quorum_workflow(page: &Page) {
-    page.await_prompt(LINUX.instance);
+    page.await_prompt(LINUX.instance_prompt);
     open_cmu_terminal(page);
 
     for (officer, password) in [("officer1", "password1"), ("officer2", "password2")] {
@@ -132,7 +132,7 @@ const CLI_SUCCESS: &str = "\"error_code\": 0";
 #[test]
 fn quorum_configured_in_cloudhsm_cli_works_in_both_tools() {
     let page = Page::open("#/sandbox?preset=quorum");
-    page.await_prompt(LINUX.instance);
+    page.await_prompt(LINUX.instance_prompt);
     page.click("Open another terminal");
     run_in_tool(
         &page,
@@ -190,9 +190,9 @@ fn quorum_configured_in_cloudhsm_cli_works_in_both_tools() {
     let create = "user create --username user1 --role crypto-user --password password1";
     run_in_tool(&page, create, "\"error_code\": 1");
     run_in_tool(&page, &format!("{create} --approval approved"), CLI_SUCCESS);
-    run_in_tool(&page, "quit", LINUX.instance);
+    run_in_tool(&page, "quit", LINUX.instance_prompt);
 
-    run_in_tool(&page, LINUX.start, "aws-cloudhsm>");
+    run_in_tool(&page, LINUX.cmu_command, "aws-cloudhsm>");
     run_in_tool(
         &page,
         "loginHSM CO officer2 password2",
@@ -206,7 +206,7 @@ fn quorum_configured_in_cloudhsm_cli_works_in_both_tools() {
 #[test]
 fn officer_logs_in_with_two_factor_authentication() {
     let page = Page::open("#/sandbox?preset=single");
-    page.await_prompt(LINUX.instance);
+    page.await_prompt(LINUX.instance_prompt);
     open_cmu_terminal(&page);
     run_in_tool(&page, "loginHSM CO admin co12345", "success on server 0");
     run_in_tool(&page, "createUser CO kim password1 -2fa authdata", "(y/n)?");
@@ -246,7 +246,7 @@ fn show_me_pauses_for_learner_passphrase() {
     let passphrase = "my-own-one";
     let page = Page::open("#/lesson/quorum-first-time");
     page.click("Connect to the client instance");
-    page.await_prompt(LINUX.instance);
+    page.await_prompt(LINUX.instance_prompt);
     page.paste(&format!(
         "openssl genrsa -aes256 -out officer1.key 2048\n{passphrase}\n{passphrase}\n"
     ));
@@ -271,7 +271,7 @@ fn show_me_pauses_for_learner_passphrase() {
 fn show_me_points_to_recovery_in_other_terminal() {
     let page = Page::open("#/lesson/second-officer");
     page.click("Connect to the client instance");
-    page.await_prompt(LINUX.instance);
+    page.await_prompt(LINUX.instance_prompt);
     open_cmu_terminal(&page);
     run_in_tool(&page, "loginHSM CO admin co12345", "success");
     run_in_tool(&page, "createUser CO kim password1", "(y/n)?");
@@ -279,7 +279,7 @@ fn show_me_points_to_recovery_in_other_terminal() {
 
     // Lock out the admin while the second terminal is still logged in.
     page.click("Client instance");
-    page.run(LINUX.start, "aws-cloudhsm>");
+    page.run(LINUX.cmu_command, "aws-cloudhsm>");
     page.run("loginHSM CO kim password1", "aws-cloudhsm>");
     for _ in 0..6 {
         page.run("loginHSM CO admin wrong-1", "aws-cloudhsm>");

@@ -17,7 +17,7 @@ const FORCE_SEED_1: &str = "const random = crypto.getRandomValues.bind(crypto);
 fn complete_with_reloads(lesson_id: &str, reload_interval: usize) {
     let inputs = solution(lesson_id);
     let page = Page::start();
-    page.run_first(FORCE_SEED_1);
+    page.add_init_script(FORCE_SEED_1);
     page.goto(&format!("#/lesson/{lesson_id}"));
 
     let mut active_terminal = FIRST_TERMINAL;
@@ -43,13 +43,14 @@ fn complete_with_reloads(lesson_id: &str, reload_interval: usize) {
         active_terminal = terminal;
 
         let line = &input.line;
-        let previous_output = page.wait_for(&format!("{:?} before {line:?}", input.before), || {
-            output_at_prompt(&page, &name, &input.before)
-        });
-        page.ask::<()>(&format!("named('{name} input').focus()"));
+        let previous_output = page.wait_for(
+            &format!("{:?} before {line:?}", input.prompt_before),
+            || output_at_prompt(&page, &name, &input.prompt_before),
+        );
+        page.eval::<()>(&format!("named('{name} input').focus()"));
         page.submit_at_focus(line);
-        page.wait_until(&format!("{:?} after {line:?}", input.after), || {
-            output_at_prompt(&page, &name, &input.after)
+        page.wait_until(&format!("{:?} after {line:?}", input.prompt_after), || {
+            output_at_prompt(&page, &name, &input.prompt_after)
                 .is_some_and(|output| output != previous_output)
         });
 
@@ -65,7 +66,7 @@ fn complete_with_reloads(lesson_id: &str, reload_interval: usize) {
 
 /// Returns the scrollback of the named terminal, or `None` unless its prompt ends with `prompt`.
 fn output_at_prompt(page: &Page, name: &str, prompt: &str) -> Option<String> {
-    page.ask(&format!(
+    page.eval(&format!(
         "page.prompt({name:?})?.endsWith({prompt:?}) ? page.output({name:?}) : null"
     ))
 }

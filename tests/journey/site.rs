@@ -128,7 +128,7 @@ struct ServerState {
 impl Site {
     /// Starts serving the directory in `HSM_DOJO_DIST` on a free port.
     pub fn start() -> Self {
-        let root = built();
+        let root = dist_dir();
         assert!(
             root.join("index.html").is_file(),
             "no built app in {}; run `make build`",
@@ -158,13 +158,13 @@ impl Site {
     }
 
     /// Returns the app's URL, which ends in a slash so that a route can be appended.
-    pub fn app(&self) -> String {
+    pub fn app_url(&self) -> String {
         format!("http://{}{BASE_PATH}", self.address)
     }
 
     /// Returns the URL of a blank page on the same origin as the app.
     pub fn empty_page_url(&self) -> String {
-        format!("{}{EMPTY_PAGE}", self.app())
+        format!("{}{EMPTY_PAGE}", self.app_url())
     }
 
     /// Switches to serving the files in `root`, as if a new version had been deployed.
@@ -216,7 +216,7 @@ impl Drop for Site {
 }
 
 /// Returns the directory of the build under test, from `HSM_DOJO_DIST`.
-pub fn built() -> PathBuf {
+pub fn dist_dir() -> PathBuf {
     let dist = std::env::var_os("HSM_DOJO_DIST");
     PathBuf::from(dist.expect("HSM_DOJO_DIST isn't set; run the tests with `make test-journey`"))
 }

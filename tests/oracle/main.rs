@@ -157,7 +157,7 @@ fn format_outcome(Outcome { output, status }: &Outcome) -> String {
 /// Runs `command` in the real Bash, in an empty directory and with a fixed environment.
 fn run_in_bash(command: &str) -> Outcome {
     // Avoid the user's own temporary directory, because a space in its path would change results.
-    let folder = tempfile::tempdir_in("/tmp").unwrap();
+    let directory = tempfile::tempdir_in("/tmp").unwrap();
     // Some errors exit a script but not an interactive shell. The subshell contains them so that
     // the status still gets printed.
     let script = "exec 2>&1
@@ -167,14 +167,14 @@ fn run_in_bash(command: &str) -> Outcome {
         echo \"status $?\"";
     let output = Command::new("bash")
         .args(["--norc", "--noprofile", "-c", script])
-        .current_dir(folder.path())
+        .current_dir(directory.path())
         .env_clear()
         .envs([
             ("PATH", "/usr/bin:/bin"),
             ("LC_ALL", "C.UTF-8"),
             ("TZ", "UTC"),
         ])
-        .env("HOME", folder.path())
+        .env("HOME", directory.path())
         .env("LINE", command)
         .stdin(Stdio::null())
         .output()

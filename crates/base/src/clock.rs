@@ -35,7 +35,7 @@ pub enum Era {
 
 impl Era {
     /// Returns the earliest time at which a lab in this era can start.
-    pub const fn beginning(self) -> LabTime {
+    pub const fn start_time(self) -> LabTime {
         match self {
             Self::Y2023 => LabTime(0),
             Self::Y2026 => LabTime(DAYS_UNTIL_2026_ERA * SECONDS_PER_DAY * MICROS_PER_SECOND),
@@ -125,7 +125,7 @@ mod tests {
             "Fri May 12 14:02:11 2023"
         );
         assert_eq!(
-            Era::Y2026.beginning().format("%F %T"),
+            Era::Y2026.start_time().format("%F %T"),
             "2026-09-14 14:02:11"
         );
         assert_eq!(

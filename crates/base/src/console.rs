@@ -7,8 +7,11 @@ use crate::{
     clock::LabTime,
     crypto::{Job, keys::Hash},
     event::ToolEvent,
-    text::{Meaning, Text, visible},
+    text::{Meaning, Text, escape_control},
 };
+
+#[doc(hidden)]
+pub use crate::deprecated::console::*;
 
 /// An instruction for the front end. Effects must be carried out in order.
 #[derive(Clone, Debug, PartialEq, Eq)]
@@ -61,7 +64,7 @@ pub enum Effect {
     AwaitCode,
     /// Opens a file in the front end's editor. The front end sends back an input with the saved
     /// text, or a failure if the learner quit without saving.
-    Edit(Editing),
+    Edit(EditRequest),
     /// Signals that the learner's progress through the lesson has changed.
     Progress,
     /// Shows the lesson's coach note with this ID.
@@ -72,7 +75,7 @@ pub enum Effect {
 
 /// A file for the front end to open in its editor.
 #[derive(Clone, Debug, PartialEq, Eq)]
-pub struct Editing {
+pub struct EditRequest {
     /// The file's path on the emulated machine.
     pub path: String,
     /// The file's current contents, or an empty string for a new file.
@@ -154,16 +157,16 @@ impl Console {
     /// Prints `text` without adding a line break. Control characters other than tabs and newlines
     /// are escaped.
     pub fn print(&mut self, text: &str) {
-        self.ask(Effect::Print(output(text)));
+        self.emit(Effect::Print(output(text)));
     }
 
     /// Like [`Self::print`], but writes to standard error.
-    pub fn error(&mut self, text: &str) {
-        self.ask(Effect::PrintError(output(text)));
+    pub fn print_error(&mut self, text: &str) {
+        self.emit(Effect::PrintError(output(text)));
     }
 
     /// Prints `text` followed by a line break.
-    pub fn line(&mut self, text: &str) {
+    pub fn print_line(&mut self, text: &str) {
         self.print(text);
         self.print("\n");
     }
@@ -184,7 +187,7 @@ impl Console {
     }
 
     /// Queues an effect for the front end. Consecutive [`Effect::Print`]s are merged into one.
-    pub fn ask(&mut self, effect: Effect) {
+    pub fn emit(&mut self, effect: Effect) {
         match (self.effects.last_mut(), effect) {
             (Some(Effect::Print(last)), Effect::Print(text)) => {
                 for span in text.0 {
@@ -248,10 +251,10 @@ fn output(text: &str) -> Text {
 ///
 /// Use this for error messages that quote a command line, so that the passwords are masked when the
 /// screen is saved. Control characters are escaped as in [`Console::print`].
-pub fn output_hiding<'a>(text: &str, passwords: impl IntoIterator<Item = &'a str>) -> Text {
+pub fn output_with_secrets<'a>(text: &str, passwords: impl IntoIterator<Item = &'a str>) -> Text {
     let mut text = output(text);
     for password in passwords {
-        text = text.hiding(&escape_output(password));
+        text = text.mark_secret(&escape_output(password));
     }
     text
 }
@@ -261,7 +264,7 @@ fn escape_output(text: &str) -> String {
     let mut escaped = String::with_capacity(text.len());
     for segment in text.split_inclusive(['\n', '\t']) {
         let body = segment.strip_suffix(['\n', '\t']).unwrap_or(segment);
-        escaped.push_str(&visible(body));
+        escaped.push_str(&escape_control(body));
         escaped.push_str(&segment[body.len()..]);
     }
     escaped
@@ -275,7 +278,7 @@ mod tests {
     fn merges_output_and_escapes_control_characters() {
         let mut console = Console::default();
         console.print("a\x1b[2J");
-        console.line("\tb");
+        console.print_line("\tb");
         assert_eq!(
             console.into_effects(),
             [Effect::Print(Text::of(Meaning::Output, "a^[[2J\tb\n"))]
@@ -287,7 +290,7 @@ mod tests {
         let text =
             Text::of(Meaning::Secret, "hunter2^[").with(Meaning::Output, ": no such command\n");
         assert_eq!(
-            output_hiding("hunter2\x1b: no such command\n", ["hunter2\x1b", ""]),
+            output_with_secrets("hunter2\x1b: no such command\n", ["hunter2\x1b", ""]),
             text
         );
     }

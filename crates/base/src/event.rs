@@ -47,7 +47,7 @@ pub enum ToolEvent {
     ChainVerified { root: String, length: usize },
     /// An `aws` command succeeded.
     #[strum(serialize = "service-answered")]
-    ServiceAnswered { operation: String },
+    ServiceResponded { operation: String },
     /// A shell command contained a word in angle brackets.
     PlaceholderTyped,
     /// A password is visible on screen, either `alone` on its line or after `--password`.
@@ -62,7 +62,7 @@ pub enum ToolEvent {
     },
     /// A command failed.
     #[strum(serialize = "command-refused")]
-    CommandRefused(Rejection),
+    CommandRejected(Rejection),
     /// A login failed because the user is locked out. `new` is set if this attempt caused the
     /// lockout.
     LockedOut {
@@ -214,8 +214,8 @@ pub struct Rejection {
 
 impl ToolEvent {
     /// Creates the event for a failed command that doesn't involve a user or password.
-    pub fn refused(program: &'static str, command: &str, reason: &'static str) -> Self {
-        Self::CommandRefused(Rejection {
+    pub fn rejected(program: &'static str, command: &str, reason: &'static str) -> Self {
+        Self::CommandRejected(Rejection {
             program,
             command: command.to_owned(),
             reason,
@@ -246,7 +246,7 @@ impl ToolEvent {
 }
 
 fn fields_of(value: &impl Serialize) -> Vec<(String, Option<String>)> {
-    let Value::Object(fields) = saved::write_tree(value) else {
+    let Value::Object(fields) = saved::to_value(value) else {
         return Vec::new();
     };
     fields

@@ -18,6 +18,8 @@ pub mod bytes;
 pub mod clock;
 pub mod console;
 pub mod crypto;
+#[doc(hidden)]
+mod deprecated;
 pub mod diagnosis;
 pub mod event;
 pub mod program;

@@ -32,7 +32,7 @@ pub enum Event {
     /// The program can resume after [`Waiting::Time`] or [`Waiting::Turn`].
     Time,
     /// All of the program's child processes have exited. The value is the last one's exit status.
-    ProgramsEnded(i32),
+    ChildrenExited(i32),
     /// A [`FileRequest`] finished. On success, the value is the file's contents or digest, or empty
     /// for a write.
     File(Result<Vec<u8>, FileFailure>),
@@ -102,7 +102,7 @@ pub enum Outcome {
     /// The program is now [`Waiting`] for its next event.
     Running,
     /// The program exited with this status.
-    Ended(i32),
+    Exited(i32),
 }
 
 /// What a program is asking for at its current prompt.
@@ -115,7 +115,8 @@ pub enum InputKind {
     Command,
     /// The next line of a command that spans several lines.
     #[strum(serialize = "rest")]
-    Rest,
+    #[serde(rename = "rest")]
+    Continuation,
     /// A password, which isn't echoed.
     Hidden,
     /// Yes or no, before a command continues.

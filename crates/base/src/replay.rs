@@ -7,7 +7,7 @@
 //!
 //! Only the responses have to be saved. The catch is that code before a request runs more than
 //! once, so a command must make its requests before it changes anything. If an earlier step can't
-//! be repeated, [record its result](Replay::keep) along with the responses.
+//! be repeated, [record its result](Replay::record) along with the responses.
 
 use std::slice;
 
@@ -19,6 +19,9 @@ use crate::{
     crypto::{Job, JobOutput, keys::Hash},
     program::{FileRequest, Waiting},
 };
+
+#[doc(hidden)]
+pub use crate::deprecated::replay::*;
 
 /// A request that must be fulfilled before a command can continue.
 #[derive(Clone, Debug, PartialEq, Serialize, Deserialize)]
@@ -65,14 +68,14 @@ impl From<Need> for Waiting {
 #[derive(Debug, PartialEq)]
 pub enum Stop<E, N = Need> {
     /// The command needs something, and should be called again once it's available.
-    Waits(N),
+    Waiting(N),
     /// The command is over, with an error or an exit status.
     Ended(E),
 }
 
 impl<E> From<Need> for Stop<E> {
     fn from(need: Need) -> Self {
-        Self::Waits(need)
+        Self::Waiting(need)
     }
 }
 
@@ -81,7 +84,7 @@ impl<E> From<Need> for Stop<E> {
 /// `T` lists whatever else a program records, and `B` determines how the bytes of a file are saved.
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
 #[serde(rename_all = "lowercase")]
-pub enum Given<T = NoExtra, B = Bytes> {
+pub enum RecordedResponse<T = NoExtra, B = Bytes> {
     /// A line of input.
     Line(String),
     /// The contents of a file that was read, no bytes for a file that was written, or `None` if the
@@ -96,11 +99,11 @@ pub enum Given<T = NoExtra, B = Bytes> {
     Other(T),
 }
 
-/// The `T` of a [`Given`] for a program that records only the standard responses.
+/// The `T` of a [`RecordedResponse`] for a program that records only the standard responses.
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
 pub enum NoExtra {}
 
-impl<T, B: AsRef<[u8]>> Given<T, B> {
+impl<T, B: AsRef<[u8]>> RecordedResponse<T, B> {
     /// Returns the result of a file request, which is `Some(None)` if the request failed. Returns
     /// `None` for any other kind of response.
     pub fn file(&self) -> Option<Option<&[u8]>> {
@@ -143,25 +146,25 @@ impl<'a, R> Replay<'a, R> {
     }
 
     /// Records the result of a step that must not be repeated. Later runs get it as a response.
-    pub fn keep(&mut self, response: R) {
+    pub fn record(&mut self, response: R) {
         self.recorded.push(response);
     }
 
     /// Ends the run and returns the newly recorded values, which the program must append to its
     /// responses.
-    pub fn into_kept(self) -> Vec<R> {
+    pub fn into_recorded(self) -> Vec<R> {
         self.recorded
     }
 }
 
-impl<'a, T, B: AsRef<[u8]>> Replay<'a, Given<T, B>> {
+impl<'a, T, B: AsRef<[u8]>> Replay<'a, RecordedResponse<T, B>> {
     /// Prompts for a line of input.
     ///
     /// # Errors
     /// Returns the request if the line hasn't been entered yet.
     pub fn line(&mut self, prompt: &str) -> Result<&'a str, Need> {
         let line = self.take(|response| match response {
-            Given::Line(line) => Some(line.as_str()),
+            RecordedResponse::Line(line) => Some(line.as_str()),
             _ => None,
         });
         line.ok_or_else(|| Need::Line(prompt.to_owned()))
@@ -172,7 +175,7 @@ impl<'a, T, B: AsRef<[u8]>> Replay<'a, Given<T, B>> {
     /// # Errors
     /// Returns the request if the read hasn't been attempted yet.
     pub fn read(&mut self, path: &str) -> Result<Option<&'a [u8]>, Need> {
-        self.take(Given::file)
+        self.take(RecordedResponse::file)
             .ok_or_else(|| Need::Read(path.to_owned()))
     }
 
@@ -181,7 +184,7 @@ impl<'a, T, B: AsRef<[u8]>> Replay<'a, Given<T, B>> {
     /// # Errors
     /// Returns the request if the write hasn't been attempted yet.
     pub fn write(&mut self, path: &str, bytes: Vec<u8>) -> Result<bool, Need> {
-        match self.take(Given::file) {
+        match self.take(RecordedResponse::file) {
             Some(result) => Ok(result.is_some()),
             None => Err(Need::Write {
                 path: path.to_owned(),
@@ -196,7 +199,7 @@ impl<'a, T, B: AsRef<[u8]>> Replay<'a, Given<T, B>> {
     /// Returns the request if the job hasn't run yet.
     pub fn job(&mut self, job: Job) -> Result<&'a JobOutput, Need> {
         let output = self.take(|response| match response {
-            Given::Job(output) => Some(output),
+            RecordedResponse::Job(output) => Some(output),
             _ => None,
         });
         output.ok_or(Need::Job(job))
@@ -207,15 +210,15 @@ impl<'a, T, B: AsRef<[u8]>> Replay<'a, Given<T, B>> {
 mod tests {
     use super::*;
 
-    fn line(text: &str) -> Given {
-        Given::Line(text.to_owned())
+    fn line(text: &str) -> RecordedResponse {
+        RecordedResponse::Line(text.to_owned())
     }
 
-    fn file(bytes: &[u8]) -> Given {
-        Given::File(Some(Bytes(bytes.to_vec())))
+    fn file(bytes: &[u8]) -> RecordedResponse {
+        RecordedResponse::File(Some(Bytes(bytes.to_vec())))
     }
 
-    fn copy(responses: &[Given]) -> Result<bool, Stop<&'static str>> {
+    fn copy(responses: &[RecordedResponse]) -> Result<bool, Stop<&'static str>> {
         let mut replay = Replay::new(responses);
         let path = replay.line("From:")?;
         let bytes = replay.read(path)?.ok_or(Stop::Ended("no file"))?;
@@ -224,14 +227,14 @@ mod tests {
 
     #[test]
     fn command_advances_with_each_response() {
-        let responses = [line("a"), file(b"text"), Given::File(None)];
+        let responses = [line("a"), file(b"text"), RecordedResponse::File(None)];
         let write = Need::Write {
             path: "copy".into(),
             bytes: Bytes(b"text".to_vec()),
         };
         let needs = [Need::Line("From:".into()), Need::Read("a".into()), write];
         for (count, need) in needs.into_iter().enumerate() {
-            assert_eq!(copy(&responses[..count]), Err(Stop::Waits(need)));
+            assert_eq!(copy(&responses[..count]), Err(Stop::Waiting(need)));
         }
         assert_eq!(copy(&responses), Ok(false));
     }
@@ -239,7 +242,7 @@ mod tests {
     #[test]
     fn skips_unrequested_responses() {
         assert_eq!(
-            copy(&[file(b""), line("a"), Given::File(None)]),
+            copy(&[file(b""), line("a"), RecordedResponse::File(None)]),
             Err(Stop::Ended("no file"))
         );
     }

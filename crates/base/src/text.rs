@@ -37,7 +37,7 @@ pub struct Span {
 
 /// Escapes bidirectional formatting characters, because saved text might have been edited by hand.
 fn deserialize_escaped<'de, D: Deserializer<'de>>(deserializer: D) -> Result<String, D::Error> {
-    String::deserialize(deserializer).map(|text| undirected(&text).into_owned())
+    String::deserialize(deserializer).map(|text| escape_bidi(&text).into_owned())
 }
 
 /// Terminal text, made up of [`Span`]s that can each be styled differently.
@@ -107,7 +107,7 @@ impl Text {
 
     /// Marks `secret` as [`Meaning::Secret`] wherever it appears as a whole word in program output.
     #[must_use]
-    pub fn hiding(self, secret: &str) -> Self {
+    pub fn mark_secret(self, secret: &str) -> Self {
         let mut marked = Self::default();
         for Span { meaning, text } in self.0 {
             if meaning != Meaning::Output {
@@ -165,7 +165,7 @@ pub fn has_mask(bytes: &[u8]) -> bool {
 ///
 /// This keeps echoed input from moving the cursor or changing colors. C1 control characters have no
 /// caret notation, so they become U+FFFD.
-pub fn visible(text: &str) -> Cow<'_, str> {
+pub fn escape_control(text: &str) -> Cow<'_, str> {
     // Avoid copying in the common case, because the text can be very long.
     if text.bytes().all(|byte| (b' '..=b'~').contains(&byte)) {
         return Cow::Borrowed(text);
@@ -187,7 +187,7 @@ pub fn visible(text: &str) -> Cow<'_, str> {
 ///
 /// These characters reorder the text around them, which could make one name look like another.
 /// Apply this to all displayed text. Files and pipes keep the original characters.
-pub fn undirected(text: &str) -> Cow<'_, str> {
+pub fn escape_bidi(text: &str) -> Cow<'_, str> {
     // Avoid copying in the common case, because the text can be very long.
     if text.is_ascii() || !text.contains(is_bidi_control) {
         return Cow::Borrowed(text);
@@ -225,7 +225,7 @@ pub fn words(line: &str) -> impl Iterator<Item = (usize, &str)> {
 
 /// Finds the first placeholder in `line`, such as `<NewPassword>`. The byte range includes the
 /// angle brackets.
-pub fn placeholder(line: &str) -> Option<Range<usize>> {
+pub fn find_placeholder(line: &str) -> Option<Range<usize>> {
     let start = line.find('<')?;
     let length = line[start..].find('>')?;
     Some(start..start + length + 1)
@@ -249,7 +249,7 @@ mod tests {
     fn marks_only_whole_words_in_output_as_secret() {
         let text = Text::of(Meaning::Output, "cat: at: no at (at) cat\n")
             .with(Meaning::Typed, "at")
-            .hiding("at");
+            .mark_secret("at");
         assert_eq!(
             text.masked().plain(),
             "cat: ********: no ******** (********) cat\nat"
@@ -258,18 +258,21 @@ mod tests {
 
     #[test]
     fn control_characters_become_caret_notation() {
-        assert_eq!(visible("a\x1b[31mb\x07\x7f\u{9b}"), "a^[[31mb^G^?\u{fffd}");
-        assert!(matches!(visible("plain"), Cow::Borrowed(_)));
+        assert_eq!(
+            escape_control("a\x1b[31mb\x07\x7f\u{9b}"),
+            "a^[[31mb^G^?\u{fffd}"
+        );
+        assert!(matches!(escape_control("plain"), Cow::Borrowed(_)));
     }
 
     #[test]
     fn escapes_bidi_control_characters() {
         assert_eq!(
-            undirected("a\u{202e}b\u{61c}\u{2069}\n"),
+            escape_bidi("a\u{202e}b\u{61c}\u{2069}\n"),
             "a<U+202E>b<U+061C><U+2069>\n"
         );
         for plain in ["plain", "zażółć", "עברית", "\u{200d}"] {
-            assert!(matches!(undirected(plain), Cow::Borrowed(_)), "{plain}");
+            assert!(matches!(escape_bidi(plain), Cow::Borrowed(_)), "{plain}");
         }
         let span = saved::read::<Span>(r#"{"meaning":"output","text":"a\u202eb"}"#).unwrap();
         assert_eq!(span.text, "a<U+202E>b");
@@ -278,12 +281,12 @@ mod tests {
     #[test]
     fn finds_first_placeholder_in_angle_brackets() {
         assert_eq!(
-            placeholder("changePswd PRECO admin <NewPassword>"),
+            find_placeholder("changePswd PRECO admin <NewPassword>"),
             Some(23..36)
         );
-        assert_eq!(placeholder("é <a> <b>"), Some(3..6));
+        assert_eq!(find_placeholder("é <a> <b>"), Some(3..6));
         for line in ["", "a < b", "> <", "plain"] {
-            assert_eq!(placeholder(line), None, "{line}");
+            assert_eq!(find_placeholder(line), None, "{line}");
         }
     }
 }

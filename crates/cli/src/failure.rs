@@ -37,7 +37,7 @@ pub(crate) enum Failure {
 impl From<FileError> for Failure {
     fn from(error: FileError) -> Self {
         match error.error {
-            StateError::NoName => Self::Usage(error.error.to_string()),
+            StateError::EmptyPath => Self::Usage(error.error.to_string()),
             _ => Self::State(error),
         }
     }
@@ -50,7 +50,7 @@ impl Failure {
             Self::Usage(_) => 2,
             Self::Output(error) if error.kind() == io::ErrorKind::BrokenPipe => BROKEN_PIPE,
             Self::State(FileError {
-                error: StateError::OtherLab(_),
+                error: StateError::OptionsMismatch(_),
                 ..
             }) => 2,
             Self::NotSimulated(_) => NOT_SIMULATED,

@@ -64,7 +64,7 @@ pub const fn error_text(error: HsmError) -> &'static str {
 
 /// Returns the abbreviation that CMU uses for a user type, such as `CO`
 /// (`docs/reference/cmu.md` 5).
-pub const fn user_type_word(user_type: UserType) -> &'static str {
+pub const fn user_type_name(user_type: UserType) -> &'static str {
     match user_type {
         UserType::Preco => "PRECO",
         UserType::Co => "CO",
@@ -79,7 +79,7 @@ pub fn parse_user_type(name: &str) -> Option<UserType> {
     UserType::ALL
         .iter()
         .copied()
-        .find(|user_type| user_type_word(*user_type) == name)
+        .find(|user_type| user_type_name(*user_type) == name)
 }
 
 /// Formats the hardware details that `getHSMInfo` prints in CMU and KMU
@@ -179,7 +179,7 @@ impl fmt::Display for RawRecord<'_> {
             writeln!(f, "Priv/Secret Key Handle\t: {secret}")?;
             return writeln!(f, "Public Key Handle\t: {public}");
         }
-        match &event.about {
+        match &event.user {
             None if event.opcode == Opcode::ShareObject => {
                 writeln!(f, "Log type\t\t: UNKNOWN_LOG_TYPE (5)")
             }
@@ -217,7 +217,7 @@ mod tests {
             reboot_counter: 0xd,
             opcode: Opcode::Login,
             response,
-            about: Some(("ahahah".to_owned(), UserType::Cu)),
+            user: Some(("ahahah".to_owned(), UserType::Cu)),
             ..hsm.audit_log()[0].clone()
         }
     }
@@ -245,7 +245,7 @@ mod tests {
     #[test]
     fn user_type_parsing_is_case_sensitive() {
         for user_type in UserType::ALL {
-            let name = user_type_word(*user_type);
+            let name = user_type_name(*user_type);
             assert_eq!(parse_user_type(name), Some(*user_type));
             assert_eq!(parse_user_type(&name.to_lowercase()), None);
         }

@@ -135,7 +135,7 @@ messages! {
     /// The error when a `configure` option is missing its value (`docs/reference/host.md` 9.3).
     CONFIGURE_NO_VALUE = "configure: error: argument {option}: expected one argument";
     /// The error when `configure` is given a malformed IP address (`docs/reference/host.md` 9.3).
-    CONFIGURE_NO_ADDRESS = "configure: error: invalid IP address: '{value}'";
+    CONFIGURE_BAD_ADDRESS = "configure: error: invalid IP address: '{value}'";
     /// The error for `configure -m` if the client daemon has never connected
     /// (`docs/reference/host.md` 9.3).
     CONFIGURE_NO_CLUSTER = "Unable to read '{path}'";
@@ -201,7 +201,7 @@ messages! {
     /// CMU's help for the user type in `loginHSM` (`docs/reference/cmu.md` 9.1).
     HELP_ARG_LOGIN_TYPE = "user-type: CO/CU/PRECO (for PCO, usertype should be CO)";
     /// CMU's help for the type of an existing user (`docs/reference/cmu.md` 9.1).
-    HELP_ARG_PRESENT_TYPE = "user-type: present type of the user, CO/CU/PRECO";
+    HELP_ARG_CURRENT_TYPE = "user-type: present type of the user, CO/CU/PRECO";
     /// CMU's help for the name of an existing user (`docs/reference/cmu.md` 9.1).
     HELP_ARG_NAME = "user-name: name of the user";
     /// CMU's help for a user's current password (`docs/reference/cmu.md` 9.1).
@@ -346,23 +346,23 @@ messages! {
     CLI_NOT_HEXADECIMAL = "expected an even number of hexadecimal digits";
     /// CloudHSM CLI's error for an unrecognized attribute name
     /// (`docs/reference/cloudhsm-cli-keys.md` 15: inferred messages).
-    CLI_NO_ATTRIBUTE = "unknown key attribute {name}";
+    CLI_UNKNOWN_ATTRIBUTE = "unknown key attribute {name}";
     /// CloudHSM CLI's error when an attribute is given without `=` and a value
     /// (`docs/reference/cloudhsm-cli-keys.md` 15: inferred messages).
-    CLI_NO_SETTING = "expected KEY_ATTRIBUTE_NAME=KEY_ATTRIBUTE_VALUE";
+    CLI_MISSING_VALUE = "expected KEY_ATTRIBUTE_NAME=KEY_ATTRIBUTE_VALUE";
     /// CloudHSM CLI's error for a malformed attribute value
     /// (`docs/reference/cloudhsm-cli-keys.md` 15: inferred messages).
     CLI_ATTRIBUTE_VALUE = "invalid value for the key attribute {name}";
     /// CloudHSM CLI's error for a malformed key filter
     /// (`docs/reference/cloudhsm-cli-keys.md` 15: inferred messages).
-    CLI_NO_FILTER = "expected key-reference=KEY_REFERENCE or \
+    CLI_BAD_FILTER = "expected key-reference=KEY_REFERENCE or \
         attr.KEY_ATTRIBUTE_NAME=KEY_ATTRIBUTE_VALUE";
     /// CloudHSM CLI's error when it can't decode `--data` or `--signature`
     /// (`docs/reference/cloudhsm-cli-keys.md` 15: inferred messages).
     CLI_NOT_BASE64 = "Invalid Base64 data";
     /// CloudHSM CLI's error when `--mgf` doesn't match the chosen hash function
     /// (`docs/reference/cloudhsm-cli-keys.md` 15: inferred messages).
-    CLI_OTHER_MGF = "The mask generation function must use the same hash function";
+    CLI_MGF_MISMATCH = "The mask generation function must use the same hash function";
     /// CloudHSM CLI's error for a key label that's too long
     /// (`docs/reference/cloudhsm-cli-keys.md` 15: inferred messages).
     CLI_LONG_LABEL = "Key label must not exceed 127 bytes";
@@ -371,13 +371,13 @@ messages! {
     CLI_SHARE_WITH_ADMIN = "Keys can only be shared with crypto users";
     /// CloudHSM CLI's error when `key generate-file` can't write this kind of key in the chosen
     /// encoding (`docs/reference/cloudhsm-cli-keys.md` 15: inferred messages).
-    CLI_OTHER_ENCODING = "The encoding does not support the selected key";
+    CLI_WRONG_ENCODING = "The encoding does not support the selected key";
     /// CloudHSM CLI's error for ECDSA with a hash function that's too weak
     /// (`docs/reference/cloudhsm-cli-keys.md` 15: inferred messages).
     CLI_INVALID_MECHANISM = "Invalid mechanism";
     /// CloudHSM CLI's error for `cluster mtls` commands on `hsm1.medium`
     /// (`docs/reference/cloudhsm-cli-keys.md` 15: inferred messages).
-    CLI_OLDER_HSM = "This operation is not supported on hsm1.medium";
+    CLI_UNSUPPORTED_ON_HSM1 = "This operation is not supported on hsm1.medium";
     /// CloudHSM CLI's error for a file that can't be used as a mutual TLS trust anchor
     /// (`docs/reference/cloudhsm-cli-keys.md` 15: inferred messages).
     CLI_BAD_ANCHOR = "Invalid Certificate: Trust anchor could not be parsed or has an unsupported \
@@ -465,17 +465,17 @@ messages! {
     API_NO_HSM = "Cluster {id} does not contain an active HSM.";
     /// The CloudHSM API's error for a malformed or expired certificate
     /// (`docs/reference/lifecycle.md` 10.3).
-    API_NO_CERTIFICATE = "The certificate provided is not valid.";
+    API_BAD_CERTIFICATE = "The certificate provided is not valid.";
     /// The CloudHSM API's error for a trust anchor that's weak, expired, or not a CA certificate
     /// (`docs/reference/lifecycle.md` 10.3).
     API_TRUST_ANCHOR = "The trust anchor provided is not valid.";
     /// The CloudHSM API's error when the signed certificate is for a different key than the CSR
     /// (`docs/reference/lifecycle.md` 10.3).
-    API_OTHER_KEY = "The signed certificate does not match the cluster's certificate signing \
+    API_KEY_MISMATCH = "The signed certificate does not match the cluster's certificate signing \
         request.";
     /// The CloudHSM API's error when the certificate was signed by a CA other than the trust anchor
     /// (`docs/reference/lifecycle.md` 10.3).
-    API_OTHER_CA = "The signed certificate was not issued by the trust anchor provided.";
+    API_ISSUER_MISMATCH = "The signed certificate was not issued by the trust anchor provided.";
     /// The CloudHSM API's error for `create-hsm` in an Availability Zone that the cluster doesn't
     /// use (`docs/reference/lifecycle.md` 10.3).
     API_NO_SUBNET = "Cluster {id} has no subnet in the Availability Zone {zone}.";
@@ -487,7 +487,7 @@ messages! {
     API_NO_IPV6 = "The subnets of a DUALSTACK cluster must have IPv6 addresses.";
     /// The CloudHSM API's error for restoring a backup into a cluster with a different FIPS mode
     /// (`docs/reference/lifecycle.md` 10.3).
-    API_OTHER_MODE = "The mode of the cluster must be the mode of its source backup.";
+    API_MODE_MISMATCH = "The mode of the cluster must be the mode of its source backup.";
     /// The CloudHSM API's error when the address in `--ip-address` isn't available
     /// (`docs/reference/lifecycle.md` 10.3).
     API_ADDRESS = "The IP address {address} is not available in the subnet {subnet}.";
@@ -664,7 +664,7 @@ pub const KEY_USE_DENIED_CODE: u16 = 0xe7;
 
 /// The first of the consecutive codes that KMU prints for errors whose real code is unknown
 /// (`docs/reference/kmu.md` 8).
-pub const KMU_CODES: u32 = 0xf0;
+pub const KMU_FIRST_CODE: u32 = 0xf0;
 
 /// The code that KMU prints after the client daemon has stopped (`docs/reference/kmu.md` 3).
 pub const KMU_NO_DAEMON_CODE: u32 = 0x4000_0041;

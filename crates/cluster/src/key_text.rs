@@ -9,7 +9,7 @@ use dojo_base::{
 use crate::hsm::{Attribute, AttributeValue, Class, Flag, Hsm, Key};
 
 /// The attribute number that requests every attribute at once (`OBJ_ATTR_ALL`).
-pub const ALL: u32 = 512;
+pub const ALL_ATTRIBUTES: u32 = 512;
 
 /// The attributes in `listAttributes` order. Each row has the name without its `OBJ_ATTR_` prefix,
 /// the number, and the matching [`Attribute`] if it's simulated.
@@ -42,11 +42,11 @@ const ATTRIBUTES: [(&str, u32, Option<Attribute>); 29] = [
     ("WRAP_WITH_TRUSTED", 528, flag(Flag::WrapWithTrusted)),
     ("WRAP_TEMPLATE", 1_073_742_353, None),
     ("UNWRAP_TEMPLATE", 1_073_742_354, None),
-    ("ALL", ALL, None),
+    ("ALL", ALL_ATTRIBUTES, None),
 ];
 
-/// The attribute numbers that `getAttribute` prints for [`ALL`], in order. KMU stops after 20.
-pub const ORDER: [u32; 26] = [
+/// The attribute numbers that `getAttribute` prints for [`ALL_ATTRIBUTES`], in order. KMU stops after 20.
+pub const ATTRIBUTE_ORDER: [u32; 26] = [
     0, 256, 1, 2, 260, 261, 262, 263, 264, 266, 355, 259, 354, 3, 258, 353, 371, 288, 289, 290,
     134, 528, 370, 268, 357, 356,
 ];
@@ -109,7 +109,7 @@ pub const fn type_number(algorithm: Algorithm) -> u32 {
 ///
 /// Booleans, classes, and key types are printed with eight hex digits when one attribute is
 /// requested, and with two when several are.
-pub fn values(key: &Key, numbers: &[u32]) -> Vec<(String, String)> {
+pub fn attribute_values(key: &Key, numbers: &[u32]) -> Vec<(String, String)> {
     // The width includes the `0x` prefix.
     let width = if numbers.len() > 1 { 4 } else { 10 };
     numbers
@@ -139,7 +139,7 @@ fn format_value(key: &Key, attribute: Attribute, width: usize) -> Option<String>
         AttributeValue::Bytes(bytes) => format!("0x{}", to_hex(bytes)),
         AttributeValue::Text(text) => text.to_owned(),
         AttributeValue::Number(number) => format!("{number:#010x}"),
-        AttributeValue::Truth(is_set) => format!("{:#0width$x}", u32::from(is_set)),
+        AttributeValue::Bool(is_set) => format!("{:#0width$x}", u32::from(is_set)),
         AttributeValue::Class(class) => format!("{:#0width$x}", class_number(class)),
         AttributeValue::Algorithm(algorithm) => format!("{:#0width$x}", type_number(algorithm)),
     })
@@ -158,7 +158,7 @@ const fn curve_number(curve: Curve) -> usize {
 }
 
 /// Formats the `getKeyInfo` lines that show a key's owner, shared users, and quorum.
-pub fn users_of(key: &Key, hsm: &Hsm) -> String {
+pub fn key_info_lines(key: &Key, hsm: &Hsm) -> String {
     let mut text = format!("        Owned by user {}\n", hsm.owner_id(key));
 
     let shared = hsm.shared_ids(key);

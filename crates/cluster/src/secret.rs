@@ -30,7 +30,7 @@ pub struct Salt {
     /// Whether a [`stand_in`] is accepted in place of its password. Set this only during replay,
     /// or anyone could log in with a digest copied from a saved lab.
     #[serde(skip)]
-    pub takes_stand_ins: bool,
+    pub accepts_stand_ins: bool,
 }
 
 impl PartialEq for Salt {
@@ -49,12 +49,12 @@ impl Salt {
         hasher.update(seed.to_be_bytes());
         Self {
             bytes: Hex(hasher.finalize().into()),
-            takes_stand_ins: false,
+            accepts_stand_ins: false,
         }
     }
 
     /// Derives 32 deterministic pseudo-random bytes from the salt and `label`.
-    pub fn chance(&self, label: &str) -> [u8; 32] {
+    pub fn random_bytes(&self, label: &str) -> [u8; 32] {
         let mut hasher = Sha256::new();
         hasher.update(b"hsm-dojo chance 1");
         hasher.update(self.bytes.0);
@@ -79,7 +79,7 @@ impl Secret {
     /// During replay, `text` can also be a [`stand_in`], which yields the same secret as the
     /// original password.
     pub fn new(salt: &Salt, text: &str) -> Self {
-        if salt.takes_stand_ins
+        if salt.accepts_stand_ins
             && let Some(secret) = Self::from_stand_in(text)
         {
             return secret;
@@ -175,7 +175,7 @@ pub fn with_stand_ins(salt: &Salt, line: &str, ranges: Vec<Range<usize>>) -> Str
 }
 
 /// Prepares a recorded line for display by replacing each stand-in with asterisks.
-pub fn masked(line: &str) -> String {
+pub fn mask_stand_ins(line: &str) -> String {
     let mut segments = line.split(STAND_IN_PREFIX);
     let mut output = segments.next().unwrap_or_default().to_owned();
     for segment in segments {
@@ -267,7 +267,7 @@ mod tests {
         );
 
         let salt = Salt {
-            takes_stand_ins: true,
+            accepts_stand_ins: true,
             ..Salt::from_seed(1)
         };
         for password in [
@@ -291,7 +291,7 @@ mod tests {
         }
 
         let recorded = with_stand_ins(&salt, "a horse -h <horse>", vec![2..7, 8..10, 11..18]);
-        assert_eq!(masked(&recorded), "a ******** -h <********>");
+        assert_eq!(mask_stand_ins(&recorded), "a ******** -h <********>");
     }
 
     #[test]

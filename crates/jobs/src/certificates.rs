@@ -155,7 +155,7 @@ fn decode(der: &[u8], kind: Kind) -> Option<Certificate> {
         issuance: fields.issuance,
         public_key: Bytes(public_key_der),
         kind: supported_key.as_ref().map(PublicKey::kind),
-        number: Bytes(modulus_or_point),
+        public_value: Bytes(modulus_or_point),
         exponent: rsa_key.map_or(0, PublicKey::exponent),
         extensions: fields.extensions,
         algorithm: signature_algorithm::name(signed.algorithm.oid),
@@ -193,7 +193,7 @@ fn decode_name(sequence: &RdnSequence) -> Option<Name> {
         })
         .collect();
     Some(Name {
-        parts: rdns,
+        rdns,
         der: Bytes(sequence.to_der().ok()?),
         hash: name_hash(sequence)?,
     })
@@ -358,7 +358,7 @@ fn encode_name(name: &Name) -> Option<Any> {
     }
 
     let mut sequence = RdnSequence::default();
-    for rdn in &name.parts {
+    for rdn in &name.rdns {
         let attributes = rdn
             .iter()
             .map(|(short_name, value)| encode_attribute(short_name, value))

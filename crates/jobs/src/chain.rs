@@ -1,6 +1,6 @@
 //! Certificate chain building and validation, with checks in the same order as `openssl verify`.
 
-use dojo_base::crypto::x509::{Certificate, Chain, Extension, Flaw};
+use dojo_base::crypto::x509::{Certificate, Chain, ChainError, Extension};
 
 use crate::{certificates::is_signed_by, signature_algorithm};
 
@@ -19,24 +19,26 @@ pub(super) fn check(
     let is_root = names_as_issuer(top, top);
     let trust_flaw = match (is_root, trusted.contains(top)) {
         (true, true) => None,
-        (true, false) if depth == 0 => Some(Flaw::SelfSigned),
-        (true, false) => Some(Flaw::UntrustedRoot),
-        (false, true) if depth > 0 => Some(Flaw::NoIssuer),
-        (false, _) => Some(Flaw::NoLocalIssuer),
+        (true, false) if depth == 0 => Some(ChainError::SelfSigned),
+        (true, false) => Some(ChainError::UntrustedRoot),
+        (false, true) if depth > 0 => Some(ChainError::NoIssuer),
+        (false, _) => Some(ChainError::NoLocalIssuer),
     };
-    let flaws = match trust_flaw {
+    let errors = match trust_flaw {
         Some(flaw) => vec![(depth, flaw)],
         None => validate(&chain, now),
     };
 
     // An empty digest means that the signature failed only because its algorithm isn't simulated.
-    let unsupported_algorithm = flaws
+    let unsupported_algorithm = errors
         .iter()
-        .find(|(depth, flaw)| *flaw == Flaw::Signature && chain[*depth].digest.0.is_empty())
+        .find(|(depth, flaw)| {
+            *flaw == ChainError::BadSignature && chain[*depth].digest.0.is_empty()
+        })
         .map(|(depth, _)| signature_algorithm::describe_unsupported(&chain[*depth].algorithm));
     Chain {
         subjects: chain.iter().map(|link| link.subject.clone()).collect(),
-        flaws,
+        errors,
         unsupported_algorithm,
     }
 }
@@ -68,7 +70,7 @@ fn names_as_issuer(certificate: &Certificate, issuer: &Certificate) -> bool {
     let names_match = certificate
         .issuance
         .as_ref()
-        .is_some_and(|issuance| issuance.issuer.parts == issuer.subject.parts);
+        .is_some_and(|issuance| issuance.issuer.rdns == issuer.subject.rdns);
     if !names_match {
         return false;
     }
@@ -87,9 +89,9 @@ fn names_as_issuer(certificate: &Certificate, issuer: &Certificate) -> bool {
 
 /// Checks the CA constraints, signatures, and validity periods of a chain that ends in a trusted
 /// root. Returns each problem with its depth.
-fn validate(chain: &[&Certificate], now: u64) -> Vec<(usize, Flaw)> {
+fn validate(chain: &[&Certificate], now: u64) -> Vec<(usize, ChainError)> {
     if let Some(depth) = (1..chain.len()).find(|depth| !chain[*depth].is_ca()) {
-        return vec![(depth, Flaw::NoCa)];
+        return vec![(depth, ChainError::InvalidCa)];
     }
 
     let mut flaws = Vec::new();
@@ -98,12 +100,14 @@ fn validate(chain: &[&Certificate], now: u64) -> Vec<(usize, Flaw)> {
             .get(depth + 1)
             .is_some_and(|issuer| !is_signed_by(link, issuer))
         {
-            flaws.push((depth, Flaw::Signature));
+            flaws.push((depth, ChainError::BadSignature));
             break;
         }
         match &link.issuance {
-            Some(issuance) if now < issuance.not_before => flaws.push((depth, Flaw::NotYetValid)),
-            Some(issuance) if now >= issuance.not_after => flaws.push((depth, Flaw::Expired)),
+            Some(issuance) if now < issuance.not_before => {
+                flaws.push((depth, ChainError::NotYetValid));
+            }
+            Some(issuance) if now >= issuance.not_after => flaws.push((depth, ChainError::Expired)),
             _ => {}
         }
     }

@@ -8,7 +8,7 @@ use cbc::cipher::{
 };
 use dojo_base::{
     bytes::{from_hex, to_hex},
-    crypto::{Encryption, Form, KeyKind, Refusal},
+    crypto::{Encryption, JobError, KeyFormat, KeyKind},
 };
 use md5::Md5;
 use p256::ecdsa::signature::hazmat::{PrehashSigner, PrehashVerifier};
@@ -53,18 +53,18 @@ pub(super) enum PublicKey {
 impl PrivateKey {
     /// Creates an EC key with `seed` as its private scalar. A 48-byte seed selects P-384, and any
     /// other length selects P-256.
-    pub fn new_ec(seed: &[u8]) -> Result<Self, Refusal> {
+    pub fn new_ec(seed: &[u8]) -> Result<Self, JobError> {
         let key = match seed.len() {
             48 => p384::ecdsa::SigningKey::from_slice(seed).map(Self::P384),
             _ => p256::ecdsa::SigningKey::from_slice(seed).map(Self::P256),
         };
-        key.map_err(|_| Refusal::NotAKey)
+        key.map_err(|_| JobError::NotAKey)
     }
 
     /// Signs `bytes` without hashing them. Only RSA keys use `padding`.
-    pub fn sign(&self, padding: Pkcs1v15Sign, bytes: &[u8]) -> Result<Vec<u8>, Refusal> {
+    pub fn sign(&self, padding: Pkcs1v15Sign, bytes: &[u8]) -> Result<Vec<u8>, JobError> {
         let signature = match self {
-            Self::Rsa(key) => return key.sign(padding, bytes).map_err(|_| Refusal::TooLong),
+            Self::Rsa(key) => return key.sign(padding, bytes).map_err(|_| JobError::TooLong),
             Self::P256(key) => key
                 .sign_prehash(bytes)
                 .map(|der: p256::ecdsa::DerSignature| der.as_bytes().to_vec()),
@@ -72,7 +72,7 @@ impl PrivateKey {
                 .sign_prehash(bytes)
                 .map(|der: p384::ecdsa::DerSignature| der.as_bytes().to_vec()),
         };
-        signature.map_err(|_| Refusal::NotADigest)
+        signature.map_err(|_| JobError::NotADigest)
     }
 
     /// Parses a PEM or DER private key, decrypting it with `passphrase` if it's encrypted.
@@ -81,24 +81,24 @@ impl PrivateKey {
     ///
     /// Fails if the file isn't a supported key, or if the passphrase is needed but is missing or
     /// wrong.
-    pub fn read(file: &[u8], passphrase: Option<&str>) -> Result<Self, Refusal> {
+    pub fn read(file: &[u8], passphrase: Option<&str>) -> Result<Self, JobError> {
         let Some(block) = pem_blocks(file)
             .into_iter()
             .find(|block| block.tag().ends_with("PRIVATE KEY"))
         else {
-            return Self::from_der(file).ok_or(Refusal::NotAKey);
+            return Self::from_der(file).ok_or(JobError::NotAKey);
         };
 
         let decrypted = if block.tag() == "ENCRYPTED PRIVATE KEY" {
             decrypt_pkcs8(block.contents(), passphrase)?
         } else if let Some(dek_info) = block.headers().get("DEK-Info") {
-            let passphrase = passphrase.ok_or(Refusal::WrongPassphrase)?;
+            let passphrase = passphrase.ok_or(JobError::WrongPassphrase)?;
             decrypt_traditional(block.contents(), dek_info, passphrase.as_bytes())?
         } else {
-            return Self::from_der(block.contents()).ok_or(Refusal::NotAKey);
+            return Self::from_der(block.contents()).ok_or(JobError::NotAKey);
         };
         // A wrong passphrase occasionally yields valid padding, and then only parsing catches it.
-        Self::from_der(&decrypted).ok_or(Refusal::WrongPassphrase)
+        Self::from_der(&decrypted).ok_or(JobError::WrongPassphrase)
     }
 
     /// Parses an unencrypted key in PKCS #8, PKCS #1, or SEC 1 format.
@@ -124,25 +124,25 @@ impl PrivateKey {
     }
 
     /// Encodes the key, or its public half, as a file in the given format.
-    pub fn write(&self, form: &Form) -> Result<Vec<u8>, Refusal> {
+    pub fn write(&self, form: &KeyFormat) -> Result<Vec<u8>, JobError> {
         match form {
-            Form::Traditional { pem, encryption } => {
+            KeyFormat::Traditional { pem, encryption } => {
                 let (tag, der) = self.to_traditional()?;
                 Ok(match encryption {
                     Some(encryption) => encrypt_traditional(tag, &der, encryption),
                     None => pem_or_der(*pem, tag, der),
                 })
             }
-            Form::Pkcs8 { pem } => Ok(pem_or_der(*pem, "PRIVATE KEY", self.to_pkcs8()?)),
-            Form::Protected(encryption) => {
+            KeyFormat::Pkcs8 { pem } => Ok(pem_or_der(*pem, "PRIVATE KEY", self.to_pkcs8()?)),
+            KeyFormat::Protected(encryption) => {
                 encrypt_pkcs8(&self.to_pkcs8()?, encryption, Pbkdf2Prf::HmacWithSha256)
-                    .ok_or(Refusal::NotAKey)
+                    .ok_or(JobError::NotAKey)
             }
-            Form::ProtectedWithSha1(encryption) => {
+            KeyFormat::ProtectedWithSha1(encryption) => {
                 encrypt_pkcs8(&self.to_pkcs8()?, encryption, Pbkdf2Prf::HmacWithSha1)
-                    .ok_or(Refusal::NotAKey)
+                    .ok_or(JobError::NotAKey)
             }
-            Form::Public { pem } => self.public().write(*pem),
+            KeyFormat::Public { pem } => self.public().write(*pem),
         }
     }
 
@@ -154,33 +154,33 @@ impl PrivateKey {
         }
     }
 
-    fn to_pkcs8(&self) -> Result<Vec<u8>, Refusal> {
+    fn to_pkcs8(&self) -> Result<Vec<u8>, JobError> {
         let der = match self {
             Self::Rsa(key) => key.to_pkcs8_der(),
             Self::P256(key) => key.to_pkcs8_der(),
             Self::P384(key) => key.to_pkcs8_der(),
         };
         der.map(|der| der.as_bytes().to_vec())
-            .map_err(|_| Refusal::NotAKey)
+            .map_err(|_| JobError::NotAKey)
     }
 
     /// Returns the PEM label and DER for OpenSSL's traditional format: PKCS #1 for RSA, or SEC 1
     /// for EC.
-    fn to_traditional(&self) -> Result<(&'static str, Vec<u8>), Refusal> {
+    fn to_traditional(&self) -> Result<(&'static str, Vec<u8>), JobError> {
         match self {
             Self::Rsa(key) => {
-                let der = key.to_pkcs1_der().map_err(|_| Refusal::NotAKey)?;
+                let der = key.to_pkcs1_der().map_err(|_| JobError::NotAKey)?;
                 Ok(("RSA PRIVATE KEY", der.as_bytes().to_vec()))
             }
             Self::P256(key) => {
                 let key = p256::SecretKey::from(key);
-                let der = key.to_sec1_der().map_err(|_| Refusal::NotAKey)?;
+                let der = key.to_sec1_der().map_err(|_| JobError::NotAKey)?;
                 Ok(("EC PRIVATE KEY", der.to_vec()))
             }
             Self::P384(key) => {
                 let der = p384::SecretKey::from(key)
                     .to_sec1_der()
-                    .map_err(|_| Refusal::NotAKey)?;
+                    .map_err(|_| JobError::NotAKey)?;
                 Ok(("EC PRIVATE KEY", der.to_vec()))
             }
         }
@@ -189,7 +189,7 @@ impl PrivateKey {
 
 impl PublicKey {
     /// Parses a PEM or DER public key, in `SubjectPublicKeyInfo` or PKCS #1 format.
-    pub fn read(file: &[u8]) -> Result<Self, Refusal> {
+    pub fn read(file: &[u8]) -> Result<Self, JobError> {
         let block = pem_blocks(file)
             .into_iter()
             .find(|block| block.tag().ends_with("PUBLIC KEY"));
@@ -205,7 +205,7 @@ impl PublicKey {
         }
         p384::ecdsa::VerifyingKey::from_public_key_der(der)
             .map(Self::P384)
-            .map_err(|_| Refusal::NotAKey)
+            .map_err(|_| JobError::NotAKey)
     }
 
     /// Returns `true` if `signature` is valid for `bytes`, which aren't hashed. For an RSA key,
@@ -223,14 +223,14 @@ impl PublicKey {
     }
 
     /// Encodes the key as a `SubjectPublicKeyInfo`, in PEM if `pem` is set and in DER otherwise.
-    pub fn write(&self, pem: bool) -> Result<Vec<u8>, Refusal> {
+    pub fn write(&self, pem: bool) -> Result<Vec<u8>, JobError> {
         let der = match self {
             Self::Rsa(key) => key.to_public_key_der(),
             Self::P256(key) => key.to_public_key_der(),
             Self::P384(key) => key.to_public_key_der(),
         };
         der.map(|der| pem_or_der(pem, "PUBLIC KEY", der.into_vec()))
-            .map_err(|_| Refusal::NotAKey)
+            .map_err(|_| JobError::NotAKey)
     }
 
     pub fn kind(&self) -> KeyKind {
@@ -279,7 +279,7 @@ fn encode_block(block: &Pem) -> Vec<u8> {
 
 /// Encrypts a PKCS #8 key with PBKDF2 and AES-256-CBC, and returns it as PEM.
 fn encrypt_pkcs8(der: &[u8], encryption: &Encryption, prf: Pbkdf2Prf) -> Option<Vec<u8>> {
-    let iv = <[u8; 16]>::try_from(encryption.vector.0.as_slice()).ok()?;
+    let iv = <[u8; 16]>::try_from(encryption.iv.0.as_slice()).ok()?;
     let mut parameters =
         Parameters::generate_pbkdf2_sha256_aes256cbc(PBKDF2_ROUNDS, &iv[..SALT_BYTES], iv).ok()?;
     if let Kdf::Pbkdf2(kdf) = &mut parameters.kdf {
@@ -297,20 +297,20 @@ fn encrypt_pkcs8(der: &[u8], encryption: &Encryption, prf: Pbkdf2Prf) -> Option<
 }
 
 /// Decrypts a PKCS #8 key. Only PBKDF2 with at most [`MAX_PBKDF2_ROUNDS`] iterations is supported.
-fn decrypt_pkcs8(der: &[u8], passphrase: Option<&str>) -> Result<Vec<u8>, Refusal> {
-    let info = EncryptedPrivateKeyInfoRef::try_from(der).map_err(|_| Refusal::NotAKey)?;
+fn decrypt_pkcs8(der: &[u8], passphrase: Option<&str>) -> Result<Vec<u8>, JobError> {
+    let info = EncryptedPrivateKeyInfoRef::try_from(der).map_err(|_| JobError::NotAKey)?;
     let kdf = info
         .encryption_algorithm
         .pbes2()
         .and_then(|scheme| scheme.kdf.pbkdf2());
     if kdf.is_none_or(|kdf| kdf.iteration_count > MAX_PBKDF2_ROUNDS) {
-        return Err(Refusal::NotAKey);
+        return Err(JobError::NotAKey);
     }
 
-    let passphrase = passphrase.ok_or(Refusal::WrongPassphrase)?;
+    let passphrase = passphrase.ok_or(JobError::WrongPassphrase)?;
     let key = info
         .decrypt(passphrase.as_bytes())
-        .map_err(|_| Refusal::WrongPassphrase)?;
+        .map_err(|_| JobError::WrongPassphrase)?;
     Ok(key.as_bytes().to_vec())
 }
 
@@ -318,7 +318,7 @@ fn decrypt_pkcs8(der: &[u8], passphrase: Option<&str>) -> Result<Vec<u8>, Refusa
 /// `DEK-Info` header.
 fn encrypt_traditional(tag: &str, der: &[u8], encryption: &Encryption) -> Vec<u8> {
     let mut iv = [0; 16];
-    for (target, byte) in iv.iter_mut().zip(&encryption.vector.0) {
+    for (target, byte) in iv.iter_mut().zip(&encryption.iv.0) {
         *target = *byte;
     }
     let key = derive_key(encryption.passphrase.as_bytes(), &iv);
@@ -341,20 +341,20 @@ fn decrypt_traditional(
     bytes: &[u8],
     dek_info: &str,
     passphrase: &[u8],
-) -> Result<Vec<u8>, Refusal> {
-    let (cipher, iv_hex) = dek_info.trim().split_once(',').ok_or(Refusal::NotAKey)?;
+) -> Result<Vec<u8>, JobError> {
+    let (cipher, iv_hex) = dek_info.trim().split_once(',').ok_or(JobError::NotAKey)?;
     let iv: [u8; 16] = from_hex(iv_hex)
         .and_then(|iv| iv.try_into().ok())
-        .ok_or(Refusal::NotAKey)?;
+        .ok_or(JobError::NotAKey)?;
 
     let key = derive_key(passphrase, &iv);
     let decrypted = match cipher {
         "AES-128-CBC" => decrypt_cbc::<Aes128>(bytes, &key[..16], &iv),
         "AES-192-CBC" => decrypt_cbc::<Aes192>(bytes, &key[..24], &iv),
         "AES-256-CBC" => decrypt_cbc::<Aes256>(bytes, &key, &iv),
-        _ => return Err(Refusal::NotAKey),
+        _ => return Err(JobError::NotAKey),
     };
-    decrypted.ok_or(Refusal::WrongPassphrase)
+    decrypted.ok_or(JobError::WrongPassphrase)
 }
 
 fn decrypt_cbc<C: BlockCipherDecrypt + KeyInit>(

@@ -18,8 +18,8 @@ mod signature_algorithm;
 use dojo_base::{
     bytes::Bytes,
     crypto::{
-        Form, Job, JobOutput, Refusal,
-        x509::{Answer, Task},
+        Job, JobError, JobOutput, KeyFormat,
+        x509::{Task, TaskOutput},
     },
 };
 use keys::{PrivateKey, PublicKey};
@@ -42,11 +42,11 @@ pub fn run(job: &Job) -> JobOutput {
             key,
             passphrase,
             is_public,
-        } => read_key(&key.0, passphrase.as_deref(), *is_public).unwrap_or_else(JobOutput::Refused),
-        Job::Write { key, form } => bytes_output(convert_key(&key.0, form)),
+        } => read_key(&key.0, passphrase.as_deref(), *is_public).unwrap_or_else(JobOutput::Failed),
+        Job::Write { key, format } => bytes_output(convert_key(&key.0, format)),
         Job::Sign { key, digest } => match padding_for(&digest.0) {
             Some(padding) => bytes_output(sign(&key.0, padding, &digest.0)),
-            None => JobOutput::Refused(Refusal::NotADigest),
+            None => JobOutput::Failed(JobError::NotADigest),
         },
         Job::SignBytes { key, bytes } => {
             bytes_output(sign(&key.0, Pkcs1v15Sign::new_unprefixed(), &bytes.0))
@@ -67,25 +67,27 @@ pub fn run(job: &Job) -> JobOutput {
     }
 }
 
-fn bytes_output(result: Result<Vec<u8>, Refusal>) -> JobOutput {
+fn bytes_output(result: Result<Vec<u8>, JobError>) -> JobOutput {
     match result {
-        Ok(bytes) => JobOutput::Made(Bytes(bytes)),
-        Err(error) => JobOutput::Refused(error),
+        Ok(bytes) => JobOutput::Data(Bytes(bytes)),
+        Err(error) => JobOutput::Failed(error),
     }
 }
 
-fn run_x509(task: &Task) -> Answer {
+fn run_x509(task: &Task) -> TaskOutput {
     match task {
         Task::Read { file, kind, is_pem } => {
-            Answer::Read(certificates::read(&file.0, *kind, *is_pem).unwrap_or_default())
+            TaskOutput::Read(certificates::read(&file.0, *kind, *is_pem).unwrap_or_default())
         }
-        Task::Sign(template) => Answer::Read(certificates::sign(template).into_iter().collect()),
+        Task::Sign(template) => {
+            TaskOutput::Read(certificates::sign(template).into_iter().collect())
+        }
         Task::Check {
             certificate,
             trusted,
             untrusted,
             now,
-        } => Answer::Checked(chain::check(certificate, trusted, untrusted, *now)),
+        } => TaskOutput::Checked(chain::check(certificate, trusted, untrusted, *now)),
     }
 }
 
@@ -101,19 +103,19 @@ fn padding_for(digest: &[u8]) -> Option<Pkcs1v15Sign> {
     }
 }
 
-fn generate_ec_key(seed: &[u8]) -> Result<Vec<u8>, Refusal> {
-    PrivateKey::new_ec(seed)?.write(&Form::Pkcs8 { pem: false })
+fn generate_ec_key(seed: &[u8]) -> Result<Vec<u8>, JobError> {
+    PrivateKey::new_ec(seed)?.write(&KeyFormat::Pkcs8 { pem: false })
 }
 
 /// Parses a key file, and returns the key as unencrypted DER along with its type and modulus.
-fn read_key(file: &[u8], passphrase: Option<&str>, is_public: bool) -> Result<JobOutput, Refusal> {
+fn read_key(file: &[u8], passphrase: Option<&str>, is_public: bool) -> Result<JobOutput, JobError> {
     let (public, der) = if is_public {
         let public = PublicKey::read(file)?;
         let der = public.write(false)?;
         (public, der)
     } else {
         let private = PrivateKey::read(file, passphrase)?;
-        let der = private.write(&Form::Pkcs8 { pem: false })?;
+        let der = private.write(&KeyFormat::Pkcs8 { pem: false })?;
         (private.public(), der)
     };
     Ok(JobOutput::Read {
@@ -123,15 +125,15 @@ fn read_key(file: &[u8], passphrase: Option<&str>, is_public: bool) -> Result<Jo
     })
 }
 
-/// Re-encodes a private key in `form`. For [`Form::Public`], the input can also be a public key.
-fn convert_key(file: &[u8], form: &Form) -> Result<Vec<u8>, Refusal> {
+/// Re-encodes a private key in `form`. For [`KeyFormat::Public`], the input can also be a public key.
+fn convert_key(file: &[u8], form: &KeyFormat) -> Result<Vec<u8>, JobError> {
     match (PrivateKey::read(file, None), form) {
-        (Err(Refusal::NotAKey), Form::Public { pem }) => PublicKey::read(file)?.write(*pem),
+        (Err(JobError::NotAKey), KeyFormat::Public { pem }) => PublicKey::read(file)?.write(*pem),
         (key, _) => key?.write(form),
     }
 }
 
-fn sign(key: &[u8], padding: Pkcs1v15Sign, bytes: &[u8]) -> Result<Vec<u8>, Refusal> {
+fn sign(key: &[u8], padding: Pkcs1v15Sign, bytes: &[u8]) -> Result<Vec<u8>, JobError> {
     PrivateKey::read(key, None)?.sign(padding, bytes)
 }
 
@@ -142,7 +144,7 @@ fn verify(key: &[u8], padding: Option<Pkcs1v15Sign>, bytes: &[u8], signature: &[
             kind: key.kind(),
             is_valid: key.verifies(padding, bytes, signature),
         },
-        Err(error) => JobOutput::Refused(error),
+        Err(error) => JobOutput::Failed(error),
     }
 }
 

@@ -9,7 +9,7 @@ use crypto_primes::{
 };
 use dojo_base::{
     bytes::Bytes,
-    crypto::{JobOutput, Search},
+    crypto::{JobOutput, RsaKeySearch},
 };
 use rand_chacha::{ChaCha20Rng, rand_core::SeedableRng};
 use rsa::{BoxedUint, pkcs8::EncodePrivateKey};
@@ -22,11 +22,11 @@ const DEFAULT_EXPONENT: u32 = 65_537;
 
 /// Tests the next batch of candidates, and returns either the finished key or the state to continue
 /// from.
-pub(super) fn run(search: &Search) -> JobOutput {
-    let [min_bits, max_bits] = Search::BITS;
+pub(super) fn run(search: &RsaKeySearch) -> JobOutput {
+    let [min_bits, max_bits] = RsaKeySearch::BITS_RANGE;
     let modulus_bits = search.bits.clamp(min_bits, max_bits);
     let prime_bits = NonZeroU32::new(modulus_bits / 2).unwrap_or(NonZeroU32::MIN);
-    let start = match &search.next {
+    let start = match &search.next_candidate {
         Some(next) => to_uint(next, prime_bits),
         None => random_start(search, prime_bits),
     };
@@ -48,24 +48,24 @@ pub(super) fn run(search: &Search) -> JobOutput {
         return reseed(search, tested);
     }
 
-    JobOutput::Searched {
+    JobOutput::SearchProgress {
         tested,
-        next: Search {
-            next: Some(Bytes(next.to_be_bytes().into_vec())),
+        next: RsaKeySearch {
+            next_candidate: Some(Bytes(next.to_be_bytes().into_vec())),
             ..search.clone()
         },
     }
 }
 
 /// Derives the first candidate for the current prime from the search's seed.
-fn random_start(search: &Search, bits: NonZeroU32) -> BoxedUint {
+fn random_start(search: &RsaKeySearch, bits: NonZeroU32) -> BoxedUint {
     let mut seed = [0; 32];
     for (target, byte) in seed.iter_mut().zip(&search.seed.0) {
         *target = *byte;
     }
     let mut rng = ChaCha20Rng::from_seed(seed);
     // Both primes come from the same seed, so each one uses its own stream.
-    rng.set_stream(u64::from(search.first.is_some()));
+    rng.set_stream(u64::from(search.first_prime.is_some()));
 
     // Setting the top two bits of each prime guarantees a full-length modulus.
     random_odd_integer::<BoxedUint, _>(&mut rng, bits, SetBits::TwoMsb)
@@ -73,26 +73,31 @@ fn random_start(search: &Search, bits: NonZeroU32) -> BoxedUint {
 }
 
 /// Restarts the search for the current prime with a different seed.
-fn reseed(search: &Search, tested: u32) -> JobOutput {
+fn reseed(search: &RsaKeySearch, tested: u32) -> JobOutput {
     let seed = search.seed.0.iter().map(|byte| byte.wrapping_add(1));
-    JobOutput::Searched {
+    JobOutput::SearchProgress {
         tested,
-        next: Search {
+        next: RsaKeySearch {
             seed: Bytes(seed.collect()),
-            next: None,
+            next_candidate: None,
             ..search.clone()
         },
     }
 }
 
 /// Records `prime` if it's the first one, or builds the key if it's the second.
-fn accept_prime(search: &Search, prime: BoxedUint, bits: NonZeroU32, tested: u32) -> JobOutput {
-    let Some(first) = &search.first else {
-        return JobOutput::Searched {
+fn accept_prime(
+    search: &RsaKeySearch,
+    prime: BoxedUint,
+    bits: NonZeroU32,
+    tested: u32,
+) -> JobOutput {
+    let Some(first) = &search.first_prime else {
+        return JobOutput::SearchProgress {
             tested,
-            next: Search {
-                first: Some(Bytes(prime.to_be_bytes().into_vec())),
-                next: None,
+            next: RsaKeySearch {
+                first_prime: Some(Bytes(prime.to_be_bytes().into_vec())),
+                next_candidate: None,
                 ..search.clone()
             },
         };
@@ -106,14 +111,14 @@ fn accept_prime(search: &Search, prime: BoxedUint, bits: NonZeroU32, tested: u32
     let key = rsa::PrivateKey::from_p_q(p, q, exponent);
     let Some(der) = key.ok().and_then(|key| key.to_pkcs8_der().ok()) else {
         // The public exponent has no inverse for one of the primes, so discard both.
-        let restarted = Search {
-            first: None,
+        let restarted = RsaKeySearch {
+            first_prime: None,
             ..search.clone()
         };
         return reseed(&restarted, tested);
     };
 
-    JobOutput::Found {
+    JobOutput::KeyFound {
         tested,
         key: Bytes(der.as_bytes().to_vec()),
     }

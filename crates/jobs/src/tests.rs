@@ -1,22 +1,22 @@
 //! Tests for the jobs that generate, encrypt, and sign with keys.
 
-use dojo_base::crypto::{Encryption, KeyKind, Search};
+use dojo_base::crypto::{Encryption, KeyKind, RsaKeySearch};
 
 use super::*;
 
 /// Generates an RSA key, and returns it with the number of jobs run and candidates tested.
 fn generate_rsa_key(bits: u32) -> (Bytes, u32, u32) {
-    let mut search = Search::new(bits, [7; 32]);
+    let mut search = RsaKeySearch::new(bits, [7; 32]);
     let mut jobs = 0;
     let mut candidates = 0;
     loop {
         jobs += 1;
         match run(&Job::Search(search)) {
-            JobOutput::Searched { tested, next } => {
+            JobOutput::SearchProgress { tested, next } => {
                 candidates += tested;
                 search = next;
             }
-            JobOutput::Found { tested, key } => return (key, jobs, candidates + tested),
+            JobOutput::KeyFound { tested, key } => return (key, jobs, candidates + tested),
             other => panic!("{other:?}"),
         }
     }
@@ -24,15 +24,15 @@ fn generate_rsa_key(bits: u32) -> (Bytes, u32, u32) {
 
 fn run_for_bytes(job: &Job) -> Vec<u8> {
     match run(job) {
-        JobOutput::Made(Bytes(bytes)) => bytes,
+        JobOutput::Data(Bytes(bytes)) => bytes,
         other => panic!("{other:?}"),
     }
 }
 
-fn write_job(key: &[u8], form: Form) -> Job {
+fn write_job(key: &[u8], form: KeyFormat) -> Job {
     Job::Write {
         key: Bytes(key.to_vec()),
-        form,
+        format: form,
     }
 }
 
@@ -50,7 +50,7 @@ fn rsa_key_is_generated_over_several_jobs_and_signs() {
     assert!(jobs > 1, "{jobs} jobs");
     assert!(candidates >= jobs, "{jobs} jobs, {candidates} candidates");
 
-    let public = run_for_bytes(&write_job(&key, Form::Public { pem: true }));
+    let public = run_for_bytes(&write_job(&key, KeyFormat::Public { pem: true }));
     assert!(public.starts_with(b"-----BEGIN PUBLIC KEY-----\n"));
     assert!(public.ends_with(b"-----END PUBLIC KEY-----\n"));
 
@@ -71,7 +71,7 @@ fn rsa_key_is_generated_over_several_jobs_and_signs() {
     );
     assert_eq!(
         run_verify(b"no key", &digest, &signature),
-        JobOutput::Refused(Refusal::NotAKey)
+        JobOutput::Failed(JobError::NotAKey)
     );
 }
 
@@ -80,11 +80,11 @@ fn encrypted_key_requires_its_passphrase() {
     let (Bytes(key), ..) = generate_rsa_key(1_024);
     let encryption = Encryption {
         passphrase: "kiyomizu".to_owned(),
-        vector: Bytes(vec![9; 16]),
+        iv: Bytes(vec![9; 16]),
     };
     let encrypted = run_for_bytes(&write_job(
         &key,
-        Form::Traditional {
+        KeyFormat::Traditional {
             pem: true,
             encryption: Some(encryption),
         },
@@ -104,7 +104,7 @@ fn encrypted_key_requires_its_passphrase() {
     for passphrase in [None, Some("kiyomizu7")] {
         assert_eq!(
             read(passphrase),
-            JobOutput::Refused(Refusal::WrongPassphrase)
+            JobOutput::Failed(JobError::WrongPassphrase)
         );
     }
     let JobOutput::Read { key: decrypted, .. } = read(Some("kiyomizu")) else {
@@ -116,7 +116,7 @@ fn encrypted_key_requires_its_passphrase() {
 #[test]
 fn ec_signature_verifies() {
     let key = run_for_bytes(&Job::NewEcKey(Bytes(vec![5; 32])));
-    let public = run_for_bytes(&write_job(&key, Form::Public { pem: true }));
+    let public = run_for_bytes(&write_job(&key, KeyFormat::Public { pem: true }));
     let signature = run_for_bytes(&Job::Sign {
         key: Bytes(key),
         digest: Bytes(vec![3; 32]),
@@ -138,5 +138,5 @@ fn sign_rejects_invalid_digest_length() {
         key: Bytes(key),
         digest: Bytes(vec![3; 33]),
     };
-    assert_eq!(run(&job), JobOutput::Refused(Refusal::NotADigest));
+    assert_eq!(run(&job), JobOutput::Failed(JobError::NotADigest));
 }

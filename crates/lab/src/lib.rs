@@ -9,9 +9,14 @@
 
 pub mod authoring;
 pub mod course;
-pub mod handed;
+#[doc(hidden)]
+mod deprecated;
+pub mod exchange_file;
 pub mod host;
 pub mod lab;
 pub mod platform;
 pub mod results;
 pub mod view;
+
+#[doc(hidden)]
+pub use crate::deprecated::root::*;

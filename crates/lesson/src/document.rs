@@ -13,9 +13,11 @@ pub enum Block {
     /// A paragraph, which the front end wraps to fit.
     Paragraph(Vec<Inline>),
     /// A list in which each item is a sequence of inline elements. Lists can't be nested.
-    Points(Vec<Vec<Inline>>),
+    #[serde(rename = "points")]
+    List(Vec<Vec<Inline>>),
     /// A code block, which is shown verbatim.
-    Listing(String),
+    #[serde(rename = "listing")]
+    Code(String),
 }
 
 /// A run of text with a single style, within a paragraph or list item.
@@ -23,7 +25,8 @@ pub enum Block {
 #[serde(rename_all = "kebab-case")]
 pub enum Inline {
     /// Text with no formatting.
-    Words(String),
+    #[serde(rename = "words")]
+    Text(String),
     /// Inline code, such as a command or its output.
     Code(String),
     /// Bold text, written as `**text**` in Markdown.

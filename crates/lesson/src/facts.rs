@@ -16,9 +16,9 @@ use crate::{
 };
 
 /// The state that facts are evaluated against. The simulator implements this for a lab.
-pub trait Scene {
+pub trait FactSource {
     /// Returns `true` if `fact` is currently true.
-    fn holds(&self, fact: &Fact) -> bool;
+    fn is_true(&self, fact: &Fact) -> bool;
 }
 
 /// A condition on the current state of the simulated environment or the learner's terminal.
@@ -31,9 +31,11 @@ pub enum Fact {
     /// accepts any text here, and saved lessons must keep opening.
     ClusterState(String),
     /// Cluster setup has reached this milestone.
-    Road(Milestone),
+    #[serde(rename = "road")]
+    Milestone(Milestone),
     /// A user with this name and type exists.
-    UserIs {
+    #[serde(rename = "user-is")]
+    UserExists {
         /// The username to look for.
         name: String,
         /// The type that the user must have.
@@ -55,23 +57,27 @@ pub enum Fact {
         /// The username to look for.
         name: String,
         /// The minimum number of failed attempts, which is at least 1.
-        least: u32,
+        #[serde(rename = "least")]
+        min: u32,
         /// The HSMs to check. Each HSM counts failures separately.
         on: Quantifier,
     },
     /// There are enough crypto officers who aren't locked out.
     Officers {
         /// The minimum number of officers, which is at least 1.
-        least: u32,
+        #[serde(rename = "least")]
+        min: u32,
         /// The HSMs that must have that many officers.
         on: Quantifier,
     },
     /// A crypto officer is logged in, from this terminal or any other session.
     OfficerLoggedIn(Quantifier),
     /// The cluster's HSMs have the same users.
-    ServersAgree {
+    #[serde(rename = "servers-agree")]
+    HsmsInSync {
         /// Which properties of the users must match.
-        what: Comparison,
+        #[serde(rename = "what")]
+        comparison: Comparison,
         /// The username to compare, or `None` to compare all users.
         name: Option<String>,
     },
@@ -80,7 +86,8 @@ pub enum Fact {
     /// CloudHSM CLI is configured with one of the cluster's HSMs and the correct trust anchor.
     CliConfigured,
     /// The cluster's issuing certificate is installed on the client instance.
-    CertificateRight,
+    #[serde(rename = "certificate-right")]
+    CertificateInstalled,
     /// The file at this path on the client instance is the cluster's issuing certificate.
     TrustAnchor(String),
     /// A file on the client instance has been copied to a directory on the same machine.
@@ -88,7 +95,8 @@ pub enum Fact {
         /// The path of the original file.
         path: String,
         /// The directory that must contain the copy, either directly or in a subdirectory.
-        folder: String,
+        #[serde(rename = "folder")]
+        directory: String,
     },
     /// The client instance has a nonempty file in which every line contains this text.
     LinesSaved(String),
@@ -99,35 +107,42 @@ pub enum Fact {
         /// The text to search for. An empty string matches any contents.
         text: String,
         /// Another file in the home directory. The named file must be at least as recent as it.
-        newer: Option<String>,
+        #[serde(rename = "newer")]
+        not_older_than: Option<String>,
     },
     /// None of the cluster's HSMs has a fault.
-    EachHealthy,
+    #[serde(rename = "each-healthy")]
+    AllHealthy,
     /// A fault that was planned for an HSM is still pending.
-    Planned {
+    #[serde(rename = "planned")]
+    FaultPlanned {
         /// The fault as a lesson's change spells it, such as `fails createUser 1 invalid-input`.
         fault: String,
         /// The HSM's IP address.
-        at: String,
+        #[serde(rename = "at")]
+        address: String,
     },
     /// The HSM tool in this terminal is connected to the cluster's HSMs.
     Connected(Quantifier),
     /// An HSM has a particular server number in CMU.
     ServerNumber {
         /// The HSM's IP address.
-        at: String,
+        #[serde(rename = "at")]
+        address: String,
         /// The expected server number, in decimal.
         number: String,
     },
     /// CMU is offering to roll back a failed command, and doing so would restore a deleted user.
-    Restorable,
+    #[serde(rename = "restorable")]
+    CanRestoreUser,
     /// This program is in the terminal's foreground. PowerShell matches both `shell` and
     /// `powershell`.
     TopProgram(String),
     /// The terminal is on this machine.
     OnMachine(Place),
     /// The shell's working directory is this absolute path.
-    InFolder(String),
+    #[serde(rename = "in-folder")]
+    InDirectory(String),
     /// The terminal is at this kind of prompt.
     AtPrompt(PromptName),
     /// CMU is running in the terminal, in this mode.
@@ -135,7 +150,8 @@ pub enum Fact {
     /// The HSM tool in this terminal is logged in on all of its servers, as any user.
     LoggedIn,
     /// The HSM tool in this terminal is logged in as a crypto officer.
-    OfficerHere(Quantifier),
+    #[serde(rename = "officer-here")]
+    LoggedInAsOfficer(Quantifier),
     /// A user is logged in from somewhere other than this terminal.
     LoggedInElsewhere {
         /// The username to look for.
@@ -180,7 +196,8 @@ pub enum Fact {
         /// Space-separated attributes in CloudHSM CLI's syntax, such as `label=x sign=true`. You
         /// can also use `owner=NAME`, `shared=NAME`, and `quorum=2`, or `count=2` to require two
         /// matching keys.
-        words: String,
+        #[serde(rename = "words")]
+        attributes: String,
         /// The HSMs on which the key must exist.
         on: Quantifier,
     },
@@ -200,7 +217,8 @@ pub enum Fact {
     /// A `.pub` file on the client instance contains a private key.
     PrivateKeyAsPublic,
     /// Other users have access to the SSH key file on the learner's local computer.
-    KeyUnprotected,
+    #[serde(rename = "key-unprotected")]
+    SshKeyUnprotected,
     /// This terminal has a quorum token on every HSM.
     HasToken {
         /// The number of the service that the token is for, such as 3 for user management.
@@ -265,23 +283,23 @@ pub static FACTS: &[FactKind] = &[
         Ok(Fact::ClusterState(fields.text("is")?))
     }),
     kind("road", &["is"], |fields| {
-        Ok(Fact::Road(fields.one_of("is")?))
+        Ok(Fact::Milestone(fields.one_of("is")?))
     }),
-    kind("healthy", &[], |_| Ok(Fact::EachHealthy)),
+    kind("healthy", &[], |_| Ok(Fact::AllHealthy)),
     kind("planned", &["is", "on"], |fields| {
-        Ok(Fact::Planned {
+        Ok(Fact::FaultPlanned {
             fault: fields.text("is")?,
-            at: fields.text("on")?,
+            address: fields.text("on")?,
         })
     }),
     kind("servers-agree", &["in", "name"], |fields| {
-        Ok(Fact::ServersAgree {
-            what: fields.one_of("in")?,
+        Ok(Fact::HsmsInSync {
+            comparison: fields.one_of("in")?,
             name: fields.optional("name"),
         })
     }),
     kind("user", &["name", "type", "on"], |fields| {
-        Ok(Fact::UserIs {
+        Ok(Fact::UserExists {
             name: fields.text("name")?,
             user_type: fields.one_of("type")?,
             on: fields.on()?,
@@ -317,13 +335,13 @@ pub static FACTS: &[FactKind] = &[
     kind("failures", &["name", "least", "on"], |fields| {
         Ok(Fact::Failures {
             name: fields.text("name")?,
-            least: fields.least()?,
+            min: fields.least()?,
             on: fields.on()?,
         })
     }),
     kind("officers", &["least", "on"], |fields| {
         Ok(Fact::Officers {
-            least: fields.least()?,
+            min: fields.least()?,
             on: fields.on()?,
         })
     }),
@@ -337,7 +355,7 @@ pub static FACTS: &[FactKind] = &[
     }),
     kind("key", &["with", "on"], |fields| {
         Ok(Fact::KeyWith {
-            words: fields.text("with")?,
+            attributes: fields.text("with")?,
             on: fields.on()?,
         })
     }),
@@ -375,7 +393,7 @@ pub static FACTS: &[FactKind] = &[
         })
     }),
     kind("officer-here", &["on"], |fields| {
-        Ok(Fact::OfficerHere(fields.on()?))
+        Ok(Fact::LoggedInAsOfficer(fields.on()?))
     }),
     kind("officer-logged-in", &["on"], |fields| {
         Ok(Fact::OfficerLoggedIn(fields.on()?))
@@ -385,14 +403,14 @@ pub static FACTS: &[FactKind] = &[
     }),
     kind("server-number", &["on", "is"], |fields| {
         Ok(Fact::ServerNumber {
-            at: fields.text("on")?,
+            address: fields.text("on")?,
             number: fields.text("is")?,
         })
     }),
     kind("mode", &["is"], |fields| {
         Ok(Fact::Mode(fields.one_of("is")?))
     }),
-    kind("restorable", &[], |_| Ok(Fact::Restorable)),
+    kind("restorable", &[], |_| Ok(Fact::CanRestoreUser)),
     kind("program", &["is"], |fields| {
         Ok(Fact::TopProgram(fields.text("is")?))
     }),
@@ -403,11 +421,11 @@ pub static FACTS: &[FactKind] = &[
         Ok(Fact::OnMachine(fields.one_of("is")?))
     }),
     kind("folder", &["is"], |fields| {
-        Ok(Fact::InFolder(fields.text("is")?))
+        Ok(Fact::InDirectory(fields.text("is")?))
     }),
     kind("configured", &[], |_| Ok(Fact::Configured)),
     kind("cli-configured", &[], |_| Ok(Fact::CliConfigured)),
-    kind("certificate-right", &[], |_| Ok(Fact::CertificateRight)),
+    kind("certificate-right", &[], |_| Ok(Fact::CertificateInstalled)),
     kind("trust-anchor", &["at"], |fields| {
         Ok(Fact::TrustAnchor(fields.text("at")?))
     }),
@@ -415,13 +433,13 @@ pub static FACTS: &[FactKind] = &[
         Ok(Fact::FileWith {
             name: fields.optional("name"),
             text: fields.optional("with").unwrap_or_default(),
-            newer: fields.optional("newer"),
+            not_older_than: fields.optional("newer"),
         })
     }),
     kind("copied", &["path", "in"], |fields| {
         Ok(Fact::Copied {
             path: fields.text("path")?,
-            folder: fields.text("in")?,
+            directory: fields.text("in")?,
         })
     }),
     kind("lines-saved", &["with"], |fields| {
@@ -430,7 +448,7 @@ pub static FACTS: &[FactKind] = &[
     kind("private-key-as-public", &[], |_| {
         Ok(Fact::PrivateKeyAsPublic)
     }),
-    kind("key-unprotected", &[], |_| Ok(Fact::KeyUnprotected)),
+    kind("key-unprotected", &[], |_| Ok(Fact::SshKeyUnprotected)),
     kind("all-simulated", &[], |_| Ok(Fact::AllSimulated)),
 ];
 
@@ -440,7 +458,7 @@ impl Fact {
     /// # Errors
     /// Returns a message for the author if the name is unknown, or if a field is unknown, missing,
     /// or invalid.
-    pub fn read(name: &str, fields: &[(String, String)]) -> Result<Self, String> {
+    pub fn parse(name: &str, fields: &[(String, String)]) -> Result<Self, String> {
         let kind = FACTS
             .iter()
             .find(|kind| kind.name == name)
@@ -459,7 +477,7 @@ impl Fact {
     /// Returns the HSMs that the fact is about, if it has an `on` field.
     pub fn on(&self) -> Option<&Quantifier> {
         match self {
-            Self::UserIs { on, .. }
+            Self::UserExists { on, .. }
             | Self::LockedOut { on, .. }
             | Self::Failures { on, .. }
             | Self::Officers { on, .. }
@@ -469,7 +487,7 @@ impl Fact {
             | Self::KeyRegistered { on, .. }
             | Self::KeyWith { on, .. }
             | Self::MValue { on, .. }
-            | Self::OfficerHere(on)
+            | Self::LoggedInAsOfficer(on)
             | Self::OfficerLoggedIn(on)
             | Self::Connected(on) => Some(on),
             _ => None,
@@ -480,7 +498,7 @@ impl Fact {
     #[must_use]
     pub fn with_on(mut self, hsms: Quantifier) -> Self {
         match &mut self {
-            Self::UserIs { on, .. }
+            Self::UserExists { on, .. }
             | Self::LockedOut { on, .. }
             | Self::Failures { on, .. }
             | Self::Officers { on, .. }
@@ -490,7 +508,7 @@ impl Fact {
             | Self::KeyRegistered { on, .. }
             | Self::KeyWith { on, .. }
             | Self::MValue { on, .. }
-            | Self::OfficerHere(on)
+            | Self::LoggedInAsOfficer(on)
             | Self::OfficerLoggedIn(on)
             | Self::Connected(on) => *on = hsms,
             _ => {}
@@ -499,8 +517,8 @@ impl Fact {
     }
 
     /// Returns `true` if the fact is currently true in `scene`.
-    pub fn holds(&self, scene: &dyn Scene) -> bool {
-        scene.holds(self)
+    pub fn is_true(&self, scene: &dyn FactSource) -> bool {
+        scene.is_true(self)
     }
 }
 

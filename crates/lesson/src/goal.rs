@@ -2,7 +2,7 @@
 
 use serde::{Deserialize, Serialize};
 
-use crate::{EventPattern, Fact, Inline, Scene};
+use crate::{EventPattern, Fact, FactSource, Inline};
 
 /// A condition built from facts and events. It determines when a step is complete, or when a note
 /// or hint applies.
@@ -16,24 +16,27 @@ pub enum Goal {
     /// Met if no subgoal is met.
     NoneOf(Vec<Goal>),
     /// Met while the fact is true.
-    Holds(Fact),
+    #[serde(rename = "holds")]
+    Fact(Fact),
     /// Met if a matching event has happened.
-    Happened(EventPattern),
+    #[serde(rename = "happened")]
+    Event(EventPattern),
     /// A goal along with the message that the learner sees while it isn't met.
-    Worded(Box<Goal>, Vec<Inline>),
+    #[serde(rename = "worded")]
+    WithMessage(Box<Goal>, Vec<Inline>),
 }
 
 impl Goal {
     /// Returns the goal's event patterns in the order that they're written. A pattern's position in
-    /// this list is the index that [`Self::is_reached`] uses for it.
+    /// this list is the index that [`Self::is_met`] uses for it.
     pub fn event_patterns(&self) -> Vec<&EventPattern> {
         match self {
             Self::AllOf(goals) | Self::AnyOf(goals) | Self::NoneOf(goals) => {
                 goals.iter().flat_map(Self::event_patterns).collect()
             }
-            Self::Holds(_) => Vec::new(),
-            Self::Happened(pattern) => vec![pattern],
-            Self::Worded(goal, _) => goal.event_patterns(),
+            Self::Fact(_) => Vec::new(),
+            Self::Event(pattern) => vec![pattern],
+            Self::WithMessage(goal, _) => goal.event_patterns(),
         }
     }
 
@@ -41,7 +44,7 @@ impl Goal {
     ///
     /// `happened` takes an index into [`Self::event_patterns`] and returns whether a matching event
     /// has happened.
-    pub fn is_reached(&self, scene: &dyn Scene, happened: &dyn Fn(usize) -> bool) -> bool {
+    pub fn is_met(&self, scene: &dyn FactSource, happened: &dyn Fn(usize) -> bool) -> bool {
         self.evaluate(scene, happened, &mut 0)
     }
 
@@ -49,7 +52,7 @@ impl Goal {
     /// because skipping a pattern would shift the indexes of later ones.
     fn evaluate(
         &self,
-        scene: &dyn Scene,
+        scene: &dyn FactSource,
         happened: &dyn Fn(usize) -> bool,
         index: &mut usize,
     ) -> bool {
@@ -63,21 +66,25 @@ impl Goal {
             Self::AllOf(goals) => count_met(goals) == goals.len(),
             Self::AnyOf(goals) => count_met(goals) > 0,
             Self::NoneOf(goals) => count_met(goals) == 0,
-            Self::Holds(fact) => scene.holds(fact),
-            Self::Happened(_) => {
+            Self::Fact(fact) => scene.is_true(fact),
+            Self::Event(_) => {
                 let current = *index;
                 *index += 1;
                 happened(current)
             }
-            Self::Worded(goal, _) => goal.evaluate(scene, happened, index),
+            Self::WithMessage(goal, _) => goal.evaluate(scene, happened, index),
         }
     }
 
     /// Returns a message for each part of the goal that isn't met, in order and without duplicates.
     ///
     /// For a list of alternatives, only the first is reported, because that's the one the lesson
-    /// teaches. See [`Self::is_reached`] for the meaning of `happened`.
-    pub fn missing(&self, scene: &dyn Scene, happened: &dyn Fn(usize) -> bool) -> Vec<&[Inline]> {
+    /// teaches. See [`Self::is_met`] for the meaning of `happened`.
+    pub fn unmet_messages(
+        &self,
+        scene: &dyn FactSource,
+        happened: &dyn Fn(usize) -> bool,
+    ) -> Vec<&[Inline]> {
         let mut messages = Vec::new();
         self.collect_unmet(scene, happened, &mut 0, &mut messages);
         messages
@@ -87,7 +94,7 @@ impl Goal {
     /// patterns.
     fn collect_unmet<'a>(
         &'a self,
-        scene: &dyn Scene,
+        scene: &dyn FactSource,
         happened: &dyn Fn(usize) -> bool,
         index: &mut usize,
         messages: &mut Vec<&'a [Inline]>,
@@ -98,7 +105,7 @@ impl Goal {
         }
 
         match self {
-            Self::Worded(_, message) if !messages.contains(&message.as_slice()) => {
+            Self::WithMessage(_, message) if !messages.contains(&message.as_slice()) => {
                 messages.push(message);
             }
             Self::AllOf(goals) => {

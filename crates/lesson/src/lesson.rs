@@ -2,7 +2,7 @@
 
 use serde::{Deserialize, Serialize};
 
-use crate::{CertificateProblem, Document, Goal, Inline, Scene, Stage};
+use crate::{CertificateProblem, Document, FactSource, Goal, Inline, Stage};
 
 /// A compiled lesson, ready to run.
 ///
@@ -27,14 +27,16 @@ pub struct Lesson {
     pub client: String,
     /// The username and password that the solutions set, if any. The learner needs them to continue
     /// after using **Show me**.
-    pub chooses: Option<(String, String)>,
+    #[serde(rename = "chooses")]
+    pub chosen_credentials: Option<(String, String)>,
     /// Changes to the preset, applied in order.
     pub changes: Vec<Change>,
     /// The introduction, which comes before the first step.
     pub text: Document,
     /// The view that a front end should show next to the terminal when space is limited: `audit`
     /// (the audit log) or `picture` (the cluster diagram).
-    pub shows: Option<String>,
+    #[serde(rename = "shows")]
+    pub featured_view: Option<String>,
     /// What was wrong with the cluster at the start of a drill, one sentence per problem. These are
     /// shown when the lesson is complete.
     pub findings: Vec<Vec<Inline>>,
@@ -44,7 +46,8 @@ pub struct Lesson {
     pub steps: Vec<Step>,
     /// A digest of the event patterns in the steps' goals. Saved progress refers to those patterns
     /// by index, so it uses the digest to detect that they've changed.
-    pub goals: String,
+    #[serde(rename = "goals")]
+    pub goals_digest: String,
     /// The states in which a step's solution won't work. The first one that matches applies.
     pub situations: Vec<Situation>,
     /// The notes that the coach can show in response to what the learner does.
@@ -61,10 +64,11 @@ pub struct Change {
     /// The IP address of the HSM to change, or `None` to change every HSM.
     pub server: Option<String>,
     /// What to do to the environment.
-    pub what: WorldChange,
+    #[serde(rename = "what")]
+    pub action: WorldChange,
 }
 
-/// An action that a [`Change`] performs. Only [`Self::WasTyped`] and [`Condition::Elsewhere`] leave
+/// An action that a [`Change`] performs. Only [`Self::RunLines`] and [`UserState::LoggedInElsewhere`] leave
 /// records in the audit log.
 #[derive(Clone, Debug, Serialize, Deserialize)]
 #[serde(rename_all = "kebab-case")]
@@ -72,47 +76,57 @@ pub enum WorldChange {
     /// Gives the HSM one or more faults, separated by `; `. They use the same syntax as saved
     /// state, such as `slow`, `drops done`, or `fails createUser bob 1 user-exists`. Use `healthy`
     /// to clear all faults.
-    HasFault(String),
+    #[serde(rename = "has-fault")]
+    SetFault(String),
     /// Creates, changes, or deletes a user on the HSM.
-    HasUser {
+    #[serde(rename = "has-user")]
+    SetUser {
         /// The user type, such as `CO` or `CU`.
         user_type: String,
         /// The name of the user to create, change, or delete.
         name: String,
         /// The state to put the user in.
-        with: Condition,
+        #[serde(rename = "with")]
+        state: UserState,
     },
     /// Configures the tools on the client instance with exactly these IP addresses. An empty list
     /// resets CloudHSM CLI to the configuration that it's installed with.
-    Lists(Vec<String>),
+    #[serde(rename = "lists")]
+    SetConfiguredHsms(Vec<String>),
     /// Introduces a problem with the issuing certificate on the client instance.
-    HasCertificate(CertificateProblem),
+    #[serde(rename = "has-certificate")]
+    BreakCertificate(CertificateProblem),
     /// Writes a file in the learner's home directory on the client instance.
-    HasFile {
+    #[serde(rename = "has-file")]
+    WriteFile {
         /// The file's name within the home directory.
         name: String,
         /// The file's complete contents.
         text: String,
     },
     /// Expires every quorum token and removes it, as an HSM does when it needs the space.
-    TokensExpired,
+    #[serde(rename = "tokens-expired")]
+    ExpireTokens,
     /// Runs these lines in a shell on the client instance, as if someone else had entered one every
     /// 20 seconds.
-    WasTyped(Vec<String>),
+    #[serde(rename = "was-typed")]
+    RunLines(Vec<String>),
     /// Completes these stages of cluster setup, in order.
-    Road(Vec<Stage>),
+    #[serde(rename = "road")]
+    CompleteSetup(Vec<Stage>),
     /// Creates a key on the HSMs.
     ///
     /// The syntax is `MATERIAL LABEL OWNER`, followed by any of CloudHSM CLI's attributes,
     /// `shared=NAME`, or `quorum=2`. The material is `aes-1` through `aes-3`, `secret-1`, `rsa-1`,
     /// `ec-1`, or `ec-2`. For a key pair, the public key is labeled `LABEL-public`.
-    HasKey(String),
+    #[serde(rename = "has-key")]
+    CreateKey(String),
 }
 
 /// A state that a lesson can put an HSM user in.
 #[derive(Clone, Debug, Serialize, Deserialize)]
 #[serde(rename_all = "kebab-case")]
-pub enum Condition {
+pub enum UserState {
     /// The user exists with this password. An existing user keeps the same ID.
     Password(String),
     /// The user has this many failed login attempts.
@@ -120,7 +134,8 @@ pub enum Condition {
     /// The user doesn't exist.
     Absent,
     /// The user is logged in from someone else's session.
-    Elsewhere,
+    #[serde(rename = "elsewhere")]
+    LoggedInElsewhere,
     /// The user has registered this public key for quorum authentication.
     QuorumKey(String),
 }
@@ -139,16 +154,18 @@ pub struct Step {
     /// The instructions that are always shown.
     pub text: Document,
     /// Extra instructions that appear only in certain states, in display order.
-    pub asides: Vec<Aside>,
+    pub asides: Vec<ConditionalText>,
     /// The views that a front end must hide because they'd give away the answer: `users`, `audit`,
     /// or `picture` (the cluster diagram).
-    pub conceals: Vec<String>,
+    #[serde(rename = "conceals")]
+    pub hidden_views: Vec<String>,
     /// Whether the step has an **I'm done** button. The learner doesn't see what's missing until
     /// they choose it.
-    pub by_word: bool,
+    #[serde(rename = "by_word")]
+    pub needs_confirmation: bool,
     /// Hints, ordered from a gentle nudge to the exact command. A hint is skipped while its
     /// condition is false.
-    pub hints: Vec<Aside>,
+    pub hints: Vec<ConditionalText>,
     /// The input lines that **Show me** enters to complete the step.
     pub solution: Vec<String>,
     /// The condition that completes the step.
@@ -157,7 +174,7 @@ pub struct Step {
 
 /// An instruction or hint that's shown only while a condition is true.
 #[derive(Clone, Debug, Serialize, Deserialize)]
-pub struct Aside {
+pub struct ConditionalText {
     /// The condition for showing the text. It can use facts but not events.
     pub when: Goal,
     /// The instruction or hint to show.
@@ -178,7 +195,8 @@ pub struct Situation {
     /// The input lines that recover from the situation, or an empty list if the learner can't
     /// recover in this terminal. `^D` stands for Ctrl-D, and `<YourPassword>` is a placeholder for
     /// the learner to replace.
-    pub way: Vec<String>,
+    #[serde(rename = "way")]
+    pub recovery: Vec<String>,
 }
 
 /// A message that the coach shows in response to what the learner does.
@@ -192,7 +210,8 @@ pub struct Note {
     pub text: Document,
     /// A one-sentence takeaway for the end of the lesson, or `None` if the note isn't about a
     /// mistake.
-    pub teaches: Option<String>,
+    #[serde(rename = "teaches")]
+    pub takeaway: Option<String>,
     /// Whether no command can fix the mistake. If so, the learner is offered undo and reset.
     pub dead_end: bool,
     /// Whether the note explains the root cause, and so suppresses other notes about mistakes.
@@ -236,8 +255,8 @@ impl Lesson {
 
     /// Returns `true` if `step` is the last step and completes only when the learner chooses **I'm
     /// done**. Ending the lesson automatically would reveal that there's nothing left to fix.
-    pub fn ends_by_word(&self, step: &Step) -> bool {
-        step.by_word && self.steps.last().is_some_and(|last| last.id == step.id)
+    pub fn ends_on_confirmation(&self, step: &Step) -> bool {
+        step.needs_confirmation && self.steps.last().is_some_and(|last| last.id == step.id)
     }
 
     /// Returns `true` if any of the lesson's changes runs commands, which could require any
@@ -245,14 +264,14 @@ impl Lesson {
     pub fn has_typed_lines(&self) -> bool {
         self.changes
             .iter()
-            .any(|change| matches!(change.what, WorldChange::WasTyped(_)))
+            .any(|change| matches!(change.action, WorldChange::RunLines(_)))
     }
 
     /// Returns the first situation that applies to `step` and whose condition is currently true.
-    pub fn situation(&self, step: &Step, scene: &dyn Scene) -> Option<&Situation> {
+    pub fn situation(&self, step: &Step, scene: &dyn FactSource) -> Option<&Situation> {
         self.situations
             .iter()
             .filter(|situation| situation.steps.is_empty() || situation.steps.contains(&step.id))
-            .find(|situation| situation.when.is_reached(scene, &|_| false))
+            .find(|situation| situation.when.is_met(scene, &|_| false))
     }
 }

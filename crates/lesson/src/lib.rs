@@ -4,12 +4,14 @@
 //! learner who gets off track. Each step has a [`Goal`], which combines [`Fact`]s about the current
 //! state with [`EventPattern`]s for things that have happened. [`FACTS`] and [`EVENTS`] list the
 //! ones that authors can use. This crate doesn't depend on the simulator, so it evaluates facts
-//! through the [`Scene`] trait.
+//! through the [`FactSource`] trait.
 //!
 //! Authors write lessons in TOML with Markdown text, which the [`loader`] compiles. Built-in
 //! lessons are compiled to JSON at build time, so the web app doesn't need either parser to run
 //! them.
 
+#[doc(hidden)]
+mod deprecated;
 mod document;
 mod events;
 mod facts;
@@ -21,8 +23,11 @@ mod values;
 
 pub use document::{Block, Document, Inline};
 pub use events::{EVENTS, EventKind, EventPattern, Stream, check_event};
-pub use facts::{FACTS, Fact, FactKind, Quantifier, Scene};
+pub use facts::{FACTS, Fact, FactKind, FactSource, Quantifier};
 pub use goal::Goal;
-pub use lesson::{Aside, Change, Condition, Lesson, Note, Situation, Step, WorldChange};
+pub use lesson::{Change, ConditionalText, Lesson, Note, Situation, Step, UserState, WorldChange};
 pub use setup::{CertificateProblem, Milestone, Stage};
 pub use values::{CmuMode, Comparison, KeyPurpose, Place, PromptName, UserKind, parse_value};
+
+#[doc(hidden)]
+pub use crate::deprecated::root::*;

@@ -62,7 +62,7 @@ pub enum Milestone {
 
 impl Milestone {
     /// Returns the Markdown message that the learner sees until this milestone is reached.
-    pub const fn missing(self) -> &'static str {
+    pub const fn unmet_message(self) -> &'static str {
         match self {
             Self::Cluster => "Your AWS account doesn't have a cluster.",
             Self::Waiting => "No cluster operation is in progress.",

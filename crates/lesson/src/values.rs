@@ -105,7 +105,8 @@ pub enum PromptName {
     HostKey,
     /// The next line of an unfinished command.
     #[strum(serialize = "rest")]
-    Rest,
+    #[serde(rename = "rest")]
+    Continuation,
     /// Standard input for a program such as `cat`.
     Input,
 }

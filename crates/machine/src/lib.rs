@@ -33,6 +33,8 @@
 //!
 //! The sources for the emulated output are in `docs/reference/host.md`.
 
+#[doc(hidden)]
+mod deprecated;
 pub mod files;
 mod kernel;
 mod programs;
@@ -43,8 +45,8 @@ mod world;
 
 pub use kernel::{
     context::ProgramContext,
-    installed::Installed,
-    program::Code,
+    installed::InstalledProgram,
+    program::ProgramCode,
     run::{Interactive, Run, SimpleProgram, View},
     session::{SavedSession, Session},
 };
@@ -57,6 +59,9 @@ pub use system::{
     services::{Daemon, Service},
 };
 pub use world::{Extension, Machines, Port, World};
+
+#[doc(hidden)]
+pub use crate::deprecated::root::*;
 
 #[cfg(test)]
 mod tests;

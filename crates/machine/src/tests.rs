@@ -19,7 +19,7 @@ impl SimpleProgram for Count {
         let simulator: &mut Simulator = <dyn std::any::Any>::downcast_mut(context.world).unwrap();
         simulator.count += 1;
         let line = format!("call {}", simulator.count);
-        context.line(&line);
+        context.print_line(&line);
         0
     }
 }
@@ -30,11 +30,11 @@ const DAEMON: Daemon = Daemon {
     user: "root",
     pid: 4321,
 };
-const CODE: &[Code] = &[Code::of::<Count>("count")];
+const CODE: &[ProgramCode] = &[ProgramCode::of::<Count>("count")];
 
 const WITH_CODE: Extension = Extension {
-    programs: &[Installed::linux("count", &["count"])],
-    code: |id| Code::find(&[LINUX_CODE, WINDOWS_CODE, OTHER_CODE, CODE], id),
+    programs: &[InstalledProgram::linux("count", &["count"])],
+    code: |id| ProgramCode::find(&[LINUX_CODE, WINDOWS_CODE, OTHER_CODE, CODE], id),
     services: &[(
         Flavour::Linux,
         Service {
@@ -181,7 +181,7 @@ fn command_waits_for_code_and_can_be_saved_while_waiting() {
             session = open(&saved::write(&session)).unwrap();
         }
         world.extension = &WITH_CODE;
-        assert_eq!(session.due(&world), Some(world.now()));
+        assert_eq!(session.wake_time(&world), Some(world.now()));
         assert_eq!(
             capture_output(|console| session.tick(&mut world, console)),
             "1 llac\ncall 2\n"

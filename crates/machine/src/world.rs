@@ -7,8 +7,8 @@ use serde::{Deserialize, Serialize};
 use sha2::{Digest, Sha256};
 
 use crate::{
-    Code, Flavour, Installed, LINUX_CODE, Machine, MachineId, OTHER_CODE, Package, Service,
-    WINDOWS_CODE, programs::registry::INSTALLED,
+    Flavour, InstalledProgram, LINUX_CODE, Machine, MachineId, OTHER_CODE, Package, ProgramCode,
+    Service, WINDOWS_CODE, programs::registry::INSTALLED,
 };
 
 /// The state that all terminals share: the machines, the clock, and anything the simulator adds.
@@ -76,13 +76,13 @@ pub enum Port {
 /// The programs, services, packages, and accounts that a simulator adds to the machines.
 pub struct Extension {
     /// The programs that are available in addition to this crate's own.
-    pub programs: &'static [Installed],
+    pub programs: &'static [InstalledProgram],
     /// Looks up any program's code by ID, including the code of this crate's programs.
     ///
     /// Returning `None` means that the code hasn't loaded yet, and a session that has started the
     /// program waits for it. A shell can show its prompt without its code, but the code must be
     /// loaded before the first input.
-    pub code: fn(&str) -> Option<&'static Code>,
+    pub code: fn(&str) -> Option<&'static ProgramCode>,
     /// Additional services, each paired with the operating system that it runs on.
     pub services: &'static [(Flavour, Service)],
     /// The packages that can be downloaded and installed.
@@ -99,7 +99,7 @@ impl Extension {
     /// An extension that adds nothing and has the code of all this crate's programs loaded.
     pub const NONE: Self = Self {
         programs: &[],
-        code: |id| Code::find(&[LINUX_CODE, WINDOWS_CODE, OTHER_CODE], id),
+        code: |id| ProgramCode::find(&[LINUX_CODE, WINDOWS_CODE, OTHER_CODE], id),
         services: &[],
         packages: &[],
         refuses_download: |_| false,
@@ -108,7 +108,7 @@ impl Extension {
     };
 
     /// Returns this crate's programs, followed by the extension's.
-    pub(crate) fn installed(&self) -> impl Iterator<Item = &'static Installed> + use<> {
+    pub(crate) fn installed(&self) -> impl Iterator<Item = &'static InstalledProgram> + use<> {
         INSTALLED.iter().chain(self.programs)
     }
 }

@@ -8,7 +8,7 @@ use dojo_lab::lab::LoadError;
 /// A [`StateError`] together with the file it applies to, displayed as `PATH: message`.
 #[derive(Debug)]
 pub struct FileError {
-    /// The path of the state file, which is empty for [`StateError::NoName`].
+    /// The path of the state file, which is empty for [`StateError::EmptyPath`].
     pub path: PathBuf,
     /// The reason the file can't be used.
     pub error: StateError,
@@ -26,7 +26,7 @@ impl std::error::Error for FileError {}
 #[derive(Debug)]
 pub enum StateError {
     /// The path is an empty string.
-    NoName,
+    EmptyPath,
     /// The file isn't valid JSON, or it's nested too deeply to parse.
     Unreadable(saved::Error),
     /// The file is valid JSON, but it isn't an HSM Dojo state file.
@@ -60,9 +60,9 @@ pub enum StateError {
     /// Another process is keeping the file locked, as a shell does while it has a lab open.
     Busy,
     /// Initializing the file would overwrite existing state, which the string describes.
-    Taken(String),
+    AlreadyInitialized(String),
     /// The file's state, which the string describes, doesn't match the command-line options.
-    OtherLab(String),
+    OptionsMismatch(String),
     /// An I/O operation failed. The string starts the message, as in "can't read this file".
     Io(&'static str, io::Error),
 }
@@ -75,7 +75,7 @@ impl fmt::Display for StateError {
             "The file wasn't changed. Move it, or specify a different file.";
 
         match self {
-            Self::NoName => f.write_str("the state file name can't be empty."),
+            Self::EmptyPath => f.write_str("the state file name can't be empty."),
             Self::Unreadable(saved::Error::NotJson(reason)) => write!(
                 f,
                 "this file isn't valid JSON ({reason}), so it's either corrupted or not an HSM \
@@ -86,7 +86,9 @@ impl fmt::Display for StateError {
                 "this isn't an HSM Dojo state file: {error}. {FILE_UNCHANGED}"
             ),
             Self::NotAStateFile => write!(f, "this isn't an HSM Dojo state file. {FILE_UNCHANGED}"),
-            Self::MissingChunks => write!(f, "{}. The file wasn't changed.", LoadError::InParts),
+            Self::MissingChunks => {
+                write!(f, "{}. The file wasn't changed.", LoadError::MissingChunks)
+            }
             Self::NewerFormat(format) => write!(
                 f,
                 "this file was saved by a newer version of HSM Dojo (format {format}). \
@@ -151,7 +153,7 @@ impl fmt::Display for StateError {
                 "this file was deleted while hsm-dojo was using it, so nothing was saved. Run the \
                  command again to create a new state file."
             ),
-            Self::Taken(contents) => write!(
+            Self::AlreadyInitialized(contents) => write!(
                 f,
                 "this file already contains {contents}. Use --force to overwrite it."
             ),
@@ -160,7 +162,7 @@ impl fmt::Display for StateError {
                 "another hsm-dojo process is using this file. Exit that process, or specify a \
                  different file."
             ),
-            Self::OtherLab(contents) => write!(
+            Self::OptionsMismatch(contents) => write!(
                 f,
                 "this state file contains {contents}, which doesn't match the options you \
                  specified. To keep using the file, omit --lesson, --preset, --seed, and --host, \

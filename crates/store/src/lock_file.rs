@@ -122,8 +122,8 @@ mod tests {
 
     #[test]
     fn lock_is_exclusive_until_its_file_is_removed() {
-        let folder = tempfile::tempdir().unwrap();
-        let path = folder.path().join("lock");
+        let directory = tempfile::tempdir().unwrap();
+        let path = directory.path().join("lock");
         assert!(!is_locked(&path));
 
         let first = LockFile::try_acquire(&path).unwrap().unwrap();
@@ -144,8 +144,8 @@ mod tests {
 
     #[test]
     fn lock_file_is_made_writable_by_everyone() {
-        let folder = tempfile::tempdir().unwrap();
-        let path = folder.path().join("lock");
+        let directory = tempfile::tempdir().unwrap();
+        let path = directory.path().join("lock");
         fs::write(&path, "").unwrap();
         fs::set_permissions(&path, Permissions::from_mode(0o600)).unwrap();
         LockFile::acquire(&path).unwrap();

@@ -44,7 +44,7 @@ pub struct Origin {
 
 impl Origin {
     /// Returns the options that a lab's world was created with.
-    pub fn of_lab(start: &Start) -> Self {
+    pub fn from_start(start: &Start) -> Self {
         let Start {
             preset,
             flavour,
@@ -87,13 +87,13 @@ impl Origin {
         };
 
         if let Some(time) = self.begins {
-            world.begin_at(time);
+            world.set_start_time(time);
         }
         if let Some(id) = &self.cluster_id {
             world.cluster.set_id(id);
         }
         if let Some(pem) = &self.trust_anchor {
-            world.trust(pem);
+            world.set_trust_anchor(pem);
         }
         if self.unconfigured {
             world.unconfigure();
@@ -105,10 +105,10 @@ impl Origin {
     ///
     /// Does nothing if the preset already has an HSM at every address, or if it starts with an
     /// empty account. Duplicates and addresses beyond the cluster's HSM limit are ignored.
-    pub fn adopt(&mut self, configured: &[String]) {
+    pub fn adopt_addresses(&mut self, configured: &[String]) {
         let world = self.preset.world(self.flavour, self.seed);
-        let has_hsm = |host: &String| world.cluster.at(host).is_some();
-        if self.preset.empty_in().is_some() || configured.iter().all(has_hsm) {
+        let has_hsm = |host: &String| world.cluster.hsm_at(host).is_some();
+        if self.preset.empty_account_era().is_some() || configured.iter().all(has_hsm) {
             return;
         }
 
@@ -162,7 +162,7 @@ mod tests {
                 ..Origin::default()
             };
             let configured: Vec<_> = hosts.iter().map(|host| (*host).to_owned()).collect();
-            origin.adopt(&configured);
+            origin.adopt_addresses(&configured);
 
             let world = origin.world();
             let distinct = hosts.iter().collect::<BTreeSet<_>>().len();
@@ -171,7 +171,7 @@ mod tests {
             for node in world.cluster.nodes() {
                 assert_eq!(node.hsm().users()[0].user_type(), officer, "{hosts:?}");
             }
-            assert!(world.is_configured(), "{hosts:?}");
+            assert!(world.is_cmu_configured(), "{hosts:?}");
         }
     }
 }

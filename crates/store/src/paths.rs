@@ -9,23 +9,23 @@ use std::{
 };
 
 /// Returns the directory that contains `path`, or `.` if the path has no parent.
-pub fn folder_of(path: &Path) -> &Path {
+pub fn directory_of(path: &Path) -> &Path {
     path.parent()
-        .filter(|folder| !folder.as_os_str().is_empty())
+        .filter(|directory| !directory.as_os_str().is_empty())
         .unwrap_or(Path::new("."))
 }
 
 /// Makes `path` absolute, even if the file doesn't exist. If its directory exists, symbolic links
 /// and `..` in the directory are resolved.
 pub fn absolute(path: &Path) -> PathBuf {
-    match (fs::canonicalize(folder_of(path)), path.file_name()) {
-        (Ok(folder), Some(name)) => folder.join(name),
+    match (fs::canonicalize(directory_of(path)), path.file_name()) {
+        (Ok(directory), Some(name)) => directory.join(name),
         _ => std::path::absolute(path).unwrap_or_else(|_| path.to_owned()),
     }
 }
 
 /// Returns `true` if both paths refer to the same file, which doesn't have to exist.
-pub fn is_same(a: &Path, b: &Path) -> bool {
+pub fn is_same_file(a: &Path, b: &Path) -> bool {
     let resolve = |path| fs::canonicalize(path).unwrap_or_else(|_| absolute(path));
     resolve(a) == resolve(b)
 }
@@ -35,13 +35,13 @@ pub fn is_same(a: &Path, b: &Path) -> bool {
 /// The path is relative if both files are somewhere inside `project`, so that a copy of the project
 /// is independent of the original. Otherwise, or if `project` is the root directory, the path is
 /// absolute. `project` must be a canonical path.
-pub fn reference(from: &Path, to: &Path, project: &Path) -> PathBuf {
+pub fn portable_path(from: &Path, to: &Path, project: &Path) -> PathBuf {
     let from = absolute(from);
     let to = absolute(to);
     let both_in_project =
         project.parent().is_some() && from.starts_with(project) && to.starts_with(project);
     if both_in_project {
-        pathdiff::diff_paths(&to, folder_of(&from)).unwrap_or(to)
+        pathdiff::diff_paths(&to, directory_of(&from)).unwrap_or(to)
     } else {
         to
     }
@@ -51,11 +51,14 @@ pub fn reference(from: &Path, to: &Path, project: &Path) -> PathBuf {
 /// or partly written.
 ///
 /// `create` receives a temporary path to create the file at, which is then renamed to `path`.
-pub fn place(path: &Path, create: impl FnOnce(&Path) -> io::Result<()>) -> io::Result<()> {
+pub fn replace_atomically(
+    path: &Path,
+    create: impl FnOnce(&Path) -> io::Result<()>,
+) -> io::Result<()> {
     let mut name = OsString::from(".");
     name.push(path.file_name().unwrap_or_default());
     name.push(".hsm-dojo-new");
-    let temp_path = folder_of(path).join(name);
+    let temp_path = directory_of(path).join(name);
 
     // A process that was killed may have left its temporary file behind.
     let _ = fs::remove_file(&temp_path);

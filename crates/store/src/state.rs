@@ -85,7 +85,7 @@ impl State {
     pub fn origin(&self) -> Option<Origin> {
         match self {
             Self::World(shared) => shared.origin.clone(),
-            Self::Lab(lab) => Some(Origin::of_lab(lab.start())),
+            Self::Lab(lab) => Some(Origin::from_start(lab.start())),
         }
     }
 }
@@ -141,7 +141,7 @@ fn parse_json(text: &str) -> Result<saved::Value, StateError> {
 }
 
 fn kind_of_tree(tree: &saved::Value) -> Result<Kind, StateError> {
-    let header: Header = saved::read_tree(tree).map_err(|_| StateError::NotAStateFile)?;
+    let header: Header = saved::from_value(tree).map_err(|_| StateError::NotAStateFile)?;
     if header.program != PROGRAM {
         return Err(StateError::NotAStateFile);
     }
@@ -160,7 +160,7 @@ pub(crate) fn parse(text: &str) -> Result<State, StateError> {
     let tree = parse_json(text)?;
     match kind_of_tree(&tree)? {
         Kind::World => {
-            let saved: SavedWorld<World> = saved::read_tree(&tree)
+            let saved: SavedWorld<World> = saved::from_value(&tree)
                 .map_err(|error| StateError::Corrupted(error.to_string()))?;
             Ok(State::World(Box::new(SharedWorld {
                 world: saved.world,
@@ -172,10 +172,10 @@ pub(crate) fn parse(text: &str) -> Result<State, StateError> {
             .map(|lab| State::Lab(Box::new(lab)))
             .map_err(|error| match error {
                 LoadError::Unreadable(error) => StateError::Unreadable(error),
-                LoadError::Foreign => StateError::NotAStateFile,
-                LoadError::InParts => StateError::MissingChunks,
-                LoadError::Newer(format) => StateError::NewerFormat(format),
-                LoadError::Damaged(reason) => StateError::Corrupted(reason),
+                LoadError::NotALab => StateError::NotAStateFile,
+                LoadError::MissingChunks => StateError::MissingChunks,
+                LoadError::NewerFormat(format) => StateError::NewerFormat(format),
+                LoadError::Corrupted(reason) => StateError::Corrupted(reason),
             }),
     }
 }

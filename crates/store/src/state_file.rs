@@ -44,7 +44,7 @@ use crate::{
     FileError, StateError,
     journal::{self, CorruptionFlag, Journal, Save, Scope, format_2, format_3},
     lock_file::{self, LockFile},
-    paths::{copy_ownership, folder_of},
+    paths::{copy_ownership, directory_of},
     state::{Kind, SharedWorld, State, detect_kind, parse},
 };
 
@@ -104,7 +104,7 @@ impl StateFile {
         if path.as_os_str().is_empty() {
             return Err(FileError {
                 path: PathBuf::new(),
-                error: StateError::NoName,
+                error: StateError::EmptyPath,
             });
         }
 
@@ -247,7 +247,7 @@ impl StateFile {
         if user.is_root() || metadata.uid() == user.as_raw() {
             return Ok(());
         }
-        if let Ok(parent) = fs::metadata(folder_of(&self.path))
+        if let Ok(parent) = fs::metadata(directory_of(&self.path))
             && parent.mode() & STICKY_BIT != 0
             && parent.uid() != user.as_raw()
         {
@@ -258,8 +258,8 @@ impl StateFile {
 
     /// Returns `true` if `client` belongs to a process that's still using this file, or to a
     /// terminal in the saved lab. A saved terminal doesn't need a running process.
-    pub fn is_present(&self, state: &State, client: Client) -> bool {
-        if matches!(state, State::Lab(lab) if lab.has_terminal_of(client)) {
+    pub fn is_client_alive(&self, state: &State, client: Client) -> bool {
+        if matches!(state, State::Lab(lab) if lab.has_client(client)) {
             return true;
         }
         client.0 >= FIRST_PROCESS_CLIENT && lock_file::is_locked(&self.slot_path(client))
@@ -278,7 +278,7 @@ impl StateFile {
         let mut name = OsString::from(prefix);
         name.push(self.path.file_name().unwrap_or_default());
         name.push(suffix);
-        folder_of(&self.path).join(name)
+        directory_of(&self.path).join(name)
     }
 
     /// Attaches this file's path to `error`.
@@ -503,7 +503,7 @@ impl StateFile {
             .prefix(temp_path.file_name().unwrap_or_default())
             .rand_bytes(0)
             .permissions(Permissions::from_mode(0o666))
-            .tempfile_in(folder_of(&self.path))?;
+            .tempfile_in(directory_of(&self.path))?;
         file.as_file_mut().write_all(bytes)?;
         if let Ok(metadata) = fs::metadata(&self.path) {
             copy_ownership(file.as_file(), &metadata)?;
@@ -535,7 +535,7 @@ impl FileLock<'_> {
     }
 
     /// Registers this process as a user of the state file until the returned slot is dropped.
-    pub fn enter(&self) -> Result<ProcessSlot, FileError> {
+    pub fn register_process(&self) -> Result<ProcessSlot, FileError> {
         for client in (FIRST_PROCESS_CLIENT..Client::ELSEWHERE.0).map(Client) {
             let lock = LockFile::try_acquire(&self.file.slot_path(client)).map_err(|error| {
                 self.file
@@ -610,8 +610,8 @@ mod tests {
 
     #[test]
     fn each_kind_of_invalid_file_gets_its_own_error() {
-        let folder = tempfile::tempdir().unwrap();
-        let path = folder.path().join("lab");
+        let directory = tempfile::tempdir().unwrap();
+        let path = directory.path().join("lab");
         for (bytes, expected) in [
             (
                 &b"{\n\"program\": 7,,"[..],
@@ -648,8 +648,8 @@ mod tests {
 
     #[test]
     fn saved_world_round_trips() {
-        let folder = tempfile::tempdir().unwrap();
-        let file = StateFile::open(&folder.path().join("w")).unwrap();
+        let directory = tempfile::tempdir().unwrap();
+        let file = StateFile::open(&directory.path().join("w")).unwrap();
         let origin = Origin {
             preset: Preset::ThreeHsms,
             flavour: Flavour::Windows,

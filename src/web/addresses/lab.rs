@@ -4,7 +4,7 @@ use crate::{
     authoring::EXAM_MINUTES,
     course::Exercise,
     host::{Flavour, Preset},
-    lab::{OWN_PREFIX, Start},
+    lab::{CUSTOM_ID_PREFIX, Start},
 };
 
 /// Identifies a lab. Each address has its own URL and its own saved state.
@@ -24,7 +24,7 @@ pub enum LabAddress {
     },
     /// A task or custom lesson. Its preset and operating system aren't part of the address, because
     /// they're stored in the browser with the lesson.
-    Own {
+    Custom {
         /// The number that follows the prefix in the lesson's ID, where it's in hexadecimal.
         number: u64,
         /// The time limit in minutes, if the lesson is taken as an exam.
@@ -45,8 +45,8 @@ impl LabAddress {
     ///
     /// Any well-formed custom lesson ID is accepted, even if the browser doesn't have that lesson.
     pub fn lesson(id: &str) -> Option<Self> {
-        if let Some(digits) = id.strip_prefix(OWN_PREFIX) {
-            let custom = Self::Own {
+        if let Some(digits) = id.strip_prefix(CUSTOM_ID_PREFIX) {
+            let custom = Self::Custom {
                 number: u64::from_str_radix(digits, 16).ok()?,
                 exam: None,
             };
@@ -69,7 +69,7 @@ impl LabAddress {
     /// Sets or removes the exam time limit. A sandbox address is returned unchanged.
     #[must_use]
     pub fn with_exam(mut self, minutes: Option<u32>) -> Self {
-        if let Self::Lesson { exam, .. } | Self::Own { exam, .. } = &mut self {
+        if let Self::Lesson { exam, .. } | Self::Custom { exam, .. } = &mut self {
             *exam = minutes;
         }
         self
@@ -92,7 +92,7 @@ impl LabAddress {
 
     /// Returns the time limit in minutes, or `None` if the lab isn't an exam.
     pub fn exam(self) -> Option<u32> {
-        if let Self::Lesson { exam, .. } | Self::Own { exam, .. } = self {
+        if let Self::Lesson { exam, .. } | Self::Custom { exam, .. } = self {
             exam
         } else {
             None
@@ -103,7 +103,7 @@ impl LabAddress {
     pub fn id(self) -> Option<String> {
         match self {
             Self::Lesson { exercise, .. } => Some(exercise.id().into_owned()),
-            Self::Own { number, .. } => Some(format!("{OWN_PREFIX}{number:012x}")),
+            Self::Custom { number, .. } => Some(format!("{CUSTOM_ID_PREFIX}{number:012x}")),
             Self::Sandbox { .. } => None,
         }
     }
@@ -126,7 +126,7 @@ impl LabAddress {
 
     /// Returns the address of a lab that was created from `start`, or `None` if no address in this
     /// version matches it.
-    pub fn of(start: &Start) -> Option<Self> {
+    pub fn from_start(start: &Start) -> Option<Self> {
         let address = match start.lesson.as_deref() {
             Some(id) => Self::lesson(id)?.with_exam(start.exam),
             None => Self::Sandbox {
@@ -134,7 +134,7 @@ impl LabAddress {
                 flavour: start.flavour,
             },
         };
-        address.owns(start).then_some(address)
+        address.matches_start(start).then_some(address)
     }
 
     /// Returns the name that identifies the lab in storage keys, such as `activate-linux`.
@@ -165,7 +165,7 @@ impl LabAddress {
     pub fn title(self) -> String {
         match self {
             Self::Lesson { exercise, .. } => exercise.title().into_owned(),
-            Self::Own { .. } => "Task".to_owned(),
+            Self::Custom { .. } => "Task".to_owned(),
             Self::Sandbox { .. } => "Sandbox".to_owned(),
         }
     }
@@ -178,7 +178,7 @@ impl LabAddress {
                 preset, flavour, ..
             }
             | Self::Sandbox { preset, flavour } => (preset, flavour),
-            Self::Own { .. } => Default::default(),
+            Self::Custom { .. } => Default::default(),
         };
         Start {
             lesson: self.id(),
@@ -189,7 +189,7 @@ impl LabAddress {
 
     /// Returns `true` if the lab is saved in the browser. Only the `big` preset's sandbox isn't,
     /// because it doesn't fit.
-    pub fn is_stored(self) -> bool {
+    pub fn is_storable(self) -> bool {
         !matches!(
             self,
             Self::Sandbox {
@@ -201,13 +201,13 @@ impl LabAddress {
 
     /// Returns `true` if a lab that was created from `start` belongs at this address. The seed and
     /// the clock settings are ignored.
-    pub fn owns(self, start: &Start) -> bool {
+    pub fn matches_start(self, start: &Start) -> bool {
         let mut expected = Start {
             fixed_clock: start.fixed_clock,
             begins: start.begins,
             ..self.start(start.seed)
         };
-        if matches!(self, Self::Own { .. }) {
+        if matches!(self, Self::Custom { .. }) {
             expected.preset = start.preset;
             expected.flavour = start.flavour;
         }

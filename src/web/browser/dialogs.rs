@@ -2,7 +2,7 @@
 
 use web_sys::HtmlDialogElement;
 
-use super::typed;
+use super::element_as;
 
 /// Opens the browser's print dialog.
 pub fn print() {
@@ -14,14 +14,14 @@ pub fn print() {
 
 /// Opens the `<dialog>` with this ID as a modal. Does nothing if it's already open.
 pub fn open_dialog(id: &str) {
-    if let Some(dialog) = typed::<HtmlDialogElement>(id) {
+    if let Some(dialog) = element_as::<HtmlDialogElement>(id) {
         _ = dialog.show_modal();
     }
 }
 
 /// Closes the `<dialog>` with this ID, if it exists.
 pub fn close_dialog(id: &str) {
-    if let Some(dialog) = typed::<HtmlDialogElement>(id) {
+    if let Some(dialog) = element_as::<HtmlDialogElement>(id) {
         dialog.close();
     }
 }

@@ -18,23 +18,23 @@ pub fn element(id: &str) -> Option<Element> {
 }
 
 /// Looks up an element by its ID. Returns `None` if it doesn't exist or isn't a `T`.
-pub fn typed<T: JsCast>(id: &str) -> Option<T> {
+pub fn element_as<T: JsCast>(id: &str) -> Option<T> {
     element(id)?.dyn_into().ok()
 }
 
 /// Returns the element ID of a terminal's input field.
-pub fn terminal_input(terminal: TerminalId) -> String {
+pub fn terminal_input_id(terminal: TerminalId) -> String {
     format!("terminal-{terminal}-input")
 }
 
 /// Focuses a terminal's input field, scrolling it into view if necessary.
 pub fn focus_terminal(terminal: TerminalId) {
-    focus(&terminal_input(terminal));
+    focus(&terminal_input_id(terminal));
 }
 
 /// Focuses a terminal's input field without scrolling.
-pub fn focus_terminal_in_place(terminal: TerminalId) {
-    if let Some(input) = typed::<HtmlElement>(&terminal_input(terminal)) {
+pub fn focus_terminal_without_scrolling(terminal: TerminalId) {
+    if let Some(input) = element_as::<HtmlElement>(&terminal_input_id(terminal)) {
         let options = FocusOptions::new();
         options.set_prevent_scroll(true);
         _ = input.focus_with_options(&options);
@@ -43,7 +43,7 @@ pub fn focus_terminal_in_place(terminal: TerminalId) {
 
 /// Focuses the element with this ID. Does nothing if it doesn't exist or can't be focused.
 pub fn focus(id: &str) {
-    if let Some(element) = typed::<HtmlElement>(id) {
+    if let Some(element) = element_as::<HtmlElement>(id) {
         _ = element.focus();
     }
 }
@@ -56,7 +56,7 @@ pub fn focus_is_within(id: &str) -> bool {
 }
 
 /// Returns `true` if an `<input>`, `<textarea>`, or `<select>` has focus.
-pub fn is_writing() -> bool {
+pub fn is_field_focused() -> bool {
     let active = document().and_then(|document| document.active_element());
     active.is_some_and(|element| {
         matches!(element.tag_name().as_str(), "INPUT" | "TEXTAREA" | "SELECT")
@@ -64,14 +64,14 @@ pub fn is_writing() -> bool {
 }
 
 /// Returns `true` if any `<dialog>` is open.
-pub fn in_dialog() -> bool {
+pub fn is_dialog_open() -> bool {
     let dialog = document().and_then(|document| document.query_selector("dialog[open]").ok());
     dialog.is_some_and(|dialog| dialog.is_some())
 }
 
 /// Scrolls the element with this ID into view. Returns `false` if it doesn't exist or is hidden.
-pub fn show(id: &str) -> bool {
-    let Some(element) = typed::<HtmlElement>(id) else {
+pub fn scroll_into_view(id: &str) -> bool {
+    let Some(element) = element_as::<HtmlElement>(id) else {
         return false;
     };
     let is_visible = element.offset_parent().is_some();
@@ -82,7 +82,7 @@ pub fn show(id: &str) -> bool {
 }
 
 /// Returns the URL of the page's favicon.
-pub fn icon() -> Option<String> {
+pub fn icon_url() -> Option<String> {
     document()?
         .query_selector("link[rel=icon]")
         .ok()??
@@ -90,7 +90,7 @@ pub fn icon() -> Option<String> {
 }
 
 /// Returns the script URL that the HTML page declares in a `data-<purpose>` attribute.
-pub fn script(purpose: &str) -> Option<String> {
+pub fn script_url(purpose: &str) -> Option<String> {
     let attribute = "data-".to_owned() + purpose;
     document()?
         .query_selector(&format!("[{attribute}]"))
@@ -106,7 +106,7 @@ pub fn set_title(title: &str) {
 }
 
 /// Sets the root element's `data-<name>` attribute.
-pub fn mark_root(name: &str, value: &str) {
+pub fn set_root_data(name: &str, value: &str) {
     if let Some(root) = document().and_then(|document| document.document_element()) {
         // This fails only for an invalid name, and the names come from the settings table.
         _ = root.set_attribute(&format!("data-{name}"), value);
@@ -114,14 +114,14 @@ pub fn mark_root(name: &str, value: &str) {
 }
 
 /// Returns the value of the root element's `data-<name>` attribute.
-pub fn root_mark(name: &str) -> Option<String> {
+pub fn root_data(name: &str) -> Option<String> {
     document()?
         .document_element()?
         .get_attribute(&("data-".to_owned() + name))
 }
 
 /// Appends a link to the header's navigation bar, where it stays for the life of the page.
-pub fn add_page_link(text: &str, url: &str) -> Option<web_sys::Node> {
+pub fn add_nav_link(text: &str, url: &str) -> Option<web_sys::Node> {
     let link = document()?.create_element("a").ok()?;
     link.set_text_content(Some(text));
     link.set_attribute("href", url).ok()?;
@@ -152,7 +152,7 @@ pub fn prefers_reduced_motion(settings: Settings) -> bool {
             .match_media("(prefers-reduced-motion: reduce)")
             .ok()?
     };
-    match settings.word("motion") {
+    match settings.value("motion") {
         "system" => media_query().is_some_and(|query| query.matches()),
         value => value == "still",
     }
@@ -205,17 +205,17 @@ pub fn has_unsaved_edits() -> bool {
         })
         .and_then(|element| element.dyn_into::<HtmlTextAreaElement>().ok());
     editor.is_some_and(|editor| {
-        editor.value() != as_in_field(&editor.text_content().unwrap_or_default())
+        editor.value() != normalize_newlines(&editor.text_content().unwrap_or_default())
     })
 }
 
 /// Converts all line endings to `\n`, as a `<textarea>` does with its value.
-pub fn as_in_field(text: &str) -> String {
+pub fn normalize_newlines(text: &str) -> String {
     text.replace("\r\n", "\n").replace('\r', "\n")
 }
 
 /// Sets an input's value and fires an `input` event, as if the learner had typed it.
-pub fn write(input: &HtmlInputElement, text: &str) {
+pub fn set_input_value(input: &HtmlInputElement, text: &str) {
     input.set_value(text);
     if let Ok(event) = Event::new("input") {
         _ = input.dispatch_event(&event);
@@ -224,5 +224,5 @@ pub fn write(input: &HtmlInputElement, text: &str) {
 
 /// Returns the value of the `<input>` with this ID, or an empty string if it doesn't exist.
 pub fn input_value(id: &str) -> String {
-    typed::<HtmlInputElement>(id).map_or_else(String::new, |input| input.value())
+    element_as::<HtmlInputElement>(id).map_or_else(String::new, |input| input.value())
 }

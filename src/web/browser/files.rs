@@ -7,7 +7,7 @@ use wasm_bindgen_futures::JsFuture;
 use web_sys::{Event, HtmlElement, HtmlInputElement};
 
 use super::promise::when_settled;
-use crate::handed;
+use crate::exchange_file;
 
 /// A `blob:` URL for a generated file. Dropping it revokes the URL.
 pub type FileUrl = ObjectUrl;
@@ -32,7 +32,7 @@ pub fn take_selected_files(event: &Event) -> Vec<web_sys::File> {
 }
 
 /// Like [`take_selected_files`], but returns only the first file.
-pub fn chosen_file(event: &Event) -> Option<File> {
+pub fn take_selected_file(event: &Event) -> Option<File> {
     take_selected_files(event)
         .into_iter()
         .next()
@@ -44,16 +44,16 @@ pub fn chosen_file(event: &Event) -> Option<File> {
 /// # Errors
 ///
 /// Returns a message for the learner if the file is unreadable, too large, or not text.
-pub async fn read_handed(file: &web_sys::File) -> Result<String, String> {
+pub async fn read_exchange_file(file: &web_sys::File) -> Result<String, String> {
     let read_error = |_| "your browser couldn't read the file".to_owned();
     // One byte past the limit is enough to detect an oversized file.
     let blob = file
-        .slice_with_f64_and_f64(0.0, (handed::BYTES_MAX + 1) as f64)
+        .slice_with_f64_and_f64(0.0, (exchange_file::BYTES_MAX + 1) as f64)
         .map_err(read_error)?;
     let bytes = JsFuture::from(blob.array_buffer())
         .await
         .map_err(read_error)?;
-    handed::text(&Uint8Array::new(&bytes).to_vec())
+    exchange_file::decode_text(&Uint8Array::new(&bytes).to_vec())
 }
 
 /// Reads a file as text and passes it to `on_done`, or passes `None` if the read fails.

@@ -17,18 +17,20 @@ pub use calendar::{local_time, now, now_millis};
 pub use clipboard::copy;
 pub use dialogs::{close_dialog, open_dialog, print};
 pub use document::{
-    add_page_link, as_in_field, element, event_value, field_value, focus, focus_is_within,
-    focus_terminal, focus_terminal_in_place, has_selection, has_unsaved_edits, icon, in_dialog,
-    input_value, is_writing, mark_root, prefers_reduced_motion, root_mark, script, selected_text,
-    set_root_style, set_title, show, terminal_input, typed, write,
+    add_nav_link, element, element_as, event_value, field_value, focus, focus_is_within,
+    focus_terminal, focus_terminal_without_scrolling, has_selection, has_unsaved_edits, icon_url,
+    input_value, is_dialog_open, is_field_focused, normalize_newlines, prefers_reduced_motion,
+    root_data, script_url, scroll_into_view, selected_text, set_input_value, set_root_data,
+    set_root_style, set_title, terminal_input_id,
 };
 pub use files::{
-    FileUrl, chosen_file, download, file_url, read_handed, read_text, take_selected_files,
+    FileUrl, download, file_url, read_exchange_file, read_text, take_selected_file,
+    take_selected_files,
 };
 pub use network::fetch_text;
-pub use promise::{called_back, when_settled};
+pub use promise::{await_callback, when_settled};
 pub use window::{
-    WIDE_MIN_WIDTH, fit_above_keyboard, go, hash, is_wide, micros, page_address, parameter, reload,
-    replace, restart_at_home, seed, width,
+    WIDE_MIN_WIDTH, base_url, fit_above_keyboard, hash, is_wide, micros, navigate, query_parameter,
+    reload, replace, restart_at_home, seed, width,
 };
 pub use worker::Worker;

@@ -18,7 +18,7 @@ fn wait(promise: Promise, on_done: Box<dyn FnOnce(Settled)>) {
 }
 
 /// Passes a callback to `start`, waits until it's called, and returns its argument.
-pub async fn called_back(start: impl FnOnce(Box<dyn FnOnce(Option<String>)>)) -> Option<String> {
+pub async fn await_callback(start: impl FnOnce(Box<dyn FnOnce(Option<String>)>)) -> Option<String> {
     let mut start = Some(start);
     let promise = Promise::new(&mut |resolve, _| {
         if let Some(start) = start.take() {

@@ -38,13 +38,13 @@ pub fn hash() -> String {
 }
 
 /// Returns a parameter from the URL's query string. Parameters after the `#` don't count.
-pub fn parameter(name: &str) -> Option<String> {
+pub fn query_parameter(name: &str) -> Option<String> {
     let search = web_sys::window()?.location().search().ok()?;
     UrlSearchParams::new_with_str(&search).ok()?.get(name)
 }
 
 /// Navigates to a `#` route, adding a history entry.
-pub fn go(hash: &str) {
+pub fn navigate(hash: &str) {
     if let Some(window) = web_sys::window() {
         _ = window.location().set_hash(hash);
     }
@@ -60,7 +60,7 @@ pub fn replace(url: &str) {
 
 /// Returns the base URL for shared links. It omits the fragment and the query string, which can
 /// contain a learning platform's parameters.
-pub fn page_address() -> String {
+pub fn base_url() -> String {
     let url = web_sys::window()
         .and_then(|window| window.location().href().ok())
         .unwrap_or_default();
@@ -76,7 +76,7 @@ pub fn reload() {
 
 /// Goes to the home page and reloads it, discarding everything in memory.
 pub fn restart_at_home() {
-    go("");
+    navigate("");
     reload();
 }
 

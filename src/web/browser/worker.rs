@@ -7,7 +7,7 @@ use gloo::events::EventListener;
 use wasm_bindgen::{JsCast, JsValue};
 use web_sys::MessageEvent;
 
-use super::script;
+use super::script_url;
 
 /// A running web worker. Dropping it terminates the worker.
 pub struct Worker {
@@ -20,7 +20,7 @@ impl Worker {
     ///
     /// `on_message` receives each message from the worker, or `None` if the worker fails.
     pub fn start(on_message: impl Fn(Option<String>) + Clone + 'static) -> Option<Self> {
-        let worker = web_sys::Worker::new(&script("worker")?).ok()?;
+        let worker = web_sys::Worker::new(&script_url("worker")?).ok()?;
         let on_error = on_message.clone();
         let listeners = [
             EventListener::new(&worker, "message", move |event| {
@@ -35,7 +35,7 @@ impl Worker {
     }
 
     /// Posts a message to the worker. Any reply goes to the callback passed to [`Worker::start`].
-    pub fn tell(&self, text: &str) {
+    pub fn post_message(&self, text: &str) {
         // This fails only for values that can't be cloned, and a string always can be.
         _ = self.worker.post_message(&JsValue::from_str(text));
     }

@@ -8,24 +8,24 @@ use yew::prelude::*;
 use crate::web::browser;
 
 /// Runs `callback` once all pending state changes have been rendered.
-pub fn when_drawn(callback: impl FnOnce() + 'static) {
+pub fn after_render(callback: impl FnOnce() + 'static) {
     // Yew has already scheduled the render on the same queue, so the render runs first.
     yew::platform::spawn_local(async move { callback() });
 }
 
 /// After the next render, focuses the first element in `ids` that exists.
-pub fn focus_after_drawing(ids: [&'static str; 2]) {
-    when_drawn(move || {
+pub fn focus_after_render(ids: [&'static str; 2]) {
+    after_render(move || {
         if let Some(id) = ids.into_iter().find(|id| browser::element(id).is_some()) {
             browser::focus(id);
         }
     });
 }
 
-/// Wraps a click handler so that it also calls [`focus_after_drawing`] with `ids`.
+/// Wraps a click handler so that it also calls [`focus_after_render`] with `ids`.
 pub fn then_focus(onclick: Callback<MouseEvent>, ids: [&'static str; 2]) -> Callback<MouseEvent> {
     Callback::from(move |event| {
         onclick.emit(event);
-        focus_after_drawing(ids);
+        focus_after_render(ids);
     })
 }

@@ -6,13 +6,13 @@ use crate::web::{
 };
 
 /// The message to show when the browser blocks access to the clipboard.
-pub const NOT_COPIED: &str =
+pub const CLIPBOARD_BLOCKED: &str =
     "Your browser blocked access to the clipboard. Select the text and copy it manually.";
 
 /// Copies `text` to the clipboard, then dispatches `on_success` or `on_failure`.
 pub fn copy_then(handle: &LabHandle, text: &str, on_success: Action, on_failure: Action) {
     let handle = handle.clone();
     browser::copy(text, move |copied| {
-        handle.act(if copied { on_success } else { on_failure });
+        handle.dispatch(if copied { on_success } else { on_failure });
     });
 }

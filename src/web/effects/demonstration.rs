@@ -33,7 +33,7 @@ struct Pace {
 
 impl Pace {
     fn from_settings(settings: Settings) -> Self {
-        match settings.word("waiting") {
+        match settings.value("waiting") {
             "none" => Self {
                 chars_per_tick: usize::MAX,
                 tick_millis: 0,
@@ -99,7 +99,7 @@ fn type_line(handle: LabHandle, terminal: TerminalId, number: u64, line: Rc<str>
         if typed < length {
             typed = typed.saturating_add(pace.chars_per_tick);
             if let Some(input) = input_field(terminal) {
-                browser::write(&input, &line.chars().take(typed).collect::<String>());
+                browser::set_input_value(&input, &line.chars().take(typed).collect::<String>());
             }
         } else if pause_ticks > 0 {
             pause_ticks -= 1;
@@ -107,7 +107,7 @@ fn type_line(handle: LabHandle, terminal: TerminalId, number: u64, line: Rc<str>
             // The timer keeps running while the line waits for a chunk, so submit it only once.
             is_submitted = true;
             remove_typed(terminal, &line);
-            handle.act(Action::SubmitDemonstratedLine(number));
+            handle.dispatch(Action::SubmitDemonstratedLine(number));
         }
     })
 }
@@ -117,12 +117,12 @@ fn remove_typed(terminal: TerminalId, line: &str) {
     if let Some(input) = input_field(terminal)
         && line.starts_with(&input.value())
     {
-        browser::write(&input, "");
+        browser::set_input_value(&input, "");
     }
 }
 
 fn input_field(terminal: TerminalId) -> Option<HtmlInputElement> {
-    browser::typed(&browser::terminal_input(terminal))
+    browser::element_as(&browser::terminal_input_id(terminal))
 }
 
 /// Returns listeners that stop the demonstration when the learner types or pastes.
@@ -142,7 +142,7 @@ fn stop_on_learner_input(
         EventListener::new_with_options(&document, event_type, capture, move |event| {
             if event.dyn_ref::<KeyboardEvent>().is_none_or(is_stop_key) {
                 remove_typed(terminal, &line);
-                handle.act(Action::StopDemonstration);
+                handle.dispatch(Action::StopDemonstration);
             }
         })
     };
@@ -155,7 +155,7 @@ fn is_stop_key(event: &KeyboardEvent) -> bool {
     let is_unmodified = !(event.ctrl_key() || event.alt_key() || event.meta_key());
     let is_character = key.chars().count() == 1;
 
-    if browser::is_writing() {
+    if browser::is_field_focused() {
         // On-screen keyboards don't report which key was pressed, so unknown keys count too. The
         // terminal handles Enter itself.
         is_character

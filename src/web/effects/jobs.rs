@@ -123,7 +123,7 @@ impl Runner {
 
         match &state.worker {
             Some(worker) if state.is_idle => {
-                worker.tell(&saved::write(&*job));
+                worker.post_message(&saved::write(&*job));
                 state.is_idle = false;
                 state.running = Some((terminal, job));
                 state.last_terminal = terminal;
@@ -151,7 +151,7 @@ impl Runner {
             (Some((terminal, job)), Some(Some(output))) => {
                 self.set_idle();
                 self.0.borrow_mut().failures = 0;
-                let handle = self.0.borrow().handle.at(terminal);
+                let handle = self.0.borrow().handle.for_terminal(terminal);
                 handle.input(Input::Job(Rc::unwrap_or_clone(job), output));
             }
             _ => self.fail(),
@@ -179,7 +179,7 @@ impl Runner {
         let handle = state.handle.clone();
         drop(state);
 
-        handle.act(Action::JobsFailed);
+        handle.dispatch(Action::JobsFailed);
     }
 
     fn schedule(&self, millis: u32, callback: fn(&Self)) -> Timeout {

@@ -1,6 +1,6 @@
 //! The lab page's side effects, which run after rendering.
 //!
-//! [`use_waking`] runs the programs' timers, [`jobs()`] runs their cryptography in a web worker,
+//! [`use_wake_timer`] runs the programs' timers, [`jobs()`] runs their cryptography in a web worker,
 //! [`use_demonstration`] types for **Show me**, and [`use_reveal`] scrolls the lesson. They read
 //! the model and change it only by dispatching actions.
 
@@ -11,9 +11,9 @@ mod jobs;
 mod reveal;
 mod waking;
 
-pub use after_render::{focus_after_drawing, then_focus, when_drawn};
-pub use copying::{NOT_COPIED, copy_then};
+pub use after_render::{after_render, focus_after_render, then_focus};
+pub use copying::{CLIPBOARD_BLOCKED, copy_then};
 pub use demonstration::use_demonstration;
 pub use jobs::jobs;
 pub use reveal::use_reveal;
-pub use waking::{use_waking, waiting_speed};
+pub use waking::{delay_speedup, use_wake_timer};

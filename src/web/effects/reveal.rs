@@ -23,7 +23,7 @@ pub fn use_reveal(handle: &LabHandle, is_visible: bool) {
     let trigger = ScrollTrigger {
         step_id: model.current_step().map(|step| step.id.clone()),
         is_complete: model.lab().is_complete(),
-        layout: handle.settings().word("view"),
+        layout: handle.settings().value("view"),
     };
     let revealed = use_mut_ref(|| trigger.clone());
     use_effect_with((trigger, is_visible), move |(trigger, _)| {
@@ -32,7 +32,7 @@ pub fn use_reveal(handle: &LabHandle, is_visible: bool) {
         } else {
             "current-step"
         };
-        if *revealed.borrow() != *trigger && browser::show(id) {
+        if *revealed.borrow() != *trigger && browser::scroll_into_view(id) {
             revealed.replace(trigger.clone());
         }
     });

@@ -6,8 +6,8 @@ use yew::prelude::*;
 use crate::web::state::{Action, LabHandle};
 
 /// Returns the factor by which simulated delays are shortened. `u64::MAX` skips them entirely.
-pub fn waiting_speed(handle: &LabHandle) -> u64 {
-    match handle.settings().word("waiting") {
+pub fn delay_speedup(handle: &LabHandle) -> u64 {
+    match handle.settings().value("waiting") {
         "real" => 1,
         "short" => 10,
         _ => u64::MAX,
@@ -16,16 +16,16 @@ pub fn waiting_speed(handle: &LabHandle) -> u64 {
 
 /// Keeps a timer running that dispatches [`Action::Wake`] when the next program is due.
 #[hook]
-pub fn use_waking(handle: &LabHandle) {
+pub fn use_wake_timer(handle: &LabHandle) {
     let handle = handle.clone();
     let model = handle.model();
-    let speed = waiting_speed(&handle);
+    let speed = delay_speedup(&handle);
     use_effect_with(
-        (model.inputs(), model.micros_to_wake(), speed),
+        (model.change_count(), model.micros_to_wake(), speed),
         move |(_, micros, speed)| {
             let timer = micros.map(|micros| {
                 let millis = u32::try_from((micros / speed).div_ceil(1000)).unwrap_or(u32::MAX);
-                Timeout::new(millis, move || handle.act(Action::Wake))
+                Timeout::new(millis, move || handle.dispatch(Action::Wake))
             });
             move || drop(timer)
         },

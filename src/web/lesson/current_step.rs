@@ -64,14 +64,16 @@ pub fn current_step(handle: &LabHandle, connect_shortcut: Html) -> Html {
 /// The list appears once the learner has attempted the step or chosen "I'm done."
 fn unmet_conditions(handle: &LabHandle) -> Html {
     let model = handle.model();
-    let sentences = model.lab().missing(handle.terminal_id(), model.asks());
+    let sentences = model
+        .lab()
+        .step_feedback(handle.terminal_id(), model.is_check_requested());
     if sentences.is_empty() {
         return Html::default();
     }
 
     let items = sentences.iter().map(|sentence| list_item(sentence));
     let children = vec![
-        text_element("p", "eyebrow", view::MISSING),
+        text_element("p", "eyebrow", view::MISSING_HEADING),
         group("ul", "", items.collect()),
     ];
     group("div", "missing", children)

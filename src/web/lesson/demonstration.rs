@@ -18,7 +18,7 @@ pub fn demonstration_status(handle: &LabHandle) -> Html {
         ];
         messages.push(group("p", "shown row", children));
     }
-    if let Some((user, password)) = model.lab().shown_password() {
+    if let Some((user, password)) = model.lab().demonstrated_password() {
         let message = format!(
             "\"Show me\" set the password for {user} to {password}. In production, record \
              passwords only on paper."

@@ -19,17 +19,17 @@ const LIST_ID: &str = "hints";
 pub fn hints(handle: &LabHandle, step: &Step) -> Html {
     let model = handle.model();
     let ladder = model.hints();
-    let available = model.holding_hints();
+    let available = model.applicable_hints();
 
     let mut items = Vec::new();
-    if let Some(situation) = ladder.explained(&available) {
+    if let Some(situation) = ladder.explained_situation(&available) {
         let children = vec![
-            text_element("p", "eyebrow", view::SITUATION),
+            text_element("p", "eyebrow", view::SITUATION_HEADING),
             lesson_prose(handle, &situation.text),
         ];
         items.push(group("li", "", children));
     }
-    for hint in ladder.shown(&available) {
+    for hint in ladder.revealed(&available) {
         items.push(group("li", "", vec![lesson_prose(handle, hint)]));
     }
     let list = html! {
@@ -40,7 +40,7 @@ pub fn hints(handle: &LabHandle, step: &Step) -> Html {
 
     let mut buttons = Vec::new();
     buttons.extend(next_hint_button(handle, &available));
-    if step.by_word {
+    if step.needs_confirmation {
         buttons.push(primary_button("I'm done", on_done(handle)));
     }
     if !model.lab().is_exam() && !step.solution.is_empty() {
@@ -57,7 +57,11 @@ pub fn hints(handle: &LabHandle, step: &Step) -> Html {
 /// If the click completes the step, the button disappears, so focus moves to the next step.
 fn on_done(handle: &LabHandle) -> Callback<MouseEvent> {
     let onclick = handle.on_click(Action::Check);
-    if handle.model().lab().waits_for_word(handle.terminal_id()) {
+    if handle
+        .model()
+        .lab()
+        .awaits_confirmation(handle.terminal_id())
+    {
         then_focus(onclick, STEP_FOCUS_TARGETS)
     } else {
         onclick
@@ -68,8 +72,8 @@ fn on_done(handle: &LabHandle) -> Callback<MouseEvent> {
 fn next_hint_button(handle: &LabHandle, available: &Hints) -> Option<Html> {
     let ladder = handle.model().hints();
     let total = available.total();
-    let revealed = ladder.shown(available).len();
-    let (label, revealed_after_click) = match ladder.next(available)? {
+    let revealed = ladder.revealed(available).len();
+    let (label, revealed_after_click) = match ladder.peek(available)? {
         Hint::Situation(_) => ("Where am I?".to_owned(), revealed),
         Hint::Step { .. } => (format!("Hint {} of {total}", revealed + 1), revealed + 1),
     };

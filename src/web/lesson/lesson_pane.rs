@@ -33,7 +33,7 @@ pub fn lesson_pane(handle: &LabHandle, lesson: &Lesson, on_connect: &Callback<()
     };
 
     // A completed lesson has this link in its summary, and an exam has to be submitted first.
-    let has_started = has_progress || !lab.tally().is_blank();
+    let has_started = has_progress || !lab.tally().has_no_activity();
     let result_link = if has_started && !lab.is_exam() && !lab.is_complete() {
         let href = addresses::result_hash(&lesson.id);
         group("p", "help", vec![link("", &href, "Save result")])

@@ -5,7 +5,7 @@
 //! lab into a task. Both end with the undo controls, except during an exam.
 //!
 //! This module also renders lesson content that appears elsewhere on the page, such as the coach
-//! notes below the terminal ([`notes()`]), and the form for sharing a task ([`HandOut`]).
+//! notes below the terminal ([`notes()`]), and the form for sharing a task ([`ShareForm`]).
 
 mod current_step;
 mod demonstration;
@@ -26,5 +26,8 @@ pub use demonstration::demonstration_status;
 pub use lesson_pane::lesson_pane;
 pub use notes::notes;
 pub use sandbox_pane::sandbox_pane;
-pub use share::{HandOut, exam, link_field};
+pub use share::{ShareForm, link_field, parse_time_limit};
 pub(super) use task_form::task_form;
+
+#[doc(hidden)]
+pub use crate::web::deprecated::lesson::*;

@@ -69,7 +69,7 @@ fn dismissible_note(handle: &LabHandle, note: &Note) -> Html {
             ("note notice", vec![text_element("p", "", &message)])
         }
         NoteKind::OtherTab => ("note warning", other_tab_warning(handle)),
-        NoteKind::NoWay(reason) => ("note notice", vec![prose(handle, reason)]),
+        NoteKind::DemonstrationBlocked(reason) => ("note notice", vec![prose(handle, reason)]),
         NoteKind::Coach {
             text,
             mistake,
@@ -124,7 +124,7 @@ fn coach_note(handle: &LabHandle, text: &Document, is_dead_end: bool) -> Vec<Htm
 fn act_and_focus_terminal(handle: &LabHandle, action: Action) -> Callback<MouseEvent> {
     let handle = handle.clone();
     Callback::from(move |_| {
-        handle.act(action.clone());
+        handle.dispatch(action.clone());
         browser::focus_terminal(handle.terminal_id());
     })
 }

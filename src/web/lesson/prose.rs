@@ -6,7 +6,7 @@ use crate::{
     course::{Block, Document, Inline},
     web::{
         browser,
-        effects::{NOT_COPIED, copy_then},
+        effects::{CLIPBOARD_BLOCKED, copy_then},
         elements::{group, quiet_button, text_element, text_node},
         state::{Action, LabHandle},
     },
@@ -14,7 +14,10 @@ use crate::{
 
 /// Renders `document` after filling in its placeholders with values from the lab.
 pub fn lesson_prose(handle: &LabHandle, document: &Document) -> Html {
-    let filled = handle.model().lab().filled(document, handle.terminal_id());
+    let filled = handle
+        .model()
+        .lab()
+        .fill_placeholders(document, handle.terminal_id());
     prose(handle, &filled)
 }
 
@@ -27,8 +30,8 @@ pub fn prose(handle: &LabHandle, document: &Document) -> Html {
 fn render_block(handle: &LabHandle, block: &Block) -> Html {
     match block {
         Block::Paragraph(inlines) => paragraph(inlines),
-        Block::Points(items) => group("ul", "", items.iter().map(|item| list_item(item)).collect()),
-        Block::Listing(code) => code_block(handle, code),
+        Block::List(items) => group("ul", "", items.iter().map(|item| list_item(item)).collect()),
+        Block::Code(code) => code_block(handle, code),
     }
 }
 
@@ -58,7 +61,7 @@ fn insert_button(handle: &LabHandle, code: &str) -> Html {
     let handle = handle.clone();
     let code = code.to_owned();
     let onclick = Callback::from(move |_| {
-        handle.act(Action::Fill(code.clone()));
+        handle.dispatch(Action::Fill(code.clone()));
         browser::focus_terminal(handle.terminal_id());
     });
     quiet_button("Insert", Some(accessible_name), onclick)
@@ -70,7 +73,12 @@ fn copy_button(handle: &LabHandle, code: &str) -> Html {
     let code = code.to_owned();
     let onclick = Callback::from(move |_| {
         let on_success = Action::Notify("Copied.");
-        copy_then(&handle, &code, on_success, Action::Notify(NOT_COPIED));
+        copy_then(
+            &handle,
+            &code,
+            on_success,
+            Action::Notify(CLIPBOARD_BLOCKED),
+        );
     });
     quiet_button("Copy", Some(accessible_name), onclick)
 }
@@ -104,7 +112,7 @@ pub fn list_item(inlines: &[Inline]) -> Html {
 
 fn render_inline(inline: &Inline) -> Html {
     match inline {
-        Inline::Words(text) => text_node(text),
+        Inline::Text(text) => text_node(text),
         Inline::Code(code) => text_element("code", "", code),
         Inline::Strong(text) => text_element("strong", "", text),
         Inline::Emphasis(text) => text_element("em", "", text),

@@ -36,7 +36,7 @@ pub fn sandbox_pane(handle: &LabHandle) -> Html {
     ];
     let start_commands = tools
         .iter()
-        .map(|tool| Block::Listing(start_command(tool, current).to_owned()))
+        .map(|tool| Block::Code(start_command(tool, current).to_owned()))
         .collect();
     let scenarios = Preset::ALL
         .into_iter()

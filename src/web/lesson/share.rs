@@ -6,20 +6,20 @@ use yew::prelude::*;
 
 use crate::{
     authoring::{EXAM_MINUTES, Handout},
-    lab::Own,
+    lab::CustomLesson,
     view,
     web::{
         browser,
-        elements::{button, field, group, primary_button, status},
+        elements::{button, group, primary_button, status, text_field},
         storage,
     },
 };
 
-/// Properties for [`HandOut`].
+/// Properties for [`ShareForm`].
 #[derive(Clone, PartialEq, Properties)]
 pub struct ShareFormProps {
     /// Builds the task or lesson to share, or returns an error message for the instructor.
-    pub make: Callback<(), Result<Rc<Own>, String>>,
+    pub build: Callback<(), Result<Rc<CustomLesson>, String>>,
     /// A number that changes whenever the task or lesson does, which clears any outdated link.
     pub revision: u64,
     /// The initial text of the exam time limit field.
@@ -48,7 +48,7 @@ impl From<String> for Outcome {
 
 /// A form with an optional exam time limit, and buttons to download, link to, or preview a task.
 #[function_component]
-pub fn HandOut(props: &ShareFormProps) -> Html {
+pub fn ShareForm(props: &ShareFormProps) -> Html {
     let minutes = use_state_eq(|| props.initial_minutes.clone());
     let outcome = use_state_eq(Outcome::default);
     let set_outcome = outcome.setter();
@@ -57,7 +57,7 @@ pub fn HandOut(props: &ShareFormProps) -> Html {
     });
 
     let on_click = |action: fn(&Handout) -> Outcome| {
-        let build = props.make.clone();
+        let build = props.build.clone();
         let minutes = minutes.clone();
         let outcome = outcome.setter();
         Callback::from(move |_| match build_handout(&build, &minutes) {
@@ -76,7 +76,7 @@ pub fn HandOut(props: &ShareFormProps) -> Html {
         set_minutes.set(text.clone());
         text
     });
-    let minutes_field = field(
+    let minutes_field = text_field(
         "Exam time limit in minutes (optional)",
         &props.initial_minutes,
         on_minutes_input,
@@ -92,13 +92,13 @@ pub fn HandOut(props: &ShareFormProps) -> Html {
 }
 
 fn build_handout(
-    build: &Callback<(), Result<Rc<Own>, String>>,
+    build: &Callback<(), Result<Rc<CustomLesson>, String>>,
     minutes: &str,
 ) -> Result<Handout, String> {
-    let time_limit = exam(minutes)?;
+    let time_limit = parse_time_limit(minutes)?;
     Ok(Handout {
-        own: build.emit(())?,
-        exam: time_limit,
+        custom_lesson: build.emit(())?,
+        exam_minutes: time_limit,
     })
 }
 
@@ -142,7 +142,7 @@ fn LinkField(LinkFieldProps { link }: &LinkFieldProps) -> Html {
 /// # Errors
 ///
 /// Returns a message for the instructor if `text` isn't a number within [`EXAM_MINUTES`].
-pub fn exam(text: &str) -> Result<Option<u32>, String> {
+pub fn parse_time_limit(text: &str) -> Result<Option<u32>, String> {
     let text = text.trim();
     if text.is_empty() {
         return Ok(None);
@@ -172,9 +172,9 @@ fn download(handout: &Handout) -> Outcome {
 
 /// Completes the sentence "The task is set up ...".
 fn describe_purpose(handout: &Handout) -> String {
-    match handout.exam {
+    match handout.exam_minutes {
         Some(minutes) => {
-            let time_limit = view::counted(minutes as usize, "minute");
+            let time_limit = view::pluralize(minutes as usize, "minute");
             format!("as an exam with a time limit of {time_limit}")
         }
         None => "for practice".to_owned(),
@@ -188,7 +188,7 @@ fn create_link(handout: &Handout) -> Outcome {
         return message.to_owned().into();
     };
 
-    let link = format!("{}#/task/{encoded}", browser::page_address());
+    let link = format!("{}#/task/{encoded}", browser::base_url());
     let mut message = format!(
         "This link contains the entire task, so be sure to copy the whole link. The task is set up \
          {}.",
@@ -208,9 +208,9 @@ fn create_link(handout: &Handout) -> Outcome {
 /// Opens the task in practice mode, because only the first attempt at an exam counts.
 fn preview(handout: &Handout) -> Outcome {
     let practice = Handout {
-        exam: None,
+        exam_minutes: None,
         ..handout.clone()
     };
-    browser::go(&storage::keep_handout(&practice).hash());
+    browser::navigate(&storage::save_handout(&practice).hash());
     Outcome::default()
 }

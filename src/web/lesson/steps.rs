@@ -30,13 +30,13 @@ pub fn step_list(handle: &LabHandle) -> Html {
 /// Renders the instructions for steps that were completed before they became the current step, so
 /// that the learner doesn't miss them.
 pub fn steps_completed_early(handle: &LabHandle) -> Html {
-    let steps = handle.model().lab().steps_done_ahead();
+    let steps = handle.model().lab().steps_completed_early();
     steps
         .into_iter()
         .map(|step| {
             let children = vec![
                 text_element("h2", "", &step.title),
-                text_element("p", "help", view::AHEAD),
+                text_element("p", "help", view::COMPLETED_EARLY_HEADING),
                 step_instructions(handle, step),
             ];
             group("section", "ahead", children)
@@ -91,7 +91,7 @@ fn step_item(handle: &LabHandle, step: &Step, state: StepState) -> Html {
         <li
             key={&*step.id}
             data-step={step.id.clone()}
-            data-state={state.word()}
+            data-state={state.name()}
             aria-current={is_current.then_some("step")}
         >
             { for children }

@@ -10,7 +10,7 @@ use crate::{
     web::{
         addresses,
         effects::then_focus,
-        elements::{facts, group, link, quiet_button, text_element},
+        elements::{description_list, group, link, quiet_button, text_element},
         state::LabHandle,
     },
 };
@@ -42,15 +42,15 @@ fn summary_contents(handle: &LabHandle, summary: &Summary) -> Vec<Html> {
         .flat_map(|lesson| &lesson.findings)
         .map(|finding| list_item(finding));
     let takeaways = summary
-        .lessons()
+        .takeaways()
         .map(|takeaway| text_element("li", "", &takeaway));
 
     let mut children = vec![
         text_element("h2", "", "Lesson complete"),
         group("p", "row", next_actions(handle)),
     ];
-    children.extend(titled_list(view::FINDINGS, findings.collect()));
-    children.push(facts(&summary.facts));
+    children.extend(titled_list(view::FINDINGS_HEADING, findings.collect()));
+    children.push(description_list(&summary.stats));
     children.extend(titled_list(
         "Takeaways from your mistakes",
         takeaways.collect(),

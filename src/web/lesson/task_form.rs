@@ -8,13 +8,13 @@ use std::rc::Rc;
 use dojo_base::saved;
 use yew::prelude::*;
 
-use super::{HandOut, task_goal::GoalEditor};
+use super::{ShareForm, task_goal::GoalEditor};
 use crate::{
-    authoring::{Draft, HIDDEN},
+    authoring::{Draft, HIDEABLE},
     web::{
         browser,
-        effects::when_drawn,
-        elements::{button, field, group, quiet_button, status, text_element},
+        effects::after_render,
+        elements::{button, group, quiet_button, status, text_element, text_field},
         state::{LabHandle, ScreenHistory},
         storage::{self, TaskStart},
     },
@@ -31,7 +31,7 @@ const VISIBILITY_WARNING: &str = "Anyone with the task file or link can inspect 
 /// Renders the form, or the button that opens it. Renders nothing if the lab is too large to save.
 pub fn task_form(handle: &LabHandle) -> Html {
     html! {
-        if handle.address().is_stored() {
+        if handle.address().is_storable() {
             <TaskForm handle={handle.clone()} />
         }
     }
@@ -52,7 +52,7 @@ struct FormState {
 
 /// Captures the lab's current state as the task's starting point, and saves it to storage.
 fn capture_start(handle: &LabHandle) -> Rc<TaskStart> {
-    let screens = storage::screens_text(&handle.model().screens(), ScreenHistory::default());
+    let screens = storage::serialize_screens(&handle.model().screens(), ScreenHistory::default());
     let start = TaskStart {
         lab: handle.model().lab().clone(),
         screens: saved::parse(&screens).unwrap_or_default(),
@@ -102,7 +102,7 @@ fn TaskForm(TaskFormProps { handle }: &TaskFormProps) -> Html {
         let start = Rc::clone(&form.start);
         Callback::from(move |()| {
             draft
-                .task(&start.lab, Some(start.screens.clone()))
+                .build_task(&start.lab, Some(start.screens.clone()))
                 .map(Rc::new)
         })
     };
@@ -113,7 +113,7 @@ fn TaskForm(TaskFormProps { handle }: &TaskFormProps) -> Html {
         if gloo::dialogs::confirm(question) {
             storage::remove_draft(address);
             set_state.set(None);
-            when_drawn(|| browser::focus(CLOSED_FORM_ID));
+            after_render(|| browser::focus(CLOSED_FORM_ID));
         }
     });
 
@@ -130,8 +130,8 @@ fn TaskForm(TaskFormProps { handle }: &TaskFormProps) -> Html {
                 {on_change}
             />
             <h3>{ "Share the task" }</h3>
-            <HandOut
-                make={build_task}
+            <ShareForm
+                build={build_task}
                 revision={form.revision}
                 initial_minutes={form.draft.minutes.clone()}
                 {on_minutes_change}
@@ -146,7 +146,7 @@ fn TaskForm(TaskFormProps { handle }: &TaskFormProps) -> Html {
 fn closed_form(handle: &LabHandle, save: &Callback<FormState>) -> Html {
     let handle = handle.clone();
     let onclick = save.reform(move |_| {
-        when_drawn(|| browser::focus(TITLE_ID));
+        after_render(|| browser::focus(TITLE_ID));
         FormState {
             draft: Draft::default(),
             start: capture_start(&handle),
@@ -178,7 +178,7 @@ fn text_fields(draft: &Draft, on_change: &Callback<Draft>) -> Html {
     };
     html! {
         <>
-            { field("Title", &draft.title, on_title_change) }
+            { text_field("Title", &draft.title, on_title_change) }
             <label class="field">
                 <span>{ "Instructions (include any passwords the learner needs)" }</span>
                 <textarea rows="5" ~defaultValue={&*draft.text} {oninput} />
@@ -217,7 +217,7 @@ fn starting_point(handle: &LabHandle, form: &FormState, save: &Callback<FormStat
 
 /// Renders a checkbox for each part of the interface that a task can hide from learners.
 fn hide_checkboxes(draft: &Draft, on_change: &Callback<Draft>) -> Html {
-    let checkboxes = HIDDEN.map(|(id, label)| {
+    let checkboxes = HIDEABLE.map(|(id, label)| {
         let checked = draft.hides(id);
         let mut toggled = draft.clone();
         toggled.hidden.retain(|hidden_id| hidden_id != id);

@@ -5,13 +5,15 @@ use yew::prelude::*;
 
 use super::prose::paragraph;
 use crate::{
-    authoring::{AIMS, Aim, AimKind, Draft, aims_between},
-    course::drill::words,
+    authoring::{CRITERION_KINDS, CriterionKind, Draft, TaskCriterion, suggest_criteria},
+    course::drill::parse_inline,
     host::World,
     view,
     web::{
         browser,
-        elements::{button, field, group, keyed, list, quiet_button, select, status, text_element},
+        elements::{
+            button, group, keyed, list, quiet_button, select, status, text_element, text_field,
+        },
         state::LabHandle,
     },
 };
@@ -44,23 +46,25 @@ pub fn GoalEditor(props: &GoalEditorProps) -> Html {
         let draft = props.draft.clone();
         let on_change = props.on_change.clone();
         let message = message.setter();
-        Callback::from(move |result: Result<Vec<Aim>, String>| match result {
-            Ok(mut criteria) => {
-                let mut draft = draft.clone();
-                criteria.retain(|criterion| !draft.aims.contains(criterion));
-                let count = view::counted(criteria.len(), "condition");
-                draft.aims.extend(criteria);
-                on_change.emit(draft);
-                message.set(format!("Added {count}."));
-            }
-            Err(error) => message.set(error),
-        })
+        Callback::from(
+            move |result: Result<Vec<TaskCriterion>, String>| match result {
+                Ok(mut criteria) => {
+                    let mut draft = draft.clone();
+                    criteria.retain(|criterion| !draft.criteria.contains(criterion));
+                    let count = view::pluralize(criteria.len(), "condition");
+                    draft.criteria.extend(criteria);
+                    on_change.emit(draft);
+                    message.set(format!("Added {count}."));
+                }
+                Err(error) => message.set(error),
+            },
+        )
     };
     let on_capture = {
         let handle = props.handle.clone();
         let start = props.start.clone();
         on_add.reform(move |_| {
-            let criteria = aims_between(&start, handle.model().lab().world());
+            let criteria = suggest_criteria(&start, handle.model().lab().world());
             if criteria.is_empty() {
                 Err(NOTHING_TO_CAPTURE.to_owned())
             } else {
@@ -69,7 +73,7 @@ pub fn GoalEditor(props: &GoalEditorProps) -> Html {
         })
     };
 
-    let criteria = &props.draft.aims;
+    let criteria = &props.draft.criteria;
     let criteria_list = (!criteria.is_empty()).then(|| {
         let items = criteria
             .iter()
@@ -89,11 +93,13 @@ pub fn GoalEditor(props: &GoalEditorProps) -> Html {
 }
 
 /// Renders one condition, noting whether it was met at the starting point and whether it's met now.
-fn criterion_item(props: &GoalEditorProps, criterion: &Aim) -> Html {
-    let sentence = words(&criterion.sentence());
+fn criterion_item(props: &GoalEditorProps, criterion: &TaskCriterion) -> Html {
+    let sentence = parse_inline(&criterion.sentence());
 
     let mut draft_without = props.draft.clone();
-    draft_without.aims.retain(|existing| existing != criterion);
+    draft_without
+        .criteria
+        .retain(|existing| existing != criterion);
     let remove_button = quiet_button(
         "Remove",
         Some(format!("Remove: {}", view::plain_sentence(&sentence))),
@@ -101,7 +107,7 @@ fn criterion_item(props: &GoalEditorProps, criterion: &Aim) -> Html {
     );
 
     let state_in = |world| {
-        if criterion.holds(world) {
+        if criterion.is_met(world) {
             "met"
         } else {
             "not met"
@@ -123,27 +129,30 @@ fn criterion_item(props: &GoalEditorProps, criterion: &Aim) -> Html {
 #[derive(Clone, PartialEq, Properties)]
 struct CriterionPickerProps {
     /// Receives the new condition, or an error message if its values are invalid.
-    on_add: Callback<Result<Vec<Aim>, String>>,
+    on_add: Callback<Result<Vec<TaskCriterion>, String>>,
 }
 
 /// A drop-down list of condition types, followed by the fields for the selected type.
 #[function_component]
 fn CriterionPicker(CriterionPickerProps { on_add }: &CriterionPickerProps) -> Html {
-    let selected = use_state(|| &AIMS[0]);
-    let values = use_mut_ref(|| default_values(&AIMS[0]));
+    let selected = use_state(|| &CRITERION_KINDS[0]);
+    let values = use_mut_ref(|| default_values(&CRITERION_KINDS[0]));
 
     let on_select = {
         let selected = selected.setter();
         let values = values.clone();
         Callback::from(move |event: Event| {
             let id = browser::event_value(&event);
-            let kind = AIMS.iter().find(|kind| kind.id == id).unwrap_or(&AIMS[0]);
+            let kind = CRITERION_KINDS
+                .iter()
+                .find(|kind| kind.id == id)
+                .unwrap_or(&CRITERION_KINDS[0]);
             values.replace(default_values(kind));
             selected.set(kind);
         })
     };
     let selected_id = selected.id;
-    let options = AIMS
+    let options = CRITERION_KINDS
         .iter()
         .map(|kind| (kind.id.to_owned(), kind.label(), kind.id == selected_id))
         .collect();
@@ -168,7 +177,7 @@ fn CriterionPicker(CriterionPickerProps { on_add }: &CriterionPickerProps) -> Ht
 }
 
 /// Returns the initial value of each field: its first choice, or an empty string for a text field.
-fn default_values(kind: &AimKind) -> Vec<String> {
+fn default_values(kind: &CriterionKind) -> Vec<String> {
     kind.fields
         .iter()
         .map(|(_, choices)| choices.first().copied().unwrap_or_default().to_owned())
@@ -178,7 +187,7 @@ fn default_values(kind: &AimKind) -> Vec<String> {
 /// Renders a drop-down list of `choices`, or an empty text field if there aren't any.
 fn value_field(label: &str, choices: &[&str], selected: &str, on_change: Callback<String>) -> Html {
     if choices.is_empty() {
-        return field(label, "", on_change);
+        return text_field(label, "", on_change);
     }
 
     let options = choices
@@ -195,9 +204,9 @@ fn value_field(label: &str, choices: &[&str], selected: &str, on_change: Callbac
 
 /// Builds a one-item list with the condition that the picker describes, or returns an error message
 /// if the values don't form a valid goal.
-fn new_criterion(kind_id: &str, values: &[String]) -> Result<Vec<Aim>, String> {
+fn new_criterion(kind_id: &str, values: &[String]) -> Result<Vec<TaskCriterion>, String> {
     let values: Vec<_> = values.iter().map(String::as_str).collect();
-    let criterion = Aim::new(kind_id, &values);
+    let criterion = TaskCriterion::new(kind_id, &values);
     match criterion.goal() {
         Ok(_) => Ok(vec![criterion]),
         Err(error) => Err(format!("Couldn't add the condition: {error}.")),

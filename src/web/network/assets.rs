@@ -9,7 +9,7 @@ use crate::{
     host::Flavour,
     web::{
         browser,
-        deferred::{self, Part},
+        deferred::{self, Chunk},
     },
 };
 
@@ -21,7 +21,7 @@ const MAX_DELAY_MS: u32 = 60_000;
 
 /// Fetches the HSM certificates in the background, retrying until it succeeds, and passes them to
 /// `on_loaded`.
-pub fn fetch_later(on_loaded: impl FnOnce(Rc<Certificates>) + 'static) {
+pub fn fetch_certificates(on_loaded: impl FnOnce(Rc<Certificates>) + 'static) {
     fetch_after(INITIAL_DELAY_MS, on_loaded);
 }
 
@@ -31,7 +31,7 @@ fn fetch_after(delay_ms: u32, on_loaded: impl FnOnce(Rc<Certificates>) + 'static
         // Only the HSM tools use the certificates, so let the shell download first.
         let is_shell_loaded = Flavour::ALL
             .into_iter()
-            .any(|flavour| deferred::has(Part::Shell(flavour)));
+            .any(|flavour| deferred::is_loaded(Chunk::Shell(flavour)));
         if !is_shell_loaded {
             fetch_after(delay_ms, on_loaded);
             return;

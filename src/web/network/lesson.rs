@@ -46,7 +46,7 @@ pub async fn fetch_lesson_text(exercise: Exercise) -> Option<String> {
     if let Some(text) = included_text(file) {
         return Some(text.to_owned());
     }
-    browser::called_back(|resolve| {
+    browser::await_callback(|resolve| {
         browser::fetch_text(file, move |response| resolve(response.ok()));
     })
     .await

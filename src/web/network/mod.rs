@@ -1,6 +1,6 @@
 //! Downloads that happen after the web app starts: certificates, lessons, and updates.
 //!
-//! [`use_lesson`] fetches a lesson when it's opened. [`fetch_later`] fetches the HSM certificates
+//! [`use_lesson`] fetches a lesson when it's opened. [`fetch_certificates`] fetches the HSM certificates
 //! in the background, and [`use_offline`] starts the service worker that caches the app. Both of
 //! those wait until the more urgent downloads are done. See `docs/loading.md`.
 
@@ -8,6 +8,6 @@ mod assets;
 mod lesson;
 mod offline;
 
-pub use assets::fetch_later;
+pub use assets::fetch_certificates;
 pub use lesson::{fetch_lesson_text, include_lessons, use_lesson};
-pub use offline::{notice, use_offline};
+pub use offline::{notification_area, use_offline};

@@ -75,7 +75,7 @@ pub fn use_offline(is_app_loaded: bool) -> UseStateHandle<OfflineStatus> {
 /// `status` until it's dismissed. An update isn't offered while the learner is in a lesson.
 ///
 /// The area is rendered even when it's empty, so that screen readers announce new messages.
-pub fn notice(
+pub fn notification_area(
     status: &UseStateHandle<OfflineStatus>,
     feedback: &UseStateHandle<String>,
     in_lesson: bool,
@@ -137,7 +137,7 @@ fn service_worker_container() -> Option<ServiceWorkerContainer> {
 }
 
 fn start_service_worker(set_status: UseStateSetter<OfflineStatus>) {
-    let Some((container, script)) = service_worker_container().zip(browser::script("offline"))
+    let Some((container, script)) = service_worker_container().zip(browser::script_url("offline"))
     else {
         return;
     };

@@ -12,9 +12,9 @@ use crate::{
     web::{
         addresses::{self, LabAddress},
         browser,
-        effects::when_drawn,
-        elements::{button, group, page, points, primary_button, text_element},
-        storage::Sitting,
+        effects::after_render,
+        elements::{bullet_list, button, group, page, primary_button, text_element},
+        storage::ExamSession,
     },
 };
 
@@ -54,13 +54,13 @@ pub fn ExamPage(props: &ExamPageProps) -> Html {
     let address = props.address;
     let minutes = props.minutes;
     let rerender = use_force_update();
-    let seconds_left = Sitting::seconds_left(address);
+    let seconds_left = ExamSession::seconds_left(address);
 
     let result_url = addresses::result_hash(&props.lesson.id);
     use_effect_with(seconds_left == Some(0), move |is_over| {
         if *is_over {
             // Record the end so that setting the system clock back can't reopen the exam.
-            Sitting::end(address);
+            ExamSession::end(address);
             browser::replace(&result_url);
         }
     });
@@ -68,7 +68,7 @@ pub fn ExamPage(props: &ExamPageProps) -> Html {
     let on_change = Callback::from(move |()| rerender.force_update());
     match seconds_left {
         None => {
-            let on_start = on_change.reform(move |()| Sitting::begin(address));
+            let on_start = on_change.reform(move |()| ExamSession::start(address));
             introduction(address, &props.lesson, minutes, &on_start)
         }
         Some(0) => page("", Vec::new()),
@@ -85,7 +85,7 @@ pub fn ExamPage(props: &ExamPageProps) -> Html {
 ///
 /// Practicing the lesson or reading an earlier result would give the learner an unfair advantage.
 pub fn redirect_during_exam(address: LabAddress, page: Html) -> Html {
-    let other_exam = Sitting::all(address)
+    let other_exam = ExamSession::started_exams(address)
         .into_iter()
         .find(|&exam| exam != address && is_in_progress(exam));
     match other_exam {
@@ -95,7 +95,7 @@ pub fn redirect_during_exam(address: LabAddress, page: Html) -> Html {
 }
 
 fn is_in_progress(exam: LabAddress) -> bool {
-    Sitting::seconds_left(exam).is_some_and(|seconds| seconds > 0)
+    ExamSession::seconds_left(exam).is_some_and(|seconds| seconds > 0)
 }
 
 #[derive(Clone, PartialEq, Properties)]
@@ -118,19 +118,19 @@ fn introduction(
     let time_limit = format!(
         "You have {} to complete this exam. The timer starts when you choose \"Start exam,\" and \
          it keeps running if you leave or reload the page.",
-        view::counted(minutes as usize, "minute")
+        view::pluralize(minutes as usize, "minute")
     );
     let mut rules = vec![time_limit];
     rules.extend(RULES.map(str::to_owned));
-    if !Sitting::all(address).is_empty() {
+    if !ExamSession::started_exams(address).is_empty() {
         rules.push(RETAKE_WARNING.to_owned());
     }
 
-    let onclick = on_start.reform(|_| when_drawn(|| browser::focus("main")));
+    let onclick = on_start.reform(|_| after_render(|| browser::focus("main")));
     let children = vec![
         text_element("p", "eyebrow", "Exam"),
         text_element("h1", "", &lesson.title),
-        points(rules),
+        bullet_list(rules),
         group("p", "row", vec![primary_button("Start exam", onclick)]),
     ];
     page("exam", children)
@@ -149,14 +149,16 @@ struct CountdownProps {
 #[function_component]
 fn Countdown(props: &CountdownProps) -> Html {
     let address = props.address;
-    let seconds_left = use_state_eq(|| Sitting::seconds_left(address).unwrap_or(0));
+    let seconds_left = use_state_eq(|| ExamSession::seconds_left(address).unwrap_or(0));
 
     let set_seconds_left = seconds_left.setter();
     let on_end = props.on_end.clone();
     use_effect_with((), move |()| {
-        let timer = Interval::new(TICK_MILLIS, move || match Sitting::seconds_left(address) {
-            Some(seconds @ 1..) => set_seconds_left.set(seconds),
-            _ => on_end.emit(()),
+        let timer = Interval::new(TICK_MILLIS, move || {
+            match ExamSession::seconds_left(address) {
+                Some(seconds @ 1..) => set_seconds_left.set(seconds),
+                _ => on_end.emit(()),
+            }
         });
         move || drop(timer)
     });
@@ -164,7 +166,7 @@ fn Countdown(props: &CountdownProps) -> Html {
     let on_end = props.on_end.clone();
     let on_submit = Callback::from(move |_| {
         if gloo::dialogs::confirm("Submit the exam now? You won't be able to keep working on it.") {
-            Sitting::end(address);
+            ExamSession::end(address);
             on_end.emit(());
         }
     });
@@ -173,14 +175,14 @@ fn Countdown(props: &CountdownProps) -> Html {
         .into_iter()
         .find(|&minutes| *seconds_left <= minutes * 60 && minutes < u64::from(props.minutes));
     let warning = threshold.map(|minutes| {
-        let remaining = view::counted(minutes as usize, "minute");
+        let remaining = view::pluralize(minutes as usize, "minute");
         format!("Less than {remaining} left.")
     });
     html! {
         <section class={classes!("exam-bar", threshold.map(|_| "soon"))} aria-label="Exam">
             <span class="eyebrow">{ "Exam" }</span>
             <span role="timer" aria-label="Time remaining">
-                { view::clock_words(*seconds_left as usize) }{ " left" }
+                { view::format_stopwatch(*seconds_left as usize) }{ " left" }
             </span>
             <span role="status" class="visually-hidden">{ warning }</span>
             { button("Submit", on_submit) }

@@ -12,7 +12,7 @@ use crate::{
     web::{
         addresses, browser,
         elements::{group, link, page, quiet_button, text_element, text_node},
-        storage::{self, Attempt, ProgressBook},
+        storage::{self, AttemptSummary, SavedProgress},
     },
 };
 
@@ -93,7 +93,7 @@ fn other_starting_points() -> Html {
     );
     // This can't be an anchor link, because the app uses the URL fragment for routing.
     let onclick = Callback::from(|_| {
-        browser::show(DRILLS_ID);
+        browser::scroll_into_view(DRILLS_ID);
         browser::focus(DRILLS_ID);
     });
     let children = vec![shell_link, quiet_button("Go to drills", None, onclick)];
@@ -105,7 +105,7 @@ fn other_starting_points() -> Html {
 /// The drills are random unless the learner enters a number. Random drills get short numbers, so
 /// they're easy to share with others who want the same drill.
 fn drills_section(
-    progress: &ProgressBook,
+    progress: &SavedProgress,
     seed: u64,
     number_text: &UseStateHandle<String>,
 ) -> Html {
@@ -137,7 +137,7 @@ fn drills_section(
             },
             None => DrillId::random(level, seed),
         };
-        links.push(drill_link(id, level.word()));
+        links.push(drill_link(id, level.name()));
     }
 
     let set_number_text = number_text.setter();
@@ -180,7 +180,7 @@ fn drill_link(id: DrillId, label: &str) -> Html {
 }
 
 /// Renders an item for the list of recent results, or returns `None` if `id` isn't a drill.
-fn drill_result(id: &str, attempt: &Attempt) -> Option<Html> {
+fn drill_result(id: &str, attempt: &AttemptSummary) -> Option<Html> {
     let exercise = Exercise::find(id).filter(|exercise| drill::is_template(exercise.entry.id))?;
     let children = vec![
         link("", &addresses::lesson_hash(id), &exercise.title()),
@@ -189,11 +189,11 @@ fn drill_result(id: &str, attempt: &Attempt) -> Option<Html> {
     Some(group("li", "", children))
 }
 
-fn describe_attempt(attempt: &Attempt) -> String {
-    let time = view::time_words(attempt.millis);
-    let commands = view::counted(attempt.commands, "command");
-    let hints = view::counted(attempt.hints, "hint");
-    let show_me = if attempt.shown {
+fn describe_attempt(attempt: &AttemptSummary) -> String {
+    let time = view::format_minutes(attempt.millis);
+    let commands = view::pluralize(attempt.commands, "command");
+    let hints = view::pluralize(attempt.hints, "hint");
+    let show_me = if attempt.was_demonstrated {
         ", used \"Show me\""
     } else {
         ""

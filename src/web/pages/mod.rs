@@ -1,7 +1,7 @@
 //! The pages that learners see, one for each kind of [`Route`].
 //!
 //! [`Home`], [`Workspace`] (the lab page), and [`not_found()`] are part of the first download. The
-//! task, exam, result, and worksheet pages load later, and [`later`] and [`around_lab`] are their
+//! task, exam, result, and worksheet pages load later, and [`deferred_page`] and [`wrap_lab`] are their
 //! entry points. The app calls those two functions only through [`deferred`](super::deferred),
 //! because a direct call would pull their pages into the first download.
 
@@ -22,7 +22,7 @@ use std::rc::Rc;
 
 pub use home::Home;
 pub use not_found::not_found;
-pub use result_details::sheet;
+pub use result_details::result_details;
 pub use workspace::Workspace;
 use yew::prelude::*;
 
@@ -35,7 +35,7 @@ use crate::course::Lesson;
 /// Renders the worksheet, result, or tasks page for `route`. Other routes render nothing.
 ///
 /// `lesson` is the built-in lesson that the route refers to, if any.
-pub fn later(route: &Route, lesson: Option<Rc<Lesson>>) -> Html {
+pub fn deferred_page(route: &Route, lesson: Option<Rc<Lesson>>) -> Html {
     match route {
         Route::Worksheet(cluster) => worksheet::worksheet(cluster),
         Route::Result(address) => page_with_lesson(*address, lesson, |lesson| {
@@ -52,7 +52,7 @@ pub fn later(route: &Route, lesson: Option<Rc<Lesson>>) -> Html {
 /// Wraps a lab's `workspace` in the exam page if `address` has a time limit.
 ///
 /// If the address refers to a task that this browser doesn't have, an error page is shown instead.
-pub fn around_lab(address: LabAddress, lesson: Option<Rc<Lesson>>, workspace: Html) -> Html {
+pub fn wrap_lab(address: LabAddress, lesson: Option<Rc<Lesson>>, workspace: Html) -> Html {
     if matches!(address, LabAddress::Sandbox { .. }) {
         return workspace;
     }
@@ -72,7 +72,7 @@ fn page_with_lesson(
     lesson: Option<Rc<Lesson>>,
     render: impl FnOnce(Rc<Lesson>) -> Html,
 ) -> Html {
-    let lesson = lesson.or_else(|| Some(Rc::clone(storage::own(address)?.lesson())));
+    let lesson = lesson.or_else(|| Some(Rc::clone(storage::custom_lesson(address)?.lesson())));
     match lesson {
         Some(lesson) => exam::redirect_during_exam(address, render(lesson)),
         None => tasks::task_not_found(),

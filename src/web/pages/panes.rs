@@ -3,7 +3,7 @@
 use yew::prelude::*;
 
 use crate::web::{
-    addresses::LabAddress, browser, dock::EDITOR_ID, effects::when_drawn, elements::toggle,
+    addresses::LabAddress, browser, effects::after_render, elements::toggle, panel::EDITOR_ID,
     state::LabHandle,
 };
 
@@ -72,16 +72,16 @@ pub fn use_selected_pane(address: LabAddress, handle: &LabHandle) -> UseStateHan
     });
 
     let set_pane = pane.setter();
-    use_effect_with(handle.model().terminal_requests(), move |requests| {
+    use_effect_with(handle.model().reveal_requests(), move |requests| {
         if *requests > 0 {
             set_pane.set(Pane::Terminal);
         }
     });
 
     // A paused demonstration is waiting for the learner to type something.
-    use_effect_with(handle.model().is_paused(), move |is_paused| {
+    use_effect_with(handle.model().is_demonstration_paused(), move |is_paused| {
         if *is_paused {
-            when_drawn(move || browser::focus_terminal(terminal));
+            after_render(move || browser::focus_terminal(terminal));
         }
     });
 
@@ -103,10 +103,10 @@ fn use_editor_focus(handle: &LabHandle, pane: UseStateSetter<Pane>) {
     use_effect_with(path, move |path| {
         if path.is_some() {
             pane.set(Pane::Cluster);
-            when_drawn(|| browser::focus(EDITOR_ID));
+            after_render(|| browser::focus(EDITOR_ID));
         } else if *was_editing.borrow() {
             pane.set(Pane::Terminal);
-            when_drawn(move || browser::focus_terminal(terminal));
+            after_render(move || browser::focus_terminal(terminal));
         }
         was_editing.replace(path.is_some());
     });

@@ -8,7 +8,7 @@ use crate::{
     web::{
         addresses::lesson_hash,
         elements::{group, link, text_element},
-        storage::ProgressBook,
+        storage::SavedProgress,
     },
 };
 
@@ -72,17 +72,17 @@ fn is_variant(lesson: &Entry) -> bool {
 
 /// Returns `true` for catalog entries that the home page lists outside the learning paths.
 fn is_standalone(entry: &Entry) -> bool {
-    drill::is_template(entry.id) || entry.is_repair() || entry.id == SHELL_BASICS
+    drill::is_template(entry.id) || entry.is_repair_drill() || entry.id == SHELL_BASICS
 }
 
-fn is_in_progress(lesson: &Entry, progress: &ProgressBook) -> bool {
+fn is_in_progress(lesson: &Entry, progress: &SavedProgress) -> bool {
     let record = progress.lesson(lesson.id);
     !record.complete && !record.done.is_empty()
 }
 
 impl LearningPath {
     fn lessons(&self) -> Vec<&'static Entry> {
-        course::catalogue()
+        course::catalog()
             .iter()
             .filter(|entry| !is_standalone(entry) && (self.includes)(entry))
             .collect()
@@ -92,7 +92,7 @@ impl LearningPath {
     ///
     /// A lesson that's in progress comes first, then the one after the last completed lesson, then
     /// any that the learner skipped.
-    fn next_lesson(&self, progress: &ProgressBook) -> Option<&'static Entry> {
+    fn next_lesson(&self, progress: &SavedProgress) -> Option<&'static Entry> {
         let lessons = self.lessons();
         if let Some(lesson) = lessons
             .iter()
@@ -132,7 +132,7 @@ pub fn start_buttons() -> Html {
 }
 
 /// Renders a link to the next lesson in each path that the learner has started.
-pub fn next_lessons(progress: &ProgressBook) -> Html {
+pub fn next_lessons(progress: &SavedProgress) -> Html {
     let mut links = Vec::new();
     for path in &PATHS {
         if let Some(lesson) = path.next_lesson(progress) {
@@ -140,7 +140,7 @@ pub fn next_lessons(progress: &ProgressBook) -> Html {
         }
     }
 
-    let shell_basics = course::catalogue()
+    let shell_basics = course::catalog()
         .iter()
         .find(|lesson| lesson.id == SHELL_BASICS && is_in_progress(lesson, progress));
     if let Some(lesson) = shell_basics {
@@ -149,7 +149,7 @@ pub fn next_lessons(progress: &ProgressBook) -> Html {
     links.into_iter().collect()
 }
 
-fn next_lesson_link(path_name: &str, lesson: &Entry, progress: &ProgressBook) -> Html {
+fn next_lesson_link(path_name: &str, lesson: &Entry, progress: &SavedProgress) -> Html {
     let prefix = if is_in_progress(lesson, progress) {
         "Continue"
     } else {
@@ -164,14 +164,14 @@ fn next_lesson_link(path_name: &str, lesson: &Entry, progress: &ProgressBook) ->
 }
 
 /// Renders a section for each path, listing its lessons and the learner's progress in them.
-pub fn lesson_lists(progress: &ProgressBook) -> Html {
+pub fn lesson_lists(progress: &SavedProgress) -> Html {
     PATHS
         .iter()
         .map(|path| path_section(path, progress))
         .collect()
 }
 
-fn path_section(path: &LearningPath, progress: &ProgressBook) -> Html {
+fn path_section(path: &LearningPath, progress: &SavedProgress) -> Html {
     let lessons = path.lessons();
     let next_id = path.next_lesson(progress).map(|lesson| lesson.id);
     let cards = lessons
@@ -187,7 +187,7 @@ fn path_section(path: &LearningPath, progress: &ProgressBook) -> Html {
     group("section", "lesson-group", children)
 }
 
-fn lesson_card(lesson: &Entry, progress: &ProgressBook, is_next: bool) -> Html {
+fn lesson_card(lesson: &Entry, progress: &SavedProgress, is_next: bool) -> Html {
     let record = progress.lesson(lesson.id);
     let steps_done = record.done.len().min(lesson.steps);
     let (state, status) = if record.complete {
@@ -213,10 +213,10 @@ fn lesson_card(lesson: &Entry, progress: &ProgressBook, is_next: bool) -> Html {
 }
 
 /// Renders the collapsible list of troubleshooting scenarios, each of which has one mistake to fix.
-pub fn troubleshooting_list(progress: &ProgressBook) -> Html {
-    let items = course::catalogue()
+pub fn troubleshooting_list(progress: &SavedProgress) -> Html {
+    let items = course::catalog()
         .iter()
-        .filter(|entry| entry.is_repair())
+        .filter(|entry| entry.is_repair_drill())
         .map(|scenario| troubleshooting_item(scenario, progress));
     let children = vec![
         text_element("summary", "", "Troubleshooting scenarios"),
@@ -225,7 +225,7 @@ pub fn troubleshooting_list(progress: &ProgressBook) -> Html {
     group("details", "mistakes", children)
 }
 
-fn troubleshooting_item(scenario: &Entry, progress: &ProgressBook) -> Html {
+fn troubleshooting_item(scenario: &Entry, progress: &SavedProgress) -> Html {
     let is_complete = progress.lesson(scenario.id).complete;
     let status = if is_complete { " Completed" } else { "" };
     let children = vec![

@@ -4,15 +4,15 @@ use std::rc::Rc;
 
 use yew::prelude::*;
 
-use super::sheet;
+use super::result_details;
 use crate::{
     course::Lesson,
-    results::{LIMITS, NAME_MAX, ResultFile},
+    results::{NAME_MAX, ResultFile, VERIFICATION_DISCLAIMER},
     view,
     web::{
         addresses::{self, LabAddress},
         browser,
-        elements::{button, field, group, link, page, primary_button, status, text_element},
+        elements::{button, group, link, page, primary_button, status, text_element, text_field},
         storage,
     },
 };
@@ -32,7 +32,7 @@ pub fn ResultPage(ResultPageProps { lesson }: &ResultPageProps) -> Html {
     let name = use_state_eq(String::new);
     let message = use_state_eq(String::new);
     let (result, unreadable_count) = load_result(lesson, &name);
-    let Some(index) = result.counting() else {
+    let Some(index) = result.graded_index() else {
         return no_result_page(lesson);
     };
 
@@ -46,20 +46,20 @@ pub fn ResultPage(ResultPageProps { lesson }: &ResultPageProps) -> Html {
     let mut children = vec![
         text_element("p", "eyebrow", eyebrow),
         text_element("h1", "", &lesson.title),
-        text_element("p", "verdict", &graded.claim.words()),
-        text_element("p", "lead", &graded.claim.counts()),
+        text_element("p", "verdict", &graded.claim.status()),
+        text_element("p", "lead", &graded.claim.stats()),
         export_form(lesson, &name, &message),
     ];
     if unreadable_count > 0 {
         let warning = format!(
             "Couldn't read {}. The data may have been saved by a newer version of HSM Dojo. \
              Nothing was deleted from this browser.",
-            view::counted(unreadable_count, "attempt")
+            view::pluralize(unreadable_count, "attempt")
         );
         children.push(text_element("p", "note warning", &warning));
     }
-    children.push(sheet(&result));
-    children.push(text_element("p", "small-print", LIMITS));
+    children.push(result_details(&result));
+    children.push(text_element("p", "small-print", VERIFICATION_DISCLAIMER));
     page("exam", children)
 }
 
@@ -112,7 +112,7 @@ fn export_form(
     let set_name = name.setter();
     let on_name_change = Callback::from(move |text| set_name.set(text));
     let controls = [
-        field("Your name", "", on_name_change),
+        text_field("Your name", "", on_name_change),
         group("p", "row", buttons),
         status(message),
     ];
@@ -126,7 +126,7 @@ fn export_form(
 
 /// Builds the result from the saved attempts. Also returns how many attempts couldn't be read.
 fn load_result(lesson: &Lesson, name: &str) -> (ResultFile, usize) {
-    let custom_lesson = LabAddress::lesson(&lesson.id).and_then(storage::own);
+    let custom_lesson = LabAddress::lesson(&lesson.id).and_then(storage::custom_lesson);
     let (attempts, unreadable_count) = storage::attempts(&lesson.id);
     let result = ResultFile::new(name, &browser::now(), lesson, custom_lesson, attempts);
     (result, unreadable_count)

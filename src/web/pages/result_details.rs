@@ -1,14 +1,14 @@
 //! The printable details of a result file, which both learners and instructors see.
 
-use dojo_base::text::visible;
+use dojo_base::text::escape_control;
 use yew::prelude::*;
 
 use crate::{
-    results::{self, Entry, ResultFile},
+    results::{self, AttemptEntry, ResultFile},
     view,
     web::{
         browser,
-        elements::{facts, group, points, text_element},
+        elements::{bullet_list, description_list, group, text_element},
     },
 };
 
@@ -16,9 +16,9 @@ use crate::{
 const MAX_ITEMS: usize = 500;
 
 /// Renders the learner's name, the exercise, and the details of each attempt.
-pub fn sheet(result: &ResultFile) -> Html {
+pub fn result_details(result: &ResultFile) -> Html {
     let exercise = format!("{} ({})", result.title, result.exercise);
-    let header = facts(&[
+    let header = description_list(&[
         ("Name", escape(&result.name)),
         ("Date", escape(&browser::local_time(&result.date))),
         ("Exercise", escape(&exercise)),
@@ -27,13 +27,13 @@ pub fn sheet(result: &ResultFile) -> Html {
 
     let mut children = vec![header];
     for (index, attempt) in result.attempts.iter().enumerate().take(MAX_ITEMS) {
-        let mark_as_graded = result.counting() == Some(index) && result.attempts.len() > 1;
+        let mark_as_graded = result.graded_index() == Some(index) && result.attempts.len() > 1;
         children.push(attempt_section(index + 1, attempt, mark_as_graded));
     }
     group("div", "handed", children)
 }
 
-fn attempt_section(number: usize, attempt: &Entry, mark_as_graded: bool) -> Html {
+fn attempt_section(number: usize, attempt: &AttemptEntry, mark_as_graded: bool) -> Html {
     let claim = &attempt.claim;
     let exam_suffix = match attempt.start.exam {
         Some(minutes) => format!(" ({minutes}-minute exam)"),
@@ -46,22 +46,22 @@ fn attempt_section(number: usize, attempt: &Entry, mark_as_graded: bool) -> Html
     };
     let title = format!(
         "Attempt {number}{exam_suffix}: {}{graded_suffix}",
-        claim.words()
+        claim.status()
     );
 
     let mut children = vec![text_element("h2", "", &title), statistics(attempt)];
     if !claim.mistakes.is_empty() {
         let mistakes = claim.mistakes.iter().take(MAX_ITEMS).map(|mistake| {
-            let count = view::counted(mistake.times, "time");
+            let count = view::pluralize(mistake.times, "time");
             format!("{} ({count})", escape(&mistake.teaches))
         });
-        children.push(points(mistakes));
+        children.push(bullet_list(mistakes));
     }
     children.extend(command_history(attempt));
     group("section", "attempt", children)
 }
 
-fn statistics(attempt: &Entry) -> Html {
+fn statistics(attempt: &AttemptEntry) -> Html {
     let claim = &attempt.claim;
     let failed_checks = if claim.checked_early > 0 {
         claim.checked_early.to_string()
@@ -79,13 +79,16 @@ fn statistics(attempt: &Entry) -> Html {
     };
 
     // Rows with an empty value are omitted.
-    facts(&[
+    description_list(&[
         ("Started", escape(&browser::local_time(&attempt.began))),
         (
             "Last activity",
             escape(&browser::local_time(&attempt.ended)),
         ),
-        ("Time", format!("{} min", view::clock_words(claim.seconds))),
+        (
+            "Time",
+            format!("{} min", view::format_stopwatch(claim.seconds)),
+        ),
         ("Commands", claim.commands.to_string()),
         ("Hints", claim.hints.to_string()),
         ("Undos", claim.undone.to_string()),
@@ -97,8 +100,8 @@ fn statistics(attempt: &Entry) -> Html {
 }
 
 /// Renders a collapsible log of what the learner typed, or returns `None` if they typed nothing.
-fn command_history(attempt: &Entry) -> Option<Html> {
-    let lines = results::typed_lines(attempt);
+fn command_history(attempt: &AttemptEntry) -> Option<Html> {
+    let lines = results::input_transcript(attempt);
     if lines.is_empty() {
         return None;
     }
@@ -109,7 +112,7 @@ fn command_history(attempt: &Entry) -> Option<Html> {
         .map(|(time, line)| format!("{time:>6}  {line}\n"))
         .collect();
     if lines.len() > MAX_ITEMS {
-        let remaining = view::counted(lines.len() - MAX_ITEMS, "more line");
+        let remaining = view::pluralize(lines.len() - MAX_ITEMS, "more line");
         log += &format!("See the result file for {remaining}.");
     }
     let children = vec![
@@ -121,5 +124,5 @@ fn command_history(attempt: &Entry) -> Option<Html> {
 
 /// Makes control characters visible, because a result file's contents are untrusted.
 fn escape(text: &str) -> String {
-    visible(text).into_owned()
+    escape_control(text).into_owned()
 }

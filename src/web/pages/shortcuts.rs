@@ -8,7 +8,7 @@ use yew::prelude::*;
 use super::panes::Pane;
 use crate::{
     lab::TerminalId,
-    web::{browser, effects::when_drawn, state::LabHandle},
+    web::{browser, effects::after_render, state::LabHandle},
 };
 
 /// Listens for the lab page's keyboard shortcuts, unless they're turned off in Settings.
@@ -60,7 +60,7 @@ fn handle_key(
             .find(|pane| browser::focus_is_within(pane.id()))
             .unwrap_or(selected_pane);
         focus_next_pane(current, event.shift_key(), terminal, show_pane);
-    } else if is_character && !browser::is_writing() && !browser::in_dialog() {
+    } else if is_character && !browser::is_field_focused() && !browser::is_dialog_open() {
         browser::focus_terminal(terminal);
     }
 }
@@ -82,7 +82,7 @@ fn focus_next_pane(
 
     // A narrow layout shows one pane at a time, so the pane can't take focus until it's rendered.
     let show_pane = show_pane.clone();
-    when_drawn(move || {
+    after_render(move || {
         // The terminal is never hidden, so the recursion always ends here.
         if next == Pane::Terminal {
             browser::focus_terminal(terminal);

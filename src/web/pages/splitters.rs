@@ -55,7 +55,7 @@ pub fn splitter(handle: &LabHandle, side: Side) -> Html {
             if let Some(percent) = track_drag(&event, side) {
                 browser::set_root_style(side.id(), &percentage(percent));
                 if event.type_() == "pointerup" {
-                    handle.choose(side.id(), &percent.to_string());
+                    handle.change_setting(side.id(), &percent.to_string());
                 }
             }
         })
@@ -65,7 +65,7 @@ pub fn splitter(handle: &LabHandle, side: Side) -> Html {
         Callback::from(move |event: KeyboardEvent| {
             if let Some(percent) = width_after_key(&event.key(), side) {
                 event.prevent_default();
-                handle.choose(side.id(), &percent.to_string());
+                handle.change_setting(side.id(), &percent.to_string());
             }
         })
     };

@@ -2,15 +2,15 @@
 
 use std::rc::Rc;
 
-use dojo_base::text::visible;
+use dojo_base::text::escape_control;
 use yew::{platform::spawn_local, prelude::*};
 
 use crate::{
     authoring::Handout,
-    lab::Own,
+    lab::CustomLesson,
     web::{
         addresses, browser,
-        deferred::{self, Part},
+        deferred::{self, Chunk},
         elements::{file_button, group, link, list, page, quiet_button, status, text_element},
         loading, storage,
     },
@@ -28,10 +28,10 @@ pub fn TasksPage() -> Html {
         let set_message = set_message.clone();
         spawn_local(async move {
             match read_task_file(&file).await {
-                Ok(handout) => browser::go(&storage::keep_handout(&handout).hash()),
+                Ok(handout) => browser::navigate(&storage::save_handout(&handout).hash()),
                 Err(error) => {
                     let text = format!("Couldn't open {}: {error}.", file.name());
-                    set_message.set(visible(&text).into_owned());
+                    set_message.set(escape_control(&text).into_owned());
                 }
             }
         });
@@ -49,7 +49,7 @@ pub fn TasksPage() -> Html {
         group("p", "row", vec![open_button]),
         status(&message),
     ];
-    let items: Vec<_> = storage::all_own()
+    let items: Vec<_> = storage::all_custom_lessons()
         .iter()
         .map(|task| task_item(task, message.setter()))
         .collect();
@@ -62,25 +62,27 @@ pub fn TasksPage() -> Html {
 /// Reads a shared JSON file or a lesson's TOML source.
 async fn read_task_file(file: &web_sys::File) -> Result<Handout, String> {
     let name = file.name();
-    let text = browser::read_handed(file).await?;
+    let text = browser::read_exchange_file(file).await?;
     if !name.to_ascii_lowercase().ends_with(".toml") {
         return Handout::read(&text);
     }
 
     // The TOML loader is in the Teaching chunk, which loads only on demand.
-    browser::called_back(|done| loading::fetch(Part::Teaching, Box::new(|| done(None)))).await;
+    browser::await_callback(|done| loading::fetch(Chunk::Teaching, Box::new(|| done(None)))).await;
     let pages = deferred::instructor_pages()
         .ok_or("HSM Dojo couldn't download the code it needs to open lessons. Try again")?;
     Ok(Handout {
-        own: (pages.load_lesson)(&name, &text)?,
-        exam: None,
+        custom_lesson: (pages.load_lesson)(&name, &text)?,
+        exam_minutes: None,
     })
 }
 
-fn task_item(task: &Rc<Own>, set_message: UseStateSetter<String>) -> Html {
-    let address = storage::address_of(task);
-    let title = visible(&task.lesson().title).into_owned();
-    let href = address.with_exam(storage::exam_of(address)).hash();
+fn task_item(task: &Rc<CustomLesson>, set_message: UseStateSetter<String>) -> Html {
+    let address = storage::custom_lesson_address(task);
+    let title = escape_control(&task.lesson().title).into_owned();
+    let href = address
+        .with_exam(storage::shared_exam_minutes(address))
+        .hash();
     let task_link = link("", &href, &title);
 
     let remove_label = format!("Remove {title}");
@@ -90,7 +92,7 @@ fn task_item(task: &Rc<Own>, set_message: UseStateSetter<String>) -> Html {
              can reopen the task from its file or link."
         );
         if gloo::dialogs::confirm(&question) {
-            storage::remove_own(address);
+            storage::remove_custom_lesson(address);
             set_message.set(format!("Removed \"{title}\"."));
         }
     });
@@ -116,7 +118,7 @@ pub fn TaskLinkPage(TaskLinkPageProps { link }: &TaskLinkPageProps) -> Html {
     let parsed = use_memo(link.clone(), |link| parse_link(link));
     use_effect_with(Rc::clone(&parsed), |parsed| {
         if let Ok(handout) = &**parsed {
-            browser::replace(&storage::keep_handout(handout).hash());
+            browser::replace(&storage::save_handout(handout).hash());
         }
     });
 
@@ -134,12 +136,12 @@ pub fn TaskLinkPage(TaskLinkPageProps { link }: &TaskLinkPageProps) -> Html {
 fn parse_link(link: &str) -> Result<Handout, String> {
     let (encoded, query) = link.split_once('?').unwrap_or((link, ""));
     let handout = Handout::read_link(encoded)?;
-    let address = storage::address_of(&handout.own)
-        .with_exam(handout.exam)
+    let address = storage::custom_lesson_address(&handout.custom_lesson)
+        .with_exam(handout.exam_minutes)
         .with_query(query)
         .ok_or("the exam time limit must be from 1 to 600 minutes")?;
     Ok(Handout {
-        exam: handout.exam.or(address.exam()),
+        exam_minutes: handout.exam_minutes.or(address.exam()),
         ..handout
     })
 }

@@ -17,13 +17,13 @@ use crate::{
     web::{
         addresses::LabAddress,
         browser,
-        deferred::Part,
-        dock::{cluster_panel, use_audit_auto_scroll},
-        effects::{jobs, use_demonstration, use_reveal, use_waking},
+        deferred::Chunk,
+        effects::{jobs, use_demonstration, use_reveal, use_wake_timer},
         elements::text_element,
         lesson::{
             demonstration_status, lesson_pane, notes, sandbox_pane, step_banner, step_status,
         },
+        panel::{cluster_panel, use_audit_auto_scroll},
         state::{Action, LabHandle, Model},
         storage::{self, OpenedRecord},
         terminal::terminals,
@@ -40,13 +40,13 @@ pub struct WorkspaceProps {
     /// The HSMs' certificates, or `None` until they've been fetched.
     pub certificates: Option<Rc<Certificates>>,
     /// The next chunk to load. It's a property only so that the page renders again as chunks load.
-    pub missing: Option<Part>,
+    pub next_chunk: Option<Chunk>,
     /// The loading or error message to show while input is waiting for a chunk.
-    pub instead: Html,
+    pub placeholder: Html,
     /// The learner's current settings.
     pub settings: Settings,
     /// Receives the new settings when a control on this page changes one.
-    pub choose: Callback<Settings>,
+    pub on_settings_change: Callback<Settings>,
     /// Set to `true` while the learner is in an unfinished lesson.
     pub in_lesson: UseStateSetter<bool>,
 }
@@ -55,10 +55,15 @@ pub struct WorkspaceProps {
 #[function_component]
 pub fn Workspace(props: &WorkspaceProps) -> Html {
     let address = props.address;
-    let (handle, record) = use_lab(address, &props.lesson, props.settings, &props.choose);
+    let (handle, record) = use_lab(
+        address,
+        &props.lesson,
+        props.settings,
+        &props.on_settings_change,
+    );
     use_certificates(&handle, &props.certificates);
     use_in_lesson(&handle, props.in_lesson.clone());
-    use_waking(&handle);
+    use_wake_timer(&handle);
     use_demonstration(&handle);
     use_audit_auto_scroll(&handle);
 
@@ -80,7 +85,7 @@ pub fn Workspace(props: &WorkspaceProps) -> Html {
     };
     // The part of the cluster panel that the lesson is about, which projector view keeps on screen.
     let featured_section = lesson
-        .and_then(|lesson| lesson.shows.as_deref())
+        .and_then(|lesson| lesson.featured_view.as_deref())
         .filter(|section| !lab.conceals(section));
     html! {
         <main
@@ -95,7 +100,7 @@ pub fn Workspace(props: &WorkspaceProps) -> Html {
             { lesson_or_sandbox(&handle, &show_pane) }
             { splitter(&handle, Side::Left) }
             <div id="pane-terminal" class="pane pane-terminal">
-                { for terminal_pane_contents(&handle, &show_pane, &props.instead) }
+                { for terminal_pane_contents(&handle, &show_pane, &props.placeholder) }
             </div>
             { splitter(&handle, Side::Right) }
             { cluster_panel(&handle) }
@@ -130,7 +135,7 @@ fn terminal_pane_contents(
         let handle = handle.clone();
         let show_pane = show_pane.clone();
         Callback::from(move |()| {
-            handle.choose("view", "all");
+            handle.change_setting("view", "all");
             show_pane.emit(Pane::Lesson);
         })
     };
@@ -149,7 +154,7 @@ fn use_certificates(handle: &LabHandle, certificates: &Option<Rc<Certificates>>)
     let handle = handle.clone();
     use_effect_with(certificates.clone(), move |certificates| {
         if let Some(certificates) = certificates {
-            handle.act(Action::SetCertificates(Rc::clone(certificates)));
+            handle.dispatch(Action::SetCertificates(Rc::clone(certificates)));
         }
     });
 }
@@ -182,7 +187,7 @@ fn use_lab(
         Model::open(
             opened.lab,
             opened.screens,
-            &opened.left,
+            &opened.screen_history,
             opened.warnings,
             browser::micros(),
         )

@@ -15,7 +15,7 @@ use super::connection::{Connection, LaunchResult, LaunchedLesson, Receipt};
 use crate::{
     platform::{
         Report,
-        cmi5::{Launch, LaunchData, Statement, Timestamps, Verb, closing_batch, last_record},
+        cmi5::{Launch, LaunchData, Statement, Timestamps, Verb, closing_batch, closing_record},
     },
     web::browser,
 };
@@ -81,7 +81,7 @@ impl Request {
 
 /// Connects to the platform that's specified in the page's query string.
 pub fn connect(on_launch: Box<dyn FnOnce(LaunchResult)>) {
-    match Launch::read(browser::parameter) {
+    match Launch::read(browser::query_parameter) {
         Some(launch) => yew::platform::spawn_local(async {
             let learner = launch.learner();
             on_launch(open_session(launch).await.ok_or(Some(learner)));
@@ -133,9 +133,9 @@ async fn open_session(launch: Launch) -> Option<LaunchedLesson> {
     };
 
     let learner = launch.learner();
-    let is_for_credit = data.counts;
+    let is_for_credit = data.for_credit;
     let mastery = data.mastery();
-    let return_url = data.return_to.clone();
+    let return_url = data.return_url.clone();
     let session = Rc::new(Session::new(launch, data, token));
     if !is_for_credit {
         // `initialized` normally goes out with the first report, but there won't be one.
@@ -223,7 +223,7 @@ impl Session {
     fn pending_verbs(&self, report: Option<&Report>, is_ending: bool) -> Vec<Verb> {
         let mut verbs = vec![Verb::Initialized];
         if let Some(report) = report {
-            verbs.extend(self.data.verbs(report));
+            verbs.extend(self.data.pending_verbs(report));
         }
         let sent_verbs = self.sent_verbs.borrow();
         verbs.retain(|verb| !sent_verbs.contains(verb));
@@ -257,7 +257,9 @@ impl Session {
             };
             pending.push(PendingStatement {
                 statement: Statement::new(verb, context, score, seconds, &timestamp),
-                receipt_name: verb.is_final().then(|| verb.name().to_owned()),
+                receipt_name: verb
+                    .is_once_per_enrollment()
+                    .then(|| verb.name().to_owned()),
             });
         }
 
@@ -266,7 +268,7 @@ impl Session {
             for interaction in &report.interactions {
                 pending.push(PendingStatement {
                     statement: Statement::answered(interaction, context, &self.next_timestamp()),
-                    receipt_name: Some(interaction.name()),
+                    receipt_name: Some(interaction.key()),
                 });
             }
         }
@@ -317,7 +319,7 @@ impl Session {
             .into_iter()
             .map(|statement| self.put_statement(statement))
             .collect();
-        if let Some(record) = report.and_then(|report| last_record(report, &statements)) {
+        if let Some(record) = report.and_then(|report| closing_record(report, &statements)) {
             requests.push_back(self.put_record(record.to_owned()));
         }
         let url = format!("{}statements", self.launch.endpoint);

@@ -8,7 +8,7 @@
 //! browser's, and `scorm` and `cmi5` implement the `Connection` trait. The data formats and limits
 //! of each standard are in [`crate::platform`].
 //!
-//! Only [`connect_first`] is in the first download. The rest of this module loads in a later chunk.
+//! Only [`connect_if_packaged`] is in the first download. The rest of this module loads in a later chunk.
 
 mod cmi5;
 mod connection;
@@ -18,12 +18,12 @@ mod scorm;
 
 pub(super) use reporter::connect;
 
-use crate::web::{browser, deferred, deferred::Part, loading::Fetch};
+use crate::web::{browser, deferred, deferred::Chunk, loading::Fetch};
 
 /// Connects to the learning platform if the app is running from a SCORM or cmi5 package, and then
 /// calls `render`. Outside of a package, `render` is called immediately.
-pub fn connect_first(fetch: Fetch, render: fn()) {
-    let Some(standard) = browser::root_mark("platform") else {
+pub fn connect_if_packaged(fetch: Fetch, render: fn()) {
+    let Some(standard) = browser::root_data("platform") else {
         render();
         return;
     };
@@ -32,5 +32,5 @@ pub fn connect_first(fetch: Fetch, render: fn()) {
         // The chunk failed to load, which the app will report once it renders.
         None => render(),
     };
-    fetch(Part::Rest, Box::new(connect));
+    fetch(Chunk::Rest, Box::new(connect));
 }

@@ -8,11 +8,11 @@ use sha2::{Digest, Sha256};
 
 use crate::{
     lab::SavedLab,
-    platform::{self, Newer, Record},
+    platform::{self, Record, ResumeFrom},
     web::{
         addresses::LabAddress,
         browser,
-        storage::{self, BrowserStorage, Contents, LEARNER, PLATFORM, QuarantineReason},
+        storage::{self, BrowserStorage, Contents, LEARNER_KEY, PLATFORM_PREFIX, RecoveryReason},
     },
 };
 
@@ -32,16 +32,16 @@ pub fn switch_learner(learner: &str) {
         return;
     };
 
-    let previous = storage.read(LEARNER).ok().flatten();
+    let previous = storage.read(LEARNER_KEY).ok().flatten();
     if previous.is_some_and(|previous| previous != digest)
-        && storage::clear_all(QuarantineReason::Platform).is_err()
+        && storage::clear_all(RecoveryReason::Platform).is_err()
     {
         storage::close();
         return;
     }
 
     // If storage is too full for this write, it can't hold any work to keep from the next learner.
-    _ = storage.write(LEARNER, &digest);
+    _ = storage.write(LEARNER_KEY, &digest);
 }
 
 /// Hashes a learner ID, because it may be a real name and other people can read browser storage.
@@ -54,7 +54,7 @@ fn learner_digest(learner: &str) -> String {
 pub fn learner_seed(learner: Option<&str>) -> u64 {
     let digest = learner
         .map(learner_digest)
-        .or_else(|| BrowserStorage::open().ok()?.read(LEARNER).ok()?);
+        .or_else(|| BrowserStorage::open().ok()?.read(LEARNER_KEY).ok()?);
     digest
         .and_then(|hex| u64::from_str_radix(&hex, 16).ok())
         .unwrap_or(0)
@@ -77,7 +77,7 @@ pub fn save(address: LabAddress, record: &Record) {
 }
 
 fn storage_key(address: LabAddress) -> String {
-    PLATFORM.to_owned() + &address.name()
+    PLATFORM_PREFIX.to_owned() + &address.name()
 }
 
 /// Merges the browser's and the platform's records of a lesson, and arranges for the newer lab to
@@ -98,15 +98,15 @@ pub fn resume(
         Some(Err(reason)) => return Err(load_error(&reason)),
     };
 
-    let (record, newer) = Record::join(browser_record, platform_record, browser::seed());
+    let (record, newer) = Record::reconcile(browser_record, platform_record, browser::seed());
     let warning = match (newer, platform_lab) {
-        (Newer::Browser, _) => None,
-        (Newer::Platform, Some(lab)) => {
+        (ResumeFrom::Browser, _) => None,
+        (ResumeFrom::Platform, Some(lab)) => {
             import_lab(address, &lab)?;
             None
         }
-        (Newer::Platform, None) => reset_lab(address, LAB_TOO_LARGE),
-        (Newer::Neither, _) => reset_lab(address, NEW_ATTEMPT),
+        (ResumeFrom::Platform, None) => reset_lab(address, LAB_TOO_LARGE),
+        (ResumeFrom::Neither, _) => reset_lab(address, NEW_ATTEMPT),
     };
     Ok((record, warning))
 }
@@ -130,7 +130,7 @@ fn import_lab(address: LabAddress, text: &str) -> Result<(), String> {
 /// Moves the saved lab to a recovery copy and returns `warning`. If there's no room for a copy, the
 /// lab is kept and there's no warning.
 fn reset_lab(address: LabAddress, warning: &str) -> Option<String> {
-    storage::clear_lab(address, QuarantineReason::Platform).ok()?;
+    storage::clear_lab(address, RecoveryReason::Platform).ok()?;
     Some(warning.to_owned())
 }
 

@@ -97,7 +97,7 @@ thread_local! {
 /// Connects to the platform using the named standard, navigates to the launched lesson, and then
 /// calls `render`.
 pub fn connect(standard: &str, render: fn()) {
-    let Some(standard) = Standard::find(standard) else {
+    let Some(standard) = Standard::from_name(standard) else {
         render();
         return;
     };
@@ -107,10 +107,10 @@ pub fn connect(standard: &str, render: fn()) {
         if let Some(address) = reporter.address
             && browser::hash().is_empty()
         {
-            browser::go(&address.hash());
+            browser::navigate(&address.hash());
         }
         REPORTER.set(Some(reporter));
-        storage::follow_saves(on_lab_saved);
+        storage::set_save_observer(on_lab_saved);
         add_page_listeners();
         render();
     });
@@ -123,7 +123,7 @@ pub fn connect(standard: &str, render: fn()) {
 /// Returns the ID of a drill at the level given in the URL. The drill number is derived from the
 /// learner's ID, so each learner gets their own drill and keeps it across sessions.
 fn drill_for_learner(learner: Option<&str>) -> Option<String> {
-    let level = Level::find(&browser::parameter("drill")?)?;
+    let level = Level::from_name(&browser::query_parameter("drill")?)?;
     Some(DrillId::random(level, records::learner_seed(learner)).to_string())
 }
 
@@ -143,7 +143,7 @@ fn on_lab_saved(lab: &LabHandle) {
     };
 
     for action in actions {
-        lab.act(action);
+        lab.dispatch(action);
     }
     if is_urgent {
         flush();
@@ -162,7 +162,7 @@ fn flush() {
 fn on_receipt(receipt: Receipt) {
     let is_accepted = receipt.is_accepted;
     if let Some(lab) = with_reporter(|reporter| reporter.finish_send(receipt)) {
-        lab.act(Action::Warn(SEND_FAILED.to_owned()));
+        lab.dispatch(Action::Warn(SEND_FAILED.to_owned()));
     }
     if is_accepted {
         flush();
@@ -186,7 +186,7 @@ fn leave() {
 /// Adds the link that exits the lesson. If the platform is slow, a second click follows the link
 /// without waiting.
 fn add_exit_link(return_url: String) {
-    let Some(link) = browser::add_page_link("Back to course", &return_url) else {
+    let Some(link) = browser::add_nav_link("Back to course", &return_url) else {
         return;
     };
     let options = EventListenerOptions::enable_prevent_default();
@@ -228,7 +228,7 @@ impl Reporter {
             Ok(launched) => Some(launched.learner.as_str()),
             Err(learner) => learner.as_deref(),
         };
-        let lesson_id = browser::parameter("lesson").or_else(|| drill_for_learner(learner));
+        let lesson_id = browser::query_parameter("lesson").or_else(|| drill_for_learner(learner));
         let address = lesson_id.and_then(|id| LabAddress::lesson(&id));
 
         let mut reporter = Self {
@@ -304,7 +304,7 @@ impl Reporter {
 
         let is_first = self.lab.replace(lab.clone()).is_none();
         if !is_first {
-            self.record.revise();
+            self.record.bump_revision();
         }
         let made_progress = self.record.observe(lab.model().lab());
         if let Some(address) = self.address {
@@ -322,7 +322,7 @@ impl Reporter {
             self.warnings.push(SCORE_TOO_LOW.to_owned());
         }
 
-        let interaction_count = Interaction::of(lab.model().lab()).len();
+        let interaction_count = Interaction::from_lab(lab.model().lab()).len();
         let has_new_interactions = interaction_count > self.interaction_count;
         self.interaction_count = interaction_count;
 
@@ -388,10 +388,10 @@ impl Reporter {
             return Some(report);
         }
 
-        self.record.note_told(&report.failure);
+        self.record.mark_sent(&report.failure_key);
         records::save(self.address?, &self.record);
         Some(Report {
-            told: report.told,
+            sent: report.sent,
             ..self.report()?
         })
     }
@@ -421,10 +421,10 @@ impl Reporter {
             self.has_unsent_changes = true;
         }
         for name in receipt.delivered {
-            self.record.note_told(&name);
+            self.record.mark_sent(&name);
         }
         if receipt.is_accepted {
-            self.record.note_known();
+            self.record.mark_stored();
         }
         if let Some(address) = self.address {
             records::save(address, &self.record);

@@ -110,7 +110,7 @@ impl Scorm {
         let mastery = scorm
             .get_value(Element::Mastery)
             .ok()
-            .and_then(|text| edition.mastery(&text));
+            .and_then(|text| edition.parse_mastery(&text));
         scorm.mastery = mastery;
         let mode = scorm.get_value(Element::Mode);
 
@@ -166,7 +166,7 @@ impl Scorm {
     /// treated as a failure.
     fn add_interaction(&self, interaction: &Interaction) -> Option<()> {
         let index = self.get_value(Element::Interactions).ok()?.parse().ok()?;
-        for (element, value) in self.edition.interaction(index, interaction) {
+        for (element, value) in self.edition.interaction_elements(index, interaction) {
             self.call("SetValue", &[&element, &value])?;
         }
         Some(())
@@ -176,7 +176,7 @@ impl Scorm {
     /// accepted every element that it supports.
     fn commit_report(&self, report: &Report) -> bool {
         let mut all_accepted = true;
-        for (element, value) in self.edition.told(report, self.mastery) {
+        for (element, value) in self.edition.report_elements(report, self.mastery) {
             if self.sent_values.borrow().get(element) == Some(&value) {
                 continue;
             }
@@ -204,7 +204,7 @@ impl Connection for Scorm {
             if self.add_interaction(interaction).is_none() {
                 break;
             }
-            delivered.push(interaction.name());
+            delivered.push(interaction.key());
         }
 
         on_done(Receipt {

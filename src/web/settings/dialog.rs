@@ -51,20 +51,20 @@ pub struct SettingsDialog<'a> {
     /// The learner's current settings.
     pub settings: Settings,
     /// Receives the new settings when the learner changes one.
-    pub choose: &'a Callback<Settings>,
+    pub on_change: &'a Callback<Settings>,
     /// The status message that reports the result of an import.
-    pub said: &'a UseStateHandle<String>,
+    pub status: &'a UseStateHandle<String>,
     /// Whether a lab is open, in which case the dialog offers to export it.
     pub in_lab: bool,
     /// Reloads the current page's data from storage after an import.
-    pub reopen: &'a Callback<()>,
+    pub on_import: &'a Callback<()>,
 }
 
 /// Renders the Settings button and its dialog, which shows `placeholder` until its contents load.
 ///
 /// This uses a native `<dialog>` so that the browser traps focus and restores it afterward.
 pub fn settings_dialog(dialog: &SettingsDialog<'_>, placeholder: &Html) -> Html {
-    let status = dialog.said.clone();
+    let status = dialog.status.clone();
     let onclick = Callback::from(move |_| {
         rerender(&status);
         browser::open_dialog(DIALOG_ID);
@@ -97,13 +97,13 @@ pub fn close() {
 /// Renders the body of the Settings dialog.
 ///
 /// Call this only through [`deferred`], or it becomes part of the first download.
-pub fn contents(dialog: &SettingsDialog<'_>) -> Vec<Html> {
+pub fn dialog_contents(dialog: &SettingsDialog<'_>) -> Vec<Html> {
     let fields = SETTINGS
         .iter()
-        .map(|setting| radio_group(setting, dialog.settings, dialog.choose));
+        .map(|setting| radio_group(setting, dialog.settings, dialog.on_change));
     let sections = [
         shortcut_reference(),
-        saved_work_section(dialog.said, dialog.in_lab, dialog.reopen),
+        saved_work_section(dialog.status, dialog.in_lab, dialog.on_import),
         erase_section(),
     ];
     fields.chain(sections).collect()

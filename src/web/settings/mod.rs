@@ -7,6 +7,6 @@
 mod dialog;
 mod saved_work;
 
-pub(super) use dialog::contents;
+pub(super) use dialog::dialog_contents;
 pub use dialog::{SettingsDialog, close, settings_dialog};
 pub use saved_work::import_text;

@@ -7,7 +7,7 @@ use crate::web::{
     browser,
     elements::{button, group, text_element, text_node},
     state::LabHandle,
-    storage::{self, BrowserStorage, Quarantined},
+    storage::{self, BrowserStorage, RecoveryCopy},
 };
 
 /// The size limit for an imported file. It's more than a browser will store for one site.
@@ -29,13 +29,13 @@ pub fn saved_work_section(
     let mut children = vec![
         text_element("h3", "", "Your work"),
         text_element("p", "help", STORAGE_HELP),
-        text_element("p", "help", storage::READABLE),
+        text_element("p", "help", storage::EXPORT_WARNING),
         group("div", "row", file_buttons(status, in_lab, on_import)),
         html! { <p role="status">{ text_node(status) }</p> },
     ];
 
     let copies = BrowserStorage::open()
-        .map(|storage| storage.quarantined())
+        .map(|storage| storage.recovery_copies())
         .unwrap_or_default();
     if !copies.is_empty() {
         let items = copies.iter().map(|copy| recovery_copy_item(copy, status));
@@ -71,13 +71,13 @@ fn file_buttons(
     buttons
 }
 
-fn recovery_copy_item(copy: &Quarantined, status: &UseStateHandle<String>) -> Html {
+fn recovery_copy_item(copy: &RecoveryCopy, status: &UseStateHandle<String>) -> Html {
     let title = copy.title();
     let kilobytes = copy.length.div_ceil(1000);
-    let description = format!("{title}: {}, {kilobytes} KB", copy.reason.words());
+    let description = format!("{title}: {}, {kilobytes} KB", copy.reason.description());
 
     let on_download = {
-        let name = copy.name.clone();
+        let name = copy.key.clone();
         Callback::from(move |_| {
             if let Ok(Some(text)) = BrowserStorage::open().and_then(|storage| storage.read(&name)) {
                 browser::download(&format!("{name}.json"), &text);
@@ -85,7 +85,7 @@ fn recovery_copy_item(copy: &Quarantined, status: &UseStateHandle<String>) -> Ht
         })
     };
     let on_delete = {
-        let name = copy.name.clone();
+        let name = copy.key.clone();
         let status = status.clone();
         let question = format!("Permanently delete this recovery copy? {description}");
         Callback::from(move |_| {
@@ -142,16 +142,16 @@ fn export_everything() {
         records.push((storage::lab_key(address), handle.model().lab().save()));
         records.push((storage::screens_key(address), serialize_screens(&handle)));
     }
-    let contents = storage::everything_file(records);
+    let contents = storage::export_everything(records);
     browser::download("hsm-dojo-everything.json", &contents);
 }
 
 fn serialize_screens(handle: &LabHandle) -> String {
-    storage::screens_text(&handle.model().screens(), handle.model().left())
+    storage::serialize_screens(&handle.model().screens(), handle.model().screen_history())
 }
 
 fn import_file(event: &Event, status: &UseStateSetter<String>, on_import: &Callback<()>) {
-    let Some(file) = browser::chosen_file(event) else {
+    let Some(file) = browser::take_selected_file(event) else {
         return;
     };
 
@@ -189,11 +189,11 @@ pub fn import_text(text: &str) -> Result<String, String> {
 
     // Flush the open lab first. Otherwise, a delayed save could overwrite the imported lab, or an
     // unsaved copy in memory could take precedence over it.
-    storage::hand_over();
+    storage::prepare_for_import();
 
     let message = match storage::import(&contents) {
         Ok(Some(address)) => {
-            browser::go(&address.hash());
+            browser::navigate(&address.hash());
             "File imported. If the import replaced one of your labs, you can find the previous \
              version in Settings, under \"Recovery copies.\""
         }

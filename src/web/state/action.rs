@@ -4,7 +4,7 @@ use std::rc::Rc;
 
 use dojo_cluster::assets::Certificates;
 
-use super::dock::DockChange;
+use super::panel::PanelChange;
 use crate::lab::{Input, TerminalId};
 
 /// An [`Action`] along with when and where it was dispatched.
@@ -34,9 +34,9 @@ pub enum Action {
     /// Clears the terminal's screen without changing the lab.
     ClearScreen,
     /// Recalls the previous line from the command history. Carries the input field's current text.
-    Older(String),
+    RecallOlder(String),
     /// Recalls the next line from the command history.
-    Newer,
+    RecallNewer,
     /// Puts text in the terminal's input field without submitting it.
     Fill(String),
     /// Records the current text of the editor that the terminal's program has open.
@@ -60,7 +60,7 @@ pub enum Action {
     /// Shows a notice with fixed text.
     Notify(&'static str),
     /// Shows a notice with text that was built at run time.
-    Tell(String),
+    NotifyOwned(String),
     /// Shows a warning about something outside the lab, such as storage, until it's dismissed.
     Warn(String),
     /// Reports that another browser tab has saved this lab, so this tab has stopped saving.
@@ -72,13 +72,13 @@ pub enum Action {
     /// Gives the lab the HSM certificates once they've been fetched.
     SetCertificates(Rc<Certificates>),
     /// Changes what the cluster panel shows.
-    Dock(DockChange),
+    Panel(PanelChange),
 }
 
 impl Action {
     /// Returns `true` if the learner is acting on the lab or a terminal, which stops a
     /// demonstration.
-    pub fn is_learner_move(&self) -> bool {
+    pub fn is_learner_action(&self) -> bool {
         !matches!(
             self,
             Self::Wake
@@ -89,11 +89,11 @@ impl Action {
                 | Self::Check
                 | Self::SubmitDemonstratedLine(_)
                 | Self::Notify(_)
-                | Self::Tell(_)
+                | Self::NotifyOwned(_)
                 | Self::Warn(_)
                 | Self::Dismiss(_)
                 | Self::SetCertificates(_)
-                | Self::Dock(_)
+                | Self::Panel(_)
         )
     }
 }

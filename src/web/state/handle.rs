@@ -30,7 +30,7 @@ impl LabHandle {
         settings: Settings,
         on_settings_change: Callback<Settings>,
     ) -> Self {
-        let terminal = model.shown();
+        let terminal = model.active_terminal();
         Self {
             address,
             model,
@@ -42,7 +42,7 @@ impl LabHandle {
 
     /// Returns a copy of this handle that's bound to `terminal`.
     #[must_use]
-    pub fn at(&self, terminal: TerminalId) -> Self {
+    pub fn for_terminal(&self, terminal: TerminalId) -> Self {
         Self {
             terminal,
             ..self.clone()
@@ -55,7 +55,7 @@ impl LabHandle {
     }
 
     /// Changes and saves one setting.
-    pub fn choose(&self, setting: &str, value: &str) {
+    pub fn change_setting(&self, setting: &str, value: &str) {
         self.on_settings_change
             .emit(self.settings.with(setting, value));
     }
@@ -86,7 +86,7 @@ impl LabHandle {
     }
 
     /// Dispatches an action, tagged with the current time and this handle's terminal.
-    pub fn act(&self, action: Action) {
+    pub fn dispatch(&self, action: Action) {
         self.model.dispatch(TimedAction {
             micros: browser::micros(),
             terminal: self.terminal,
@@ -96,13 +96,13 @@ impl LabHandle {
 
     /// Dispatches an [`Action::Input`].
     pub fn input(&self, input: Input) {
-        self.act(Action::Input(input));
+        self.dispatch(Action::Input(input));
     }
 
     /// Returns a click handler that dispatches `action`.
     pub fn on_click(&self, action: Action) -> Callback<MouseEvent> {
         let handle = self.clone();
-        Callback::from(move |_| handle.act(action.clone()))
+        Callback::from(move |_| handle.dispatch(action.clone()))
     }
 
     /// Returns a click handler that passes `input` to the lab.

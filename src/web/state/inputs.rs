@@ -4,12 +4,12 @@ use dojo_base::{clock::LabTime, crypto::Job};
 
 use super::{
     Model, NoteKind, Terminal,
-    dock::{DockChange, DockTab},
+    panel::{PanelChange, PanelTab},
     snapshots::end_positions,
 };
 use crate::{
     course::HintLadder,
-    lab::{Editing, Effect, FIRST_TERMINAL, Input, TerminalId},
+    lab::{EditRequest, Effect, FIRST_TERMINAL, Input, TerminalId},
 };
 
 /// The most queued lines that one action submits, so that a long paste doesn't block rendering or
@@ -60,7 +60,8 @@ impl Model {
     }
 
     pub(super) fn hint(&mut self, micros: u64, id: TerminalId) {
-        self.hints.climb(&self.lab.hints(self.active_terminal));
+        self.hints
+            .reveal_next(&self.lab.hints(self.active_terminal));
         self.apply(micros, id, Input::Hint);
     }
 
@@ -101,9 +102,9 @@ impl Model {
         let is_undo = steps < 0;
         for _ in 0..steps.unsigned_abs() {
             let (input, snapshot) = if is_undo {
-                (Input::Undo, self.lab.last_snapshot())
+                (Input::Undo, self.lab.next_undo_snapshot())
             } else {
-                (Input::Redo, self.lab.next_snapshot())
+                (Input::Redo, self.lab.next_redo_snapshot())
             };
             let current = self.screens();
             for terminal in &mut self.terminals {
@@ -131,7 +132,7 @@ impl Model {
 
     fn apply_at(&mut self, at: LabTime, micros: u64, id: TerminalId, input: Input) {
         let previous_step = self.current_step().map(|step| step.id.clone());
-        let previous_snapshot = self.lab.last_snapshot();
+        let previous_snapshot = self.lab.next_undo_snapshot();
         self.last_input_micros = micros;
         if !matches!(input, Input::Hint) {
             self.is_check_requested = false;
@@ -163,7 +164,7 @@ impl Model {
     ///
     /// Call this before applying the input's effects, while the screens still match the snapshot.
     fn record_new_snapshot(&mut self, previous: Option<u64>) {
-        if let Some(number) = self.lab.last_snapshot()
+        if let Some(number) = self.lab.next_undo_snapshot()
             && previous.is_none_or(|previous| number > previous)
         {
             self.snapshot_screens
@@ -173,7 +174,7 @@ impl Model {
 
     /// Copies the screens before one of them is cleared, so that undo can restore it.
     pub(super) fn back_up_screens(&mut self) {
-        if let Some(number) = self.lab.last_snapshot() {
+        if let Some(number) = self.lab.next_undo_snapshot() {
             self.snapshot_screens.back_up(number, &self.screens());
         }
     }
@@ -184,8 +185,8 @@ impl Model {
             Effect::Notice(text) | Effect::NotSimulated(text) => self.notes.notify(text),
             Effect::Coach(note) => {
                 if let Some(note) = self.lab.lesson().and_then(|lesson| lesson.note(note)) {
-                    let text = self.lab.filled(&note.text, id);
-                    let mistake = note.teaches.is_some();
+                    let text = self.lab.fill_placeholders(&note.text, id);
+                    let mistake = note.takeaway.is_some();
                     self.notes.add(NoteKind::Coach {
                         text,
                         mistake,
@@ -193,8 +194,8 @@ impl Model {
                     });
                 }
             }
-            Effect::Edit(Editing { path, .. }) => {
-                self.panel.apply(DockChange::Tab(DockTab::Files));
+            Effect::Edit(EditRequest { path, .. }) => {
+                self.panel.apply(PanelChange::Tab(PanelTab::Files));
                 self.notes.notify(format!(
                     "{path} is open in the Files tab. Save or discard your changes there to return \
                      to the terminal."

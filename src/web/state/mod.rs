@@ -9,11 +9,11 @@
 
 mod action;
 mod demonstration;
-pub mod dock;
 mod handle;
 mod inputs;
 mod model;
 mod notes;
+pub mod panel;
 mod pending;
 mod show_me;
 mod snapshots;
@@ -27,3 +27,6 @@ pub use model::Model;
 pub use notes::{Note, NoteKind, Notes};
 pub use snapshots::ScreenHistory;
 pub use terminal::{Fill, Terminal};
+
+#[doc(hidden)]
+pub use crate::web::deprecated::state::*;

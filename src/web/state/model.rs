@@ -10,7 +10,7 @@ use yew::Reducible;
 
 use super::{
     Action, Demonstration, Note, NoteKind, Notes, Terminal, TimedAction,
-    dock::{DockState, DockTab},
+    panel::{PanelState, PanelTab},
     pending::Pending,
     snapshots::{ScreenHistory, Screens, SnapshotScreens},
 };
@@ -44,7 +44,7 @@ pub struct Model {
     pub(super) pending: Pending,
     /// The time of the last input, in microseconds since the page was opened.
     pub(super) last_input_micros: u64,
-    pub(super) panel: DockState,
+    pub(super) panel: PanelState,
     pulses: Pulses,
     /// The number of actions that have been dispatched.
     revision: u64,
@@ -73,7 +73,7 @@ impl Model {
         let mut model = Self {
             lab: Rc::new(lab),
             terminals: Vec::new(),
-            active_terminal: history.shown,
+            active_terminal: history.active_terminal,
             snapshot_screens,
             notes: Notes::default(),
             hints: HintLadder::default(),
@@ -84,16 +84,16 @@ impl Model {
             change_count: 0,
             pending: Pending::default(),
             last_input_micros: micros,
-            panel: DockState::default(),
+            panel: PanelState::default(),
             pulses: Pulses::default(),
             revision: 0,
             takeover_count: 0,
         };
 
         if let Some(lesson) = model.lab.lesson()
-            && lesson.shows.as_deref() == Some("audit")
+            && lesson.featured_view.as_deref() == Some("audit")
         {
-            model.panel.tab = DockTab::Audit;
+            model.panel.tab = PanelTab::Audit;
         }
         for warning in warnings {
             model.notes.add(NoteKind::Warning(warning));
@@ -118,12 +118,12 @@ impl Model {
     }
 
     /// Returns the ID of the terminal that's currently displayed.
-    pub fn shown(&self) -> TerminalId {
+    pub fn active_terminal(&self) -> TerminalId {
         self.active_terminal
     }
 
     /// Returns the data that's saved with the screens so that undo and redo work after a reload.
-    pub fn left(&self) -> ScreenHistory {
+    pub fn screen_history(&self) -> ScreenHistory {
         self.snapshot_screens
             .to_history(&self.lab, self.active_terminal)
     }
@@ -140,12 +140,12 @@ impl Model {
 
     /// Returns `true` if the learner has asked to check the current step and, apart from requesting
     /// hints, has done nothing since.
-    pub fn asks(&self) -> bool {
+    pub fn is_check_requested(&self) -> bool {
         self.is_check_requested
     }
 
     /// Returns the hints that currently apply to the active terminal.
-    pub fn holding_hints(&self) -> Hints<'_> {
+    pub fn applicable_hints(&self) -> Hints<'_> {
         self.lab.hints(self.active_terminal)
     }
 
@@ -155,12 +155,12 @@ impl Model {
     }
 
     /// Returns `true` while a demonstration is waiting for the learner to answer a password prompt.
-    pub fn is_paused(&self) -> bool {
+    pub fn is_demonstration_paused(&self) -> bool {
         self.paused_demonstration.is_some()
     }
 
     /// Returns a counter that increases whenever the terminal should be brought into view.
-    pub fn terminal_requests(&self) -> u64 {
+    pub fn reveal_requests(&self) -> u64 {
         self.reveal_requests
     }
 
@@ -170,7 +170,7 @@ impl Model {
     }
 
     /// Returns the cluster panel's UI state.
-    pub fn dock(&self) -> &DockState {
+    pub fn panel(&self) -> &PanelState {
         &self.panel
     }
 
@@ -195,7 +195,7 @@ impl Model {
 
     /// Returns a counter that increases with every lab input and any other change that needs to be
     /// saved.
-    pub fn inputs(&self) -> u64 {
+    pub fn change_count(&self) -> u64 {
         self.change_count
     }
 
@@ -229,7 +229,7 @@ impl Model {
     /// Handles UI-only actions immediately, and passes the rest on to be run when their programs
     /// have loaded.
     fn handle(&mut self, timed: TimedAction) {
-        if timed.action.is_learner_move() {
+        if timed.action.is_learner_action() {
             self.stop_demonstration();
             self.pending.discard_demonstration();
             // A paused demonstration resumes once the learner submits their password.
@@ -241,14 +241,16 @@ impl Model {
         let id = timed.terminal;
         match timed.action {
             Action::Fill(text) => self.fill(id, text),
-            Action::Older(current_line) => {
+            Action::RecallOlder(current_line) => {
                 self.with_terminal(id, |terminal| {
                     terminal.recall(|history| history.older(&current_line));
                 });
             }
-            Action::Newer => self.with_terminal(id, |terminal| terminal.recall(History::newer)),
+            Action::RecallNewer => {
+                self.with_terminal(id, |terminal| terminal.recall(History::newer));
+            }
             Action::Notify(text) => self.notes.notify(text),
-            Action::Tell(text) => self.notes.notify(text),
+            Action::NotifyOwned(text) => self.notes.notify(text),
             Action::Warn(text) => self.notes.add(NoteKind::Warning(text)),
             Action::OtherTabTookOver => self.notes.add(NoteKind::OtherTab),
             Action::TakeOver => {
@@ -256,7 +258,7 @@ impl Model {
                 self.takeover_count += 1;
             }
             Action::Dismiss(note_id) => self.notes.dismiss(note_id),
-            Action::Dock(change) => self.panel.apply(change),
+            Action::Panel(change) => self.panel.apply(change),
             Action::ShowTerminal => {
                 self.active_terminal = id;
                 // The choice of terminal is saved, so this counts as a change.
@@ -294,7 +296,7 @@ impl Model {
                 self.with_terminal(id, |terminal| terminal.screen.apply(&Effect::Clear));
             }
             Action::Draft(text) => {
-                self.lab_mut().keep_draft(id, text);
+                self.lab_mut().store_draft(id, text);
                 self.change_count += 1;
             }
             Action::OpenTerminal => self.open_terminal(),

@@ -27,7 +27,7 @@ pub enum NoteKind {
     OtherTab,
     /// Explains why a demonstration can't continue in this terminal. It's shown even if the coach
     /// is turned off.
-    NoWay(Document),
+    DemonstrationBlocked(Document),
     /// An explanation from the lesson's coach.
     Coach {
         /// The text, with its placeholders filled in from the lab's state when the note was added.

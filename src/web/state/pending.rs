@@ -93,9 +93,9 @@ impl Model {
     }
 
     /// Returns how many lines were typed in a terminal but haven't reached its program yet.
-    pub fn waiting_lines(&self, id: TerminalId) -> usize {
+    pub fn queued_lines(&self, id: TerminalId) -> usize {
         let terminal = self.terminals.iter().find(|terminal| terminal.id == id);
-        let queued_in_terminal = terminal.map_or(0, Terminal::waiting);
+        let queued_in_terminal = terminal.map_or(0, Terminal::queued_lines);
         let waiting_for_chunk: usize = self
             .pending
             .actions

@@ -38,12 +38,12 @@ impl Model {
         let Some(situation) = self
             .lab
             .situation(id)
-            .filter(|situation| situation.way.is_empty())
+            .filter(|situation| situation.recovery.is_empty())
         else {
             return false;
         };
-        let text = self.lab.filled(&situation.text, id);
-        self.notes.add(NoteKind::NoWay(text));
+        let text = self.lab.fill_placeholders(&situation.text, id);
+        self.notes.add(NoteKind::DemonstrationBlocked(text));
         true
     }
 
@@ -105,21 +105,21 @@ impl Model {
 
         // Once the learner has entered their own passphrase, the solution's passphrase is skipped,
         // because no program is waiting for it.
-        if self.lab.asks_own_passphrase(id) && current.number > 0 {
+        if self.lab.needs_learner_passphrase(id) && current.number > 0 {
             return self.pause_for_password(id);
         }
-        let Some(solution_line) = self.lab.guided_line(home, &mut current.guide) else {
+        let Some(solution_line) = self.lab.next_demonstration_line(home, &mut current.guide) else {
             return self.end_demonstration(home);
         };
-        let Some((id, line)) = self.lab_mut().place_line(home, &solution_line) else {
+        let Some((id, line)) = self.lab_mut().route_line(home, &solution_line) else {
             return self.continue_demonstration();
         };
 
         self.show_terminal(id);
-        if line == course::YOURS {
+        if line == course::PASSWORD_PLACEHOLDER {
             return self.pause_for_password(id);
         }
-        if line.contains(course::YOURS) {
+        if line.contains(course::PASSWORD_PLACEHOLDER) {
             return self.leave_line_to_learner(id, line.to_owned());
         }
         if let Some(current) = &mut self.demonstration {
@@ -155,14 +155,14 @@ impl Model {
         let demonstrated = self
             .demonstration
             .as_ref()
-            .map(|current| current.guide.step().to_owned());
+            .map(|current| current.guide.step_id().to_owned());
         self.stop_demonstration();
         self.reveal_requests += 1;
 
         if self.current_step().map(|step| &step.id) != demonstrated.as_ref() {
             return;
         }
-        if self.lab.waits_for_word(id) {
+        if self.lab.awaits_confirmation(id) {
             self.apply(self.last_input_micros, id, Input::Check);
         } else if !self.explain_if_blocked(id) {
             self.notes.notify(STEP_NOT_COMPLETED);

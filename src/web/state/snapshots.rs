@@ -20,8 +20,8 @@ pub type Screens = Vec<(TerminalId, Screen)>;
 #[derive(Clone, Debug, Default, PartialEq, Serialize, Deserialize)]
 pub struct ScreenHistory {
     /// The terminal that was displayed. It's 0 in records that were saved without this field.
-    #[serde(default)]
-    pub shown: TerminalId,
+    #[serde(rename = "shown", default)]
+    pub active_terminal: TerminalId,
     /// Where the screens ended at each undo snapshot, starting with the next one to restore. Each
     /// entry is a flat list of `terminal, block, line` triples.
     #[serde(default)]
@@ -156,7 +156,7 @@ impl SnapshotScreens {
         };
         let last_redo = redo.last().and_then(|number| self.find(*number));
         ScreenHistory {
-            shown: active_terminal,
+            active_terminal,
             undo: undo.iter().map(ends).collect(),
             redo: redo.iter().map(ends).collect(),
             undone: last_redo.map_or_else(Screens::new, |entry| entry.screens.clone()),

@@ -40,7 +40,7 @@ pub struct Terminal {
     job: Option<Rc<Job>>,
     is_stuck: bool,
     fill: Fill,
-    entered: u64,
+    submitted_lines: u64,
 }
 
 impl Terminal {
@@ -78,7 +78,7 @@ impl Terminal {
     }
 
     /// Returns the number of lines that are queued until the program prompts for them.
-    pub fn waiting(&self) -> usize {
+    pub fn queued_lines(&self) -> usize {
         self.queued.len()
     }
 
@@ -108,8 +108,8 @@ impl Terminal {
     }
 
     /// Returns how many lines have been passed to the lab, including demonstrated ones.
-    pub fn entered(&self) -> u64 {
-        self.entered
+    pub fn submitted_lines(&self) -> u64 {
+        self.submitted_lines
     }
 
     /// Returns `true` if a line is queued and the program is prompting for one.
@@ -127,10 +127,10 @@ impl Terminal {
     pub fn next_line(&mut self) -> Option<String> {
         let kind = self.screen.prompt()?.kind;
         let line = self.queued.pop_front()?;
-        if kind == PromptKind::Command && LineError::of(&line).is_none() {
+        if kind == PromptKind::Command && LineError::check(&line).is_none() {
             self.history_mut().submit(&line);
         }
-        self.entered += 1;
+        self.submitted_lines += 1;
         Some(line)
     }
 
@@ -168,7 +168,7 @@ impl Terminal {
 
     /// Counts a line that a demonstration submitted, which bypasses the queue.
     pub fn count_demonstrated_line(&mut self) {
-        self.entered += 1;
+        self.submitted_lines += 1;
     }
 
     /// Moves through the command history with `step`, and puts the line it returns in the input

@@ -15,14 +15,14 @@ use super::{
 };
 use crate::{
     lab::{Attempt, Lab},
-    results::{Dated, VERSION},
+    results::{DatedAttempt, VERSION},
     web::{addresses::LabAddress, browser},
 };
 
 /// Returns the stored attempts at a lesson, and the number of its records that couldn't be read.
-pub fn attempts(lesson_id: &str) -> (Vec<Dated>, usize) {
+pub fn attempts(lesson_id: &str) -> (Vec<DatedAttempt>, usize) {
     let keys = fallback_store::keys(&format!("{ATTEMPT_PREFIX}{lesson_id}."));
-    let attempts: Vec<Dated> = keys
+    let attempts: Vec<DatedAttempt> = keys
         .iter()
         .filter_map(|key| fallback_store::read(key))
         .collect();
@@ -31,7 +31,7 @@ pub fn attempts(lesson_id: &str) -> (Vec<Dated>, usize) {
 }
 
 /// Returns the stored attempts that were made in `lab`, meaning those with the same start and seed.
-pub fn attempts_in(lab: &Lab) -> Vec<Dated> {
+pub fn attempts_in(lab: &Lab) -> Vec<DatedAttempt> {
     let Some(lesson_id) = lab.start().lesson.as_deref() else {
         return Vec::new();
     };
@@ -59,7 +59,7 @@ pub fn save_attempts(
         }
 
         let now = browser::now();
-        add_attempt(Dated {
+        add_attempt(DatedAttempt {
             began: now.clone(),
             ended: now,
             version: VERSION.to_owned(),
@@ -77,7 +77,7 @@ pub fn save_attempts(
 ///
 /// If `new` continues a stored branch of the attempt, it replaces that branch. Otherwise, it's
 /// stored as another branch.
-pub fn add_attempt(mut new: Dated) {
+pub fn add_attempt(mut new: DatedAttempt) {
     let Attempt { start, number, .. } = &*new.attempt;
     let stem = format!(
         "{ATTEMPT_PREFIX}{}.{}.{number}",
@@ -95,7 +95,7 @@ pub fn add_attempt(mut new: Dated) {
             }
             return fallback_store::write(&key, &new);
         };
-        let Some(old) = fallback_store::parse::<Dated>(&text) else {
+        let Some(old) = fallback_store::parse::<DatedAttempt>(&text) else {
             continue;
         };
 

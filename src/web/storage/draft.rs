@@ -32,7 +32,7 @@ fn start_key(address: LabAddress) -> String {
 pub fn read_draft(address: LabAddress) -> Option<(Draft, TaskStart)> {
     let (lab_text, screens): (String, Value) = fallback_store::read(&start_key(address))?;
     let saved_lab = SavedLab::read(&lab_text).ok()?;
-    if !address.owns(saved_lab.start()) {
+    if !address.matches_start(saved_lab.start()) {
         return None;
     }
 

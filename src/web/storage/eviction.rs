@@ -61,5 +61,5 @@ fn is_drill_history_key(key: &str) -> bool {
     [UNDO_PREFIX, SCREENS_PREFIX]
         .iter()
         .find_map(|prefix| key.strip_prefix(prefix))
-        .is_some_and(|name| DrillId::find(name).is_some())
+        .is_some_and(|name| DrillId::parse(name).is_some())
 }

@@ -7,9 +7,10 @@ use crate::web::{addresses::LabAddress, browser};
 
 /// The timing of an exam that the learner has started.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, Serialize, Deserialize)]
-pub struct Sitting {
+pub struct ExamSession {
     /// When the exam started, as Unix time in milliseconds.
-    pub began: u64,
+    #[serde(rename = "began")]
+    pub started_at: u64,
     /// Whether the learner has submitted the exam or run out of time.
     pub is_over: bool,
 }
@@ -24,14 +25,14 @@ fn minutes_in_key(key: &str) -> Option<u32> {
     name.split('.').next()?.parse().ok()
 }
 
-impl Sitting {
+impl ExamSession {
     /// Returns the session for the exam at `address`, or `None` if the exam hasn't started.
     pub fn of(address: LabAddress) -> Option<Self> {
         fallback_store::read(&key(address))
     }
 
     /// Returns the address of each exam that was started for this lesson, whatever its time limit.
-    pub fn all(address: LabAddress) -> Vec<LabAddress> {
+    pub fn started_exams(address: LabAddress) -> Vec<LabAddress> {
         let keys = fallback_store::keys(EXAM_PREFIX);
         keys.iter()
             .map(|key| address.with_exam(minutes_in_key(key)))
@@ -47,15 +48,15 @@ impl Sitting {
             return Some(0);
         }
 
-        let elapsed = browser::now_millis().saturating_sub(session.began) / 1_000;
+        let elapsed = browser::now_millis().saturating_sub(session.started_at) / 1_000;
         Some(limit.saturating_sub(elapsed))
     }
 
     /// Starts the exam's clock, unless another tab already has.
-    pub fn begin(address: LabAddress) {
+    pub fn start(address: LabAddress) {
         if Self::of(address).is_none() {
             let session = Self {
-                began: browser::now_millis(),
+                started_at: browser::now_millis(),
                 is_over: false,
             };
             fallback_store::replace(&key(address), &session);

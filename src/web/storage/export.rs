@@ -9,12 +9,12 @@ use serde::{Serialize, Serializer};
 
 use super::{BrowserStorage, attempts::attempts_in};
 use crate::{
-    handed::PROGRAM,
+    exchange_file::PROGRAM,
     lab::{Lab, SAVE_FORMAT},
 };
 
 /// The privacy warning to show wherever saved work can be exported.
-pub const READABLE: &str = "Anyone who has the exported file can read the files in your lab and \
+pub const EXPORT_WARNING: &str = "Anyone who has the exported file can read the files in your lab and \
     everything you typed in a shell, so use only made-up passwords.";
 
 #[derive(Serialize)]
@@ -50,7 +50,7 @@ pub fn with_attempts(file: String, lab: &Lab) -> String {
     let attempts = attempts_in(lab);
     match saved::parse(&file) {
         Ok(mut tree) if !attempts.is_empty() => {
-            tree["attempts"] = saved::write_tree(&attempts);
+            tree["attempts"] = saved::to_value(&attempts);
             saved::write(&tree)
         }
         _ => file,
@@ -59,7 +59,7 @@ pub fn with_attempts(file: String, lab: &Lab) -> String {
 
 /// Builds a records file of everything in storage plus `overrides`, which replace any stored
 /// records that have the same keys.
-pub fn everything_file(overrides: Vec<(String, String)>) -> String {
+pub fn export_everything(overrides: Vec<(String, String)>) -> String {
     let mut records: Vec<_> = BrowserStorage::open()
         .map(|storage| storage.all())
         .unwrap_or_default();

@@ -38,7 +38,7 @@ pub fn read_text(key: &str) -> Option<String> {
 pub fn parse<T: DeserializeOwned>(text: &str) -> Option<T> {
     let tree = saved::parse(text).ok()?;
     check_format(&tree, FORMAT).ok()?;
-    saved::read_tree::<Record<T>>(&tree)
+    saved::from_value::<Record<T>>(&tree)
         .ok()
         .map(|record| record.value)
 }

@@ -9,29 +9,29 @@ use dojo_base::{
 };
 
 use super::{
-    BrowserStorage, QuarantineReason, StorageError,
+    BrowserStorage, RecoveryReason, StorageError,
     attempts::add_attempt,
-    custom_lessons::keep_handout,
+    custom_lessons::save_handout,
     export::records_file,
     fallback_store,
     format::check_format,
     is_stored,
     keys::{
         ATTEMPT_PREFIX, CHUNK_PREFIX, CUSTOM_LESSON_PREFIX, DRAFT_PREFIX, EXAM_PREFIX, LAB_PREFIX,
-        LEARNER, OUTPUT_PREFIX, PLATFORM, PROGRESS, SCREENS_PREFIX, is_app_key, is_chunk_key,
-        lab_key, lab_name, screens_key, undo_key,
+        LEARNER_KEY, OUTPUT_PREFIX, PLATFORM_PREFIX, PROGRESS_KEY, SCREENS_PREFIX, is_app_key,
+        is_chunk_key, lab_key, lab_name, screens_key, undo_key,
     },
     lab_record::{LabRecords, replace_lab},
     progress::{add_progress, parse_progress},
     recovery::is_recovery_key,
-    screens::{screens_from_tree, screens_text},
+    screens::{screens_from_tree, serialize_screens},
     unsaved::{all_unsaved, set_unsaved, unsaved_lab},
 };
 use crate::{
     authoring::Handout,
-    handed::PROGRAM,
+    exchange_file::PROGRAM,
     lab::{ChunkReader, ChunkWriter, LoadError, SAVE_FORMAT, SavedLab},
-    results::Dated,
+    results::DatedAttempt,
     web::addresses::LabAddress,
 };
 
@@ -57,7 +57,7 @@ pub enum Contents {
         /// The task or custom lesson that's embedded in the lab, if any.
         handout: Option<Handout>,
         /// The attempts that were made in this lab.
-        attempts: Vec<Dated>,
+        attempts: Vec<DatedAttempt>,
     },
     /// A task or custom lesson.
     Task(Handout),
@@ -107,8 +107,8 @@ pub fn read_file(text: &str) -> Result<Contents, String> {
 }
 
 fn read_lab(file: &Value) -> Result<Contents, String> {
-    if let Some(error @ LoadError::Newer(_)) =
-        file["format"].as_u64().and_then(LoadError::of_format)
+    if let Some(error @ LoadError::NewerFormat(_)) =
+        file["format"].as_u64().and_then(LoadError::for_format)
     {
         return Err(error.to_string());
     }
@@ -121,7 +121,7 @@ fn read_lab(file: &Value) -> Result<Contents, String> {
     }
 
     let lab = SavedLab::read_tree(file).map_err(|error| error.to_string())?;
-    let address = LabAddress::of(lab.start())
+    let address = LabAddress::from_start(lab.start())
         .ok_or("the lab doesn't match any lesson or scenario in this version of HSM Dojo")?;
     if address.exam().is_some() && is_stored(address) {
         return Err(
@@ -135,24 +135,24 @@ fn read_lab(file: &Value) -> Result<Contents, String> {
         Value::Null => None,
         screens => {
             let (screens, history) = screens_from_tree(screens, |_| None)?;
-            Some(screens_text(&screens, history))
+            Some(serialize_screens(&screens, history))
         }
     };
-    let attempts: Option<Vec<Dated>> = saved::read_tree(&file["attempts"])
+    let attempts: Option<Vec<DatedAttempt>> = saved::from_value(&file["attempts"])
         .map_err(|error| format!("the data is corrupted (attempts.{error})"))?;
     let attempts = attempts
         .into_iter()
         .flatten()
         .filter(|dated| dated.attempt.start == *lab.start())
         .collect();
-    let handout = lab.own().cloned().map(|own| Handout {
-        own,
-        exam: address.exam(),
+    let handout = lab.custom_lesson().cloned().map(|custom_lesson| Handout {
+        custom_lesson,
+        exam_minutes: address.exam(),
     });
 
     // Store the lab in chunks. As one document, it might not fit even if it did before the export.
     let mut writer = ChunkWriter::default();
-    let chunked = lab.save_parts(&mut writer);
+    let chunked = lab.save_chunked(&mut writer);
     let chunks = chunked
         .chunks
         .iter()
@@ -203,7 +203,7 @@ fn parse_error_message(text: &str, error: &Error) -> String {
 /// Fails if storage is blocked or full, in which case all changes are rolled back.
 pub fn import(contents: &Contents) -> Result<Option<LabAddress>, StorageError> {
     if let Contents::Task(handout) = contents {
-        return Ok(Some(keep_handout(handout)));
+        return Ok(Some(save_handout(handout)));
     }
 
     let storage = BrowserStorage::open()?;
@@ -226,7 +226,7 @@ pub fn import(contents: &Contents) -> Result<Option<LabAddress>, StorageError> {
             };
             replace_lab(&storage, *address, &records).map(|()| {
                 if let Some(handout) = handout {
-                    keep_handout(handout);
+                    save_handout(handout);
                 }
                 for attempt in attempts {
                     add_attempt(attempt.clone());
@@ -266,8 +266,8 @@ fn readable_lab_address(records: &Records, key: &str, text: &str) -> Option<LabA
     let mut chunks = ChunkReader::new(|chunk| {
         find(records, &format!("{CHUNK_PREFIX}{name}.{}", chunk.as_str())).map(str::to_owned)
     });
-    let lab = SavedLab::read_parts(text, &mut chunks).ok()?;
-    LabAddress::of(lab.start()).filter(|address| address.name() == name)
+    let lab = SavedLab::read_chunked(text, &mut chunks).ok()?;
+    LabAddress::from_start(lab.start()).filter(|address| address.name() == name)
 }
 
 fn find<'a>(records: &'a Records, key: &str) -> Option<&'a str> {
@@ -286,7 +286,7 @@ fn restore_record(
 ) -> Result<(), StorageError> {
     // Chunks are restored with the records that refer to them. A learning platform's records
     // identify the learner in the browser that exported them, so they don't carry over.
-    if is_chunk_key(key) || key == LEARNER || key.starts_with(PLATFORM) {
+    if is_chunk_key(key) || key == LEARNER_KEY || key.starts_with(PLATFORM_PREFIX) {
         return Ok(());
     }
 
@@ -308,15 +308,15 @@ fn restore_record(
     }
 
     let back_up = |text: &str, reason| storage.save_recovery_copy(key, text, reason).map(drop);
-    if key == PROGRESS {
+    if key == PROGRESS_KEY {
         return match parse_progress(text) {
             Ok(imported) => add_progress(storage, imported),
-            Err(_) => back_up(text, QuarantineReason::Unreadable),
+            Err(_) => back_up(text, RecoveryReason::Unreadable),
         };
     }
     if key.starts_with(ATTEMPT_PREFIX) {
         let Some(attempt) = fallback_store::parse(text) else {
-            return back_up(text, QuarantineReason::Unreadable);
+            return back_up(text, RecoveryReason::Unreadable);
         };
         add_attempt(attempt);
         return Ok(());
@@ -328,10 +328,10 @@ fn restore_record(
             return Ok(());
         }
         if is_recovery_key(key) {
-            return back_up(text, QuarantineReason::Replaced);
+            return back_up(text, RecoveryReason::Replaced);
         }
         if key.starts_with(DRAFT_PREFIX) {
-            back_up(&existing, QuarantineReason::Replaced)?;
+            back_up(&existing, RecoveryReason::Replaced)?;
         }
     }
     storage.write(key, text)
@@ -358,7 +358,7 @@ fn back_up_unreadable_record(
         records_file(&related)
     };
     storage
-        .save_recovery_copy(key, &copy, QuarantineReason::Unreadable)
+        .save_recovery_copy(key, &copy, RecoveryReason::Unreadable)
         .map(drop)
 }
 

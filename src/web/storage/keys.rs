@@ -11,8 +11,8 @@
 //! | `log.<name>.<digest>` | A chunk of either one | See `lab/chunks/` |
 //! | `screen.<name>` | Its terminal output | `SavedScreens` in `screens.rs` |
 //! | `output.<name>.<digest>` | A piece of that output | A list of `view::Block` |
-//! | `progress` | Progress in all lessons | `ProgressBook` in `progress.rs` |
-//! | `attempt.<lesson>.<seed>.<number>.<branch>` | An attempt | `Dated` in `results/file.rs` |
+//! | `progress` | Progress in all lessons | `SavedProgress` in `progress.rs` |
+//! | `attempt.<lesson>.<seed>.<number>.<branch>` | An attempt | `DatedAttempt` in `results/file.rs` |
 //! | `exam.<name>` | An exam's start time and status | `ExamSession` in `exam_session.rs` |
 //! | `own.<id>` | A task or custom lesson (also saved in its lab) | `CustomLesson` |
 //! | `draft.<name>.text` | A task draft | `Draft` in `authoring/task.rs` |
@@ -34,7 +34,7 @@ pub const RECORD_PREFIX: &str = "hsm-dojo.1.";
 pub const RECOVERY_PREFIX: &str = "hsm-dojo.aside.";
 
 /// The storage key for the learner's progress in all lessons.
-pub const PROGRESS: &str = "hsm-dojo.1.progress";
+pub const PROGRESS_KEY: &str = "hsm-dojo.1.progress";
 
 pub const SETTINGS_KEY: &str = "hsm-dojo.1.settings";
 
@@ -52,10 +52,10 @@ pub const OUTPUT_PREFIX: &str = "hsm-dojo.1.output.";
 
 /// The storage key for a digest that identifies whose work is stored. It's set only on a learning
 /// platform.
-pub const LEARNER: &str = "hsm-dojo.1.learner";
+pub const LEARNER_KEY: &str = "hsm-dojo.1.learner";
 
 /// The key prefix for what's reported to a learning platform. The lab's name follows it.
-pub const PLATFORM: &str = "hsm-dojo.1.platform.";
+pub const PLATFORM_PREFIX: &str = "hsm-dojo.1.platform.";
 
 pub const ATTEMPT_PREFIX: &str = "hsm-dojo.1.attempt.";
 

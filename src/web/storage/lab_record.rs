@@ -1,20 +1,20 @@
 //! Stores a lab as a head under the lab's key, plus the chunks that the head refers to.
 
 use super::{
-    BrowserStorage, QuarantineReason, StorageError,
+    BrowserStorage, RecoveryReason, StorageError,
     chunks::{ChunkStore, owned_chunks},
     eviction::write_with_eviction,
     export::{lab_file, records_file},
     keys::{
-        CHUNK_PREFIX, LAB_PREFIX, LEARNER, SCREENS_PREFIX, SETTINGS_KEY, is_chunk_key, lab_key,
+        CHUNK_PREFIX, LAB_PREFIX, LEARNER_KEY, SCREENS_PREFIX, SETTINGS_KEY, is_chunk_key, lab_key,
         lab_name, screens_key, undo_key,
     },
     recovery::is_recovery_key,
-    screens::{assemble_screens, screens_text},
+    screens::{assemble_screens, serialize_screens},
     unsaved::{drop_unsaved_lab, unsaved_lab},
 };
 use crate::{
-    lab::{ChunkKey, ChunkReader, ChunkWriter, Lab, SavedLab, TerminalId, is_in_parts},
+    lab::{ChunkKey, ChunkReader, ChunkWriter, Lab, SavedLab, TerminalId, is_chunked},
     view::Screen,
     web::{addresses::LabAddress, deferred, state::ScreenHistory},
 };
@@ -35,7 +35,7 @@ pub fn save_lab(
     chunk_writer: &mut ChunkWriter,
 ) -> Result<String, StorageError> {
     let storage = BrowserStorage::open()?;
-    let chunked = lab.save_parts(chunk_writer);
+    let chunked = lab.save_chunked(chunk_writer);
     let chunk_store = ChunkStore::for_lab(&storage, &address.name());
     write_with_eviction(&storage, address, &mut || {
         chunk_store
@@ -67,13 +67,13 @@ pub fn replace_lab(
     address: LabAddress,
     records: &LabRecords<'_>,
 ) -> Result<(), StorageError> {
-    back_up_stored_lab(&address.name(), QuarantineReason::Replaced)?;
+    back_up_stored_lab(&address.name(), RecoveryReason::Replaced)?;
     if let Some(unsaved) = unsaved_lab(address) {
         back_up_lab(
             address,
             &unsaved.lab,
             &unsaved.screens,
-            QuarantineReason::Replaced,
+            RecoveryReason::Replaced,
         )?;
     }
 
@@ -132,7 +132,7 @@ fn remove_with_chunks(storage: &BrowserStorage, key: &str) -> Result<(), Storage
 /// there's no such lab.
 pub fn back_up_stored_lab(
     name: &str,
-    reason: QuarantineReason,
+    reason: RecoveryReason,
 ) -> Result<Option<String>, StorageError> {
     let storage = BrowserStorage::open()?;
     let key = LAB_PREFIX.to_owned() + name;
@@ -189,10 +189,10 @@ pub fn assemble_lab_file(
 fn assemble_lab(storage: &BrowserStorage, name: &str, head: &str) -> Option<String> {
     let chunk_store = ChunkStore::for_lab(storage, name);
     // Check storage too, because a corrupted head might not reveal that it has chunks.
-    if !is_in_parts(head) && chunk_store.records().is_empty() {
+    if !is_chunked(head) && chunk_store.records().is_empty() {
         return Some(head.to_owned());
     }
-    SavedLab::read_parts(head, &mut ChunkReader::new(|key| chunk_store.read(key)))
+    SavedLab::read_chunked(head, &mut ChunkReader::new(|key| chunk_store.read(key)))
         .ok()
         .map(|lab| lab.save())
 }
@@ -202,11 +202,11 @@ pub fn back_up_lab(
     address: LabAddress,
     lab: &Lab,
     screens: &[(TerminalId, Screen)],
-    reason: QuarantineReason,
+    reason: RecoveryReason,
 ) -> Result<(), StorageError> {
     let file = lab_file(
         &lab.save(),
-        Some(&screens_text(screens, ScreenHistory::default())),
+        Some(&serialize_screens(screens, ScreenHistory::default())),
     );
     BrowserStorage::open()?
         .save_recovery_copy(&lab_key(address), &file, reason)
@@ -218,7 +218,7 @@ pub fn back_up_lab(
 /// # Errors
 ///
 /// Fails if storage is blocked or has no room for the copy, in which case the lab isn't removed.
-pub fn clear_lab(address: LabAddress, reason: QuarantineReason) -> Result<(), StorageError> {
+pub fn clear_lab(address: LabAddress, reason: RecoveryReason) -> Result<(), StorageError> {
     back_up_stored_lab(&address.name(), reason)?;
     remove_lab(address)
 }
@@ -240,7 +240,7 @@ pub fn remove_lab(address: LabAddress) -> Result<(), StorageError> {
 ///
 /// Fails if storage is blocked or has no room for a copy. That record and the ones after it are
 /// left in place.
-pub fn clear_all(reason: QuarantineReason) -> Result<(), StorageError> {
+pub fn clear_all(reason: RecoveryReason) -> Result<(), StorageError> {
     let storage = BrowserStorage::open()?;
     for key in storage
         .keys()
@@ -272,7 +272,7 @@ pub fn clear_all(reason: QuarantineReason) -> Result<(), StorageError> {
 /// Returns `true` for the keys that [`clear_all`] removes. The learner's ID isn't one of them, so
 /// any records that are left after a failure still belong to the previous learner.
 fn is_learner_work(key: &str) -> bool {
-    !is_recovery_key(key) && ![SETTINGS_KEY, LEARNER].contains(&key)
+    !is_recovery_key(key) && ![SETTINGS_KEY, LEARNER_KEY].contains(&key)
 }
 
 /// Removes a lab's stored chunks, except those that the lab uses and those in `undo_chunks`.
@@ -283,7 +283,7 @@ pub fn remove_unused_chunks(
     undo_chunks: Vec<ChunkKey>,
     chunk_writer: &mut ChunkWriter,
 ) {
-    let mut chunks = lab.save_parts(chunk_writer).chunks;
+    let mut chunks = lab.save_chunked(chunk_writer).chunks;
     chunks.extend(undo_chunks);
     chunk_writer.retain(&chunks);
     ChunkStore::for_lab(storage, &address.name()).retain(&chunks);

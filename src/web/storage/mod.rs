@@ -41,21 +41,29 @@ mod unsaved;
 
 pub use attempts::attempts;
 pub use browser_storage::{BrowserStorage, StorageError, close, erase};
-pub use custom_lessons::{address_of, all_own, exam_of, keep_handout, own, remove_own};
+pub use custom_lessons::{
+    all_custom_lessons, custom_lesson, custom_lesson_address, remove_custom_lesson, save_handout,
+    shared_exam_minutes,
+};
 pub use draft::{TaskStart, read_draft, remove_draft, save_draft, save_task_start};
-pub use exam_session::Sitting;
-pub use export::{READABLE, everything_file, lab_file, with_attempts};
+pub use exam_session::ExamSession;
+pub use export::{EXPORT_WARNING, export_everything, lab_file, with_attempts};
 pub use fallback_store::in_memory;
 pub use import::{Contents, import, read_file};
-pub use keys::{LEARNER, PLATFORM, PROGRESS, lab_key, screens_key, undo_key};
+pub use keys::{LEARNER_KEY, PLATFORM_PREFIX, PROGRESS_KEY, lab_key, screens_key, undo_key};
 pub(super) use lab_record::assemble_lab_file;
 pub use lab_record::{clear_all, clear_lab, save_lab};
 pub(super) use open_lab::has_saved_state;
 pub use open_lab::{OpenedLab, OpenedRecord, is_stored, open_lab, open_next};
-pub use progress::{Attempt, LessonRecord, ProgressBook, read_progress, save_progress};
-pub use recovery::{QuarantineReason, Quarantined};
-pub use saving::{follow_saves, hand_over, save_now, saving, use_unload_confirmation};
-pub use screens::{save_screens, screens_text};
+pub use progress::{AttemptSummary, LessonRecord, SavedProgress, read_progress, save_progress};
+pub use recovery::{RecoveryCopy, RecoveryReason};
+pub use saving::{
+    prepare_for_import, save_now, saving, set_save_observer, use_unload_confirmation,
+};
+pub use screens::{save_screens, serialize_screens};
 pub use settings::{save_settings, settings};
 pub use undo::save_undo;
 pub use unsaved::drop_unsaved;
+
+#[doc(hidden)]
+pub use crate::web::deprecated::storage::*;

@@ -8,7 +8,7 @@ use super::{
     BrowserStorage,
     attempts::attempts_in,
     chunks::ChunkStore,
-    custom_lessons::own,
+    custom_lessons::custom_lesson,
     keys::{lab_key, screens_key, undo_key},
     lab_record::stored_head,
     progress::read_progress,
@@ -30,7 +30,7 @@ pub struct OpenedLab {
     /// Each terminal's restored output. A terminal that isn't listed starts out empty.
     pub screens: Vec<(TerminalId, Screen)>,
     /// The data that lets undo and redo restore the screens.
-    pub left: ScreenHistory,
+    pub screen_history: ScreenHistory,
     /// Problems to report to the learner, such as a record that couldn't be read.
     pub warnings: Vec<String>,
     /// The state of the lab's stored record, to pass to [`saving()`](super::saving()).
@@ -90,12 +90,12 @@ pub fn open_lab(address: LabAddress, lesson: Option<Rc<Lesson>>) -> OpenedLab {
 fn new_start(address: LabAddress) -> Start {
     address
         .start(browser::seed())
-        .on(browser::now_millis() / 1_000)
+        .with_real_date(browser::now_millis() / 1_000)
 }
 
 fn new_lab(address: LabAddress, lesson: Option<Rc<Lesson>>) -> Lab {
     let start = new_start(address);
-    let Some(custom_lesson) = own(address) else {
+    let Some(custom_lesson) = custom_lesson(address) else {
         return Lab::new(start, lesson);
     };
 
@@ -103,7 +103,10 @@ fn new_lab(address: LabAddress, lesson: Option<Rc<Lesson>>) -> Lab {
         exam: start.exam,
         ..custom_lesson.start(start.seed)
     };
-    Lab::of_own(start.on(browser::now_millis() / 1_000), custom_lesson)
+    Lab::from_custom_lesson(
+        start.with_real_date(browser::now_millis() / 1_000),
+        custom_lesson,
+    )
 }
 
 /// Opens a saved lab and continues recording the attempt that led to it.
@@ -113,21 +116,21 @@ fn resume(saved_lab: SavedLab, lesson: Option<Rc<Lesson>>) -> Lab {
         .into_iter()
         .map(|dated| dated.attempt)
         .collect();
-    lab.record_after(attempts);
+    lab.resume_recording(attempts);
     lab
 }
 
 impl OpenedLab {
     fn new(address: LabAddress, mut lab: Lab) -> Self {
-        lab.record_from_start();
+        lab.start_recording();
         let (_, progress_warning) = read_progress();
         Self {
             lab,
             screens: Vec::new(),
-            left: ScreenHistory::default(),
+            screen_history: ScreenHistory::default(),
             warnings: progress_warning.into_iter().collect(),
             record: OpenedRecord {
-                may_save: address.is_stored(),
+                may_save: address.is_storable(),
                 ..OpenedRecord::default()
             },
         }
@@ -138,7 +141,7 @@ impl OpenedLab {
     pub fn restore(address: LabAddress, lesson: Option<Rc<Lesson>>) -> Self {
         let mut opened = Self::new(address, new_lab(address, lesson.clone()));
         // A task can start with output already on screen.
-        if let Some(custom_lesson) = opened.lab.own()
+        if let Some(custom_lesson) = opened.lab.custom_lesson()
             && let Some(tree) = custom_lesson.screens()
             && let Ok((screens, _)) = screens_from_tree(tree, |_| None)
         {
@@ -152,7 +155,7 @@ impl OpenedLab {
         if let Some((_, saved_lab)) = next {
             opened.lab = resume(saved_lab, lesson);
             opened.screens = Vec::new();
-            opened.left = ScreenHistory::default();
+            opened.screen_history = ScreenHistory::default();
             // If a lab is still stored here, there was no room for its recovery copy.
             opened.record.may_save &= !is_stored(address);
         }
@@ -161,7 +164,7 @@ impl OpenedLab {
         if let Some(unsaved) = unsaved_lab(address) {
             opened.lab = unsaved.lab;
             opened.screens = unsaved.screens;
-            opened.left = ScreenHistory::default();
+            opened.screen_history = ScreenHistory::default();
             last_seen_head = unsaved.last_seen_head;
         }
 
@@ -197,8 +200,8 @@ impl OpenedLab {
         let Ok(Some(text)) = storage.read(&key) else {
             return;
         };
-        match SavedLab::read_parts(&text, chunks) {
-            Ok(lab) if address.owns(lab.start()) => {
+        match SavedLab::read_chunked(&text, chunks) {
+            Ok(lab) if address.matches_start(lab.start()) => {
                 self.lab = resume(lab, lesson);
                 self.screens = Vec::new();
             }
@@ -227,7 +230,7 @@ impl OpenedLab {
         match read_screens(storage, &address.name(), &text) {
             Ok((screens, history)) if has_lab() && self.record.may_save => {
                 self.screens = screens;
-                self.left = history;
+                self.screen_history = history;
             }
             Ok(_) => self.set_aside(
                 storage,
@@ -249,7 +252,7 @@ impl OpenedLab {
         let Ok(Some(text)) = storage.read(&key) else {
             return;
         };
-        if let Err(error) = self.lab.load_undo_parts(&text, chunks) {
+        if let Err(error) = self.lab.load_undo_chunked(&text, chunks) {
             self.set_aside(storage, &key, "this lab's undo history", &error.to_string());
         }
     }

@@ -14,14 +14,14 @@ use super::{
     BrowserStorage, StorageError,
     eviction::write_with_eviction,
     format::{FORMAT, check_format, corrupted_message},
-    keys::PROGRESS,
+    keys::PROGRESS_KEY,
     recovery::set_aside_unreadable,
 };
 use crate::{course::Counter, lab::Lab, web::addresses::LabAddress};
 
 /// The learner's progress in every lesson and drill, keyed by ID.
 #[derive(Clone, Debug, Default, PartialEq, Eq, Serialize, Deserialize)]
-pub struct ProgressBook {
+pub struct SavedProgress {
     format: u32,
     lessons: BTreeMap<String, LessonRecord>,
 }
@@ -35,12 +35,12 @@ pub struct LessonRecord {
     pub done: BTreeSet<String>,
     /// The most recent completed attempt. Older saved data may lack this even if `complete` is set.
     #[serde(default, skip_serializing_if = "Option::is_none")]
-    pub result: Option<Attempt>,
+    pub result: Option<AttemptSummary>,
 }
 
 /// Statistics for a completed attempt.
 #[derive(Clone, Debug, Default, PartialEq, Eq, Serialize, Deserialize)]
-pub struct Attempt {
+pub struct AttemptSummary {
     /// The attempt's position among completed attempts at all lessons, starting at 1.
     pub number: usize,
     /// The simulated time that the attempt took, in milliseconds.
@@ -50,27 +50,28 @@ pub struct Attempt {
     /// The number of hints that the learner requested.
     pub hints: usize,
     /// Whether **Show me** typed any part of the solution.
-    pub shown: bool,
+    #[serde(rename = "shown")]
+    pub was_demonstrated: bool,
 }
 
-impl Attempt {
+impl AttemptSummary {
     fn from_lab(lab: &Lab, number: usize) -> Self {
-        let count = |counter| lab.tally().of(counter);
-        let shown = lab
+        let count = |counter| lab.tally().get(counter);
+        let was_demonstrated = lab
             .steps()
             .iter()
-            .any(|(step, _)| count(Counter::Shown(&step.id)) > 0);
+            .any(|(step, _)| count(Counter::ShowMeLines(&step.id)) > 0);
         Self {
             number,
             millis: count(Counter::Millis),
             commands: count(Counter::Commands),
             hints: count(Counter::Hints),
-            shown,
+            was_demonstrated,
         }
     }
 }
 
-impl ProgressBook {
+impl SavedProgress {
     /// Returns the progress in a lesson or drill, which is empty if it hasn't been started.
     pub fn lesson(&self, id: &str) -> LessonRecord {
         self.lessons.get(id).cloned().unwrap_or_default()
@@ -96,7 +97,7 @@ impl ProgressBook {
             record.complete = true;
             // A completed lab is saved repeatedly, and must keep its number unless it has changed.
             let saved_number = before.result.as_ref().map_or(0, |attempt| attempt.number);
-            let mut attempt = Attempt::from_lab(lab, saved_number);
+            let mut attempt = AttemptSummary::from_lab(lab, saved_number);
             if before.result.as_ref() != Some(&attempt) {
                 attempt.number = latest_number + 1;
             }
@@ -106,7 +107,7 @@ impl ProgressBook {
     }
 
     /// Returns each lesson's or drill's ID and its latest completed attempt, newest first.
-    pub fn results(&self) -> impl Iterator<Item = (&str, &Attempt)> {
+    pub fn results(&self) -> impl Iterator<Item = (&str, &AttemptSummary)> {
         let all_results = || {
             self.lessons
                 .iter()
@@ -138,20 +139,21 @@ impl ProgressBook {
 /// Reads the stored progress. If it can't be read, this returns empty progress and a warning.
 ///
 /// A corrupted record is moved to a recovery copy.
-pub fn read_progress() -> (ProgressBook, Option<String>) {
+pub fn read_progress() -> (SavedProgress, Option<String>) {
     match try_read_progress() {
         Ok(book) => (book, None),
-        Err(warning) => (ProgressBook::default(), Some(warning)),
+        Err(warning) => (SavedProgress::default(), Some(warning)),
     }
 }
 
-fn try_read_progress() -> Result<ProgressBook, String> {
+fn try_read_progress() -> Result<SavedProgress, String> {
     let storage = BrowserStorage::open().map_err(StorageError::warning)?;
-    let Some(text) = storage.read(PROGRESS).map_err(StorageError::warning)? else {
-        return Ok(ProgressBook::default());
+    let Some(text) = storage.read(PROGRESS_KEY).map_err(StorageError::warning)? else {
+        return Ok(SavedProgress::default());
     };
     parse_progress(&text).map_err(|cause| {
-        let (warning, _) = set_aside_unreadable(&storage, PROGRESS, "your lesson progress", &cause);
+        let (warning, _) =
+            set_aside_unreadable(&storage, PROGRESS_KEY, "your lesson progress", &cause);
         warning
     })
 }
@@ -175,7 +177,7 @@ pub fn save_progress(address: LabAddress, lab: &Lab) -> Result<(), StorageError>
 }
 
 /// Merges imported progress into the stored record.
-pub fn add_progress(storage: &BrowserStorage, imported: ProgressBook) -> Result<(), StorageError> {
+pub fn add_progress(storage: &BrowserStorage, imported: SavedProgress) -> Result<(), StorageError> {
     let (mut book, warning) = read_progress();
     book.merge(imported);
     write_progress(storage, book, warning.is_some())
@@ -184,19 +186,19 @@ pub fn add_progress(storage: &BrowserStorage, imported: ProgressBook) -> Result<
 /// Writes the progress record, unless that would overwrite one that couldn't be read.
 fn write_progress(
     storage: &BrowserStorage,
-    mut book: ProgressBook,
+    mut book: SavedProgress,
     read_failed: bool,
 ) -> Result<(), StorageError> {
-    if read_failed && storage.read(PROGRESS)?.is_some() {
+    if read_failed && storage.read(PROGRESS_KEY)?.is_some() {
         return Err(StorageError::Full);
     }
     book.format = FORMAT;
-    storage.write(PROGRESS, &saved::write(&book))
+    storage.write(PROGRESS_KEY, &saved::write(&book))
 }
 
 /// Parses a progress record. The error is a message for the learner.
-pub fn parse_progress(text: &str) -> Result<ProgressBook, String> {
+pub fn parse_progress(text: &str) -> Result<SavedProgress, String> {
     let tree = saved::parse(text).map_err(corrupted_message)?;
     check_format(&tree, FORMAT)?;
-    saved::read_tree(&tree).map_err(corrupted_message)
+    saved::from_value(&tree).map_err(corrupted_message)
 }

@@ -2,7 +2,7 @@
 //!
 //! A lab or the progress record is copied here before it's removed or replaced, unless the learner
 //! erases everything. The copy's key is `hsm-dojo.aside.<key>.<number>`, plus a suffix for the
-//! [`QuarantineReason`]: `.replaced`, `.tabs`, `.failure`, `.platform`, or none if the record was
+//! [`RecoveryReason`]: `.replaced`, `.tabs`, `.failure`, `.platform`, or none if the record was
 //! unreadable. Settings lists the copies, but the app never overwrites or reopens one. If there's
 //! no room for a copy, the original stays under its own key and isn't overwritten.
 //!
@@ -19,7 +19,7 @@ use super::{
 
 /// The reason that a recovery copy was made. It's stored as a suffix of the copy's key.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
-pub enum QuarantineReason {
+pub enum RecoveryReason {
     /// The record was corrupted or came from a newer version.
     Unreadable,
     /// An import replaced the record.
@@ -27,28 +27,28 @@ pub enum QuarantineReason {
     /// Two browser tabs changed the same lab, and this version wasn't chosen.
     Tabs,
     /// The learner reset the lab from the crash page.
-    Failure,
+    Crash,
     /// A learning platform launched the app for a different learner or a new enrollment.
     Platform,
 }
 
 /// A recovery copy's entry in the list in Settings. It doesn't include the copied data.
 #[derive(Clone, Debug, PartialEq, Eq)]
-pub struct Quarantined {
+pub struct RecoveryCopy {
     /// The copy's storage key.
-    pub name: String,
+    pub key: String,
     /// The reason that the copy was made.
-    pub reason: QuarantineReason,
+    pub reason: RecoveryReason,
     /// The size of the copy in UTF-16 code units.
     pub length: u32,
 }
 
-impl QuarantineReason {
+impl RecoveryReason {
     /// In the order that suffixes are matched. The empty suffix matches every key, so it's last.
     const ALL: [Self; 5] = [
         Self::Replaced,
         Self::Tabs,
-        Self::Failure,
+        Self::Crash,
         Self::Platform,
         Self::Unreadable,
     ];
@@ -58,30 +58,27 @@ impl QuarantineReason {
             Self::Unreadable => "",
             Self::Replaced => ".replaced",
             Self::Tabs => ".tabs",
-            Self::Failure => ".failure",
+            Self::Crash => ".failure",
             Self::Platform => ".platform",
         }
     }
 
     /// Returns the reason as it's shown in Settings, such as "replaced by an import".
-    pub const fn words(self) -> &'static str {
+    pub const fn description(self) -> &'static str {
         match self {
             Self::Unreadable => "couldn't be opened",
             Self::Replaced => "replaced by an import",
             Self::Tabs => "edited in two tabs at once",
-            Self::Failure => "saved after a crash",
+            Self::Crash => "saved after a crash",
             Self::Platform => "saved before the learning platform started a new attempt",
         }
     }
 }
 
-impl Quarantined {
+impl RecoveryCopy {
     /// Returns the key without its common prefixes, such as `progress.1`, for display.
     pub fn title(&self) -> &str {
-        let rest = self
-            .name
-            .strip_prefix(RECOVERY_PREFIX)
-            .unwrap_or(&self.name);
+        let rest = self.key.strip_prefix(RECOVERY_PREFIX).unwrap_or(&self.key);
         rest.strip_prefix(RECORD_PREFIX).unwrap_or(rest)
     }
 }
@@ -92,17 +89,17 @@ pub fn is_recovery_key(key: &str) -> bool {
 
 impl BrowserStorage {
     /// Lists the recovery copies without reading their contents.
-    pub fn quarantined(&self) -> Vec<Quarantined> {
+    pub fn recovery_copies(&self) -> Vec<RecoveryCopy> {
         self.keys()
             .into_iter()
             .filter(|key| is_recovery_key(key))
-            .map(|key| Quarantined {
-                reason: QuarantineReason::ALL
+            .map(|key| RecoveryCopy {
+                reason: RecoveryReason::ALL
                     .into_iter()
                     .find(|reason| key.ends_with(reason.suffix()))
-                    .unwrap_or(QuarantineReason::Unreadable),
+                    .unwrap_or(RecoveryReason::Unreadable),
                 length: self.length(&key),
-                name: key,
+                key,
             })
             .collect()
     }
@@ -116,7 +113,7 @@ impl BrowserStorage {
         &self,
         key: &str,
         text: &str,
-        reason: QuarantineReason,
+        reason: RecoveryReason,
     ) -> Result<String, StorageError> {
         let prefix = if is_recovery_key(key) {
             ""
@@ -153,7 +150,7 @@ impl BrowserStorage {
         } else {
             records_file(&records)
         };
-        let copy_key = self.save_recovery_copy(key, &copy, QuarantineReason::Unreadable)?;
+        let copy_key = self.save_recovery_copy(key, &copy, RecoveryReason::Unreadable)?;
 
         self.remove(key)?;
         for (chunk_key, _) in &records[1..] {

@@ -13,7 +13,7 @@
 use std::rc::Rc;
 
 use super::{
-    BrowserStorage, OpenedRecord, QuarantineReason, StorageError,
+    BrowserStorage, OpenedRecord, RecoveryReason, StorageError,
     attempts::save_attempts,
     browser_storage::request_persistence,
     lab_record::{back_up_lab, back_up_stored_lab, remove_unused_chunks, save_lab, stored_head},
@@ -118,7 +118,7 @@ impl Saver {
         let model = handle.model();
         let wants_takeover = self.takeover_count != model.takeover_count();
         self.takeover_count = model.takeover_count();
-        if model.inputs() == 0 && !wants_takeover {
+        if model.change_count() == 0 && !wants_takeover {
             // There's nothing to save yet, but another tab may have written the lab before this one
             // started listening.
             return self.check_other_tab().into_iter().collect();
@@ -170,7 +170,7 @@ impl Saver {
     /// `false` if the copy couldn't be made.
     fn take_over(&mut self) -> bool {
         let address = self.handle.address();
-        if back_up_stored_lab(&address.name(), QuarantineReason::Tabs).is_err() {
+        if back_up_stored_lab(&address.name(), RecoveryReason::Tabs).is_err() {
             return false;
         }
         self.ownership = TabOwnership::ThisTab;
@@ -288,7 +288,7 @@ impl Saver {
         };
         let address = self.handle.address();
         let model = self.handle.model();
-        _ = save_screens(&storage, address, &model.screens(), model.left());
+        _ = save_screens(&storage, address, &model.screens(), model.screen_history());
 
         // If the new undo history doesn't fit, the stored one still needs its chunks. The others
         // are removed either way, to make room for the next save.
@@ -326,7 +326,7 @@ impl Saver {
             self.handle.address(),
             model.lab(),
             &model.screens(),
-            QuarantineReason::Tabs,
+            RecoveryReason::Tabs,
         )
     }
 

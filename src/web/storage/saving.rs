@@ -43,7 +43,7 @@ static OBSERVER: OnceLock<SaveObserver> = OnceLock::new();
 
 /// Registers a function to call whenever a lab is opened or saved. Only the first call has any
 /// effect.
-pub fn follow_saves(observer: SaveObserver) {
+pub fn set_save_observer(observer: SaveObserver) {
     _ = OBSERVER.set(observer);
 }
 
@@ -65,14 +65,17 @@ fn Saving(SavingProps { handle, record }: &SavingProps) -> Html {
         .clone();
 
     use_effect_with(
-        (handle.model().inputs(), handle.model().takeover_count()),
+        (
+            handle.model().change_count(),
+            handle.model().takeover_count(),
+        ),
         {
             let handle = handle.clone();
             let shared = shared.clone();
             move |_| {
                 let actions = shared.saver.borrow_mut().save(&handle);
                 for action in actions {
-                    handle.act(action);
+                    handle.dispatch(action);
                 }
                 shared.schedule_flush();
                 if let Some(observer) = OBSERVER.get() {
@@ -120,7 +123,7 @@ pub fn save_now() -> Option<LabHandle> {
 
 /// Saves the open lab before an import. Work that can't be saved is set aside in memory, so that
 /// the import makes a recovery copy of it if it replaces the lab.
-pub fn hand_over() {
+pub fn prepare_for_import() {
     _ = save_now();
     if let Some(shared) = CURRENT.with_borrow(Clone::clone) {
         shared.saver.borrow_mut().prepare_for_import();
@@ -168,7 +171,7 @@ impl SharedSaver {
     fn dispatch(&self, action: Option<Action>) {
         let handle = self.saver.borrow().handle().clone();
         if let Some(action) = action {
-            handle.act(action);
+            handle.dispatch(action);
         }
     }
 

@@ -65,7 +65,7 @@ impl SavedScreens {
 
 /// Serializes the last lines of each screen, with passwords masked, as the single JSON document
 /// that exported files use.
-pub fn screens_text(screens: &[(TerminalId, Screen)], history: ScreenHistory) -> String {
+pub fn serialize_screens(screens: &[(TerminalId, Screen)], history: ScreenHistory) -> String {
     saved::write(&SavedScreens {
         history: masked_history(history),
         ..SavedScreens::new(FORMAT, masked_tails(screens))
@@ -138,7 +138,7 @@ pub fn save_screens(
 fn take_finished_pieces(screen: &mut Screen) -> Vec<(ChunkKey, String)> {
     let blocks = screen.take_blocks();
     let mut pieces = blocks.chunk_by(|a, b| a.id / COMMANDS_PER_PIECE == b.id / COMMANDS_PER_PIECE);
-    screen.put_front(pieces.next_back().unwrap_or_default().to_vec());
+    screen.prepend_blocks(pieces.next_back().unwrap_or_default().to_vec());
     pieces
         .map(|piece| {
             let text = saved::write(&piece);
@@ -162,7 +162,7 @@ pub fn read_screens(
 /// unreadable.
 pub fn assemble_screens(storage: &BrowserStorage, name: &str, text: &str) -> Option<String> {
     let (screens, history) = read_screens(storage, name, text).ok()?;
-    Some(screens_text(&screens, history))
+    Some(serialize_screens(&screens, history))
 }
 
 /// Validates a main record and rebuilds its screens, calling `read_piece` to get each piece's JSON.
@@ -176,7 +176,7 @@ pub fn screens_from_tree(
     read_piece: impl Fn(&ChunkKey) -> Option<String>,
 ) -> Result<(Vec<(TerminalId, Screen)>, ScreenHistory), String> {
     check_format(tree, PIECES_FORMAT)?;
-    let record: SavedScreens = saved::read_tree(tree).map_err(corrupted_message)?;
+    let record: SavedScreens = saved::from_value(tree).map_err(corrupted_message)?;
     let mut screens = record.other_screens;
     screens.insert(0, (FIRST_TERMINAL, record.screen));
 
@@ -195,14 +195,14 @@ pub fn screens_from_tree(
             let text = read_piece(key)
                 .filter(|text| ChunkKey::of(text) == *key)
                 .ok_or("the data is corrupted (a section is missing)")?;
-            screen.put_front(saved::read::<Vec<Rc<Block>>>(&text).map_err(corrupted_message)?);
+            screen.prepend_blocks(saved::read::<Vec<Rc<Block>>>(&text).map_err(corrupted_message)?);
         }
     }
 
     let is_in_order = screens
         .iter()
         .chain(&record.history.undone)
-        .all(|(_, screen)| screen.is_sound());
+        .all(|(_, screen)| screen.is_valid());
     if !is_in_order {
         return Err("the data is corrupted (the output is out of order)".to_owned());
     }

@@ -14,5 +14,5 @@ pub fn settings() -> Settings {
 
 /// Saves the settings. Errors are ignored, because the settings still apply until the page closes.
 pub fn save_settings(settings: Settings) {
-    _ = BrowserStorage::open().and_then(|storage| storage.write(SETTINGS_KEY, &settings.text()));
+    _ = BrowserStorage::open().and_then(|storage| storage.write(SETTINGS_KEY, &settings.to_json()));
 }

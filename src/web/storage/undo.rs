@@ -2,7 +2,7 @@
 
 use super::{BrowserStorage, StorageError, chunks::ChunkStore, keys::undo_key};
 use crate::{
-    lab::{ChunkKey, ChunkReader, ChunkWriter, Lab, named_chunks},
+    lab::{ChunkKey, ChunkReader, ChunkWriter, Lab, referenced_chunks},
     web::addresses::LabAddress,
 };
 
@@ -25,11 +25,11 @@ pub fn save_undo(
     chunk_writer: &mut ChunkWriter,
 ) -> Result<Vec<ChunkKey>, StorageError> {
     let mut steps = STEPS_MAX;
-    let mut chunked = lab.save_undo_parts(steps, chunk_writer);
+    let mut chunked = lab.save_undo_chunked(steps, chunk_writer);
     while chunked.head.len() > BYTES_MAX && steps > 0 {
         // Estimate how many steps fit. The result is always smaller, so the loop terminates.
         steps = steps * BYTES_MAX / chunked.head.len();
-        chunked = lab.save_undo_parts(steps, chunk_writer);
+        chunked = lab.save_undo_chunked(steps, chunk_writer);
     }
 
     let chunk_store = ChunkStore::for_lab(storage, &address.name());
@@ -44,5 +44,5 @@ pub fn stored_undo_chunks(storage: &BrowserStorage, address: LabAddress) -> Opti
         return Some(Vec::new());
     };
     let chunk_store = ChunkStore::for_lab(storage, &address.name());
-    named_chunks(&head, &mut ChunkReader::new(|key| chunk_store.read(key))).ok()
+    referenced_chunks(&head, &mut ChunkReader::new(|key| chunk_store.read(key))).ok()
 }

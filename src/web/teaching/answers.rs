@@ -8,7 +8,7 @@ use crate::{
     view,
     web::{
         addresses, browser,
-        elements::{field, group, link, list, points, select, status},
+        elements::{bullet_list, group, link, list, select, status, text_field},
         network,
     },
 };
@@ -67,7 +67,7 @@ pub fn AnswerKey() -> Html {
             level_options(&id_prefix).collect(),
             Callback::from(move |event| set_id_prefix.set(browser::event_value(&event))),
         ),
-        field(
+        text_field(
             "Drill numbers",
             "1-8",
             Callback::from(move |text| set_numbers.set(text)),
@@ -97,7 +97,7 @@ fn parse_numbers(text: &str) -> Option<Vec<u32>> {
 /// Generates a drill from its level's lesson file and renders the problems in its cluster.
 fn answer_card(id: &str, template: &str) -> Option<Html> {
     let drill = Exercise::find(id)?.read(template).ok()?;
-    let findings = points(
+    let findings = bullet_list(
         drill
             .findings
             .iter()

@@ -2,7 +2,7 @@
 
 use std::rc::Rc;
 
-use dojo_base::text::visible;
+use dojo_base::text::escape_control;
 use dojo_cluster::assets::Certificates;
 use yew::prelude::*;
 
@@ -11,12 +11,12 @@ use super::{
     watch::{self, Source, WatchedFile, use_watched_file},
 };
 use crate::{
-    authoring::{Flaw, SCHEMA, TEMPLATE, Trial, Written},
+    authoring::{LessonFile, LessonTests, SCHEMA, TEMPLATE, TestFailure},
     view,
     web::{
         browser,
         elements::{button, file_button, group, list, primary_button, status, text_element},
-        lesson::HandOut,
+        lesson::ShareForm,
     },
 };
 
@@ -87,25 +87,25 @@ fn download_button(label: &str, file_name: &'static str, text: &'static str) -> 
 /// The version of the open lesson for one host.
 #[derive(Clone)]
 struct Version {
-    all: Rc<[Written]>,
+    all: Rc<[LessonFile]>,
     index: usize,
     /// The [`WatchedFile::revision`] that this version was loaded from.
     revision: u64,
 }
 
 impl Version {
-    fn get(&self) -> &Written {
+    fn get(&self) -> &LessonFile {
         &self.all[self.index]
     }
 
     /// Returns the lesson's title, followed by its host if that's the only way to tell the versions
     /// apart.
     fn heading(&self) -> String {
-        let lesson = self.get().own.lesson();
+        let lesson = self.get().custom_lesson.lesson();
         let same_title = self
             .all
             .iter()
-            .filter(|other| other.own.lesson().title == lesson.title)
+            .filter(|other| other.custom_lesson.lesson().title == lesson.title)
             .count();
         if same_title > 1 {
             format!("{} ({})", lesson.title, lesson.host)
@@ -132,7 +132,7 @@ struct TestRun {
     /// The revision that was tested. The outcome is hidden once the file changes.
     revision: u64,
     summary: String,
-    failures: Vec<Flaw>,
+    failures: Vec<TestFailure>,
 }
 
 /// Controls to open, test, and share one version of the lesson.
@@ -150,9 +150,9 @@ fn VersionSection(props: &VersionProps) -> Html {
     };
     let on_open = {
         let version = version.clone();
-        Callback::from(move |_| browser::go(&watch::prepare_lab(version.get()).hash()))
+        Callback::from(move |_| browser::navigate(&watch::prepare_lab(version.get()).hash()))
     };
-    let lesson = Rc::clone(&version.get().own);
+    let lesson = Rc::clone(&version.get().custom_lesson);
 
     let current_run = last_run.as_ref().filter(|run| run.revision == revision);
     let failures = match current_run {
@@ -177,7 +177,7 @@ fn VersionSection(props: &VersionProps) -> Html {
             failures,
             text_element("h2", "", "Share the lesson"),
             html! {
-                <HandOut make={Callback::from(move |()| Ok(Rc::clone(&lesson)))} {revision} />
+                <ShareForm build={Callback::from(move |()| Ok(Rc::clone(&lesson)))} {revision} />
             },
         ],
     )
@@ -193,19 +193,19 @@ fn status_message(file: &WatchedFile) -> String {
     let message = match &file.versions {
         Ok(versions) => format!(
             "Loaded {name} ({}) with no errors.{reload_note}",
-            view::counted(versions[0].own.lesson().steps.len(), "step")
+            view::pluralize(versions[0].custom_lesson.lesson().steps.len(), "step")
         ),
         Err(reason) => format!("Couldn't load {name}: {reason}."),
     };
-    visible(&message).into_owned()
+    escape_control(&message).into_owned()
 }
 
 fn run_tests(version: &Version, certificates: Option<Rc<Certificates>>) -> TestRun {
-    let tests = Trial::new(version.get(), certificates, None).all();
-    let (summary, failures) = if tests.lacked_job() {
+    let tests = LessonTests::new(version.get(), certificates, None).run_all();
+    let (summary, failures) = if tests.skipped_job() {
         (TESTS_NEED_CRYPTO.to_owned(), Vec::new())
     } else {
-        (tests.summary(), tests.flaws)
+        (tests.summary(), tests.failures)
     };
     TestRun {
         revision: version.revision,
@@ -214,7 +214,7 @@ fn run_tests(version: &Version, certificates: Option<Rc<Certificates>>) -> TestR
     }
 }
 
-fn failure_card(failure: &Flaw) -> Html {
+fn failure_card(failure: &TestFailure) -> Html {
     let heading = format!("Line {}: {}", failure.line, failure.message);
     group(
         "li",

@@ -3,7 +3,7 @@
 
 use std::{cell::RefCell, rc::Rc, time::Duration};
 
-use dojo_base::text::visible;
+use dojo_base::text::escape_control;
 use dojo_cluster::assets::Certificates;
 use yew::{
     platform::{spawn_local, time::sleep},
@@ -13,17 +13,17 @@ use yew::{
 use super::{runner::BrowserRunner, subpage};
 use crate::{
     course::Exercise,
-    results::{self, Checked, Class, LIMITS, ResultFile, Verdict},
+    results::{self, CheckedResult, ClassReport, ResultFile, VERIFICATION_DISCLAIMER, Verdict},
     view,
     web::{
         browser,
-        effects::when_drawn,
+        effects::after_render,
         elements::{
-            button, file_button, group, points, quiet_button, safe_text, status, table,
+            bullet_list, button, file_button, group, quiet_button, safe_text, status, table,
             text_element,
         },
         network,
-        pages::sheet,
+        pages::result_details,
     },
 };
 
@@ -48,7 +48,7 @@ pub struct ClassResultsProps {
 /// The state that the page shares with the tasks that verify files.
 #[derive(Default)]
 struct Files {
-    checked: Vec<Checked>,
+    checked: Vec<CheckedResult>,
     /// One message for each file that couldn't be opened.
     errors: Vec<String>,
     /// How many files are still waiting to be verified.
@@ -79,7 +79,7 @@ pub fn ClassResults(ClassResultsProps { certificates }: &ClassResultsProps) -> H
 
     let files = files.borrow();
     let checked = &files.checked;
-    let class = Class::of(checked);
+    let class = ClassReport::new(checked);
 
     let mut buttons = vec![file_button("Open result files", ".json", true, on_open)];
     if !checked.is_empty() {
@@ -107,9 +107,9 @@ pub fn ClassResults(ClassResultsProps { certificates }: &ClassResultsProps) -> H
     if let Some(index) = selected.or(default_index)
         && let Some(entry) = checked.get(index)
     {
-        content.push(result_details(entry));
+        content.push(entry_details(entry));
     }
-    content.push(text_element("p", "small-print", LIMITS));
+    content.push(text_element("p", "small-print", VERIFICATION_DISCLAIMER));
     subpage("broad", "Class results", LEAD, content)
 }
 
@@ -148,8 +148,11 @@ async fn verify_files(
     }
 }
 
-async fn verify_file(file: &web_sys::File, runner: &mut BrowserRunner) -> Result<Checked, String> {
-    let opened = ResultFile::read(&browser::read_handed(file).await?)?;
+async fn verify_file(
+    file: &web_sys::File,
+    runner: &mut BrowserRunner,
+) -> Result<CheckedResult, String> {
+    let opened = ResultFile::read(&browser::read_exchange_file(file).await?)?;
     let lesson = match Exercise::find(&opened.result.exercise) {
         Some(exercise) => {
             let lesson = network::fetch_lesson_text(exercise)
@@ -165,13 +168,13 @@ async fn verify_file(file: &web_sys::File, runner: &mut BrowserRunner) -> Result
     Ok(results::check(file.name(), opened, lesson, runner).await)
 }
 
-fn is_verified(entry: &Checked) -> bool {
-    matches!(entry.verdict, Verdict::Follows(_))
+fn is_verified(entry: &CheckedResult) -> bool {
+    matches!(entry.verdict, Verdict::Verified(_))
 }
 
 fn progress_message(files: &Files) -> String {
     if files.pending > 0 {
-        return format!("Verifying {}…", view::counted(files.pending, "file"));
+        return format!("Verifying {}…", view::pluralize(files.pending, "file"));
     }
     let total = files.checked.len() + files.errors.len();
     if total == 0 {
@@ -182,14 +185,14 @@ fn progress_message(files: &Files) -> String {
         .iter()
         .filter(|entry| is_verified(entry))
         .count();
-    format!("{verified} of {} verified.", view::counted(total, "file"))
+    format!("{verified} of {} verified.", view::pluralize(total, "file"))
 }
 
 /// Lists the files that couldn't be opened, the results in the table that weren't verified, and any
 /// remarks about the class as a whole.
-fn warning_list(class: &Class, files: &Files) -> Html {
+fn warning_list(class: &ClassReport, files: &Files) -> Html {
     let mut warnings = files.errors.clone();
-    for index in class.standing() {
+    for index in class.included_results() {
         let entry = &files.checked[index];
         if !is_verified(entry) {
             warnings.push(format!(
@@ -203,29 +206,32 @@ fn warning_list(class: &Class, files: &Files) -> Html {
     if warnings.is_empty() {
         return Html::default();
     }
-    let items = warnings.iter().map(|text| visible(text).into_owned());
-    group("div", "note warning", vec![points(items)])
+    let items = warnings
+        .iter()
+        .map(|text| escape_control(text).into_owned());
+    group("div", "note warning", vec![bullet_list(items)])
 }
 
-fn common_mistakes(class: &Class) -> Html {
-    let item = |mistake: &results::Common| {
+fn common_mistakes(class: &ClassReport) -> Html {
+    let item = |mistake: &results::CommonMistake| {
         let learners = format!(
             "{} of {}: {}",
-            mistake.people.len(),
+            mistake.learners.len(),
             class.rows.len(),
-            mistake.people.join(", ")
+            mistake.learners.join(", ")
         );
         group(
             "li",
             "",
             vec![
-                text_element("p", "", &visible(&mistake.text)),
-                text_element("p", "audience", &visible(&learners)),
+                text_element("p", "", &escape_control(&mistake.text)),
+                text_element("p", "audience", &escape_control(&learners)),
             ],
         )
     };
-    let list =
-        |mistakes: &[results::Common]| group("ul", "points", mistakes.iter().map(item).collect());
+    let list = |mistakes: &[results::CommonMistake]| {
+        group("ul", "points", mistakes.iter().map(item).collect())
+    };
     let (first, rest) = class
         .mistakes
         .split_at(class.mistakes.len().min(VISIBLE_MISTAKES));
@@ -245,8 +251,8 @@ fn common_mistakes(class: &Class) -> Html {
 
 /// Renders a table with a row for each learner and a column for each exercise.
 fn results_table(
-    class: &Class,
-    checked: &[Checked],
+    class: &ClassReport,
+    checked: &[CheckedResult],
     set_selected: &UseStateSetter<Option<usize>>,
 ) -> Html {
     let titles: Vec<_> = class
@@ -259,7 +265,8 @@ fn results_table(
 
     let mut rows = Vec::new();
     for row in &class.rows {
-        let mut cells = vec![html! { <th scope="row">{ safe_text(&visible(&row.name)) }</th> }];
+        let mut cells =
+            vec![html! { <th scope="row">{ safe_text(&escape_control(&row.name)) }</th> }];
         for index in &row.results {
             cells.push(match *index {
                 Some(index) => result_cell(index, &checked[index], set_selected.clone()),
@@ -277,31 +284,35 @@ fn results_table(
 }
 
 /// Returns an exercise's title, followed by its ID if another task has the same title.
-fn column_heading(class: &Class, id: &str, title: &str) -> String {
+fn column_heading(class: &ClassReport, id: &str, title: &str) -> String {
     let same_title = class
         .exercises
         .iter()
         .filter(|(_, other)| other == title)
         .count();
     if same_title > 1 {
-        visible(&format!("{title} ({id})")).into_owned()
+        escape_control(&format!("{title} ({id})")).into_owned()
     } else {
-        visible(title).into_owned()
+        escape_control(title).into_owned()
     }
 }
 
-fn result_cell(index: usize, entry: &Checked, set_selected: UseStateSetter<Option<usize>>) -> Html {
-    let [progress, counts] = entry.words();
+fn result_cell(
+    index: usize,
+    entry: &CheckedResult,
+    set_selected: UseStateSetter<Option<usize>>,
+) -> Html {
+    let [progress, counts] = entry.status_and_details();
     let show_details = Callback::from(move |_| {
         set_selected.set(Some(index));
-        when_drawn(|| browser::focus(DETAILS_ID));
+        after_render(|| browser::focus(DETAILS_ID));
     });
     let accessible_name = format!("Details: {}, {}", entry.result.name, entry.result.title);
     let verdict = vec![
         text_element("span", "", entry.verdict.label()),
         quiet_button(
             "Details",
-            Some(visible(&accessible_name).into_owned()),
+            Some(escape_control(&accessible_name).into_owned()),
             show_details,
         ),
     ];
@@ -318,13 +329,13 @@ fn result_cell(index: usize, entry: &Checked, set_selected: UseStateSetter<Optio
     )
 }
 
-fn result_details(entry: &Checked) -> Html {
+fn entry_details(entry: &CheckedResult) -> Html {
     let title = format!("Result for {}", entry.result.name);
     html! {
         <section id={DETAILS_ID} tabindex="-1" class="form">
-            { text_element("h2", "", &visible(&title)) }
+            { text_element("h2", "", &escape_control(&title)) }
             { text_element("p", "", &entry.verdict.to_string()) }
-            { sheet(&entry.result) }
+            { result_details(&entry.result) }
         </section>
     }
 }

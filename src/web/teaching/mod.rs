@@ -24,7 +24,7 @@ use super::{
     elements::{self, group, link, text_element},
     pages::not_found,
 };
-use crate::{authoring, lab::Own};
+use crate::{authoring, lab::CustomLesson};
 
 /// Renders the instructor page for `path`, which is the part of the URL after `instructors/`.
 pub fn page(path: &str, certificates: Option<Rc<Certificates>>) -> Html {
@@ -42,12 +42,12 @@ pub fn page(path: &str, certificates: Option<Rc<Certificates>>) -> Html {
 /// # Errors
 ///
 /// Returns a message that describes the first error in the file, including its line number.
-pub fn load_lesson(file_name: &str, text: &str) -> Result<Rc<Own>, String> {
-    load_versions(file_name, text).map(|mut versions| versions.remove(0).own)
+pub fn load_lesson(file_name: &str, text: &str) -> Result<Rc<CustomLesson>, String> {
+    load_versions(file_name, text).map(|mut versions| versions.remove(0).custom_lesson)
 }
 
 /// Parses a lesson file into one version per host, starting with the default host.
-fn load_versions(file_name: &str, text: &str) -> Result<Vec<authoring::Written>, String> {
+fn load_versions(file_name: &str, text: &str) -> Result<Vec<authoring::LessonFile>, String> {
     authoring::load_all(file_name, text)
         .map_err(|error| format!("line {}: {}", error.line, error.message))
 }

@@ -8,8 +8,8 @@ use crate::{
     web::{
         addresses::{self, LabAddress},
         browser,
-        elements::{field, group, link, page, select, status, text_element},
-        lesson::{exam, link_field},
+        elements::{group, link, page, select, status, text_element, text_field},
+        lesson::{link_field, parse_time_limit},
     },
 };
 
@@ -81,8 +81,8 @@ fn link_button(url: &str, label: &str) -> Html {
 /// number, such as `drill-easy-`.
 pub(super) fn level_options(selected: &str) -> impl Iterator<Item = (String, String, bool)> {
     drill::Level::ALL.into_iter().map(move |level| {
-        let value = format!("{}-{}-", drill::TEMPLATE, level.word());
-        let label = format!("Drill: {}", level.word());
+        let value = format!("{}-{}-", drill::TEMPLATE, level.name());
+        let label = format!("Drill: {}", level.name());
         let is_selected = value == selected;
         (value, label, is_selected)
     })
@@ -91,11 +91,11 @@ pub(super) fn level_options(selected: &str) -> impl Iterator<Item = (String, Str
 /// A form that builds a link to take a lesson or drill as a timed exam.
 #[function_component]
 fn ExamLink() -> Html {
-    let selected = use_state_eq(|| course::catalogue()[0].id.to_owned());
+    let selected = use_state_eq(|| course::catalog()[0].id.to_owned());
     let drill_number = use_state_eq(|| (browser::seed() % 10_000).to_string());
     let minutes = use_state_eq(|| "30".to_owned());
 
-    let options = course::catalogue()
+    let options = course::catalog()
         .iter()
         .filter(|entry| !drill::is_template(entry.id))
         .map(|entry| {
@@ -113,7 +113,7 @@ fn ExamLink() -> Html {
     let (id, drill_number_field) = if is_drill {
         (
             format!("{}{}", *selected, drill_number.trim()),
-            field(
+            text_field(
                 "Drill number",
                 &drill_number,
                 setter_callback(&drill_number),
@@ -134,7 +134,7 @@ fn ExamLink() -> Html {
         <div class="form">
             { select("Exercise", options, on_select) }
             { drill_number_field }
-            { field("Time limit in minutes", &minutes, setter_callback(&minutes)) }
+            { text_field("Time limit in minutes", &minutes, setter_callback(&minutes)) }
             { status(message) }
             { url.as_deref().map(link_field).unwrap_or_default() }
         </div>
@@ -149,5 +149,5 @@ fn setter_callback(state: &UseStateHandle<String>) -> Callback<String> {
 /// Returns the full URL of an exam, or a message that explains which form field is invalid.
 fn exam_url(id: &str, minutes: &str) -> Result<String, String> {
     let address = LabAddress::lesson(id).ok_or("Enter a valid drill number.")?;
-    Ok(browser::page_address() + &address.with_exam(exam(minutes)?).hash())
+    Ok(browser::base_url() + &address.with_exam(parse_time_limit(minutes)?).hash())
 }

@@ -14,7 +14,7 @@ use gloo::timers::callback::Timeout;
 use yew::platform::time::sleep;
 
 use crate::{
-    results::Runner,
+    results::ReplayRunner,
     web::browser::{self, Worker},
 };
 
@@ -67,11 +67,11 @@ impl BrowserRunner {
     async fn next_message(&self) -> Option<String> {
         let listener = Rc::clone(&self.listener);
         let _timer = Timeout::new(WORKER_TIMEOUT_MS, move || notify(&listener, None));
-        browser::called_back(|resolve| _ = self.listener.replace(Some(resolve))).await
+        browser::await_callback(|resolve| _ = self.listener.replace(Some(resolve))).await
     }
 }
 
-impl Runner for BrowserRunner {
+impl ReplayRunner for BrowserRunner {
     fn certificates(&self) -> &Rc<Certificates> {
         &self.certificates
     }
@@ -83,7 +83,7 @@ impl Runner for BrowserRunner {
             Some(worker) => worker,
             None => self.start_worker().await?,
         };
-        worker.tell(&saved::write(job));
+        worker.post_message(&saved::write(job));
         let response = self.next_message().await?;
         let output = saved::read::<Option<JobOutput>>(&response).ok()??;
         self.worker = Some(worker);

@@ -15,7 +15,7 @@ use yew::{
 };
 
 use crate::{
-    authoring::{Handout, Written},
+    authoring::{Handout, LessonFile},
     lab::ChunkWriter,
     web::{
         addresses::LabAddress,
@@ -43,7 +43,7 @@ pub enum Source {
 pub struct WatchedFile {
     pub name: String,
     /// One version of the lesson for each host in the file, or the first error.
-    pub versions: Result<Rc<[Written]>, String>,
+    pub versions: Result<Rc<[LessonFile]>, String>,
     /// Whether changes to the file are picked up automatically.
     pub auto_reloads: bool,
     /// Incremented each time a file is loaded or reloaded.
@@ -128,12 +128,12 @@ impl Source {
 
     async fn read(&self) -> Result<String, String> {
         match self {
-            Self::File(file) => browser::read_handed(file).await,
+            Self::File(file) => browser::read_exchange_file(file).await,
             Self::Handle(handle) => {
                 let file = call_method(handle, "getFile")
                     .await
                     .ok_or("the file is no longer available")?;
-                browser::read_handed(&file.unchecked_into()).await
+                browser::read_exchange_file(&file.unchecked_into()).await
             }
         }
     }
@@ -181,7 +181,7 @@ pub fn start(source: Source) {
 
 /// Shows the result of loading the file on the authoring page. If the author is in the lesson, this
 /// also switches to the new version or shows the error there.
-fn publish(name: &str, versions: Result<Rc<[Written]>, String>, auto_reloads: bool) {
+fn publish(name: &str, versions: Result<Rc<[LessonFile]>, String>, auto_reloads: bool) {
     STATE.with_borrow_mut(|state| {
         let revision = state.watched.as_ref().map_or(0, |file| file.revision + 1);
         state.watched = Some(WatchedFile {
@@ -204,15 +204,15 @@ fn publish(name: &str, versions: Result<Rc<[Written]>, String>, auto_reloads: bo
     match versions {
         Ok(versions) => {
             let host = address
-                .and_then(storage::own)
+                .and_then(storage::custom_lesson)
                 .map(|custom| custom.lesson().host.clone());
             let version = versions
                 .iter()
-                .find(|version| Some(&version.own.lesson().host) == host.as_ref())
+                .find(|version| Some(&version.custom_lesson.lesson().host) == host.as_ref())
                 .unwrap_or(&versions[0]);
             browser::replace(&prepare_lab(version).hash());
         }
-        Err(reason) => open_lab.act(Action::Tell(format!(
+        Err(reason) => open_lab.dispatch(Action::NotifyOwned(format!(
             "Couldn't reload {name}: {reason}. You're still using the previous version."
         ))),
     }
@@ -222,10 +222,10 @@ fn publish(name: &str, versions: Result<Rc<[Written]>, String>, auto_reloads: bo
 ///
 /// If the author last opened an earlier version of the same lesson, that version is deleted, and
 /// their progress carries over if possible.
-pub fn prepare_lab(version: &Written) -> LabAddress {
-    let address = storage::keep_handout(&Handout {
-        own: Rc::clone(&version.own),
-        exam: None,
+pub fn prepare_lab(version: &LessonFile) -> LabAddress {
+    let address = storage::save_handout(&Handout {
+        custom_lesson: Rc::clone(&version.custom_lesson),
+        exam_minutes: None,
     });
 
     let lesson = &version.authored.lesson;
@@ -240,10 +240,10 @@ pub fn prepare_lab(version: &Written) -> LabAddress {
         && previous.lesson_id == lesson.id
         && previous.host == lesson.host
         && previous.address != address
-        && storage::own(previous.address).is_some()
+        && storage::custom_lesson(previous.address).is_some()
     {
         copy_progress(previous.address, address, version);
-        storage::remove_own(previous.address);
+        storage::remove_custom_lesson(previous.address);
     }
     address
 }
@@ -251,9 +251,12 @@ pub fn prepare_lab(version: &Written) -> LabAddress {
 /// Copies the saved lab at `from` to `to`, switching it to `version` of the lesson.
 ///
 /// Does nothing if `to` already has a saved lab, or if `version` starts from a different world.
-fn copy_progress(from: LabAddress, to: LabAddress, version: &Written) {
+fn copy_progress(from: LabAddress, to: LabAddress, version: &LessonFile) {
     let old = storage::open_lab(from, None);
-    let Some(lab) = old.lab.with_version(Rc::clone(&version.own)) else {
+    let Some(lab) = old
+        .lab
+        .with_edited_lesson(Rc::clone(&version.custom_lesson))
+    else {
         return;
     };
     if !storage::is_stored(from) || storage::is_stored(to) {

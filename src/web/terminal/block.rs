@@ -33,7 +33,7 @@ impl PartialEq for BlockProps {
 pub fn BlockView(BlockProps { block, is_last }: &BlockProps) -> Html {
     let lines = match block.lines.split_last() {
         Some((_, finished)) if *is_last => finished,
-        _ => block.shown(),
+        _ => block.visible_lines(),
     };
     if lines.is_empty() {
         return Html::default();

@@ -2,7 +2,7 @@
 //!
 //! Browsers measure caret positions in UTF-16 code units, so this module does too.
 
-use dojo_base::text::placeholder;
+use dojo_base::text::find_placeholder;
 use web_sys::HtmlInputElement;
 
 use crate::web::browser;
@@ -35,21 +35,21 @@ pub fn apply(input: &HtmlInputElement, edit: Edit) {
 
     let text = String::from_utf16_lossy(&new_units);
     if text != input.value() {
-        browser::write(input, &text);
+        browser::set_input_value(input, &text);
     }
     place_caret(input, new_caret);
 }
 
 /// Replaces the whole line and moves the caret to the end.
 pub fn set_line(input: &HtmlInputElement, text: &str) {
-    browser::write(input, text);
+    browser::set_input_value(input, text);
     place_caret(input, text.encode_utf16().count());
 }
 
 /// Selects the line's first placeholder, such as `<YourPassword>`, so that typing replaces it.
 pub fn select_placeholder(input: &HtmlInputElement) {
     let line = input.value();
-    if let Some(range) = placeholder(&line) {
+    if let Some(range) = find_placeholder(&line) {
         let to_utf16 =
             |end: usize| u32::try_from(line[..end].encode_utf16().count()).unwrap_or(u32::MAX);
         // This fails only for input types that don't support selection.
@@ -76,7 +76,7 @@ pub fn line_with_insertion(input: &HtmlInputElement, text: &str) -> String {
 pub fn type_character(input: &HtmlInputElement, character: &str) {
     let start = input.selection_start().ok().flatten();
     let line = line_with_insertion(input, character);
-    browser::write(input, &line);
+    browser::set_input_value(input, &line);
 
     let end = line.encode_utf16().count();
     let caret = start.map_or(end, |start| {

@@ -48,7 +48,7 @@ pub fn on_key_down(
             && expects_single_key(&handle)
             && input.value().is_empty()
         {
-            handle.act(Action::Submit(vec![key.to_owned()]));
+            handle.dispatch(Action::Submit(vec![key.to_owned()]));
             event.prevent_default();
             return;
         }
@@ -103,7 +103,7 @@ pub fn submit_if_single_key(handle: &LabHandle, input: &HtmlInputElement) {
     let is_single_key = typed.chars().count() == 1 && !matches!(typed.as_str(), "/" | ":");
     // A demonstration submits its own input.
     if is_single_key && expects_single_key(handle) && handle.model().demonstration().is_none() {
-        handle.act(Action::Submit(vec![take_line(input)]));
+        handle.dispatch(Action::Submit(vec![take_line(input)]));
     }
 }
 
@@ -144,18 +144,20 @@ fn perform(handle: &LabHandle, input: &HtmlInputElement, action: KeyAction) {
     match action {
         // Don't submit a line that "Show me" is in the middle of typing.
         KeyAction::Submit if handle.model().demonstration().is_some() => {
-            handle.act(Action::StopDemonstration);
+            handle.dispatch(Action::StopDemonstration);
         }
-        KeyAction::Submit => handle.act(Action::Submit(vec![take_line(input)])),
+        KeyAction::Submit => handle.dispatch(Action::Submit(vec![take_line(input)])),
         KeyAction::Interrupt => {
-            browser::write(input, "");
+            browser::set_input_value(input, "");
             handle.input(Input::Interrupt);
         }
         KeyAction::EndOfInput if input.value().is_empty() => handle.input(Input::EndOfInput),
-        KeyAction::ClearScreen => handle.act(Action::ClearScreen),
+        KeyAction::ClearScreen => handle.dispatch(Action::ClearScreen),
         // History is disabled at a password prompt so that a password can't end up in it.
-        KeyAction::PreviousCommand if !is_masked => handle.act(Action::Older(input.value())),
-        KeyAction::NextCommand if !is_masked => handle.act(Action::Newer),
+        KeyAction::PreviousCommand if !is_masked => {
+            handle.dispatch(Action::RecallOlder(input.value()));
+        }
+        KeyAction::NextCommand if !is_masked => handle.dispatch(Action::RecallNewer),
         KeyAction::Edit(edit) => editing::apply(input, edit),
         KeyAction::PreviousCommand
         | KeyAction::NextCommand
@@ -167,7 +169,7 @@ fn perform(handle: &LabHandle, input: &HtmlInputElement, action: KeyAction) {
 /// Clears the input and returns the line that it contained.
 fn take_line(input: &HtmlInputElement) -> String {
     let line = input.value();
-    browser::write(input, "");
+    browser::set_input_value(input, "");
     line
 }
 

@@ -39,7 +39,7 @@ fn PageView(props: &PageProps) -> Html {
     let is_plain_text = use_mut_ref(|| false);
     *is_plain_text.borrow_mut() |= props.is_old;
     if *is_plain_text.borrow() {
-        return unstyled_lines(page.iter().flat_map(|block| block.shown()));
+        return unstyled_lines(page.iter().flat_map(|block| block.visible_lines()));
     }
 
     let last_index = page.len() - 1;

@@ -17,7 +17,7 @@ use super::{
 };
 use crate::{
     view::{SAVED_LINES, SCREEN_LINES},
-    web::{browser, effects::when_drawn, state::LabHandle},
+    web::{browser, effects::after_render, state::LabHandle},
 };
 
 /// Renders all of the lab's terminals, only one of which is visible.
@@ -32,7 +32,7 @@ pub fn terminals(handle: &LabHandle) -> Html {
         .iter()
         .map(|terminal| {
             let id = terminal.id;
-            html! { <TerminalPane key={id} handle={handle.at(id)} hidden={id != model.shown()} /> }
+            html! { <TerminalPane key={id} handle={handle.for_terminal(id)} hidden={id != model.active_terminal()} /> }
         })
         .collect();
     html! { <>{ panes }{ plain_text::dialog() }</> }
@@ -49,7 +49,7 @@ struct TerminalPaneProps {
 fn TerminalPane(TerminalPaneProps { handle, hidden }: &TerminalPaneProps) -> Html {
     let terminal = handle.terminal_id();
     let screen = &handle.terminal().screen;
-    let auto_scroll = use_auto_scroll(handle.terminal().entered());
+    let auto_scroll = use_auto_scroll(handle.terminal().submitted_lines());
     let is_searching = use_state_eq(|| false);
     let previous_view = use_mut_ref(|| "all");
 
@@ -61,7 +61,7 @@ fn TerminalPane(TerminalPaneProps { handle, hidden }: &TerminalPaneProps) -> Htm
         let is_searching = is_searching.setter();
         Callback::from(move |()| {
             is_searching.set(true);
-            when_drawn(move || browser::focus(&search_field_id(terminal)));
+            after_render(move || browser::focus(&search_field_id(terminal)));
         })
     };
     let close_search = {
@@ -91,7 +91,7 @@ fn TerminalPane(TerminalPaneProps { handle, hidden }: &TerminalPaneProps) -> Htm
                 oncopy={Callback::from(copy_exact_text)}
             >
                 <div class="paper">
-                    if screen.is_cut() {
+                    if screen.is_truncated() {
                         <p class="dropped">{ truncation_notice() }</p>
                     }
                     <div
@@ -134,7 +134,7 @@ fn on_output_click(handle: &LabHandle) -> Callback<MouseEvent> {
         if let Some(block_id) = block_id {
             plain_text::open(&handle, Some(block_id));
         } else if !browser::has_selection() {
-            browser::focus_terminal_in_place(handle.terminal_id());
+            browser::focus_terminal_without_scrolling(handle.terminal_id());
         }
     })
 }
@@ -170,11 +170,11 @@ fn truncation_notice() -> String {
 /// changes.
 fn long_output_announcement(handle: &LabHandle) -> String {
     match handle.terminal().screen.last() {
-        Some(last) if last.shown().len() > MAX_STYLED_LINES => {
+        Some(last) if last.visible_lines().len() > MAX_STYLED_LINES => {
             format!(
                 "Command {} printed {} lines.",
                 last.id + 1,
-                last.shown().len() - 1
+                last.visible_lines().len() - 1
             )
         }
         _ => String::new(),

@@ -36,7 +36,7 @@ pub fn open(handle: &LabHandle, block_id: Option<u64>) {
     let blocks = handle.terminal().screen.blocks();
     let text: String = blocks
         .filter(|block| block_id.is_none_or(|id| block.id == id))
-        .flat_map(|block| block.shown().iter().map(|line| line.plain() + "\n"))
+        .flat_map(|block| block.visible_lines().iter().map(|line| line.plain() + "\n"))
         .collect();
 
     with_text_area(|text_area| text_area.set_value(&text));
@@ -45,7 +45,7 @@ pub fn open(handle: &LabHandle, block_id: Option<u64>) {
 }
 
 fn with_text_area(action: impl FnOnce(&HtmlTextAreaElement)) {
-    if let Some(text_area) = browser::typed(TEXT_AREA_ID) {
+    if let Some(text_area) = browser::element_as(TEXT_AREA_ID) {
         action(&text_area);
     }
 }

@@ -2,7 +2,7 @@
 
 use std::borrow::Cow;
 
-use dojo_base::text::undirected;
+use dojo_base::text::escape_bidi;
 use wasm_bindgen::JsCast;
 use web_sys::{ClipboardEvent, HtmlInputElement};
 use yew::prelude::*;
@@ -43,7 +43,7 @@ pub fn PromptLine(PromptLineProps { handle, hidden }: &PromptLineProps) -> Html 
     let is_masked = kind == Some(PromptKind::Hidden);
     use_input_effects(handle, &input, is_masked, !hidden);
 
-    let prompt_text = screen.open_line().plain() + prompt.map_or("", |prompt| &prompt.text);
+    let prompt_text = screen.partial_line().plain() + prompt.map_or("", |prompt| &prompt.text);
     let prompt_id = format!("terminal-{terminal}-prompt");
     let placeholder = if kind == Some(PromptKind::Key) {
         Some("Space: next page, q: quit")
@@ -64,7 +64,7 @@ pub fn PromptLine(PromptLineProps { handle, hidden }: &PromptLineProps) -> Html 
                 <span class="prompt" id={prompt_id.clone()}>{ text_node(&prompt_text) }</span>
                 <input
                     ref={input}
-                    id={browser::terminal_input(terminal)}
+                    id={browser::terminal_input_id(terminal)}
                     type={if is_masked { "password" } else { "text" }}
                     aria-label={accessible_name(terminal, " input")}
                     {placeholder}
@@ -88,7 +88,7 @@ pub fn PromptLine(PromptLineProps { handle, hidden }: &PromptLineProps) -> Html 
                 { text_node(&search_status(handle, search.as_ref())) }
             </p>
             <p class="choices" role="status" aria-label="Queued lines">
-                { queue_status(handle.model().waiting_lines(terminal)) }
+                { queue_status(handle.model().queued_lines(terminal)) }
             </p>
         </>
     }
@@ -107,7 +107,7 @@ fn use_input_effects(handle: &LabHandle, input: &NodeRef, is_masked: bool, is_vi
         };
         move || {
             if let Some(input) = password_input {
-                browser::write(&input, "");
+                browser::set_input_value(&input, "");
             }
         }
     });
@@ -176,7 +176,7 @@ fn update_wrapped_line(event: &Event) {
     // Hide the copy first so that the input is measured at its normal width. Setting an attribute
     // fails only if its name is invalid.
     _ = wrapped.set_attribute("hidden", "");
-    let has_bidi_controls = matches!(undirected(&input.value()), Cow::Owned(_));
+    let has_bidi_controls = matches!(escape_bidi(&input.value()), Cow::Owned(_));
     let needs_copy = (has_bidi_controls || input.scroll_width() > input.client_width())
         && input.type_() != "password";
 
@@ -187,7 +187,7 @@ fn update_wrapped_line(event: &Event) {
     };
     for (index, segment) in (0..).zip(&segments) {
         if let Some(span) = wrapped.children().item(index) {
-            span.set_text_content(Some(&undirected(segment)));
+            span.set_text_content(Some(&escape_bidi(segment)));
         }
     }
     if needs_copy {
@@ -227,6 +227,6 @@ fn on_paste(handle: &LabHandle) -> Callback<Event> {
         let mut lines: Vec<String> = combined.split('\n').map(str::to_owned).collect();
         let remainder = lines.pop().unwrap_or_default();
         editing::set_line(&input, &remainder);
-        handle.act(Action::Submit(lines));
+        handle.dispatch(Action::Submit(lines));
     })
 }

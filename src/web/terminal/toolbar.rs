@@ -9,7 +9,7 @@ use crate::{
     view::Settings,
     web::{
         browser,
-        effects::when_drawn,
+        effects::after_render,
         elements::{bool_attribute, group, keyed, quiet_button, toggle},
         state::{Action, LabHandle},
     },
@@ -76,7 +76,7 @@ pub fn toolbar(
 /// Renders the button that switches to a terminal. Every terminal but the first also gets a close
 /// button.
 fn terminal_tab(handle: &LabHandle, terminal: TerminalId) -> Html {
-    let is_selected = terminal == handle.model().shown();
+    let is_selected = terminal == handle.model().active_terminal();
     let machine = if handle.model().is_connected() {
         "Client instance"
     } else {
@@ -103,17 +103,17 @@ fn terminal_tab(handle: &LabHandle, terminal: TerminalId) -> Html {
 /// Returns a click handler that dispatches `action` for `terminal`, then focuses whichever terminal
 /// is visible, because the clicked button might be gone.
 fn act_and_focus(handle: &LabHandle, terminal: TerminalId, action: Action) -> Callback<MouseEvent> {
-    let handle = handle.at(terminal);
+    let handle = handle.for_terminal(terminal);
     Callback::from(move |_| {
-        handle.act(action.clone());
+        handle.dispatch(action.clone());
         let handle = handle.clone();
-        when_drawn(move || browser::focus_terminal(handle.model().shown()));
+        after_render(move || browser::focus_terminal(handle.model().active_terminal()));
     })
 }
 
 /// Renders the buttons that toggle the lesson pane, the cluster panel, and projector view.
 fn view_toggles(handle: &LabHandle, previous_view: &mut &'static str) -> [Html; 3] {
-    let view = handle.settings().word("view");
+    let view = handle.settings().value("view");
     let shows_lesson = matches!(view, "all" | "lesson");
     let shows_cluster = matches!(view, "all" | "cluster");
     let is_projector = view == "projector";
@@ -166,7 +166,7 @@ fn view_toggle(
     next_view: &'static str,
 ) -> Html {
     let handle = handle.clone();
-    let onclick = Callback::from(move |_| handle.choose("view", next_view));
+    let onclick = Callback::from(move |_| handle.change_setting("view", next_view));
     html! {
         <button
             type="button"
@@ -190,7 +190,7 @@ fn text_size_button(
     let handle = handle.clone();
     let onclick = Callback::from(move |_| {
         if let Some(size) = next_size {
-            handle.choose("terminal", size);
+            handle.change_setting("terminal", size);
         }
     });
 

@@ -70,7 +70,9 @@ pub fn touch_row(handle: &LabHandle) -> Html {
 
 /// Simulates a keystroke in the terminal's input.
 fn press(terminal: TerminalId, stroke: &Stroke) {
-    let Some(input) = browser::typed::<HtmlInputElement>(&browser::terminal_input(terminal)) else {
+    let Some(input) =
+        browser::element_as::<HtmlInputElement>(&browser::terminal_input_id(terminal))
+    else {
         return;
     };
     let (key, is_ctrl) = match stroke {

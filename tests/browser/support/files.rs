@@ -40,7 +40,7 @@ pub fn choose_files(page: &TestPage, files: &[(&str, &str)]) {
 ///
 /// Returns the parsed result and the file's raw contents.
 pub async fn download_result(page: &TestPage, id: &str, name: &str) -> (ResultFile, String) {
-    browser::go(&format!("#/result/{id}"));
+    browser::navigate(&format!("#/result/{id}"));
     wait_for_text(page, "Your name").await;
     fill_field(page, "Your name", name).await;
     let text = download(page, "Download result").await;

@@ -7,7 +7,7 @@ use wasm_bindgen::JsValue;
 use super::{mock_fetch, window};
 
 /// The name and contents of every lesson file.
-const LESSONS: &[(&str, &str)] = hsm_dojo::course::TEXTS;
+const LESSONS: &[(&str, &str)] = hsm_dojo::course::LESSON_FILES;
 
 /// Returns the contents of the file that the app fetches for lesson `id`.
 pub fn lesson_text(id: &str) -> &'static str {

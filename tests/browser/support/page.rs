@@ -70,7 +70,7 @@ impl TestPage {
         document.head().unwrap().append_child(&styles).unwrap();
         document.body().unwrap().append_child(&root).unwrap();
 
-        hsm_dojo::web::deferred::register_deferred();
+        hsm_dojo::web::deferred::register_all();
         let app = yew::Renderer::<App>::with_root(root.clone()).render();
         let page = Self {
             app: Some(app),

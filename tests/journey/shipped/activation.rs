@@ -6,7 +6,9 @@ use crate::{
         activate, assert_finished, assert_no_stored_passwords, assert_transcript,
         log_in_with_new_password, open_lesson, reload_and_check,
     },
-    lesson::{CMU, CONFIRM_PROMPT, CONNECT_BUTTON, LINUX, Lesson, PASSWORD, RETRY_PROMPT, WINDOWS},
+    lesson::{
+        CMU_PROMPT, CONFIRM_PROMPT, CONNECT_BUTTON, LINUX, Lesson, PASSWORD, RETRY_PROMPT, WINDOWS,
+    },
     shipped::offline::OFFLINE_READY,
 };
 
@@ -25,8 +27,8 @@ fn windows_activation_completes_without_network_requests() {
 fn reload_resumes_at_retry_and_password_confirmation_prompts() {
     let page = open_lesson(&LINUX);
     page.click(CONNECT_BUTTON);
-    page.await_prompt(LINUX.instance);
-    page.run(LINUX.start, CMU);
+    page.await_prompt(LINUX.instance_prompt);
+    page.run(LINUX.cmu_command, CMU_PROMPT);
 
     page.run(
         &format!("changePswd PRECO admin {PASSWORD}"),
@@ -34,17 +36,17 @@ fn reload_resumes_at_retry_and_password_confirmation_prompts() {
     );
     page.run("y", RETRY_PROMPT);
     reload_and_check(&page);
-    page.run("A", CMU);
+    page.run("A", CMU_PROMPT);
 
-    page.run("loginHSM PRECO admin password", CMU);
+    page.run("loginHSM PRECO admin password", CMU_PROMPT);
     page.run("changePswd PRECO admin -hpswd", "Enter new password: ");
     page.run(PASSWORD, "Re-enter new password: ");
     reload_and_check(&page);
     page.run(PASSWORD, CONFIRM_PROMPT);
-    page.run("y", CMU);
+    page.run("y", CMU_PROMPT);
     page.await_cluster_state("ACTIVE");
 
-    page.run(&format!("loginHSM CO admin {PASSWORD}"), CMU);
+    page.run(&format!("loginHSM CO admin {PASSWORD}"), CMU_PROMPT);
     page.wait_until("a successful login", || {
         page.output()
             .ends_with("loginHSM success on server 0(server1)")
@@ -61,7 +63,7 @@ fn activate_without_reloads(lesson: &Lesson) {
     let initial_requests = page.requests();
 
     page.click(CONNECT_BUTTON);
-    page.await_prompt(lesson.instance);
+    page.await_prompt(lesson.instance_prompt);
     activate(&page, lesson, |_| {});
     log_in_with_new_password(&page, lesson, |_| {});
 

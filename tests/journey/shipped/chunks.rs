@@ -6,7 +6,7 @@
 use thirtyfour::Key;
 
 use crate::{
-    lesson::{CMU, CONNECT_BUTTON, LINUX, WINDOWS},
+    lesson::{CMU_PROMPT, CONNECT_BUTTON, LINUX, WINDOWS},
     page::Page,
     site::Fault,
 };
@@ -25,9 +25,9 @@ const FIRST_TOOL_OUTPUT_KB_MAX: f64 = 1_350.0;
 
 #[test]
 fn queued_input_runs_in_order_once_chunks_load() {
-    let page = Page::open_impatient();
+    let page = Page::start_nonblocking();
     page.site().set_fault(ANY_CHUNK, Fault::Hangs);
-    page.visit(LINUX.route);
+    page.goto_nonblocking(LINUX.route);
     page.await_prompt(LINUX.laptop_prompt);
 
     page.type_text("dropped\n");
@@ -40,7 +40,7 @@ fn queued_input_runs_in_order_once_chunks_load() {
     page.await_text("Loading…");
 
     page.site().clear_fault();
-    page.await_prompt(LINUX.instance);
+    page.await_prompt(LINUX.instance_prompt);
     page.await_input("ls -");
     let output = page.output();
     let results: Vec<_> = output
@@ -57,12 +57,12 @@ fn queued_input_runs_in_order_once_chunks_load() {
 
 #[test]
 fn download_size_stays_within_limits() {
-    let page = Page::open_impatient();
+    let page = Page::start_nonblocking();
     for (lesson, other_shell) in [(LINUX, "-later-windows-"), (WINDOWS, "-later-linux-")] {
         // Holding back the later chunks shows that the app gets this far without them.
         page.clear_app_cache();
         page.site().set_fault(ANY_CHUNK, Fault::Hangs);
-        page.visit(lesson.route);
+        page.goto_nonblocking(lesson.route);
         page.await_prompt(lesson.laptop_prompt);
         let kilobytes = downloaded_kilobytes(&page, other_shell);
         assert!(
@@ -73,12 +73,12 @@ fn download_size_stays_within_limits() {
 
         page.clear_app_cache();
         page.site().set_fault(REST_CHUNK, Fault::Hangs);
-        page.visit(lesson.route);
+        page.goto_nonblocking(lesson.route);
         page.await_prompt(lesson.laptop_prompt);
-        for (line, prompt) in lesson.way {
+        for (line, prompt) in lesson.connect_lines {
             page.run(line, prompt);
         }
-        page.run(lesson.start, CMU);
+        page.run(lesson.cmu_command, CMU_PROMPT);
         let kilobytes = downloaded_kilobytes(&page, other_shell);
         assert!(
             (300.0..FIRST_TOOL_OUTPUT_KB_MAX).contains(&kilobytes),
@@ -91,7 +91,7 @@ fn download_size_stays_within_limits() {
 /// Returns the compressed size of everything downloaded so far, except the `other_shell` chunk.
 /// That one is fetched in the background, after everything that the lesson needs.
 fn downloaded_kilobytes(page: &Page, other_shell: &str) -> f64 {
-    page.ask(&format!(
+    page.eval(&format!(
         "[...performance.getEntriesByType('navigation'),
           ...performance.getEntriesByType('resource')]
             .filter(({{ name }}) => !name.includes('{other_shell}'))
@@ -101,28 +101,28 @@ fn downloaded_kilobytes(page: &Page, other_shell: &str) -> f64 {
 
 #[test]
 fn activation_works_without_rest_chunk() {
-    let page = Page::open_impatient();
+    let page = Page::start_nonblocking();
     page.site().set_fault(REST_CHUNK, Fault::Status(503));
-    page.visit(LINUX.route);
+    page.goto_nonblocking(LINUX.route);
     page.click(CONNECT_BUTTON);
-    page.await_prompt(LINUX.instance);
+    page.await_prompt(LINUX.instance_prompt);
     for (line, prompt) in LINUX.activation_lines() {
         page.run(&line, prompt);
     }
     page.await_cluster_state("ACTIVE");
 
     page.site().clear_fault();
-    page.visit(LINUX.route);
+    page.goto_nonblocking(LINUX.route);
     page.await_cluster_state("ACTIVE");
 }
 
 #[test]
 fn ctrl_c_discards_lines_waiting_for_chunk() {
-    let page = Page::open_impatient();
+    let page = Page::start_nonblocking();
     page.site().set_fault(REST_CHUNK, Fault::Hangs);
-    page.visit("#/sandbox");
-    page.await_prompt(LINUX.instance);
-    page.run("pwd", LINUX.instance);
+    page.goto_nonblocking("#/sandbox");
+    page.await_prompt(LINUX.instance_prompt);
+    page.run("pwd", LINUX.instance_prompt);
 
     page.type_text("seq 4711 4713\npwd\n");
     page.await_text("2 lines queued");
@@ -146,11 +146,11 @@ fn ctrl_c_discards_lines_waiting_for_chunk() {
 
 #[test]
 fn start_over_discards_lines_waiting_for_chunk() {
-    let page = Page::open_impatient();
+    let page = Page::start_nonblocking();
     page.site().set_fault(REST_CHUNK, Fault::Hangs);
-    page.visit("#/sandbox");
-    page.await_prompt(LINUX.instance);
-    page.run("pwd", LINUX.instance);
+    page.goto_nonblocking("#/sandbox");
+    page.await_prompt(LINUX.instance_prompt);
+    page.run("pwd", LINUX.instance_prompt);
 
     page.type_text("seq 4711 4713\n");
     page.await_text("1 line queued");
@@ -167,11 +167,11 @@ fn start_over_discards_lines_waiting_for_chunk() {
 
 #[test]
 fn line_is_not_run_or_saved_until_all_its_programs_load() {
-    let page = Page::open_impatient();
+    let page = Page::start_nonblocking();
     page.site().set_fault(REST_CHUNK, Fault::Status(404));
-    page.visit("#/sandbox");
-    page.await_prompt(LINUX.instance);
-    page.run("echo first-note > note", LINUX.instance);
+    page.goto_nonblocking("#/sandbox");
+    page.await_prompt(LINUX.instance_prompt);
+    page.run("echo first-note > note", LINUX.instance_prompt);
 
     page.type_text("echo second-note >> note; seq 4711 4713; cat note\n");
     page.await_text(LOAD_ERROR);
@@ -193,23 +193,23 @@ fn line_is_not_run_or_saved_until_all_its_programs_load() {
 
 #[test]
 fn work_is_saved_before_tools_chunk_loads() {
-    let page = Page::open_impatient();
+    let page = Page::start_nonblocking();
     page.site().set_fault(TOOLS_CHUNK, Fault::Hangs);
-    page.visit("#/sandbox");
-    page.await_prompt(LINUX.instance);
-    page.run("echo my-note > note", LINUX.instance);
+    page.goto_nonblocking("#/sandbox");
+    page.await_prompt(LINUX.instance_prompt);
+    page.run("echo my-note > note", LINUX.instance_prompt);
     await_saved(&page, "my-note");
 
     page.site().clear_fault();
-    page.visit("#/sandbox");
+    page.goto_nonblocking("#/sandbox");
     page.await_text("echo my-note");
 }
 
 #[test]
 fn lesson_with_staged_account_opens_before_chunks_load() {
-    let page = Page::open_impatient();
+    let page = Page::start_nonblocking();
     page.site().set_fault(ANY_CHUNK, Fault::Hangs);
-    page.visit("#/lesson/repair-closed-port");
+    page.goto_nonblocking("#/lesson/repair-closed-port");
     page.await_text("Security group");
     page.await_cluster_state("INITIALIZED");
 }
@@ -223,7 +223,7 @@ fn await_saved(page: &Page, text: &str) {
 
 #[test]
 fn failed_chunk_can_be_retried() {
-    let page = Page::open_impatient();
+    let page = Page::start_nonblocking();
     for fault in [
         Fault::Status(404),
         Fault::CaptivePortal,
@@ -234,8 +234,8 @@ fn failed_chunk_can_be_retried() {
         page.clear_app_cache();
         page.execute("localStorage.clear()", Vec::new());
         page.site().set_fault(ANY_CHUNK, fault);
-        page.visit("#/sandbox");
-        page.await_prompt(LINUX.instance);
+        page.goto_nonblocking("#/sandbox");
+        page.await_prompt(LINUX.instance_prompt);
         page.type_text("pwd\n");
         page.await_text("1 line queued");
         page.await_text(LOAD_ERROR);
@@ -249,29 +249,29 @@ fn failed_chunk_can_be_retried() {
 
 #[test]
 fn saved_lab_is_untouched_until_its_chunks_load() {
-    let page = Page::open_impatient();
-    page.visit(LINUX.route);
+    let page = Page::start_nonblocking();
+    page.goto_nonblocking(LINUX.route);
     page.click(CONNECT_BUTTON);
-    page.await_prompt(LINUX.instance);
+    page.await_prompt(LINUX.instance_prompt);
     await_saved(&page, "sessions");
 
     page.clear_app_cache();
     let before = page.records();
     page.site().set_fault(ANY_CHUNK, Fault::Status(500));
-    page.visit(LINUX.route);
+    page.goto_nonblocking(LINUX.route);
     page.await_text(LOAD_ERROR);
     assert_eq!(page.records(), before);
 
     page.site().clear_fault();
     page.click("Try again");
-    page.await_prompt(LINUX.instance);
+    page.await_prompt(LINUX.instance_prompt);
 }
 
 #[test]
 fn lesson_with_staged_commands_waits_for_chunks() {
-    let page = Page::open_impatient();
+    let page = Page::start_nonblocking();
     page.site().set_fault(ANY_CHUNK, Fault::Hangs);
-    page.visit("#/lesson/audit-log");
+    page.goto_nonblocking("#/lesson/audit-log");
     page.await_text("Loading…");
     assert_eq!(page.prompt(), None);
 

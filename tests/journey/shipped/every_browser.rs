@@ -9,7 +9,7 @@
 use thirtyfour::Key;
 
 use crate::{
-    lesson::{CMU, CONNECT_BUTTON, LINUX, Lesson, WINDOWS},
+    lesson::{CMU_PROMPT, CONNECT_BUTTON, LINUX, Lesson, WINDOWS},
     page::Page,
 };
 
@@ -40,25 +40,25 @@ fn activate_windows_by_touch() {
 #[test]
 fn long_input_line_wraps_and_shows_caret() {
     let page = Page::open_in_frame("#/sandbox?preset=single", PHONE_WIDTH, PHONE_HEIGHT);
-    page.await_prompt(LINUX.instance);
-    page.type_text(LINUX.start);
+    page.await_prompt(LINUX.instance_prompt);
+    page.type_text(LINUX.cmu_command);
 
     let wrapped_text = "(whole =>
         whole.checkVisibility() && whole.scrollWidth <= innerWidth ? whole.textContent : ''
     )(document.querySelector('.whole'))";
     page.wait_until("the wrapped line", || {
-        page.ask::<String>(wrapped_text) == LINUX.start
+        page.eval::<String>(wrapped_text) == LINUX.cmu_command
     });
 
     page.press(Key::Left);
     let text_after_caret = "document.querySelector('.whole > :last-child').textContent";
     page.wait_until("the caret to move before the last character", || {
-        page.ask::<String>(text_after_caret) == "g"
+        page.eval::<String>(text_after_caret) == "g"
     });
 
     page.press(Key::Enter);
-    page.await_prompt(CMU);
-    assert_eq!(page.ask::<String>(wrapped_text), "");
+    page.await_prompt(CMU_PROMPT);
+    assert_eq!(page.eval::<String>(wrapped_text), "");
     page.assert_no_errors();
 }
 
@@ -71,7 +71,7 @@ fn activate_by_keyboard(lesson: &Lesson) {
     page.await_prompt(lesson.laptop_prompt);
     page.tab_to(CONNECT_BUTTON);
     page.press(Key::Enter);
-    page.await_prompt(lesson.instance);
+    page.await_prompt(lesson.instance_prompt);
 
     page.tab_to("Terminal input");
     for (line, prompt) in lesson.all_lines() {
@@ -95,7 +95,7 @@ fn activate_by_touch(lesson: &Lesson) {
     let page = Page::open_in_frame("#/", PHONE_WIDTH, PHONE_HEIGHT);
     page.tap(lesson.title);
     page.tap(CONNECT_BUTTON);
-    page.await_prompt(lesson.instance);
+    page.await_prompt(lesson.instance_prompt);
     for (line, prompt) in lesson.all_lines() {
         page.type_line_by_touch(&line);
         page.await_prompt(prompt);
@@ -103,7 +103,7 @@ fn activate_by_touch(lesson: &Lesson) {
 
     for pane in ["Cluster", "Terminal", "Lesson"] {
         page.tap(pane);
-        let width: u32 = page.ask("document.documentElement.scrollWidth");
+        let width: u32 = page.eval("document.documentElement.scrollWidth");
         assert!(
             width <= PHONE_WIDTH,
             "the {pane} pane is {width} pixels wide"

@@ -67,11 +67,11 @@ fn tolerates_faults_in_service_worker() {
 
 #[test]
 fn corrupt_index_page_does_not_appear_to_load_forever() {
-    let page = Page::open_impatient();
+    let page = Page::start_nonblocking();
     for fault in [Fault::BitFlip, Fault::Truncated] {
         page.clear_app_cache();
         page.site().set_fault("index.html", fault);
-        page.visit(LINUX.route);
+        page.goto_nonblocking(LINUX.route);
 
         let has_started_or_shows_advice = "!document.querySelector('.stuck')
             || document.querySelector('.stuck').checkVisibility({ visibilityProperty: true })";
@@ -85,11 +85,11 @@ fn corrupt_index_page_does_not_appear_to_load_forever() {
 
 #[test]
 fn slow_app_replaces_loading_warning_when_it_starts() {
-    let page = Page::open_impatient();
+    let page = Page::start_nonblocking();
     for file in ["styles-", "_bg.wasm"] {
         page.clear_app_cache();
         page.site().set_fault(file, Fault::Hangs);
-        page.visit(LINUX.route);
+        page.goto_nonblocking(LINUX.route);
         page.await_text("Part of the app hasn't loaded yet");
 
         page.site().clear_fault();
@@ -104,8 +104,8 @@ fn slow_app_replaces_loading_warning_when_it_starts() {
 /// A normal run tries only the quarter of the faults that `shard` selects. That covers each fault
 /// with one of the four required files and one of the four optional files.
 fn visit_with_each_fault(file: &str, shard: usize) {
-    let page = Page::open_impatient();
-    for fault in effort::share(FILE_FAULTS, shard, 4) {
+    let page = Page::start_nonblocking();
+    for fault in effort::shard(FILE_FAULTS, shard, 4) {
         visit_with_fault(&page, file, fault);
     }
 }
@@ -117,9 +117,9 @@ fn visit_with_fault(page: &Page, file: &str, fault: Fault) {
     page.put_record(SETTINGS_KEY, SETTINGS);
 
     page.site().set_fault(file, fault);
-    page.visit(LINUX.route);
+    page.goto_nonblocking(LINUX.route);
     let outcome = page.wait_for(&format!("the app or an error message ({case})"), || {
-        page.ask::<Option<String>>(LOAD_OUTCOME)
+        page.eval::<Option<String>>(LOAD_OUTCOME)
     });
     let is_required = ["_bg.wasm", "hsm-dojo-", "styles-", "activate-linux-"].contains(&file);
     // Browsers reject scripts and style sheets that have the wrong content type.
@@ -131,8 +131,8 @@ fn visit_with_fault(page: &Page, file: &str, fault: Fault) {
     );
 
     page.site().clear_fault();
-    page.visit(LINUX.route);
+    page.goto_nonblocking(LINUX.route);
     page.await_prompt(LINUX.laptop_prompt);
-    let theme: String = page.ask("document.documentElement.dataset.theme");
+    let theme: String = page.eval("document.documentElement.dataset.theme");
     assert_eq!(theme, "dark", "the saved settings should survive {case}");
 }

@@ -10,7 +10,7 @@ use thirtyfour::Key;
 use crate::{
     lesson::{CONNECT_BUTTON, LINUX},
     page::Page,
-    site::{Fault, built},
+    site::{Fault, dist_dir},
 };
 
 const SANDBOX_ROUTE: &str = "#/sandbox";
@@ -35,10 +35,10 @@ const COUNT_LONG_TASKS: &str = "window.longTasks = 0;
 
 /// Opens the sandbox with the service worker disabled, since it would prefetch every file.
 fn open_without_service_worker() -> Page {
-    let page = Page::open_impatient();
-    page.run_first("delete Navigator.prototype.serviceWorker");
-    page.visit(SANDBOX_ROUTE);
-    page.await_prompt(LINUX.instance);
+    let page = Page::start_nonblocking();
+    page.add_init_script("delete Navigator.prototype.serviceWorker");
+    page.goto_nonblocking(SANDBOX_ROUTE);
+    page.await_prompt(LINUX.instance_prompt);
     page
 }
 
@@ -72,20 +72,20 @@ fn long_tasks_during_key_generation(page: &Page) -> Option<u32> {
     // By this point, the worker has sent several progress updates.
     await_progress_dots(page, 20);
     let (is_busy, long_tasks) =
-        page.ask("[named('Terminal').dataset.busy === 'true', window.longTasks]");
+        page.eval("[named('Terminal').dataset.busy === 'true', window.longTasks]");
 
     page.click("Close terminal 2");
     if is_busy {
         page.press_with(Key::Control, "c");
     }
-    page.await_prompt(LINUX.instance);
+    page.await_prompt(LINUX.instance_prompt);
     is_busy.then_some(long_tasks)
 }
 
 #[test]
 fn key_generation_keeps_app_responsive_and_can_be_interrupted() {
     let page = Page::open_exclusive(SANDBOX_ROUTE);
-    page.await_prompt(LINUX.instance);
+    page.await_prompt(LINUX.instance_prompt);
     page.execute(COUNT_LONG_TASKS, Vec::new());
 
     let failed_attempts: Vec<_> = (0..ATTEMPTS_MAX)
@@ -97,8 +97,8 @@ fn key_generation_keeps_app_responsive_and_can_be_interrupted() {
         "long tasks per attempt: {failed_attempts:?}"
     );
 
-    page.run(GENERATE_SMALL_KEY, LINUX.instance);
-    page.run("head -1 quick.key", LINUX.instance);
+    page.run(GENERATE_SMALL_KEY, LINUX.instance_prompt);
+    page.run("head -1 quick.key", LINUX.instance_prompt);
     assert!(
         page.output().contains("-----BEGIN RSA PRIVATE KEY-----"),
         "{}",
@@ -111,7 +111,7 @@ fn key_generation_keeps_app_responsive_and_can_be_interrupted() {
 fn certificate_operations_keep_app_responsive() {
     let page = Page::open_exclusive("#/lesson/repair-same-file");
     page.click(CONNECT_BUTTON);
-    page.await_prompt(LINUX.instance);
+    page.await_prompt(LINUX.instance_prompt);
     page.execute(COUNT_LONG_TASKS, Vec::new());
 
     // AWS checks the signature and rejects the certificate because a different CA issued it. That
@@ -129,9 +129,9 @@ fn certificate_operations_keep_app_responsive() {
     for _ in 0..ATTEMPTS_MAX {
         page.execute("window.longTasks = 0", Vec::new());
         for line in lines {
-            page.run(line, LINUX.instance);
+            page.run(line, LINUX.instance_prompt);
         }
-        let long_tasks: u32 = page.ask("window.longTasks");
+        let long_tasks: u32 = page.eval("window.longTasks");
         if long_tasks == 0 {
             break;
         }
@@ -151,18 +151,18 @@ fn certificate_operations_keep_app_responsive() {
 #[test]
 fn key_generation_resumes_after_reload() {
     let page = Page::open(SANDBOX_ROUTE);
-    page.await_prompt(LINUX.instance);
+    page.await_prompt(LINUX.instance_prompt);
     page.type_line("openssl genrsa -out new.key 2048");
     await_progress_dots(&page, 0);
     page.reload();
-    page.await_prompt(LINUX.instance);
+    page.await_prompt(LINUX.instance_prompt);
     assert!(page.output().contains("e is 65537"), "{}", page.output());
 }
 
 #[test]
 fn worker_is_fetched_once_on_first_job() {
     let page = open_without_service_worker();
-    page.run("pwd", LINUX.instance);
+    page.run("pwd", LINUX.instance_prompt);
     let worker_requests = || {
         page.requests()
             .iter()
@@ -171,8 +171,8 @@ fn worker_is_fetched_once_on_first_job() {
     };
     assert_eq!(worker_requests(), 0);
 
-    page.run(GENERATE_SMALL_KEY, LINUX.instance);
-    page.run(GENERATE_SMALL_KEY, LINUX.instance);
+    page.run(GENERATE_SMALL_KEY, LINUX.instance_prompt);
+    page.run(GENERATE_SMALL_KEY, LINUX.instance_prompt);
     assert_eq!(
         worker_requests(),
         2,
@@ -183,7 +183,7 @@ fn worker_is_fetched_once_on_first_job() {
 #[test]
 fn command_resumes_once_failed_worker_loads() {
     let page = open_without_service_worker();
-    let worker_wasm = fs::read_dir(built())
+    let worker_wasm = fs::read_dir(dist_dir())
         .unwrap()
         .map(|file| file.unwrap().file_name().into_string().unwrap())
         .find(|name| name.starts_with(WORKER_PREFIX) && name.ends_with(".wasm"))
@@ -198,14 +198,14 @@ fn command_resumes_once_failed_worker_loads() {
     ];
 
     for (file, fault) in faults {
-        page.visit(SANDBOX_ROUTE);
-        page.await_prompt(LINUX.instance);
+        page.goto_nonblocking(SANDBOX_ROUTE);
+        page.await_prompt(LINUX.instance_prompt);
         page.site().set_fault(file, fault);
         page.type_line(GENERATE_SMALL_KEY);
         page.await_text(WORKER_MISSING);
 
         page.site().clear_fault();
-        page.await_prompt(LINUX.instance);
+        page.await_prompt(LINUX.instance_prompt);
         assert!(
             !page.text().contains(WORKER_MISSING),
             "after {file} with {fault:?}"
@@ -219,7 +219,7 @@ fn key_generation_works_offline_after_one_visit() {
     page.await_text("Ready to work offline.");
     page.site().go_offline();
     page.reload();
-    page.await_prompt(LINUX.instance);
-    page.run(GENERATE_SMALL_KEY, LINUX.instance);
+    page.await_prompt(LINUX.instance_prompt);
+    page.run(GENERATE_SMALL_KEY, LINUX.instance_prompt);
     assert!(page.output().contains("e is 65537"), "{}", page.output());
 }

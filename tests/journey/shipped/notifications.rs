@@ -22,8 +22,8 @@ fn notification_covers_nothing() {
                 return all.every(element => element.contains(named('App notifications')));
             });
         })(named('App notifications').getBoundingClientRect())";
-        assert!(page.ask::<bool>(covers_nothing), "at width {width}");
-        let page_width: u32 = page.ask("document.documentElement.scrollWidth");
+        assert!(page.eval::<bool>(covers_nothing), "at width {width}");
+        let page_width: u32 = page.eval("document.documentElement.scrollWidth");
         assert!(
             page_width <= width,
             "the page is {page_width} pixels wide at width {width}"
@@ -34,7 +34,7 @@ fn notification_covers_nothing() {
             (({ top, height }) => Math.round((top + height / 2) / 8))(
                 page.button(name).getBoundingClientRect()))).size";
         page.wait_until("the header to fit on one row", || {
-            page.ask::<u32>(header_rows) == 1
+            page.eval::<u32>(header_rows) == 1
         });
         page.assert_no_errors();
     }
@@ -46,7 +46,7 @@ fn notification_does_not_shift_lesson_on_phone() {
     page.await_button(CONNECT_BUTTON);
 
     let button_top = "page.button('Connect to the client instance').getBoundingClientRect().top";
-    let before: f64 = page.ask(button_top);
+    let before: f64 = page.eval(button_top);
     page.await_text(OFFLINE_READY);
-    assert_eq!(page.ask::<f64>(button_top), before);
+    assert_eq!(page.eval::<f64>(button_top), before);
 }

@@ -9,7 +9,7 @@ use tempfile::TempDir;
 
 use crate::{
     certificates,
-    lesson::{CMU, CONNECT_BUTTON, LINUX},
+    lesson::{CMU_PROMPT, CONNECT_BUTTON, LINUX},
     page::Page,
     site::{self, Fault},
 };
@@ -36,14 +36,14 @@ fn app_works_offline_after_first_load() {
     page.reload();
     page.await_prompt(LINUX.laptop_prompt);
     page.click(CONNECT_BUTTON);
-    page.await_prompt(LINUX.instance);
-    page.run(LINUX.start, CMU);
+    page.await_prompt(LINUX.instance_prompt);
+    page.run(LINUX.cmu_command, CMU_PROMPT);
     page.reload();
-    page.await_prompt(CMU);
+    page.await_prompt(CMU_PROMPT);
 
     page.execute("location.href = './?from=somewhere#/sandbox'", Vec::new());
     page.await_text("Experiment freely on the client instance");
-    page.await_prompt(LINUX.instance);
+    page.await_prompt(LINUX.instance_prompt);
     assert!(
         !page.text().contains(OFFLINE_READY),
         "the notification should appear only once"
@@ -56,7 +56,7 @@ fn every_lesson_opens_offline_without_earlier_visit() {
     page.await_text(OFFLINE_READY);
     page.site().set_fault("", Fault::DroppedExceptWorker);
 
-    for entry in course::catalogue() {
+    for entry in course::catalog() {
         page.execute(
             &format!("location.hash = '#/lesson/{}'", entry.id),
             Vec::new(),
@@ -74,7 +74,7 @@ fn every_lesson_opens_offline_without_earlier_visit() {
 #[test]
 fn certificates_are_available_offline() {
     let page = Page::open(certificates::SANDBOX_ROUTE);
-    page.await_prompt(LINUX.instance);
+    page.await_prompt(LINUX.instance_prompt);
     certificates::await_download(&page, 0);
     page.await_text(OFFLINE_READY);
 
@@ -87,11 +87,11 @@ fn certificates_are_available_offline() {
 #[test]
 fn failed_lesson_loads_once_server_is_back() {
     let page = Page::open("#/");
-    page.run_first("delete Navigator.prototype.serviceWorker");
+    page.add_init_script("delete Navigator.prototype.serviceWorker");
     page.goto(LINUX.route);
     page.await_prompt(LINUX.laptop_prompt);
     page.click(CONNECT_BUTTON);
-    page.await_prompt(LINUX.instance);
+    page.await_prompt(LINUX.instance_prompt);
     page.leave();
 
     page.site().set_fault("activate-linux-", Fault::Dropped);
@@ -107,7 +107,7 @@ fn failed_lesson_loads_once_server_is_back() {
 
     page.site().clear_fault();
     page.click("Try again");
-    page.await_prompt(LINUX.instance);
+    page.await_prompt(LINUX.instance_prompt);
 }
 
 #[test]
@@ -116,7 +116,7 @@ fn service_worker_does_not_intercept_other_pages() {
     page.reload();
     page.await_prompt(LINUX.laptop_prompt);
     page.leave();
-    let title: String = page.ask("document.title");
+    let title: String = page.eval("document.title");
     assert_eq!(
         title, "Empty",
         "other pages under the app's path should still load"
@@ -126,7 +126,7 @@ fn service_worker_does_not_intercept_other_pages() {
 #[test]
 fn icons_and_social_image_exist_but_are_not_loaded() {
     let page = Page::open("#/");
-    page.run_first("delete Navigator.prototype.serviceWorker");
+    page.add_init_script("delete Navigator.prototype.serviceWorker");
     let before = page.requests().len();
     page.goto(LINUX.route);
     page.await_prompt(LINUX.laptop_prompt);
@@ -140,7 +140,7 @@ fn icons_and_social_image_exist_but_are_not_loaded() {
         }
     }
 
-    let sizes: Vec<(String, u32, u32)> = page.ask(
+    let sizes: Vec<(String, u32, u32)> = page.eval(
         "fetch('manifest.webmanifest').then(text => text.json()).then(({ icons }) => Promise.all([
             ...icons.map(({ src, sizes }) => [src, sizes]),
             ['apple-touch-icon.png', '180x180'],
@@ -161,7 +161,7 @@ fn icons_and_social_image_exist_but_are_not_loaded() {
 #[test]
 fn update_waits_for_learner_then_replaces_every_file() {
     let page = open_cached_sandbox();
-    page.run("pwd", LINUX.instance);
+    page.run("pwd", LINUX.instance_prompt);
 
     let version_b = build_version_b();
     page.site().serve(version_b.path());
@@ -181,14 +181,14 @@ fn update_waits_for_learner_then_replaces_every_file() {
     let output = page.output();
     page.click("Update now");
     await_version_b(&page);
-    page.await_prompt(LINUX.instance);
+    page.await_prompt(LINUX.instance_prompt);
     page.await_output(&output);
     assert_version(&page, "B");
     await_single_cache(&page);
 
     page.site().go_offline();
     page.reload();
-    page.await_prompt(LINUX.instance);
+    page.await_prompt(LINUX.instance_prompt);
     assert_version(&page, "B");
 }
 
@@ -203,7 +203,7 @@ fn update_is_not_offered_during_lesson() {
     page.click("Lessons");
     page.click(LINUX.title);
     page.click(CONNECT_BUTTON);
-    page.await_prompt(LINUX.instance);
+    page.await_prompt(LINUX.instance_prompt);
     for (line, prompt) in LINUX.activation_lines() {
         assert!(!page.text().contains(UPDATE_AVAILABLE), "before {line}");
         page.run(&line, prompt);
@@ -216,7 +216,7 @@ fn update_applied_in_one_tab_is_offered_in_other() {
     let page = Page::start();
     // Intercept the 10-second timer that dismisses the offline notification, so that the test
     // controls when it fires.
-    page.run_first(
+    page.add_init_script(
         "{
             const [set, clear] = [setTimeout, clearTimeout];
             window.held = new Set();
@@ -256,14 +256,14 @@ fn failed_update_keeps_old_version_and_is_retried() {
 
     // Imitate a deployment in progress, where the service worker is new but one file is still old.
     let icon_path = version_b.path().join("icon.svg");
-    let old_icon = fs::read(site::built().join("icon.svg")).expect("failed to read the icon");
+    let old_icon = fs::read(site::dist_dir().join("icon.svg")).expect("failed to read the icon");
     fs::write(&icon_path, old_icon).expect("failed to write the icon");
     page.site().clear_fault();
     assert_update_fails(&page);
 
     page.site().go_offline();
     page.reload();
-    page.await_prompt(LINUX.instance);
+    page.await_prompt(LINUX.instance_prompt);
     assert_version(&page, "A");
 
     page.site().clear_fault();
@@ -271,7 +271,7 @@ fn failed_update_keeps_old_version_and_is_retried() {
     page.reload();
     page.click("Update now");
     await_version_b(&page);
-    page.await_prompt(LINUX.instance);
+    page.await_prompt(LINUX.instance_prompt);
     assert_version(&page, "B");
 }
 
@@ -288,7 +288,7 @@ fn app_works_without_service_workers() {
         }",
     ] {
         let page = Page::open("#/");
-        page.run_first(disable_workers);
+        page.add_init_script(disable_workers);
         page.goto(LINUX.route);
         page.await_prompt(LINUX.laptop_prompt);
         if disable_workers.contains("refused") {
@@ -312,7 +312,7 @@ fn open_cached_lesson() -> Page {
 fn open_cached_sandbox() -> Page {
     let page = open_cached_lesson();
     page.click("Sandbox");
-    page.await_prompt(LINUX.instance);
+    page.await_prompt(LINUX.instance_prompt);
     page
 }
 
@@ -340,7 +340,7 @@ fn assert_update_fails(page: &Page) {
     await_single_cache(page);
 
     page.reload();
-    page.await_prompt(LINUX.instance);
+    page.await_prompt(LINUX.instance_prompt);
     assert!(!page.text().contains(UPDATE_AVAILABLE));
     assert_version(page, "A");
 }
@@ -350,7 +350,7 @@ fn assert_update_fails(page: &Page) {
 #[track_caller]
 fn await_single_cache(page: &Page) {
     page.wait_until("a single cache", || {
-        page.ask::<Vec<String>>("caches.keys()").len() == 1
+        page.eval::<Vec<String>>("caches.keys()").len() == 1
     });
 }
 
@@ -364,20 +364,20 @@ pub fn await_version_b(page: &Page) {
 
 #[track_caller]
 fn assert_version(page: &Page, version: &str) {
-    assert_eq!(page.ask::<Vec<String>>(FILE_VERSIONS), [version; 3]);
+    assert_eq!(page.eval::<Vec<String>>(FILE_VERSIONS), [version; 3]);
 }
 
 /// Builds version B in a temporary directory by changing three files of the build under test, then
 /// rerunning the final build step, `scripts/offline`.
 pub fn build_version_b() -> TempDir {
-    let folder = tempfile::tempdir().expect("failed to create a temporary directory");
+    let directory = tempfile::tempdir().expect("failed to create a temporary directory");
     let write = |name: &str, contents: String| {
-        fs::write(folder.path().join(name), contents).expect("failed to write a file");
+        fs::write(directory.path().join(name), contents).expect("failed to write a file");
     };
 
     let mut html =
-        fs::read_to_string(site::built().join("index.html")).expect("failed to read index.html");
-    for entry in fs::read_dir(site::built()).expect("failed to list the built app") {
+        fs::read_to_string(site::dist_dir().join("index.html")).expect("failed to read index.html");
+    for entry in fs::read_dir(site::dist_dir()).expect("failed to list the built app") {
         let entry = entry.expect("failed to list the built app");
         let name = entry
             .file_name()
@@ -388,7 +388,7 @@ pub fn build_version_b() -> TempDir {
             write("tokens-b.css", css + ":root{--build:B}");
             html = replace_style_link(&html, &name);
         } else {
-            fs::copy(entry.path(), folder.path().join(name)).expect("failed to copy a file");
+            fs::copy(entry.path(), directory.path().join(name)).expect("failed to copy a file");
         }
     }
     write(
@@ -399,11 +399,11 @@ pub fn build_version_b() -> TempDir {
 
     let script = Path::new(env!("CARGO_MANIFEST_DIR")).join("scripts/offline");
     let status = Command::new(script)
-        .arg(folder.path())
+        .arg(directory.path())
         .status()
         .expect("failed to run scripts/offline");
     assert!(status.success());
-    folder
+    directory
 }
 
 /// Replaces the whole `<link>` tag for the style sheet `name`, including its integrity hash, with a
@@ -422,6 +422,7 @@ fn replace_style_link(html: &str, name: &str) -> String {
 }
 
 fn version_b_icon() -> String {
-    let icon = fs::read_to_string(site::built().join("icon.svg")).expect("failed to read the icon");
+    let icon =
+        fs::read_to_string(site::dist_dir().join("icon.svg")).expect("failed to read the icon");
     icon + "<!--B-->"
 }

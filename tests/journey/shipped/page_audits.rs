@@ -4,12 +4,12 @@ use crate::{driver, lesson::LINUX, lighthouse, site::Site};
 
 #[test]
 fn home_and_lesson_pages_get_perfect_lighthouse_scores() {
-    let _lock = driver::lock_browser();
+    let _lock = driver::lock_machine();
     let site = Site::start();
     for route in ["#/", LINUX.route] {
-        let url = format!("{}{route}", site.app());
+        let url = format!("{}{route}", site.app_url());
         // The performance score depends on the machine's speed, so only `make bench` reports it.
-        let report = lighthouse::look_at(&url, &["accessibility", "best-practices", "seo"]);
+        let report = lighthouse::audit(&url, &["accessibility", "best-practices", "seo"]);
         assert!(
             report.scores.iter().all(|(_, score)| *score == 100.0),
             "{route}: {:#?}\n{:#?}",

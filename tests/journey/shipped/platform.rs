@@ -14,10 +14,10 @@ use serde_json::{Value, json};
 use tempfile::TempDir;
 
 use crate::{
-    lesson::{CMU, CONNECT_BUTTON, LINUX},
+    lesson::{CMU_PROMPT, CONNECT_BUTTON, LINUX},
     page::Page,
     shipped::lrs::{Lrs, LrsFault},
-    site::built,
+    site::dist_dir,
 };
 
 /// The page that acts as the SCORM platform. It's written to the unpacked package's directory.
@@ -38,14 +38,14 @@ fn tool_path(path: &str) -> PathBuf {
 
 /// Extracts a package, such as `scorm12`, into a temporary directory.
 fn unpack(name: &str) -> TempDir {
-    let folder = tempfile::tempdir().expect("failed to create a temporary directory");
-    let package = built()
+    let directory = tempfile::tempdir().expect("failed to create a temporary directory");
+    let package = dist_dir()
         .with_file_name("packages")
         .join(format!("hsm-dojo-{name}.zip"));
     let status = Command::new("python3")
         .args(["-m", "zipfile", "-e"])
         .arg(&package)
-        .arg(folder.path())
+        .arg(directory.path())
         .status();
     assert!(
         status.is_ok_and(|status| status.success()),
@@ -55,11 +55,11 @@ fn unpack(name: &str) -> TempDir {
 
     // The test server expects every directory that it serves to have an `index.html`.
     fs::copy(
-        folder.path().join("hsm-dojo.html"),
-        folder.path().join("index.html"),
+        directory.path().join("hsm-dojo.html"),
+        directory.path().join("index.html"),
     )
     .expect("failed to copy the app");
-    folder
+    directory
 }
 
 #[test]
@@ -136,7 +136,7 @@ impl ScormVersion {
     /// Launches the lesson in a new browser profile, on a platform that has `initial_data` stored.
     fn launch(&self, package: &TempDir, initial_data: &Value) -> Page {
         self.write_platform_page(package, initial_data, "");
-        let page = Page::open_folder(package.path(), PLATFORM_PAGE);
+        let page = Page::open_directory(package.path(), PLATFORM_PAGE);
         page.enter_frame();
         page
     }
@@ -201,10 +201,10 @@ impl ScormVersion {
         page.await_prompt(LINUX.laptop_prompt);
         page.await_text("administrators can read your lab files");
         page.click(CONNECT_BUTTON);
-        page.await_prompt(LINUX.instance);
-        page.run(LINUX.start, CMU);
-        page.run("ls", CMU);
-        page.run("ls", CMU);
+        page.await_prompt(LINUX.instance_prompt);
+        page.run(LINUX.cmu_command, CMU_PROMPT);
+        page.run("ls", CMU_PROMPT);
+        page.run("ls", CMU_PROMPT);
         let reported = close_scorm_lesson(&page);
         drop(page);
 
@@ -235,7 +235,7 @@ impl ScormVersion {
 
         stored_data["cmi.suspend_data"] = suspend_data.into();
         let page = self.launch(&package, &stored_data);
-        page.await_prompt(CMU);
+        page.await_prompt(CMU_PROMPT);
         for (line, prompt) in &LINUX.activation_lines()[1..] {
             page.run(line, prompt);
         }
@@ -267,17 +267,19 @@ impl ScormVersion {
             .replace("lesson=activate-linux", "drill=easy");
         fs::write(path, html).expect("failed to write the platform page");
 
-        let page = Page::open_folder(package.path(), PLATFORM_PAGE);
+        let page = Page::open_directory(package.path(), PLATFORM_PAGE);
         page.enter_frame();
         page.click(CONNECT_BUTTON);
-        page.await_prompt(LINUX.instance);
-        page.run(LINUX.start, CMU);
-        page.run("listUsers", CMU);
+        page.await_prompt(LINUX.instance_prompt);
+        page.run(LINUX.cmu_command, CMU_PROMPT);
+        page.run("listUsers", CMU_PROMPT);
         page.await_text("Here's the handoff sheet again");
         page.click("Show me");
         page.await_text("Your score is below");
 
-        let drill_id = page.ask::<String>("location.hash").replace("#/lesson/", "");
+        let drill_id = page
+            .eval::<String>("location.hash")
+            .replace("#/lesson/", "");
         let reported = close_scorm_lesson(&page);
         assert!(drill_id.starts_with("drill-easy-"), "{drill_id}");
         assert_eq!(reported["cmi.interactions.0.id"], drill_id, "{reported}");
@@ -293,7 +295,7 @@ impl ScormVersion {
 
         let package = unpack(self.package);
         self.write_platform_page(&package, &json!({}), "");
-        let page = Page::open_folder(package.path(), PLATFORM_PAGE);
+        let page = Page::open_directory(package.path(), PLATFORM_PAGE);
 
         for function in [
             "Initialize",
@@ -312,7 +314,7 @@ impl ScormVersion {
             };
 
             for body in bodies {
-                page.forget();
+                page.clear_local_storage();
                 self.write_platform_page(
                     &package,
                     &json!({ self.learner_element: "ann" }),
@@ -323,14 +325,14 @@ impl ScormVersion {
                 page.enter_frame();
                 page.await_prompt(LINUX.laptop_prompt);
                 page.click(CONNECT_BUTTON);
-                page.await_prompt(LINUX.instance);
+                page.await_prompt(LINUX.instance_prompt);
                 if expects_warning {
                     // The page always mentions the platform once, to say that it receives the lab.
                     page.wait_until(&format!("a warning about {name}"), || {
                         page.text().matches("learning platform").count() > 1
                     });
                 }
-                page.run("pwd", LINUX.instance);
+                page.run("pwd", LINUX.instance_prompt);
 
                 page.leave_frame();
                 page.execute("document.querySelector('iframe').remove()", Vec::new());
@@ -405,7 +407,7 @@ fn new_lesson_session(lrs: &Lrs) -> String {
 
 /// Launches the lesson in a new cmi5 session and a new browser profile.
 fn launch_cmi5(package: &TempDir, lrs: &Lrs) -> Page {
-    Page::open_folder(package.path(), &new_lesson_session(lrs))
+    Page::open_directory(package.path(), &new_lesson_session(lrs))
 }
 
 #[test]
@@ -415,8 +417,8 @@ fn cmi5_resumes_in_new_profile_and_reports_score() {
     let page = launch_cmi5(&package, &lrs);
     page.await_prompt(LINUX.laptop_prompt);
     page.click(CONNECT_BUTTON);
-    page.await_prompt(LINUX.instance);
-    page.run(LINUX.start, CMU);
+    page.await_prompt(LINUX.instance_prompt);
+    page.run(LINUX.cmu_command, CMU_PROMPT);
     page.leave();
     page.wait_until("the session to end", || {
         lrs.verbs() == ["initialized", "terminated"]
@@ -424,7 +426,7 @@ fn cmi5_resumes_in_new_profile_and_reports_score() {
     drop(page);
 
     let page = launch_cmi5(&package, &lrs);
-    page.await_prompt(CMU);
+    page.await_prompt(CMU_PROMPT);
     for (line, prompt) in &LINUX.activation_lines()[1..] {
         page.run(line, prompt);
     }
@@ -452,12 +454,12 @@ fn cmi5_reports_mistake_and_failure_once_across_sessions() {
         });
     };
 
-    let page = Page::open_folder(package.path(), &new_drill_session());
+    let page = Page::open_directory(package.path(), &new_drill_session());
     page.click(CONNECT_BUTTON);
-    page.await_prompt(LINUX.instance);
-    page.run(LINUX.start, CMU);
-    page.run("ls", CMU);
-    page.run("listUsers", CMU);
+    page.await_prompt(LINUX.instance_prompt);
+    page.run(LINUX.cmu_command, CMU_PROMPT);
+    page.run("ls", CMU_PROMPT);
+    page.run("listUsers", CMU_PROMPT);
     page.await_text("Here's the handoff sheet again");
     page.click("Show me");
     page.await_text("Your score is below");
@@ -506,14 +508,14 @@ fn cmi5_saves_progress_in_next_session_after_failed_writes() {
         let page = launch_cmi5(&package, &lrs);
         page.await_prompt(LINUX.laptop_prompt);
         page.click(CONNECT_BUTTON);
-        page.await_prompt(LINUX.instance);
+        page.await_prompt(LINUX.instance_prompt);
         if fault != LrsFault::Hangs {
             page.await_text("Couldn't send your latest progress to the learning platform.");
         }
 
         lrs.clear_fault();
         page.goto(&new_lesson_session(&lrs));
-        page.await_prompt(LINUX.instance);
+        page.await_prompt(LINUX.instance_prompt);
         page.wait_until("the record to be saved", || lrs.has_record());
         assert_eq!(lrs.violations(), Vec::<String>::new());
     }
@@ -534,11 +536,11 @@ fn cmi5_lesson_survives_failed_launch_requests() {
         page.await_prompt(LINUX.laptop_prompt);
         page.await_text("The learning platform isn't responding");
         page.click(CONNECT_BUTTON);
-        page.await_prompt(LINUX.instance);
+        page.await_prompt(LINUX.instance_prompt);
 
         lrs.clear_fault();
         page.goto(&new_lesson_session(&lrs));
-        page.await_prompt(LINUX.instance);
+        page.await_prompt(LINUX.instance_prompt);
         page.wait_until("the record to be saved", || lrs.has_record());
         assert_eq!(lrs.violations(), Vec::<String>::new());
     }
@@ -561,11 +563,11 @@ fn cmi5_does_not_use_keepalive_during_session() {
     page.execute(record_keepalive, Vec::new());
 
     page.click(CONNECT_BUTTON);
-    page.await_prompt(LINUX.instance);
-    page.run(LINUX.start, CMU);
-    page.run("ls", CMU);
+    page.await_prompt(LINUX.instance_prompt);
+    page.run(LINUX.cmu_command, CMU_PROMPT);
+    page.run("ls", CMU_PROMPT);
     page.wait_until("an `answered` statement", || lrs.verb_count("answered") > 0);
 
-    assert!(page.ask::<bool>("kept.length > 1"));
-    assert!(page.ask::<bool>("!kept.includes(true)"));
+    assert!(page.eval::<bool>("kept.length > 1"));
+    assert!(page.eval::<bool>("!kept.includes(true)"));
 }

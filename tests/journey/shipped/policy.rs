@@ -6,7 +6,7 @@ use crate::{lesson::LINUX, page::Page, site::Site};
 #[test]
 fn policy_comes_first_and_is_strict() {
     let page = Page::open("#/");
-    let policy: String = page.ask("document.head.firstElementChild.content");
+    let policy: String = page.eval("document.head.firstElementChild.content");
     let rules: Vec<_> = policy.split(';').map(str::trim).collect();
     for rule in [
         "default-src 'none'",
@@ -22,7 +22,7 @@ fn policy_comes_first_and_is_strict() {
     }
     assert!(!policy.contains("'unsafe-"), "{policy}");
 
-    let scripts: usize = page.ask("document.scripts.length");
+    let scripts: usize = page.eval("document.scripts.length");
     assert_eq!(
         scripts, 2,
         "the only scripts should be the app's module and its loader"
@@ -32,7 +32,7 @@ fn policy_comes_first_and_is_strict() {
 #[test]
 fn injected_script_does_not_run() {
     let page = open_lesson();
-    let accepted: Vec<String> = page.ask(
+    let accepted: Vec<String> = page.eval(
         "[
             () => { document.createElement('script').textContent = 'window.intruded = true'; },
             () => { document.createElement('script').src = 'repair.html'; },
@@ -62,14 +62,14 @@ fn injected_script_does_not_run() {
         Vec::new(),
     );
     await_violation(&page, "require-trusted-types-for");
-    let intruded: bool = page.ask("'intruded' in window");
+    let intruded: bool = page.eval("'intruded' in window");
     assert!(!intruded);
 }
 
 #[test]
 fn style_attribute_has_no_effect() {
     let page = open_lesson();
-    let display: String = page.ask(
+    let display: String = page.eval(
         "(document.body.setAttribute('style', 'display: inline-block'),
           getComputedStyle(document.body).display)",
     );
@@ -100,7 +100,7 @@ fn app_renders_no_style_attributes_or_scripts() {
             "document.querySelector('main') !== null",
         );
 
-        let forbidden_elements: Vec<String> = page.ask(
+        let forbidden_elements: Vec<String> = page.eval(
             "[...document.querySelectorAll('[style], body script')]
                 .map(element => element.outerHTML)",
         );

@@ -74,7 +74,7 @@ fn record_activation() -> Vec<Frame> {
     ]);
     page.goto(LINUX.route);
     page.click(CONNECT_BUTTON);
-    page.await_prompt(LINUX.instance);
+    page.await_prompt(LINUX.instance_prompt);
 
     let mut frames = vec![capture_frame(&page, READING_DELAY_MS)];
     // Stop before the last line, `quit`.

@@ -11,21 +11,21 @@ use serde_json::json;
 use tempfile::TempDir;
 
 use crate::{
-    lesson::{CMU, CONNECT_BUTTON, LINUX},
+    lesson::{CMU_PROMPT, CONNECT_BUTTON, LINUX},
     page::Page,
     site::Fault,
 };
 
 /// Enters the learner's name on the result page, downloads the result file, and returns its path.
-fn download_result(page: &Page, folder: &TempDir, name: &str) -> PathBuf {
+fn download_result(page: &Page, directory: &TempDir, name: &str) -> PathBuf {
     page.await_text("Your name");
     page.with_element("document.querySelector('main input')", async |field| {
         field.send_keys(name).await
     });
-    page.download_to(folder.path());
+    page.download_to(directory.path());
     page.click("Download result");
 
-    let path = folder
+    let path = directory
         .path()
         .join(format!("hsm-dojo-result-{name}-activate-linux.json"));
     page.wait_until("the download to finish", || {
@@ -48,14 +48,14 @@ fn verify(path: &Path) -> String {
 
 #[test]
 fn exam_with_key_generation_verifies_natively_and_in_another_browser() {
-    let folder = tempfile::tempdir().expect("failed to create a temporary directory");
+    let directory = tempfile::tempdir().expect("failed to create a temporary directory");
     let page = Page::open(&format!("{}?exam=30", LINUX.route));
     page.click("Start exam");
     page.click(CONNECT_BUTTON);
-    page.await_prompt(LINUX.instance);
-    page.run("openssl genrsa -out a.key 1024", LINUX.instance);
+    page.await_prompt(LINUX.instance_prompt);
+    page.run("openssl genrsa -out a.key 1024", LINUX.instance_prompt);
     page.reload();
-    page.await_prompt(LINUX.instance);
+    page.await_prompt(LINUX.instance_prompt);
     for (line, prompt) in LINUX.activation_lines() {
         page.run(&line, prompt);
     }
@@ -63,13 +63,13 @@ fn exam_with_key_generation_verifies_natively_and_in_another_browser() {
     page.await_text("Choose \"Submit\"");
     page.execute("window.confirm = () => true", Vec::new());
     page.click("Submit");
-    let path = download_result(&page, &folder, "Ann");
+    let path = download_result(&page, &directory, "Ann");
     page.assert_no_errors();
 
     let has_teaching_chunk = "performance.getEntriesByType('resource')
         .some(({ name }) => name.includes('-later-teaching-'))";
     assert!(
-        !page.ask::<bool>(has_teaching_chunk),
+        !page.eval::<bool>(has_teaching_chunk),
         "the teaching chunk should load only on demand"
     );
     drop(page);
@@ -78,7 +78,7 @@ fn exam_with_key_generation_verifies_natively_and_in_another_browser() {
 
     let page = Page::open("#/instructors/results");
     page.await_text("Open result files");
-    assert!(page.ask::<bool>(has_teaching_chunk));
+    assert!(page.eval::<bool>(has_teaching_chunk));
 
     let path = path.to_str().expect("the path should be UTF-8").to_owned();
     page.with_element(
@@ -95,25 +95,25 @@ fn exam_with_key_generation_verifies_natively_and_in_another_browser() {
 
 #[test]
 fn input_queued_before_chunk_loads_is_replayed() {
-    let folder = tempfile::tempdir().expect("failed to create a temporary directory");
-    let page = Page::open_impatient();
+    let directory = tempfile::tempdir().expect("failed to create a temporary directory");
+    let page = Page::start_nonblocking();
     page.site().set_fault("-later-tools-", Fault::Hangs);
-    page.visit(LINUX.route);
+    page.goto_nonblocking(LINUX.route);
     page.click(CONNECT_BUTTON);
-    page.await_prompt(LINUX.instance);
+    page.await_prompt(LINUX.instance_prompt);
 
     // Interrupting a line that's still waiting for its program must not leave a gap in the
     // recording.
-    page.type_text(format!("{}\n", LINUX.start));
+    page.type_text(format!("{}\n", LINUX.cmu_command));
     page.await_text("1 line queued");
     page.press_with(thirtyfour::Key::Control, "c");
-    page.type_text(format!("{}\n", LINUX.start));
+    page.type_text(format!("{}\n", LINUX.cmu_command));
     page.await_text("Loading…");
 
     page.site().clear_fault();
-    page.await_prompt(CMU);
-    page.run("loginHSM PRECO admin wrong-one", CMU);
+    page.await_prompt(CMU_PROMPT);
+    page.run("loginHSM PRECO admin wrong-one", CMU_PROMPT);
     page.click("Save result");
-    let path = download_result(&page, &folder, "Bob");
+    let path = download_result(&page, &directory, "Bob");
     assert!(verify(&path).contains("attempt 1: 2 of 5 steps;"));
 }

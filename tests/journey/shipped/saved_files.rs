@@ -4,7 +4,7 @@
 use std::{fs, path::Path};
 
 use crate::{
-    lesson::{CMU, CONNECT_BUTTON, LINUX},
+    lesson::{CMU_PROMPT, CONNECT_BUTTON, LINUX},
     page::Page,
     site::Fault,
 };
@@ -14,11 +14,11 @@ const LAB_KEY: &str = "hsm-dojo.1.lab.activate-linux";
 
 #[test]
 fn exported_lab_imports_into_another_browser() {
-    let folder = tempfile::tempdir().expect("failed to create a temporary directory");
-    let path = folder.path().join("hsm-dojo-activate-linux.json");
+    let directory = tempfile::tempdir().expect("failed to create a temporary directory");
+    let path = directory.path().join("hsm-dojo-activate-linux.json");
     let output = {
         let page = open_cmu();
-        page.download_to(folder.path());
+        page.download_to(directory.path());
         page.click("Settings");
         page.click("Export this lab");
         await_download(&page, &path);
@@ -29,7 +29,7 @@ fn exported_lab_imports_into_another_browser() {
     let page = Page::open("#/");
     page.click("Settings");
     page.choose_file(&path);
-    page.await_prompt(CMU);
+    page.await_prompt(CMU_PROMPT);
     page.await_output(&output);
     page.await_cluster_state("INITIALIZED");
     page.await_text("File imported");
@@ -42,20 +42,20 @@ fn exported_lab_imports_into_another_browser() {
     page.await_text("File imported");
 
     page.reload();
-    page.await_prompt(CMU);
+    page.await_prompt(CMU_PROMPT);
     page.assert_no_errors();
 }
 
 #[test]
 fn saved_work_can_be_downloaded_when_app_fails_to_start() {
-    let folder = tempfile::tempdir().expect("failed to create a temporary directory");
-    let path = folder.path().join("hsm-dojo-everything.json");
+    let directory = tempfile::tempdir().expect("failed to create a temporary directory");
+    let path = directory.path().join("hsm-dojo-everything.json");
     {
         let page = open_cmu();
         page.clear_app_cache();
-        page.download_to(folder.path());
+        page.download_to(directory.path());
         page.site().set_fault("_bg.wasm", Fault::Status(404));
-        page.visit(LINUX.route);
+        page.goto_nonblocking(LINUX.route);
         page.click("Download saved work");
         await_download(&page, &path);
     }
@@ -65,7 +65,7 @@ fn saved_work_can_be_downloaded_when_app_fails_to_start() {
     page.choose_file(&path);
     page.await_text("Import complete");
     page.goto(LINUX.route);
-    page.await_prompt(CMU);
+    page.await_prompt(CMU_PROMPT);
 }
 
 #[test]
@@ -76,7 +76,7 @@ fn learner_resolves_conflict_between_tabs() {
     page.in_new_tab(LINUX.route, |page| {
         page.await_prompt(LINUX.laptop_prompt);
         page.click(CONNECT_BUTTON);
-        page.await_prompt(LINUX.instance);
+        page.await_prompt(LINUX.instance_prompt);
     });
 
     page.await_button("Keep this version");
@@ -111,7 +111,7 @@ fn learner_resolves_conflict_between_tabs() {
 fn lab_that_crashes_app_can_be_reset_with_recovery_copy() {
     let page = open_cmu();
     // Make the app crash while rendering the step list, but only as long as this lab is saved.
-    page.run_first(&format!(
+    page.add_init_script(&format!(
         "const make = Document.prototype.createElement;
         Document.prototype.createElement = function (tag) {{
             if (tag === 'ol' && '{LAB_KEY}' in localStorage) throw new Error('broken');
@@ -127,7 +127,7 @@ fn lab_that_crashes_app_can_be_reset_with_recovery_copy() {
     page.click("Save a copy and reset this lab");
     page.await_prompt(LINUX.laptop_prompt);
     assert_eq!(page.output(), "");
-    let location: String = page.ask("location.search + location.hash");
+    let location: String = page.eval("location.search + location.hash");
     assert_eq!(
         location, LINUX.route,
         "reloading shouldn't reset the lab again"
@@ -154,7 +154,7 @@ fn await_download(page: &Page, path: &Path) {
 fn open_cmu() -> Page {
     let page = Page::open(LINUX.route);
     page.click(CONNECT_BUTTON);
-    page.await_prompt(LINUX.instance);
-    page.run(LINUX.start, CMU);
+    page.await_prompt(LINUX.instance_prompt);
+    page.run(LINUX.cmu_command, CMU_PROMPT);
     page
 }

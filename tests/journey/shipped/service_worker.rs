@@ -75,14 +75,14 @@ fn recovers_from_redirect_with_empty_cache() {
 /// Runs `scenario` with each redirect of the app's main page, and checks that the app recovers.
 /// `shard` selects the one redirect that a normal run tries.
 fn check_redirects(scenario: Scenario, shard: usize) {
-    let page = Page::open_impatient();
+    let page = Page::start_nonblocking();
     let redirects = [
         ("./index.html", Fault::RedirectToPortal),
         ("./index.html", Fault::RedirectToAlias),
         // Without the `./`, this also redirects requests for `index.html` by name.
         ("index.html", Fault::RedirectToPortal),
     ];
-    for (pattern, fault) in effort::share(redirects, shard, 3) {
+    for (pattern, fault) in effort::shard(redirects, shard, 3) {
         reset_browser(&page);
         scenario(&page, &|| page.site().set_fault(pattern, fault));
         assert_recovers(&page);
@@ -91,7 +91,7 @@ fn check_redirects(scenario: Scenario, shard: usize) {
 
 /// Starts redirecting after the page has loaded but before the service worker is installed.
 fn redirect_during_first_visit(page: &Page, start_redirecting: &dyn Fn()) {
-    page.visit(LINUX.route);
+    page.goto_nonblocking(LINUX.route);
     page.await_prompt(LINUX.laptop_prompt);
     start_redirecting();
     await_any_text(page, &[OFFLINE_READY, "Offline mode isn't available"]);
@@ -99,7 +99,7 @@ fn redirect_during_first_visit(page: &Page, start_redirecting: &dyn Fn()) {
 
 fn redirect_before_first_visit(page: &Page, start_redirecting: &dyn Fn()) {
     start_redirecting();
-    page.visit(LINUX.route);
+    page.goto_nonblocking(LINUX.route);
     await_any_text(page, &[OFFLINE_READY, "Welcome to the network"]);
 }
 
@@ -109,22 +109,22 @@ fn redirect_during_update(page: &Page, start_redirecting: &dyn Fn()) {
     page.site().serve(version_b.path());
     start_redirecting();
 
-    page.ask::<bool>(CHECK_FOR_UPDATE);
-    if page.ask("navigator.serviceWorker.ready.then(registration => !!registration.waiting)") {
+    page.eval::<bool>(CHECK_FOR_UPDATE);
+    if page.eval("navigator.serviceWorker.ready.then(registration => !!registration.waiting)") {
         page.click("Lessons");
         page.click("Update now");
         await_version_b(page);
     }
 
-    page.visit(LINUX.route);
+    page.goto_nonblocking(LINUX.route);
     page.await_prompt(LINUX.laptop_prompt);
-    page.site().serve(&site::built());
+    page.site().serve(&site::dist_dir());
 }
 
 fn redirect_with_empty_cache(page: &Page, start_redirecting: &dyn Fn()) {
     cache_app(page);
     page.leave();
-    page.ask::<bool>(
+    page.eval::<bool>(
         "caches.keys().then(([name]) => caches.open(name)).then(async cache => {
             for (const file of await cache.keys()) await cache.delete(file);
             return true;
@@ -132,7 +132,7 @@ fn redirect_with_empty_cache(page: &Page, start_redirecting: &dyn Fn()) {
     );
 
     start_redirecting();
-    page.visit(LINUX.route);
+    page.goto_nonblocking(LINUX.route);
     await_any_text(page, &[LINUX.title, "Welcome to the network"]);
 }
 
@@ -170,14 +170,14 @@ fn corrupt_cached_script_or_style_sheet_is_repaired() {
 ///
 /// A normal run divides [`CORRUPTIONS`] among five files, numbered here from `first_shard`.
 fn check_cache_repair(files: &[&str], first_shard: usize) {
-    let page = Page::open_impatient();
+    let page = Page::start_nonblocking();
     reset_browser(&page);
     cache_app(&page);
 
     for (shard, file) in (first_shard..).zip(files) {
-        for corruption in effort::share(CORRUPTIONS, shard, 5) {
+        for corruption in effort::shard(CORRUPTIONS, shard, 5) {
             page.leave();
-            let is_corrupted: bool = page.ask(&format!(
+            let is_corrupted: bool = page.eval(&format!(
                 "caches.keys().then(([name]) => caches.open(name)).then(async cache => {{
                     const name = {};
                     const isMeant = ({{ url }}) =>
@@ -191,7 +191,7 @@ fn check_cache_repair(files: &[&str], first_shard: usize) {
             ));
             assert!(is_corrupted);
 
-            page.visit(LINUX.route);
+            page.goto_nonblocking(LINUX.route);
             page.await_prompt(LINUX.laptop_prompt);
             page.wait_until_js(
                 &format!("a full cache after applying {corruption} to {file}"),
@@ -239,19 +239,19 @@ const FOREIGN_WORKERS: [Fault; 10] = [
 
 #[test]
 fn recovers_from_foreign_service_worker() {
-    let page = Page::open_impatient();
+    let page = Page::start_nonblocking();
     for script in FOREIGN_WORKERS {
         reset_browser(&page);
         cache_app(&page);
 
         page.site().set_fault("sw.js", script);
-        page.ask::<bool>(
+        page.eval::<bool>(
             "navigator.serviceWorker.ready.then(one => one.update()).then(() => true, () => true)",
         );
         page.wait_until_js("the foreign worker to be gone", HAS_NO_FOREIGN_WORKER);
 
         page.site().clear_fault();
-        page.visit(LINUX.route);
+        page.goto_nonblocking(LINUX.route);
         page.await_prompt(LINUX.laptop_prompt);
         assert_has_settings(&page);
     }
@@ -259,10 +259,10 @@ fn recovers_from_foreign_service_worker() {
 
 #[test]
 fn unusual_headers_allow_offline_mode_or_show_message() {
-    let page = Page::open_impatient();
+    let page = Page::start_nonblocking();
     for fault in [Fault::VaryStar, Fault::WrongContentType] {
         reset_browser(&page);
-        page.visit(LINUX.route);
+        page.goto_nonblocking(LINUX.route);
         page.await_prompt(LINUX.laptop_prompt);
         page.site().set_fault("-", fault);
         page.await_text(OFFLINE_READY);
@@ -271,21 +271,21 @@ fn unusual_headers_allow_offline_mode_or_show_message() {
 
     reset_browser(&page);
     page.site().set_fault("sw.js", Fault::WrongContentType);
-    page.visit(LINUX.route);
+    page.goto_nonblocking(LINUX.route);
     page.await_text("Offline mode isn't available");
 }
 
 #[test]
 fn repair_page_removes_offline_copy() {
-    let page = Page::open_impatient();
+    let page = Page::start_nonblocking();
     reset_browser(&page);
     cache_app(&page);
 
-    page.visit("repair.html");
+    page.goto_nonblocking("repair.html");
     page.click("Remove the offline copy");
     page.await_text("The offline copy has been removed.");
 
-    let (registrations, caches): (usize, usize) = page.ask(
+    let (registrations, caches): (usize, usize) = page.eval(
         "Promise.all([navigator.serviceWorker.getRegistrations(), caches.keys()])
             .then(all => all.map(({ length }) => length))",
     );
@@ -305,7 +305,7 @@ fn reset_browser(page: &Page) {
 
 /// Opens the lesson and waits until the app is cached for offline use.
 fn cache_app(page: &Page) {
-    page.visit(LINUX.route);
+    page.goto_nonblocking(LINUX.route);
     page.await_prompt(LINUX.laptop_prompt);
     page.await_text(OFFLINE_READY);
 }
@@ -322,13 +322,13 @@ fn await_any_text(page: &Page, texts: &[&str]) {
 #[track_caller]
 fn assert_recovers(page: &Page) {
     page.site().clear_fault();
-    page.visit(LINUX.route);
+    page.goto_nonblocking(LINUX.route);
     page.await_prompt(LINUX.laptop_prompt);
     assert_has_settings(page);
     page.wait_until_js("the offline copy", IS_FULLY_CACHED);
 
     page.site().set_fault("-", Fault::Dropped);
-    page.visit(LINUX.route);
+    page.goto_nonblocking(LINUX.route);
     page.await_prompt(LINUX.laptop_prompt);
     page.await_chunks();
     assert!(
@@ -340,6 +340,6 @@ fn assert_recovers(page: &Page) {
 
 #[track_caller]
 fn assert_has_settings(page: &Page) {
-    let theme: String = page.ask("document.documentElement.dataset.theme");
+    let theme: String = page.eval("document.documentElement.dataset.theme");
     assert_eq!(theme, "dark", "the saved settings should be intact");
 }

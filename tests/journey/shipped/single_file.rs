@@ -6,10 +6,10 @@ use std::{fs, path::PathBuf};
 use tempfile::TempDir;
 
 use crate::{
-    lesson::{CMU, LINUX, Lesson, WINDOWS},
+    lesson::{CMU_PROMPT, LINUX, Lesson, WINDOWS},
     page::Page,
     quorum::complete_quorum_workflow,
-    site::built,
+    site::dist_dir,
 };
 
 /// A file name with spaces, reserved characters, and non-ASCII text, all of which must be encoded
@@ -19,22 +19,22 @@ const FILE_NAME: &str = "HSM Übung 100% #1? 訓練.html";
 /// A copy of the single-file app, alone in a temporary directory.
 struct AppFile {
     path: PathBuf,
-    _folder: TempDir,
+    _directory: TempDir,
 }
 
 impl AppFile {
     /// Copies the packaged app, passing its HTML through `edit`.
     fn new(edit: impl FnOnce(String) -> String) -> Self {
-        let package = built().with_file_name("packages").join("hsm-dojo.html");
+        let package = dist_dir().with_file_name("packages").join("hsm-dojo.html");
         let html = fs::read_to_string(package)
             .expect("failed to read the single-file app; run `make single`");
 
-        let folder = tempfile::tempdir().expect("failed to create a temporary directory");
-        let path = folder.path().join(FILE_NAME);
+        let directory = tempfile::tempdir().expect("failed to create a temporary directory");
+        let path = directory.path().join(FILE_NAME);
         fs::write(&path, edit(html)).expect("failed to write the copy");
         Self {
             path,
-            _folder: folder,
+            _directory: directory,
         }
     }
 
@@ -46,7 +46,7 @@ impl AppFile {
 /// Asserts that the page has loaded only `data:` and `blob:` URLs, and has logged no errors.
 fn assert_self_contained(page: &Page) {
     let urls: Vec<String> =
-        page.ask("performance.getEntriesByType('resource').map(({ name }) => name)");
+        page.eval("performance.getEntriesByType('resource').map(({ name }) => name)");
     let external_urls: Vec<_> = urls
         .iter()
         .filter(|url| !url.starts_with("data:") && !url.starts_with("blob:"))
@@ -60,7 +60,7 @@ fn activate(lesson: &Lesson) {
     let file = AppFile::new(|html| html);
     let page = file.open(lesson.route);
     page.await_prompt(lesson.laptop_prompt);
-    for (line, prompt) in lesson.way {
+    for (line, prompt) in lesson.connect_lines {
         page.run(line, prompt);
     }
 
@@ -115,8 +115,8 @@ fn works_when_storage_is_blocked() {
     });
 
     let page = file.open("#/sandbox?preset=single");
-    page.await_prompt(LINUX.instance);
+    page.await_prompt(LINUX.instance_prompt);
     page.await_text("is blocking storage for this site");
-    page.run(LINUX.start, CMU);
+    page.run(LINUX.cmu_command, CMU_PROMPT);
     assert_self_contained(&page);
 }

@@ -6,12 +6,12 @@ use hsm_dojo::{
     assets::{self, Certificates},
     clock::LabTime,
     host::{Flavour, Preset},
-    hsm::{CertificateKind, Hsm, Verdict},
+    hsm::{CertificateKind, Hsm, TrustVerdict},
 };
 use serde_json::{Value, json};
 use tempfile::TempDir;
 
-use crate::support::{Terminal, load, real_programs};
+use crate::support::{Terminal, load_lab, real_programs};
 
 const YEAR_SECONDS: u64 = 365 * 24 * 60 * 60;
 
@@ -26,15 +26,15 @@ const MANUFACTURER_SUBJECT: &str = "C=US,ST=California,L=San Jose,O=Cavium\\, In
     OU=LiquidSecurity,CN=localca.liquidsecurity.cavium.com";
 
 /// A temporary working directory for OpenSSL, along with the built-in certificates to check.
-struct OpensslFolder {
-    folder: TempDir,
+struct OpensslDirectory {
+    directory: TempDir,
     certificates: Certificates,
 }
 
-impl OpensslFolder {
+impl OpensslDirectory {
     fn new() -> Self {
         Self {
-            folder: TempDir::new().unwrap(),
+            directory: TempDir::new().unwrap(),
             certificates: Certificates::built_in(),
         }
     }
@@ -47,7 +47,7 @@ impl OpensslFolder {
     }
 
     fn put(&self, name: &str, text: &str) -> PathBuf {
-        let path = self.folder.path().join(name);
+        let path = self.directory.path().join(name);
         fs::write(&path, text).unwrap();
         path
     }
@@ -55,7 +55,7 @@ impl OpensslFolder {
     /// Runs OpenSSL and returns its combined output and whether it succeeded.
     fn openssl(&self, line: &str) -> (String, bool) {
         let args: Vec<&str> = line.split_whitespace().collect();
-        let output = real_programs::openssl(self.folder.path(), &args);
+        let output = real_programs::openssl(self.directory.path(), &args);
         (
             String::from_utf8_lossy(&[output.stdout, output.stderr].concat()).into_owned(),
             output.status.success(),
@@ -96,23 +96,23 @@ fn hsms() -> Vec<Hsm> {
 
 #[test]
 fn each_hsm_chains_to_the_manufacturer_through_its_own_card() {
-    let folder = OpensslFolder::new();
+    let directory = OpensslDirectory::new();
     let hsms = hsms();
     for (index, hsm) in hsms.iter().enumerate() {
         let serial = hsm.serial_number();
-        let root = folder.certificate(hsm, MANUFACTURER_ROOT);
-        let card_cert = folder.certificate(hsm, CARD_CERT);
-        let hsm_cert = folder.certificate(hsm, HSM_CERT);
-        assert!(folder.verifies(card_cert, &[root]), "{serial}");
-        assert!(folder.verifies(hsm_cert, &[card_cert, root]), "{serial}");
+        let root = directory.certificate(hsm, MANUFACTURER_ROOT);
+        let card_cert = directory.certificate(hsm, CARD_CERT);
+        let hsm_cert = directory.certificate(hsm, HSM_CERT);
+        assert!(directory.verifies(card_cert, &[root]), "{serial}");
+        assert!(directory.verifies(hsm_cert, &[card_cert, root]), "{serial}");
         assert!(
-            !folder.verifies(hsm_cert, &[root]),
+            !directory.verifies(hsm_cert, &[root]),
             "{serial} verifies without its card"
         );
 
-        let other_card_cert = folder.certificate(&hsms[(index + 1) % hsms.len()], CARD_CERT);
+        let other_card_cert = directory.certificate(&hsms[(index + 1) % hsms.len()], CARD_CERT);
         assert!(
-            !folder.verifies(hsm_cert, &[other_card_cert, root]),
+            !directory.verifies(hsm_cert, &[other_card_cert, root]),
             "{serial} verifies with another card"
         );
     }
@@ -124,16 +124,16 @@ fn subjects_match_real_cards() {
     let subject = |name: &str| {
         format!("C=US+ST=CA+O=Cavium+OU=N3FIPS+L=SanJose,CN=HSM:{name}\\, for FIPS mode")
     };
-    let folder = OpensslFolder::new();
+    let directory = OpensslDirectory::new();
     let options = "-subject -issuer -serial -nameopt RFC2253,-dn_rev";
     for hsm in hsms() {
         let serial = hsm.serial_number();
         let card_subject = subject(serial);
-        let card_fields = folder.inspect(folder.certificate(&hsm, CARD_CERT), options);
+        let card_fields = directory.inspect(directory.certificate(&hsm, CARD_CERT), options);
         let expected = format!("subject={card_subject}\nissuer={MANUFACTURER_SUBJECT}\n");
         assert!(card_fields.starts_with(&expected), "{card_fields}");
 
-        let hsm_fields = folder.inspect(folder.certificate(&hsm, HSM_CERT), options);
+        let hsm_fields = directory.inspect(directory.certificate(&hsm, HSM_CERT), options);
         let (_, rest) = hsm_fields.split_once(":PARTN:").unwrap();
         let partition = rest.split('\\').next().unwrap();
         assert!(
@@ -147,8 +147,8 @@ fn subjects_match_real_cards() {
         );
     }
 
-    let root_fields = folder.inspect(
-        folder.certificate(&hsms()[0], MANUFACTURER_ROOT),
+    let root_fields = directory.inspect(
+        directory.certificate(&hsms()[0], MANUFACTURER_ROOT),
         "-subject -issuer -nameopt RFC2253,-dn_rev",
     );
     assert_eq!(
@@ -160,9 +160,9 @@ fn subjects_match_real_cards() {
 /// The expected text is the subject from `docs/reference/host.md` 7.3, in OpenSSL 3.0's format.
 #[test]
 fn one_line_subject_matches_the_reference() {
-    let folder = OpensslFolder::new();
-    let printed = folder.inspect(
-        folder.certificate(&hsms()[0], HSM_CERT),
+    let directory = OpensslDirectory::new();
+    let printed = directory.inspect(
+        directory.certificate(&hsms()[0], HSM_CERT),
         "-subject -nameopt oneline",
     );
     let subject = "C = US + ST = CA + O = Cavium + OU = N3FIPS + L = SanJose, \
@@ -172,42 +172,42 @@ fn one_line_subject_matches_the_reference() {
 
 #[test]
 fn customer_ca_issued_the_cluster_certificate_for_the_first_hsm() {
-    let folder = OpensslFolder::new();
+    let directory = OpensslDirectory::new();
     let hsms = hsms();
-    let anchor = folder.certificate(&hsms[0], CUSTOMER_ROOT);
-    let cluster_cert = folder.certificate(&hsms[0], CLUSTER_CERT);
-    let hsm_cert = folder.certificate(&hsms[0], HSM_CERT);
-    let manufacturer_root = folder.certificate(&hsms[0], MANUFACTURER_ROOT);
-    assert!(folder.verifies(cluster_cert, &[anchor]));
-    assert!(folder.verifies(anchor, &[anchor]));
-    assert!(!folder.verifies(hsm_cert, &[anchor]));
-    assert!(!folder.verifies(cluster_cert, &[manufacturer_root]));
+    let anchor = directory.certificate(&hsms[0], CUSTOMER_ROOT);
+    let cluster_cert = directory.certificate(&hsms[0], CLUSTER_CERT);
+    let hsm_cert = directory.certificate(&hsms[0], HSM_CERT);
+    let manufacturer_root = directory.certificate(&hsms[0], MANUFACTURER_ROOT);
+    assert!(directory.verifies(cluster_cert, &[anchor]));
+    assert!(directory.verifies(anchor, &[anchor]));
+    assert!(!directory.verifies(hsm_cert, &[anchor]));
+    assert!(!directory.verifies(cluster_cert, &[manufacturer_root]));
     assert_eq!(anchor, assets::installed(assets::CUSTOMER_CA).unwrap());
 
     // Both issuers signed the same CSR, so the certificates have the same key and subject.
     assert_eq!(
-        folder.inspect(cluster_cert, "-pubkey -subject"),
-        folder.inspect(hsm_cert, "-pubkey -subject")
+        directory.inspect(cluster_cert, "-pubkey -subject"),
+        directory.inspect(hsm_cert, "-pubkey -subject")
     );
     assert!(
-        folder
+        directory
             .inspect(cluster_cert, "-text")
             .contains("Version: 1 (0x0)")
     );
 
     for other in &hsms[1..] {
-        assert_eq!(folder.certificate(other, CUSTOMER_ROOT), anchor);
-        assert_eq!(folder.certificate(other, CLUSTER_CERT), cluster_cert);
+        assert_eq!(directory.certificate(other, CUSTOMER_ROOT), anchor);
+        assert_eq!(directory.certificate(other, CLUSTER_CERT), cluster_cert);
         assert_ne!(
-            folder.inspect(folder.certificate(other, HSM_CERT), "-pubkey"),
-            folder.inspect(hsm_cert, "-pubkey")
+            directory.inspect(directory.certificate(other, HSM_CERT), "-pubkey"),
+            directory.inspect(hsm_cert, "-pubkey")
         );
     }
 }
 
 #[test]
 fn only_issuers_are_ca_certificates() {
-    let folder = OpensslFolder::new();
+    let directory = OpensslDirectory::new();
     for (index, hsm) in hsms().iter().enumerate() {
         for (number, is_ca) in [
             (MANUFACTURER_ROOT, true),
@@ -220,7 +220,7 @@ fn only_issuers_are_ca_certificates() {
             if index > 0 && !matches!(number, CARD_CERT | HSM_CERT) {
                 continue;
             }
-            let printed = folder.inspect(folder.certificate(hsm, number), "-text");
+            let printed = directory.inspect(directory.certificate(hsm, number), "-text");
             let context = format!("certificate {number} of {}", hsm.serial_number());
             assert_eq!(printed.contains("CA:TRUE"), is_ca, "{context}");
             assert!(printed.contains("sha256WithRSAEncryption"), "{context}");
@@ -231,45 +231,48 @@ fn only_issuers_are_ca_certificates() {
 
 #[test]
 fn installed_keys_are_valid_and_the_client_key_matches_its_certificate() {
-    let folder = OpensslFolder::new();
+    let directory = OpensslDirectory::new();
     let asset = |name: &str| assets::installed(name).unwrap();
-    folder.put("client.key", asset(assets::CLIENT_KEY));
-    folder.put("learner.key", asset(assets::LEARNER_KEY));
+    directory.put("client.key", asset(assets::CLIENT_KEY));
+    directory.put("learner.key", asset(assets::LEARNER_KEY));
 
-    let (public_key, _) = folder.openssl("pkey -in client.key -pubout");
+    let (public_key, _) = directory.openssl("pkey -in client.key -pubout");
     assert_eq!(
         public_key.trim_end(),
-        folder.inspect(asset(assets::CLIENT_CRT), "-pubkey")
+        directory.inspect(asset(assets::CLIENT_CRT), "-pubkey")
     );
 
-    let (printed, succeeded) = folder.openssl("pkey -in learner.key -noout");
+    let (printed, succeeded) = directory.openssl("pkey -in learner.key -noout");
     assert!(succeeded, "{printed}");
 }
 
 #[test]
 fn trust_anchor_is_recognized_after_openssl_reformats_it() {
-    let folder = OpensslFolder::new();
+    let directory = OpensslDirectory::new();
     let hsm = &hsms()[0];
-    folder.put("anchor.crt", folder.certificate(hsm, CUSTOMER_ROOT));
+    directory.put("anchor.crt", directory.certificate(hsm, CUSTOMER_ROOT));
     let verdict = |options: &str| {
-        let (printed, _) = folder.openssl(&format!("x509 {options}"));
+        let (printed, _) = directory.openssl(&format!("x509 {options}"));
         hsm.verify_trust_anchor(printed.as_bytes())
     };
-    assert_eq!(verdict("-in anchor.crt -text"), Verdict::Right);
-    assert_eq!(verdict("-in anchor.crt -subject -issuer"), Verdict::Right);
+    assert_eq!(verdict("-in anchor.crt -text"), TrustVerdict::Trusted);
+    assert_eq!(
+        verdict("-in anchor.crt -subject -issuer"),
+        TrustVerdict::Trusted
+    );
     assert_eq!(
         verdict("-in anchor.crt -pubkey -noout"),
-        Verdict::NotACertificate
+        TrustVerdict::NotACertificate
     );
 
     // Some systems have no default OpenSSL configuration file.
-    folder.put("new.cnf", "[req]\ndistinguished_name = name\n[name]\n");
-    let (printed, succeeded) = folder.openssl(
+    directory.put("new.cnf", "[req]\ndistinguished_name = name\n[name]\n");
+    let (printed, succeeded) = directory.openssl(
         "req -config new.cnf -x509 -newkey rsa:2048 -nodes -keyout new.key -subj /CN=another \
          -out new.crt",
     );
     assert!(succeeded, "{printed}");
-    assert_eq!(verdict("-in new.crt"), Verdict::Foreign);
+    assert_eq!(verdict("-in new.crt"), TrustVerdict::Untrusted);
 }
 
 /// The contents of `customerCA.crt` in labs that were saved without a certificate chain.
@@ -314,7 +317,7 @@ fn lab_saved_without_a_certificate_chain_still_connects() {
     assert_eq!(file.take(), json!({ "asset": assets::CUSTOMER_CA }));
     *file = json!({ "text": LEGACY_TRUST_ANCHOR });
 
-    terminal.lab = load(&saved.to_string()).unwrap();
+    terminal.lab = load_lab(&saved.to_string()).unwrap();
     terminal.play(&["cat /opt/cloudhsm/etc/customerCA.crt"]);
     assert!(terminal.screen.contains(LEGACY_TRUST_ANCHOR));
 

@@ -5,9 +5,9 @@ use std::fs;
 use hsm_dojo::host::{Flavour, Preset};
 
 use crate::support::{
-    aws_shell::{INITIALIZE, SIGN, Shell},
+    aws_shell::{CREATE_CA_AND_SIGN, INITIALIZE, Shell},
     effort,
-    native::Native,
+    native::NativeEnv,
     real_programs,
 };
 
@@ -16,17 +16,17 @@ const REFERENCE: &str = include_str!("../../../docs/reference/road-from-an-empty
 /// Returns a shell for 2026 and one for 2023, each with a new cluster's CSR in `cluster.csr`.
 fn both_eras() -> [Shell; 2] {
     [Preset::EmptyAccount, Preset::EmptyAccount2023]
-        .map(|preset| Shell::new(preset, Flavour::Linux).with_request())
+        .map(|preset| Shell::new(preset, Flavour::Linux).with_csr())
 }
 
 /// Copies the space-separated files from the lab to a real directory, and adds a CA configuration.
-fn export(shell: &Shell, names: &str) -> Native {
-    real_programs::need("openssl");
-    let native = Native::new();
+fn export(shell: &Shell, names: &str) -> NativeEnv {
+    real_programs::require("openssl");
+    let native = NativeEnv::new();
     for name in names.split(' ') {
-        native.put(name, shell.file(name));
+        native.write_file(name, shell.read_file(name));
     }
-    native.put(
+    native.write_file(
         "ca.cnf",
         "[req]\ndistinguished_name = name\nx509_extensions = ca\n[name]\n[ca]\n\
          basicConstraints = CA:TRUE\n",
@@ -35,9 +35,9 @@ fn export(shell: &Shell, names: &str) -> Native {
 }
 
 /// Copies the space-separated files from a real directory into the lab.
-fn import(shell: &mut Shell, native: &Native, names: &str) {
+fn import(shell: &mut Shell, native: &NativeEnv, names: &str) {
     for name in names.split(' ') {
-        shell.put(name, &fs::read_to_string(native.path(name)).unwrap());
+        shell.write_file(name, &fs::read_to_string(native.path(name)).unwrap());
     }
 }
 
@@ -86,10 +86,10 @@ fn hsm_identity_verifies_only_with_the_correct_chain() {
                 format!("cat {card}.crt {root}.crt > chain.crt; openssl verify -CAfile chain.crt");
             let real = native.bash(&format!("{verify} {} hsm.crt", at_lab_time(&shell)));
             assert_eq!(
-                real.out == "hsm.crt: OK\n",
+                real.stdout == "hsm.crt: OK\n",
                 is_valid,
                 "{root} {card}: {}",
-                real.words
+                real.stderr
             );
             assert_eq!(
                 shell.run(&format!("{verify} hsm.crt")) == "hsm.crt: OK\n",
@@ -98,8 +98,8 @@ fn hsm_identity_verifies_only_with_the_correct_chain() {
             );
         }
 
-        native.ok("openssl req -config ca.cnf -in cluster.csr -verify -noout 2>&1 | grep OK");
-        let key = native.ok("openssl req -config ca.cnf -in cluster.csr -pubkey -noout");
+        native.bash_ok("openssl req -config ca.cnf -in cluster.csr -verify -noout 2>&1 | grep OK");
+        let key = native.bash_ok("openssl req -config ca.cnf -in cluster.csr -pubkey -noout");
         for line in [
             "openssl x509 -in hsm.crt -pubkey -noout",
             "openssl req -in cluster.csr -pubkey -noout",
@@ -134,17 +134,20 @@ fn real_openssl_verifies_certificates_from_every_ca_key_type() {
             );
 
             let native = export(&shell, "ca.key ca.crt cluster.crt");
-            native.ok(&format!(
+            native.bash_ok(&format!(
                 "openssl verify {} -check_ss_sig -CAfile ca.crt cluster.crt",
                 at_lab_time(&shell)
             ));
-            let key = native.ok("openssl pkey -in ca.key -passin pass:secret -pubout");
-            assert_eq!(native.ok("openssl x509 -in ca.crt -noout -pubkey"), key);
+            let key = native.bash_ok("openssl pkey -in ca.key -passin pass:secret -pubout");
+            assert_eq!(
+                native.bash_ok("openssl x509 -in ca.crt -noout -pubkey"),
+                key
+            );
             let print_fields = "openssl x509 -in cluster.crt -noout -serial -dates -fingerprint \
                 -sha256 | cut -d = -f 2";
             assert_eq!(
                 shell.ok(print_fields),
-                native.ok(print_fields),
+                native.bash_ok(print_fields),
                 "{generate_key}"
             );
 
@@ -155,9 +158,9 @@ fn real_openssl_verifies_certificates_from_every_ca_key_type() {
 
 #[test]
 fn initialize_accepts_a_real_certificate_only_with_the_right_key_and_issuer() {
-    let mut shell = Shell::empty().with_request();
+    let mut shell = Shell::empty_account().with_csr();
     let native = export(&shell, "cluster.csr");
-    native.ok(
+    native.bash_ok(
         "new='openssl req -config ca.cnf -nodes -subj /CN=Ours -newkey ec \
             -pkeyopt ec_paramgen_curve:P-256'
         $new -x509 -days 9999 -keyout ca.key -out ca.crt; \
@@ -168,22 +171,22 @@ fn initialize_accepts_a_real_certificate_only_with_the_right_key_and_issuer() {
     );
     import(&mut shell, &native, "ca.crt twin.crt cluster.crt other.crt");
 
-    let error = shell.refused(&INITIALIZE.replace("cluster.crt", "other.crt"));
+    let error = shell.aws_error(&INITIALIZE.replace("cluster.crt", "other.crt"));
     assert!(error.contains("does not match"), "{error}");
-    let error = shell.refused(&INITIALIZE.replace("ca.crt", "twin.crt"));
+    let error = shell.aws_error(&INITIALIZE.replace("ca.crt", "twin.crt"));
     assert!(
         error.contains("was not issued by the trust anchor"),
         "{error}"
     );
 
     shell.ok(INITIALIZE);
-    shell.wait("State", "INITIALIZED");
+    shell.wait_for("State", "INITIALIZED");
 }
 
 #[test]
 fn initialize_rejects_the_wrong_files() {
-    let mut shell = Shell::empty().with_request();
-    shell.ok(SIGN);
+    let mut shell = Shell::empty_account().with_csr();
+    shell.ok(CREATE_CA_AND_SIGN);
     shell.ok(
         "openssl x509 -in cluster.crt -outform DER -out der; openssl x509 -in cluster.crt \
          -text > text; : > empty",
@@ -224,11 +227,11 @@ fn initialize_rejects_the_wrong_files() {
         let line = INITIALIZE
             .replace("file://ca.crt", "ANCHOR")
             .replace("cluster.crt", signed);
-        let error = shell.refused(&line.replace("ANCHOR", &format!("file://{anchor}")));
+        let error = shell.aws_error(&line.replace("ANCHOR", &format!("file://{anchor}")));
         assert!(error.contains(cause), "{signed} {anchor}: {error}");
     }
 
-    let (printed, status) = shell.answer(&INITIALIZE.replace("cluster.crt", "der"));
+    let (printed, status) = shell.run_with_status(&INITIALIZE.replace("cluster.crt", "der"));
     assert_eq!(status, 252, "{printed}");
     assert!(
         printed.contains("text contents could not be decoded"),
@@ -247,7 +250,7 @@ fn subject_line(transcript: &str) -> &str {
 
 #[test]
 fn interactive_signing_session_matches_the_reference() {
-    let mut shell = Shell::empty().with_request();
+    let mut shell = Shell::empty_account().with_csr();
     shell.ok("mv cluster.csr cluster-igklspoyj5v_ClusterCsr.csr");
     let (_, rest) = REFERENCE.split_once("```\n$ openssl genrsa").unwrap();
     let block = rest.split("```").next().unwrap();
@@ -279,7 +282,7 @@ fn interactive_signing_session_matches_the_reference() {
 fn openssl_reports_problems_with_its_input_files() {
     let mut shells = both_eras();
     for shell in &mut shells {
-        shell.ok(SIGN);
+        shell.ok(CREATE_CA_AND_SIGN);
         shell.ok("echo None > none.csr; openssl genpkey -algorithm EC \
             -pkeyopt ec_paramgen_curve:P-256 -out other.key");
         shell.ok("openssl pkey -in ca.key -aes256 -passout pass:secret -out locked.key");
@@ -317,7 +320,7 @@ fn openssl_reports_problems_with_its_input_files() {
         ),
     ] {
         for (shell, cause) in shells.iter_mut().zip(causes) {
-            let (printed, status) = shell.answer(&line);
+            let (printed, status) = shell.run_with_status(&line);
             assert!(printed.contains(cause), "{line}: {printed}");
             assert_eq!(status, expected_status, "{line}: {printed}");
         }
@@ -380,7 +383,7 @@ fn openssl_never_fails_silently_on_bad_option_values() {
         "verify -CAfile ca.crt",
     ];
     for mut start in both_eras() {
-        start.ok(SIGN);
+        start.ok(CREATE_CA_AND_SIGN);
         start.ok(": > empty; openssl x509 -in ca.crt -outform DER -out der");
 
         let pairs = options
@@ -393,7 +396,7 @@ fn openssl_never_fails_silently_on_bad_option_values() {
         let sampled_lines = lines.step_by(effort::stride(7, 3));
         for line in bare_commands.into_iter().chain(sampled_lines) {
             let mut shell = start.clone();
-            let (printed, status) = shell.answer(&format!("openssl {line} < /dev/null"));
+            let (printed, status) = shell.run_with_status(&format!("openssl {line} < /dev/null"));
             let has_notice = shell.0.notices.len() > start.0.notices.len();
             assert!(status == 0 || !printed.is_empty() || has_notice, "{line}");
         }

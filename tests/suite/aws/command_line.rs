@@ -3,7 +3,7 @@
 
 use hsm_dojo::host::{Flavour, Preset};
 
-use crate::support::{aws_shell::Shell, native::Native};
+use crate::support::{aws_shell::Shell, native::NativeEnv};
 
 const TAG: &str = "aws cloudhsmv2 tag-resource --resource-id {cluster}";
 const LIST_TAGS: &str = "aws cloudhsmv2 list-tags --resource-id {cluster}";
@@ -22,7 +22,7 @@ fn with_five_tags() -> Shell {
 
 #[track_caller]
 fn assert_fails(shell: &mut Shell, line: &str, expected_status: i32, message: &str) {
-    let (printed, status) = shell.answer(line);
+    let (printed, status) = shell.run_with_status(line);
     assert_eq!(status, expected_status, "{line}\n{printed}");
     assert!(printed.contains(message), "{line}\n{printed}");
 }
@@ -62,7 +62,7 @@ fn options_can_precede_the_operation() {
 
 #[test]
 fn real_options_are_never_reported_as_unknown() {
-    let native = Native::installed("--preset active-cluster");
+    let native = NativeEnv::installed("--preset active-cluster");
     let key = "kms create-key --origin AWS_CLOUDHSM --custom-key-store-id cks-00000000000000000";
     let instance = "ec2 modify-instance-attribute --instance-id i-0c5d9e2a7b1f4836d";
     let store = "kms create-custom-key-store --custom-key-store-name s --custom-key-store-type";
@@ -124,7 +124,7 @@ fn real_options_are_never_reported_as_unknown() {
         let run = native.bash(&format!(
             "HSM_DOJO_STRICT=1 hsm-dojo aws --state w.json {line}"
         ));
-        assert_eq!(run.status, Some(status), "{line}\n{}", run.words);
+        assert_eq!(run.status, Some(status), "{line}\n{}", run.stderr);
     }
 }
 
@@ -247,8 +247,8 @@ fn invalid_arguments_get_the_real_status_and_message() {
 
 #[test]
 fn help_lists_the_supported_options() {
-    let mut shell = Shell::empty();
-    let (_, status) = shell.answer("aws cloudhsmv2 modify-cluster --cluster-id x help");
+    let mut shell = Shell::empty_account();
+    let (_, status) = shell.run_with_status("aws cloudhsmv2 modify-cluster --cluster-id x help");
     assert_eq!(status, 127);
     let notice = shell.0.notices.pop().unwrap();
     assert!(
@@ -265,7 +265,7 @@ fn validation_error_does_not_echo_the_password() {
     let update = format!(
         "aws kms update-custom-key-store --custom-key-store-id x --key-store-password {password}"
     );
-    let error = Shell::empty().refused(&update);
+    let error = Shell::empty_account().aws_error(&update);
     assert!(
         error.contains("detected: Value at 'keyStorePassword' failed"),
         "{error}"
@@ -289,31 +289,31 @@ fn values_can_come_from_files_and_json_input() {
 
 #[test]
 fn profile_must_be_configured_before_use() {
-    let native = Native::installed("--preset empty-account");
+    let native = NativeEnv::installed("--preset empty-account");
     let identity = "hsm-dojo aws --state w.json sts get-caller-identity --query Account \
         --output text --profile";
     let run = native.bash(&format!("{identity} nope"));
     assert_eq!(run.status, Some(255));
     assert!(
-        run.words
+        run.stderr
             .contains("configure set region us-west-2 --profile nope"),
         "{}",
-        run.words
+        run.stderr
     );
 
     for (profile, setting) in [
         ("a", "region us-west-2"),
         ("b", "aws_access_key_id AKIDEXAMPLE"),
     ] {
-        native.ok(&format!(
+        native.bash_ok(&format!(
             "hsm-dojo aws --state w.json configure set {setting} --profile {profile}"
         ));
         assert_eq!(
-            native.ok(&format!("{identity} {profile}")),
+            native.bash_ok(&format!("{identity} {profile}")),
             "111122223333\n"
         );
     }
-    native.ok("if grep AKIDEXAMPLE w.json; then false; fi");
+    native.bash_ok("if grep AKIDEXAMPLE w.json; then false; fi");
 }
 
 #[test]
@@ -463,7 +463,7 @@ fn tag_keys_cannot_have_the_reserved_prefix() {
 
 #[test]
 fn every_output_format_prints_floats_like_python() {
-    let mut shell = Shell::empty();
+    let mut shell = Shell::empty_account();
     let mut print = |format: &str| {
         shell.ok(&format!(
             "aws sts get-caller-identity --query '`[1e-7, 0.00001, 1e16, 2.0]`' --output {format}"
@@ -479,7 +479,7 @@ fn every_output_format_prints_floats_like_python() {
 
 #[test]
 fn unsupported_feature_notice_names_the_option() {
-    let mut shell = Shell::empty();
+    let mut shell = Shell::empty_account();
     let rule = "ec2 authorize-security-group-ingress";
     let by_name = "referring to a security group by name instead of by ID, so it can't handle";
     let attributes =
@@ -506,7 +506,11 @@ fn unsupported_feature_notice_names_the_option() {
             format!("{attributes} --no-source-dest-check"),
         ),
     ] {
-        assert_eq!(shell.answer(&format!("aws {line}")).1, 127, "{line}");
+        assert_eq!(
+            shell.run_with_status(&format!("aws {line}")).1,
+            127,
+            "{line}"
+        );
         assert_eq!(
             shell.0.notices.pop().unwrap(),
             format!("HSM Dojo doesn't simulate {feature}. No request was sent.")
@@ -516,7 +520,7 @@ fn unsupported_feature_notice_names_the_option() {
 
 #[test]
 fn pager_opens_only_for_long_terminal_output() {
-    let mut shell = Shell::empty().with_request();
+    let mut shell = Shell::empty_account().with_csr();
     shell.ok("unset AWS_PAGER");
     let prompt = shell.0.prompt();
     for suffix in [
@@ -537,13 +541,13 @@ fn pager_opens_only_for_long_terminal_output() {
 
 #[test]
 fn query_with_a_huge_result_is_rejected() {
-    let mut shell = Shell::empty();
+    let mut shell = Shell::empty_account();
     let zeros = format!("`[{}]`", ["0"; 40].join(","));
     let nested = (0..5).fold(zeros.clone(), |inner, _| format!("map(&{inner},{zeros})"));
     let doubled = vec![format!("[{}]", ["@"; 20].join(",")); 3].join("|");
     for query in [nested, doubled] {
         assert_eq!(
-            shell.answer(&format!("aws ec2 describe-subnets --query '{query}'")),
+            shell.run_with_status(&format!("aws ec2 describe-subnets --query '{query}'")),
             (String::new(), 127)
         );
         let notice = shell.0.notices.pop().unwrap();
@@ -556,15 +560,15 @@ fn query_with_a_huge_result_is_rejected() {
 
 #[test]
 fn file_url_expands_a_tilde() {
-    let mut shell = Shell::empty();
+    let mut shell = Shell::empty_account();
     shell.ok("echo '{\"states\":[\"ACTIVE\"]}' > filters; cd /tmp");
     assert_eq!(
         shell.ok("aws cloudhsmv2 describe-clusters --filters file://~/filters --query Clusters"),
         "[]\n"
     );
 
-    let native = Native::new();
-    native.ok(
+    let native = NativeEnv::new();
+    native.bash_ok(
         "echo '{}' > filters; HOME=$PWD hsm-dojo aws cloudhsmv2 describe-clusters \
          --filters file://~/filters",
     );
@@ -572,21 +576,21 @@ fn file_url_expands_a_tilde() {
 
 #[test]
 fn aws_link_is_installed_on_request_and_never_saves_secrets() {
-    let native = Native::installed("--preset empty-account");
+    let native = NativeEnv::installed("--preset empty-account");
     assert!(!native.path("bin/aws").exists());
-    native.ok("hsm-dojo install bin --state w.json --aws; bin/aws configure set output text");
+    native.bash_ok("hsm-dojo install bin --state w.json --aws; bin/aws configure set output text");
     for name in [
         "aws_secret_access_key",
         "prod.aws_secret_access_key",
         "AWS_SECRET_ACCESS_KEY",
         "aws_security_token",
     ] {
-        native.ok(&format!(
+        native.bash_ok(&format!(
             "bin/aws configure set {name} wJalrEXAMPLEKEY; if grep wJalr w.json; then false; fi"
         ));
     }
     assert_eq!(
-        native.ok("bin/aws sts get-caller-identity --query Account"),
+        native.bash_ok("bin/aws sts get-caller-identity --query Account"),
         "111122223333\n"
     );
 }

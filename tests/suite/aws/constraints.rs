@@ -240,7 +240,7 @@ impl Harness {
         let salt = shell.0.lab.world().salt.clone();
         Self {
             account: Account::empty(Era::Y2026, "10.0.0.10"),
-            clock: Era::Y2026.beginning(),
+            clock: Era::Y2026.start_time(),
             salt,
         }
     }

@@ -5,7 +5,7 @@ use dojo_cluster::service::table::{OPERATIONS, Service};
 use hsm_dojo::host::{Flavour, Preset};
 use serde_json::Value;
 
-use crate::support::{self, aws_shell::Shell, native::Native};
+use crate::support::{self, aws_shell::Shell, native::NativeEnv};
 
 const AUTHORIZE: &str = "aws ec2 authorize-security-group-ingress --group-id sg-1a7d3e58";
 const REVOKE: &str = "aws ec2 revoke-security-group-ingress --group-id sg-1a7d3e58";
@@ -21,7 +21,7 @@ fn added_rules(shell: &mut Shell) -> String {
 
 #[test]
 fn filters_select_by_attribute_tag_and_wildcard() {
-    let mut shell = Shell::empty();
+    let mut shell = Shell::empty_account();
     for (operation, filters, count) in [
         ("subnets", "'Name=tag:Name,Values=private-?'", 3),
         (
@@ -64,7 +64,7 @@ fn filters_select_by_attribute_tag_and_wildcard() {
         assert_eq!(printed, format!("{count}\n"), "{filters}");
     }
 
-    let error = shell.refused("aws ec2 describe-vpcs --filters Name=color,Values=red");
+    let error = shell.aws_error("aws ec2 describe-vpcs --filters Name=color,Values=red");
     assert_eq!(
         error,
         "InvalidParameterValue: The filter 'color' is invalid"
@@ -73,9 +73,9 @@ fn filters_select_by_attribute_tag_and_wildcard() {
 
 #[test]
 fn dry_run_changes_nothing() {
-    let mut shell = Shell::empty();
+    let mut shell = Shell::empty_account();
     let rule = format!("{AUTHORIZE} --protocol tcp --port 443 --cidr 10.0.0.0/8");
-    let error = shell.refused(&format!("{rule} --dry-run"));
+    let error = shell.aws_error(&format!("{rule} --dry-run"));
     assert!(error.starts_with("DryRunOperation"), "{error}");
     shell.ok(&format!("{rule} --no-dry-run"));
     assert_eq!(added_rules(&mut shell), "tcp\t443\t443\t10.0.0.0/8\tNone\n");
@@ -83,7 +83,7 @@ fn dry_run_changes_nothing() {
 
 #[test]
 fn rules_accept_every_syntax() {
-    let mut shell = Shell::empty();
+    let mut shell = Shell::empty_account();
     shell.ok(&format!(
         "{AUTHORIZE} --protocol icmp --port -1 --cidr 10.0.0.0/8"
     ));
@@ -102,11 +102,11 @@ fn rules_accept_every_syntax() {
     ];
     assert_eq!(added_rules(&mut shell), expected.concat());
 
-    let reopened = support::load(&shell.0.lab.save()).unwrap();
+    let reopened = support::load_lab(&shell.0.lab.save()).unwrap();
     assert_eq!(reopened.world().account(), shell.0.lab.world().account());
 
     let without_description = "--protocol tcp --port 80 --cidr 10.0.0.0/8";
-    let error = shell.refused(&format!("{AUTHORIZE} {without_description}"));
+    let error = shell.aws_error(&format!("{AUTHORIZE} {without_description}"));
     assert!(error.starts_with("InvalidPermission.Duplicate"), "{error}");
     shell.ok(&format!("{REVOKE} {without_description}"));
     assert_eq!(added_rules(&mut shell), expected[..3].concat());
@@ -114,7 +114,7 @@ fn rules_accept_every_syntax() {
 
 #[test]
 fn rule_can_be_revoked_by_id() {
-    let mut shell = Shell::empty();
+    let mut shell = Shell::empty_account();
     let query = "--query SecurityGroupRules[0].SecurityGroupRuleId --output text";
     shell.ok(&format!(
         "id=$({AUTHORIZE} --protocol tcp --port 443 --cidr 10.0.0.0/8 {query})"
@@ -122,7 +122,7 @@ fn rule_can_be_revoked_by_id() {
     let revoke = format!("{REVOKE} --security-group-rule-ids $id");
     shell.ok(&revoke);
     assert_eq!(added_rules(&mut shell), "");
-    let error = shell.refused(&revoke);
+    let error = shell.aws_error(&revoke);
     assert!(
         error.starts_with("InvalidSecurityGroupRuleId.NotFound"),
         "{error}"
@@ -131,7 +131,7 @@ fn rule_can_be_revoked_by_id() {
 
 #[test]
 fn incomplete_and_conflicting_rules_are_rejected() {
-    let mut shell = Shell::empty();
+    let mut shell = Shell::empty_account();
     for (options, status) in [
         ("--protocol gre --cidr 10.0.0.0/8", 252),
         ("--protocol 256 --cidr 10.0.0.0/8", 252),
@@ -152,7 +152,7 @@ fn incomplete_and_conflicting_rules_are_rejected() {
         ),
     ] {
         assert_eq!(
-            shell.answer(&format!("{AUTHORIZE} {options}")).1,
+            shell.run_with_status(&format!("{AUTHORIZE} {options}")).1,
             status,
             "{options}"
         );
@@ -162,7 +162,7 @@ fn incomplete_and_conflicting_rules_are_rejected() {
 
 #[test]
 fn rejected_rule_or_group_list_is_explained() {
-    let mut shell = Shell::empty();
+    let mut shell = Shell::empty_account();
     let modify = "aws ec2 modify-instance-attribute --instance-id i-0c5d9e2a7b1f4836d";
     for (line, message, cause) in [
         (
@@ -191,7 +191,7 @@ fn rejected_rule_or_group_list_is_explained() {
             "at least one security group",
         ),
     ] {
-        let error = shell.refused(&line);
+        let error = shell.aws_error(&line);
         assert!(error.contains(message), "{line}: {error}");
         let notice = shell.0.notices.pop().unwrap();
         assert!(notice.contains(cause), "{line}: {notice}");
@@ -200,7 +200,7 @@ fn rejected_rule_or_group_list_is_explained() {
 
 #[test]
 fn networks_in_other_regions_are_not_simulated() {
-    let native = Native::installed("--preset empty-account");
+    let native = NativeEnv::installed("--preset empty-account");
     let run = |line: &str| {
         native.bash(&format!(
             "HSM_DOJO_STRICT=1 hsm-dojo aws --state w.json {line} --region us-east-1"
@@ -219,7 +219,7 @@ fn networks_in_other_regions_are_not_simulated() {
     ] {
         assert_eq!(run(line).status, Some(status), "{line}");
     }
-    native.ok("hsm-dojo check w.json all-simulated");
+    native.bash_ok("hsm-dojo check w.json all-simulated");
 
     for line in [
         "ec2 describe-availability-zones",
@@ -232,17 +232,17 @@ fn networks_in_other_regions_are_not_simulated() {
         let run = run(line);
         assert_eq!(run.status, Some(69), "{line}");
         assert!(
-            !run.words.contains("This request went to"),
+            !run.stderr.contains("This request went to"),
             "{line}: {}",
-            run.words
+            run.stderr
         );
     }
     let checked = native.bash("hsm-dojo check w.json all-simulated");
-    assert!(checked.words.contains("6 calls"), "{}", checked.words);
+    assert!(checked.stderr.contains("6 calls"), "{}", checked.stderr);
     assert!(
-        checked.words.contains("networks in other Regions."),
+        checked.stderr.contains("networks in other Regions."),
         "{}",
-        checked.words
+        checked.stderr
     );
 }
 
@@ -250,7 +250,7 @@ fn networks_in_other_regions_are_not_simulated() {
 fn responses_have_the_fields_that_scripts_use() {
     let mut shell = Shell::active();
     assert_eq!(
-        shell.ask("Hsms[].AvailabilityZone"),
+        shell.query_cluster("Hsms[].AvailabilityZone"),
         "us-west-2a\tus-west-2b"
     );
     let instance = "Reservations[0].Instances[0]";
@@ -305,7 +305,7 @@ fn responses_have_the_fields_that_scripts_use() {
 
 #[test]
 fn query_for_an_omitted_field_gets_a_notice_and_sends_no_request() {
-    let mut shell = Shell::empty();
+    let mut shell = Shell::empty_account();
     let rule = format!("{AUTHORIZE} --protocol tcp --port 443 --cidr 10.0.0.0/8");
     for (line, field) in [
         (
@@ -321,7 +321,7 @@ fn query_for_an_omitted_field_gets_a_notice_and_sends_no_request() {
             "SecurityGroupRuleArn",
         ),
     ] {
-        assert_eq!(shell.answer(line), (String::new(), 127), "{line}");
+        assert_eq!(shell.run_with_status(line), (String::new(), 127), "{line}");
         let notice = shell.0.notices.pop().unwrap();
         assert!(
             notice.contains(&format!("doesn't simulate the {field} field")),
@@ -351,7 +351,7 @@ fn query_for_an_omitted_field_gets_a_notice_and_sends_no_request() {
 
 #[test]
 fn omitted_fields_are_missing_from_structures_that_exist() {
-    let mut shell = Shell::empty();
+    let mut shell = Shell::empty_account();
     let describe_operations = OPERATIONS
         .iter()
         .filter(|operation| operation.name.starts_with("Describe"))
@@ -376,15 +376,15 @@ fn omitted_fields_are_missing_from_structures_that_exist() {
 fn platform_is_null_for_linux_and_not_simulated_for_windows() {
     let line = "aws ec2 describe-instances --region us-west-2 \
         --query Reservations[0].Instances[0].Platform";
-    assert_eq!(Shell::empty().ok(line), "null\n");
+    assert_eq!(Shell::empty_account().ok(line), "null\n");
 
-    let (_, status) = Shell::new(Preset::EmptyAccount, Flavour::Windows).answer(line);
+    let (_, status) = Shell::new(Preset::EmptyAccount, Flavour::Windows).run_with_status(line);
     assert_eq!(status, 127);
 }
 
 #[test]
 fn removing_the_default_group_warns_about_lockout() {
-    let mut shell = Shell::empty().with_cluster();
+    let mut shell = Shell::empty_account().with_cluster();
     for (groups, expects_warning) in [("sg-1a7d3e58 {group}", false), ("{group}", true)] {
         shell.0.notices.clear();
         shell.ok(&format!(

@@ -4,8 +4,8 @@
 use std::fs;
 
 use crate::support::{
-    aws_shell::{INITIALIZE, SIGN, Shell},
-    native::{Native, Run},
+    aws_shell::{CREATE_CA_AND_SIGN, INITIALIZE, Shell},
+    native::{NativeEnv, RunOutput},
     real_programs,
 };
 
@@ -19,11 +19,11 @@ const SIGN_CSR: &str =
 
 /// Creates a directory that has an uninitialized cluster in the state file `start`, the cluster's
 /// CSR, and a CA. `key_spec` is the argument to `openssl req -newkey` for the CA key.
-fn with_ca(key_spec: &str) -> Native {
-    real_programs::need("openssl");
-    let native = Native::new();
-    native.put("ca.cnf", CONFIG);
-    native.ok(&format!(
+fn with_ca(key_spec: &str) -> NativeEnv {
+    real_programs::require("openssl");
+    let native = NativeEnv::new();
+    native.write_file("ca.cnf", CONFIG);
+    native.bash_ok(&format!(
         "export HSM_DOJO_STATE=start; hsm-dojo init start --preset empty-account
         api='hsm-dojo aws cloudhsmv2 --output text'
         $api create-cluster --hsm-type hsm2m.medium --mode FIPS --subnet-ids subnet-fd54af9b \
@@ -37,7 +37,7 @@ fn with_ca(key_spec: &str) -> Native {
 }
 
 /// Runs `initialize-cluster` on a fresh copy of the cluster, in the state file `world`.
-fn initialize(native: &Native, signed: &str, anchor: &str) -> Run {
+fn initialize(native: &NativeEnv, signed: &str, anchor: &str) -> RunOutput {
     native.bash(&format!(
         "cp start world; HSM_DOJO_STATE=world HSM_DOJO_STRICT=1 hsm-dojo aws cloudhsmv2 \
          initialize-cluster --cluster-id $(<id) --signed-cert file://{signed} \
@@ -46,15 +46,15 @@ fn initialize(native: &Native, signed: &str, anchor: &str) -> Run {
 }
 
 #[track_caller]
-fn assert_result(run: &Run, status: i32, message: &str) {
-    assert_eq!(run.status, Some(status), "{}", run.words);
-    assert!(run.words.contains(message), "{}", run.words);
+fn assert_result(run: &RunOutput, status: i32, message: &str) {
+    assert_eq!(run.status, Some(status), "{}", run.stderr);
+    assert!(run.stderr.contains(message), "{}", run.stderr);
 }
 
 #[test]
 fn rsa_pss_signatures_are_verified() {
     let native = with_ca("rsa:3072");
-    native.ok(
+    native.bash_ok(
         "openssl req -config ca.cnf -x509 -nodes -subj /CN=Ours -newkey rsa:3072 -keyout twin.key \
          -out twin.crt",
     );
@@ -63,7 +63,7 @@ fn rsa_pss_signatures_are_verified() {
         "-sha384 -sigopt rsa_pss_saltlen:20",
         "-sha512",
     ] {
-        native.ok(&format!(
+        native.bash_ok(&format!(
             "{SIGN_CSR} -sigopt rsa_padding_mode:pss {options}"
         ));
         assert_result(&initialize(&native, "signed.crt", "ca.crt"), 0, "");
@@ -85,12 +85,12 @@ fn unsupported_signature_algorithm_is_reported_by_name() {
             "rsassaPss",
         ),
     ] {
-        native.ok(&format!("{SIGN_CSR} {options}"));
+        native.bash_ok(&format!("{SIGN_CSR} {options}"));
         assert_result(&initialize(&native, "signed.crt", "ca.crt"), 69, name);
 
-        let mut shell = Shell::empty();
+        let mut shell = Shell::empty_account();
         for file in ["signed.crt", "ca.crt"] {
-            shell.put(file, &fs::read_to_string(native.path(file)).unwrap());
+            shell.write_file(file, &fs::read_to_string(native.path(file)).unwrap());
         }
         assert_eq!(shell.run("openssl verify -CAfile ca.crt signed.crt"), "");
         assert!(
@@ -104,7 +104,7 @@ fn unsupported_signature_algorithm_is_reported_by_name() {
 #[test]
 fn unusable_trust_anchor_is_explained() {
     let native = with_ca("ec -pkeyopt ec_paramgen_curve:P-521");
-    native.ok(SIGN_CSR);
+    native.bash_ok(SIGN_CSR);
     assert_result(
         &initialize(&native, "signed.crt", "ca.crt"),
         254,
@@ -133,7 +133,7 @@ fn days_from_today(offset: i64) -> String {
 #[test]
 fn native_command_checks_validity_against_the_real_clock() {
     let native = with_ca("ec -pkeyopt ec_paramgen_curve:P-256");
-    native.ok(
+    native.bash_ok(
         "touch index; echo 01 >serial; openssl req -config ca.cnf -new -key ca.key -subj /CN=Ours \
          -out ca.csr",
     );
@@ -143,7 +143,7 @@ fn native_command_checks_validity_against_the_real_clock() {
             days_from_today(start),
             days_from_today(end)
         );
-        native.ok(&format!(
+        native.bash_ok(&format!(
             "openssl ca -config ca.cnf -batch -notext -preserveDN -keyfile ca.key {options} {dates}"
         ));
     };
@@ -171,7 +171,7 @@ fn native_command_checks_validity_against_the_real_clock() {
         );
     }
 
-    native.ok(SIGN_CSR);
+    native.bash_ok(SIGN_CSR);
     for (start, end, message) in [
         (-400, -1, "anchor expired on "),
         (3_000, 4_000, "anchor isn't valid until "),
@@ -190,7 +190,7 @@ fn native_command_checks_validity_against_the_real_clock() {
 #[test]
 fn private_key_bundled_with_a_certificate_is_not_saved() {
     let native = with_ca("ec -pkeyopt ec_paramgen_curve:P-256");
-    native.ok(&format!(
+    native.bash_ok(&format!(
         "{SIGN_CSR}; cat ca.key ca.crt ca.key >anchor.pem; cat signed.crt ca.key >signed.pem"
     ));
     assert_result(&initialize(&native, "signed.pem", "anchor.pem"), 0, "");
@@ -199,22 +199,22 @@ fn private_key_bundled_with_a_certificate_is_not_saved() {
     let state = fs::read_to_string(native.path("world")).unwrap();
     assert!(!state.contains("PRIVATE"));
     assert!(!state.contains(key.lines().nth(2).unwrap()));
-    native.ok("hsm-dojo certificate world | cmp - ca.crt");
+    native.bash_ok("hsm-dojo certificate world | cmp - ca.crt");
 }
 
 #[test]
 fn rejected_file_gets_a_notice_with_the_cause() {
     let native = with_ca("ec -pkeyopt ec_paramgen_curve:P-256");
-    native.ok(&format!(
+    native.bash_ok(&format!(
         "{SIGN_CSR}; openssl x509 -in ca.crt -outform DER -out der; openssl x509 -in ca.crt \
          -text >dump"
     ));
     let anchor = fs::read(native.path("ca.crt")).unwrap();
-    native.put("bom", [b"\xef\xbb\xbf", &anchor[..]].concat());
+    native.write_file("bom", [b"\xef\xbb\xbf", &anchor[..]].concat());
     let mut utf16 = vec![0xff, 0xfe];
     utf16.extend(anchor.iter().flat_map(|byte| [*byte, 0]));
-    native.put("wide", utf16);
-    native.put("huge", vec![b'A'; 2 << 20]);
+    native.write_file("wide", utf16);
+    native.write_file("huge", vec![b'A'; 2 << 20]);
 
     for (file, status, cause) in [
         ("bom", 254, "hsm-dojo: bom begins with a byte-order mark"),
@@ -233,22 +233,22 @@ fn rejected_file_gets_a_notice_with_the_cause() {
     let run = initialize(&native, "signed.crt", "huge");
     assert_ne!(run.status, Some(0));
     assert!(
-        run.words
+        run.stderr
             .contains("huge: it's larger than HSM Dojo's limit of 1 MiB"),
         "{}",
-        run.words
+        run.stderr
     );
 }
 
 #[test]
 fn expired_certificate_is_explained_in_a_lab() {
-    let mut shell = Shell::empty().with_request();
-    shell.ok(SIGN);
+    let mut shell = Shell::empty_account().with_csr();
+    shell.ok(CREATE_CA_AND_SIGN);
     shell.ok(
         "openssl x509 -req -days 1 -in cluster.csr -CA ca.crt -CAkey ca.key -out cluster.crt; \
          sleep 2d",
     );
-    let error = shell.refused(INITIALIZE);
+    let error = shell.aws_error(INITIALIZE);
     assert!(
         error.contains("certificate provided is not valid"),
         "{error}"
@@ -261,10 +261,10 @@ fn expired_certificate_is_explained_in_a_lab() {
 
 #[test]
 fn oversized_certificate_bundle_is_rejected() {
-    let mut shell = Shell::empty().with_request();
-    shell.ok(SIGN);
+    let mut shell = Shell::empty_account().with_csr();
+    shell.ok(CREATE_CA_AND_SIGN);
     shell.ok("yes ca.crt | head -n 201 | xargs cat >bundle.crt");
-    let (output, status) = shell.answer("openssl verify -CAfile bundle.crt cluster.crt");
+    let (output, status) = shell.run_with_status("openssl verify -CAfile bundle.crt cluster.crt");
     assert_ne!(status, 0, "{output}");
     assert!(
         shell.0.notices.last().unwrap().contains("bundle.crt"),

@@ -28,7 +28,7 @@ fn invoke(world: &mut World, operation: &str, request: &Value) -> Result<Value, 
     };
     service::invoke(Service::CloudHsm, operation, &mut call).map_err(|stop| match stop {
         Stop::Ended(error) => error,
-        Stop::Waits(need) => panic!("the service is waiting for {need:?}"),
+        Stop::Waiting(need) => panic!("the service is waiting for {need:?}"),
     })
 }
 

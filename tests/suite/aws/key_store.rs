@@ -3,8 +3,8 @@
 use hsm_dojo::host::{Flavour, Preset};
 
 use crate::support::{
-    aws_shell::{INITIALIZE, SIGN, SUBNETS, Shell},
-    native::Native,
+    aws_shell::{CREATE_CA_AND_SIGN, INITIALIZE, SUBNETS, Shell},
+    native::NativeEnv,
 };
 
 const CREATE_KEY: &str = "aws kms create-key --origin AWS_CLOUDHSM --custom-key-store-id {store}";
@@ -60,7 +60,7 @@ fn restore_cluster(shell: &mut Shell) {
 
 #[track_caller]
 fn assert_rejected(shell: &mut Shell, line: &str, class: &str) {
-    let error = shell.refused(line);
+    let error = shell.aws_error(line);
     assert!(error.starts_with(&format!("{class}:")), "{line}\n{error}");
 }
 
@@ -177,9 +177,9 @@ fn key_store_cannot_move_to_an_unrelated_cluster() {
     );
     shell.ok("aws cloudhsmv2 describe-clusters --output text \
         --query Clusters[].Certificates.ClusterCsr >cluster.csr");
-    shell.ok(SIGN);
+    shell.ok(CREATE_CA_AND_SIGN);
     shell.ok(INITIALIZE);
-    shell.wait("State", "INITIALIZED");
+    shell.wait_for("State", "INITIALIZED");
     shell.ok(
         "aws ec2 authorize-security-group-ingress --group-id {group} --protocol all \
          --cidr 10.0.0.0/16",
@@ -309,8 +309,8 @@ fn key_store_supports_only_symmetric_encryption_keys() {
 
 #[test]
 fn keys_can_be_deleted_from_a_state_file_without_a_key_list() {
-    let native = Native::new();
-    native.put(
+    let native = NativeEnv::new();
+    native.write_file(
         "w.json",
         include_str!("../../samples/key_store_without_key_list.json"),
     );
@@ -318,15 +318,15 @@ fn keys_can_be_deleted_from_a_state_file_without_a_key_list() {
     // These are the IDs that `create-key` printed when the file was written.
     let ids = "a48c4d65-25db-2823-419c-9266d74f0cdd\t234ae993-096a-720e-d4e5-f2ced3aad800\n";
     assert_eq!(
-        native.ok(&format!("{kms} list-keys --query Keys[].KeyId")),
+        native.bash_ok(&format!("{kms} list-keys --query Keys[].KeyId")),
         ids
     );
     for id in ids.split_whitespace() {
-        native.ok(&format!("{kms} schedule-key-deletion --key-id {id}"));
+        native.bash_ok(&format!("{kms} schedule-key-deletion --key-id {id}"));
     }
-    native.ok("echo 'sleep 30d' | hsm-dojo --state w.json");
+    native.bash_ok("echo 'sleep 30d' | hsm-dojo --state w.json");
     for verb in ["disconnect", "update", "delete"] {
-        native.ok(&format!(
+        native.bash_ok(&format!(
             "{kms} {verb}-custom-key-store --custom-key-store-id cks-029226c699f819d51"
         ));
     }

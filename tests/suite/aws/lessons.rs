@@ -16,7 +16,7 @@ fn reloading_after_each_line_does_not_affect_cluster_setup() {
         for line in lesson.steps.iter().flat_map(|step| &step.solution) {
             uninterrupted.play(&[line]);
             reloaded.play(&[line]);
-            reloaded = Terminal::of(support::load(&reloaded.lab.save()).unwrap());
+            reloaded = Terminal::from_lab(support::load_lab(&reloaded.lab.save()).unwrap());
             assert_eq!(
                 reloaded.lab.world(),
                 uninterrupted.lab.world(),
@@ -51,7 +51,7 @@ fn each_repair_drill_quotes_the_actual_output() {
         let printed = shell.run(command).replace('\t', "  ");
         for line in quoted_output.lines() {
             assert!(
-                printed.contains(shell.0.filled(line.trim()).as_str()),
+                printed.contains(shell.0.expand(line.trim()).as_str()),
                 "{}: {line}\n{printed}",
                 drill.id
             );

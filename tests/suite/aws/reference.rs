@@ -3,7 +3,7 @@
 use hsm_dojo::host::{Flavour, Preset};
 use regex_lite::{Captures, Regex};
 
-use crate::support::aws_shell::{INITIALIZE, SIGN, Shell};
+use crate::support::aws_shell::{CREATE_CA_AND_SIGN, INITIALIZE, Shell};
 
 pub(super) const REFERENCE: &str =
     include_str!("../../../docs/reference/road-from-an-empty-account.md");
@@ -47,19 +47,19 @@ fn replay(shell: &mut Shell, (command, expected): (&str, &str)) {
 
 #[test]
 fn responses_match_the_reference() {
-    let mut shell = Shell::empty();
+    let mut shell = Shell::empty_account();
     // Move off a whole second, which would be printed without the fraction that the reference has.
     shell.ok("sleep 0.069");
     replay(&mut shell, examples("5.1")[0]);
-    shell.wait("State", "UNINITIALIZED");
+    shell.wait_for("State", "UNINITIALIZED");
     replay(&mut shell, examples("6.2")[1]);
     replay(&mut shell, examples("5.3")[0]);
-    shell.wait("Hsms[0].State", "ACTIVE");
+    shell.wait_for("Hsms[0].State", "ACTIVE");
     replay(&mut shell, examples("5.4")[0]);
 
     shell.ok("aws cloudhsmv2 describe-clusters --output text \
         --query Clusters[].Certificates.ClusterCsr >cluster.csr");
-    shell.ok(SIGN);
+    shell.ok(CREATE_CA_AND_SIGN);
     let response = shell.ok(INITIALIZE);
     assert!(
         REFERENCE.contains(&format!("```\n{response}```")),
@@ -77,7 +77,7 @@ fn responses_match_the_reference() {
 
 #[test]
 fn missing_values_are_printed_as_in_the_reference() {
-    let mut shell = Shell::empty().with_cluster();
+    let mut shell = Shell::empty_account().with_cluster();
     for (options, expected) in [
         (
             "--query 'Clusters[].Certificates.ClusterCsr' --output text",
@@ -154,14 +154,14 @@ fn common_script_queries_work() {
 #[test]
 fn error_format_matches_each_cli_version() {
     // Windows has a newer AWS CLI than Linux does.
-    let mut linux = Shell::empty();
+    let mut linux = Shell::empty_account();
     let mut windows = Shell::new(Preset::EmptyAccount, Flavour::Windows);
     let create =
         "aws cloudhsmv2 create-cluster --hsm-type hsm1.medium --subnet-ids subnet-fd54af9b";
     let no_region = "You must specify a region. You can also configure your region by running \
         \"aws configure\".";
     assert_eq!(
-        windows.answer(create),
+        windows.run_with_status(create),
         (
             format!("\naws: [ERROR]: An error occurred (NoRegion): {no_region}\n"),
             253
@@ -170,7 +170,7 @@ fn error_format_matches_each_cli_version() {
 
     windows.ok("aws configure set region us-west-2");
     for shell in [&mut linux, &mut windows] {
-        let (printed, status) = shell.answer(create);
+        let (printed, status) = shell.run_with_status(create);
         assert_eq!(status, 254, "{printed}");
         assert!(REFERENCE.contains(&format!("```{printed}```")), "{printed}");
     }
@@ -180,9 +180,9 @@ fn error_format_matches_each_cli_version() {
     );
 
     let (command, printed) = examples("4.")[1];
-    assert_eq!(windows.answer(command), (printed.to_owned(), 252));
+    assert_eq!(windows.run_with_status(command), (printed.to_owned(), 252));
     let older = printed.replace("An error occurred (ParamValidation): ", "") + "\n";
-    assert_eq!(linux.answer(command), (older, 252));
+    assert_eq!(linux.run_with_status(command), (older, 252));
 
     let usage = &printed[printed.find("usage:").unwrap()..];
     let missing = "the following arguments are required: --availability-zone";
@@ -209,11 +209,11 @@ fn error_format_matches_each_cli_version() {
         ),
     ] {
         assert_eq!(
-            linux.answer(&format!("aws cloudhsmv2 {args}")),
+            linux.run_with_status(&format!("aws cloudhsmv2 {args}")),
             (older, 252)
         );
         assert_eq!(
-            windows.answer(&format!("aws cloudhsmv2 {args}")),
+            windows.run_with_status(&format!("aws cloudhsmv2 {args}")),
             (newer, 252)
         );
     }
@@ -225,7 +225,7 @@ fn machine_without_a_role_needs_aws_configure() {
     let count = "aws cloudhsmv2 describe-clusters --query 'length(Clusters[0].Hsms)'";
     let no_key = "\nUnable to locate credentials. You can configure credentials by running \"aws \
         configure\".\n";
-    assert_eq!(shell.answer(count), (no_key.into(), 253));
+    assert_eq!(shell.run_with_status(count), (no_key.into(), 253));
 
     shell.0.screen.clear();
     shell.0.play(&[

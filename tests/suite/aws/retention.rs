@@ -118,8 +118,8 @@ fn copies_in_another_region_never_expire() {
 
 #[test]
 fn deleted_cluster_is_listed_as_deleted_and_then_disappears() {
-    let mut shell = Shell::empty().with_cluster();
-    let id = shell.ask("ClusterId");
+    let mut shell = Shell::empty_account().with_cluster();
+    let id = shell.query_cluster("ClusterId");
     shell.ok(&format!("{AWS} delete-cluster --cluster-id {id}"));
     let poll = format!(
         "{AWS} describe-clusters --filters clusterIds={id} --query 'Clusters[0].State' \
@@ -132,8 +132,8 @@ fn deleted_cluster_is_listed_as_deleted_and_then_disappears() {
 
 #[test]
 fn deleted_cluster_is_listed_last_and_cannot_be_used() {
-    let mut shell = Shell::empty().with_cluster();
-    let id = shell.ask("ClusterId");
+    let mut shell = Shell::empty_account().with_cluster();
+    let id = shell.query_cluster("ClusterId");
     shell.ok(&format!(
         "{AWS} delete-cluster --cluster-id {id}; sleep 200"
     ));
@@ -150,7 +150,8 @@ fn deleted_cluster_is_listed_last_and_cannot_be_used() {
     assert_eq!(list(&mut shell, "--filters states=DELETED"), "DELETED\n");
     assert_eq!(list(&mut shell, "--region us-east-1"), "");
 
-    let (output, status) = shell.answer(&format!("{AWS} delete-cluster --cluster-id {id}"));
+    let (output, status) =
+        shell.run_with_status(&format!("{AWS} delete-cluster --cluster-id {id}"));
     assert!(
         output.contains("CloudHsmResourceNotFoundException"),
         "{output}"

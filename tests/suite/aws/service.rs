@@ -9,31 +9,31 @@ use hsm_dojo::{
 use crate::{
     aws::reference::REFERENCE,
     support::{
-        START_COMMANDS,
+        CMU_START_COMMANDS,
         aws_shell::{INITIALIZE, SUBNETS, Shell},
-        native::Native,
+        native::NativeEnv,
     },
-    tools::faults::play_in,
+    tools::faults::enter_in_terminal,
 };
 
 #[test]
 fn out_of_order_calls_are_rejected_and_change_nothing() {
     let invalid = |text: &str| format!("CloudHsmInvalidRequestException: {text}");
-    let mut shell = Shell::empty();
+    let mut shell = Shell::empty_account();
     let create = "aws cloudhsmv2 create-cluster --hsm-type hsm2m.medium";
-    let no_mode = shell.refused(&format!("{create} --subnet-ids {SUBNETS}"));
+    let no_mode = shell.aws_error(&format!("{create} --subnet-ids {SUBNETS}"));
     assert_eq!(
         no_mode,
         invalid("Mode is a required argument for this hsm type.")
     );
     assert_eq!(
-        shell.refused(&format!(
+        shell.aws_error(&format!(
             "{create} --mode FIPS --subnet-ids subnet-aaaaaaaaaaaaaaaa"
         )),
         "CloudHsmResourceNotFoundException: The subnet ID 'subnet-aaaaaaaaaaaaaaaa' does not exist"
     );
     assert_eq!(
-        shell.refused("aws cloudhsmv2 list-tags --resource-id cluster-igklspoyj5v"),
+        shell.aws_error("aws cloudhsmv2 list-tags --resource-id cluster-igklspoyj5v"),
         "CloudHsmResourceNotFoundException: The resource 'cluster-igklspoyj5v' was not found."
     );
 
@@ -41,13 +41,13 @@ fn out_of_order_calls_are_rejected_and_change_nothing() {
         "{create} --mode FIPS --subnet-ids {SUBNETS} subnet-fd54af9b"
     ));
     let create_hsm = "aws cloudhsmv2 create-hsm --cluster-id {cluster} --availability-zone";
-    let error = shell.refused(&format!("{create_hsm} us-west-2a"));
+    let error = shell.aws_error(&format!("{create_hsm} us-west-2a"));
     assert!(error.contains("is not in a valid state"), "{error}");
 
-    shell.wait("State", "UNINITIALIZED");
-    let error = shell.refused(&format!("{create_hsm} us-west-2c"));
+    shell.wait_for("State", "UNINITIALIZED");
+    let error = shell.aws_error(&format!("{create_hsm} us-west-2c"));
     assert!(error.contains("has no subnet"), "{error}");
-    let bad_zone = shell.refused(&format!("{create_hsm} us-west-2"));
+    let bad_zone = shell.aws_error(&format!("{create_hsm} us-west-2"));
     let (_, message) = bad_zone.split_once(": ").unwrap();
     assert!(
         REFERENCE.contains(&message.replace('|', "\\|")),
@@ -55,28 +55,31 @@ fn out_of_order_calls_are_rejected_and_change_nothing() {
     );
     let initialize =
         "aws cloudhsmv2 initialize-cluster --cluster-id {cluster} --signed-cert x --trust-anchor x";
-    let error = shell.refused(initialize);
+    let error = shell.aws_error(initialize);
     assert!(error.contains("does not contain an active HSM"), "{error}");
 
     shell.ok(&format!("{create_hsm} us-west-2a"));
     let not_activated = shell
         .0
-        .filled("Cluster '{cluster}' already contains an HSM but has not yet been fully activated");
+        .expand("Cluster '{cluster}' already contains an HSM but has not yet been fully activated");
     assert_eq!(
-        shell.refused(&format!("{create_hsm} us-west-2b")),
+        shell.aws_error(&format!("{create_hsm} us-west-2b")),
         invalid(&not_activated)
     );
-    let error = shell.refused("aws cloudhsmv2 delete-cluster --cluster-id {cluster}");
+    let error = shell.aws_error("aws cloudhsmv2 delete-cluster --cluster-id {cluster}");
     assert!(error.contains("contains HSMs"), "{error}");
 
-    let mut shell = Shell::empty().initialized();
+    let mut shell = Shell::empty_account().initialized();
     assert_eq!(
-        shell.refused(&format!("{create_hsm} us-west-2b")),
+        shell.aws_error(&format!("{create_hsm} us-west-2b")),
         invalid(&not_activated)
     );
-    let error = shell.refused(INITIALIZE);
+    let error = shell.aws_error(INITIALIZE);
     assert!(error.contains("is not in a valid state"), "{error}");
-    assert_eq!(shell.ask("keys(Certificates)"), "ClusterCertificate");
+    assert_eq!(
+        shell.query_cluster("keys(Certificates)"),
+        "ClusterCertificate"
+    );
 }
 
 #[test]
@@ -106,7 +109,7 @@ fn every_operation_handles_missing_and_malformed_values() {
             .iter()
             .filter(|member| member.is_required)
             .collect();
-        let (printed, status) = shell.answer(&command);
+        let (printed, status) = shell.run_with_status(&command);
         assert_eq!(status == 252, !required.is_empty(), "{command}\n{printed}");
         for member in required {
             // A missing Boolean flag is reported later, and only if no other option is missing.
@@ -116,7 +119,7 @@ fn every_operation_handles_missing_and_malformed_values() {
             }
         }
 
-        let (_, status) = shell.answer(&format!("{command} --no-such-option"));
+        let (_, status) = shell.run_with_status(&format!("{command} --no-such-option"));
         assert_eq!(status, 252, "{command}");
 
         if operation.members.is_empty() {
@@ -128,7 +131,7 @@ fn every_operation_handles_missing_and_malformed_values() {
                 .iter()
                 .map(|member| format!(" --{} {value}", kebab_case(member.name)))
                 .collect();
-            let (printed, status) = shell.answer(&format!("{command}{options}"));
+            let (printed, status) = shell.run_with_status(&format!("{command}{options}"));
             // Status 127 means that the feature isn't simulated, which may print only a notice.
             if status != 127 {
                 let context = format!("{command}{options}\n{printed}");
@@ -137,7 +140,7 @@ fn every_operation_handles_missing_and_malformed_values() {
             }
         }
     }
-    assert_eq!(shell.ask("[State, length(Hsms)]"), "ACTIVE\t2");
+    assert_eq!(shell.query_cluster("[State, length(Hsms)]"), "ACTIVE\t2");
 }
 
 #[test]
@@ -163,7 +166,7 @@ fn backup_can_be_managed_and_restores_users_to_a_new_cluster() {
         "aws cloudhsmv2 create-cluster --hsm-type hsm2m.medium --subnet-ids {SUBNETS} \
          --source-backup-id {id}"
     );
-    let error = shell.refused(&format!("{create} --mode FIPS"));
+    let error = shell.aws_error(&format!("{create} --mode FIPS"));
     assert!(error.contains("is not in the state READY"), "{error}");
     assert_eq!(
         shell.ok(&format!(
@@ -194,19 +197,19 @@ fn backup_can_be_managed_and_restores_users_to_a_new_cluster() {
     let copies = "aws cloudhsmv2 describe-backups --region eu-west-1 --output text \
         --query Backups[].SourceBackup";
     assert_eq!(shell.ok(copies).trim(), id);
-    let error = shell.refused(&format!("{create} --mode NON_FIPS"));
+    let error = shell.aws_error(&format!("{create} --mode NON_FIPS"));
     assert!(error.contains("the mode of its source backup"), "{error}");
 
-    let original_id = shell.0.filled("{cluster}");
+    let original_id = shell.0.expand("{cluster}");
     shell.ok(&format!(
         "new=$({create} --mode FIPS --output text --query Cluster.ClusterId); sleep 300"
     ));
     shell.ok(
         "aws cloudhsmv2 create-hsm --cluster-id $new --availability-zone us-west-2a; sleep 600",
     );
-    assert_ne!(shell.0.filled("{cluster}"), original_id);
+    assert_ne!(shell.0.expand("{cluster}"), original_id);
     assert_eq!(
-        shell.ask("[State, SourceBackupId, Hsms[0].EniIp]"),
+        shell.query_cluster("[State, SourceBackupId, Hsms[0].EniIp]"),
         format!("ACTIVE\t{id}\t10.0.1.13")
     );
 
@@ -221,7 +224,7 @@ fn backup_can_be_managed_and_restores_users_to_a_new_cluster() {
 
 #[test]
 fn cluster_can_be_tagged_modified_and_deleted_once_empty() {
-    let mut shell = Shell::empty().initialized();
+    let mut shell = Shell::empty_account().initialized();
     let tags = "aws cloudhsmv2 list-tags --resource-id {cluster} --output text";
     shell.ok("aws cloudhsmv2 tag-resource --resource-id {cluster} \
         --tag-list Key=a,Value=1 Key=b,Value=2");
@@ -231,19 +234,19 @@ fn cluster_can_be_tagged_modified_and_deleted_once_empty() {
     let modify = "aws cloudhsmv2 modify-cluster --cluster-id {cluster} \
         --backup-retention-policy Type=DAYS,Value";
     shell.ok(&format!("{modify}=7"));
-    let error = shell.refused(&format!("{modify}=6"));
+    let error = shell.aws_error(&format!("{modify}=6"));
     assert!(error.contains("between 7 and 379"), "{error}");
-    assert_eq!(shell.ask("BackupRetentionPolicy.Value"), "7");
+    assert_eq!(shell.query_cluster("BackupRetentionPolicy.Value"), "7");
 
     shell.ok("aws cloudhsmv2 delete-hsm --cluster-id {cluster} --eni-ip 10.0.1.12");
     let delete =
         "aws cloudhsmv2 delete-cluster --cluster-id {cluster} --output text --query Cluster.State";
-    let error = shell.refused(delete);
+    let error = shell.aws_error(delete);
     assert!(
         error.starts_with("CloudHsmInvalidRequestException"),
         "{error}"
     );
-    shell.wait("length(Hsms)", "0");
+    shell.wait_for("length(Hsms)", "0");
     assert_eq!(shell.ok(delete), "DELETE_IN_PROGRESS\n");
     assert_eq!(
         shell.ok("sleep 600; aws cloudhsmv2 describe-clusters --query Clusters[0].State"),
@@ -257,12 +260,12 @@ fn cluster_can_be_tagged_modified_and_deleted_once_empty() {
 
 #[test]
 fn account_is_limited_to_four_clusters_and_paginates_them() {
-    let mut shell = Shell::empty();
+    let mut shell = Shell::empty_account();
     let create = format!(
         "aws cloudhsmv2 create-cluster --hsm-type hsm2m.medium --mode FIPS --subnet-ids {SUBNETS}"
     );
     shell.ok(&format!("for n in 1 2 3 4; do {create}; done; sleep 300"));
-    assert!(shell.refused(&create).contains("limit of 4 clusters"));
+    assert!(shell.aws_error(&create).contains("limit of 4 clusters"));
 
     let ids = "jq -r '.Clusters[].ClusterId'";
     let all = shell.ok(&format!("aws cloudhsmv2 describe-clusters | {ids}"));
@@ -279,9 +282,9 @@ fn account_is_limited_to_four_clusters_and_paginates_them() {
 
 #[test]
 fn polling_loop_sees_the_hsm_become_active_after_an_interrupted_watch() {
-    let mut shell = Shell::empty().with_cluster();
+    let mut shell = Shell::empty_account().with_cluster();
     shell.ok("aws cloudhsmv2 create-hsm --cluster-id {cluster} --availability-zone us-west-2a");
-    let line = shell.0.filled(
+    let line = shell.0.expand(
         "watch aws cloudhsmv2 describe-clusters --output text --query Clusters[].Hsms[].State",
     );
     let now = shell.0.lab.world().clock;
@@ -291,8 +294,8 @@ fn polling_loop_sees_the_hsm_become_active_after_an_interrupted_watch() {
     let other_terminal = shell.0.lab.open_shell();
     let create_second = shell
         .0
-        .filled("aws cloudhsmv2 create-hsm --cluster-id {cluster} --availability-zone us-west-2b");
-    play_in(
+        .expand("aws cloudhsmv2 create-hsm --cluster-id {cluster} --availability-zone us-west-2b");
+    enter_in_terminal(
         &mut shell.0.lab,
         other_terminal,
         &format!("{create_second} 2> refusal"),
@@ -313,7 +316,7 @@ fn polling_loop_sees_the_hsm_become_active_after_an_interrupted_watch() {
 fn cluster_is_activated_with_cmu_in_2023() {
     let mut shell = Shell::new(Preset::EmptyAccount2023, Flavour::Linux).initialized();
     assert_eq!(
-        shell.ask("[HsmType, Mode, Hsms[0].StateMessage]"),
+        shell.query_cluster("[HsmType, Mode, Hsms[0].StateMessage]"),
         "hsm1.medium\tNone\tHSM created."
     );
 
@@ -321,7 +324,7 @@ fn cluster_is_activated_with_cmu_in_2023() {
         "sudo cp ca.crt /opt/cloudhsm/etc/customerCA.crt; sudo /opt/cloudhsm/bin/configure \
          -a {address}",
     );
-    shell.run(START_COMMANDS[0]);
+    shell.run(CMU_START_COMMANDS[0]);
     assert_ne!(shell.0.prompt(), "aws-cloudhsm>", "the ports are closed");
 
     shell.ok(
@@ -335,16 +338,16 @@ fn cluster_is_activated_with_cmu_in_2023() {
         "y",
         "quit",
     ]);
-    shell.wait("State", "ACTIVE");
+    shell.wait_for("State", "ACTIVE");
 
     shell.ok("aws cloudhsmv2 create-hsm --cluster-id {cluster} --availability-zone us-west-2b");
-    shell.wait("Hsms[1].State", "ACTIVE");
+    shell.wait_for("Hsms[1].State", "ACTIVE");
     assert_eq!(shell.0.lab.world().cluster.nodes().len(), 2);
 }
 
 #[test]
 fn empty_account_fails_checks_and_has_no_trust_anchor() {
-    let native = Native::installed("--preset empty-account");
+    let native = NativeEnv::installed("--preset empty-account");
     for fact in ["healthy", "configured", "'state ACTIVE'"] {
         assert_eq!(
             native.bash(&format!("hsm-dojo check w.json {fact}")).status,
@@ -354,19 +357,21 @@ fn empty_account_fails_checks_and_has_no_trust_anchor() {
     }
 
     let certificate = native.bash("hsm-dojo certificate w.json");
-    assert_eq!(certificate.out, "");
+    assert_eq!(certificate.stdout, "");
     assert_eq!(certificate.status, Some(2));
 }
 
 #[test]
 fn hsm_added_by_the_fault_command_gets_a_unique_ip_address() {
-    let native = Native::installed("--preset single");
-    let addresses = native.ok("aws='hsm-dojo aws --state w.json cloudhsmv2 --output text'
+    let native = NativeEnv::installed("--preset single");
+    let addresses = native.bash_ok(
+        "aws='hsm-dojo aws --state w.json cloudhsmv2 --output text'
         id=$($aws describe-clusters --query Clusters[].ClusterId)
         $aws create-hsm --cluster-id $id --availability-zone us-west-2b >&2; \
             hsm-dojo fault w.json add >&2
         for _ in 1 2 3 4; do $aws describe-clusters --query Clusters[].Hsms[].[EniIp]; done \
-            | tail -n 3 | sort -u");
+            | tail -n 3 | sort -u",
+    );
     assert_eq!(addresses.lines().count(), 3, "{addresses}");
 }
 

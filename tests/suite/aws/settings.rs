@@ -1,6 +1,6 @@
 //! Tests how `hsm-dojo aws` chooses its Region and profile.
 
-use crate::support::native::Native;
+use crate::support::native::NativeEnv;
 
 const AWS: &str = "hsm-dojo aws --state w.json";
 
@@ -8,20 +8,20 @@ const AWS: &str = "hsm-dojo aws --state w.json";
 const COUNT: &str = "cloudhsmv2 describe-clusters --query 'length(Clusters)'";
 
 /// Sets up two profiles: `dr`, which is in another Region, and `plain`, which has no Region.
-fn with_profiles() -> Native {
-    let native = Native::installed("--preset active-cluster");
-    native.ok(&format!(
+fn with_profiles() -> NativeEnv {
+    let native = NativeEnv::installed("--preset active-cluster");
+    native.bash_ok(&format!(
         "{AWS} configure set region us-east-1 --profile dr"
     ));
-    native.ok(&format!("{AWS} configure set output text --profile plain"));
+    native.bash_ok(&format!("{AWS} configure set output text --profile plain"));
     native
 }
 
 /// Checks the cluster count for each case of environment variables, options, and expected count.
 #[track_caller]
-fn assert_counts(native: &Native, cases: &[(&str, &str, u32)]) {
+fn assert_counts(native: &NativeEnv, cases: &[(&str, &str, u32)]) {
     for (variables, options, count) in cases {
-        let printed = native.ok(&format!("{variables} {AWS} {COUNT} {options}"));
+        let printed = native.bash_ok(&format!("{variables} {AWS} {COUNT} {options}"));
         assert_eq!(printed, format!("{count}\n"), "{variables} {options}");
     }
 }
@@ -29,7 +29,7 @@ fn assert_counts(native: &Native, cases: &[(&str, &str, u32)]) {
 #[test]
 fn region_precedence_is_option_then_environment_then_profile_then_lab() {
     let native = with_profiles();
-    native.ok("echo '{}' > input.json");
+    native.bash_ok("echo '{}' > input.json");
     assert_counts(
         &native,
         &[
@@ -46,7 +46,7 @@ fn region_precedence_is_option_then_environment_then_profile_then_lab() {
             ("AWS_REGION=eu-west-1", "--profile dr --region us-west-2", 1),
         ],
     );
-    native.ok(&format!("{AWS} configure set region us-east-1"));
+    native.bash_ok(&format!("{AWS} configure set region us-east-1"));
     assert_counts(&native, &[("", "", 0), ("", "--profile plain", 1)]);
 }
 
@@ -62,26 +62,26 @@ fn aws_profile_applies_only_if_the_state_file_has_that_profile() {
         ],
     );
     assert_eq!(
-        native.ok(&format!("AWS_PROFILE=dr {AWS} configure get region")),
+        native.bash_ok(&format!("AWS_PROFILE=dr {AWS} configure get region")),
         "us-east-1\n"
     );
-    native.ok("hsm-dojo check w.json all-simulated");
+    native.bash_ok("hsm-dojo check w.json all-simulated");
 }
 
 #[test]
 fn unknown_profile_is_recorded_as_an_unsupported_call() {
     for (strict, status) in [(0, 255), (1, 69)] {
-        let native = Native::installed("--preset active-cluster");
+        let native = NativeEnv::installed("--preset active-cluster");
         let run = native.bash(&format!(
             "HSM_DOJO_STRICT={strict} {AWS} {COUNT} --profile prod"
         ));
-        assert_eq!(run.status, Some(status), "{}", run.words);
+        assert_eq!(run.status, Some(status), "{}", run.stderr);
         let checked = native.bash("hsm-dojo check w.json all-simulated");
         assert_eq!(checked.status, Some(1));
         assert!(
-            checked.words.contains("profiles on this computer."),
+            checked.stderr.contains("profiles on this computer."),
             "{}",
-            checked.words
+            checked.stderr
         );
     }
 }
@@ -100,9 +100,9 @@ fn empty_profile_is_ignored_but_empty_region_is_an_error() {
     let run = native.bash(&format!("{AWS} {COUNT} --region ''"));
     assert_eq!(run.status, Some(255));
     assert!(
-        run.words
+        run.stderr
             .contains("Invalid endpoint: https://cloudhsmv2..amazonaws.com"),
         "{}",
-        run.words
+        run.stderr
     );
 }

@@ -14,8 +14,8 @@ use crate::{
     keys::common::{GENERATE_AES, INVALID, set_attribute, share, sign, wrap},
     support::{
         aws_shell::Shell,
-        key_tools::{CLI, CONFIGURE, HSMS, KMU},
-        load, run_job,
+        key_tools::{CLI, CONFIGURE, HSM_ADDRESSES, KMU},
+        load_lab, run_job,
     },
 };
 
@@ -38,14 +38,14 @@ fn session_key_exists_on_one_hsm_until_logout() {
     let key_counts: Vec<_> = shell.keys().iter().map(Vec::len).collect();
     assert_eq!(key_counts, [2, 0]);
 
-    shell.beside(&[&format!(
+    shell.run_in_second_terminal(&[&format!(
         "CLOUDHSM_ROLE=crypto-user CLOUDHSM_PIN=alice:password1 {CLI} key list \
          | jq .data.total_key_count > n"
     )]);
-    assert_eq!(shell.file("n"), b"0\n");
+    assert_eq!(shell.read_file("n"), b"0\n");
 
     shell.data(&set_attribute("kept", "token", "true"));
-    shell.become_("alice");
+    shell.switch_user("alice");
     for keys in shell.keys() {
         assert_eq!(keys.len(), 1);
         assert_eq!(keys[0].label, "kept");
@@ -55,7 +55,7 @@ fn session_key_exists_on_one_hsm_until_logout() {
 #[test]
 fn key_is_unavailable_until_it_is_synchronized_to_a_second_hsm() {
     let mut shell = Shell::cli(Preset::Keys, "carol");
-    shell.fault(HSMS[1], "fails syncKey 1 max-keys");
+    shell.inject_faults(HSM_ADDRESSES[1], "fails syncKey 1 max-keys");
     assert!(
         shell
             .error(&format!("{GENERATE_AES} lost"))
@@ -66,8 +66,8 @@ fn key_is_unavailable_until_it_is_synchronized_to_a_second_hsm() {
     shell.run("quit");
     shell.ok(&format!("{CONFIGURE} --disable-key-availability-check"));
     shell.start_cli("carol");
-    shell.fault(
-        HSMS[1],
+    shell.inject_faults(
+        HSM_ADDRESSES[1],
         "fails syncKey 2 max-keys; fails deleteKey 1 max-keys",
     );
     let pair = "key generate-asymmetric-pair ec --curve secp384r1 --public-label p \
@@ -92,12 +92,12 @@ fn key_is_unavailable_until_it_is_synchronized_to_a_second_hsm() {
     ));
     shell.data(&sign("alone"));
     assert_eq!(
-        shell.shown("backup-2022")["key-info"]["cluster-coverage"],
+        shell.describe_key("backup-2022")["key-info"]["cluster-coverage"],
         "inconsistent",
         "synchronization shouldn't restore a partially deleted key"
     );
 
-    shell.0.apply(remove_hsm(HSMS[0]));
+    shell.0.apply(remove_hsm(HSM_ADDRESSES[0]));
     assert!(shell.error("key list").starts_with(UNAVAILABLE));
     shell.data(&format!("{GENERATE_AES} short --session"));
 }
@@ -105,8 +105,8 @@ fn key_is_unavailable_until_it_is_synchronized_to_a_second_hsm() {
 #[test]
 fn partial_share_or_attribute_change_is_inconsistent_until_repeated() {
     let mut shell = Shell::cli(Preset::Keys, "alice");
-    shell.fault(
-        HSMS[1],
+    shell.inject_faults(
+        HSM_ADDRESSES[1],
         "fails shareKey 1 max-keys; fails setAttribute 1 max-keys",
     );
     for (coverage, decrypt) in [
@@ -115,12 +115,12 @@ fn partial_share_or_attribute_change_is_inconsistent_until_repeated() {
     ] {
         shell.json(&share("card-data", "bob"));
         shell.json(&set_attribute("card-data", "decrypt", "false"));
-        let key = shell.shown("card-data");
+        let key = shell.describe_key("card-data");
         assert_eq!(key["key-info"]["shared-users"][0]["key-coverage"], coverage);
         assert_eq!(key["attributes"]["decrypt"], decrypt);
 
         let (rows, _) = view::keys(shell.0.lab.world(), "card", 9);
-        assert_eq!(rows[0].is_odd, coverage == "inconsistent");
+        assert_eq!(rows[0].is_out_of_sync, coverage == "inconsistent");
     }
 }
 
@@ -134,7 +134,7 @@ fn run_with_reloads(shell: &Shell, line: &str, removes_hsms: bool) -> String {
     let mut input_count = 0;
     while let Some(input) = next_input.take() {
         if input_count < 3 {
-            lab = load(&lab.save()).unwrap();
+            lab = load_lab(&lab.save()).unwrap();
         }
         lab.run_jobs_with(None);
         for effect in lab.apply(LabTime::default(), FIRST_TERMINAL, input) {
@@ -147,7 +147,7 @@ fn run_with_reloads(shell: &Shell, line: &str, removes_hsms: bool) -> String {
         input_count += 1;
 
         if removes_hsms && input_count == 1 {
-            for address in HSMS {
+            for address in HSM_ADDRESSES {
                 lab.apply(LabTime::default(), FIRST_TERMINAL, remove_hsm(address));
             }
         }
@@ -191,11 +191,11 @@ fn new_hsm_does_not_get_a_key_deleted_during_its_creation() {
     for label in ["gone", "kept"] {
         shell.data(&format!("{GENERATE_AES} {label}"));
     }
-    shell.beside(&[
+    shell.run_in_second_terminal(&[
         "aws cloudhsmv2 create-hsm --cluster-id {cluster} --availability-zone us-west-2c",
     ]);
     shell.data("key delete --filter attr.label=gone");
-    shell.beside(&["sleep 3000"]);
+    shell.run_in_second_terminal(&["sleep 3000"]);
 
     let labels: Vec<Vec<_>> = shell
         .keys()
@@ -208,7 +208,7 @@ fn new_hsm_does_not_get_a_key_deleted_during_its_creation() {
 #[test]
 fn failed_key_creation_is_rolled_back_even_if_not_destroyable() {
     let mut shell = Shell::cli(Preset::ActiveCluster, "alice");
-    shell.fault(HSMS[1], "fails syncKey 1 invalid-input");
+    shell.inject_faults(HSM_ADDRESSES[1], "fails syncKey 1 invalid-input");
     let error = shell.error(&format!("{GENERATE_AES} k --attributes destroyable=false"));
     assert!(error.contains("at least 2 HSMs"), "{error}");
 }
@@ -221,12 +221,12 @@ fn session_key_is_invisible_to_other_sessions() {
     assert!(before[0].iter().any(|key| key.handle == 16));
 
     let kmu = format!("{KMU} singlecmd loginHSM -u CU -s alice -p password1");
-    shell.beside(&[&format!(
+    shell.run_in_second_terminal(&[&format!(
         "{kmu} deleteKey -k 16 || {kmu} getKeyInfo -k 6 -p 1 || echo refused > both"
     )]);
     assert_eq!(shell.keys(), before);
     let instance = &shell.0.lab.world().instance;
-    assert!(instance.bytes("/home/ec2-user/both").is_some());
+    assert!(instance.read_file("/home/ec2-user/both").is_some());
 }
 
 #[test]
@@ -240,7 +240,7 @@ fn share_that_fails_on_one_hsm_can_be_retried() {
         (share("card-data", "bob"), true),
         (share("card-data", "bob").replace("share", "unshare"), false),
     ] {
-        shell.fault(HSMS[1], "fails shareKey 1 invalid-input");
+        shell.inject_faults(HSM_ADDRESSES[1], "fails shareKey 1 invalid-input");
         assert_eq!(shell.json(&line)["data"], INVALID);
         assert_eq!(
             shell.keys().iter().map(has_share).collect::<Vec<_>>(),

@@ -1,11 +1,11 @@
 //! Calls `ClusterClient` directly, the way an application would, without going through a tool.
 
-use dojo_base::replay::{Given, Need, Replay, Stop};
+use dojo_base::replay::{Need, RecordedResponse, Replay, Stop};
 use hsm_dojo::{
     bytes::Bytes,
     client::{
-        ClientError, ClientOptions, ClusterClient, ConnectError, Connections, Factors, FoundKey,
-        KeyOrder, Login, LoginError, Network,
+        ClientError, ClientOptions, ClusterClient, ConnectError, Connections, FoundKey, KeySpec,
+        Login, LoginError, Network, SecondFactors,
     },
     console::Console,
     crypto::keys::{Algorithm, Curve, Hash, Message, Scheme},
@@ -14,21 +14,23 @@ use hsm_dojo::{
     secret::Secret,
 };
 
-use crate::support::{key_tools::HSMS, run_job, world_builder::WorldBuilder};
+use crate::support::{key_tools::HSM_ADDRESSES, run_job, world_builder::WorldBuilder};
 
 const SEED: [u8; 32] = [7; 32];
 
 /// Repeats `call` until it has the result of every job that it needs.
 fn with_jobs<T>(
-    mut call: impl FnMut(&mut Replay<Given>) -> Result<T, Stop<ClientError>>,
+    mut call: impl FnMut(&mut Replay<RecordedResponse>) -> Result<T, Stop<ClientError>>,
 ) -> Result<T, ClientError> {
     let mut job_results = Vec::new();
     loop {
         match call(&mut Replay::new(&job_results)) {
             Ok(value) => return Ok(value),
             Err(Stop::Ended(error)) => return Err(error),
-            Err(Stop::Waits(Need::Job(job))) => job_results.push(Given::Job(run_job(&job))),
-            Err(Stop::Waits(need)) => panic!("the client requested {need:?}"),
+            Err(Stop::Waiting(Need::Job(job))) => {
+                job_results.push(RecordedResponse::Job(run_job(&job)));
+            }
+            Err(Stop::Waiting(need)) => panic!("the client requested {need:?}"),
         }
     }
 }
@@ -52,7 +54,7 @@ struct Application {
 impl Application {
     fn new() -> Self {
         let world = WorldBuilder::preset(Preset::ActiveCluster).world();
-        let connections = Connections::to_every_hsm(&world.cluster);
+        let connections = Connections::for_cluster(&world.cluster);
         Self {
             world,
             connections,
@@ -87,7 +89,7 @@ impl Application {
             },
             options: self.options,
             program: "application",
-            single: false,
+            single_command: false,
             console: &mut self.console,
         }
     }
@@ -99,7 +101,7 @@ impl Application {
                 user_type: UserType::Cu,
                 name,
                 password,
-                factors: &Factors::new(),
+                factors: &SecondFactors::new(),
             },
             &mut 0,
         )
@@ -108,7 +110,7 @@ impl Application {
     /// Generates a P-384 key pair, and returns the public key and then the private key.
     fn generate_pair(&mut self) -> [FoundKey; 2] {
         let mut client = self.client();
-        let order = KeyOrder {
+        let order = KeySpec {
             algorithm: Algorithm::Ec(Curve::P384),
             size: 0,
             exponent: 0,
@@ -194,7 +196,7 @@ fn weak_hash_is_rejected_unless_the_configuration_allows_it() {
         Err(ClientError::WeakHash)
     );
 
-    application.options.takes_weak_hashes = true;
+    application.options.allow_weak_hashes = true;
     assert!(application.sign(&private, &weak).is_ok());
 }
 
@@ -202,7 +204,7 @@ fn weak_hash_is_rejected_unless_the_configuration_allows_it() {
 fn token_keys_need_two_hsms_unless_the_availability_check_is_off() {
     let mut application = Application::logged_in();
     let [_, private] = application.generate_pair();
-    application.world.cluster.remove(HSMS[1]);
+    application.world.cluster.remove(HSM_ADDRESSES[1]);
 
     let private = application.client().key(private.key().handle).unwrap();
     let message = message(Hash::Sha384, "data");
@@ -216,6 +218,6 @@ fn token_keys_need_two_hsms_unless_the_availability_check_is_off() {
     );
     assert_eq!(application.client().check_new_key(false), Ok(()));
 
-    application.options.skips_availability = true;
+    application.options.skip_availability_check = true;
     assert!(application.sign(&private, &message).is_ok());
 }

@@ -5,7 +5,7 @@ use serde_json::Value;
 
 use crate::{
     keys::common::{DENIED, GENERATE_AES, INVALID, count, set_attribute, sign, wrap},
-    support::{Terminal, aws_shell::Shell, key_tools::CONFIGURE, load},
+    support::{Terminal, aws_shell::Shell, key_tools::CONFIGURE, load_lab},
 };
 
 const WRONG_ATTRIBUTES: &str = "The attributes of the key do not permit this operation";
@@ -49,7 +49,7 @@ fn unusual_labels_round_trip_through_json() {
     }
 
     shell.data(&set_attribute("a,b", "label", "three more words"));
-    shell.shown("'three more words'");
+    shell.describe_key("'three more words'");
 }
 
 #[test]
@@ -116,7 +116,7 @@ fn key_list_filters_and_paginates() {
         0
     );
 
-    shell.become_("admin");
+    shell.switch_user("admin");
     assert_eq!(
         shell.data("key list -v")["matched_keys"][9].to_string(),
         r#"{"key-reference":"0x000000000000000f","attributes":{"label":"releases"}}"#
@@ -260,7 +260,7 @@ fn invalid_import_and_use_commands(wrapped: &str) -> Vec<(String, &'static str)>
 #[test]
 fn invalid_sizes_curves_and_data_are_rejected() {
     let mut shell = Shell::cli(Preset::Keys, "alice");
-    shell.put_text(
+    shell.upload_file(
         "broken",
         "-----BEGIN PUBLIC KEY-----\nAAAA\n-----END PUBLIC KEY-----\n",
     );
@@ -325,7 +325,11 @@ fn attributes_are_settable_as_documented() {
             let flipped = (!initial).to_string();
             if rule == "yes" || rule == "to false" || (rule.contains("hsm2m") && is_hsm2m) {
                 shell.data(&set_attribute("k", name, &flipped));
-                assert_eq!(shell.shown("k")["attributes"][name], !initial, "{name}");
+                assert_eq!(
+                    shell.describe_key("k")["attributes"][name],
+                    !initial,
+                    "{name}"
+                );
                 let is_reversible = !rule.starts_with("to false") && name != "wrap-with-trusted";
                 let response = shell.json(&set_attribute("k", name, &initial.to_string()));
                 assert_eq!(response["error_code"] == 0, is_reversible, "{name}");
@@ -357,7 +361,7 @@ fn backslash_continues_a_command_on_the_next_line() {
     shell
         .0
         .play(&["key list \\", "    --filter attr.class=public-key \\"]);
-    shell.0 = Terminal::of(load(&shell.0.lab.save()).unwrap());
+    shell.0 = Terminal::from_lab(load_lab(&shell.0.lab.save()).unwrap());
     assert_eq!(shell.data("    attr.key-type=rsa")["total_key_count"], 1);
     assert_eq!(
         shell.run("login --password secret \\"),
@@ -428,7 +432,7 @@ fn hsms_saved_without_a_type_use_the_cluster_type() {
     let without_type = saved.replace(",\"kind\":\"hsm2m\"", "");
     assert_ne!(without_type, saved);
 
-    let mut shell = Shell(Terminal::of(load(&without_type).unwrap()));
+    let mut shell = Shell(Terminal::from_lab(load_lab(&without_type).unwrap()));
     shell.start_cli("admin");
     shell.data("cluster mtls list-trust-anchors");
 }

@@ -8,7 +8,7 @@ use hsm_dojo::{
 use crate::support::{
     Terminal,
     aws_shell::Shell,
-    key_tools::{CLI, HSMS},
+    key_tools::{CLI, HSM_ADDRESSES},
 };
 
 /// Returns the command that applies a verb such as `connect` to the key store.
@@ -35,20 +35,20 @@ fn kms_takes_over_the_kmsuser_password() {
     let create = "aws kms create-custom-key-store --custom-key-store-name s \
         --cloud-hsm-cluster-id {cluster} --key-store-password password1 \
         --trust-anchor-certificate file:///opt/cloudhsm/etc/customerCA.crt";
-    let error = shell.refused(&create.replace("file://", ""));
+    let error = shell.aws_error(&create.replace("file://", ""));
     assert!(
         error.starts_with("IncorrectTrustAnchorException"),
         "{error}"
     );
     shell.ok(create);
-    let error = shell.refused(&create.replace("name s", "name t"));
+    let error = shell.aws_error(&create.replace("name s", "name t"));
     assert!(
         error.starts_with("CloudHsmClusterInUseException"),
         "{error}"
     );
 
     assert_eq!(reconnect(&mut shell), "FAILED\tUSER_NOT_FOUND\n");
-    let error = shell.refused(&store_command("connect"));
+    let error = shell.aws_error(&store_command("connect"));
     assert!(
         error.starts_with("CustomKeyStoreInvalidStateException"),
         "{error}"
@@ -107,7 +107,7 @@ fn kms_takes_over_the_kmsuser_password() {
         store_command("disconnect"),
         store_command("update")
     ));
-    let error = shell.refused(&store_command("delete"));
+    let error = shell.aws_error(&store_command("delete"));
     assert!(
         error.starts_with("CustomKeyStoreHasCMKsException"),
         "{error}"
@@ -116,9 +116,9 @@ fn kms_takes_over_the_kmsuser_password() {
 
     shell.ok(&format!(
         "aws cloudhsmv2 delete-hsm --cluster-id {{cluster}} --eni-ip {}",
-        HSMS[1]
+        HSM_ADDRESSES[1]
     ));
-    let error = shell.refused(create_key);
+    let error = shell.aws_error(create_key);
     let message = "CloudHSM cluster must contain active HSMs in at least two Availability Zones";
     assert!(error.ends_with(message), "{error}");
 }

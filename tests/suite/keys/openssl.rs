@@ -5,8 +5,8 @@ use std::fs;
 use base64::{Engine, prelude::BASE64_STANDARD};
 use hsm_dojo::{
     bytes::{Bytes, from_hex, to_hex},
-    crypto::keys::{Algorithm, Answer, Material, Message, Reading, Scheme, Task},
-    host::keys::numbers,
+    crypto::keys::{Algorithm, ImportFormat, KeyMaterial, Message, Scheme, Task, TaskOutput},
+    host::keys::sample_material,
 };
 use serde_json::Value;
 use tempfile::TempDir;
@@ -27,7 +27,7 @@ impl Fixture {
             shell: Shell::non_fips(),
             directory: tempfile::tempdir().unwrap(),
         };
-        fixture.shell.put_text("data", "Pay 100 EUR.\n");
+        fixture.shell.upload_file("data", "Pay 100 EUR.\n");
         fixture.put("data", b"Pay 100 EUR.\n");
         fixture
     }
@@ -59,14 +59,14 @@ impl Fixture {
         self.shell.data(&format!(
             "key generate-file --encoding pem --path pub --filter attr.label={name}.pub"
         ));
-        self.put("pub", &self.shell.file("pub"));
+        self.put("pub", &self.shell.read_file("pub"));
     }
 
     /// Generates a private key with OpenSSL in the file `own`, and imports its public key into the
     /// HSM.
     fn import(&mut self, label: &str, algorithm: &str, class: &str) {
         self.openssl(&format!("genpkey -out own -algorithm {algorithm}"));
-        self.shell.put_text(
+        self.shell.upload_file(
             "own.pub",
             &String::from_utf8(self.openssl("pkey -in own -pubout")).unwrap(),
         );
@@ -106,8 +106,9 @@ impl Fixture {
         if signature.len() < MAX_INLINE_BYTES {
             return format!("crypto verify {command} --signature {encoded}");
         }
-        self.shell.put_text("long.b64", &encoded);
-        self.shell.beside(&["base64 -d long.b64 > long.sig"]);
+        self.shell.upload_file("long.b64", &encoded);
+        self.shell
+            .run_in_second_terminal(&["base64 -d long.b64 > long.sig"]);
         format!("crypto verify {command} --signature-path long.sig")
     }
 
@@ -195,10 +196,10 @@ fn rsa_signatures_interoperate() {
     fixture
         .shell
         .data("key generate-file --encoding reference-pem --path fake --filter attr.label=rsa");
-    fixture.put("fake", &fixture.shell.file("fake"));
+    fixture.put("fake", &fixture.shell.read_file("fake"));
     assert_eq!(
         fixture.openssl("pkey -in fake -pubout"),
-        fixture.shell.file("pub")
+        fixture.shell.read_file("pub")
     );
 }
 
@@ -304,7 +305,7 @@ fn ed25519ph_and_ml_dsa_agree_with_recorded_signatures() {
     };
 
     fixture.put("own.der", &decoded("ed25519ph", "public"));
-    fixture.shell.put_text(
+    fixture.shell.upload_file(
         "own.pub",
         &String::from_utf8(fixture.openssl("pkey -pubin -inform DER -in own.der")).unwrap(),
     );
@@ -334,20 +335,20 @@ fn ed25519ph_and_ml_dsa_agree_with_recorded_signatures() {
     }
 
     // ML-DSA public keys can't be imported, so run the verification job directly.
-    let key = Material {
+    let key = KeyMaterial {
         algorithm: Algorithm::MlDsa(44),
         public: Bytes(decoded("ml-dsa-44", "public")),
-        ..numbers("ec-1").unwrap()
+        ..sample_material("ec-1").unwrap()
     };
     let message = Message {
         scheme: Scheme::MlDsa,
-        data: Bytes(fixture.shell.file("data")),
+        data: Bytes(fixture.shell.read_file("data")),
         is_digest: false,
     };
     let task = Task::Verify(key, message, Bytes(decoded("ml-dsa-44", "signature")));
     assert_eq!(
-        Answer::from(&run_job(&(&task).into())),
-        Answer::Verified(true)
+        TaskOutput::from(&run_job(&(&task).into())),
+        TaskOutput::Verified(true)
     );
 
     for (set, public_length, private_length, signature_length) in [
@@ -360,11 +361,11 @@ fn ed25519ph_and_ml_dsa_agree_with_recorded_signatures() {
             &format!("ml-dsa --mldsa-algorithm ML-DSA-{set} {SIGN_AND_VERIFY}"),
         );
         let lengths = [".pub", ""].map(|half| {
-            fixture.shell.shown(&format!("m{set}{half}"))["attributes"]["key-length-bytes"].take()
+            fixture.shell.describe_key(&format!("m{set}{half}"))["attributes"]["key-length-bytes"].take()
         });
         assert_eq!(lengths, [public_length, private_length]);
 
-        let der = pem::parse(fixture.shell.file("pub"))
+        let der = pem::parse(fixture.shell.read_file("pub"))
             .unwrap()
             .into_contents();
         fixture.put("bits", &der[der.len() - public_length..]);
@@ -373,7 +374,7 @@ fn ed25519ph_and_ml_dsa_agree_with_recorded_signatures() {
             &[
                 fixture.openssl("dgst -shake256 -xoflen 64 -binary bits"),
                 vec![0, 0],
-                fixture.shell.file("data"),
+                fixture.shell.read_file("data"),
             ]
             .concat(),
         );
@@ -491,7 +492,7 @@ fn check_secret_key_wrapping(fixture: &mut Fixture, check_value: &str) {
             "{} --path out",
             wrap_command(&mechanism, "aes-no-pad", "theirs")
         ));
-        fixture.put("out", &fixture.shell.file("out"));
+        fixture.put("out", &fixture.shell.read_file("out"));
         assert_eq!(
             fixture.openssl(&format!("pkeyutl -decrypt -inkey own -in out{options}")),
             PAYLOAD
@@ -516,7 +517,7 @@ fn check_private_key_wrapping(fixture: &mut Fixture) {
     ));
     assert_eq!(
         fixture.openssl("pkey -inform DER -in left -pubout"),
-        fixture.shell.file("pub")
+        fixture.shell.read_file("pub")
     );
 
     // Import a private key from OpenSSL, and sign with it.
@@ -572,15 +573,15 @@ fn pregenerated_key_material_is_valid() {
     for name in [
         "aes-1", "aes-2", "aes-3", "secret-1", "rsa-1", "ec-1", "ec-2",
     ] {
-        let key = numbers(name).unwrap();
+        let key = sample_material(name).unwrap();
         let reading = match key.algorithm {
-            Algorithm::Rsa => Reading::RsaPrivate,
-            Algorithm::Ec(_) => Reading::EcPrivate,
-            other => Reading::Secret(other),
+            Algorithm::Rsa => ImportFormat::RsaPrivate,
+            Algorithm::Ec(_) => ImportFormat::EcPrivate,
+            other => ImportFormat::Secret(other),
         };
         assert_eq!(
-            Answer::from(&run_job(&(&Task::Read(reading, key.secret.clone())).into())),
-            Answer::Key(key)
+            TaskOutput::from(&run_job(&(&Task::Read(reading, key.secret.clone())).into())),
+            TaskOutput::Key(key)
         );
     }
 }

@@ -127,7 +127,7 @@ fn hsm1_allows_derive_on_every_key_type_except_rsa() {
     );
     for label in ["private", "card-data"] {
         shell.data(&set_attribute(label, "derive", "true"));
-        assert_eq!(shell.shown(label)["attributes"]["derive"], true);
+        assert_eq!(shell.describe_key(label)["attributes"]["derive"], true);
     }
     shell.error(&set_attribute("statements", "derive", "true"));
 }

@@ -12,7 +12,7 @@ use serde_json::Value;
 
 use crate::{
     keys::common::{GENERATE_AES, count, set_attribute, share},
-    support::{Terminal, aws_shell::Shell, load, native::Native, real_programs},
+    support::{Terminal, aws_shell::Shell, load_lab, native::NativeEnv, real_programs},
 };
 
 /// Adds copies of the first key in the `keys` preset until each HSM has `total` keys.
@@ -28,7 +28,7 @@ fn fill_with_keys(world: &mut World, total: u32) {
             label: format!("key-{handle}"),
             ..Key::clone(&template)
         });
-        for hsm in world.cluster.devices_mut() {
+        for hsm in world.cluster.hsms_mut() {
             assert!(hsm.put_key(&key));
         }
     }
@@ -40,19 +40,19 @@ fn lab_with_keys(total: u32) -> Lab {
     let mut world = lab.world().clone();
     fill_with_keys(&mut world, total);
     saved["state"]["world"] = serde_json::to_value(world).unwrap();
-    load(&saved.to_string()).unwrap()
+    load_lab(&saved.to_string()).unwrap()
 }
 
 #[test]
 fn full_hsm_lists_its_keys_and_saves_incrementally() {
-    let mut shell = Shell(Terminal::of(lab_with_keys(3_299)));
+    let mut shell = Shell(Terminal::from_lab(lab_with_keys(3_299)));
     shell.start_cli("alice");
 
     let mut writer = ChunkWriter::default();
     let mut stored = BTreeMap::new();
     // Saves the lab, checks that it reads back, and returns the number of bytes written.
     let mut save = |lab: &Lab| {
-        let saved = lab.save_parts(&mut writer);
+        let saved = lab.save_chunked(&mut writer);
         let new_chunks: Vec<_> = saved
             .chunks
             .iter()
@@ -62,7 +62,7 @@ fn full_hsm_lists_its_keys_and_saves_incrementally() {
         for key in &new_chunks {
             stored.insert(key.clone(), writer.text(key).unwrap());
         }
-        let reloaded = SavedLab::read_parts(
+        let reloaded = SavedLab::read_chunked(
             &saved.head,
             &mut ChunkReader::new(|key| stored.get(key).cloned()),
         )
@@ -109,12 +109,12 @@ fn full_hsm_lists_its_keys_and_saves_incrementally() {
 
 #[test]
 fn scripts_share_many_keys_through_a_state_file() {
-    real_programs::need("jq");
-    let native = Native::installed("--preset keys");
+    real_programs::require("jq");
+    let native = NativeEnv::installed("--preset keys");
     let kmu = "key_mgmt_util singlecmd loginHSM -u CU -s alice -p";
     assert!(
         native
-            .ok(&format!("{kmu} password1 findKey -l card-data"))
+            .bash_ok(&format!("{kmu} password1 findKey -l card-data"))
             .contains("\nCommand: findKey -l card-data\n\nTotal number of keys present 1\n")
     );
     assert_eq!(
@@ -122,14 +122,14 @@ fn scripts_share_many_keys_through_a_state_file() {
         Some(1)
     );
 
-    native.ok(
+    native.bash_ok(
         "{ echo loginHSM -u CU -s alice -p password1; for n in $(seq 300); do echo genSymKey -t 31 \
          -s 32 -l k$n; done; } | key_mgmt_util",
     );
     let size = || fs::metadata(native.path("w.json")).unwrap().len();
     let as_alice = "export CLOUDHSM_ROLE=crypto-user CLOUDHSM_PIN=alice:password1; cloudhsm-cli";
     let before = size();
-    native.ok(&format!("{as_alice} {}", share("k150", "bob")));
+    native.bash_ok(&format!("{as_alice} {}", share("k150", "bob")));
     assert!(
         size() - before < before / 4,
         "a save should append only one page of keys, but the file grew from {before} to {} bytes",
@@ -137,10 +137,12 @@ fn scripts_share_many_keys_through_a_state_file() {
     );
 
     assert_eq!(
-        native.ok(&format!("{as_alice} key list | jq .data.total_key_count")),
+        native.bash_ok(&format!("{as_alice} key list | jq .data.total_key_count")),
         "307\n"
     );
-    native.ok("hsm-dojo check w.json 'key label=k150,shared=bob' 'not key label=k151,shared=bob'");
+    native.bash_ok(
+        "hsm-dojo check w.json 'key label=k150,shared=bob' 'not key label=k151,shared=bob'",
+    );
     assert_eq!(
         native
             .bash("hsm-dojo check w.json 'not key colour=red'")

@@ -26,7 +26,7 @@ fn sharing_allows_only_use_and_ends_when_the_user_is_deleted() {
         assert_eq!(shell.error(line), DENIED, "{line}");
     }
 
-    shell.become_("admin");
+    shell.switch_user("admin");
     assert_eq!(
         shell.error("user delete --username bob --role crypto-user"),
         "User owns keys and cannot be deleted"
@@ -38,16 +38,16 @@ fn sharing_allows_only_use_and_ends_when_the_user_is_deleted() {
         ));
     }
 
-    shell.become_("alice");
+    shell.switch_user("alice");
     for number in 1..=6 {
         shell.data(&share("transport", &format!("u{number}")));
     }
     assert_eq!(shell.error(&share("transport", "u7")), INVALID);
 
-    shell.become_("admin");
+    shell.switch_user("admin");
     shell.data("user delete --username u1 --role crypto-user");
     shell.data("user create --username u1 --role crypto-user --password password1");
-    shell.become_("u1");
+    shell.switch_user("u1");
     assert_eq!(count(&mut shell, "--filter attr.label=transport"), 0);
 }
 
@@ -80,7 +80,7 @@ fn signing_key_walkthrough_in_the_manual_works() {
             .filter(|line| !line.is_empty())
         {
             if let Some(shell_command) = line.strip_prefix("$ ") {
-                shell.beside(&[shell_command]);
+                shell.run_in_second_terminal(&[shell_command]);
             } else if line.starts_with(CLI) {
                 shell.run(line);
             } else {
@@ -111,8 +111,8 @@ fn quorum_controls_key_use_sharing_and_rotation() {
     let mut shell = Shell::cli(Preset::ActiveCluster, "admin");
     shell.data("user create --username billing --role crypto-user --password password1");
     for user in ["billing", "carol", "bob", "alice"] {
-        shell.become_(user);
-        shell.register(user);
+        shell.switch_user(user);
+        shell.register_quorum_key(user);
     }
     for label in ["2026", "2027"] {
         shell.data(&format!(
@@ -167,7 +167,7 @@ fn quorum_controls_key_use_sharing_and_rotation() {
     assert_eq!(shell.error(&archive), "Quorum Failed");
     approve_token(&mut shell, "management", "archive", &["alice", "bob"]);
     shell.data(&(archive + " --wrapping-approval archive"));
-    let check_value = shell.shown("2026")["attributes"]["check-value"].take();
+    let check_value = shell.describe_key("2026")["attributes"]["check-value"].take();
     shell.data("key delete --filter attr.label=2026");
     approve_token(&mut shell, "management", "archive", &["alice", "bob"]);
     let restore = "key unwrap aes-zero-pad --filter attr.label=archive --data-path old \

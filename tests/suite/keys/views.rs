@@ -2,12 +2,12 @@
 
 use hsm_dojo::view;
 
-use crate::support::{aws_shell::Shell, key_tools::HSMS};
+use crate::support::{aws_shell::Shell, key_tools::HSM_ADDRESSES};
 
 #[test]
 fn keys_tab_and_diagram_show_which_hsms_have_each_key() {
     let mut shell = Shell::kmu("alice");
-    shell.fault(HSMS[1], "unreachable");
+    shell.inject_faults(HSM_ADDRESSES[1], "unreachable");
     shell.run("genSymKey -t 31 -s 16 -l half");
 
     let (rows, _) = view::keys(shell.0.lab.world(), "", 99);
@@ -18,9 +18,9 @@ fn keys_tab_and_diagram_show_which_hsms_have_each_key() {
             row.handle,
             row.kind,
             row.uses.join(" "),
-            row.leaves,
-            row.place,
-            row.is_odd
+            row.extractability,
+            row.location,
+            row.is_out_of_sync
         )
     };
     assert_eq!(
@@ -37,7 +37,7 @@ fn keys_tab_and_diagram_show_which_hsms_have_each_key() {
     );
 
     for wide in [false, true] {
-        let cards = view::picture(&shell.0.lab, wide).cards;
+        let cards = view::diagram(&shell.0.lab, wide).cards;
         let lines: Vec<_> = cards
             .iter()
             .flat_map(|card| &card.labels)

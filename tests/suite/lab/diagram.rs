@@ -44,7 +44,7 @@ fn are_disjoint(a: Area, b: Area) -> bool {
 /// card starts with a distinct label.
 fn assert_valid_layout(lab: &Lab, wide: bool) {
     let count = lab.world().cluster.nodes().len();
-    let diagram = view::picture(lab, wide);
+    let diagram = view::diagram(lab, wide);
     let canvas = Area {
         x: 0,
         y: 0,
@@ -88,8 +88,8 @@ fn assert_valid_layout(lab: &Lab, wide: bool) {
                 "{index} of {count}: {label:?}"
             );
         }
-        if let Some(gate) = card.gate {
-            let size = 32 * gate.percent / 100;
+        if let Some(gate) = card.icon {
+            let size = 32 * gate.scale_percent / 100;
             let gate = Area {
                 x: gate.x,
                 y: gate.y,
@@ -116,7 +116,7 @@ fn assert_valid_layout(lab: &Lab, wide: bool) {
 
 /// Returns the text of the quorum labels on all cards.
 fn quorum_labels(lab: &Lab, wide: bool) -> Vec<String> {
-    view::picture(lab, wide)
+    view::diagram(lab, wide)
         .cards
         .iter()
         .flat_map(|card| &card.labels)
@@ -170,7 +170,7 @@ fn quorum_label_adds_a_line_when_there_is_room() {
     for count in 2..=28 {
         for wide in [false, true] {
             assert_valid_layout(&terminal.lab, wide);
-            let height = |lab: &Lab| view::picture(lab, wide).cards[2].area.height;
+            let height = |lab: &Lab| view::diagram(lab, wide).cards[2].area.height;
             let extra_height = height(&terminal.lab) - height(&lab_with_hsms(count));
             let has_label = !quorum_labels(&terminal.lab, wide).is_empty();
             let expected = if has_label { 14 } else { 0 };
@@ -203,7 +203,7 @@ fn slow_and_unreachable_hsms_are_marked_in_every_layout() {
             } else {
                 (2, "2 HSMs are", "unreachable")
             };
-            let diagram = view::picture(&lab, wide);
+            let diagram = view::diagram(&lab, wide);
             let marked = diagram
                 .cards
                 .iter()
@@ -233,10 +233,10 @@ fn card_is_linked_only_if_its_hsm_is_connected_and_reachable() {
         },
     });
     let linked = |terminal: &Terminal| {
-        let diagram = view::picture(&terminal.lab, true);
+        let diagram = view::diagram(&terminal.lab, true);
         diagram.cards[2..]
             .iter()
-            .map(|card| card.linked)
+            .map(|card| card.connected)
             .collect::<Vec<_>>()
     };
 
@@ -262,7 +262,7 @@ fn long_labels_are_truncated() {
         1,
         &["a-host-name.that.is.much.too.long.example".to_owned()],
     ));
-    let diagram = view::picture(&lab, false);
+    let diagram = view::diagram(&lab, false);
     assert!(
         diagram.cards[2].labels[0].text.ends_with('…'),
         "{:?}",
@@ -274,7 +274,7 @@ fn long_labels_are_truncated() {
 fn login_label_starts_with_the_user_name() {
     let mut terminal = Terminal::cmu(Preset::Quorum);
     let login_labels = |terminal: &Terminal| -> Vec<String> {
-        view::picture(&terminal.lab, false).cards[2]
+        view::diagram(&terminal.lab, false).cards[2]
             .labels
             .iter()
             .filter(|label| label.class == "inside")
@@ -296,7 +296,7 @@ fn diagram_names_the_running_tool() {
     for (start, name) in [(CMU, "CMU"), (CLI, "CloudHSM CLI")] {
         let mut terminal = Terminal::sandbox(Preset::Single);
         terminal.play(&[start]);
-        let diagram = view::picture(&terminal.lab, false);
+        let diagram = view::diagram(&terminal.lab, false);
         assert_eq!(diagram.cards[1].labels.last().unwrap().text, name);
     }
 }
@@ -307,7 +307,7 @@ fn single_hsm_card_lists_users_and_counts_the_rest() {
     terminal.play(&["^as-admin"]);
     for users in 3..=8 {
         terminal.play(&[&format!("createUser CU user{users} password1"), "y"]);
-        let labels = view::picture(&terminal.lab, false).cards.remove(2).labels;
+        let labels = view::diagram(&terminal.lab, false).cards.remove(2).labels;
         let listed = labels
             .iter()
             .filter(|label| ["user", "inside"].contains(&label.class))

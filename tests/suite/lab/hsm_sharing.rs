@@ -17,7 +17,7 @@ fn shared_hsms(before: &Cluster, terminal: &Terminal) -> Vec<bool> {
         .nodes()
         .iter()
         .zip(after.nodes())
-        .map(|(old, new)| old.shares_device(new))
+        .map(|(old, new)| old.shares_hsm(new))
         .collect()
 }
 
@@ -90,7 +90,7 @@ fn change_copies_little_of_a_large_cluster() {
     ] {
         let before = terminal.lab.world().clone();
         terminal.play(&[line]);
-        let copied = terminal.lab.world().bytes_apart(&before);
+        let copied = terminal.lab.world().unshared_bytes(&before);
         assert!(copied < size / 10, "{line}: {copied} of {size} bytes");
     }
 }

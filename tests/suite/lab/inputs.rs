@@ -243,11 +243,11 @@ fn failed_file_edit_is_explained_and_changes_nothing() {
 fn shell_line_goes_to_another_terminal_while_a_tool_runs() {
     let mut terminal = Terminal::sandbox(Preset::Single);
     let place = |terminal: &mut Terminal, line: &'static str| {
-        terminal.lab.place_line(FIRST_TERMINAL, line).unwrap()
+        terminal.lab.route_line(FIRST_TERMINAL, line).unwrap()
     };
     assert_eq!(place(&mut terminal, "$ ls"), (FIRST_TERMINAL, "ls"));
     assert_eq!(
-        terminal.lab.place_line(FIRST_TERMINAL, "> an answer"),
+        terminal.lab.route_line(FIRST_TERMINAL, "> an answer"),
         None,
         "no program is waiting for input"
     );

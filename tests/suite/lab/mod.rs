@@ -1,6 +1,7 @@
 //! Tests for the interface that front ends use: sending input to a lab, undoing and saving it, and
 //! getting the data to display.
 
+mod deprecated;
 mod diagram;
 mod hsm_sharing;
 mod inputs;

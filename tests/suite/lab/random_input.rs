@@ -13,11 +13,11 @@ use proptest::prelude::*;
 
 use crate::{
     entries,
-    support::{Terminal, effort, load},
+    support::{Terminal, effort, load_lab},
 };
 
 proptest! {
-    #![proptest_config(effort::long_property(100, 300))]
+    #![proptest_config(effort::slow_proptest_config(100, 300))]
 
     #[test]
     fn random_input_leaves_cmu_usable_and_saves_no_passwords(
@@ -42,7 +42,7 @@ proptest! {
 
         let saved = terminal.lab.save();
         prop_assert!(!saved.contains("Sesame"), "{}", saved);
-        prop_assert_eq!(load(&saved).unwrap().save(), saved);
+        prop_assert_eq!(load_lab(&saved).unwrap().save(), saved);
     }
 
     #[test]
@@ -66,7 +66,7 @@ proptest! {
 }
 
 proptest! {
-    #![proptest_config(effort::property(60))]
+    #![proptest_config(effort::proptest_config(60))]
 
     #[test]
     fn corrupted_files_do_not_panic(mutations in prop::collection::vec(mutation(), 0..4)) {
@@ -114,7 +114,7 @@ fn fuzz_seeds_load_and_run() {
         entries::files(&bytes);
     }
     for bytes in seeds("lab") {
-        assert!(load(std::str::from_utf8(&bytes).unwrap()).is_ok());
+        assert!(load_lab(std::str::from_utf8(&bytes).unwrap()).is_ok());
         entries::lab(&bytes);
     }
     for bytes in seeds("world") {
@@ -128,8 +128,8 @@ fn fuzz_seeds_load_and_run() {
 
 /// Reads a fuzz target's seed corpus, in file name order.
 fn seeds(target: &str) -> Vec<Vec<u8>> {
-    let folder = format!("{}/fuzz/seeds/{target}", env!("CARGO_MANIFEST_DIR"));
-    let mut paths: Vec<_> = fs::read_dir(folder)
+    let directory = format!("{}/fuzz/seeds/{target}", env!("CARGO_MANIFEST_DIR"));
+    let mut paths: Vec<_> = fs::read_dir(directory)
         .unwrap()
         .map(|entry| entry.unwrap().path())
         .collect();

@@ -10,14 +10,14 @@ use hsm_dojo::{
     saved,
 };
 
-use crate::support::{Terminal, load};
+use crate::support::{Terminal, load_lab};
 
 #[test]
 fn resuming_at_a_dead_end_repeats_its_note() {
     let mut terminal = Terminal::lesson("activate-linux");
     terminal.play(&["^connect", "^start"]);
     let repeats_note = |lab: &Lab| {
-        let loaded = load(&lab.save()).unwrap();
+        let loaded = load_lab(&lab.save()).unwrap();
         loaded
             .resume(FIRST_TERMINAL)
             .contains(&Effect::Coach("locked".into()))
@@ -52,7 +52,7 @@ fn saved_lab_resumes_at_any_prompt() {
         let mut terminal = Terminal::lesson("activate-linux");
         terminal.play(lines);
         let saved = terminal.lab.save();
-        let mut loaded = load(&saved).unwrap();
+        let mut loaded = load_lab(&saved).unwrap();
         assert_eq!(
             loaded.prompt(FIRST_TERMINAL),
             terminal.lab.prompt(FIRST_TERMINAL),
@@ -80,7 +80,7 @@ fn lab_saved_while_connecting_finishes_connecting() {
         Input::Line(start.into()),
     );
 
-    let mut lab = load(&lab.save()).unwrap();
+    let mut lab = load_lab(&lab.save()).unwrap();
     for _ in 0..3 {
         let [Effect::WakeAt(at)] = lab.resume(FIRST_TERMINAL)[..] else {
             panic!("CMU should still be connecting")
@@ -108,7 +108,7 @@ fn saved_data_contains_no_passwords() {
     ]);
 
     let labels: String = terminal.lab.undo_labels().collect();
-    let stored = saved::write(&terminal.stored.masked_tail(2_000));
+    let stored = saved::write(&terminal.stored_screen.masked_tail(2_000));
     for text in [terminal.lab.save(), labels, stored] {
         assert!(!text.contains("Sesame"), "{text}");
     }
@@ -131,8 +131,8 @@ fn load_distinguishes_foreign_newer_and_damaged_files() {
         world,
     ] {
         assert_eq!(
-            load(foreign).unwrap_err(),
-            LoadError::Foreign,
+            load_lab(foreign).unwrap_err(),
+            LoadError::NotALab,
             "{foreign:?}"
         );
     }
@@ -140,7 +140,7 @@ fn load_distinguishes_foreign_newer_and_damaged_files() {
     for not_json in ["", "\u{0}", &saved[..saved.len() - 9]] {
         assert!(
             matches!(
-                load(not_json),
+                load_lab(not_json),
                 Err(LoadError::Unreadable(saved::Error::NotJson(_)))
             ),
             "{not_json:?}"
@@ -148,7 +148,7 @@ fn load_distinguishes_foreign_newer_and_damaged_files() {
     }
 
     let newer = saved.replacen("\"format\":1", "\"format\":99", 1);
-    assert_eq!(load(&newer).unwrap_err(), LoadError::Newer(99));
+    assert_eq!(load_lab(&newer).unwrap_err(), LoadError::NewerFormat(99));
 
     for (from, to) in [
         ("\"state\":", "\"stat\":"),
@@ -160,7 +160,7 @@ fn load_distinguishes_foreign_newer_and_damaged_files() {
         let damaged = saved.replacen(from, to, 1);
         assert_ne!(damaged, saved, "{from}");
         assert!(
-            matches!(load(&damaged), Err(LoadError::Damaged(_))),
+            matches!(load_lab(&damaged), Err(LoadError::Corrupted(_))),
             "{from}"
         );
     }
@@ -171,7 +171,7 @@ fn load_accepts_a_file_that_includes_screens() {
     let saved = Terminal::lesson("activate-linux").lab.save();
     let file =
         saved.strip_suffix('}').unwrap().to_owned() + ",\"screens\":{\"format\":1,\"screen\":[]}}";
-    assert_eq!(load(&file).unwrap().save(), saved);
+    assert_eq!(load_lab(&file).unwrap().save(), saved);
 }
 
 #[test]

@@ -13,7 +13,7 @@ fn undo_reverts_a_command_with_its_answers_and_elapsed_time() {
     terminal.play(&["^connect", "^start", "loginHSM PRECO admin password"]);
     let before = terminal.lab.world().clone();
     terminal.play(&["changePswd PRECO admin NewPassword1", "y"]);
-    assert_eq!(terminal.state(), "ACTIVE");
+    assert_eq!(terminal.cluster_state(), "ACTIVE");
     assert_eq!(
         terminal.lab.undo_labels().next(),
         Some("changePswd PRECO admin ********")
@@ -21,11 +21,19 @@ fn undo_reverts_a_command_with_its_answers_and_elapsed_time() {
 
     terminal.apply(Input::Undo);
     assert_eq!(*terminal.lab.world(), before);
-    assert!(!terminal.done().contains(&"change-password".to_owned()));
+    assert!(
+        !terminal
+            .completed_steps()
+            .contains(&"change-password".to_owned())
+    );
 
     terminal.apply(Input::Redo);
-    assert_eq!(terminal.state(), "ACTIVE");
-    assert!(terminal.done().contains(&"change-password".to_owned()));
+    assert_eq!(terminal.cluster_state(), "ACTIVE");
+    assert!(
+        terminal
+            .completed_steps()
+            .contains(&"change-password".to_owned())
+    );
 }
 
 #[test]
@@ -41,7 +49,7 @@ fn undo_at_a_prompt_returns_to_before_the_command() {
     terminal.apply(Input::Undo);
     assert_eq!(terminal.prompt(), "aws-cloudhsm>");
     terminal.play(&["changePswd PRECO admin NewPassword1", "y"]);
-    assert_eq!(terminal.state(), "ACTIVE", "still logged in");
+    assert_eq!(terminal.cluster_state(), "ACTIVE", "still logged in");
 }
 
 #[test]
@@ -53,12 +61,12 @@ fn empty_history_shows_a_notice_and_reset_can_be_undone() {
 
     terminal.play(&["^connect", "^start", "^activate"]);
     terminal.apply(Input::Reset);
-    assert_eq!(terminal.state(), "INITIALIZED");
+    assert_eq!(terminal.cluster_state(), "INITIALIZED");
     assert_eq!(terminal.prompt().as_str(), "learner@laptop:~$ ");
-    assert!(terminal.done().is_empty());
+    assert!(terminal.completed_steps().is_empty());
 
     terminal.apply(Input::Undo);
-    assert_eq!(terminal.state(), "ACTIVE");
+    assert_eq!(terminal.cluster_state(), "ACTIVE");
     assert_eq!(terminal.prompt().as_str(), "aws-cloudhsm>");
 }
 
@@ -70,7 +78,7 @@ fn interrupt_and_skip_can_be_undone() {
     terminal.apply(Input::Undo);
     assert_eq!(terminal.prompt(), "aws-cloudhsm>");
     terminal.play(&["changePswd PRECO admin NewPassword1", "y"]);
-    assert_eq!(terminal.state(), "ACTIVE", "still logged in");
+    assert_eq!(terminal.cluster_state(), "ACTIVE", "still logged in");
 
     let mut terminal = Terminal::lesson("activate-linux");
     terminal.play(&["^connect", "^start"]);

@@ -6,20 +6,20 @@
 use std::collections::BTreeSet;
 
 use hsm_dojo::{
-    cloudhsm_cli::{self, role_word},
+    cloudhsm_cli::{self, role_name},
     cmu,
     host::{ClientFiles, Flavour, Preset, Software},
     hsm::{AuditLog, Hsm, UserType},
-    hsm_text::user_type_word,
+    hsm_text::user_type_name,
     lab::{Input, Lab, Start},
-    view::{self, AuditFilter, Picture, Pulses},
+    view::{self, AuditFilter, Diagram, Pulses},
 };
 use proptest::prelude::*;
 
 use crate::{
     support::{
         Terminal, effort,
-        world_builder::{Account, WorldBuilder},
+        world_builder::{TestUser, WorldBuilder},
     },
     tools::quorum::with_keys_on_one_hsm,
 };
@@ -71,7 +71,7 @@ fn is_logged_in(hsm: &Hsm, id: u32) -> bool {
 }
 
 /// Asserts that each HSM has a card, in order, whose labels and gate icon reflect the HSM's state.
-fn assert_diagram_matches(lab: &Lab, diagram: &Picture) {
+fn assert_diagram_matches(lab: &Lab, diagram: &Diagram) {
     let nodes = lab.world().cluster.nodes();
     assert_eq!(
         diagram.cards.len(),
@@ -80,7 +80,7 @@ fn assert_diagram_matches(lab: &Lab, diagram: &Picture) {
     );
     for (node, card) in nodes.iter().zip(&diagram.cards[2..]) {
         let hsm = node.hsm();
-        let gate = card.gate.unwrap();
+        let gate = card.icon.unwrap();
         let text: Vec<_> = card
             .labels
             .iter()
@@ -91,14 +91,14 @@ fn assert_diagram_matches(lab: &Lab, diagram: &Picture) {
             text.contains(&format!("{} users", hsm.users().len()).as_str()),
             "{text:?}"
         );
-        assert_eq!(card.linked, hsm.clients().next().is_some());
+        assert_eq!(card.connected, hsm.clients().next().is_some());
         assert_eq!(gate.open, hsm.logged_in_users().next().is_some());
         assert_eq!(
             gate.locked,
             hsm.users().iter().any(|user| hsm.is_locked(user))
         );
         assert_eq!(
-            gate.built,
+            gate.activated,
             hsm.users()
                 .iter()
                 .all(|user| user.user_type() != UserType::Preco)
@@ -176,7 +176,7 @@ fn assert_audit_view_matches(lab: &Lab) {
 }
 
 proptest! {
-    #![proptest_config(effort::property(60))]
+    #![proptest_config(effort::proptest_config(60))]
 
     #[test]
     fn views_match_the_cluster_after_any_input(
@@ -200,7 +200,7 @@ proptest! {
             prop_assert!(!grown || pulses.number == number + 1, "a new record starts a pulse");
 
             for wide in [false, true] {
-                assert_diagram_matches(lab, &view::picture(lab, wide));
+                assert_diagram_matches(lab, &view::diagram(lab, wide));
             }
             assert_user_table_matches(lab);
             assert_audit_view_matches(lab);
@@ -250,7 +250,7 @@ fn audit_events_start_pulses_and_undo_clears_them() {
         let number = pulses.number;
         play(&mut terminal, line);
         pulses.update(&before, &terminal.lab.world().cluster);
-        let last = pulses.list.first().map_or("none", |pulse| pulse.words);
+        let last = pulses.list.first().map_or("none", |pulse| pulse.label);
         captions.push(if pulses.number > number { last } else { "" });
     }
     assert_eq!(
@@ -274,14 +274,14 @@ fn audit_events_start_pulses_and_undo_clears_them() {
     let before = terminal.lab.world().cluster.clone();
     terminal.play(&["loginHSM CO admin wrong"]);
     pulses.update(&before, &terminal.lab.world().cluster);
-    assert_eq!(pulses.list[0].words, "user locked");
+    assert_eq!(pulses.list[0].label, "user locked");
     assert!(!pulses.list[0].succeeded);
 
     let before = terminal.lab.world().cluster.clone();
     terminal.play(&["quit"]);
     pulses.update(&before, &terminal.lab.world().cluster);
     assert_eq!(
-        pulses.list[0].words, "session closed",
+        pulses.list[0].label, "session closed",
         "closing a session pulses even if no one was logged in"
     );
 }
@@ -294,8 +294,8 @@ fn differences_between_hsms_are_described() {
 
     // The second HSM missed the activation.
     let preco = [
-        Account::new("PRECO", "admin", "password"),
-        Account::app_user(),
+        TestUser::new("PRECO", "admin", "password"),
+        TestUser::app_user(),
     ];
     let lab = WorldBuilder::preset(Preset::ThreeHsms)
         .users("10.0.3.11", &preco)
@@ -303,11 +303,11 @@ fn differences_between_hsms_are_described() {
     assert_eq!(admin(&lab), "different type on 10.0.3.11");
 
     let rows = view::users(lab.world(), "admin");
-    assert_eq!(rows[0].types(user_type_word), "CO, PRECO");
-    assert_eq!(rows[0].types(role_word), "admin, unactivated-admin");
-    assert!(rows[0].is_odd(&rows[0].cells[1]));
-    assert!(!rows[0].is_odd(&rows[0].cells[2]));
-    assert!(rows[0].is_odd(&None));
+    assert_eq!(rows[0].types(user_type_name), "CO, PRECO");
+    assert_eq!(rows[0].types(role_name), "admin, unactivated-admin");
+    assert!(rows[0].is_out_of_sync(&rows[0].cells[1]));
+    assert!(!rows[0].is_out_of_sync(&rows[0].cells[2]));
+    assert!(rows[0].is_out_of_sync(&None));
 }
 
 #[test]
@@ -324,8 +324,8 @@ fn missing_quorum_and_2fa_keys_are_described() {
 #[test]
 fn co_and_pco_with_the_same_name_get_separate_rows() {
     let officers = [
-        Account::new("CO", "admin", "co12345"),
-        Account::new("PCO", "Admin", "co12345"),
+        TestUser::new("CO", "admin", "co12345"),
+        TestUser::new("PCO", "Admin", "co12345"),
     ];
     let addresses = ["10.0.2.9", "10.0.3.11", "10.0.1.12"];
     let mut builder = WorldBuilder::preset(Preset::ThreeHsms);
@@ -352,20 +352,20 @@ fn audit_log_can_be_filtered() {
     assert_eq!(total, 3);
 
     let (_, total) = query(AuditFilter {
-        find: " cn_login ",
+        query: " cn_login ",
         ..all
     });
     assert_eq!(total, 6);
 
     let (_, total) = query(AuditFilter {
-        find: "ADMIN",
+        query: "ADMIN",
         hsm: Some(1),
         ..all
     });
     assert_eq!(total, 2);
 
     let (rows, total) = query(AuditFilter {
-        find: "nothing has this",
+        query: "nothing has this",
         ..all
     });
     assert!(rows.is_empty());
@@ -381,7 +381,7 @@ fn audit_log_can_be_filtered() {
         hsm: Some(2),
         ..all
     });
-    let raw = view::raw(world, &rows);
+    let raw = view::raw_audit_log(world, &rows);
     assert_eq!(raw.matches("Sequence No\t\t: ").count(), 2);
     assert!(
         raw.starts_with(world.cluster.nodes()[2].hsm().id()),
@@ -426,7 +426,7 @@ fn cloudhsm_cli_commands_are_listed_with_supported_options() {
         create.params,
         [("--role <ROLE>".to_owned(), "crypto-user, admin".to_owned())]
     );
-    assert_eq!(create.about, "Create a new user");
+    assert_eq!(create.description, "Create a new user");
 
     assert_eq!(view::commands(cmu::PROGRAM, "").len(), cmu::COMMANDS.len());
     assert!(names("createUser").is_empty());
@@ -454,21 +454,21 @@ fn installed_tools_match_the_client_software() {
 }
 
 #[test]
-fn files_are_listed_by_folder_with_full_paths() {
+fn files_are_listed_by_directory_with_full_paths() {
     for flavour in [Flavour::Linux, Flavour::Windows] {
         let lab = Lab::new(Start::sandbox(Preset::Activation, flavour, 1), None);
         let machine = &lab.world().instance;
         let listed = view::listing(machine, "CLOUDHSM_MGMT_UTIL.CFG");
-        let [(folder, rows)] = &listed[..] else {
+        let [(directory, rows)] = &listed[..] else {
             panic!("{listed:?}")
         };
         assert_eq!(rows[0].path, machine.cmu_config());
-        assert!(machine.cmu_config().starts_with(folder));
+        assert!(machine.cmu_config().starts_with(directory));
         assert_eq!(
             view::file(machine, machine.cmu_config()),
             Some(rows[0].entry)
         );
-        assert!(view::file(machine, folder).is_none());
+        assert!(view::file(machine, directory).is_none());
         assert!(view::file(machine, "").is_none());
 
         let paths: Vec<_> = view::listing(machine, "")

@@ -5,7 +5,7 @@ use std::{fs, process::Command, rc::Rc};
 
 use dojo_lesson::loader;
 use hsm_dojo::{
-    authoring::{self, SCHEMA, TEMPLATE, Trial},
+    authoring::{self, LessonTests, SCHEMA, TEMPLATE},
     course,
     lab::Lab,
     results::Verdict,
@@ -20,10 +20,10 @@ use crate::support::{
 /// Runs `hsm-dojo lesson` in a directory where `x.toml` contains `text`. Returns the exit status
 /// and the standard output followed by the standard error.
 fn run_lesson_command(text: &str, arguments: &[&str]) -> (i32, String) {
-    let folder = tempfile::tempdir().unwrap();
-    fs::write(folder.path().join("x.toml"), text).unwrap();
+    let directory = tempfile::tempdir().unwrap();
+    fs::write(directory.path().join("x.toml"), text).unwrap();
     let output = Command::new(env!("CARGO_BIN_EXE_hsm-dojo"))
-        .current_dir(&folder)
+        .current_dir(&directory)
         .arg("lesson")
         .args(arguments)
         .output()
@@ -315,7 +315,7 @@ fn malformed_lessons_do_not_cause_a_panic_or_hang() {
         let Ok(loaded) = authoring::load("x", text) else {
             continue;
         };
-        if Trial::new(&loaded, None, None).played > 0 {
+        if LessonTests::new(&loaded, None, None).test_count > 0 {
             tested += 1;
         }
     }
@@ -324,8 +324,8 @@ fn malformed_lessons_do_not_cause_a_panic_or_hang() {
 
 #[test]
 fn custom_lesson_can_be_played_submitted_and_edited_in_progress() {
-    let custom = authoring::load("x", TEMPLATE).unwrap().own;
-    let mut learner = Learner::of(Lab::of_own(custom.start(3), Rc::clone(&custom)));
+    let custom = authoring::load("x", TEMPLATE).unwrap().custom_lesson;
+    let mut learner = Learner::new(Lab::from_custom_lesson(custom.start(3), Rc::clone(&custom)));
     learner.play(&["^before users", "createUser CO billing password2", "y"]);
 
     let result = learner.result("Ann");
@@ -333,11 +333,11 @@ fn custom_lesson_can_be_played_submitted_and_edited_in_progress() {
         result.attempts[0].claim.mistakes[0].teaches,
         "Applications should log in as crypto users, never as crypto officers."
     );
-    assert!(matches!(verdict(&result.write()), Verdict::Follows(unmet) if unmet.len() == 2));
+    assert!(matches!(verdict(&result.write()), Verdict::Verified(unmet) if unmet.len() == 2));
 
     let continue_after_edit = |from, to| {
         let edited = authoring::load("x", &TEMPLATE.replace(from, to)).unwrap();
-        learner.lab.with_version(edited.own)
+        learner.lab.with_edited_lesson(edited.custom_lesson)
     };
     let retitled = continue_after_edit("Replace the old user", "Swap the users").unwrap();
     let title = &retitled.current_step().unwrap().title;
@@ -351,7 +351,7 @@ fn custom_lesson_can_be_played_submitted_and_edited_in_progress() {
 
 #[test]
 fn the_schema_is_up_to_date_and_accepts_the_built_in_lessons() {
-    let schema = saved::write_indented(&loader::schema()) + "\n";
+    let schema = saved::write_pretty(&loader::schema()) + "\n";
     if std::env::var_os("RENEW").is_some() {
         fs::write(
             concat!(env!("CARGO_MANIFEST_DIR"), "/static/lesson.schema.json"),
@@ -378,7 +378,7 @@ fn the_schema_is_up_to_date_and_accepts_the_built_in_lessons() {
             .is_ok()
     };
 
-    for entry in course::catalogue().iter().step_by(effort::stride(9, 4)) {
+    for entry in course::catalog().iter().step_by(effort::stride(9, 4)) {
         let text = support::course_file(entry.id).unwrap();
         assert!(is_valid(&text), "{}", entry.id);
     }

@@ -6,7 +6,7 @@ use hsm_dojo::{
 };
 
 use super::common::step_state;
-use crate::support::{self, START_COMMANDS, Terminal};
+use crate::support::{self, CMU_START_COMMANDS, Terminal};
 
 /// Types `lines` and returns the IDs of the coach notes that the last one triggered.
 fn notes_after(terminal: &mut Terminal, lines: &[&str]) -> Vec<String> {
@@ -19,7 +19,7 @@ fn notes_after(terminal: &mut Terminal, lines: &[&str]) -> Vec<String> {
 
 #[test]
 fn common_mistakes_trigger_exactly_one_note_in_every_lesson() {
-    let script = format!("{} <<EOF", START_COMMANDS[0]);
+    let script = format!("{} <<EOF", CMU_START_COMMANDS[0]);
     let create = "user create --username a-b --role crypto-user";
     let mut failures = Vec::new();
     for lesson in course::lessons() {
@@ -78,7 +78,7 @@ fn common_mistakes_trigger_exactly_one_note_in_every_lesson() {
 
             // Only notes with a takeaway count as mistakes.
             let loaded = terminal.lab.lesson().unwrap();
-            notes.retain(|id| loaded.note(id).unwrap().teaches.is_some());
+            notes.retain(|id| loaded.note(id).unwrap().takeaway.is_some());
             if notes != [expected] {
                 failures.push(format!("{}: {lines:?}: {notes:?}", lesson.id));
             }
@@ -104,7 +104,7 @@ fn remaining_login_attempts_count_down_to_the_lockout() {
                 "{id}"
             );
             assert_eq!(
-                terminal.filled("{refused} {tries}"),
+                terminal.expand("{refused} {tries}"),
                 format!("admin {remaining}"),
                 "{id}"
             );
@@ -113,7 +113,7 @@ fn remaining_login_attempts_count_down_to_the_lockout() {
 
     let mut terminal = Terminal::lesson("activate-linux");
     terminal.play(&["^connect", "^tool", "loginHSM PRECO admin wrong-1"]);
-    assert_eq!(terminal.filled("{tries}"), "5");
+    assert_eq!(terminal.expand("{tries}"), "5");
 }
 
 #[test]
@@ -123,7 +123,7 @@ fn no_step_completes_before_the_last_line_of_its_solution() {
         let mut terminal = Terminal::lesson(&lesson.id);
         for step in terminal.lab.lesson().unwrap().steps.clone() {
             for line in &step.solution {
-                if terminal.done().contains(&step.id) {
+                if terminal.completed_steps().contains(&step.id) {
                     early.push(format!("{}: {} before {line}", lesson.id, step.id));
                 }
                 terminal.play(&[line]);
@@ -136,7 +136,7 @@ fn no_step_completes_before_the_last_line_of_its_solution() {
 #[test]
 fn step_solved_early_is_marked_complete_when_its_turn_comes() {
     let completed_early = |terminal: &Terminal| -> Vec<String> {
-        let steps = terminal.lab.steps_done_ahead();
+        let steps = terminal.lab.steps_completed_early();
         steps.iter().map(|step| step.id.clone()).collect()
     };
 
@@ -145,7 +145,7 @@ fn step_solved_early_is_marked_complete_when_its_turn_comes() {
     assert_eq!(step_state(&terminal, "log-in"), StepState::Todo);
     assert!(completed_early(&terminal).is_empty());
 
-    terminal = Terminal::of(support::load(&terminal.lab.save()).unwrap());
+    terminal = Terminal::from_lab(support::load_lab(&terminal.lab.save()).unwrap());
     terminal.play(&["^list-users"]);
     assert_eq!(step_state(&terminal, "log-in"), StepState::Done);
     assert_eq!(completed_early(&terminal), ["log-in"]);
@@ -158,8 +158,8 @@ fn step_solved_early_is_marked_complete_when_its_turn_comes() {
 fn optional_step_gives_feedback_only_on_request() {
     let mut terminal = Terminal::before("activate-linux", "prove");
     terminal.play(&["^start"]);
-    assert!(terminal.lab.missing(FIRST_TERMINAL, false).is_empty());
-    assert!(!terminal.lab.missing(FIRST_TERMINAL, true).is_empty());
+    assert!(terminal.lab.step_feedback(FIRST_TERMINAL, false).is_empty());
+    assert!(!terminal.lab.step_feedback(FIRST_TERMINAL, true).is_empty());
 }
 
 #[test]
@@ -172,11 +172,14 @@ fn learner_types_the_passphrase_only_if_the_lesson_does_not_know_it() {
             passphrase,
         ]);
         assert!(
-            !terminal.lab.asks_own_passphrase(FIRST_TERMINAL),
+            !terminal.lab.needs_learner_passphrase(FIRST_TERMINAL),
             "the shell prompt isn't a passphrase prompt"
         );
 
         terminal.play(&["openssl rsa -in officer1.key -pubout"]);
-        assert_eq!(terminal.lab.asks_own_passphrase(FIRST_TERMINAL), is_custom);
+        assert_eq!(
+            terminal.lab.needs_learner_passphrase(FIRST_TERMINAL),
+            is_custom
+        );
     }
 }

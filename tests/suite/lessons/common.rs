@@ -1,6 +1,6 @@
 //! Helpers for tests that run against every built-in lesson.
 
-use dojo_lesson::loader::{Authored, StepTests};
+use dojo_lesson::loader::{LoadedLesson, StepTests};
 use hsm_dojo::{
     course::{self, Guide, Lesson, Step, StepState},
     lab::{FIRST_TERMINAL, Input},
@@ -24,10 +24,10 @@ pub fn selected_ids() -> Vec<String> {
 }
 
 /// Loads the selected lessons along with their test scripts, which aren't compiled into the app.
-pub fn authored_lessons() -> Vec<Authored> {
+pub fn authored_lessons() -> Vec<LoadedLesson> {
     selected_ids()
         .iter()
-        .map(|id| support::authored(id).unwrap())
+        .map(|id| support::load_authored(id).unwrap())
         .collect()
 }
 
@@ -41,22 +41,22 @@ pub fn selected_lessons() -> Vec<Lesson> {
 }
 
 /// Starts a lesson and completes every step before `step`.
-pub fn terminal_before(authored: &Authored, step: &str) -> Terminal {
+pub fn terminal_before(authored: &LoadedLesson, step: &str) -> Terminal {
     Terminal::before(&authored.lesson.id, step)
 }
 
-pub fn terminal_at_start(authored: &Authored) -> Terminal {
+pub fn terminal_at_start(authored: &LoadedLesson) -> Terminal {
     terminal_before(authored, &authored.lesson.steps[0].id)
 }
 
 /// Pairs each step's ID with its test scripts.
-pub fn step_tests(authored: &Authored) -> impl Iterator<Item = (&str, &StepTests)> {
+pub fn step_tests(authored: &LoadedLesson) -> impl Iterator<Item = (&str, &StepTests)> {
     authored
         .lesson
         .steps
         .iter()
         .map(|step| step.id.as_str())
-        .zip(&authored.trials)
+        .zip(&authored.step_tests)
 }
 
 pub fn is_completed(terminal: &Terminal, step: &str) -> bool {
@@ -80,7 +80,7 @@ pub fn is_dead_end(terminal: &Terminal) -> bool {
     terminal
         .lab
         .situation(FIRST_TERMINAL)
-        .is_some_and(|situation| situation.way.is_empty())
+        .is_some_and(|situation| situation.recovery.is_empty())
 }
 
 /// Types every line that **Show me** offers for `step`, then requests a check.
@@ -93,8 +93,11 @@ pub fn follow_guide(terminal: &mut Terminal, step: &Step) {
     };
 
     let mut guide = Guide::new(step);
-    while let Some(line) = terminal.lab.guided_line(FIRST_TERMINAL, &mut guide) {
-        terminal.play(&[line.replace(course::YOURS, password)]);
+    while let Some(line) = terminal
+        .lab
+        .next_demonstration_line(FIRST_TERMINAL, &mut guide)
+    {
+        terminal.play(&[line.replace(course::PASSWORD_PLACEHOLDER, password)]);
     }
     terminal.apply(Input::Check);
 }

@@ -62,7 +62,7 @@ fn debug_text(document: &Document) -> String {
 
 fn first_listing(document: &Document) -> Option<&str> {
     document.0.iter().find_map(|block| match block {
-        Block::Listing(code) => Some(code.as_str()),
+        Block::Code(code) => Some(code.as_str()),
         _ => None,
     })
 }
@@ -98,7 +98,7 @@ fn assert_solved_cleanly(drill: &Terminal, number: u32) {
 
 #[test]
 fn drills_start_unsolved_and_their_solutions_work() {
-    for number in 0..effort::long_cases(120, 1_000) {
+    for number in 0..effort::slow_cases(120, 1_000) {
         let mut terminal = start_drill(number);
         // A tick changes nothing, but it makes the lesson evaluate its goals.
         terminal.apply(Input::Tick);
@@ -127,7 +127,7 @@ fn partial_solutions_do_not_solve_a_drill() {
     // The solution's other lines, such as those that quit and restart CMU, don't repair anything.
     const REPAIR_COMMANDS: [&str; 4] = ["sudo", "syncUser", "changePswd", "deleteUser"];
 
-    for number in 0..effort::long_cases(60, 100) {
+    for number in 0..effort::slow_cases(60, 100) {
         let mut inspected = start_drill(number);
         let solution = repair_solution(&inspected);
         inspected.play(&["^look"]);
@@ -170,7 +170,7 @@ fn without_command<'a>(solution: &'a [String], omitted: &str) -> Vec<&'a str> {
 
 #[test]
 fn show_me_solves_a_drill() {
-    for number in 0..effort::long_cases(40, 60) {
+    for number in 0..effort::slow_cases(40, 60) {
         let mut terminal = start_drill(number);
         for is_in_progress in [false, true] {
             terminal.apply(Input::Reset);
@@ -181,7 +181,10 @@ fn show_me_solves_a_drill() {
 
             while let Some(step) = terminal.lab.current_step().cloned() {
                 let mut guide = Guide::new(&step);
-                while let Some(line) = terminal.lab.guided_line(FIRST_TERMINAL, &mut guide) {
+                while let Some(line) = terminal
+                    .lab
+                    .next_demonstration_line(FIRST_TERMINAL, &mut guide)
+                {
                     terminal.apply(Input::Show(line));
                 }
                 terminal.apply(Input::Check);
@@ -198,7 +201,7 @@ fn show_me_solves_a_drill() {
 
 #[test]
 fn commands_in_the_hints_solve_a_drill() {
-    for number in 0..effort::long_cases(80, 200) {
+    for number in 0..effort::slow_cases(80, 200) {
         let mut terminal = start_drill(number);
         terminal.play(&["^look"]);
         let solution = repair_solution(&terminal);
@@ -212,11 +215,11 @@ fn commands_in_the_hints_solve_a_drill() {
 
         let mut ladder = HintLadder::default();
         let mut is_logged_in = false;
-        while let Some(hint) = ladder.climb(&terminal.lab.hints(FIRST_TERMINAL)) {
+        while let Some(hint) = ladder.reveal_next(&terminal.lab.hints(FIRST_TERMINAL)) {
             let Hint::Step { text, .. } = hint else {
                 panic!("{number}: {hint:?}")
             };
-            let expanded = terminal.lab.filled(text, FIRST_TERMINAL);
+            let expanded = terminal.lab.fill_placeholders(text, FIRST_TERMINAL);
             let Some(listing) = first_listing(&expanded) else {
                 continue;
             };
@@ -239,7 +242,7 @@ fn commands_in_the_hints_solve_a_drill() {
 
 #[test]
 fn fixed_problems_disappear_from_hints_and_feedback() {
-    for number in 0..effort::long_cases(80, 200) {
+    for number in 0..effort::slow_cases(80, 200) {
         let mut terminal = start_drill(number);
         terminal.play(&["^look"]);
         assert_eq!(
@@ -250,13 +253,13 @@ fn fixed_problems_disappear_from_hints_and_feedback() {
 
         terminal.attempt(&repair_solution(&terminal));
         assert!(
-            terminal.lab.missing(FIRST_TERMINAL, true).is_empty(),
+            terminal.lab.step_feedback(FIRST_TERMINAL, true).is_empty(),
             "{number}"
         );
         let applicable_hints = repair_step(&terminal)
             .hints
             .iter()
-            .filter(|hint| hint.when.is_reached(&terminal.scene(), &|_| false));
+            .filter(|hint| hint.when.is_met(&terminal.scene(), &|_| false));
         assert_eq!(applicable_hints.count(), 1, "{number}");
     }
 }
@@ -267,7 +270,7 @@ fn missing_user_is_not_also_reported_as_a_wrong_password() {
     let mut terminal = Terminal::lesson("drill-easy-1");
     terminal.play(&["^look"]);
 
-    let feedback = format!("{:?}", terminal.lab.missing(FIRST_TERMINAL, true));
+    let feedback = format!("{:?}", terminal.lab.step_feedback(FIRST_TERMINAL, true));
     assert!(
         feedback.contains("is missing from at least one HSM"),
         "{feedback}"
@@ -326,7 +329,7 @@ fn generated_handoff_sheet_appears_in_the_introduction_and_the_step() {
         let listings: Vec<_> = text
             .0
             .iter()
-            .filter(|block| matches!(block, Block::Listing(_)))
+            .filter(|block| matches!(block, Block::Code(_)))
             .cloned()
             .collect();
         assert_eq!(listings.len(), 1, "{:?}", text.0);
@@ -365,7 +368,7 @@ fn each_drill_has_exactly_one_valid_id() {
         ("drill-quorum-7", Some(Level::Quorum), 7),
     ] {
         let drill = DrillId { level, number };
-        assert_eq!(DrillId::find(id), Some(drill));
+        assert_eq!(DrillId::parse(id), Some(drill));
         assert_eq!(drill.to_string(), id);
         assert!(course::built_in(id).is_some());
         assert!(Start::lesson(Exercise::find(id).unwrap(), 1).is_some());
@@ -395,7 +398,7 @@ fn each_drill_has_exactly_one_valid_id() {
         "drill-easy-01",
         "drill-easy-1-1",
     ] {
-        assert_eq!(DrillId::find(id), None, "{id}");
+        assert_eq!(DrillId::parse(id), None, "{id}");
         assert!(course::built_in(id).is_none(), "{id}");
     }
 }
@@ -422,7 +425,7 @@ fn drill_gives_feedback_only_on_request_and_waits_for_pending_confirmations() {
         let mut terminal = start_drill(number);
         terminal.play(&["^look"]);
         assert!(
-            !terminal.lab.missing(FIRST_TERMINAL, true).is_empty(),
+            !terminal.lab.step_feedback(FIRST_TERMINAL, true).is_empty(),
             "{number}"
         );
 
@@ -430,7 +433,7 @@ fn drill_gives_feedback_only_on_request_and_waits_for_pending_confirmations() {
         let (last_line, earlier_lines) = solution.split_last().unwrap();
         terminal.attempt(earlier_lines);
         assert!(
-            terminal.lab.missing(FIRST_TERMINAL, false).is_empty(),
+            terminal.lab.step_feedback(FIRST_TERMINAL, false).is_empty(),
             "{number}: gave unrequested feedback"
         );
         if last_line == "y" {
@@ -449,8 +452,8 @@ fn drill_gives_feedback_only_on_request_and_waits_for_pending_confirmations() {
 fn cmu_reports_certificate_problems() {
     let has_problem = |drill: &Terminal, name: &str| {
         let changes = &drill.lab.lesson().unwrap().changes;
-        changes.iter().any(|change| match &change.what {
-            WorldChange::HasCertificate(problem) => problem.to_string() == name,
+        changes.iter().any(|change| match &change.action {
+            WorldChange::BreakCertificate(problem) => problem.to_string() == name,
             _ => false,
         })
     };
@@ -483,8 +486,8 @@ fn cmu_connects_only_to_the_configured_hsms() {
     const HSMS: [&str; 3] = ["10.0.1.12", "10.0.2.9", "10.0.3.11"];
     let unconfigured_hsm = |drill: &Terminal| {
         let changes = &drill.lab.lesson().unwrap().changes;
-        changes.iter().find_map(|change| match &change.what {
-            WorldChange::Lists(hosts) => HSMS
+        changes.iter().find_map(|change| match &change.action {
+            WorldChange::SetConfiguredHsms(hosts) => HSMS
                 .into_iter()
                 .find(|address| !hosts.iter().any(|host| host == address)),
             _ => None,
@@ -510,7 +513,7 @@ fn cmu_connects_only_to_the_configured_hsms() {
 
 #[test]
 fn coverage_drill_requires_its_whole_solution() {
-    for number in 0..effort::long_cases(80, 200) {
+    for number in 0..effort::slow_cases(80, 200) {
         let mut terminal = start_coverage_drill(number);
         terminal.play(&["^look"]);
         assert!(!is_completed(&terminal, "repair"), "{number}");
@@ -543,7 +546,7 @@ fn commands_in_the_hints_solve_a_coverage_drill() {
         ]);
 
         let mut ladder = HintLadder::default();
-        while let Some(hint) = ladder.climb(&terminal.lab.hints(FIRST_TERMINAL)) {
+        while let Some(hint) = ladder.reveal_next(&terminal.lab.hints(FIRST_TERMINAL)) {
             let Hint::Step { text, .. } = hint else {
                 panic!("{number}: {hint:?}")
             };
@@ -609,7 +612,7 @@ fn commands_in_the_hints_solve_a_quorum_drill() {
         terminal.play(&["^look"]);
 
         let mut ladder = HintLadder::default();
-        while let Some(hint) = ladder.climb(&terminal.lab.hints(FIRST_TERMINAL)) {
+        while let Some(hint) = ladder.reveal_next(&terminal.lab.hints(FIRST_TERMINAL)) {
             let Hint::Step { text, .. } = hint else {
                 panic!("{number}: {hint:?}")
             };
@@ -681,7 +684,7 @@ fn drill_completes_only_on_a_check_and_has_a_finding_per_problem() {
         terminal.play(&["^done"]);
         assert!(terminal.lab.is_complete(), "{}", lesson.id);
         assert_eq!(
-            terminal.lab.tally().of(Counter::Checks),
+            terminal.lab.tally().get(Counter::FailedChecks),
             1,
             "only the first check should have failed"
         );

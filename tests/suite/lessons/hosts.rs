@@ -2,7 +2,7 @@
 
 use std::{fs, process::Command};
 
-use dojo_lesson::loader::{self, Authored, LessonError};
+use dojo_lesson::loader::{self, LessonError, LoadedLesson};
 use hsm_dojo::authoring;
 
 const LESSON: &str = r#"format = 2
@@ -43,7 +43,7 @@ solution = ["exit"]
 goal = { event = "disconnected" }
 "#;
 
-fn load(text: &str) -> Result<Vec<Authored>, LessonError> {
+fn load(text: &str) -> Result<Vec<LoadedLesson>, LessonError> {
     loader::load_all("x.toml", text, ("shared.toml", ""))
 }
 
@@ -78,7 +78,7 @@ fn each_host_gets_its_own_overrides_entries_and_variables() {
     assert_eq!(windows.lesson.id, "hello-windows");
     assert_eq!(windows.lesson.host, "windows");
 
-    let titles = |version: &Authored| -> Vec<String> {
+    let titles = |version: &LoadedLesson| -> Vec<String> {
         let steps = &version.lesson.steps;
         steps.iter().map(|step| step.title.clone()).collect()
     };

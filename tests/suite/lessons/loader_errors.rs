@@ -1,10 +1,10 @@
 //! Introduces errors into a built-in lesson's file and checks what the loader reports.
 
-use dojo_lesson::loader::{self, Authored, LessonError};
+use dojo_lesson::loader::{self, LessonError, LoadedLesson};
 
 use crate::support::course_file;
 
-fn load(text: &str) -> Result<Authored, LessonError> {
+fn load(text: &str) -> Result<LoadedLesson, LessonError> {
     let shared = course_file("shared").unwrap();
     loader::load("x.toml", text, ("shared.toml", &shared))
 }

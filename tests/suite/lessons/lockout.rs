@@ -4,8 +4,8 @@ use hsm_dojo::{course::Counter, lab::Input};
 
 use super::common::{Failures, authored_lessons, is_completed, terminal_at_start};
 use crate::{
-    support::{START_COMMANDS, Terminal},
-    tools::faults::play_in,
+    support::{CMU_START_COMMANDS, Terminal},
+    tools::faults::enter_in_terminal,
 };
 
 /// Returns `true` if a user is locked out on any HSM, which is enough for CloudHSM CLI to reject
@@ -36,7 +36,7 @@ fn every_dead_end_is_a_lockout_that_undo_reverses() {
             continue;
         }
 
-        let notes = lesson.coach.iter().zip(&authored.examples);
+        let notes = lesson.coach.iter().zip(&authored.note_examples);
         let dead_ends: Vec<_> = notes.filter(|(note, _)| note.dead_end).collect();
         assert!(
             !dead_ends.is_empty(),
@@ -68,8 +68,8 @@ fn lockout_is_not_a_dead_end_while_the_officer_is_logged_in_elsewhere() {
         let mut terminal = Terminal::lesson(lesson);
         terminal.play(&[format!("^before {step}")]);
         let second_terminal = terminal.lab.open_shell();
-        for line in [START_COMMANDS[0], "loginHSM CO admin co12345"] {
-            play_in(&mut terminal.lab, second_terminal, line);
+        for line in [CMU_START_COMMANDS[0], "loginHSM CO admin co12345"] {
+            enter_in_terminal(&mut terminal.lab, second_terminal, line);
         }
 
         terminal.play(&["loginHSM CO admin wrong-1"; 6]);
@@ -99,8 +99,8 @@ fn lockout_is_not_a_dead_end_while_the_officer_is_logged_in_elsewhere() {
 fn lockout_counts_as_one_mistake_despite_more_login_attempts() {
     let mut failures = Failures::default();
     for authored in &authored_lessons() {
-        let notes = authored.lesson.coach.iter().zip(&authored.examples);
-        for (note, example) in notes.filter(|(note, _)| note.teaches.is_some()) {
+        let notes = authored.lesson.coach.iter().zip(&authored.note_examples);
+        for (note, example) in notes.filter(|(note, _)| note.takeaway.is_some()) {
             let mut terminal = terminal_at_start(authored);
             terminal.play(example);
             if !format!("{:?}", note.when).contains("\"locked-out\"") {
@@ -108,7 +108,7 @@ fn lockout_counts_as_one_mistake_despite_more_login_attempts() {
             }
 
             terminal.play(&[example.last().unwrap(); 3]);
-            let times = terminal.lab.tally().of(Counter::Note(&note.id));
+            let times = terminal.lab.tally().get(Counter::Note(&note.id));
             if times != 1 {
                 failures.add(&terminal, &format!("{} was counted {times} times", note.id));
             }

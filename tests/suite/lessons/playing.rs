@@ -3,7 +3,7 @@
 
 use hsm_dojo::{
     assets::Certificates,
-    authoring::{self, Trial},
+    authoring::{self, LessonTests},
     course::StepState,
     lab::{FIRST_TERMINAL, Input},
 };
@@ -20,10 +20,10 @@ fn no_step_is_complete_at_the_start() {
         let mut terminal = Terminal::lesson(&lesson.id);
         terminal.play(&["", "  "]);
         assert!(
-            terminal.done().is_empty(),
+            terminal.completed_steps().is_empty(),
             "{}: {:?}",
             lesson.id,
-            terminal.done()
+            terminal.completed_steps()
         );
         assert!(terminal.notes.is_empty());
     }
@@ -59,7 +59,7 @@ fn solutions_complete_every_step_in_order() {
 
             terminal.attempt(&step.solution);
             expected.push(step.id.clone());
-            let mut completed = terminal.done();
+            let mut completed = terminal.completed_steps();
             completed.sort_by_key(|id| lesson.steps.iter().position(|step| step.id == *id));
             assert_eq!(completed, expected, "{}\n{}", lesson.id, terminal.screen);
         }
@@ -67,10 +67,10 @@ fn solutions_complete_every_step_in_order() {
         let mistake = terminal
             .notes
             .iter()
-            .find(|id| lesson.note(id).unwrap().teaches.is_some());
+            .find(|id| lesson.note(id).unwrap().takeaway.is_some());
         assert_eq!(mistake, None, "the solution shouldn't count as a mistake");
         assert_eq!(
-            terminal.state(),
+            terminal.cluster_state(),
             final_cluster_state(&lesson.id),
             "{}",
             lesson.id
@@ -98,7 +98,7 @@ fn solutions_never_trigger_a_situation() {
 
 /// Runs one group of each lesson's own tests, as `hsm-dojo lesson check` does. The notes and
 /// situations that a lesson takes from `shared.toml` are tested too.
-fn assert_lesson_tests_pass(run_group: fn(&mut Trial)) {
+fn assert_lesson_tests_pass(run_group: fn(&mut LessonTests)) {
     let mut failures = Failures::default();
     for id in selected_ids() {
         let text = support::course_file(&id).unwrap();
@@ -108,14 +108,14 @@ fn assert_lesson_tests_pass(run_group: fn(&mut Trial)) {
             .find(|version| version.authored.lesson.id == id)
             .unwrap();
 
-        let mut tests = Trial::new(
+        let mut tests = LessonTests::new(
             &loaded,
             Some(Certificates::built_in().into()),
             Some(support::run_job),
         );
-        tests.with_shared = true;
+        tests.include_shared = true;
         run_group(&mut tests);
-        for failure in &tests.flaws {
+        for failure in &tests.failures {
             failures.0.push(format!("{id}.toml:{failure}"));
         }
     }
@@ -124,7 +124,7 @@ fn assert_lesson_tests_pass(run_group: fn(&mut Trial)) {
 
 #[test]
 fn alternatives_pass() {
-    assert_lesson_tests_pass(|tests| tests.alternatives());
+    assert_lesson_tests_pass(|tests| tests.run_alternatives());
 }
 
 #[test]
@@ -134,22 +134,22 @@ fn near_misses_fail() {
             assert!(!tests.near_misses.is_empty(), "{step} has no near miss");
         }
     }
-    assert_lesson_tests_pass(|tests| tests.near_misses());
+    assert_lesson_tests_pass(|tests| tests.run_near_misses());
 }
 
 #[test]
 fn coach_notes_appear_for_their_examples_but_not_their_counterexamples() {
-    assert_lesson_tests_pass(|tests| tests.notes());
+    assert_lesson_tests_pass(|tests| tests.run_notes());
 }
 
 #[test]
 fn routes_complete_the_expected_steps() {
-    assert_lesson_tests_pass(|tests| tests.routes());
+    assert_lesson_tests_pass(|tests| tests.run_routes());
 }
 
 #[test]
 fn situations_are_detected_and_their_recovery_steps_work() {
-    assert_lesson_tests_pass(|tests| tests.situations());
+    assert_lesson_tests_pass(|tests| tests.run_situations());
 }
 
 #[test]
@@ -165,8 +165,8 @@ fn near_misses_get_feedback_on_what_is_missing() {
                 let needs_feedback = terminal
                     .lab
                     .current_step()
-                    .is_some_and(|current| current.id == step && !current.by_word);
-                let feedback = terminal.lab.missing(FIRST_TERMINAL, true);
+                    .is_some_and(|current| current.id == step && !current.needs_confirmation);
+                let feedback = terminal.lab.step_feedback(FIRST_TERMINAL, true);
                 if needs_feedback && feedback.is_empty() {
                     failures.add(
                         &terminal,
@@ -184,12 +184,12 @@ fn step_gives_no_feedback_until_it_is_attempted() {
     let mut terminal = Terminal::lesson("several-hsms");
     terminal.play(&["^before log-in"]);
     assert!(
-        terminal.lab.missing(FIRST_TERMINAL, false).is_empty(),
+        terminal.lab.step_feedback(FIRST_TERMINAL, false).is_empty(),
         "CMU's startup shouldn't count as an attempt at the next step"
     );
 
     terminal.play(&["loginHSM CO admin wrong-one"]);
-    assert!(!terminal.lab.missing(FIRST_TERMINAL, false).is_empty());
+    assert!(!terminal.lab.step_feedback(FIRST_TERMINAL, false).is_empty());
 }
 
 #[test]
@@ -200,7 +200,7 @@ fn cmu_failing_to_connect_counts_as_an_attempt() {
 
     terminal
         .play(&["/opt/cloudhsm/bin/cloudhsm_mgmt_util /opt/cloudhsm/etc/cloudhsm_mgmt_util.cfg"]);
-    let missing = format!("{:?}", terminal.lab.missing(FIRST_TERMINAL, false));
+    let missing = format!("{:?}", terminal.lab.step_feedback(FIRST_TERMINAL, false));
     assert!(
         missing.contains("haven't started"),
         "{missing}\n{}",

@@ -3,7 +3,7 @@
 
 use std::collections::BTreeSet;
 
-use dojo_lesson::loader::Authored;
+use dojo_lesson::loader::LoadedLesson;
 use hsm_dojo::{
     course::{Counter, Goal},
     lab::PromptKind,
@@ -60,7 +60,7 @@ fn lesson_text_is_accurate_whenever_it_appears() {
     let mut failures = Failures::default();
     for authored in &authored_lessons() {
         let mut random = Prng::new();
-        for _ in 0..effort::long_cases(1, WALKS) {
+        for _ in 0..effort::slow_cases(1, WALKS) {
             random_walk(authored, &mut random, &mut failures);
         }
     }
@@ -73,7 +73,7 @@ fn guide_completes_the_step_after_random_input() {
     for authored in &authored_lessons() {
         let mut random = Prng::new();
         let plausible = plausible_lines(authored);
-        for _ in 0..effort::long_cases(6, GUIDE_RUNS) {
+        for _ in 0..effort::slow_cases(6, GUIDE_RUNS) {
             let first_step = &random.choose(&authored.lesson.steps).id;
             let mut lines = vec![format!("^before {first_step}")];
             for _ in 0..=random.below(MAX_LINES_BEFORE_GUIDE) {
@@ -92,7 +92,7 @@ fn guide_completes_the_step_after_random_input() {
             // During cluster setup, a random line can become the CA key's passphrase. **Show me**
             // doesn't know it, so it has to stop and let the learner type it.
             let needs_passphrase = authored.lesson.client == "none"
-                && terminal.lab.tally().of(Counter::OwnPassphrases) > 0;
+                && terminal.lab.tally().get(Counter::CustomPassphrases) > 0;
             if !is_completed(&terminal, &step.id) && !is_dead_end(&terminal) && !needs_passphrase {
                 let message = format!("the guide didn't complete {} after {lines:?}", step.id);
                 failures.add(&terminal, &message);
@@ -104,7 +104,7 @@ fn guide_completes_the_step_after_random_input() {
 
 /// Types random lines and checks the lesson's claims after each one. The walk occasionally restarts
 /// at a random step so that it visits all of them.
-fn random_walk(authored: &Authored, random: &mut Prng, failures: &mut Failures) {
+fn random_walk(authored: &LoadedLesson, random: &mut Prng, failures: &mut Failures) {
     let steps = &authored.lesson.steps;
     let plausible = plausible_lines(authored);
     let claims = Claims::new(authored);
@@ -156,17 +156,17 @@ fn type_line(terminal: &mut Terminal, line: &str) {
 }
 
 /// Returns the distinct lines in a lesson's solutions and test scripts.
-fn plausible_lines(authored: &Authored) -> Vec<String> {
+fn plausible_lines(authored: &LoadedLesson) -> Vec<String> {
     let mut lines = BTreeSet::<&String>::new();
     lines.extend(authored.lesson.steps.iter().flat_map(|step| &step.solution));
-    for tests in &authored.trials {
+    for tests in &authored.step_tests {
         lines.extend(tests.alternatives.iter().flatten());
         lines.extend(tests.near_misses.iter().flatten());
     }
-    lines.extend(authored.silences.iter().flatten().flatten());
+    lines.extend(authored.note_counterexamples.iter().flatten().flatten());
     lines.extend(authored.routes.iter().flat_map(|route| &route.lines));
-    lines.extend(authored.examples.iter().flatten());
-    lines.extend(authored.arrivals.iter().flatten());
+    lines.extend(authored.note_examples.iter().flatten());
+    lines.extend(authored.situation_examples.iter().flatten());
 
     // These shortcuts expand to many lines, but claims have to be checked after every line.
     lines
@@ -185,7 +185,7 @@ struct Claims {
 }
 
 impl Claims {
-    fn new(authored: &Authored) -> Self {
+    fn new(authored: &LoadedLesson) -> Self {
         // Goals go through JSON, as they do when a lesson is compiled into the app.
         let convert = |claims: &[(String, dojo_lesson::Goal)]| {
             claims
@@ -194,9 +194,9 @@ impl Claims {
                 .collect()
         };
         Self {
-            steps: convert(&authored.step_claims),
-            situations: convert(&authored.situation_claims),
-            notes: convert(&authored.note_claims),
+            steps: convert(&authored.step_assumptions),
+            situations: convert(&authored.situation_assumptions),
+            notes: convert(&authored.note_assumptions),
         }
     }
 
@@ -212,7 +212,7 @@ impl Claims {
             ("note", &self.notes, terminal.notes.as_slice()),
         ] {
             for (id, claim) in claims {
-                if visible_ids.contains(id) && !claim.is_reached(&terminal.scene(), &|_| false) {
+                if visible_ids.contains(id) && !claim.is_met(&terminal.scene(), &|_| false) {
                     failures.add(
                         terminal,
                         &format!("{kind} {id} is inaccurate after {recent:?}"),

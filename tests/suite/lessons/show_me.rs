@@ -1,7 +1,7 @@
 //! Tests for the guide behind **Show me**, which has to complete a step from wherever the learner
 //! is.
 
-use dojo_lesson::loader::Authored;
+use dojo_lesson::loader::LoadedLesson;
 use hsm_dojo::{
     course::Guide,
     lab::{FIRST_TERMINAL, Input},
@@ -18,7 +18,7 @@ use crate::support::{Terminal, effort};
 const MAX_STARTING_POINTS: usize = 60;
 
 /// Returns a lesson's test scripts, each paired with the step that it starts at.
-fn starting_points(authored: &Authored) -> Vec<(&str, &Vec<String>)> {
+fn starting_points(authored: &LoadedLesson) -> Vec<(&str, &Vec<String>)> {
     let mut points = Vec::new();
     for (step, tests) in step_tests(authored) {
         for script in tests.near_misses.iter().chain(&tests.alternatives) {
@@ -27,7 +27,11 @@ fn starting_points(authored: &Authored) -> Vec<(&str, &Vec<String>)> {
     }
 
     let first_step = authored.lesson.steps[0].id.as_str();
-    for script in authored.examples.iter().chain(&authored.arrivals) {
+    for script in authored
+        .note_examples
+        .iter()
+        .chain(&authored.situation_examples)
+    {
         points.push((first_step, script));
     }
     points
@@ -65,7 +69,9 @@ fn guide_offers_nothing_for_another_step_or_at_a_dead_end() {
     let lesson = terminal.lab.lesson().unwrap();
     let mut later_guide = Guide::new(lesson.step("quit").unwrap());
     assert_eq!(
-        terminal.lab.guided_line(FIRST_TERMINAL, &mut later_guide),
+        terminal
+            .lab
+            .next_demonstration_line(FIRST_TERMINAL, &mut later_guide),
         None
     );
 
@@ -73,5 +79,10 @@ fn guide_offers_nothing_for_another_step_or_at_a_dead_end() {
     terminal.apply(Input::Skip("list-users".into()));
     terminal.play(&["loginHSM PRECO admin wrong-one"; 6]);
     let mut guide = Guide::new(terminal.lab.current_step().unwrap());
-    assert_eq!(terminal.lab.guided_line(FIRST_TERMINAL, &mut guide), None);
+    assert_eq!(
+        terminal
+            .lab
+            .next_demonstration_line(FIRST_TERMINAL, &mut guide),
+        None
+    );
 }

@@ -6,14 +6,14 @@ use dojo_lesson::{CertificateProblem, Stage, loader};
 use hsm_dojo::{
     clock::LabTime,
     cloud::{Fault, Faults},
-    course::{self, Change, Condition, Exercise, WorldChange},
+    course::{self, Change, Exercise, UserState, WorldChange},
     host::{ClientFiles, Flavour, Preset, World},
     hsm::{Client, HsmError, Opcode, User, UserType},
     lab::{Input, Lab, Start, staging, staging::StagingError},
     secret::Secret,
 };
 
-use crate::support::{Terminal, file};
+use crate::support::{Terminal, read_instance_file};
 
 // The IP addresses of the HSMs in the `three-hsms` preset.
 const FIRST: &str = "10.0.2.9";
@@ -28,12 +28,12 @@ fn three_hsms() -> World {
 }
 
 /// Returns a change that takes effect at the start of a lesson, on one HSM or on all of them.
-fn initial_change(server: Option<&str>, what: WorldChange) -> Change {
+fn initial_change(server: Option<&str>, action: WorldChange) -> Change {
     Change {
         after: None,
         until: None,
         server: server.map(str::to_owned),
-        what,
+        action,
     }
 }
 
@@ -51,22 +51,22 @@ fn three_hsms_with(server: Option<&str>, what: WorldChange) -> World {
     world
 }
 
-fn password(text: &str) -> Condition {
-    Condition::Password(text.to_owned())
+fn password(text: &str) -> UserState {
+    UserState::Password(text.to_owned())
 }
 
 /// Returns a change to the crypto user `bob`.
-fn bob(with: Condition) -> WorldChange {
-    WorldChange::HasUser {
+fn bob(with: UserState) -> WorldChange {
+    WorldChange::SetUser {
         user_type: "CU".to_owned(),
         name: "bob".to_owned(),
-        with,
+        state: with,
     }
 }
 
 /// Returns the ID and name of each user on an HSM.
 fn users<'a>(world: &'a World, ip: &str) -> Vec<(u32, &'a str)> {
-    let hsm = world.cluster.at(ip).unwrap();
+    let hsm = world.cluster.hsm_at(ip).unwrap();
     hsm.users()
         .iter()
         .map(|user| (user.id(), user.name()))
@@ -83,11 +83,11 @@ fn user_changes_apply_to_one_or_all_hsms_without_audit_records() {
         );
     }
 
-    for with in [password("another"), Condition::FailedLogins(6)] {
+    for with in [password("another"), UserState::FailedLogins(6)] {
         assert!(apply(Some(SECOND), bob(with), &mut world));
     }
     let bob_on = |ip: &str| {
-        let hsm = world.cluster.at(ip).unwrap();
+        let hsm = world.cluster.hsm_at(ip).unwrap();
         hsm.user(UserType::Cu, "bob").unwrap()
     };
     assert!(bob_on(SECOND).has_password(&Secret::new(&world.salt, "another")));
@@ -95,7 +95,7 @@ fn user_changes_apply_to_one_or_all_hsms_without_audit_records() {
     assert_eq!(bob_on(SECOND).login_failures(), 6);
     assert_eq!(bob_on(FIRST).login_failures(), 0);
 
-    assert!(apply(Some(FIRST), bob(Condition::Absent), &mut world));
+    assert!(apply(Some(FIRST), bob(UserState::Absent), &mut world));
     assert_eq!(users(&world, FIRST).len(), 2);
     assert_eq!(users(&world, SECOND).len(), 3);
 
@@ -117,7 +117,7 @@ fn fault_change_is_parsed_and_applied_to_one_hsm() {
         ),
         ("slow; healthy; drops", Fault::drops(false)),
     ] {
-        let world = three_hsms_with(Some(SECOND), WorldChange::HasFault(text.to_owned()));
+        let world = three_hsms_with(Some(SECOND), WorldChange::SetFault(text.to_owned()));
         assert_eq!(
             world.cluster.faults(SECOND),
             Some(&Faults::from(vec![fault]))
@@ -129,7 +129,7 @@ fn fault_change_is_parsed_and_applied_to_one_hsm() {
 #[test]
 fn faults_accumulate_until_healthy_clears_them() {
     let set_fault = |text: &str, world: &mut World| {
-        apply(Some(SECOND), WorldChange::HasFault(text.to_owned()), world)
+        apply(Some(SECOND), WorldChange::SetFault(text.to_owned()), world)
     };
 
     let mut world = three_hsms();
@@ -143,7 +143,7 @@ fn faults_accumulate_until_healthy_clears_them() {
         "fails createUser payments 1 invalid-input",
         "fails deleteUser 1 user-busy",
     ]
-    .map(|text| Fault::find(text).unwrap());
+    .map(|text| Fault::parse(text).unwrap());
     assert_eq!(world.cluster.faults(SECOND).unwrap().list(), expected);
 
     for invalid in ["", "fails", "slow; fails", "fails payments 1 invalid-input"] {
@@ -157,8 +157,8 @@ fn faults_accumulate_until_healthy_clears_them() {
 #[test]
 fn changes_can_break_the_client_configuration_and_certificate() {
     let hosts = vec![FIRST.to_owned(), "10.0.9.9".to_owned()];
-    let world = three_hsms_with(None, WorldChange::Lists(hosts));
-    assert!(!world.is_configured());
+    let world = three_hsms_with(None, WorldChange::SetConfiguredHsms(hosts));
+    assert!(!world.is_cmu_configured());
     assert_eq!(world.instance.configured_hosts(), ["10.0.2.9", "10.0.9.9"]);
 
     for (problem, is_installed, home_copy) in [
@@ -166,10 +166,13 @@ fn changes_can_break_the_client_configuration_and_certificate() {
         ("foreign", true, "customerCA.crt"),
         ("to-install", false, "customerRootCA.crt"),
     ] {
-        let world = three_hsms_with(None, WorldChange::HasCertificate(problem.parse().unwrap()));
-        assert!(!world.has_right_certificate());
+        let world = three_hsms_with(
+            None,
+            WorldChange::BreakCertificate(problem.parse().unwrap()),
+        );
+        assert!(!world.has_correct_certificate());
         assert_eq!(
-            file(&world, "/opt/cloudhsm/etc/customerCA.crt").is_ok(),
+            read_instance_file(&world, "/opt/cloudhsm/etc/customerCA.crt").is_ok(),
             is_installed,
             "{problem}"
         );
@@ -183,7 +186,7 @@ fn changes_can_break_the_client_configuration_and_certificate() {
 #[test]
 fn typed_lines_are_audited_and_advance_the_clock() {
     let lines = vec![START_CMU.to_owned(), "loginHSM CO admin co12345".to_owned()];
-    let world = three_hsms_with(None, WorldChange::WasTyped(lines));
+    let world = three_hsms_with(None, WorldChange::RunLines(lines));
     assert!(world.clock > LabTime::default().plus_micros(40_000_000));
 
     for node in world.cluster.nodes() {
@@ -202,54 +205,58 @@ fn typed_lines_are_audited_and_advance_the_clock() {
 #[test]
 fn login_from_elsewhere_opens_a_session_and_is_audited() {
     let mut world = three_hsms_with(None, bob(password("bobs-own")));
-    assert!(apply(Some(SECOND), bob(Condition::Elsewhere), &mut world));
+    assert!(apply(
+        Some(SECOND),
+        bob(UserState::LoggedInElsewhere),
+        &mut world
+    ));
 
     let logged_in = |ip: &str| {
-        let hsm = world.cluster.at(ip).unwrap();
+        let hsm = world.cluster.hsm_at(ip).unwrap();
         hsm.logged_in_users().map(User::name).collect::<Vec<_>>()
     };
     assert_eq!(logged_in(SECOND), ["bob"]);
     assert!(logged_in(FIRST).is_empty());
 
-    let log = world.cluster.at(SECOND).unwrap().audit_log();
+    let log = world.cluster.hsm_at(SECOND).unwrap().audit_log();
     assert_eq!(log.last().unwrap().opcode, Opcode::Login);
 }
 
 #[test]
 fn impossible_change_returns_a_specific_error() {
     let broken = "{\"fails\":{\"times\":1,\"error\":\"no-such-error\"}}";
-    let unknown_type = WorldChange::HasUser {
+    let unknown_type = WorldChange::SetUser {
         user_type: "XX".to_owned(),
         name: "bob".to_owned(),
-        with: password("bobs-own"),
+        state: password("bobs-own"),
     };
     let no_bob = || StagingError::NoSuchUser(UserType::Cu, "bob".to_owned());
-    let key = |text: &str| WorldChange::HasKey(text.to_owned());
-    let app_user = WorldChange::HasUser {
+    let key = |text: &str| WorldChange::CreateKey(text.to_owned());
+    let app_user = WorldChange::SetUser {
         user_type: "AU".to_owned(),
         name: "app_user".to_owned(),
-        with: Condition::Elsewhere,
+        state: UserState::LoggedInElsewhere,
     };
 
     for (server, what, error) in [
         (
             Some("10.0.9.9"),
-            WorldChange::HasFault("slow".to_owned()),
+            WorldChange::SetFault("slow".to_owned()),
             StagingError::NoHsmAt("10.0.9.9".to_owned()),
         ),
         (
             None,
-            WorldChange::HasFault("\"broken\"".to_owned()),
+            WorldChange::SetFault("\"broken\"".to_owned()),
             StagingError::InvalidFault("\"broken\"".to_owned()),
         ),
         (
             None,
-            WorldChange::HasFault(broken.to_owned()),
+            WorldChange::SetFault(broken.to_owned()),
             StagingError::InvalidFault(broken.to_owned()),
         ),
-        (None, bob(Condition::Absent), no_bob()),
-        (None, bob(Condition::FailedLogins(1)), no_bob()),
-        (None, bob(Condition::Elsewhere), no_bob()),
+        (None, bob(UserState::Absent), no_bob()),
+        (None, bob(UserState::FailedLogins(1)), no_bob()),
+        (None, bob(UserState::LoggedInElsewhere), no_bob()),
         (
             None,
             app_user,
@@ -272,7 +279,7 @@ fn impossible_change_returns_a_specific_error() {
         ),
         (
             None,
-            WorldChange::Road(vec![Stage::Hsm]),
+            WorldChange::CompleteSetup(vec![Stage::Hsm]),
             StagingError::Stage(Stage::Hsm),
         ),
     ] {
@@ -311,7 +318,7 @@ fn change_applies_after_its_step_and_is_undone_with_it() {
 
     let mut terminal = Terminal::lesson("several-hsms");
     assert!(
-        !terminal.lab.world().is_configured(),
+        !terminal.lab.world().is_cmu_configured(),
         "this change applies at the start"
     );
 
@@ -355,7 +362,7 @@ fn scheduled_fault_waits_for_its_operation_and_expires_with_its_step() {
     let create_fault = "fails createUser payments 1 invalid-input";
     let is_scheduled = |terminal: &Terminal, fault| {
         let cluster = &terminal.lab.world().cluster;
-        cluster.faults(SECOND).unwrap().has_planned(fault)
+        cluster.faults(SECOND).unwrap().contains_any(fault)
     };
 
     let mut terminal = Terminal::lesson("several-hsms");
@@ -392,14 +399,14 @@ fn scheduled_fault_waits_for_its_operation_and_expires_with_its_step() {
 #[test]
 fn staged_activity_is_not_credited_to_the_learner() {
     let has_event = |terminal: &Terminal, ip: &str, opcode, code| {
-        let log = terminal.lab.world().cluster.at(ip).unwrap().audit_log();
+        let log = terminal.lab.world().cluster.hsm_at(ip).unwrap().audit_log();
         log.iter()
             .any(|event| event.opcode == opcode && event.response.code == code)
     };
 
     let mut terminal = Terminal::lesson("audit-log");
     assert!(has_event(&terminal, SECOND, Opcode::DeleteUser, 0));
-    assert!(terminal.done().is_empty());
+    assert!(terminal.completed_steps().is_empty());
     assert!(terminal.notes.is_empty());
     assert_eq!(terminal.lab.undo_labels().count(), 0);
     assert!(!has_event(&terminal, "10.0.1.12", Opcode::Login, 163));
@@ -408,13 +415,13 @@ fn staged_activity_is_not_credited_to_the_learner() {
     assert!(has_event(&terminal, "10.0.1.12", Opcode::Login, 163));
 
     terminal.play(&["loginHSM CO nobody co12345"]);
-    assert!(!terminal.done().contains(&"fail".to_owned()));
+    assert!(!terminal.completed_steps().contains(&"fail".to_owned()));
     assert_eq!(terminal.notes, ["no-such-user"]);
 }
 
 /// Loads a minimal lesson whose only `[[changes]]` table has the body `change`. The table starts on
 /// line 10.
-fn load_with_change(change: &str) -> Result<loader::Authored, loader::LessonError> {
+fn load_with_change(change: &str) -> Result<loader::LoadedLesson, loader::LessonError> {
     let head = "format = 1\nid = \"x\"\ntitle = \"x\"\nsummary = \"x\"\nminutes = 1\n\
                 audience = \"x\"\nhost = \"linux\"\nworld = \"three-hsms\"\ntext = \"x\"\n";
     let step = "[[steps]]\nid = \"one\"\ntitle = \"x\"\ntext = \"x\"\nhints = [\"x\"]\n\
@@ -433,11 +440,11 @@ fn changes_are_read_from_toml() {
         until: None,
         after: Some("one".to_owned()),
         server: Some(FIRST.to_owned()),
-        what: WorldChange::HasFault("fails 2 invalid-input".to_owned()),
+        action: WorldChange::SetFault("fails 2 invalid-input".to_owned()),
     };
     let plain = |what| initial_change(None, what);
     let file = |text: &str| {
-        plain(WorldChange::HasFile {
+        plain(WorldChange::WriteFile {
             name: "a".to_owned(),
             text: text.to_owned(),
         })
@@ -450,11 +457,11 @@ fn changes_are_read_from_toml() {
         ),
         (
             "fault = \"slow\"",
-            plain(WorldChange::HasFault("slow".to_owned())),
+            plain(WorldChange::SetFault("slow".to_owned())),
         ),
         (
             "fault = \"drops done\"",
-            plain(WorldChange::HasFault("drops done".to_owned())),
+            plain(WorldChange::SetFault("drops done".to_owned())),
         ),
         (
             "user = { type = \"CU\", name = \"bob\", password = \"x\" }",
@@ -462,35 +469,35 @@ fn changes_are_read_from_toml() {
         ),
         (
             "user = { type = \"CU\", name = \"bob\", failures = 6 }",
-            plain(bob(Condition::FailedLogins(6))),
+            plain(bob(UserState::FailedLogins(6))),
         ),
         (
             "user = { type = \"CU\", name = \"bob\", absent = true }",
-            plain(bob(Condition::Absent)),
+            plain(bob(UserState::Absent)),
         ),
         (
             "user = { type = \"CU\", name = \"bob\", elsewhere = true }",
-            plain(bob(Condition::Elsewhere)),
+            plain(bob(UserState::LoggedInElsewhere)),
         ),
         (
             "lists = [\"10.0.2.9\"]",
-            plain(WorldChange::Lists(vec![FIRST.to_owned()])),
+            plain(WorldChange::SetConfiguredHsms(vec![FIRST.to_owned()])),
         ),
         (
             "certificate = \"foreign\"",
-            plain(WorldChange::HasCertificate(CertificateProblem::Foreign)),
+            plain(WorldChange::BreakCertificate(CertificateProblem::Foreign)),
         ),
         (
             "user = { type = \"CU\", name = \"bob\", key = \"bob\" }",
-            plain(bob(Condition::QuorumKey("known".to_owned()))),
+            plain(bob(UserState::QuorumKey("known".to_owned()))),
         ),
         ("file = { name = \"a\", text = \"b\" }", file("b")),
         ("file = { name = \"a\", key = \"bob\" }", file("own")),
         ("file = { name = \"a\", public = \"bob\" }", file("known")),
-        ("tokens_expired = true", plain(WorldChange::TokensExpired)),
+        ("tokens_expired = true", plain(WorldChange::ExpireTokens)),
         (
             "typed = [\"pwd\"]",
-            plain(WorldChange::WasTyped(vec!["pwd".to_owned()])),
+            plain(WorldChange::RunLines(vec!["pwd".to_owned()])),
         ),
     ] {
         let authored = load_with_change(toml).unwrap_or_else(|error| panic!("{error}"));
@@ -569,7 +576,8 @@ fn lesson_without_typed_lines_starts_without_running_a_program() {
 fn changes_can_register_quorum_keys_and_add_key_files() {
     let terminal = Terminal::lesson("quorum-first-time");
     let world = terminal.lab.world();
-    let key = String::from_utf8(file(world, "/home/ec2-user/officer2.key").unwrap()).unwrap();
+    let key = String::from_utf8(read_instance_file(world, "/home/ec2-user/officer2.key").unwrap())
+        .unwrap();
     assert!(
         key.starts_with("-----BEGIN RSA PRIVATE KEY-----\n"),
         "{key}"
@@ -599,6 +607,6 @@ fn change_can_expire_quorum_tokens() {
     let mut world = terminal.lab.world().clone();
     assert_eq!(token_count(&world), 2);
 
-    assert!(apply(None, WorldChange::TokensExpired, &mut world));
+    assert!(apply(None, WorldChange::ExpireTokens, &mut world));
     assert_eq!(token_count(&world), 0);
 }

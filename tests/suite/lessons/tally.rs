@@ -8,7 +8,7 @@ use hsm_dojo::{
     view,
 };
 
-use crate::support::{Terminal, load};
+use crate::support::{Terminal, load_lab};
 
 /// Starts a lesson, then takes a hint, starts CMU, and fails one login.
 fn lesson_in_progress() -> Terminal {
@@ -23,13 +23,13 @@ fn undo_does_not_roll_back_the_counts() {
     let mut terminal = lesson_in_progress();
     terminal.apply(Input::Undo);
     let tally = terminal.lab.tally();
-    assert_eq!(tally.of(Counter::Commands), 2);
-    assert_eq!(tally.of(Counter::Hints), 1);
-    assert_eq!(tally.of(Counter::TakenBack), 1);
-    assert_eq!(tally.of(Counter::Note("wrong-password")), 1);
+    assert_eq!(tally.get(Counter::Commands), 2);
+    assert_eq!(tally.get(Counter::Hints), 1);
+    assert_eq!(tally.get(Counter::Undone), 1);
+    assert_eq!(tally.get(Counter::Note("wrong-password")), 1);
 
     terminal.apply(Input::Redo);
-    assert_eq!(terminal.lab.tally().of(Counter::TakenBack), 1);
+    assert_eq!(terminal.lab.tally().get(Counter::Undone), 1);
 }
 
 #[test]
@@ -40,11 +40,11 @@ fn undone_time_still_counts() {
     lab.apply(minutes(3), FIRST_TERMINAL, Input::Line("pwd".into()));
     lab.apply(minutes(5), FIRST_TERMINAL, Input::Undo);
     lab.apply(minutes(1), FIRST_TERMINAL, Input::Line("pwd".into()));
-    assert_eq!(lab.tally().of(Counter::Millis), 5 * 60_000);
+    assert_eq!(lab.tally().get(Counter::Millis), 5 * 60_000);
 
     let later = lab.world().clock.plus_micros(minutes(2).micros());
     lab.apply(later, FIRST_TERMINAL, Input::Line("pwd".into()));
-    assert_eq!(lab.tally().of(Counter::Millis), 7 * 60_000);
+    assert_eq!(lab.tally().get(Counter::Millis), 7 * 60_000);
 }
 
 #[test]
@@ -58,16 +58,16 @@ fn show_me_lines_do_not_count_as_commands_or_mistakes() {
         terminal.apply(Input::Show(line.into()));
     }
     assert!(
-        terminal.done().contains(&"log-in".to_owned()),
+        terminal.completed_steps().contains(&"log-in".to_owned()),
         "{}",
         terminal.screen
     );
 
     let tally = terminal.lab.tally();
-    assert_eq!(tally.of(Counter::Commands), 1);
-    assert_eq!(tally.of(Counter::Note("wrong-password")), 0);
+    assert_eq!(tally.get(Counter::Commands), 1);
+    assert_eq!(tally.get(Counter::Note("wrong-password")), 0);
     assert_eq!(
-        tally.of(Counter::Shown("list-users")),
+        tally.get(Counter::ShowMeLines("list-users")),
         2,
         "the lines should be charged to the step that was current"
     );
@@ -90,15 +90,15 @@ fn reset_clears_the_counts_and_undo_restores_them() {
     assert_eq!(*terminal.lab.tally(), before);
 
     terminal.apply(Input::Redo);
-    assert_eq!(terminal.lab.tally().of(Counter::Commands), 1);
-    assert_eq!(terminal.lab.tally().of(Counter::Hints), 0);
+    assert_eq!(terminal.lab.tally().get(Counter::Commands), 1);
+    assert_eq!(terminal.lab.tally().get(Counter::Hints), 0);
 }
 
 #[test]
 fn counts_are_saved_and_default_to_zero_in_older_saves() {
     let terminal = lesson_in_progress();
     let saved = terminal.lab.save();
-    assert_eq!(load(&saved).unwrap().tally(), terminal.lab.tally());
+    assert_eq!(load_lab(&saved).unwrap().tally(), terminal.lab.tally());
 
     let mut without_tally: serde_json::Value = serde_json::from_str(&saved).unwrap();
     without_tally
@@ -106,11 +106,11 @@ fn counts_are_saved_and_default_to_zero_in_older_saves() {
         .unwrap()
         .remove("tally")
         .unwrap();
-    let older = load(&without_tally.to_string()).unwrap();
-    assert_eq!(older.tally().of(Counter::Commands), 0);
+    let older = load_lab(&without_tally.to_string()).unwrap();
+    assert_eq!(older.tally().get(Counter::Commands), 0);
     assert_eq!(older.progress(), terminal.lab.progress());
 
-    let mut reopened = load(&saved).unwrap();
+    let mut reopened = load_lab(&saved).unwrap();
     assert_eq!(
         reopened.load_undo_history(&terminal.lab.save_undo_history(12)),
         Ok(())
@@ -122,7 +122,7 @@ fn counts_are_saved_and_default_to_zero_in_older_saves() {
 fn sandbox_has_no_counts_or_summary() {
     let mut terminal = Terminal::cmu(Preset::Activation);
     terminal.play(&["listUsers", "loginHSM PRECO admin wrong-one"]);
-    assert_eq!(terminal.lab.tally().of(Counter::Commands), 0);
+    assert_eq!(terminal.lab.tally().get(Counter::Commands), 0);
     assert_eq!(view::summary(&terminal.lab), None);
 }
 
@@ -141,7 +141,7 @@ fn summary_lists_the_totals_and_mistakes() {
     terminal.play(&["changePswd PRECO admin Kiyomizu7", "y", "quit"]);
     let summary = view::summary(&terminal.lab).unwrap();
     let stats: Vec<_> = summary
-        .facts
+        .stats
         .iter()
         .map(|(name, value)| (*name, value.as_str()))
         .collect();
@@ -157,7 +157,7 @@ fn summary_lists_the_totals_and_mistakes() {
     );
 
     let lesson = terminal.lab.lesson().unwrap();
-    let takeaway = lesson.note("wrong-password").unwrap().teaches.clone();
+    let takeaway = lesson.note("wrong-password").unwrap().takeaway.clone();
     assert_eq!(summary.mistakes, [(takeaway.unwrap(), 2)]);
 
     terminal.play(&["pwd", "nonsense"]);
@@ -184,9 +184,9 @@ fn summary_merges_notes_with_the_same_takeaway() {
     }
 
     for note in ["not-logged-in-retry", "not-logged-in-rollback"] {
-        assert_eq!(terminal.lab.tally().of(Counter::Note(note)), 1, "{note}");
+        assert_eq!(terminal.lab.tally().get(Counter::Note(note)), 1, "{note}");
     }
-    let takeaways: Vec<_> = view::summary(&terminal.lab).unwrap().lessons().collect();
+    let takeaways: Vec<_> = view::summary(&terminal.lab).unwrap().takeaways().collect();
     assert_eq!(
         takeaways,
         ["You must log in before you can create, change, or delete users. (2 times)"]

@@ -4,12 +4,12 @@
 use std::rc::Rc;
 
 use hsm_dojo::{
-    authoring::{AIMS, Aim, Draft, Handout, aims_between},
+    authoring::{CRITERION_KINDS, Draft, Handout, TaskCriterion, suggest_criteria},
     cloud::Fault,
     course::Block,
     host::{NodeChange, Preset},
-    lab::{ChunkReader, ChunkWriter, FIRST_TERMINAL, Input, Lab, Own, SavedLab, Start},
-    results::{Checked, Class, Dated, Opened, ResultFile, Verdict},
+    lab::{ChunkReader, ChunkWriter, CustomLesson, FIRST_TERMINAL, Input, Lab, SavedLab, Start},
+    results::{CheckedResult, ClassReport, DatedAttempt, ParsedResult, ResultFile, Verdict},
     saved, view,
 };
 use serde_json::json;
@@ -17,7 +17,7 @@ use serde_json::json;
 use crate::support::{
     Terminal,
     learner::{Learner, verdict},
-    samples::record,
+    samples::named_sample,
 };
 
 /// The solution to the sample task. The first two lines start CMU and log in.
@@ -51,27 +51,31 @@ fn draft() -> Draft {
     let start = prepared_sandbox();
     let mut solved = prepared_sandbox();
     solved.play(&REPAIR[2..]);
-    let aims = aims_between(start.lab.world(), solved.lab.world());
+    let criteria = suggest_criteria(start.lab.world(), solved.lab.world());
     Draft {
         title: "Monday".to_owned(),
         text: "Unlock `bob`.\nRemove the intern.\n\n    listUsers".to_owned(),
-        aims,
+        criteria,
         ..Draft::default()
     }
 }
 
-fn task() -> Rc<Own> {
-    let task = draft().task(&prepared_sandbox().lab, Some(json!("screens")));
+fn task() -> Rc<CustomLesson> {
+    let task = draft().build_task(&prepared_sandbox().lab, Some(json!("screens")));
     Rc::new(task.unwrap())
 }
 
-fn start_task(task: &Rc<Own>) -> Learner {
-    Learner::of(Lab::of_own(task.start(7), Rc::clone(task)))
+fn start_task(task: &Rc<CustomLesson>) -> Learner {
+    Learner::new(Lab::from_custom_lesson(task.start(7), Rc::clone(task)))
 }
 
 #[test]
 fn criteria_are_suggested_from_a_solved_copy() {
-    let sentences: Vec<_> = draft().aims.iter().map(Aim::sentence).collect();
+    let sentences: Vec<_> = draft()
+        .criteria
+        .iter()
+        .map(TaskCriterion::sentence)
+        .collect();
     assert_eq!(
         sentences,
         [
@@ -82,7 +86,7 @@ fn criteria_are_suggested_from_a_solved_copy() {
         ]
     );
     assert_eq!(
-        aims_between(
+        suggest_criteria(
             prepared_sandbox().lab.world(),
             prepared_sandbox().lab.world()
         ),
@@ -102,34 +106,34 @@ fn task_completes_when_its_goal_is_met_and_the_result_is_verified() {
         "deleting a user isn't the same as unlocking it"
     );
 
-    let Verdict::Follows(unmet) = verdict(&learner.result("Bob").write()) else {
+    let Verdict::Verified(unmet) = verdict(&learner.result("Bob").write()) else {
         panic!("the result should be verified")
     };
     assert_eq!(
         unmet[0],
         "Goal not met: bob exists on every HSM and isn't locked out on any of them."
     );
-    let class = Class::of(&[Checked {
+    let class = ClassReport::new(&[CheckedResult {
         file: String::new(),
         result: learner.result("Bob"),
-        verdict: Verdict::Follows(unmet),
+        verdict: Verdict::Verified(unmet),
     }]);
     assert_eq!(class.mistakes[0].text.matches("Goal not met").count(), 1);
 
-    learner.press(Input::Reset).play(&REPAIR);
+    learner.send(Input::Reset).play(&REPAIR);
     assert!(
         !learner.lab.is_complete(),
         "the learner has to request a check"
     );
-    learner.press(Input::Check);
+    learner.send(Input::Check);
     assert!(learner.lab.is_complete());
     assert_eq!(
         verdict(&learner.result("Bob").write()),
-        Verdict::Follows(Vec::new())
+        Verdict::Verified(Vec::new())
     );
 
     let lesson = task.lesson();
-    let [Block::Paragraph(instructions), Block::Listing(code)] = &lesson.steps[0].text.0[..] else {
+    let [Block::Paragraph(instructions), Block::Code(code)] = &lesson.steps[0].text.0[..] else {
         panic!("expected a paragraph and a code block")
     };
     assert_eq!(
@@ -146,7 +150,7 @@ fn exam_is_graded_on_the_state_at_submission() {
         exam: Some(30),
         ..task.start(7)
     };
-    let mut learner = Learner::of(Lab::of_own(start, task));
+    let mut learner = Learner::new(Lab::from_custom_lesson(start, task));
 
     for (lines, is_complete) in [
         (&REPAIR[..4], false),
@@ -157,7 +161,7 @@ fn exam_is_graded_on_the_state_at_submission() {
         assert_eq!(result.attempts[0].claim.complete, is_complete, "{lines:?}");
         assert!(!learner.lab.is_complete(), "{lines:?}");
 
-        let Verdict::Follows(unmet) = verdict(&result.write()) else {
+        let Verdict::Verified(unmet) = verdict(&result.write()) else {
             panic!("the result should be verified")
         };
         assert_eq!(unmet.is_empty(), is_complete);
@@ -168,8 +172,8 @@ fn exam_is_graded_on_the_state_at_submission() {
 fn task_omits_what_the_instructor_hides() {
     let lab = start_task(&task()).lab;
     assert!(!lab.save().contains("riddle"));
-    assert!(lab.own().unwrap().screens().is_none());
-    assert!(!lab.offers_faults());
+    assert!(lab.custom_lesson().unwrap().screens().is_none());
+    assert!(!lab.allows_faults());
     assert!(lab.world().cluster.clients().is_empty());
     assert_eq!(lab.undo_labels().next(), None);
 
@@ -177,23 +181,26 @@ fn task_omits_what_the_instructor_hides() {
         hidden: vec!["users".to_owned()],
         ..draft()
     };
-    let task = hides_only_users.task(&prepared_sandbox().lab, Some(json!("screens")));
+    let task = hides_only_users.build_task(&prepared_sandbox().lab, Some(json!("screens")));
     let mut learner = start_task(&Rc::new(task.unwrap()));
     assert!(learner.lab.save().contains("riddle"));
-    assert!(learner.lab.own().unwrap().screens().is_some());
+    assert!(learner.lab.custom_lesson().unwrap().screens().is_some());
     assert!(learner.lab.conceals("users"));
     assert_eq!(
         learner.lab.prompt(FIRST_TERMINAL).unwrap().text,
         "aws-cloudhsm>"
     );
 
-    learner.press(Input::Fault {
+    learner.send(Input::Fault {
         address: "10.0.2.9".into(),
         change: NodeChange::Faults(vec![Fault::Slow]),
     });
     learner.play(&REPAIR[2..]);
     assert!(
-        matches!(verdict(&learner.result("Ann").write()), Verdict::Follows(_)),
+        matches!(
+            verdict(&learner.result("Ann").write()),
+            Verdict::Verified(_)
+        ),
         "injecting a fault is allowed when the Faults tab is visible"
     );
 }
@@ -207,11 +214,11 @@ fn task_is_saved_with_the_lab_whole_or_in_chunks() {
 
     let text = learner.lab.save();
     let mut writer = ChunkWriter::default();
-    let chunked = learner.lab.save_parts(&mut writer);
+    let chunked = learner.lab.save_chunked(&mut writer);
     assert!(!chunked.chunks.is_empty());
 
     let from_chunks =
-        SavedLab::read_parts(&chunked.head, &mut ChunkReader::new(|key| writer.text(key)));
+        SavedLab::read_chunked(&chunked.head, &mut ChunkReader::new(|key| writer.text(key)));
     for saved in [SavedLab::read(&text), from_chunks] {
         assert_eq!(saved.unwrap().open(None).save(), text);
     }
@@ -226,8 +233,8 @@ fn task_is_saved_with_the_lab_whole_or_in_chunks() {
 #[test]
 fn shared_file_and_link_round_trip_and_reject_corruption() {
     let handout = Handout {
-        own: task(),
-        exam: Some(30),
+        custom_lesson: task(),
+        exam_minutes: Some(30),
     };
     let text = handout.write();
     let link = handout.link().unwrap();
@@ -246,7 +253,7 @@ fn shared_file_and_link_round_trip_and_reject_corruption() {
         };
         let corrupted = format!("{}{replacement}{}", &link[..index], &link[index + 1..]);
         if let Ok(decoded) = Handout::read_link(&corrupted) {
-            assert_eq!(decoded.own, task(), "{index}");
+            assert_eq!(decoded.custom_lesson, task(), "{index}");
         }
     }
 
@@ -285,25 +292,25 @@ fn shared_file_and_link_round_trip_and_reject_corruption() {
 
 #[test]
 fn opens_tasks_results_and_attempts_from_earlier_releases() {
-    let handout = Handout::read(record("task", "monday")).unwrap();
+    let handout = Handout::read(named_sample("task", "monday")).unwrap();
     assert_eq!(
-        Handout::read_link(record("link", "monday")).unwrap(),
+        Handout::read_link(named_sample("link", "monday")).unwrap(),
         handout
     );
-    assert_eq!(handout.exam, Some(30));
+    assert_eq!(handout.exam_minutes, Some(30));
 
-    let mut learner = start_task(&handout.own);
-    learner.play(&REPAIR).press(Input::Check);
+    let mut learner = start_task(&handout.custom_lesson);
+    learner.play(&REPAIR).send(Input::Check);
     assert!(learner.lab.is_complete());
 
-    let text = record("result", "monday");
-    let Opened { result, changed } = ResultFile::read(text).unwrap();
+    let text = named_sample("result", "monday");
+    let ParsedResult { result, first_edit } = ResultFile::read(text).unwrap();
     assert_eq!(result.name, "Ann");
-    assert_eq!(changed, None);
+    assert_eq!(first_edit, None);
     assert!(result.attempts[0].claim.complete);
-    assert!(!verdict(text).is_wrong(), "{}", verdict(text));
+    assert!(!verdict(text).is_invalid(), "{}", verdict(text));
 
-    let dated: Dated = saved::read(record("attempt", "monday")).unwrap();
+    let dated: DatedAttempt = saved::read(named_sample("attempt", "monday")).unwrap();
     assert_eq!(dated.attempt.inputs, result.attempts[0].inputs);
 }
 
@@ -312,12 +319,12 @@ fn large_task_fits_in_a_file_but_not_a_link() {
     let mut terminal = Terminal::sandbox(Preset::Keys);
     terminal.play(&["head -c 9000 /dev/urandom > noise"]);
     let draft = Draft {
-        aims: vec![Aim::new("no-user", &["alice"])],
+        criteria: vec![TaskCriterion::new("no-user", &["alice"])],
         ..draft()
     };
     let handout = Handout {
-        own: Rc::new(draft.task(&terminal.lab, None).unwrap()),
-        exam: None,
+        custom_lesson: Rc::new(draft.build_task(&terminal.lab, None).unwrap()),
+        exam_minutes: None,
     };
     assert_eq!(handout.link(), None);
     assert!(Handout::read(&handout.write()).is_ok());
@@ -342,34 +349,34 @@ fn invalid_draft_is_rejected_with_a_reason() {
         ),
         (
             Draft {
-                aims: Vec::new(),
+                criteria: Vec::new(),
                 ..draft()
             },
             "at least one goal condition",
         ),
         (
             Draft {
-                aims: vec![Aim::new("healthy", &[])],
+                criteria: vec![TaskCriterion::new("healthy", &[])],
                 ..draft()
             },
             "nothing to do",
         ),
         (
             Draft {
-                aims: vec![Aim::new("no-user", &["b ob"])],
+                criteria: vec![TaskCriterion::new("no-user", &["b ob"])],
                 ..draft()
             },
             "\"b ob\" isn't a valid username",
         ),
         (
             Draft {
-                aims: vec![Aim::new("password", &["bob", ""])],
+                criteria: vec![TaskCriterion::new("password", &["bob", ""])],
                 ..draft()
             },
             "the \"Password\" field is empty",
         ),
     ] {
-        let error = draft.task(&prepared_sandbox().lab, None).unwrap_err();
+        let error = draft.build_task(&prepared_sandbox().lab, None).unwrap_err();
         assert!(error.contains(message), "{message}");
     }
 }
@@ -382,14 +389,17 @@ fn every_kind_of_criterion_can_be_built_described_and_saved() {
         _ => choices.first().copied().unwrap_or("bob"),
     };
 
-    for kind in AIMS {
+    for kind in CRITERION_KINDS {
         let values: Vec<_> = kind.fields.iter().map(sample_value).collect();
-        let criterion = Aim::new(kind.id, &values);
+        let criterion = TaskCriterion::new(kind.id, &values);
         assert!(criterion.goal().is_ok(), "{}", kind.id);
         for value in &values {
             assert!(criterion.sentence().contains(value), "{}", kind.id);
         }
         assert!(!kind.label().contains('{'));
-        assert_eq!(saved::read::<Aim>(&saved::write(&criterion)), Ok(criterion));
+        assert_eq!(
+            saved::read::<TaskCriterion>(&saved::write(&criterion)),
+            Ok(criterion)
+        );
     }
 }

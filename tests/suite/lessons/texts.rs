@@ -2,7 +2,7 @@
 
 use hsm_dojo::course;
 
-use crate::support::{authored, course_file};
+use crate::support::{course_file, load_authored};
 
 /// The keys in a lesson file whose values are displayed to the learner as prose.
 const PROSE_KEYS: [&str; 5] = ["text", "because", "teaches", "title", "summary"];
@@ -34,9 +34,9 @@ fn contains_phrase_matches_whole_words() {
 
 #[test]
 fn scheduled_faults_specify_a_command_server_and_step() {
-    for entry in course::catalogue() {
-        for change in &authored(entry.id).unwrap().lesson.changes {
-            let debug = format!("{:?}", change.what);
+    for entry in course::catalog() {
+        for change in &load_authored(entry.id).unwrap().lesson.changes {
+            let debug = format!("{:?}", change.action);
             let Some(fault) = debug.strip_prefix("HasFault(\"") else {
                 continue;
             };
@@ -67,9 +67,14 @@ fn scheduled_faults_specify_a_command_server_and_step() {
 
 #[test]
 fn every_coach_note_has_a_counterexample() {
-    for entry in course::catalogue() {
-        let authored = authored(entry.id).unwrap();
-        for (note, counterexamples) in authored.lesson.coach.iter().zip(&authored.silences) {
+    for entry in course::catalog() {
+        let authored = load_authored(entry.id).unwrap();
+        for (note, counterexamples) in authored
+            .lesson
+            .coach
+            .iter()
+            .zip(&authored.note_counterexamples)
+        {
             assert!(!counterexamples.is_empty(), "{}: {}", entry.id, note.id);
         }
     }
@@ -77,14 +82,19 @@ fn every_coach_note_has_a_counterexample() {
 
 #[test]
 fn plain_text_fields_have_no_markdown() {
-    for entry in course::catalogue() {
-        let lesson = authored(entry.id).unwrap().lesson;
+    for entry in course::catalog() {
+        let lesson = load_authored(entry.id).unwrap().lesson;
         let mut fields = vec![&lesson.title, &lesson.summary, &lesson.audience];
         for step in &lesson.steps {
             fields.push(&step.title);
             fields.extend(&step.irreversible);
         }
-        fields.extend(lesson.coach.iter().filter_map(|note| note.teaches.as_ref()));
+        fields.extend(
+            lesson
+                .coach
+                .iter()
+                .filter_map(|note| note.takeaway.as_ref()),
+        );
 
         for text in fields {
             assert!(!text.contains(['`', '*']), "{}: {text}", entry.id);
@@ -94,8 +104,8 @@ fn plain_text_fields_have_no_markdown() {
 
 #[test]
 fn steps_that_say_to_log_out_require_a_logout() {
-    for entry in course::catalogue() {
-        for step in authored(entry.id).unwrap().lesson.steps {
+    for entry in course::catalog() {
+        for step in load_authored(entry.id).unwrap().lesson.steps {
             if format!("{:?}", step.text).contains("Log out") {
                 let goal = format!("{:?}", step.goal);
                 assert!(goal.contains("CN_LOGOUT"), "{}: {}", entry.id, step.id);
@@ -107,12 +117,12 @@ fn steps_that_say_to_log_out_require_a_logout() {
 /// A view that would give away the answer to a question has to be hidden from the first step on.
 #[test]
 fn views_are_never_concealed_after_being_visible() {
-    for entry in course::catalogue() {
-        let steps = authored(entry.id).unwrap().lesson.steps;
+    for entry in course::catalog() {
+        let steps = load_authored(entry.id).unwrap().lesson.steps;
         for view in ["users", "picture", "audit"] {
             let concealed: Vec<bool> = steps
                 .iter()
-                .map(|step| step.conceals.iter().any(|name| name == view))
+                .map(|step| step.hidden_views.iter().any(|name| name == view))
                 .collect();
             assert!(
                 concealed.is_sorted_by(|earlier, later| earlier >= later),
@@ -127,7 +137,7 @@ fn views_are_never_concealed_after_being_visible() {
 /// use placeholders for them.
 #[test]
 fn multi_hsm_lessons_do_not_hard_code_server_numbers() {
-    let entries = course::catalogue()
+    let entries = course::catalog()
         .iter()
         .filter(|entry| matches!(entry.world, "three-hsms" | "out-of-sync"));
     for entry in entries {

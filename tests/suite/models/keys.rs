@@ -13,7 +13,7 @@ use hsm_dojo::{
 use proptest::{prelude::*, test_runner::TestCaseResult};
 use serde_json::Value;
 
-use crate::support::{Utility, effort, key_tools::login};
+use crate::support::{StandaloneTool, effort, key_tools::login_command};
 
 const USERS: [&str; 3] = ["alice", "bob", "carol"];
 /// The ID of the first of the `USERS`. The others follow in order.
@@ -158,7 +158,7 @@ impl StepFault {
     /// Returns the simulator's fault that makes `action` fail.
     fn to_fault(self, action: Action) -> Fault {
         if self.is_unreachable {
-            return Fault::find("unreachable").unwrap();
+            return Fault::parse("unreachable").unwrap();
         }
         let operation = match action {
             Action::Generate | Action::Sync { .. } => "syncKey",
@@ -167,7 +167,7 @@ impl StepFault {
             Action::SetDecrypt(_) => "setAttribute",
             Action::Wait => unreachable!("a wait has no fault"),
         };
-        Fault::find(&format!("fails {operation} 9 max-keys")).unwrap()
+        Fault::parse(&format!("fails {operation} 9 max-keys")).unwrap()
     }
 }
 
@@ -325,15 +325,15 @@ impl Model {
 }
 
 /// Starts a tool, closing any sessions that its previous run left open.
-fn start(kind: ToolKind, world: &mut World) -> Utility {
+fn start(kind: ToolKind, world: &mut World) -> StandaloneTool {
     let client = Client(kind as u32 + 1);
     world.cluster.drop_client(world.clock, client);
     match kind {
-        ToolKind::Cli => Utility::start_cli(client, world),
-        ToolKind::Cmu => Utility::start(client, world),
+        ToolKind::Cli => StandaloneTool::start_cli(client, world),
+        ToolKind::Cmu => StandaloneTool::start_cmu(client, world),
         ToolKind::Kmu => {
             let mut console = Console::default();
-            let session = Session::alone(
+            let session = Session::standalone(
                 Tool::Kmu,
                 client,
                 &[],
@@ -341,17 +341,17 @@ fn start(kind: ToolKind, world: &mut World) -> Utility {
                 world,
                 &mut console,
             );
-            Utility::opened(session, world, console)
+            StandaloneTool::from_session(session, world, console)
         }
     }
 }
 
-fn log_in(kind: ToolKind, user: usize, tool: &mut Utility, world: &mut World) {
+fn log_in(kind: ToolKind, user: usize, tool: &mut StandaloneTool, world: &mut World) {
     let name = USERS[user];
     match kind {
         ToolKind::Cli => {
             tool.enter(world, "logout");
-            tool.enter(world, &login(name));
+            tool.enter(world, &login_command(name));
         }
         ToolKind::Cmu => tool.enter(world, &format!("loginHSM CU {name} password1")),
         ToolKind::Kmu => tool.enter(world, &format!("loginHSM -u CU -s {name} -p password1")),
@@ -366,12 +366,13 @@ fn build_world(hsm_count: usize, checks_availability: bool) -> World {
         .map(|address| (*address).to_owned())
         .collect();
     let mut world = Preset::Keys.world_at(Flavour::Linux, 1, &addresses);
-    for hsm in world.cluster.devices_mut() {
+    for hsm in world.cluster.hsms_mut() {
         hsm.remove_keys(|_| true);
     }
 
     let path = "/opt/cloudhsm/etc/cloudhsm-cli.cfg";
-    let mut config: Value = serde_json::from_slice(world.instance.bytes(path).unwrap()).unwrap();
+    let mut config: Value =
+        serde_json::from_slice(world.instance.read_file(path).unwrap()).unwrap();
     config["clusters"][0]["cluster"]["options"]["disable_key_availability_check"] =
         (!checks_availability).into();
     world
@@ -381,7 +382,7 @@ fn build_world(hsm_count: usize, checks_availability: bool) -> World {
 }
 
 /// Runs a step in the simulator, with its fault in effect, and returns the tool's output.
-fn run_step(step: Step, handle: u32, tool: &mut Utility, world: &mut World) -> String {
+fn run_step(step: Step, handle: u32, tool: &mut StandaloneTool, world: &mut World) -> String {
     log_in(step.tool(), step.user, tool, world);
     if let Some(fault) = step.fault {
         world
@@ -464,7 +465,7 @@ fn compare_keys(model: &Model, world: &World, context: &str) -> TestCaseResult {
         for key in node.hsm().keys() {
             let summary = Key {
                 owner: user_index(&key.owner),
-                shared_with: key.shared.iter().map(user_index).collect(),
+                shared_with: key.shared_with.iter().map(user_index).collect(),
                 can_decrypt: key.has(Flag::Decrypt),
             };
             actual.insert(key.handle, summary);
@@ -479,7 +480,7 @@ fn compare_keys(model: &Model, world: &World, context: &str) -> TestCaseResult {
 }
 
 proptest! {
-    #![proptest_config(effort::long_property(60, 2_000))]
+    #![proptest_config(effort::slow_proptest_config(60, 2_000))]
 
     #[test]
     fn all_three_tools_match_the_key_model(

@@ -7,7 +7,7 @@ use hsm_dojo::hsm::Hsm;
 use serde_json::Value;
 
 use super::helpers::{assert_contains, assert_status, parse_json_lines, run_dojo};
-use crate::support::native::{CONFIG, Native, run};
+use crate::support::native::{CMU_CONFIG_PATH, NativeEnv, run};
 
 /// The field names of a text record in order, each with the tabs that follow it. The last two
 /// appear only in records about a user.
@@ -24,8 +24,8 @@ const FIELDS: [(&str, &str); 9] = [
 ];
 
 /// Creates a state file whose audit logs have every kind of record, including failed operations.
-fn world_with_every_audit_event() -> Native {
-    let native = Native::new();
+fn world_with_every_audit_event() -> NativeEnv {
+    let native = NativeEnv::new();
     let lines = "\
         loginHSM CO admin wrong\n\
         loginHSM CU nobody password1\n\
@@ -55,7 +55,7 @@ fn world_with_every_audit_event() -> Native {
         loginHSM CO carol password1\n\
         quit\n";
 
-    let mut command = native.shared();
+    let mut command = native.cmu_with_state_file();
     command.env("HSM_DOJO_PRESET", "three-hsms");
     assert_status(&run(command, lines), 0);
     native
@@ -152,9 +152,9 @@ fn text_and_json_records_agree() {
         let audit = |options: &[&str]| {
             let args = [&["audit", "world", &node.eni_ip], options].concat();
             let result = run_dojo(&native, &args);
-            assert_eq!(result.words, "");
+            assert_eq!(result.stderr, "");
             assert_status(&result, 0);
-            result.out
+            result.stdout
         };
         let text = audit(&[]);
         let objects = parse_json_lines(&audit(&["--json"]));
@@ -210,7 +210,7 @@ fn text_and_json_records_agree() {
 #[test]
 fn prints_sorted_logs_and_reads_both_kinds_of_state_file() {
     let native = world_with_every_audit_event();
-    let json = run_dojo(&native, &["audit", "world", "--json"]).out;
+    let json = run_dojo(&native, &["audit", "world", "--json"]).stdout;
     let times: Vec<u64> = parse_json_lines(&json)
         .iter()
         .map(|record| record["usecs"].as_u64().unwrap())
@@ -226,7 +226,7 @@ fn prints_sorted_logs_and_reads_both_kinds_of_state_file() {
     assert_eq!(times.len(), total);
 
     let start = format!(
-        "/opt/cloudhsm/bin/cloudhsm_mgmt_util {CONFIG}\nloginHSM PRECO admin <b>\u{202e}\nquit\n"
+        "/opt/cloudhsm/bin/cloudhsm_mgmt_util {CMU_CONFIG_PATH}\nloginHSM PRECO admin <b>\u{202e}\nquit\n"
     );
 
     let shell = run(
@@ -234,19 +234,19 @@ fn prints_sorted_logs_and_reads_both_kinds_of_state_file() {
         start + "listUsers\n:audit full\n",
     );
 
-    let text = run_dojo(&native, &["audit", "lab"]).out;
+    let text = run_dojo(&native, &["audit", "lab"]).stdout;
     assert!(
         text.starts_with("Time: "),
         "a single HSM's records shouldn't have a heading: {text}"
     );
     assert_contains(&text, "Opcode\t\t\t: CN_LOGIN (0xd)\n");
-    assert_contains(&shell.words, "Opcode: CN_LOGIN (0xd)");
+    assert_contains(&shell.stderr, "Opcode: CN_LOGIN (0xd)");
 }
 
 #[test]
 fn reports_invalid_arguments_and_files() {
     let native = world_with_every_audit_event();
-    native.put("other", "shopping list\n");
+    native.write_file("other", "shopping list\n");
     for (args, status, message) in [
         (&["audit"][..], 2, "missing a state file"),
         (&["audit", "none"], 1, "none"),
@@ -259,12 +259,16 @@ fn reports_invalid_arguments_and_files() {
         (&["audit", "world", "--xml"], 2, "--xml"),
     ] {
         let result = run_dojo(&native, args);
-        assert_eq!(result.out, "", "{args:?}");
+        assert_eq!(result.stdout, "", "{args:?}");
         assert_eq!(result.status, Some(status), "{args:?}");
-        assert!(result.words.contains(message), "{args:?}: {}", result.words);
+        assert!(
+            result.stderr.contains(message),
+            "{args:?}: {}",
+            result.stderr
+        );
     }
 
-    let help = run_dojo(&native, &["help", "all"]).out;
+    let help = run_dojo(&native, &["help", "all"]).stdout;
     assert_contains(&help, "hsm-dojo audit FILE [ADDRESS] [--json]");
     assert_contains(&help, ":audit");
 }

@@ -46,7 +46,7 @@ fn assert_catches_mistake(
         Some("py") => ("python3", "pexpect"),
         _ => ("bash", "jq"),
     };
-    real_programs::need(dependency);
+    real_programs::require(dependency);
 
     let path = format!("{}/examples/scripts/{name}", env!("CARGO_MANIFEST_DIR"));
     let script = fs::read_to_string(path).unwrap();
@@ -57,8 +57,8 @@ fn assert_catches_mistake(
 
     let run_script = |text: &str, should_pass: bool| {
         let native = with_certificates();
-        native.put("script", text);
-        native.ok(&format!(
+        native.write_file("script", text);
+        native.bash_ok(&format!(
             "hsm-dojo init w.json {options}; hsm-dojo install bin --state w.json --strict --aws"
         ));
 
@@ -69,16 +69,16 @@ fn assert_catches_mistake(
         assert_eq!(
             passed, should_pass,
             "{name}:\n{}{}",
-            result.out, result.words
+            result.stdout, result.stderr
         );
         for error in INTERPRETER_ERRORS {
             assert!(
-                !result.words.contains(error),
+                !result.stderr.contains(error),
                 "{name} failed for the wrong reason: {}",
-                result.words
+                result.stderr
             );
         }
-        result.words
+        result.stderr
     };
     run_script(&script, true);
     run_script(&script.replacen(original, replacement, 1), false)

@@ -1,13 +1,13 @@
 //! Tests `hsm-dojo check` with facts that are true, false, and malformed.
 
 use super::helpers::{assert_status, run_dojo};
-use crate::support::native::{CONFIG, Native, run};
+use crate::support::native::{CMU_CONFIG_PATH, NativeEnv, run};
 
 #[test]
 fn reports_only_the_false_facts() {
-    let native = Native::installed("--preset out-of-sync");
-    native.ok(&format!(
-        "cloudhsm_mgmt_util {CONFIG} <<<'loginHSM CU example_user wrong-1'"
+    let native = NativeEnv::installed("--preset out-of-sync");
+    native.bash_ok(&format!(
+        "cloudhsm_mgmt_util {CMU_CONFIG_PATH} <<<'loginHSM CU example_user wrong-1'"
     ));
 
     let mut true_facts = Vec::new();
@@ -58,7 +58,7 @@ fn reports_only_the_false_facts() {
     ] {
         let result = run_dojo(&native, &["check", "w.json", true_fact, false_fact]);
         let failures: Vec<_> = result
-            .out
+            .stdout
             .lines()
             .map(|line| line.split(" (").next().unwrap())
             .collect();
@@ -66,19 +66,19 @@ fn reports_only_the_false_facts() {
             failures,
             [format!("check failed: {false_fact}")],
             "{}",
-            result.words
+            result.stderr
         );
         assert_status(&result, 1);
         true_facts.push(true_fact);
     }
 
     let all_true = run_dojo(&native, &[&["check", "w.json"], &true_facts[..]].concat());
-    assert_eq!(all_true.out, "");
-    assert_eq!(all_true.words, "");
+    assert_eq!(all_true.stdout, "");
+    assert_eq!(all_true.stderr, "");
     assert_status(&all_true, 0);
 
     // The table above must cover every fact that the help lists.
-    let help = native.ok("hsm-dojo help check");
+    let help = native.bash_ok("hsm-dojo help check");
     let usage_lines = help
         .lines()
         .skip_while(|line| !line.starts_with("  state "))
@@ -94,27 +94,27 @@ fn reports_only_the_false_facts() {
 
     let partly_true = native.bash("hsm-dojo check w.json 'user example_user'");
     assert_eq!(
-        partly_true.out,
+        partly_true.stdout,
         "check failed: user example_user (fails on 10.0.3.11)\n"
     );
 }
 
 #[test]
 fn user_check_fails_after_rejected_creation() {
-    let native = Native::installed("--preset single");
+    let native = NativeEnv::installed("--preset single");
     let result = native.bash(
         "hsm-dojo fault w.json 10.0.2.9 'fails createUser alice 1 max-users'
         CLOUDHSM_ROLE=admin CLOUDHSM_PIN=admin:co12345 cloudhsm-cli user create --username alice \
             --role crypto-user --password Kiyomizu8 >/dev/null
         hsm-dojo check w.json 'user alice on all'",
     );
-    assert_eq!(result.out, "check failed: user alice on all\n");
+    assert_eq!(result.stdout, "check failed: user alice on all\n");
     assert_status(&result, 1);
 }
 
 #[test]
 fn malformed_fact_is_a_usage_error() {
-    let native = Native::installed("--preset single");
+    let native = NativeEnv::installed("--preset single");
     for (facts, message) in [
         ("", "missing a condition"),
         ("''", "the condition is empty"),
@@ -136,8 +136,12 @@ fn malformed_fact_is_a_usage_error() {
         ("'officers many'", "a number greater than 0"),
     ] {
         let result = native.bash(&format!("hsm-dojo check w.json {facts}"));
-        assert_eq!(result.status, Some(2), "{facts}: {}", result.words);
-        assert!(result.words.contains(message), "{facts}: {}", result.words);
+        assert_eq!(result.status, Some(2), "{facts}: {}", result.stderr);
+        assert!(
+            result.stderr.contains(message),
+            "{facts}: {}",
+            result.stderr
+        );
     }
 }
 
@@ -151,7 +155,7 @@ const ADMIN: [(&str, &str); 2] = [
 ];
 
 /// Runs a CloudHSM CLI command that must succeed, with the `login` environment variables set.
-fn run_cli(native: &Native, login: [(&str, &str); 2], args: &[&str]) {
+fn run_cli(native: &NativeEnv, login: [(&str, &str); 2], args: &[&str]) {
     let mut command = native.command(native.path("bin/cloudhsm-cli"), args);
     command.envs(login);
     let result = run(command, "");
@@ -159,12 +163,12 @@ fn run_cli(native: &Native, login: [(&str, &str); 2], args: &[&str]) {
         result.status,
         Some(0),
         "{args:?}: {}{}",
-        result.out,
-        result.words
+        result.stdout,
+        result.stderr
     );
 }
 
-fn generate_key(native: &Native, label: &str) {
+fn generate_key(native: &NativeEnv, label: &str) {
     run_cli(
         native,
         ALICE,
@@ -182,21 +186,21 @@ fn generate_key(native: &Native, label: &str) {
 
 /// Asserts that `hsm-dojo check` finds `fact` to be true or false, as `expected` specifies.
 #[track_caller]
-fn assert_fact(native: &Native, fact: &str, expected: bool) {
+fn assert_fact(native: &NativeEnv, fact: &str, expected: bool) {
     let expected_status = if expected { 0 } else { 1 };
     let result = run_dojo(native, &["check", "w.json", fact]);
     assert_eq!(
         result.status,
         Some(expected_status),
         "{fact}: {}{}",
-        result.out,
-        result.words
+        result.stdout,
+        result.stderr
     );
 }
 
 #[test]
 fn quoting_supports_any_key_label() {
-    let native = Native::installed("--preset active-cluster");
+    let native = NativeEnv::installed("--preset active-cluster");
     for label in [
         "card data",
         " a  b ",
@@ -224,7 +228,7 @@ fn quoting_supports_any_key_label() {
 
 #[test]
 fn quotes_in_a_key_label_match_literally() {
-    let native = Native::installed("--preset active-cluster");
+    let native = NativeEnv::installed("--preset active-cluster");
     for label in [r#""x""#, "'open", "bob's"] {
         generate_key(&native, label);
         assert_fact(&native, &format!("key label={label}"), true);
@@ -238,7 +242,7 @@ fn quotes_in_a_key_label_match_literally() {
 
 #[test]
 fn quoting_supports_any_password_and_username() {
-    let native = Native::installed("--preset single");
+    let native = NativeEnv::installed("--preset single");
     for (name, password) in [("on", "one,two=3"), ("bob", r#""in-quotes""#)] {
         run_cli(
             &native,

@@ -6,8 +6,8 @@ use serde_json::{Value, json};
 
 use super::helpers::{assert_contains, assert_occurrences, assert_status};
 use crate::support::{
-    native::{Native, Run, run},
-    pty::Terminal,
+    native::{NativeEnv, RunOutput, run},
+    pty::PtyTerminal,
 };
 
 const PROMPT: &str = "aws-cloudhsm > ";
@@ -15,7 +15,12 @@ const ENTER_PASSWORD: &str = "Enter password:";
 const CONFIRM_PASSWORD: &str = "Confirm password:";
 
 /// Runs CloudHSM CLI on the state file `world`, with extra environment variables and input.
-fn run_cli_with(native: &Native, variables: &[(&str, &str)], input: &str, args: &[&str]) -> Run {
+fn run_cli_with(
+    native: &NativeEnv,
+    variables: &[(&str, &str)],
+    input: &str,
+    args: &[&str],
+) -> RunOutput {
     let mut command = native.command(native.path("cloudhsm-cli"), args);
     command
         .env("HSM_DOJO_STATE", "world")
@@ -23,7 +28,7 @@ fn run_cli_with(native: &Native, variables: &[(&str, &str)], input: &str, args: 
     run(command, input)
 }
 
-fn run_cli(native: &Native, args: &[&str]) -> Run {
+fn run_cli(native: &NativeEnv, args: &[&str]) -> RunOutput {
     run_cli_with(native, &[], "", args)
 }
 
@@ -33,26 +38,26 @@ fn split_args(line: &str) -> Vec<&str> {
 }
 
 /// Checks the error code and exit status of a command, and returns the `data` field of its output.
-fn response_data(result: &Run, code: i32) -> Value {
-    let response: Value =
-        serde_json::from_str(&result.out).unwrap_or_else(|error| panic!("{error}: {}", result.out));
-    assert_eq!(response["error_code"], json!(code), "{}", result.out);
+fn response_data(result: &RunOutput, code: i32) -> Value {
+    let response: Value = serde_json::from_str(&result.stdout)
+        .unwrap_or_else(|error| panic!("{error}: {}", result.stdout));
+    assert_eq!(response["error_code"], json!(code), "{}", result.stdout);
     assert_status(result, code);
     response["data"].clone()
 }
 
 /// Asserts that a command succeeded, and returns the `data` field of its output.
-fn expect_success(result: &Run) -> Value {
+fn expect_success(result: &RunOutput) -> Value {
     response_data(result, 0)
 }
 
 /// Asserts that a command failed, and returns its error message.
-fn expect_error(result: &Run) -> String {
+fn expect_error(result: &RunOutput) -> String {
     response_data(result, 1).as_str().unwrap().to_owned()
 }
 
 /// Runs `user list`, and returns each user's name along with the value of `field`.
-fn list_users(native: &Native, field: &str) -> Vec<(String, String)> {
+fn list_users(native: &NativeEnv, field: &str) -> Vec<(String, String)> {
     let data = expect_success(&run_cli(native, &["user", "list"]));
     let text = |user: &Value, name: &str| user[name].as_str().unwrap().to_owned();
     data["users"]
@@ -104,7 +109,7 @@ fn interactive_activation_matches_the_aws_guide() {
     let activated =
         "{\r\n  \"error_code\": 0,\r\n  \"data\": \"Cluster activation successful\"\r\n}\r\n";
 
-    let mut terminal = Terminal::new("cloudhsm-cli", &["interactive"]);
+    let mut terminal = PtyTerminal::new("cloudhsm-cli", &["interactive"]);
     terminal.expect(PROMPT);
     terminal.type_line("user list", &expected_user_list("unactivated-admin"));
     terminal.type_line("cluster activate", ENTER_PASSWORD);
@@ -112,7 +117,7 @@ fn interactive_activation_matches_the_aws_guide() {
     terminal.type_hidden("Kiyomizu7", &format!("{activated}{PROMPT}"));
     terminal.type_line("user list", &expected_user_list("admin"));
     terminal.type_line("quit", "");
-    terminal.ended(0);
+    terminal.expect_exit(0);
 }
 
 #[test]
@@ -134,7 +139,7 @@ fn handles_ctrl_c_and_ctrl_d_at_every_prompt() {
         (&activate, &["Kiyomizu7"], "", "", 1),
     ] {
         let start_at_prompt = || {
-            let mut terminal = Terminal::new("cloudhsm-cli", args);
+            let mut terminal = PtyTerminal::new("cloudhsm-cli", args);
             terminal.expect(if args == activate {
                 ENTER_PASSWORD
             } else {
@@ -150,23 +155,23 @@ fn handles_ctrl_c_and_ctrl_d_at_every_prompt() {
         };
 
         let mut interrupted = start_at_prompt();
-        interrupted.press('c', &format!("{echo}\r\n"));
-        interrupted.ended(130);
+        interrupted.press_ctrl('c', &format!("{echo}\r\n"));
+        interrupted.expect_exit(130);
 
         let mut closed = start_at_prompt();
         let is_hidden = echo.is_empty();
         let newline = if is_hidden { "\r\n" } else { "" };
-        closed.press('d', &format!("{newline}{next_prompt}"));
+        closed.press_ctrl('d', &format!("{newline}{next_prompt}"));
         if !next_prompt.is_empty() {
-            closed.press('d', "");
+            closed.press_ctrl('d', "");
         }
-        closed.ended(status);
+        closed.expect_exit(status);
     }
 }
 
 #[test]
 fn password_prompts_go_to_stderr() {
-    let native = Native::new();
+    let native = NativeEnv::new();
     let activated = run_cli_with(
         &native,
         &[],
@@ -174,11 +179,11 @@ fn password_prompts_go_to_stderr() {
         &["cluster", "activate"],
     );
     assert_eq!(
-        activated.out,
+        activated.stdout,
         "{\n  \"error_code\": 0,\n  \"data\": \"Cluster activation successful\"\n}\n"
     );
     assert_eq!(
-        activated.words,
+        activated.stderr,
         format!("{ENTER_PASSWORD}\n{CONFIRM_PASSWORD}\n")
     );
 
@@ -193,17 +198,17 @@ fn password_prompts_go_to_stderr() {
 }
 "#;
     assert_eq!(
-        interactive.out,
+        interactive.stdout,
         format!("{PROMPT}{logged_in}{PROMPT}{PROMPT}")
     );
-    assert!(interactive.words.starts_with(&format!(
+    assert!(interactive.stderr.starts_with(&format!(
         "{ENTER_PASSWORD}\nerror: unrecognized subcommand 'nonsense'\n"
     )));
 }
 
 #[test]
 fn usage_errors_go_to_stderr() {
-    let native = Native::new();
+    let native = NativeEnv::new();
     for (line, message) in [
         ("nonsense", "error: unrecognized subcommand 'nonsense'"),
         ("user", "Usage: cloudhsm-cli user <COMMAND>"),
@@ -217,13 +222,13 @@ fn usage_errors_go_to_stderr() {
         ),
     ] {
         let result = run_cli(&native, &split_args(line));
-        assert_eq!(result.out, "", "{line}");
+        assert_eq!(result.stdout, "", "{line}");
         assert_eq!(result.status, Some(2), "{line}");
-        assert!(result.words.contains(message), "{line}: {}", result.words);
+        assert!(result.stderr.contains(message), "{line}: {}", result.stderr);
         assert!(
-            !result.words.contains("hsm-dojo"),
+            !result.stderr.contains("hsm-dojo"),
             "{line}: {}",
-            result.words
+            result.stderr
         );
     }
 
@@ -234,45 +239,45 @@ fn usage_errors_go_to_stderr() {
         "--version",
     ] {
         let help = run_cli(&native, &split_args(line));
-        assert_eq!(help.words, "", "{line}");
+        assert_eq!(help.stderr, "", "{line}");
         assert_eq!(help.status, Some(0), "{line}");
-        assert!(!help.out.is_empty(), "{line}");
+        assert!(!help.stdout.is_empty(), "{line}");
     }
 
     let configure = |args: &[&str]| run(native.command(native.path("configure-cli"), args), "");
     let result = configure(&["update", "-a", "10.0.1.12"]);
-    assert_eq!(result.out, "");
+    assert_eq!(result.stdout, "");
     assert_status(&result, 2);
     assert!(
         result
-            .words
+            .stderr
             .starts_with("error: unrecognized subcommand 'update'"),
         "{}",
-        result.words
+        result.stderr
     );
 
     let unknown_cluster = configure(&["--cluster-id", "cluster-1"]);
-    assert_eq!(unknown_cluster.out, "");
+    assert_eq!(unknown_cluster.stdout, "");
     assert_status(&unknown_cluster, 1);
     assert!(
         unknown_cluster
-            .words
+            .stderr
             .starts_with("hsm-dojo: This lab has only one cluster, cluster-"),
         "{}",
-        unknown_cluster.words
+        unknown_cluster.stderr
     );
 }
 
 #[test]
 fn cluster_activated_by_one_tool_works_with_the_other() {
-    let native = Native::new();
+    let native = NativeEnv::new();
     expect_success(&run_cli(
         &native,
         &split_args("cluster activate --password Kiyomizu7"),
     ));
     let create = "loginHSM CO admin Kiyomizu7\ncreateUser CU alice password1\ny\nquit\n";
-    let result = run(native.shared(), create);
-    assert_contains(&result.out, "createUser success on server 0(server1)");
+    let result = run(native.cmu_with_state_file(), create);
+    assert_contains(&result.stdout, "createUser success on server 0(server1)");
     let roles = [
         pair("admin", "admin"),
         pair("alice", "crypto-user"),
@@ -280,9 +285,12 @@ fn cluster_activated_by_one_tool_works_with_the_other() {
     ];
     assert_eq!(list_users(&native, "role"), roles);
 
-    let native = Native::new();
+    let native = NativeEnv::new();
     let activate = "loginHSM PRECO admin password\nchangePswd PRECO admin Kiyomizu7\ny\nquit\n";
-    assert_contains(&run(native.shared(), activate).out, "changePswd success");
+    assert_contains(
+        &run(native.cmu_with_state_file(), activate).stdout,
+        "changePswd success",
+    );
     let again = run_cli(
         &native,
         &split_args("cluster activate --password Kiyomizu8"),
@@ -298,8 +306,11 @@ fn cluster_activated_by_one_tool_works_with_the_other() {
         expect_success(&run_cli_with(&native, &admin, "", &create)),
         json!({"username": "bob", "role": "crypto-user"})
     );
-    let result = run(native.shared(), "loginHSM CU bob password1\nquit\n");
-    assert_contains(&result.out, "loginHSM success");
+    let result = run(
+        native.cmu_with_state_file(),
+        "loginHSM CU bob password1\nquit\n",
+    );
+    assert_contains(&result.stdout, "loginHSM success");
     assert!(
         native.world().cluster.clients().is_empty(),
         "every client should have disconnected"
@@ -308,7 +319,7 @@ fn cluster_activated_by_one_tool_works_with_the_other() {
 
 #[test]
 fn lockout_in_one_tool_applies_to_the_other() {
-    let native = Native::new();
+    let native = NativeEnv::new();
     expect_success(&run_cli(
         &native,
         &split_args("cluster activate --password Kiyomizu7"),
@@ -331,7 +342,10 @@ fn lockout_in_one_tool_applies_to_the_other() {
         expect_success(&run_cli_with(&native, &admin, "", &create));
     }
 
-    run(native.shared(), "loginHSM CU alice wrong12\n".repeat(6));
+    run(
+        native.cmu_with_state_file(),
+        "loginHSM CU alice wrong12\n".repeat(6),
+    );
     let bad_login = split_args("login --username bob --role crypto-user --password wrong123");
     for _ in 0..6 {
         assert_eq!(
@@ -348,20 +362,23 @@ fn lockout_in_one_tool_applies_to_the_other() {
     ];
     assert_eq!(list_users(&native, "locked"), locked);
     let lines = "loginHSM CU bob password1\nloginHSM CU alice password1\nquit\n";
-    let output = run(native.shared(), lines).out;
+    let output = run(native.cmu_with_state_file(), lines).stdout;
     assert_occurrences(&output, "loginHSM failed: ", 2);
     assert_occurrences(&output, "success", 0);
 
     let change =
         split_args("user change-password --username alice --role crypto-user --password password2");
     expect_success(&run_cli_with(&native, &admin, "", &change));
-    let result = run(native.shared(), "loginHSM CU alice password2\nquit\n");
-    assert_contains(&result.out, "loginHSM success");
+    let result = run(
+        native.cmu_with_state_file(),
+        "loginHSM CU alice password2\nquit\n",
+    );
+    assert_contains(&result.stdout, "loginHSM success");
 }
 
 #[test]
 fn single_command_mode_requires_valid_login_variables() {
-    let native = Native::new();
+    let native = NativeEnv::new();
     expect_success(&run_cli(
         &native,
         &split_args("cluster activate --password Kiyomizu7"),
@@ -398,22 +415,22 @@ fn single_command_mode_requires_valid_login_variables() {
 
 #[test]
 fn explains_config_that_lists_no_existing_hsm() {
-    let native = Native::new();
+    let native = NativeEnv::new();
     let configure = |args: &[&str]| {
         let mut command = native.command(native.path("configure-cli"), args);
         command.env("HSM_DOJO_STATE", "world");
         let result = run(command, "");
-        assert_eq!(result.out, "");
-        assert_eq!(result.words, "");
+        assert_eq!(result.stdout, "");
+        assert_eq!(result.stderr, "");
         assert_status(&result, 0);
     };
 
     configure(&["-a", "10.0.9.9"]);
     let failed = run_cli(&native, &["user", "list"]);
-    assert_eq!(failed.out, "");
+    assert_eq!(failed.stdout, "");
     assert_status(&failed, 1);
     assert_eq!(
-        failed.words,
+        failed.stderr,
         "Failed to initialize hsm1 context\n\
          hsm-dojo: The configuration file /opt/cloudhsm/etc/cloudhsm-cli.cfg in the lab lists \
          10.0.9.9, but there's no HSM at that IP address. \
@@ -428,14 +445,14 @@ fn explains_config_that_lists_no_existing_hsm() {
         "Password must be between 8 and 32 characters"
     );
     assert_eq!(
-        rejected.words, "",
+        rejected.stderr, "",
         "one valid HSM address should be enough to avoid a notice"
     );
 }
 
 #[test]
 fn unsimulated_command_exits_with_69_in_strict_mode() {
-    let native = Native::new();
+    let native = NativeEnv::new();
     for (variables, status) in [(&[][..], 1), (&[("HSM_DOJO_STRICT", "1")], 69)] {
         let result = run_cli_with(
             &native,
@@ -443,14 +460,14 @@ fn unsimulated_command_exits_with_69_in_strict_mode() {
             "",
             &split_args("quorum token-sign set-timeout --generated 5"),
         );
-        assert_eq!(result.out, "");
+        assert_eq!(result.stdout, "");
         assert_status(&result, status);
         assert!(
             result
-                .words
+                .stderr
                 .starts_with("hsm-dojo: HSM Dojo doesn't simulate quorum"),
             "{}",
-            result.words
+            result.stderr
         );
     }
 }

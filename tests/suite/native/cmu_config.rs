@@ -6,11 +6,11 @@ use super::helpers::{
     assert_contains, assert_not_contains, assert_status, cmu_config_json, run_dojo,
     three_hsm_installation, without_env,
 };
-use crate::support::native::{CONFIG, Native, run};
+use crate::support::native::{CMU_CONFIG_PATH, NativeEnv, run};
 
 #[test]
 fn reads_config_from_a_fifo_or_stdin() {
-    let native = Native::new();
+    let native = NativeEnv::new();
     let status = Command::new("mkfifo")
         .arg(native.path("my.cfg"))
         .status()
@@ -20,90 +20,93 @@ fn reads_config_from_a_fifo_or_stdin() {
     let pipe = native.path("my.cfg");
     let config = r#"{"servers": [{"name": "own", "hostname": "10.0.1.12"}]}"#;
     let writer = std::thread::spawn(move || fs::write(pipe, config));
-    let from_pipe = run(native.utility("my.cfg"), "quit\n");
+    let from_pipe = run(native.cmu("my.cfg"), "quit\n");
     assert_status(&from_pipe, 0);
     assert_contains(
-        &from_pipe.out,
+        &from_pipe.stdout,
         "E2E enabled on server 0(own)\naws-cloudhsm>",
     );
     writer.join().unwrap().unwrap();
 
-    let from_stdin = run(native.utility("/dev/stdin"), config);
+    let from_stdin = run(native.cmu("/dev/stdin"), config);
     assert_status(&from_stdin, 0);
     assert_contains(
-        &from_stdin.out,
+        &from_stdin.stdout,
         "E2E enabled on server 0(own)\naws-cloudhsm>",
     );
 }
 
 #[test]
 fn local_config_takes_precedence_and_defines_a_new_world() {
-    let native = Native::new();
-    native.put("two.cfg", cmu_config_json(&["192.0.2.1", "192.0.2.2"]));
+    let native = NativeEnv::new();
+    native.write_file("two.cfg", cmu_config_json(&["192.0.2.1", "192.0.2.2"]));
     let lines = "loginHSM CO admin co12345\nquit\n";
-    let mut command = native.utility("two.cfg");
+    let mut command = native.cmu("two.cfg");
     command.env("HSM_DOJO_PRESET", "single");
     let fresh = run(command, lines);
-    assert_contains(&fresh.out, "loginHSM success on server 1(192.0.2.2)");
+    assert_contains(&fresh.stdout, "loginHSM success on server 1(192.0.2.2)");
 
-    run(native.shared(), "quit\n");
-    let mut command = native.utility("two.cfg");
+    run(native.cmu_with_state_file(), "quit\n");
+    let mut command = native.cmu("two.cfg");
     command.env("HSM_DOJO_STATE", "world");
     let existing = run(command, lines);
-    assert!(existing.out.ends_with(
+    assert!(existing.stdout.ends_with(
         "Connection to server 192.0.2.1(192.0.2.1) on port 2225 failed:Connection timed out\n\
          Connection to one of servers failed, exiting...\n"
     ));
     assert_status(&existing, 1);
-    assert_contains(&existing.words, "10.0.1.12");
+    assert_contains(&existing.stderr, "10.0.1.12");
 }
 
 #[test]
 fn config_defines_the_hsms_of_a_new_world_only() {
-    let native = Native::new();
-    native.put("one.cfg", cmu_config_json(&["192.0.2.1"]));
-    native.put(
+    let native = NativeEnv::new();
+    native.write_file("one.cfg", cmu_config_json(&["192.0.2.1"]));
+    native.write_file(
         "four.cfg",
         cmu_config_json(&["192.0.2.1", "192.0.2.2", "192.0.2.3", "192.0.2.4"]),
     );
 
     let one = run(
-        native.utility("one.cfg"),
+        native.cmu("one.cfg"),
         "loginHSM PRECO admin password\nquit\n",
     );
-    assert_contains(&one.out, "loginHSM success on server 0(192.0.2.1)");
+    assert_contains(&one.stdout, "loginHSM success on server 0(192.0.2.1)");
 
     let four = run(
         native.dojo(&["cmu", "--state", "world", "four.cfg"]),
         "loginHSM CO admin co12345\nquit\n",
     );
-    assert_contains(&four.out, "loginHSM success on server 3(192.0.2.4)");
-    assert_not_contains(&four.out, "PRECO");
+    assert_contains(&four.stdout, "loginHSM success on server 3(192.0.2.4)");
+    assert_not_contains(&four.stdout, "PRECO");
     assert_eq!(native.world().cluster.state().word(), "ACTIVE");
 
-    let default_config = run(native.dojo(&["cmu", "--state", "world", CONFIG]), "quit\n");
+    let default_config = run(
+        native.dojo(&["cmu", "--state", "world", CMU_CONFIG_PATH]),
+        "quit\n",
+    );
     assert!(
         default_config
-            .out
+            .stdout
             .contains("E2E enabled on server 3(192.0.2.4)"),
         "the world's own configuration file should list the same HSMs: {}",
-        default_config.out
+        default_config.stdout
     );
 
     // Now that the world exists, connecting to an IP address that has no HSM times out.
-    native.put("other.cfg", cmu_config_json(&["192.0.2.1", "198.51.100.7"]));
+    native.write_file("other.cfg", cmu_config_json(&["192.0.2.1", "198.51.100.7"]));
     let other = run(
         native.dojo(&["cmu", "--state", "world", "other.cfg"]),
         "quit\n",
     );
-    assert!(other.out.ends_with(
+    assert!(other.stdout.ends_with(
         "Connection to server 198.51.100.7(198.51.100.7) on port 2225 \
          failed:Connection timed out\n\
          Connection to one of servers failed, exiting...\n"
     ));
     assert_status(&other, 1);
     assert_eq!(
-        other.words,
+        other.stderr,
         "hsm-dojo: The configuration file other.cfg on this computer lists 198.51.100.7, but \
          there's no HSM at that IP address. The cluster's HSMs are at 192.0.2.1, 192.0.2.2, \
          192.0.2.3, 192.0.2.4.\n"
@@ -112,43 +115,43 @@ fn config_defines_the_hsms_of_a_new_world_only() {
 
     let reset = run(native.dojo(&["--state", "world"]), ":reset\n:fault\n");
     assert!(
-        reset.words.contains("192.0.2.4  healthy"),
+        reset.stderr.contains("192.0.2.4  healthy"),
         ":reset should keep the configured IP addresses: {}",
-        reset.words
+        reset.stderr
     );
 }
 
 #[test]
 fn reports_missing_or_malformed_config() {
-    let native = Native::new();
-    native.put("bad.cfg", "servers: none");
+    let native = NativeEnv::new();
+    native.write_file("bad.cfg", "servers: none");
     fs::create_dir(native.path("folder")).unwrap();
     for (path, reason) in [
-        ("none.cfg", CONFIG),
+        ("none.cfg", CMU_CONFIG_PATH),
         ("bad.cfg", "isn't a valid configuration file"),
         ("folder", "Can't read folder"),
     ] {
-        let result = run(native.utility(path), "listUsers\n");
-        assert_eq!(result.out, format!("Failed to parse {path}\n"));
+        let result = run(native.cmu(path), "listUsers\n");
+        assert_eq!(result.stdout, format!("Failed to parse {path}\n"));
         assert_status(&result, 1);
-        assert!(result.words.contains(reason), "{path}: {}", result.words);
+        assert!(result.stderr.contains(reason), "{path}: {}", result.stderr);
     }
 
     let usage = run(native.command(native.path("cloudhsm_mgmt_util"), &[]), "");
-    assert_eq!(usage.out, "Usage: cloudhsm_mgmt_util <config file>\n");
+    assert_eq!(usage.stdout, "Usage: cloudhsm_mgmt_util <config file>\n");
     assert_status(&usage, 1);
 }
 
 #[test]
 fn invalid_hostname_is_a_parse_error() {
-    let native = Native::new();
+    let native = NativeEnv::new();
     for host in ["", " ", "10.0.1", "10.0.1.12\n", "http://10.0.1.12"] {
-        native.put("bad.cfg", cmu_config_json(&["10.0.1.12", host]));
+        native.write_file("bad.cfg", cmu_config_json(&["10.0.1.12", host]));
         let result = run(
             native.dojo(&["cmu", "--state", "world", "bad.cfg"]),
             "listUsers\n",
         );
-        assert_eq!(result.out, "Failed to parse bad.cfg\n", "{host:?}");
+        assert_eq!(result.stdout, "Failed to parse bad.cfg\n", "{host:?}");
         assert_eq!(result.status, Some(1), "{host:?}");
         assert_eq!(native.world().cluster.nodes().len(), 1, "{host:?}");
     }
@@ -158,11 +161,11 @@ fn invalid_hostname_is_a_parse_error() {
 fn distinguishes_missing_config_from_other_errors() {
     let native = three_hsm_installation();
     run_dojo(&native, &["fault", "world", "10.0.3.11", "unreachable"]);
-    let unreachable = run(native.shared(), "listUsers\n");
-    assert_contains(&unreachable.out, "failed:Connection timed out");
+    let unreachable = run(native.cmu_with_state_file(), "listUsers\n");
+    assert_contains(&unreachable.stdout, "failed:Connection timed out");
     assert_status(&unreachable, 1);
     assert_eq!(
-        unreachable.words, "",
+        unreachable.stderr, "",
         "a valid configuration file shouldn't produce a notice"
     );
 
@@ -170,37 +173,37 @@ fn distinguishes_missing_config_from_other_errors() {
         without_env(&native, "bin/configure", &["-a", "10.9.9.9"]),
         "",
     );
-    let unknown = run(native.shared(), "listUsers\n").words;
+    let unknown = run(native.cmu_with_state_file(), "listUsers\n").stderr;
     assert_contains(
         &unknown,
         "etc/cloudhsm_mgmt_util.cfg on this computer lists 10.9.9.9",
     );
 
-    let mut command = native.utility("/opt/cloudhsm/etc/none.cfg");
+    let mut command = native.cmu("/opt/cloudhsm/etc/none.cfg");
     command.env("HSM_DOJO_STATE", "world");
-    let missing = run(command, "listUsers\n").words;
+    let missing = run(command, "listUsers\n").stderr;
     assert_contains(
         &missing,
         "Can't find the configuration file /opt/cloudhsm/etc/none.cfg",
     );
     assert_contains(
         &missing,
-        &format!("The lab's configuration file is {CONFIG}."),
+        &format!("The lab's configuration file is {CMU_CONFIG_PATH}."),
     );
 
-    let overwrite = format!("sudo cp /opt/cloudhsm/etc/client.crt {CONFIG}\n");
+    let overwrite = format!("sudo cp /opt/cloudhsm/etc/client.crt {CMU_CONFIG_PATH}\n");
     assert_status(&run(native.dojo(&["--state", "world"]), overwrite), 0);
-    let invalid = run(native.shared(), "").words;
+    let invalid = run(native.cmu_with_state_file(), "").stderr;
     assert_contains(
         &invalid,
         "etc/cloudhsm_mgmt_util.cfg on this computer isn't a valid configuration file: ",
     );
 
-    native.put(
+    native.write_file(
         "port.cfg",
         r#"{"servers": [{"name": "a", "hostname": "10.0.2.9", "port": "2225"}]}"#,
     );
-    let port = run(native.utility("port.cfg"), "");
-    assert_eq!(port.out, "Failed to parse port.cfg\n");
-    assert_contains(&port.words, "servers.0.port");
+    let port = run(native.cmu("port.cfg"), "");
+    assert_eq!(port.stdout, "Failed to parse port.cfg\n");
+    assert_contains(&port.stderr, "servers.0.port");
 }

@@ -6,22 +6,22 @@ use std::collections::BTreeSet;
 use hsm_dojo::course;
 
 use super::helpers::{assert_contains, assert_not_contains, assert_status, run_dojo};
-use crate::support::native::{CONFIG, Native, run};
+use crate::support::native::{CMU_CONFIG_PATH, NativeEnv, run};
 
 /// Returns the output of `hsm-dojo --generate FORMAT`.
 fn generate(format: &str) -> String {
-    let result = run(Native::new().dojo(&["--generate", format]), "");
-    assert_eq!(result.words, "", "{format}");
+    let result = run(NativeEnv::new().dojo(&["--generate", format]), "");
+    assert_eq!(result.stderr, "", "{format}");
     assert_eq!(result.status, Some(0), "{format}");
-    result.out
+    result.stdout
 }
 
 /// Runs a request for help, which must succeed without printing to standard error.
 fn help(args: &[&str]) -> String {
-    let result = run(Native::new().dojo(args), "");
-    assert_eq!(result.words, "", "{args:?}");
+    let result = run(NativeEnv::new().dojo(args), "");
+    assert_eq!(result.stderr, "", "{args:?}");
     assert_eq!(result.status, Some(0), "{args:?}");
-    result.out
+    result.stdout
 }
 
 /// Returns the commands that the overview lists, including the simulated tools.
@@ -175,8 +175,8 @@ fn man_page_matches_help() {
 
 /// Returns Bash's completions for the last word of a command line.
 fn bash_completions(line: &str) -> String {
-    let native = Native::new();
-    native.put("completions", generate("bash"));
+    let native = NativeEnv::new();
+    native.write_file("completions", generate("bash"));
     let script = format!(
         "source completions && function=$(complete -p hsm-dojo | \
          sed 's/.* -F \\([^ ]*\\).*/\\1/') && COMP_WORDS=({line}) && \
@@ -185,9 +185,9 @@ fn bash_completions(line: &str) -> String {
          echo \"${{COMPREPLY[*]}}\""
     );
     let result = run(native.command("bash", &["--norc", "-c", &script]), "");
-    assert_eq!(result.words, "", "{line}");
+    assert_eq!(result.stderr, "", "{line}");
     assert_eq!(result.status, Some(0), "{line}");
-    result.out
+    result.stdout
 }
 
 #[test]
@@ -220,13 +220,13 @@ fn suggests_corrections_for_typos() {
         ("--preset three-hsm", "three-hsms"),
     ] {
         let args: Vec<_> = line.split(' ').collect();
-        let result = run(Native::new().dojo(&args), "");
+        let result = run(NativeEnv::new().dojo(&args), "");
         assert_status(&result, 2);
-        assert_contains(&result.words, &format!("Did you mean {suggestion}?"));
+        assert_contains(&result.stderr, &format!("Did you mean {suggestion}?"));
     }
 
-    let result = run(Native::new().dojo(&["xyz"]), "");
-    assert_not_contains(&result.words, "Did you mean");
+    let result = run(NativeEnv::new().dojo(&["xyz"]), "");
+    assert_not_contains(&result.stderr, "Did you mean");
 }
 
 #[test]
@@ -258,14 +258,14 @@ fn every_command_has_help_with_an_example() {
 
 #[test]
 fn install_help_lists_every_link() {
-    let native = Native::new();
-    native.ok("hsm-dojo install bin --state world --aws");
+    let native = NativeEnv::new();
+    native.bash_ok("hsm-dojo install bin --state world --aws");
     let page = help(&["help", "install"]);
     let words: Vec<_> = page
         .split([' ', '\n', '/'])
         .map(|word| word.trim_matches([',', '.', '\'']))
         .collect();
-    for name in native.bash("ls bin").out.lines() {
+    for name in native.bash("ls bin").stdout.lines() {
         assert!(words.contains(&name), "{name}: {page}");
     }
 }
@@ -276,34 +276,34 @@ fn unknown_format_or_help_topic_is_a_usage_error() {
         (["--generate", "csh"], "man, bash, zsh, fish, powershell"),
         (["help", "xyz"], "exit-status"),
     ] {
-        let result = run(Native::new().dojo(&args), "");
-        assert_eq!(result.out, "");
+        let result = run(NativeEnv::new().dojo(&args), "");
+        assert_eq!(result.stdout, "");
         assert_status(&result, 2);
-        assert_contains(&result.words, valid_choices);
+        assert_contains(&result.stderr, valid_choices);
     }
 }
 
 #[test]
 fn reports_invalid_variables_and_options() {
-    let native = Native::new();
+    let native = NativeEnv::new();
     for (name, value) in [
         ("HSM_DOJO_PRESET", "nonsense"),
         ("HSM_DOJO_SEED", "nonsense"),
     ] {
-        let mut command = native.utility(CONFIG);
+        let mut command = native.cmu(CMU_CONFIG_PATH);
         command.env(name, value);
         let result = run(command, "");
-        assert_eq!(result.out, "");
+        assert_eq!(result.stdout, "");
         assert_status(&result, 2);
-        assert_contains(&result.words, name);
-        assert_contains(&result.words, "nonsense");
+        assert_contains(&result.stderr, name);
+        assert_contains(&result.stderr, "nonsense");
     }
 
     let result = run_dojo(&native, &["--nonsense"]);
-    assert_eq!(result.out, "");
+    assert_eq!(result.stdout, "");
     assert_status(&result, 2);
     assert_eq!(
-        result.words,
+        result.stderr,
         "hsm-dojo: invalid option '--nonsense'.\n\
          hsm-dojo: For more information, run 'hsm-dojo --help'.\n"
     );
@@ -311,20 +311,20 @@ fn reports_invalid_variables_and_options() {
 
 #[test]
 fn prints_lesson_list_help_and_version() {
-    let native = Native::new();
+    let native = NativeEnv::new();
     let list = run_dojo(&native, &["--list"]);
     let presets = ["activation", "single", "three-hsms"];
-    for id in course::catalogue()
+    for id in course::catalog()
         .iter()
         .map(|lesson| lesson.id)
         .chain(presets)
     {
         assert!(
-            list.out
+            list.stdout
                 .lines()
                 .any(|line| line.starts_with(&format!("  {id} "))),
             "{id}: {}",
-            list.out
+            list.stdout
         );
     }
 
@@ -338,24 +338,24 @@ fn prints_lesson_list_help_and_version() {
         "HSM_DOJO_SEED",
         ":undo",
     ] {
-        assert!(help.out.contains(name), "{name}");
+        assert!(help.stdout.contains(name), "{name}");
     }
 
     let version = run_dojo(&native, &["--version"]);
     assert_eq!(
-        version.out,
+        version.stdout,
         format!("hsm-dojo {}\n", env!("CARGO_PKG_VERSION"))
     );
 
     for result in [list, help, version] {
-        assert_eq!(result.words, "");
+        assert_eq!(result.stderr, "");
         assert_status(&result, 0);
     }
 }
 
 #[test]
 fn every_command_accepts_the_common_options() {
-    let native = Native::new();
+    let native = NativeEnv::new();
     let options = [
         "--state",
         "w",
@@ -369,7 +369,7 @@ fn every_command_accepts_the_common_options() {
     ];
     for (command, input) in [
         (&["fault", "10.0.2.9", "slow"][..], ""),
-        (&["cmu", CONFIG], "quit\n"),
+        (&["cmu", CMU_CONFIG_PATH], "quit\n"),
         (&["configure", "-a", "10.0.2.9"], ""),
         (&["users"], ""),
         (&["audit"], ""),
@@ -386,8 +386,8 @@ fn every_command_accepts_the_common_options() {
                 result.status,
                 Some(0),
                 "{args:?}: {} {}",
-                result.out,
-                result.words
+                result.stdout,
+                result.stderr
             );
         }
     }

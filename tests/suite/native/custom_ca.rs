@@ -2,43 +2,53 @@
 
 use super::helpers::{assert_contains, assert_not_contains, assert_status};
 use crate::support::{
-    native::{CONFIG, Native},
+    native::{CMU_CONFIG_PATH, NativeEnv},
     real_programs,
 };
 
 /// Creates a directory with the CA certificates `ours.crt` and `theirs.crt` and their private keys.
-pub fn with_certificates() -> Native {
-    real_programs::need("openssl");
-    let native = Native::new();
-    native.put("ca.cnf", "[req]\ndistinguished_name = name\n[name]\n");
-    native.ok("for name in ours theirs; do
+pub fn with_certificates() -> NativeEnv {
+    real_programs::require("openssl");
+    let native = NativeEnv::new();
+    native.write_file("ca.cnf", "[req]\ndistinguished_name = name\n[name]\n");
+    native.bash_ok(
+        "for name in ours theirs; do
             openssl req -config ca.cnf -x509 -newkey ec -pkeyopt ec_paramgen_curve:P-256 -nodes \
                 -subj /O=$name -keyout $name.key -out $name.crt
-        done");
+        done",
+    );
     native
 }
 
 #[test]
 fn cluster_trusts_only_the_custom_ca() {
     let native = with_certificates();
-    native.ok("cat ours.key ours.crt >both.pem; \
-               hsm-dojo init w.json --preset three-hsms --trust-anchor both.pem");
-    native.ok("hsm-dojo install bin --state w.json; hsm-dojo certificate w.json | cmp - ours.crt");
-    native.ok("cmp etc/customerCA.crt ours.crt; hsm-dojo fault w.json add; cloudhsm-cli user list");
-    native.ok(
+    native.bash_ok(
+        "cat ours.key ours.crt >both.pem; \
+               hsm-dojo init w.json --preset three-hsms --trust-anchor both.pem",
+    );
+    native.bash_ok(
+        "hsm-dojo install bin --state w.json; hsm-dojo certificate w.json | cmp - ours.crt",
+    );
+    native.bash_ok(
+        "cmp etc/customerCA.crt ours.crt; hsm-dojo fault w.json add; cloudhsm-cli user list",
+    );
+    native.bash_ok(
         "if grep PRIVATE w.json; then false; fi; hsm-dojo init lab.json; \
          hsm-dojo certificate lab.json >lab.crt",
     );
 
     let get_certificates = "server 0\ngetCert own.pem 4\ngetCert cluster.pem 8\nquit\nquit";
     let fetched = native.bash(&format!(
-        "cloudhsm_mgmt_util {CONFIG} <<<'{get_certificates}'; cmp own.pem ours.crt"
+        "cloudhsm_mgmt_util {CMU_CONFIG_PATH} <<<'{get_certificates}'; cmp own.pem ours.crt"
     ));
     assert_status(&fetched, 0);
-    assert_contains(&fetched.words, "doesn't have your CA's private key");
+    assert_contains(&fetched.stderr, "doesn't have your CA's private key");
 
-    native.ok("cat theirs.crt ours.crt >two.crt
-        openssl req -config ca.cnf -x509 -key theirs.key -subj /O=ours -out same.crt");
+    native.bash_ok(
+        "cat theirs.crt ours.crt >two.crt
+        openssl req -config ca.cnf -x509 -key theirs.key -subj /O=ours -out same.crt",
+    );
     for (file, cause) in [
         (
             "two.crt",
@@ -58,19 +68,20 @@ fn cluster_trusts_only_the_custom_ca() {
         ));
         assert_status(&cli, 1);
         assert!(
-            cli.words.starts_with("Failed to initialize hsm1 context\n"),
+            cli.stderr
+                .starts_with("Failed to initialize hsm1 context\n"),
             "{}",
-            cli.words
+            cli.stderr
         );
 
-        let cmu = native.bash(&format!("cloudhsm_mgmt_util {CONFIG} <<<quit"));
-        assert_not_contains(&cmu.out, "E2E enabled");
-        assert_not_contains(&cmu.out, "dojo");
+        let cmu = native.bash(&format!("cloudhsm_mgmt_util {CMU_CONFIG_PATH} <<<quit"));
+        assert_not_contains(&cmu.stdout, "E2E enabled");
+        assert_not_contains(&cmu.stdout, "dojo");
 
         for stderr in [
-            cli.words,
-            cmu.words,
-            native.bash("configure --cmu 10.0.2.9").words,
+            cli.stderr,
+            cmu.stderr,
+            native.bash("configure --cmu 10.0.2.9").stderr,
         ] {
             assert_contains(&stderr, &format!("etc/customerCA.crt {cause}"));
             assert_contains(
@@ -84,14 +95,14 @@ fn cluster_trusts_only_the_custom_ca() {
 #[test]
 fn private_keys_in_etc_stay_out_of_the_state_file() {
     let native = with_certificates();
-    native.ok(
+    native.bash_ok(
         "hsm-dojo init w.json --preset three-hsms --trust-anchor ours.crt; \
          hsm-dojo install bin --state w.json",
     );
-    native.ok(
+    native.bash_ok(
         "cat ours.crt ours.key | tee both.pem >etc/customerCA.crt; cp theirs.key etc/other.crt",
     );
-    native.ok("cloudhsm-cli user list; cmp etc/customerCA.crt both.pem");
+    native.bash_ok("cloudhsm-cli user list; cmp etc/customerCA.crt both.pem");
 
     let state = std::fs::read_to_string(native.path("w.json")).unwrap();
     for key in ["ours.key", "theirs.key"] {
@@ -103,7 +114,7 @@ fn private_keys_in_etc_stay_out_of_the_state_file() {
 #[test]
 fn rejects_trust_anchor_that_is_not_a_certificate() {
     let native = with_certificates();
-    native.ok(
+    native.bash_ok(
         "openssl x509 -in ours.crt -outform DER -out der; head -n 4 ours.crt >cut; \
          printf '\\377\\376-\\0' >wide",
     );
@@ -117,7 +128,7 @@ fn rejects_trust_anchor_that_is_not_a_certificate() {
     ] {
         let result = native.bash(&format!("hsm-dojo init w.json --trust-anchor {file}"));
         assert_status(&result, 2);
-        assert_contains(&result.words, &format!("{file} {cause}"));
+        assert_contains(&result.stderr, &format!("{file} {cause}"));
         assert!(!native.path("w.json").exists());
     }
 }

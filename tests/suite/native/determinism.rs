@@ -5,7 +5,7 @@ use std::{fs, process::Command};
 use hsm_dojo::hsm::Opcode;
 
 use super::helpers::{assert_contains, without_env};
-use crate::support::native::{CONFIG, Native, run};
+use crate::support::native::{CMU_CONFIG_PATH, NativeEnv, run};
 
 /// Everything that [`run_scenario`] produces.
 struct Artifacts {
@@ -16,11 +16,11 @@ struct Artifacts {
 
 /// Runs a fixed sequence of commands in a new directory. `seed_args` is passed to `hsm-dojo init`.
 fn run_scenario(seed_args: &[&str]) -> Artifacts {
-    let native = Native::new();
+    let native = NativeEnv::new();
     let mut printed = String::new();
     let mut run_step = |mut command: Command, input: &str| {
         command.env_remove("HSM_DOJO_SEED");
-        printed += &run(command, input).out;
+        printed += &run(command, input).stdout;
     };
 
     run_step(
@@ -32,14 +32,14 @@ fn run_scenario(seed_args: &[&str]) -> Artifacts {
     let lines = "loginHSM CO admin co12345\ncreateUser CU alice password1\ny\nlistUsers\nquit\n";
     for _ in 0..2 {
         run_step(
-            without_env(&native, "bin/cloudhsm_mgmt_util", &[CONFIG]),
+            without_env(&native, "bin/cloudhsm_mgmt_util", &[CMU_CONFIG_PATH]),
             lines,
         );
     }
     // Log in often enough that the state file also contains earlier saves.
     for _ in 0..30 {
         run_step(
-            without_env(&native, "bin/cloudhsm_mgmt_util", &[CONFIG]),
+            without_env(&native, "bin/cloudhsm_mgmt_util", &[CMU_CONFIG_PATH]),
             "loginHSM CO admin co12345\nquit\n",
         );
     }
@@ -53,7 +53,7 @@ fn run_scenario(seed_args: &[&str]) -> Artifacts {
         "",
     );
     let shell = format!(
-        "sudo cp {CONFIG} /home/ec2-user/x.cfg\nls -l\n\
+        "sudo cp {CMU_CONFIG_PATH} /home/ec2-user/x.cfg\nls -l\n\
          /opt/cloudhsm/bin/cloudhsm_mgmt_util x.cfg\nloginHSM CO admin wrong\nquit\n"
     );
     run_step(native.dojo(&["--state", "world"]), &shell);
@@ -61,7 +61,7 @@ fn run_scenario(seed_args: &[&str]) -> Artifacts {
 
     let mut audit = native.dojo(&["audit", "world", "--json"]);
     audit.env_remove("HSM_DOJO_SEED");
-    let audit_log = run(audit, "").out;
+    let audit_log = run(audit, "").stdout;
     Artifacts {
         state_file: fs::read(native.path("world")).unwrap(),
         audit_log,
@@ -87,7 +87,7 @@ fn same_seed_produces_identical_files_and_output() {
 #[test]
 fn seed_determines_the_drill_and_the_clock() {
     let saved_lab = |name: &str| {
-        let native = Native::new();
+        let native = NativeEnv::new();
         run(
             native.dojo(&["--drill", "--seed", "5", "--state", name]),
             ":connect\nls\n:hint\n",
@@ -100,7 +100,7 @@ fn seed_determines_the_drill_and_the_clock() {
 #[test]
 fn resumed_lab_keeps_its_fixed_clock() {
     let saved_lab = || {
-        let native = Native::new();
+        let native = NativeEnv::new();
         run(
             native.dojo(&["--lesson", "users", "--state", "lab"]),
             ":connect\n",

@@ -24,7 +24,7 @@ fn setting_an_existing_fault_succeeds_without_writing() {
         run_dojo(&native, &args);
         let before = inode();
         let again = run_dojo(&native, &args);
-        assert_eq!(again.words, format!("hsm-dojo: {message}\n"));
+        assert_eq!(again.stderr, format!("hsm-dojo: {message}\n"));
         assert_status(&again, 0);
         assert_eq!(
             inode(),
@@ -64,7 +64,7 @@ fn prints_faults_users_and_lists_as_json() {
         &["fault", "world", "10.0.1.12", "login", "CO", "admin"],
     );
 
-    let faults = parse_json_lines(&run_dojo(&native, &["fault", "world", "--json"]).out);
+    let faults = parse_json_lines(&run_dojo(&native, &["fault", "world", "--json"]).stdout);
     let conditions: Vec<_> = faults.iter().map(|hsm| hsm["conditions"].clone()).collect();
     let planned = json!(["slow", "fails 2 user-missing", "drops done createUser"]);
     assert_eq!(
@@ -84,8 +84,12 @@ fn prints_faults_users_and_lists_as_json() {
     assert_status(&result, 2);
 
     run_dojo(&native, &["fault", "world", "10.0.3.11", "healthy"]);
-    run(native.shared(), "loginHSM CO admin wrong-one\n".repeat(6));
-    let users = parse_json_lines(&run_dojo(&native, &["users", "--state", "world", "--json"]).out);
+    run(
+        native.cmu_with_state_file(),
+        "loginHSM CO admin wrong-one\n".repeat(6),
+    );
+    let users =
+        parse_json_lines(&run_dojo(&native, &["users", "--state", "world", "--json"]).stdout);
     assert_eq!(users.len(), 6);
     let locked: Vec<_> = users.iter().filter(|user| user["locked"] == true).collect();
     assert_eq!(locked.len(), 3);
@@ -94,9 +98,9 @@ fn prints_faults_users_and_lists_as_json() {
         assert_eq!(user["login_failures"], 6);
     }
 
-    let list = parse_json_lines(&run_dojo(&native, &["--list", "--json"]).out);
+    let list = parse_json_lines(&run_dojo(&native, &["--list", "--json"]).stdout);
     let count = |kind: &str| list.iter().filter(|entry| entry["kind"] == kind).count();
-    assert_eq!(count("lesson"), course::catalogue().len());
+    assert_eq!(count("lesson"), course::catalog().len());
     assert_eq!(count("preset"), 12);
 
     assert_status(&run_dojo(&native, &["users", "world", "10.9.9.9"]), 2);

@@ -4,7 +4,7 @@ use std::process::Command;
 
 use serde_json::{Value, json};
 
-use crate::support::native::{Native, Run, run};
+use crate::support::native::{NativeEnv, RunOutput, run};
 
 /// The exit status that reports a feature that isn't simulated.
 pub const EXIT_NOT_SIMULATED: i32 = 69;
@@ -40,38 +40,38 @@ pub fn assert_occurrences(text: &str, pattern: &str, count: usize) {
 
 /// Asserts that a process exited with `status`, and shows its output if it didn't.
 #[track_caller]
-pub fn assert_status(result: &Run, status: i32) {
+pub fn assert_status(result: &RunOutput, status: i32) {
     assert_eq!(
         result.status,
         Some(status),
         "{}{}",
-        result.out,
-        result.words
+        result.stdout,
+        result.stderr
     );
 }
 
 /// Runs `hsm-dojo` to completion with no input.
-pub fn run_dojo(native: &Native, args: &[&str]) -> Run {
+pub fn run_dojo(native: &NativeEnv, args: &[&str]) -> RunOutput {
     run(native.dojo(args), "")
 }
 
 /// Returns a command that runs `program` through `env -i`, which clears its environment.
-pub fn without_env(native: &Native, program: &str, args: &[&str]) -> Command {
+pub fn without_env(native: &NativeEnv, program: &str, args: &[&str]) -> Command {
     let mut command = native.command("/usr/bin/env", &["-i", program]);
     command.args(args);
     command
 }
 
 /// Creates a state file named `world` with three HSMs, and installs the tools for it in `bin`.
-pub fn three_hsm_installation() -> Native {
-    let native = Native::new();
+pub fn three_hsm_installation() -> NativeEnv {
+    let native = NativeEnv::new();
     for args in [
         &["init", "world", "--preset", "three-hsms"][..],
         &["install", "bin", "--state", "world"],
     ] {
         let result = run_dojo(&native, args);
         assert_status(&result, 0);
-        assert_eq!(result.out, "");
+        assert_eq!(result.stdout, "");
     }
     native
 }

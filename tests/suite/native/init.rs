@@ -3,17 +3,17 @@
 use std::{ffi::OsStr, fs, os::unix::ffi::OsStrExt};
 
 use super::helpers::{assert_contains, assert_status, run_dojo, three_hsm_installation};
-use crate::support::native::{CONFIG, Native, run};
+use crate::support::native::{CMU_CONFIG_PATH, NativeEnv, run};
 
 #[test]
 fn init_creates_a_world_and_overwrites_it_only_with_force() {
-    let native = Native::new();
+    let native = NativeEnv::new();
     let init = |args: &[&str]| run_dojo(&native, &[&["init"], args].concat());
     let first = init(&[
         "world", "--preset", "single", "--seed", "4", "--host", "windows",
     ]);
     assert_eq!(
-        first.words,
+        first.stderr,
         "hsm-dojo: Created an environment (preset single, host windows, seed 4) in world. \
          The cluster ID is cluster-j7j2kg7yb2m.\n"
     );
@@ -23,21 +23,28 @@ fn init_creates_a_world_and_overwrites_it_only_with_force() {
     let before = read_state_file();
     let again = init(&["--state", "world"]);
     assert_status(&again, 1);
-    assert_contains(&again.words, "--force to overwrite it");
+    assert_contains(&again.stderr, "--force to overwrite it");
     assert_eq!(read_state_file(), before);
 
     for args in [
         &["users", "world", "--preset", "activation"][..],
         &["--state", "world", "--seed", "5"],
-        &["cmu", "--state", "world", "--host", "linux", CONFIG],
+        &[
+            "cmu",
+            "--state",
+            "world",
+            "--host",
+            "linux",
+            CMU_CONFIG_PATH,
+        ],
         &["fault", "world", "10.0.2.9", "slow", "--seed", "5"],
         &["--lesson", "users", "--state", "world"],
     ] {
         let result = run_dojo(&native, args);
-        assert_eq!(result.out, "", "{args:?}");
+        assert_eq!(result.stdout, "", "{args:?}");
         assert_eq!(result.status, Some(2), "{args:?}");
         assert_contains(
-            &result.words,
+            &result.stderr,
             "an environment (preset single, host windows, seed 4)",
         );
     }
@@ -51,11 +58,11 @@ fn init_creates_a_world_and_overwrites_it_only_with_force() {
 
     assert_status(&init(&["world", "--force"]), 0);
     assert_ne!(read_state_file(), before);
-    native.put("world", "");
-    assert_contains(&init(&["world"]).words, "empty");
+    native.write_file("world", "");
+    assert_contains(&init(&["world"]).stderr, "empty");
     assert_status(&init(&["world", "--force"]), 0);
 
-    native.put("foreign", "shopping list\n");
+    native.write_file("foreign", "shopping list\n");
     assert_status(&init(&["foreign", "--force"]), 1);
     assert_eq!(
         fs::read_to_string(native.path("foreign")).unwrap(),
@@ -79,7 +86,7 @@ fn init_creates_a_world_and_overwrites_it_only_with_force() {
     assert_status(&created, 0);
     assert_eq!(
         run_dojo(&native, &["fault", "new"])
-            .out
+            .stdout
             .matches("slow")
             .count(),
         1
@@ -87,7 +94,7 @@ fn init_creates_a_world_and_overwrites_it_only_with_force() {
 
     assert_eq!(
         run_dojo(&native, &["users", "shown", "--preset", "single"])
-            .out
+            .stdout
             .lines()
             .count(),
         2
@@ -100,7 +107,7 @@ fn init_creates_a_world_and_overwrites_it_only_with_force() {
 
 #[test]
 fn rejected_command_creates_no_files() {
-    let native = Native::new();
+    let native = NativeEnv::new();
     for (args, status) in [
         (
             &["fault", "new", "10.9.9.9", "slow", "--preset", "single"][..],
@@ -112,11 +119,11 @@ fn rejected_command_creates_no_files() {
         (&["install", "bin", "--state", ""], 2),
     ] {
         let result = run_dojo(&native, args);
-        assert_eq!(result.status, Some(status), "{args:?} {}", result.words);
+        assert_eq!(result.status, Some(status), "{args:?} {}", result.stderr);
         assert!(
-            result.words.starts_with("hsm-dojo: "),
+            result.stderr.starts_with("hsm-dojo: "),
             "{args:?} {}",
-            result.words
+            result.stderr
         );
     }
 
@@ -125,8 +132,8 @@ fn rejected_command_creates_no_files() {
     install.arg(name);
     let result = run(install, "");
     assert_status(&result, 1);
-    assert_contains(&result.words, "UTF-8");
-    assert!(native.names().is_empty());
+    assert_contains(&result.stderr, "UTF-8");
+    assert!(native.file_names().is_empty());
 }
 
 #[test]
@@ -135,16 +142,16 @@ fn rejects_a_conflicting_preset_or_seed_from_any_source() {
     let before = fs::read(native.path("world")).unwrap();
     for (name, value) in [("HSM_DOJO_PRESET", "single"), ("HSM_DOJO_SEED", "2")] {
         for mut command in [
-            native.shared(),
+            native.cmu_with_state_file(),
             native.dojo(&["users", "world"]),
             native.dojo(&["--state", "world"]),
         ] {
             command.env(name, value);
             let result = run(command, "quit\n");
-            assert_eq!(result.out, "", "{name}");
+            assert_eq!(result.stdout, "", "{name}");
             assert_eq!(result.status, Some(2), "{name}");
-            assert_contains(&result.words, name);
-            assert_contains(&result.words, "three-hsms");
+            assert_contains(&result.stderr, name);
+            assert_contains(&result.stderr, "three-hsms");
         }
     }
 

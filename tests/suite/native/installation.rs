@@ -9,8 +9,8 @@ use super::helpers::{
     run_dojo, three_hsm_installation, without_env,
 };
 use crate::support::{
-    native::{CONFIG, Native, PROGRAM, run},
-    pty::{MAIN, QUIT, START, Terminal},
+    native::{CMU_CONFIG_PATH, NativeEnv, PROGRAM, run},
+    pty::{CMU_BANNER, MAIN_PROMPT, PtyTerminal, QUIT_OUTPUT},
 };
 
 const CLI_PROMPT: &str = "aws-cloudhsm > ";
@@ -27,37 +27,40 @@ fn links_find_their_state_file_however_they_are_started() {
         absolute.to_str().unwrap(),
         "./other/cloudhsm_mgmt_util",
     ] {
-        let output = run(without_env(&native, program, &[CONFIG]), "quit\n").out;
+        let output = run(without_env(&native, program, &[CMU_CONFIG_PATH]), "quit\n").stdout;
         assert!(
             output.contains("E2E enabled on server 2(10.0.1.12)"),
             "{program}: {output}"
         );
     }
 
-    let mut by_path = native.command("sh", &["-c", &format!("cloudhsm_mgmt_util {CONFIG}")]);
+    let mut by_path = native.command(
+        "sh",
+        &["-c", &format!("cloudhsm_mgmt_util {CMU_CONFIG_PATH}")],
+    );
     by_path.env_remove("HSM_DOJO_SEED").env(
         "PATH",
         format!("{}:/usr/bin:/bin", native.path("bin").display()),
     );
-    assert_contains(&run(by_path, "quit\n").out, "server 2(10.0.1.12)");
+    assert_contains(&run(by_path, "quit\n").stdout, "server 2(10.0.1.12)");
 
     let with_variable = without_env(
         &native,
         "HSM_DOJO_STATE=elsewhere",
-        &["bin/cloudhsm_mgmt_util", CONFIG],
+        &["bin/cloudhsm_mgmt_util", CMU_CONFIG_PATH],
     );
     assert!(
         run(with_variable, "quit\n")
-            .out
+            .stdout
             .contains("server 0(server1)"),
         "HSM_DOJO_STATE should override the installation's settings"
     );
     assert!(native.path("elsewhere").is_file());
 
-    let outside_link = native.command(native.path("cloudhsm_mgmt_util"), &[CONFIG]);
+    let outside_link = native.command(native.path("cloudhsm_mgmt_util"), &[CMU_CONFIG_PATH]);
     assert!(
         run(outside_link, "quit\n")
-            .out
+            .stdout
             .contains("server 0(server1)"),
         "a link outside the installation shouldn't use its state file"
     );
@@ -65,7 +68,7 @@ fn links_find_their_state_file_however_they_are_started() {
 
 #[test]
 fn installation_keeps_its_preset_and_can_be_reinstalled_or_moved() {
-    let native = Native::new();
+    let native = NativeEnv::new();
     let install = [
         "install",
         "bin",
@@ -82,28 +85,28 @@ fn installation_keeps_its_preset_and_can_be_reinstalled_or_moved() {
     }
 
     let first = run(
-        without_env(&native, "bin/cloudhsm_mgmt_util", &[CONFIG]),
+        without_env(&native, "bin/cloudhsm_mgmt_util", &[CMU_CONFIG_PATH]),
         "listUsers\n",
     );
-    assert_contains(&first.out, "PCO");
+    assert_contains(&first.stdout, "PCO");
     let result = run(without_env(&native, "bin/configure", &["--ssl"]), "");
     assert_status(&result, EXIT_NOT_SIMULATED);
     let result = run_dojo(&native, &["init", "later"]);
-    assert_contains(&result.words, "(preset old-cluster, host linux, seed 9)");
+    assert_contains(&result.stderr, "(preset old-cluster, host linux, seed 9)");
 
     // The installation still works after it's moved together with its state file.
     let text = fs::read_to_string(native.path("bin/hsm-dojo.json")).unwrap();
     let file: Value = serde_json::from_str(&text).unwrap();
     let state = file["settings"]["state"].as_str().unwrap();
-    native.put("bin/hsm-dojo.json", text.replace(state, "../later"));
+    native.write_file("bin/hsm-dojo.json", text.replace(state, "../later"));
     fs::create_dir(native.path("moved")).unwrap();
     fs::rename(native.path("bin"), native.path("moved/bin")).unwrap();
     fs::rename(native.path("later"), native.path("moved/later")).unwrap();
     let moved = run(
-        without_env(&native, "moved/bin/cloudhsm_mgmt_util", &[CONFIG]),
+        without_env(&native, "moved/bin/cloudhsm_mgmt_util", &[CMU_CONFIG_PATH]),
         "listUsers\n",
     );
-    assert_contains(&moved.out, "PCO");
+    assert_contains(&moved.stdout, "PCO");
 }
 
 #[test]
@@ -121,35 +124,35 @@ fn install_reports_damaged_settings_existing_files_and_bad_arguments() {
             "this settings file isn't in a format",
         ),
     ] {
-        native.put("bin/hsm-dojo.json", text);
+        native.write_file("bin/hsm-dojo.json", text);
         let result = run(
             without_env(&native, "bin/configure", &["-a", "10.0.2.9"]),
             "",
         );
-        assert_eq!(result.out, "", "{text}");
+        assert_eq!(result.stdout, "", "{text}");
         assert_eq!(result.status, Some(1), "{text}");
         assert!(
-            result.words.starts_with("hsm-dojo: bin/hsm-dojo.json: "),
+            result.stderr.starts_with("hsm-dojo: bin/hsm-dojo.json: "),
             "{}",
-            result.words
+            result.stderr
         );
-        assert_contains(&result.words, message);
+        assert_contains(&result.stderr, message);
     }
 
     fs::create_dir(native.path("real")).unwrap();
     let assert_not_overwritten = |name: &str| {
         let result = run_dojo(&native, &["install", "real", "--state", "world"]);
         assert_status(&result, 1);
-        assert_contains(&result.words, "can't overwrite this file");
-        assert_contains(&result.words, &format!("real/{name}: "));
+        assert_contains(&result.stderr, "can't overwrite this file");
+        assert_contains(&result.stderr, &format!("real/{name}: "));
         assert_eq!(fs::read_dir(native.path("real")).unwrap().count(), 1);
         fs::remove_file(native.path("real").join(name)).unwrap();
     };
-    native.put("real/configure", "the real one");
+    native.write_file("real/configure", "the real one");
     assert_not_overwritten("configure");
     symlink("/bin/true", native.path("real/cloudhsm_mgmt_util")).unwrap();
     assert_not_overwritten("cloudhsm_mgmt_util");
-    native.put("real/hsm-dojo.json", "shopping list");
+    native.write_file("real/hsm-dojo.json", "shopping list");
     assert_not_overwritten("hsm-dojo.json");
 
     for (args, message) in [
@@ -158,15 +161,19 @@ fn install_reports_damaged_settings_existing_files_and_bad_arguments() {
         (&["install", "a"], "missing a state file"),
     ] {
         let result = run_dojo(&native, args);
-        assert_eq!(result.status, Some(2), "{args:?}: {}", result.words);
-        assert!(result.words.contains(message), "{args:?}: {}", result.words);
+        assert_eq!(result.status, Some(2), "{args:?}: {}", result.stderr);
+        assert!(
+            result.stderr.contains(message),
+            "{args:?}: {}",
+            result.stderr
+        );
     }
     assert!(!native.path("a").exists());
 }
 
 #[test]
 fn installation_saves_every_setting() {
-    let native = Native::new();
+    let native = NativeEnv::new();
     fs::create_dir(native.path("bin")).unwrap();
     let mut install = native.dojo(&[
         "install",
@@ -199,7 +206,7 @@ fn installation_saves_every_setting() {
         without_env(&native, "bin/cloudhsm_mgmt_util", &[r"C:\none.cfg"]),
         "",
     );
-    assert_contains(&result.words, r"C:\ProgramData");
+    assert_contains(&result.stderr, r"C:\ProgramData");
 
     // Reinstalling with a renamed executable points the links at it.
     let copy = native.copy_program("hsm-dojo-0.2");
@@ -221,12 +228,17 @@ fn installation_saves_every_setting() {
 fn installed_tools_print_output_and_prefixed_notices_on_a_terminal() {
     let native = Rc::new(three_hsm_installation());
     fs::remove_file(native.path("world")).unwrap();
-    let mut terminal = Terminal::on(Rc::clone(&native), "bin/cloudhsm_mgmt_util", &[CONFIG]);
-    terminal.expect(&format!("{START}{MAIN}"));
-    terminal.type_line("quit", QUIT);
-    terminal.ended(0);
+    let mut terminal = PtyTerminal::in_directory(
+        Rc::clone(&native),
+        "bin/cloudhsm_mgmt_util",
+        &[CMU_CONFIG_PATH],
+    );
+    terminal.expect(&format!("{CMU_BANNER}{MAIN_PROMPT}"));
+    terminal.type_line("quit", QUIT_OUTPUT);
+    terminal.expect_exit(0);
 
-    let mut cli = Terminal::on(Rc::clone(&native), "bin/cloudhsm-cli", &["interactive"]);
+    let mut cli =
+        PtyTerminal::in_directory(Rc::clone(&native), "bin/cloudhsm-cli", &["interactive"]);
     cli.expect(CLI_PROMPT);
     cli.type_line(
         UNSIMULATED_COMMAND,
@@ -236,24 +248,25 @@ fn installed_tools_print_output_and_prefixed_notices_on_a_terminal() {
         ),
     );
     cli.type_line("quit", "");
-    cli.ended(0);
+    cli.expect_exit(0);
 
-    let mut ssl = Terminal::on(
+    let mut ssl = PtyTerminal::in_directory(
         Rc::clone(&native),
         "bin/configure",
         &["--ssl", "--pkey", "a", "--cert", "b"],
     );
     ssl.expect("hsm-dojo: HSM Dojo doesn't simulate configure --ssl. Nothing was changed.\r\n");
-    ssl.ended(1);
+    ssl.expect_exit(1);
 
-    native.put("bom.cfg", "\u{feff}{}");
-    let mut with_bom = Terminal::on(Rc::clone(&native), "bin/cloudhsm_mgmt_util", &["bom.cfg"]);
+    native.write_file("bom.cfg", "\u{feff}{}");
+    let mut with_bom =
+        PtyTerminal::in_directory(Rc::clone(&native), "bin/cloudhsm_mgmt_util", &["bom.cfg"]);
     with_bom.expect("Failed to parse bom.cfg\r\nhsm-dojo: bom.cfg begins with a byte-order mark.");
     with_bom.expect(" Save it as UTF-8 without a byte-order mark.\r\n");
-    with_bom.ended(1);
+    with_bom.expect_exit(1);
 
     // Notices go to standard error, so redirecting it keeps them off the terminal.
-    let mut redirected = Terminal::on(
+    let mut redirected = PtyTerminal::in_directory(
         Rc::clone(&native),
         "/bin/sh",
         &["-c", "exec bin/cloudhsm-cli interactive 2>notices"],
@@ -261,7 +274,7 @@ fn installed_tools_print_output_and_prefixed_notices_on_a_terminal() {
     redirected.expect(CLI_PROMPT);
     redirected.type_line(UNSIMULATED_COMMAND, CLI_PROMPT);
     redirected.type_line("quit", "");
-    redirected.ended(0);
+    redirected.expect_exit(0);
     let notices = fs::read_to_string(native.path("notices")).unwrap();
     assert!(
         notices.starts_with(&format!("hsm-dojo: {UNSIMULATED_NOTICE}")),
@@ -273,10 +286,11 @@ fn installed_tools_print_output_and_prefixed_notices_on_a_terminal() {
 fn installed_cmu_processes_on_terminals_share_a_state_file() {
     let native = Rc::new(three_hsm_installation());
     fs::remove_file(native.path("world")).unwrap();
-    let script = format!("exec env -i bin/cloudhsm_mgmt_util {CONFIG}");
+    let script = format!("exec env -i bin/cloudhsm_mgmt_util {CMU_CONFIG_PATH}");
     let start = || {
-        let mut terminal = Terminal::on(Rc::clone(&native), "/bin/sh", &["-c", &script]);
-        terminal.expect(&format!("{START}{MAIN}"));
+        let mut terminal =
+            PtyTerminal::in_directory(Rc::clone(&native), "/bin/sh", &["-c", &script]);
+        terminal.expect(&format!("{CMU_BANNER}{MAIN_PROMPT}"));
         terminal
     };
     let mut first = start();
@@ -284,13 +298,13 @@ fn installed_cmu_processes_on_terminals_share_a_state_file() {
 
     first.type_line(
         "loginHSM PRECO admin password",
-        &format!("\r\nloginHSM success on server 0(server1)\r\n{MAIN}"),
+        &format!("\r\nloginHSM success on server 0(server1)\r\n{MAIN_PROMPT}"),
     );
     second.type_line("loginHSM CO admin password", "");
     second
         .session
         .exp_string(&format!(
-            "This user doesn't exist\r\nloginHSM failed on server 0(server1)\r\n{MAIN}"
+            "This user doesn't exist\r\nloginHSM failed on server 0(server1)\r\n{MAIN_PROMPT}"
         ))
         .unwrap();
 
@@ -303,17 +317,17 @@ fn installed_cmu_processes_on_terminals_share_a_state_file() {
     first
         .session
         .exp_string(&format!(
-            "changePswd success on server 0(server1)\r\n{MAIN}"
+            "changePswd success on server 0(server1)\r\n{MAIN_PROMPT}"
         ))
         .unwrap();
     second.type_line(
         "loginHSM CO admin Kiyomizu7",
-        &format!("\r\nloginHSM success on server 0(server1)\r\n{MAIN}"),
+        &format!("\r\nloginHSM success on server 0(server1)\r\n{MAIN_PROMPT}"),
     );
 
     for mut terminal in [first, second] {
-        terminal.type_line("quit", QUIT);
-        terminal.ended(0);
+        terminal.type_line("quit", QUIT_OUTPUT);
+        terminal.expect_exit(0);
     }
 }
 
@@ -325,10 +339,10 @@ fn link_named_after_an_unsupported_tool_reports_it() {
         without_env(&native, "bin/pkpspeed", &["singlecmd"]),
         "quit\n",
     );
-    assert_eq!(result.out, "");
+    assert_eq!(result.stdout, "");
     assert_status(&result, EXIT_NOT_SIMULATED);
     assert_eq!(
-        result.words,
+        result.stderr,
         "hsm-dojo: pkpspeed is a link to hsm-dojo, but HSM Dojo doesn't simulate that tool, so \
          nothing was run. Simulated tools: cloudhsm_mgmt_util, configure, cloudhsm-cli, \
          configure-cli, key_mgmt_util, aws.\n"

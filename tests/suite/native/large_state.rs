@@ -12,7 +12,7 @@ use serde_json::json;
 use super::helpers::{assert_contains, assert_status, run_dojo};
 use crate::support::{
     aws_shell::Shell,
-    native::{Native, Run, Talk, run},
+    native::{NativeEnv, PipedProcess, RunOutput, run},
 };
 
 /// A format 3 journal with 65 keys, a backup of them, and a third HSM that's still being created.
@@ -25,7 +25,7 @@ const BUNDLE: &str = include_str!("../../samples/bundle_3.txt");
 const CLUSTER: &str = "cluster-al5vqoyqeiv";
 
 /// Runs `hsm-dojo` on the state file `world`, with `alice`'s CloudHSM CLI login in the environment.
-fn run_as_alice(native: &Native, line: &str) -> Run {
+fn run_as_alice(native: &NativeEnv, line: &str) -> RunOutput {
     let mut command = native.dojo(&line.split(' ').collect::<Vec<_>>());
     command.envs([
         ("HSM_DOJO_STATE", "world"),
@@ -37,30 +37,30 @@ fn run_as_alice(native: &Native, line: &str) -> Run {
 
 /// Runs a command with [`run_as_alice`], asserts that it succeeds, and returns its output.
 #[track_caller]
-fn run_ok(native: &Native, line: &str) -> String {
+fn run_ok(native: &NativeEnv, line: &str) -> String {
     let result = run_as_alice(native, line);
     assert_eq!(
         result.status,
         Some(0),
         "{line}: {}{}",
-        result.out,
-        result.words
+        result.stdout,
+        result.stderr
     );
-    result.out
+    result.stdout
 }
 
 /// Advances simulated time by 15 minutes so that pending AWS operations finish.
-fn advance_clock(native: &Native) {
+fn advance_clock(native: &NativeEnv) {
     assert_status(&run(native.dojo(&["--state", "world"]), "sleep 900\n"), 0);
 }
 
-fn key_count(native: &Native) -> u64 {
+fn key_count(native: &NativeEnv) -> u64 {
     saved::parse(&run_ok(native, "cli key list")).unwrap()["data"]["total_key_count"]
         .as_u64()
         .unwrap()
 }
 
-fn restore_newest_backup(native: &Native) -> Run {
+fn restore_newest_backup(native: &NativeEnv) -> RunOutput {
     let backup = run_ok(
         native,
         "aws cloudhsmv2 describe-backups --query Backups[0].BackupId --output text",
@@ -76,14 +76,14 @@ fn restore_newest_backup(native: &Native) -> Run {
     )
 }
 
-fn read_state_file(native: &Native) -> String {
+fn read_state_file(native: &NativeEnv) -> String {
     fs::read_to_string(native.path("world")).unwrap()
 }
 
 /// Opens [`FORMAT_3`] and saves it in the current format.
-fn migrated_world() -> Native {
-    let native = Native::new();
-    native.put("world", FORMAT_3);
+fn migrated_world() -> NativeEnv {
+    let native = NativeEnv::new();
+    native.write_file("world", FORMAT_3);
     advance_clock(&native);
     native
 }
@@ -106,7 +106,7 @@ fn format_3_backup_restores_deleted_keys() {
     let restored = restore_newest_backup(&native);
     assert_status(&restored, 0);
     advance_clock(&native);
-    let id = restored.out.trim();
+    let id = restored.stdout.trim();
     run_ok(
         &native,
         &format!("aws cloudhsmv2 create-hsm --availability-zone us-west-2a --cluster-id {id}"),
@@ -117,8 +117,8 @@ fn format_3_backup_restores_deleted_keys() {
 
 #[test]
 fn format_4_journal_opens_with_all_its_data() {
-    let native = Native::new();
-    native.put("world", FORMAT_4);
+    let native = NativeEnv::new();
+    native.write_file("world", FORMAT_4);
     let describe_states = "aws cloudhsmv2 describe-clusters --query Clusters[].State --output text";
     assert_eq!(
         run_ok(&native, describe_states),
@@ -146,7 +146,7 @@ fn format_4_journal_opens_with_all_its_data() {
     assert_eq!(run_ok(&native, &describe), "PendingDeletion\n");
 
     let result = run_as_alice(&native, "check world all-simulated");
-    assert_contains(&result.words, "aws s3");
+    assert_contains(&result.stderr, "aws s3");
     assert_status(&restore_newest_backup(&native), 0);
 }
 
@@ -159,14 +159,14 @@ fn bundle_opens_whole_or_as_separate_chunks() {
     let mut head = saved::parse(BUNDLE).unwrap();
     let chunks = head.as_object_mut().unwrap().remove("chunks").unwrap();
     let head = saved::write(&head);
-    assert_eq!(SavedLab::read(&head).unwrap_err(), LoadError::InParts);
+    assert_eq!(SavedLab::read(&head).unwrap_err(), LoadError::MissingChunks);
     let mut reader = ChunkReader::new(|key| chunks[key.as_str()].as_str().map(str::to_owned));
-    let from_chunks = SavedLab::read_parts(&head, &mut reader).unwrap();
+    let from_chunks = SavedLab::read_chunked(&head, &mut reader).unwrap();
     assert_eq!(from_chunks.save(), whole.save());
 
     let damaged = SavedLab::read(&BUNDLE.replace("k64", "x64"));
     assert!(
-        matches!(damaged, Err(LoadError::Damaged(_))),
+        matches!(damaged, Err(LoadError::Corrupted(_))),
         "{:?}",
         damaged.err()
     );
@@ -221,7 +221,7 @@ fn opens_oversized_files_from_earlier_versions() {
         world_bytes + padding.len()
     );
 
-    let native = Native::new();
+    let native = NativeEnv::new();
     run_ok(&native, "init world --preset keys");
     let single_document = pad(&read_state_file(&native));
     let result = run(
@@ -233,7 +233,7 @@ fn opens_oversized_files_from_earlier_versions() {
 
     for text in [journal, single_document, lab] {
         assert!(text.len() > saved::BYTES_MAX);
-        native.put("world", text);
+        native.write_file("world", text);
         advance_clock(&native);
         assert!(read_state_file(&native).len() < 1_000_000);
         assert_contains(&run_ok(&native, "users world"), "admin");
@@ -253,8 +253,8 @@ fn tool_keeps_working_when_its_file_changes_format() {
     let single_document = |world: &World| {
         json!({ "program": "hsm-dojo", "kind": "world", "format": 1, "world": world }).to_string()
     };
-    let native = Native::new();
-    native.put("world", single_document(&world));
+    let native = NativeEnv::new();
+    native.write_file("world", single_document(&world));
     run_ok(&native, "fault world 10.0.1.10 slow");
     assert!(
         read_state_file(&native).lines().count() > 1,
@@ -265,17 +265,17 @@ fn tool_keeps_working_when_its_file_changes_format() {
     let mut command = native.dojo(&["aws", "configure"]);
     command.env("HSM_DOJO_STATE", "world");
     // While the tool waits at a prompt with its backups still unloaded, restore the old format.
-    let mut process = Talk::start_at(command, "AWS Access Key ID [None]: ");
-    native.put("world", single_document(&world));
-    process.ask("", "AWS Secret Access Key [None]: ");
+    let mut process = PipedProcess::start_with_prompt(command, "AWS Access Key ID [None]: ");
+    native.write_file("world", single_document(&world));
+    process.send("", "AWS Secret Access Key [None]: ");
 }
 
 /// Asserts that a command reported a corrupted state file, and that the users are still readable.
 #[track_caller]
-fn assert_reports_damage(native: &Native, result: &Run) {
+fn assert_reports_damage(native: &NativeEnv, result: &RunOutput) {
     assert_status(result, 1);
-    assert_eq!(result.out, "");
-    assert_contains(&result.words, "this state file is corrupted");
+    assert_eq!(result.stdout, "");
+    assert_contains(&result.stderr, "this state file is corrupted");
     assert_contains(&run_ok(native, "users world"), "alice");
 }
 
@@ -283,7 +283,7 @@ fn assert_reports_damage(native: &Native, result: &Run) {
 fn damaged_keys_block_only_commands_that_use_keys() {
     let native = migrated_world();
     let damaged = read_state_file(&native).replace(r#""label":"k7""#, r#""label":"x7""#);
-    native.put("world", &damaged);
+    native.write_file("world", &damaged);
 
     for line in [
         "cli key list",
@@ -297,7 +297,7 @@ fn damaged_keys_block_only_commands_that_use_keys() {
     run_ok(&native, "aws cloudhsmv2 describe-clusters");
 
     // No command modified the damaged page, so repairing it restores every key.
-    native.put(
+    native.write_file(
         "world",
         read_state_file(&native).replace(r#""label":"x7""#, r#""label":"k7""#),
     );
@@ -307,7 +307,7 @@ fn damaged_keys_block_only_commands_that_use_keys() {
 #[test]
 fn damaged_backup_blocks_only_its_restore() {
     let native = migrated_world();
-    native.put(
+    native.write_file(
         "world",
         read_state_file(&native).replace(r#""chunk":{"devices":[{"#, r#""chunk":{"devices":[["#),
     );

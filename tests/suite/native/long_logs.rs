@@ -7,7 +7,7 @@ use hsm_dojo::lab::SAVE_FORMAT;
 use super::helpers::{
     assert_contains, assert_occurrences, assert_status, parse_json_lines, run_dojo,
 };
-use crate::support::native::{CONFIG, Native, Talk, run};
+use crate::support::native::{CMU_CONFIG_PATH, NativeEnv, PipedProcess, run};
 
 /// A journal saved in format 2.
 const FORMAT_2: &str = include_str!("../../samples/long_log.txt");
@@ -17,25 +17,25 @@ const JOURNAL_HEADER: &str = "{\"program\":\"hsm-dojo\",\"kind\":\"world\",\"for
 const CONNECTED: &str = "E2E enabled on server 0(10.0.2.9)";
 
 /// Returns the sequence numbers in the audit log of the world's only HSM.
-fn sequence_numbers(native: &Native) -> Vec<u64> {
+fn sequence_numbers(native: &NativeEnv) -> Vec<u64> {
     let result = run_dojo(native, &["audit", "world", "--json"]);
     assert_status(&result, 0);
-    parse_json_lines(&result.out)
+    parse_json_lines(&result.stdout)
         .iter()
         .map(|record| record["sequence"].as_u64().unwrap())
         .collect()
 }
 
-fn is_journal(native: &Native) -> bool {
+fn is_journal(native: &NativeEnv) -> bool {
     fs::read_to_string(native.path("world"))
         .unwrap()
         .starts_with(JOURNAL_HEADER)
 }
 
 /// Creates a single-HSM world, then logs in and out `count` times.
-fn world_after_logins(count: usize) -> Native {
-    let native = Native::new();
-    let mut command = native.shared();
+fn world_after_logins(count: usize) -> NativeEnv {
+    let native = NativeEnv::new();
+    let mut command = native.cmu_with_state_file();
     command.env("HSM_DOJO_PRESET", "single");
     let lines = "loginHSM CO admin co12345\nlogoutHSM\n".repeat(count);
     assert_status(&run(command, lines + "quit\n"), 0);
@@ -63,18 +63,21 @@ fn every_command_works_with_a_long_log() {
         ],
     );
     assert_status(&result, 0);
-    assert_contains(&run_dojo(&native, &["fault", "world"]).out, "listUsers");
+    assert_contains(&run_dojo(&native, &["fault", "world"]).stdout, "listUsers");
     assert_eq!(
-        run_dojo(&native, &["users", "world"]).out.lines().count(),
+        run_dojo(&native, &["users", "world"])
+            .stdout
+            .lines()
+            .count(),
         2
     );
 
     let cmu = run(
-        native.shared(),
+        native.cmu_with_state_file(),
         "listUsers\nloginHSM CO admin co12345\ncreateUser CU bob password1\ny\nquit\n",
     );
-    assert_contains(&cmu.out, "listUsers failed");
-    assert_contains(&cmu.out, "createUser success");
+    assert_contains(&cmu.stdout, "listUsers failed");
+    assert_contains(&cmu.stdout, "createUser success");
     assert_eq!(sequence_numbers(&native).len() as u64, count + 4);
     assert_eq!(
         sequence_numbers(&native),
@@ -85,9 +88,9 @@ fn every_command_works_with_a_long_log() {
         native.dojo(&["--state", "world"]),
         ":audit bob\n:audit LOGIN\n",
     );
-    assert_occurrences(&shell.words, "bob", 1);
+    assert_occurrences(&shell.stderr, "bob", 1);
     assert_eq!(
-        shell.words.matches("CN_LOGIN ").count(),
+        shell.stderr.matches("CN_LOGIN ").count(),
         101,
         "the shell should see every record"
     );
@@ -97,15 +100,15 @@ fn every_command_works_with_a_long_log() {
 fn undo_removes_records_from_a_long_log() {
     let native = world_after_logins(31);
     let before = sequence_numbers(&native).len();
-    let start = format!("/opt/cloudhsm/bin/cloudhsm_mgmt_util {CONFIG}\n");
+    let start = format!("/opt/cloudhsm/bin/cloudhsm_mgmt_util {CMU_CONFIG_PATH}\n");
     let lines = start
         + &"loginHSM CO admin co12345\nlogoutHSM\n".repeat(40)
         + &":undo\n".repeat(70)
         + "quit\nexit\n";
     let shell = run(native.dojo(&["--state", "world"]), lines);
     assert_status(&shell, 0);
-    assert_contains(&shell.out, CONNECTED);
-    assert_contains(&shell.words, "Undone");
+    assert_contains(&shell.stdout, CONNECTED);
+    assert_contains(&shell.stderr, "Undone");
 
     let after = sequence_numbers(&native);
     assert!(after.len() > before, "{before} {}", after.len());
@@ -117,14 +120,16 @@ fn undo_removes_records_from_a_long_log() {
 fn processes_share_a_world_with_a_long_log() {
     let native = world_after_logins(40);
     let before = sequence_numbers(&native).len();
-    let mut processes: Vec<_> = (0..3).map(|_| Talk::start(native.shared())).collect();
+    let mut processes: Vec<_> = (0..3)
+        .map(|_| PipedProcess::start(native.cmu_with_state_file()))
+        .collect();
     for round in 0..30 {
         let process = &mut processes[round % 3];
         assert_contains(
-            &process.ask("loginHSM CO admin co12345", "aws-cloudhsm>"),
+            &process.send("loginHSM CO admin co12345", "aws-cloudhsm>"),
             "success",
         );
-        assert_contains(&process.ask("logoutHSM", "aws-cloudhsm>"), "success");
+        assert_contains(&process.send("logoutHSM", "aws-cloudhsm>"), "success");
 
         let fault = if round % 2 == 0 { "slow" } else { "healthy" };
         let result = run_dojo(&native, &["fault", "world", "10.0.2.9", fault]);
@@ -165,7 +170,10 @@ fn truncated_journal_resumes_from_the_last_complete_save() {
         assert!(remaining <= count, "{remaining} of {count}");
         assert!(remaining + 2 >= count, "{remaining} of {count}");
 
-        let cmu = run(native.shared(), "loginHSM CO admin co12345\nquit\n");
+        let cmu = run(
+            native.cmu_with_state_file(),
+            "loginHSM CO admin co12345\nquit\n",
+        );
         assert_status(&cmu, 0);
         let after = sequence_numbers(&native);
         assert!(after.len() > remaining, "new records should be appended");
@@ -189,12 +197,15 @@ fn single_document_with_a_long_log_becomes_a_journal_when_saved() {
         event["sequence"] = sequence.into();
         log.push(event);
     }
-    native.put("world", tree.to_string());
+    native.write_file("world", tree.to_string());
 
     assert_eq!(sequence_numbers(&native).len(), 5_000);
     assert!(!is_journal(&native), "reading shouldn't convert the file");
 
-    let result = run(native.shared(), "loginHSM CO admin co12345\nquit\n");
+    let result = run(
+        native.cmu_with_state_file(),
+        "loginHSM CO admin co12345\nquit\n",
+    );
     assert_status(&result, 0);
     assert!(is_journal(&native));
     assert_eq!(sequence_numbers(&native), (0..5_003).collect::<Vec<_>>());
@@ -203,22 +214,28 @@ fn single_document_with_a_long_log_becomes_a_journal_when_saved() {
 #[test]
 fn opens_journals_in_older_formats() {
     for (journal, record_count, user_count) in [(FORMAT_2, 75, 2), (FORMAT_3, 77, 72)] {
-        let native = Native::new();
-        native.put("world", journal);
+        let native = NativeEnv::new();
+        native.write_file("world", journal);
         assert_eq!(
             sequence_numbers(&native),
             (0..record_count).collect::<Vec<_>>()
         );
 
-        let cmu = run(native.shared(), "loginHSM CO admin co12345\nquit\n");
-        assert_occurrences(&cmu.out, "loginHSM success", 1);
+        let cmu = run(
+            native.cmu_with_state_file(),
+            "loginHSM CO admin co12345\nquit\n",
+        );
+        assert_occurrences(&cmu.stdout, "loginHSM success", 1);
         assert!(is_journal(&native));
         assert_eq!(
             sequence_numbers(&native),
             (0..record_count + 3).collect::<Vec<_>>()
         );
         assert_eq!(
-            run_dojo(&native, &["users", "world"]).out.lines().count(),
+            run_dojo(&native, &["users", "world"])
+                .stdout
+                .lines()
+                .count(),
             user_count
         );
     }

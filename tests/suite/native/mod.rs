@@ -1,12 +1,12 @@
 //! Tests that run the `hsm-dojo` command as a real process.
 //!
-//! Each test works in its own temporary directory, a [`Native`](crate::support::native::Native),
+//! Each test works in its own temporary directory, a [`NativeEnv`](crate::support::native::NativeEnv),
 //! which is deleted when it's dropped. Keep it alive for as long as any process is using it.
 
 mod audit;
 mod broken_scripts;
 mod check;
-mod client_folder;
+mod client_directory;
 mod cloudhsm_cli;
 mod cmu_config;
 mod command_line;

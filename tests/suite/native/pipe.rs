@@ -3,7 +3,7 @@
 use rustix::process::{Pid, Signal, kill_process};
 
 use super::helpers::{assert_contains, assert_status};
-use crate::support::native::{CONFIG, Native, PROMPT, Talk, run};
+use crate::support::native::{CMU_CONFIG_PATH, CMU_PROMPT, NativeEnv, PipedProcess, run};
 
 const BANNER: &str = "\
 Connecting to the server(s), it may take time
@@ -58,85 +58,86 @@ disconnecting from servers, please wait...
 
 #[test]
 fn activation_prints_the_exact_transcript() {
-    let native = Native::new();
-    let result = run(native.utility(CONFIG), ACTIVATION_INPUT);
-    assert_eq!(result.out, ACTIVATION_OUTPUT);
-    assert_eq!(result.words, "");
+    let native = NativeEnv::new();
+    let result = run(native.cmu(CMU_CONFIG_PATH), ACTIVATION_INPUT);
+    assert_eq!(result.stdout, ACTIVATION_OUTPUT);
+    assert_eq!(result.stderr, "");
     assert_status(&result, 0);
 }
 
 #[test]
 fn accepts_subcommand_windows_path_and_other_line_endings() {
-    let native = Native::new();
+    let native = NativeEnv::new();
     let windows_path = r"C:\ProgramData\Amazon\CloudHSM\data\cloudhsm_mgmt_util.cfg";
     for command in [
-        native.dojo(&["cmu", CONFIG]),
+        native.dojo(&["cmu", CMU_CONFIG_PATH]),
         native.dojo(&["cmu", windows_path]),
-        native.utility(windows_path),
+        native.cmu(windows_path),
     ] {
         assert_eq!(
-            run(command, ACTIVATION_INPUT.replace('\n', "\r\n")).out,
+            run(command, ACTIVATION_INPUT.replace('\n', "\r\n")).stdout,
             ACTIVATION_OUTPUT
         );
     }
 
-    let no_final_newline = run(native.utility(CONFIG), ACTIVATION_INPUT.trim_end());
-    assert_eq!(no_final_newline.out, ACTIVATION_OUTPUT);
+    let no_final_newline = run(native.cmu(CMU_CONFIG_PATH), ACTIVATION_INPUT.trim_end());
+    assert_eq!(no_final_newline.stdout, ACTIVATION_OUTPUT);
     assert_status(&no_final_newline, 0);
 }
 
 #[test]
 fn end_of_input_exits_at_every_prompt() {
-    let native = Native::new();
+    let native = NativeEnv::new();
     let quit = "\ndisconnecting from servers, please wait...\n";
-    let login = format!("{BANNER}{PROMPT}\nloginHSM success on server 0(server1)\n{PROMPT}");
+    let login =
+        format!("{BANNER}{CMU_PROMPT}\nloginHSM success on server 0(server1)\n{CMU_PROMPT}");
     let caution_start = ACTIVATION_OUTPUT.find("\n****").unwrap();
     let caution_end = ACTIVATION_OUTPUT.find("Changing").unwrap();
     let caution = &ACTIVATION_OUTPUT[caution_start..caution_end];
     for (input, expected) in [
-        ("", format!("{BANNER}{PROMPT}{quit}")),
+        ("", format!("{BANNER}{CMU_PROMPT}{quit}")),
         (
             "loginHSM PRECO admin -hpswd\n",
-            format!("{BANNER}{PROMPT}Enter password: \n{PROMPT}{quit}"),
+            format!("{BANNER}{CMU_PROMPT}Enter password: \n{CMU_PROMPT}{quit}"),
         ),
         (
             "loginHSM PRECO admin password\nchangePswd PRECO admin -hpswd\nx",
-            format!("{login}Enter new password: \nRe-enter new password: \n{PROMPT}{quit}"),
+            format!("{login}Enter new password: \nRe-enter new password: \n{CMU_PROMPT}{quit}"),
         ),
         (
             "loginHSM PRECO admin password\nchangePswd PRECO admin NewPassword1\n",
-            format!("{login}{caution}\n{PROMPT}{quit}"),
+            format!("{login}{caution}\n{CMU_PROMPT}{quit}"),
         ),
     ] {
-        let result = run(native.utility(CONFIG), input);
-        assert_eq!(result.out, expected, "{input:?}");
+        let result = run(native.cmu(CMU_CONFIG_PATH), input);
+        assert_eq!(result.stdout, expected, "{input:?}");
         assert_eq!(result.status, Some(0), "{input:?}");
     }
 
     let short_password = "loginHSM PRECO admin password\nchangePswd PRECO admin short\ny\n";
-    let retry = run(native.utility(CONFIG), short_password);
+    let retry = run(native.cmu(CMU_CONFIG_PATH), short_password);
     assert!(
-        retry
-            .out
-            .ends_with(&format!("\nRetry/Ignore/Abort?(R/I/A):\n{PROMPT}{quit}")),
+        retry.stdout.ends_with(&format!(
+            "\nRetry/Ignore/Abort?(R/I/A):\n{CMU_PROMPT}{quit}"
+        )),
         "{}",
-        retry.out
+        retry.stdout
     );
     assert_status(&retry, 0);
 }
 
 #[test]
 fn signal_ignored_at_startup_stays_ignored() {
-    let native = Native::new();
-    let script = format!("trap '' HUP; exec ./cloudhsm_mgmt_util {CONFIG}");
-    let cmu = Talk::start(native.command("sh", &["-c", &script]));
+    let native = NativeEnv::new();
+    let script = format!("trap '' HUP; exec ./cloudhsm_mgmt_util {CMU_CONFIG_PATH}");
+    let cmu = PipedProcess::start(native.command("sh", &["-c", &script]));
     kill_process(Pid::from_child(&cmu.child), Signal::HUP).unwrap();
     cmu.quit();
 }
 
 #[test]
 fn handles_control_characters_and_long_lines() {
-    let native = Native::new();
+    let native = NativeEnv::new();
     let long_line = "x".repeat(4095);
     let mut input = "\x1b[2Jfoo \x07\nloginHSM CO \u{9b}31m x\n"
         .as_bytes()
@@ -144,24 +145,26 @@ fn handles_control_characters_and_long_lines() {
     input.extend(long_line.as_bytes());
     input.extend(b"\nlistUsers\n");
 
-    let result = run(native.utility(CONFIG), input);
+    let result = run(native.cmu(CMU_CONFIG_PATH), input);
     assert!(
-        !result.out.contains(|c: char| c.is_control() && c != '\n'),
+        !result
+            .stdout
+            .contains(|c: char| c.is_control() && c != '\n'),
         "{:?}",
-        result.out
+        result.stdout
     );
-    assert_contains(&result.out, "Invalid command: ^[[2Jfoo\n");
-    assert_contains(&result.out, &format!("Invalid command: {long_line}\n"));
-    assert_contains(&result.out, "Number of users found:2");
+    assert_contains(&result.stdout, "Invalid command: ^[[2Jfoo\n");
+    assert_contains(&result.stdout, &format!("Invalid command: {long_line}\n"));
+    assert_contains(&result.stdout, "Number of users found:2");
     assert_status(&result, 0);
 }
 
 #[test]
 fn tab_does_not_separate_arguments() {
-    let native = Native::new();
+    let native = NativeEnv::new();
     let lines = "loginHSM\tPRECO admin password\nlistUsers\t\nloginHSM PRECO admin password\n\
                  changePswd PRECO admin NewPassword1\ny\t\ny\nquit\n";
-    let output = run(native.utility(CONFIG), lines).out;
+    let output = run(native.cmu(CMU_CONFIG_PATH), lines).stdout;
     for response in [
         "Invalid command: loginHSM\tPRECO\n",
         "Invalid command: listUsers\t\n",

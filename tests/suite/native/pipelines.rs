@@ -6,7 +6,7 @@ use crate::support::real_programs;
 
 #[test]
 fn pipelines_work_as_the_readme_describes() {
-    real_programs::need("pexpect");
+    real_programs::require("pexpect");
     let script = Path::new(env!("CARGO_MANIFEST_DIR")).join("tests/suite/native/pipelines.py");
     let output = real_programs::program("python3")
         .arg(script)

@@ -1,7 +1,7 @@
 //! Tests `hsm-dojo` on a pseudoterminal: prompts, echo, line editing, and signals.
 //!
 //! The terminal starts with the default settings (`stty sane`) and 120 columns. After the process
-//! exits, [`Terminal::ended`] checks that echo and canonical mode are back on.
+//! exits, [`Terminal::expect_exit`] checks that echo and canonical mode are back on.
 
 use std::{
     io::Write,
@@ -16,8 +16,11 @@ use rustix::termios::{LocalModes, tcgetattr};
 
 use super::helpers::{assert_contains, run_dojo};
 use crate::support::{
-    native::{CONFIG, Native, PROGRAM, run},
-    pty::{INSTANCE, LOGGED_IN, MAIN, PASTES_UNMARKED, PATIENCE_MILLIS, QUIT, START, Terminal},
+    native::{CMU_CONFIG_PATH, NativeEnv, PROGRAM, run},
+    pty::{
+        CMU_BANNER, DISABLE_BRACKETED_PASTE, INSTANCE_PROMPT, LOGIN_OUTPUT, MAIN_PROMPT,
+        PtyTerminal, QUIT_OUTPUT, TIMEOUT_MILLIS,
+    },
 };
 
 const CAUTION: &str = "\
@@ -39,14 +42,14 @@ const CONFIRM: &str = "Do you want to continue(y/n)?";
 const LAPTOP: &str = "learner@laptop:~$ ";
 
 /// Types `keys` without pressing Enter or waiting for output.
-fn send_keys(terminal: &mut Terminal, keys: &str) {
+fn send_keys(terminal: &mut PtyTerminal, keys: &str) {
     terminal.session.send(keys).unwrap();
     terminal.session.flush().unwrap();
 }
 
 /// Waits for `text` to appear, and returns the output that came before it.
 #[track_caller]
-fn wait_for(terminal: &mut Terminal, text: &str) -> String {
+fn wait_for(terminal: &mut PtyTerminal, text: &str) -> String {
     terminal.session.exp_string(text).unwrap()
 }
 
@@ -61,31 +64,31 @@ Number of users found:2\r
     User Id             User Type       User Name                          MofnPubKey    LoginFailureCnt         2FA\r
          1              {user_type:<5}           admin                                    NO               0               NO\r
          2              AU              app_user                                 NO               0               NO\r
-{MAIN}"
+{MAIN_PROMPT}"
         )
     };
 
-    let mut terminal = Terminal::utility();
+    let mut terminal = PtyTerminal::cmu();
     terminal.type_line("listUsers", &user_table("PRECO"));
     terminal.type_line(
         "loginHSM PRECO admin password",
-        &format!("{LOGGED_IN}{MAIN}"),
+        &format!("{LOGIN_OUTPUT}{MAIN_PROMPT}"),
     );
     terminal.type_line(
         "changePswd PRECO admin NewPassword1",
         &format!("{CAUTION}{CONFIRM}"),
     );
-    terminal.type_line("y", &format!("{PASSWORD_CHANGED}{MAIN}"));
+    terminal.type_line("y", &format!("{PASSWORD_CHANGED}{MAIN_PROMPT}"));
     terminal.type_line("listUsers", &user_table("CO"));
-    terminal.type_line("quit", QUIT);
-    terminal.ended(0);
+    terminal.type_line("quit", QUIT_OUTPUT);
+    terminal.expect_exit(0);
 }
 
 #[test]
 fn echo_is_off_only_at_password_prompts() {
-    let mut terminal = Terminal::utility();
+    let mut terminal = PtyTerminal::cmu();
     terminal.type_line("loginHSM PRECO admin -hpswd", "Enter password: ");
-    terminal.type_hidden("password", &format!("{LOGGED_IN}{MAIN}"));
+    terminal.type_hidden("password", &format!("{LOGIN_OUTPUT}{MAIN_PROMPT}"));
     terminal.type_line("changePswd PRECO admin -hpswd", "Enter new password: ");
     terminal.type_hidden("NewPassword1", "Re-enter new password: ");
     terminal.type_hidden("NewPassword1", &format!("{CAUTION}{CONFIRM}"));
@@ -93,76 +96,76 @@ fn echo_is_off_only_at_password_prompts() {
         "x",
         &format!("Invalid option, please type 'y' or 'n'\r\n\r\n{CONFIRM}"),
     );
-    terminal.type_line("y", &format!("{PASSWORD_CHANGED}{MAIN}"));
-    terminal.type_line("quit", QUIT);
-    terminal.ended(0);
+    terminal.type_line("y", &format!("{PASSWORD_CHANGED}{MAIN_PROMPT}"));
+    terminal.type_line("quit", QUIT_OUTPUT);
+    terminal.expect_exit(0);
 }
 
 #[test]
 fn interrupt_exits_and_restores_echo_at_every_prompt() {
-    let mut main = Terminal::utility();
-    main.press('c', "^C\r\n");
-    main.ended(130);
+    let mut main = PtyTerminal::cmu();
+    main.press_ctrl('c', "^C\r\n");
+    main.expect_exit(130);
 
-    let mut confirm = Terminal::logged_in();
+    let mut confirm = PtyTerminal::logged_in();
     confirm.type_line(
         "changePswd PRECO admin NewPassword1",
         &format!("{CAUTION}{CONFIRM}"),
     );
-    confirm.press('c', "^C\r\n");
-    confirm.ended(130);
+    confirm.press_ctrl('c', "^C\r\n");
+    confirm.expect_exit(130);
 
-    let mut hidden = Terminal::utility();
+    let mut hidden = PtyTerminal::cmu();
     hidden.type_line("loginHSM PRECO admin -hpswd", "Enter password: ");
     // While echo is off, the terminal driver doesn't echo `^C` either.
-    hidden.press('c', "\r\n");
-    hidden.ended(130);
+    hidden.press_ctrl('c', "\r\n");
+    hidden.expect_exit(130);
 
-    let mut quit = Terminal::utility();
+    let mut quit = PtyTerminal::cmu();
     quit.type_line("loginHSM PRECO admin -hpswd", "Enter password: ");
-    quit.press('\\', "\r\n");
-    quit.ended(131);
+    quit.press_ctrl('\\', "\r\n");
+    quit.expect_exit(131);
 }
 
 #[test]
 fn handles_ctrl_d_at_every_prompt() {
-    let mut terminal = Terminal::utility();
+    let mut terminal = PtyTerminal::cmu();
     terminal.type_line("loginHSM PRECO admin -hpswd", "Enter password: ");
-    terminal.press('d', &format!("\r\n{MAIN}"));
+    terminal.press_ctrl('d', &format!("\r\n{MAIN_PROMPT}"));
     terminal.type_line(
         "loginHSM PRECO admin password",
-        &format!("{LOGGED_IN}{MAIN}"),
+        &format!("{LOGIN_OUTPUT}{MAIN_PROMPT}"),
     );
     terminal.type_line(
         "changePswd PRECO admin NewPassword1",
         &format!("{CAUTION}{CONFIRM}"),
     );
-    terminal.press('d', &format!("\r\n{MAIN}"));
-    terminal.press('d', QUIT);
-    terminal.ended(0);
+    terminal.press_ctrl('d', &format!("\r\n{MAIN_PROMPT}"));
+    terminal.press_ctrl('d', QUIT_OUTPUT);
+    terminal.expect_exit(0);
 }
 
 #[test]
 fn sigterm_restores_the_terminal() {
-    let mut terminal = Terminal::utility();
+    let mut terminal = PtyTerminal::cmu();
     terminal.type_line("loginHSM PRECO admin -hpswd", "Enter password: ");
-    terminal.ask_to_end();
+    terminal.send_sigterm();
     terminal.expect("\r\n");
-    terminal.ended(143);
+    terminal.expect_exit(143);
 
-    let mut shell = Terminal::new(PROGRAM, &[]);
+    let mut shell = PtyTerminal::new(PROGRAM, &[]);
     // Once the prompt appears, the line editor reads keys and echoes them itself.
     wait_for(&mut shell, "$ ");
     send_keys(&mut shell, "x");
     wait_for(&mut shell, "x");
-    shell.ask_to_end();
-    shell.expect(PASTES_UNMARKED);
-    shell.ended(143);
+    shell.send_sigterm();
+    shell.expect(DISABLE_BRACKETED_PASTE);
+    shell.expect_exit(143);
 }
 
 /// Returns the command that starts CMU on the client instance.
 fn cmu_command() -> String {
-    format!("/opt/cloudhsm/bin/cloudhsm_mgmt_util {CONFIG}")
+    format!("/opt/cloudhsm/bin/cloudhsm_mgmt_util {CMU_CONFIG_PATH}")
 }
 
 /// Returns a shell prompt along with the escape codes that the line editor prints before it.
@@ -172,28 +175,28 @@ fn rendered_prompt(prompt: &str) -> String {
 
 #[test]
 fn shell_runs_type_ahead_line_by_line() {
-    let mut terminal = Terminal::shell();
+    let mut terminal = PtyTerminal::shell();
     send_keys(&mut terminal, "pwd\rls\rexit\r");
-    let prompt = rendered_prompt(INSTANCE);
+    let prompt = rendered_prompt(INSTANCE_PROMPT);
     terminal.expect(&format!(
-        "pwd\r\n{PASTES_UNMARKED}/home/ec2-user\r\n{prompt}"
+        "pwd\r\n{DISABLE_BRACKETED_PASTE}/home/ec2-user\r\n{prompt}"
     ));
     terminal.expect(&format!(
-        "ls\r\n{PASTES_UNMARKED}{prompt}exit\r\n{PASTES_UNMARKED}logout\r\n"
+        "ls\r\n{DISABLE_BRACKETED_PASTE}{prompt}exit\r\n{DISABLE_BRACKETED_PASTE}logout\r\n"
     ));
-    terminal.ended(0);
+    terminal.expect_exit(0);
 
-    let mut early = Terminal::new(PROGRAM, &[]);
+    let mut early = PtyTerminal::new(PROGRAM, &[]);
     // Depending on timing, this input reaches either the terminal driver or the line editor.
     send_keys(&mut early, "pwd\rexit\r");
     wait_for(&mut early, "/home/ec2-user\r\n");
     wait_for(&mut early, "logout\r\n");
-    early.ended(0);
+    early.expect_exit(0);
 }
 
 #[test]
 fn type_ahead_reaches_programs_that_the_shell_starts() {
-    let mut terminal = open_activation_lesson(&Rc::new(Native::new()), LAPTOP);
+    let mut terminal = open_activation_lesson(&Rc::new(NativeEnv::new()), LAPTOP);
     let ssh = "ssh -i cloudhsm-client.pem ec2-user@10.0.0.10";
     // Backspace and Ctrl-U edit the input that's queued for CMU, as the terminal driver would.
     // Ctrl-D exits CMU at its prompt.
@@ -205,62 +208,70 @@ fn type_ahead_reaches_programs_that_the_shell_starts() {
     send_keys(&mut terminal, &lines);
 
     wait_for(&mut terminal, "[fingerprint])? yes\r\nWarning: ");
-    wait_for(&mut terminal, &format!("{START}{MAIN}listU\r\n"));
     wait_for(
         &mut terminal,
-        &format!("{MAIN}loginHSM PRECO admin -hpswd\r\nEnter password: \r\n"),
+        &format!("{CMU_BANNER}{MAIN_PROMPT}listU\r\n"),
+    );
+    wait_for(
+        &mut terminal,
+        &format!("{MAIN_PROMPT}loginHSM PRECO admin -hpswd\r\nEnter password: \r\n"),
     );
     terminal.expect(&format!(
-        "{LOGGED_IN}{MAIN}{QUIT}{}",
-        rendered_prompt(INSTANCE)
+        "{LOGIN_OUTPUT}{MAIN_PROMPT}{QUIT_OUTPUT}{}",
+        rendered_prompt(INSTANCE_PROMPT)
     ));
-    terminal.expect(&format!("pwd\r\n{PASTES_UNMARKED}/home/ec2-user\r\n"));
+    terminal.expect(&format!(
+        "pwd\r\n{DISABLE_BRACKETED_PASTE}/home/ec2-user\r\n"
+    ));
     wait_for(&mut terminal, LAPTOP);
-    terminal.expect(&format!("{PASTES_UNMARKED}exit\r\n"));
-    terminal.ended(0);
+    terminal.expect(&format!("{DISABLE_BRACKETED_PASTE}exit\r\n"));
+    terminal.expect_exit(0);
 }
 
 #[test]
 fn type_ahead_after_exit_is_left_for_the_parent_process() {
     let script = r#""$0"; read -r line; echo "outside: $line""#;
-    let mut terminal = Terminal::new("/bin/sh", &["-c", script, PROGRAM]);
-    wait_for(&mut terminal, INSTANCE);
+    let mut terminal = PtyTerminal::new("/bin/sh", &["-c", script, PROGRAM]);
+    wait_for(&mut terminal, INSTANCE_PROMPT);
     send_keys(&mut terminal, "pwd\rexit\recho OUTER\r");
     wait_for(&mut terminal, "logout\r\n");
     terminal.expect("outside: echo OUTER\r\n");
-    terminal.ended(0);
+    terminal.expect_exit(0);
 }
 
 #[test]
 fn ctrl_c_in_type_ahead_interrupts_the_program_that_reads_it() {
-    let mut terminal = Terminal::shell();
+    let mut terminal = PtyTerminal::shell();
     send_keys(
         &mut terminal,
         &format!("{}\rlistUsers\x03pwd\r\x04", cmu_command()),
     );
-    wait_for(&mut terminal, &format!("{START}{MAIN}listUsers^C\r\n"));
+    wait_for(
+        &mut terminal,
+        &format!("{CMU_BANNER}{MAIN_PROMPT}listUsers^C\r\n"),
+    );
     terminal.expect(&format!(
-        "{}pwd\r\n{PASTES_UNMARKED}/home/ec2-user\r\n",
-        rendered_prompt(INSTANCE)
+        "{}pwd\r\n{DISABLE_BRACKETED_PASTE}/home/ec2-user\r\n",
+        rendered_prompt(INSTANCE_PROMPT)
     ));
     terminal.expect(&format!(
-        "{}{PASTES_UNMARKED}logout\r\n",
-        rendered_prompt(INSTANCE)
+        "{}{DISABLE_BRACKETED_PASTE}logout\r\n",
+        rendered_prompt(INSTANCE_PROMPT)
     ));
-    terminal.ended(0);
+    terminal.expect_exit(0);
 }
 
 /// A second Ctrl-C exits the process even when it's blocked on output that nothing is reading.
 #[test]
 fn blocked_output_can_be_interrupted() {
-    let native = Native::new();
+    let native = NativeEnv::new();
     let mut command = native.command(PROGRAM, &["--preset", "big"]);
     command.env("TERM", "xterm");
     let process = PtyProcess::new(command).unwrap();
     let mut terminal = process.get_file_handle().unwrap();
 
     let wait_for_signals = |enabled: bool| {
-        let deadline = Instant::now() + Duration::from_millis(PATIENCE_MILLIS);
+        let deadline = Instant::now() + Duration::from_millis(TIMEOUT_MILLIS);
         while tcgetattr(&terminal)
             .unwrap()
             .local_modes
@@ -279,7 +290,7 @@ fn blocked_output_can_be_interrupted() {
     (&terminal).write_all(b":audit full\r").unwrap();
     wait_for_signals(true);
 
-    let deadline = Instant::now() + Duration::from_millis(PATIENCE_MILLIS);
+    let deadline = Instant::now() + Duration::from_millis(TIMEOUT_MILLIS);
     while process.status() == Some(WaitStatus::StillAlive) {
         assert!(
             Instant::now() < deadline,
@@ -292,79 +303,85 @@ fn blocked_output_can_be_interrupted() {
 
 #[test]
 fn suspend_restores_the_terminal_and_resume_hides_passwords_again() {
-    let mut terminal = Terminal::as_job("cloudhsm_mgmt_util", &[CONFIG]);
-    terminal.expect(&format!("{START}{MAIN}"));
+    let mut terminal = PtyTerminal::with_job_control("cloudhsm_mgmt_util", &[CMU_CONFIG_PATH]);
+    terminal.expect(&format!("{CMU_BANNER}{MAIN_PROMPT}"));
     for _ in 0..2 {
         terminal.type_line("loginHSM PRECO admin -hpswd", "Enter password: ");
-        terminal.stop_and_continue();
+        terminal.suspend_and_resume();
         terminal.wait_for_no_echo();
-        terminal.type_hidden("password", &format!("{LOGGED_IN}{MAIN}"));
+        terminal.type_hidden("password", &format!("{LOGIN_OUTPUT}{MAIN_PROMPT}"));
         terminal.type_line(
             "logoutHSM",
-            &format!("\r\nlogoutHSM success on server 0(server1)\r\n{MAIN}"),
+            &format!("\r\nlogoutHSM success on server 0(server1)\r\n{MAIN_PROMPT}"),
         );
     }
-    terminal.type_line("quit", QUIT);
-    terminal.ended(0);
+    terminal.type_line("quit", QUIT_OUTPUT);
+    terminal.expect_exit(0);
 
-    let mut shell = Terminal::as_job(PROGRAM, &[]);
-    wait_for(&mut shell, INSTANCE);
+    let mut shell = PtyTerminal::with_job_control(PROGRAM, &[]);
+    wait_for(&mut shell, INSTANCE_PROMPT);
     send_keys(&mut shell, "pw");
     shell.expect("pw");
-    shell.stop_and_continue();
-    shell.expect(&format!("{}pw", rendered_prompt(INSTANCE)));
+    shell.suspend_and_resume();
+    shell.expect(&format!("{}pw", rendered_prompt(INSTANCE_PROMPT)));
     shell.session.send_line("d").unwrap();
     shell.expect(&format!(
-        "d\r\n{PASTES_UNMARKED}/home/ec2-user\r\n{}",
-        rendered_prompt(INSTANCE)
+        "d\r\n{DISABLE_BRACKETED_PASTE}/home/ec2-user\r\n{}",
+        rendered_prompt(INSTANCE_PROMPT)
     ));
-    shell.type_command(&cmu_command(), &format!("{START}{MAIN}"));
+    shell.type_command(&cmu_command(), &format!("{CMU_BANNER}{MAIN_PROMPT}"));
     shell.type_line("loginHSM PRECO admin -hpswd", "Enter password: ");
-    shell.stop_and_continue();
+    shell.suspend_and_resume();
     shell.wait_for_no_echo();
-    shell.type_hidden("password", &format!("{LOGGED_IN}{MAIN}"));
-    shell.type_line("quit", &format!("{QUIT}{}", rendered_prompt(INSTANCE)));
+    shell.type_hidden("password", &format!("{LOGIN_OUTPUT}{MAIN_PROMPT}"));
+    shell.type_line(
+        "quit",
+        &format!("{QUIT_OUTPUT}{}", rendered_prompt(INSTANCE_PROMPT)),
+    );
     shell.type_command("exit", "logout\r\n");
-    shell.ended(0);
+    shell.expect_exit(0);
 }
 
 #[test]
 fn ctrl_z_is_ignored_without_job_control() {
-    let mut terminal = Terminal::utility();
+    let mut terminal = PtyTerminal::cmu();
     terminal.type_line("loginHSM PRECO admin -hpswd", "Enter password: ");
     terminal.session.send_control('z').unwrap();
-    terminal.type_hidden("password", &format!("{LOGGED_IN}{MAIN}"));
-    terminal.type_line("quit", QUIT);
-    terminal.ended(0);
+    terminal.type_hidden("password", &format!("{LOGIN_OUTPUT}{MAIN_PROMPT}"));
+    terminal.type_line("quit", QUIT_OUTPUT);
+    terminal.expect_exit(0);
 }
 
 #[test]
 fn interrupting_cmu_returns_to_the_shell_line_editor() {
-    let mut terminal = Terminal::shell();
+    let mut terminal = PtyTerminal::shell();
     for (line, prompt, echo) in [
-        ("", MAIN, "^C"),
+        ("", MAIN_PROMPT, "^C"),
         ("loginHSM PRECO admin -hpswd", "Enter password: ", ""),
     ] {
-        terminal.type_command(&cmu_command(), &format!("{START}{MAIN}"));
+        terminal.type_command(&cmu_command(), &format!("{CMU_BANNER}{MAIN_PROMPT}"));
         if !line.is_empty() {
             terminal.type_line(line, prompt);
         }
-        terminal.press('c', &format!("{echo}\r\n{}", rendered_prompt(INSTANCE)));
+        terminal.press_ctrl(
+            'c',
+            &format!("{echo}\r\n{}", rendered_prompt(INSTANCE_PROMPT)),
+        );
         // Ctrl-A moves the cursor to the start of the line, so the `p` is inserted there.
         send_keys(&mut terminal, "wd\x01p\r");
         wait_for(
             &mut terminal,
-            &format!("pwd\r\n{PASTES_UNMARKED}/home/ec2-user\r\n"),
+            &format!("pwd\r\n{DISABLE_BRACKETED_PASTE}/home/ec2-user\r\n"),
         );
-        terminal.expect(&rendered_prompt(INSTANCE));
+        terminal.expect(&rendered_prompt(INSTANCE_PROMPT));
     }
     terminal.type_command("exit", "logout\r\n");
-    terminal.ended(0);
+    terminal.expect_exit(0);
 }
 
 #[test]
 fn line_editor_supports_completion_and_history() {
-    let mut terminal = Terminal::shell();
+    let mut terminal = PtyTerminal::shell();
     for (keys, line, output) in [
         (
             "ls /opt/clou\t\r",
@@ -388,8 +405,8 @@ fn line_editor_supports_completion_and_history() {
         wait_for(
             &mut terminal,
             &format!(
-                "{line}\r\n{PASTES_UNMARKED}{output}{}",
-                rendered_prompt(INSTANCE)
+                "{line}\r\n{DISABLE_BRACKETED_PASTE}{output}{}",
+                rendered_prompt(INSTANCE_PROMPT)
             ),
         );
     }
@@ -399,20 +416,23 @@ fn line_editor_supports_completion_and_history() {
         &mut terminal,
         &format!(
             "\r\ncat  cd  chmod  chown  clear  cmp  column  command  continue  cp  curl  cut\r\n\
-             \r\x1b[J{INSTANCE}c"
+             \r\x1b[J{INSTANCE_PROMPT}c"
         ),
     );
-    terminal.press(
+    terminal.press_ctrl(
         'c',
-        &format!("^C\r\n{PASTES_UNMARKED}{}", rendered_prompt(INSTANCE)),
+        &format!(
+            "^C\r\n{DISABLE_BRACKETED_PASTE}{}",
+            rendered_prompt(INSTANCE_PROMPT)
+        ),
     );
     terminal.type_command("exit", "logout\r\n");
-    terminal.ended(130);
+    terminal.expect_exit(130);
 }
 
 #[test]
 fn pager_responds_to_single_keys() {
-    let mut terminal = Terminal::shell();
+    let mut terminal = PtyTerminal::shell();
     let erase_line = "\r\x1b[K";
     terminal.session.send_line("seq 100 > n; less n").unwrap();
     wait_for(&mut terminal, "23\r\nn");
@@ -421,50 +441,53 @@ fn pager_responds_to_single_keys() {
         ("\x1b[B", "46\r\n:".to_owned() + erase_line + "47\r\n:"),
         ("/^9\r", format!("{erase_line}/^9\r\n90\r\n")),
         ("\x1b[5~", format!("(END){erase_line}55\r\n")),
-        ("q", format!(":{erase_line}{}", rendered_prompt(INSTANCE))),
+        (
+            "q",
+            format!(":{erase_line}{}", rendered_prompt(INSTANCE_PROMPT)),
+        ),
     ] {
         send_keys(&mut terminal, keys);
         wait_for(&mut terminal, &expected);
     }
     terminal.type_command("exit", "logout\r\n");
-    terminal.ended(0);
+    terminal.expect_exit(0);
 }
 
 #[test]
 fn shell_has_a_line_editor_but_cmu_does_not() {
-    let mut terminal = Terminal::new(PROGRAM, &[]);
+    let mut terminal = PtyTerminal::new(PROGRAM, &[]);
     let start = cmu_command();
     wait_for(&mut terminal, "[ec2-user@");
     terminal.session.send_line(&start).unwrap();
-    wait_for(&mut terminal, &format!("{START}{MAIN}"));
+    wait_for(&mut terminal, &format!("{CMU_BANNER}{MAIN_PROMPT}"));
     terminal.type_line("loginHSM PRECO admin -hpswd", "Enter password: ");
-    terminal.type_hidden("password", &format!("{LOGGED_IN}{MAIN}"));
-    terminal.press('c', "^C\r\n");
+    terminal.type_hidden("password", &format!("{LOGIN_OUTPUT}{MAIN_PROMPT}"));
+    terminal.press_ctrl('c', "^C\r\n");
     wait_for(&mut terminal, "[ec2-user@");
     terminal.session.send_control('d').unwrap();
     wait_for(&mut terminal, "logout\r\n");
-    terminal.ended(130);
+    terminal.expect_exit(130);
 }
 
 #[test]
 fn pasted_lines_answer_successive_prompts() {
-    let mut terminal = Terminal::new(PROGRAM, &[]);
+    let mut terminal = PtyTerminal::new(PROGRAM, &[]);
     wait_for(&mut terminal, "$ ");
     let lines = format!(
-        "/opt/cloudhsm/bin/cloudhsm_mgmt_util {CONFIG}\nloginHSM PRECO admin -hpswd\npassword\nquit"
+        "/opt/cloudhsm/bin/cloudhsm_mgmt_util {CMU_CONFIG_PATH}\nloginHSM PRECO admin -hpswd\npassword\nquit"
     );
     terminal
         .session
         .send_line(&format!("\x1b[200~{lines}\x1b[201~"))
         .unwrap();
-    wait_for(&mut terminal, &format!("{START}{MAIN}"));
+    wait_for(&mut terminal, &format!("{CMU_BANNER}{MAIN_PROMPT}"));
     terminal.expect(&format!(
-        "loginHSM PRECO admin -hpswd\r\nEnter password: \r\n{LOGGED_IN}{MAIN}quit\r\n{QUIT}"
+        "loginHSM PRECO admin -hpswd\r\nEnter password: \r\n{LOGIN_OUTPUT}{MAIN_PROMPT}quit\r\n{QUIT_OUTPUT}"
     ));
     wait_for(&mut terminal, "$ ");
     terminal.session.send_control('d').unwrap();
     wait_for(&mut terminal, "logout\r\n");
-    terminal.ended(0);
+    terminal.expect_exit(0);
 }
 
 /// Splits simulator messages into words, ignoring line breaks and the `hsm-dojo:` prefix.
@@ -477,12 +500,12 @@ fn message_words(messages: &str) -> Vec<&str> {
 
 #[test]
 fn messages_wrap_between_words_at_the_terminal_width() {
-    let native = Rc::new(Native::new());
+    let native = Rc::new(NativeEnv::new());
     let in_80_columns = r#"stty columns 80; exec "$0" "$@""#;
     for lesson in ["drill-7", "activate-linux", "automation"] {
         let args = ["--lesson", lesson];
-        let unwrapped = run(native.dojo(&args), ":help\nscp x y\n").words;
-        let mut terminal = Terminal::on(
+        let unwrapped = run(native.dojo(&args), ":help\nscp x y\n").stderr;
+        let mut terminal = PtyTerminal::in_directory(
             Rc::clone(&native),
             "/bin/sh",
             &["-c", in_80_columns, PROGRAM, args[0], args[1]],
@@ -490,7 +513,7 @@ fn messages_wrap_between_words_at_the_terminal_width() {
         let mut wrapped = wait_for(&mut terminal, "\x1b[?2004h");
         for line in [":help", "scp x y"] {
             terminal.session.send_line(line).unwrap();
-            wait_for(&mut terminal, PASTES_UNMARKED);
+            wait_for(&mut terminal, DISABLE_BRACKETED_PASTE);
             wrapped += &wait_for(&mut terminal, "\x1b[?2004h");
         }
 
@@ -506,8 +529,9 @@ fn messages_wrap_between_words_at_the_terminal_width() {
         }
     }
 
-    let unwrapped = run_dojo(&native, &["--list"]).out;
-    let mut terminal = Terminal::on(native, "/bin/sh", &["-c", in_80_columns, PROGRAM, "--list"]);
+    let unwrapped = run_dojo(&native, &["--list"]).stdout;
+    let mut terminal =
+        PtyTerminal::in_directory(native, "/bin/sh", &["-c", in_80_columns, PROGRAM, "--list"]);
     let wrapped = wait_for(&mut terminal, "status 0");
     assert!(
         wrapped.lines().all(|line| line.chars().count() <= 80),
@@ -520,10 +544,11 @@ fn messages_wrap_between_words_at_the_terminal_width() {
 ///
 /// Simulator messages are discarded, so the prompt must be the first output. The exception is a
 /// shell prompt, which follows the line editor's escape codes.
-fn open_activation_lesson(native: &Rc<Native>, prompt: &str) -> Terminal {
+fn open_activation_lesson(native: &Rc<NativeEnv>, prompt: &str) -> PtyTerminal {
     let script = r#"exec "$0" --lesson activate-linux --state lab 2>/dev/null"#;
-    let mut terminal = Terminal::on(Rc::clone(native), "/bin/sh", &["-c", script, PROGRAM]);
-    if matches!(prompt, LAPTOP | INSTANCE) {
+    let mut terminal =
+        PtyTerminal::in_directory(Rc::clone(native), "/bin/sh", &["-c", script, PROGRAM]);
+    if matches!(prompt, LAPTOP | INSTANCE_PROMPT) {
         wait_for(&mut terminal, prompt);
     } else {
         terminal.expect(prompt);
@@ -533,7 +558,7 @@ fn open_activation_lesson(native: &Rc<Native>, prompt: &str) -> Terminal {
 
 #[test]
 fn activation_lesson_resumes_at_every_prompt_after_sigterm() {
-    let native = Rc::new(Native::new());
+    let native = Rc::new(NativeEnv::new());
     let start = cmu_command();
     let mut prompt = LAPTOP;
     for (line, next_prompt) in [
@@ -541,34 +566,34 @@ fn activation_lesson_resumes_at_every_prompt_after_sigterm() {
             "ssh -i cloudhsm-client.pem ec2-user@10.0.0.10",
             "Are you sure you want to continue connecting (yes/no/[fingerprint])? ",
         ),
-        ("yes", INSTANCE),
-        (&start, MAIN),
-        ("listUsers", MAIN),
+        ("yes", INSTANCE_PROMPT),
+        (&start, MAIN_PROMPT),
+        ("listUsers", MAIN_PROMPT),
         ("loginHSM PRECO admin -hpswd", "Enter password: "),
-        ("password", MAIN),
+        ("password", MAIN_PROMPT),
         ("changePswd PRECO admin -hpswd", "Enter new password: "),
         ("Kiyomizu7", "Re-enter new password: "),
         ("Kiyomizu7", CONFIRM),
-        ("y", MAIN),
-        ("listUsers", MAIN),
-        ("quit", INSTANCE),
-        (&start, MAIN),
-        ("loginHSM CO admin Kiyomizu7", MAIN),
-        ("quit", INSTANCE),
+        ("y", MAIN_PROMPT),
+        ("listUsers", MAIN_PROMPT),
+        ("quit", INSTANCE_PROMPT),
+        (&start, MAIN_PROMPT),
+        ("loginHSM CO admin Kiyomizu7", MAIN_PROMPT),
+        ("quit", INSTANCE_PROMPT),
     ] {
         let mut terminal = open_activation_lesson(&native, prompt);
         terminal.session.send_line(line).unwrap();
         wait_for(&mut terminal, next_prompt);
-        terminal.ask_to_end();
+        terminal.send_sigterm();
         wait_for(&mut terminal, "status 143\r\n");
         prompt = next_prompt;
     }
 
     let mut terminal = open_activation_lesson(&native, prompt);
-    terminal.ask_to_end();
+    terminal.send_sigterm();
     wait_for(&mut terminal, "status 143\r\n");
 
-    let stderr = run(native.dojo(&["--state", "lab"]), ":steps\n").words;
+    let stderr = run(native.dojo(&["--state", "lab"]), ":steps\n").stderr;
     for step in course::built_in("activate-linux").unwrap().steps {
         assert_contains(&stderr, &format!("done  {}", step.title));
     }

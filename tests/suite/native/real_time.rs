@@ -13,14 +13,14 @@ use hsm_dojo::cloud::Fault;
 use rustix::process::{Pid, Signal, kill_process};
 
 use super::helpers::{assert_not_contains, assert_status, run_dojo};
-use crate::support::native::{CONFIG, Native, run};
+use crate::support::native::{CMU_CONFIG_PATH, NativeEnv, run};
 
 const CONNECTING: &str = "Connecting to server '10.0.2.9': hostname '10.0.2.9', port 2225...\n";
 
 /// Creates a world with three HSMs, and sets `fault` on the second.
-fn three_hsms_with_fault(fault: &str) -> Native {
-    let native = Native::new();
-    let mut command = native.shared();
+fn three_hsms_with_fault(fault: &str) -> NativeEnv {
+    let native = NativeEnv::new();
+    let mut command = native.cmu_with_state_file();
     command.env("HSM_DOJO_PRESET", "three-hsms");
     assert_status(&run(command, "quit\n"), 0);
     let result = run_dojo(&native, &["fault", "world", "10.0.3.11", fault]);
@@ -66,10 +66,10 @@ fn speed_does_not_affect_output_or_simulated_time() {
     let lines = "loginHSM CO admin co12345\ncreateUser CU bob password1\ny\nlistUsers\nquit\n";
     for fault in ["slow", "drops done createUser"] {
         let natives = [three_hsms_with_fault(fault), three_hsms_with_fault(fault)];
-        let instant = run(natives[0].shared(), lines);
-        let paced = run(at_speed(natives[1].shared(), "1e9"), lines);
-        assert_eq!(instant.out, paced.out);
-        assert_eq!(instant.words, paced.words);
+        let instant = run(natives[0].cmu_with_state_file(), lines);
+        let paced = run(at_speed(natives[1].cmu_with_state_file(), "1e9"), lines);
+        assert_eq!(instant.stdout, paced.stdout);
+        assert_eq!(instant.stderr, paced.stderr);
         assert_eq!(instant.status, paced.status);
 
         let seconds = natives.map(|native| native.world().clock.micros() / 1_000_000);
@@ -83,7 +83,8 @@ fn speed_does_not_affect_output_or_simulated_time() {
 #[test]
 fn cmu_releases_the_lock_while_waiting_and_can_be_interrupted() {
     let native = three_hsms_with_fault("slow");
-    let (mut child, mut stdout) = spawn_until_connecting(at_speed(native.shared(), "1e-9"), "");
+    let (mut child, mut stdout) =
+        spawn_until_connecting(at_speed(native.cmu_with_state_file(), "1e-9"), "");
 
     let fault = run_dojo(&native, &["fault", "world", "10.0.1.12", "unreachable"]);
     assert_status(&fault, 0);
@@ -133,9 +134,9 @@ fn configure_waits_for_a_slow_or_unreachable_hsm() {
 
 #[test]
 fn shell_can_be_interrupted_while_waiting() {
-    let native = Native::new();
+    let native = NativeEnv::new();
     let shell = native.dojo(&["--sandbox", "three-hsms"]);
-    let start = format!("/opt/cloudhsm/bin/cloudhsm_mgmt_util {CONFIG}\n");
+    let start = format!("/opt/cloudhsm/bin/cloudhsm_mgmt_util {CMU_CONFIG_PATH}\n");
     let (mut child, mut stdout) = spawn_until_connecting(at_speed(shell, "1e-9"), &start);
 
     kill_process(Pid::from_child(&child), Signal::INT).unwrap();
@@ -148,19 +149,22 @@ fn shell_can_be_interrupted_while_waiting() {
 
 #[test]
 fn invalid_speed_is_an_error_unless_real_time_overrides_it() {
-    let native = Native::new();
+    let native = NativeEnv::new();
     for speed in ["0", "-1", "fast", "inf"] {
-        let result = run(at_speed(native.shared(), speed), "quit\n");
-        assert_eq!(result.status, Some(2), "{speed}: {}", result.words);
+        let result = run(at_speed(native.cmu_with_state_file(), speed), "quit\n");
+        assert_eq!(result.status, Some(2), "{speed}: {}", result.stderr);
         assert!(
-            result.words.contains("HSM_DOJO_SPEED"),
+            result.stderr.contains("HSM_DOJO_SPEED"),
             "{speed}: {}",
-            result.words
+            result.stderr
         );
     }
 
     let real_time = run(
-        at_speed(native.dojo(&["--real-time", "cmu", CONFIG]), "no number"),
+        at_speed(
+            native.dojo(&["--real-time", "cmu", CMU_CONFIG_PATH]),
+            "no number",
+        ),
         "quit\n",
     );
     assert_status(&real_time, 0);

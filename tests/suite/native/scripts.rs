@@ -11,9 +11,9 @@ use hsm_dojo::hsm::{Hsm, UserType};
 
 use super::helpers::assert_status;
 use crate::support::{
-    native::{Native, Run, run, shown},
+    native::{NativeEnv, RunOutput, lesson_listing, run},
     real_programs,
-    real_programs::surround,
+    real_programs::set_environment,
 };
 
 fn repo_root() -> &'static Path {
@@ -50,33 +50,33 @@ const INTERPRETERS: [Interpreter; 3] = [
 
 /// A temporary directory where scripts share a state file, which is created from `preset`.
 struct SharedWorld {
-    native: Native,
+    native: NativeEnv,
     preset: &'static str,
 }
 
 impl SharedWorld {
     fn new(preset: &'static str) -> Self {
         Self {
-            native: Native::new(),
+            native: NativeEnv::new(),
             preset,
         }
     }
 
     /// Runs a script, and asserts that it used only simulated features.
-    fn run(&self, name: &str, args: &[&str], env: &[(&str, &str)]) -> Run {
+    fn run(&self, name: &str, args: &[&str], env: &[(&str, &str)]) -> RunOutput {
         let extension = Path::new(name).extension().unwrap().to_str().unwrap();
         let interpreter = INTERPRETERS
             .iter()
             .find(|interpreter| interpreter.extension == extension)
             .unwrap();
         for dependency in interpreter.dependencies {
-            real_programs::need(dependency);
+            real_programs::require(dependency);
         }
 
         let script = repo_root().join("examples/scripts").join(name);
         let (program, options) = interpreter.command.split_first().unwrap();
         let mut command = self.native.command(program, options);
-        surround(&mut command)
+        set_environment(&mut command)
             .arg(script)
             .args(args)
             .env("CMU", self.native.path("cloudhsm_mgmt_util"))
@@ -87,7 +87,7 @@ impl SharedWorld {
 
         let result = run(command, "");
         if self.native.path("world").exists() {
-            self.native.ok("hsm-dojo check world all-simulated");
+            self.native.bash_ok("hsm-dojo check world all-simulated");
         }
         result
     }
@@ -102,13 +102,13 @@ impl SharedWorld {
         status: i32,
     ) {
         let result = self.run(name, args, env);
-        let printed: Vec<_> = result.out.lines().collect();
-        assert_eq!(printed, lines, "{name} {args:?}: {}", result.words);
+        let printed: Vec<_> = result.stdout.lines().collect();
+        assert_eq!(printed, lines, "{name} {args:?}: {}", result.stderr);
         assert_eq!(
             result.status,
             Some(status),
             "{name} {args:?}: {}",
-            result.words
+            result.stderr
         );
     }
 
@@ -174,7 +174,7 @@ fn every_script_is_tested_and_reads_its_tool_path_from_a_variable() {
 
 #[test]
 fn examples_readme_commands_succeed() {
-    real_programs::need("jq");
+    real_programs::require("jq");
     let readme = fs::read_to_string(repo_root().join("examples/README.md")).unwrap();
     let commands: Vec<_> = readme
         .lines()
@@ -182,10 +182,10 @@ fn examples_readme_commands_succeed() {
         .collect();
     assert!(commands.last().unwrap().contains("all-simulated"));
 
-    let native = Native::new();
+    let native = NativeEnv::new();
     std::os::unix::fs::symlink(repo_root().join("examples/scripts"), native.path("scripts"))
         .unwrap();
-    native.ok(&commands.join("\n"));
+    native.bash_ok(&commands.join("\n"));
 }
 
 #[test]
@@ -211,7 +211,7 @@ fn expect_creates_a_user_and_reports_each_error() {
         &["bob"],
         &[("CO_PASSWORD", "wrong"), env[1]],
     );
-    assert_eq!(bad_login.words, "login failed\n");
+    assert_eq!(bad_login.stderr, "login failed\n");
     assert_status(&bad_login, 1);
     assert_eq!(
         world.map_hsms(|hsm| hsm.users()[0].login_failures()),
@@ -345,7 +345,7 @@ fn here_documents_activate_a_cluster_and_create_users() {
     );
 
     let second_run = world.run("activate.sh", &[], &env);
-    assert_eq!(second_run.words, "this cluster is already activated\n");
+    assert_eq!(second_run.stderr, "this cluster is already activated\n");
     assert_status(&second_run, 1);
 
     world.assert_output("create-users.sh", &["alice"], &env, &["alice: created"], 0);
@@ -373,13 +373,13 @@ fn pexpect_activates_a_cluster_with_hidden_passwords() {
 
     let second_run = world.run("cli-activate.py", &[], &env);
     let reason = "cluster activate: Cluster has already been activated\n";
-    assert_eq!(second_run.words, reason);
+    assert_eq!(second_run.stderr, reason);
     assert_status(&second_run, 1);
 }
 
 #[test]
 fn single_commands_activate_a_cluster_and_jq_parses_the_output() {
-    real_programs::need("jq");
+    real_programs::require("jq");
     let world = SharedWorld::new("activation");
     let env = [
         ("ADMIN_PASSWORD", "Kiyomizu7"),
@@ -395,7 +395,7 @@ fn single_commands_activate_a_cluster_and_jq_parses_the_output() {
     world.assert_output("cli-activate.sh", &["alice"], &env, &lines, 0);
 
     let second_run = world.run("cli-activate.sh", &["bob"], &env);
-    assert_eq!(second_run.words, "Cluster has already been activated\n");
+    assert_eq!(second_run.stderr, "Cluster has already been activated\n");
     assert_status(&second_run, 1);
 }
 
@@ -409,7 +409,7 @@ fn here_documents_leave_out_of_sync_hsms_unchanged() {
     );
     assert_status(&result, 1);
     assert_eq!(
-        result.words,
+        result.stderr,
         "example_user: exists on only some HSMs; synchronize the user first\n"
     );
 }
@@ -417,16 +417,16 @@ fn here_documents_leave_out_of_sync_hsms_unchanged() {
 #[test]
 fn automation_lesson_expect_script_exits_with_the_documented_statuses() {
     let world = SharedWorld::new("three-hsms");
-    real_programs::need("expect");
-    let script = shown("automation", "proc leave");
+    real_programs::require("expect");
+    let script = lesson_listing("automation", "proc leave");
     for (script, status) in [
         (script.clone(), 0),
         (script.clone(), 2),
         (script.replace("co12345", "wrong-1"), 1),
     ] {
-        world.native.put("session.exp", script);
+        world.native.write_file("session.exp", script);
         let mut command = world.native.command("expect", &["-nN", "session.exp"]);
-        surround(&mut command)
+        set_environment(&mut command)
             .env("HSM_DOJO_STATE", "world")
             .env("HSM_DOJO_PRESET", world.preset);
         let result = run(command, "");
@@ -455,7 +455,7 @@ fn python_creates_a_user_with_cmu_quorum_approval() {
 
     let second_run = world.run("quorum.py", &["alice"], &env);
     assert_eq!(
-        second_run.words,
+        second_run.stderr,
         "createUser failed: HSM Error: This user is already created\n"
     );
     let has_user = |name: &'static str| move |hsm: &Hsm| hsm.user(UserType::Cu, name).is_some();
@@ -545,17 +545,17 @@ fn python_logs_in_with_a_second_factor() {
         ],
     );
     assert_eq!(
-        rejected.words, "loginHSM failed: HSM Error: RET_USER_LOGIN_FAILURE\n",
+        rejected.stderr, "loginHSM failed: HSM Error: RET_USER_LOGIN_FAILURE\n",
         "the login should fail without the second factor"
     );
 }
 
 #[test]
 fn aws_query_filters_by_date() {
-    let native = Native::installed("--preset active-cluster");
+    let native = NativeEnv::installed("--preset active-cluster");
     let count = |condition: &str| {
         let query = format!("length(Clusters[?CreateTimestamp{condition}])");
-        native.ok(&format!(
+        native.bash_ok(&format!(
             "hsm-dojo aws --state w.json cloudhsmv2 describe-clusters --query \"{query}\""
         ))
     };

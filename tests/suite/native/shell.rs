@@ -7,12 +7,12 @@ use super::helpers::{
 };
 use crate::support::{
     Terminal,
-    native::{CONFIG, Native, run, shown},
+    native::{CMU_CONFIG_PATH, NativeEnv, lesson_listing, run},
 };
 
 #[test]
 fn exit_sets_the_process_status() {
-    let native = Native::new();
+    let native = NativeEnv::new();
     let run_shell = |args: &[&str], lines: &str| run(native.dojo(args), lines);
     for (lines, status, suffix) in [
         ("exit 3\n", 3, "logout\n"),
@@ -28,11 +28,15 @@ fn exit_sets_the_process_status() {
         ("exit 1 2\nexit 4\n", 4, "logout\n"),
     ] {
         let result = run_shell(&[], lines);
-        assert_eq!(result.status, Some(status), "{lines}: {}", result.out);
-        assert!(result.out.ends_with(suffix), "{lines}: {}", result.out);
+        assert_eq!(result.status, Some(status), "{lines}: {}", result.stdout);
+        assert!(
+            result.stdout.ends_with(suffix),
+            "{lines}: {}",
+            result.stdout
+        );
     }
     let result = run_shell(&[], "exit 1 2\npwd\n");
-    assert_contains(&result.out, "logout\n-bash: exit: too many arguments\n");
+    assert_contains(&result.stdout, "logout\n-bash: exit: too many arguments\n");
 
     for (line, status) in [("exit", 0), ("exit 5", 5), ("exit /b 6", 6), ("exit x", 0)] {
         assert_eq!(
@@ -52,8 +56,8 @@ fn solution_input(id: &str, from: usize, to: usize) -> String {
 
     for (index, step) in steps.iter().enumerate().take(to) {
         for line in &step.solution {
-            let line = terminal.filled(line);
-            let (target, command) = terminal.lab.place_line(FIRST_TERMINAL, &line).unwrap();
+            let line = terminal.expand(line);
+            let (target, command) = terminal.lab.route_line(FIRST_TERMINAL, &line).unwrap();
             if index >= from {
                 if target != current_terminal {
                     input += ":terminal\n";
@@ -64,7 +68,7 @@ fn solution_input(id: &str, from: usize, to: usize) -> String {
             current_terminal = target;
             terminal.play(&[line]);
         }
-        if terminal.lab.waits_for_word(FIRST_TERMINAL) {
+        if terminal.lab.awaits_confirmation(FIRST_TERMINAL) {
             input += ":done\n";
         }
     }
@@ -73,48 +77,51 @@ fn solution_input(id: &str, from: usize, to: usize) -> String {
 
 #[test]
 fn every_lesson_can_be_played_through_a_pipe() {
-    let native = Native::new();
+    let native = NativeEnv::new();
     for lesson in course::lessons() {
         let result = run(
             native.dojo(&["--lesson", &lesson.id]),
             solution_input(&lesson.id, 0, usize::MAX),
         );
         assert_status(&result, 0);
-        assert_contains(&result.words, &format!("Lesson complete: {}", lesson.title));
+        assert_contains(
+            &result.stderr,
+            &format!("Lesson complete: {}", lesson.title),
+        );
         for step in &lesson.steps {
-            assert_contains(&result.words, &format!("Done: {}\n", step.title));
+            assert_contains(&result.stderr, &format!("Done: {}\n", step.title));
         }
 
-        for line in result.words.lines() {
+        for line in result.stderr.lines() {
             assert!(line.starts_with("hsm-dojo:"), "{line}");
         }
-        assert_not_contains(&result.out, "hsm-dojo");
-        assert!(!result.out.contains('\x1b'), "{:?}", result.out);
+        assert_not_contains(&result.stdout, "hsm-dojo");
+        assert!(!result.stdout.contains('\x1b'), "{:?}", result.stdout);
     }
 }
 
 #[test]
 fn terminal_command_switches_between_two_terminals() {
-    let native = Native::new();
+    let native = NativeEnv::new();
     let lines = ":terminal\npwd\nexit\ncd /tmp\n:terminal\n:terminal\npwd\n:terminal\ncd /etc\n\
                  :undo\npwd\n";
     let result = run(native.dojo(&[]), lines);
-    assert_occurrences(&result.out, "/home/ec2-user\n", 2);
-    assert_occurrences(&result.out, "/tmp\n", 1);
+    assert_occurrences(&result.stdout, "/home/ec2-user\n", 2);
+    assert_occurrences(&result.stdout, "/tmp\n", 1);
 
     let switches_to = |name: &str| {
         result
-            .words
+            .stderr
             .matches(&format!("Switched to the {name} terminal"))
             .count()
     };
-    assert_eq!(switches_to("first"), 1, "{}", result.words);
-    assert_eq!(switches_to("second"), 3, "{}", result.words);
+    assert_eq!(switches_to("first"), 1, "{}", result.stderr);
+    assert_eq!(switches_to("second"), 3, "{}", result.stderr);
 }
 
 #[test]
 fn lesson_completes_without_its_optional_steps() {
-    let native = Native::new();
+    let native = NativeEnv::new();
     let lesson = course::built_in("activate-linux").unwrap();
     let steps = lesson.steps.iter().filter(|step| !step.optional);
     let lines: String = steps
@@ -126,37 +133,37 @@ fn lesson_completes_without_its_optional_steps() {
         native.dojo(&["--lesson", "activate-linux"]),
         lines + "pwd\n:undo\n:redo\n:skip\n",
     );
-    assert_occurrences(&result.words, "Lesson complete: ", 1);
-    assert_occurrences(&result.words, "Done: Quit", 1);
-    assert_occurrences(&result.words, "Commands: 5. Skipped: List the users", 1);
+    assert_occurrences(&result.stderr, "Lesson complete: ", 1);
+    assert_occurrences(&result.stderr, "Done: Quit", 1);
+    assert_occurrences(&result.stderr, "Commands: 5. Skipped: List the users", 1);
 }
 
 #[test]
 fn lesson_resumes_from_its_state_file() {
-    let native = Native::new();
+    let native = NativeEnv::new();
     let steps = &course::built_in("activate-linux").unwrap().steps;
     let first = run(
         native.dojo(&["--lesson", "activate-linux", "--state", "lab"]),
         solution_input("activate-linux", 0, 1),
     );
-    assert_contains(&first.words, &steps[1].title);
+    assert_contains(&first.stderr, &steps[1].title);
 
     let second = run(
         native.dojo(&["--state", "lab"]),
         ":steps\n:connect\n".to_owned() + &solution_input("activate-linux", 1, 99),
     );
-    assert_contains(&second.words, &format!("done  {}", steps[0].title));
-    assert_contains(&second.words, "Lesson complete: ");
+    assert_contains(&second.stderr, &format!("done  {}", steps[0].title));
+    assert_contains(&second.stderr, "Lesson complete: ");
 
     let other_lesson = run_dojo(&native, &["--lesson", "activate-windows", "--state", "lab"]);
     assert_status(&other_lesson, 2);
-    assert_contains(&other_lesson.words, "activate-linux");
+    assert_contains(&other_lesson.stderr, "activate-linux");
 }
 
 #[test]
 fn audit_command_prints_summary_or_full_records() {
-    let native = Native::new();
-    let start = format!("/opt/cloudhsm/bin/cloudhsm_mgmt_util {CONFIG}\n");
+    let native = NativeEnv::new();
+    let start = format!("/opt/cloudhsm/bin/cloudhsm_mgmt_util {CMU_CONFIG_PATH}\n");
     let queries = ":audit login\n:audit full login\n:audit nothing-like-it\nquit\nexit\n";
     let result = run(
         native.dojo(&["--sandbox", "three-hsms"]),
@@ -166,39 +173,39 @@ fn audit_command_prints_summary_or_full_records() {
     for ip in ["10.0.2.9 ", "10.0.3.11", "10.0.1.12"] {
         let record =
             format!("{ip}   0x5 0x2010003 CN_LOGIN admin (CO) 163 RET_USER_LOGIN_FAILURE\n");
-        assert_occurrences(&result.words, &record, 1);
+        assert_occurrences(&result.stderr, &record, 1);
     }
-    assert_occurrences(&result.words, "Session Handle: 0x2010003\n", 3);
-    assert_contains(&result.words, "No matching audit records.");
-    assert_not_contains(&result.words, "CN_INIT_TOKEN");
-    assert_not_contains(&result.out, "CN_LOGIN");
+    assert_occurrences(&result.stderr, "Session Handle: 0x2010003\n", 3);
+    assert_contains(&result.stderr, "No matching audit records.");
+    assert_not_contains(&result.stderr, "CN_INIT_TOKEN");
+    assert_not_contains(&result.stdout, "CN_LOGIN");
 }
 
 #[test]
 fn simulator_commands_work_only_at_command_prompts() {
-    let native = Native::new();
+    let native = NativeEnv::new();
     let input = format!(
-        "pwd\n:undo\n:undo\n:hint\n:help\n/opt/cloudhsm/bin/cloudhsm_mgmt_util {CONFIG}\n\
+        "pwd\n:undo\n:undo\n:hint\n:help\n/opt/cloudhsm/bin/cloudhsm_mgmt_util {CMU_CONFIG_PATH}\n\
          listUsers\n:undo\nchangePswd PRECO admin NewPassword1\n:undo\nn\nquit\nexit\n"
     );
     let result = run(native.dojo(&["--sandbox", "activation"]), input);
 
-    assert_contains(&result.words, "hsm-dojo: Undone: pwd\n");
-    assert_contains(&result.words, ":connect");
-    assert_contains(&result.words, "There's nothing to undo.");
-    assert_contains(&result.words, "sandbox");
-    assert_contains(&result.words, "hsm-dojo: Undone: listUsers\n");
-    assert_contains(&result.out, "(y/n)?Invalid option");
-    assert!(result.out.ends_with("logout\n"), "{}", result.out);
+    assert_contains(&result.stderr, "hsm-dojo: Undone: pwd\n");
+    assert_contains(&result.stderr, ":connect");
+    assert_contains(&result.stderr, "There's nothing to undo.");
+    assert_contains(&result.stderr, "sandbox");
+    assert_contains(&result.stderr, "hsm-dojo: Undone: listUsers\n");
+    assert_contains(&result.stdout, "(y/n)?Invalid option");
+    assert!(result.stdout.ends_with("logout\n"), "{}", result.stdout);
     assert_status(&result, 0);
 }
 
 #[test]
 fn step_and_sheet_commands_repeat_the_instructions() {
-    let native = Native::new();
-    let start = format!("/opt/cloudhsm/bin/cloudhsm_mgmt_util {CONFIG}");
+    let native = NativeEnv::new();
+    let start = format!("/opt/cloudhsm/bin/cloudhsm_mgmt_util {CMU_CONFIG_PATH}");
     let input = format!(":step\n:sheet\n:connect\n{start}\n:hint\n:step\n:sheet\n:hint\nquit\n");
-    let drill = run(native.dojo(&["--lesson", "drill-7"]), input).words;
+    let drill = run(native.dojo(&["--lesson", "drill-7"]), input).stderr;
     assert_occurrences(&drill, "hsm-dojo: Step 1 of 2: Inspect the cluster\n", 3);
     assert_occurrences(&drill, "hsm-dojo: The handoff sheet lists", 3);
     assert_contains(&drill, "Hint 1 of ");
@@ -207,19 +214,22 @@ fn step_and_sheet_commands_repeat_the_instructions() {
         "showing the step again shouldn't reset its hints: {drill}"
     );
 
-    let sandbox = run(native.dojo(&[]), ":step\n:sheet\n").words;
+    let sandbox = run(native.dojo(&[]), ":step\n:sheet\n").stderr;
     assert_occurrences(&sandbox, "You're in the sandbox, which has no steps.", 2);
 }
 
 #[test]
 fn automation_lesson_here_document_prints_the_documented_output() {
-    let native = Native::new();
-    let script = shown("automation", "/opt/cloudhsm/bin/cloudhsm_mgmt_util") + "\n";
+    let native = NativeEnv::new();
+    let script = lesson_listing("automation", "/opt/cloudhsm/bin/cloudhsm_mgmt_util") + "\n";
     for created in ["3", "0"] {
         let result = run(
             native.dojo(&["--preset", "three-hsms", "--state", "lab"]),
             &script,
         );
-        assert_contains(&result.out, &format!("$ status 0, created on {created}\n"));
+        assert_contains(
+            &result.stdout,
+            &format!("$ status 0, created on {created}\n"),
+        );
     }
 }

@@ -16,22 +16,25 @@ use super::{
     },
     pipe::{ACTIVATION_INPUT, ACTIVATION_OUTPUT},
 };
-use crate::support::native::{CONFIG, Native, run};
+use crate::support::native::{CMU_CONFIG_PATH, NativeEnv, run};
 
 #[test]
 fn passwords_are_never_saved() {
-    let native = Native::new();
+    let native = NativeEnv::new();
     let hidden_prompts = "loginHSM PRECO admin -hpswd\npassword\nchangePswd PRECO admin -hpswd\n\
                           TopSecret77\nTopSecret77\ny\n";
     run(
-        native.shared(),
+        native.cmu_with_state_file(),
         hidden_prompts.to_owned() + "loginHMS CO admin TopSecret77\nTopSecret77\nquit\n",
     );
-    let login = run(native.shared(), "loginHSM CO admin TopSecret77\nquit\n");
-    assert_contains(&login.out, "success");
+    let login = run(
+        native.cmu_with_state_file(),
+        "loginHSM CO admin TopSecret77\nquit\n",
+    );
+    assert_contains(&login.stdout, "success");
 
     let lines = format!(
-        "/opt/cloudhsm/bin/cloudhsm_mgmt_util {CONFIG}\nTopSecret77\n\
+        "/opt/cloudhsm/bin/cloudhsm_mgmt_util {CMU_CONFIG_PATH}\nTopSecret77\n\
          loginHSM CO admin TopSecret77\n"
     );
     run(native.dojo(&["--state", "lab"]), lines);
@@ -44,8 +47,8 @@ fn passwords_are_never_saved() {
 
 #[test]
 fn rejects_invalid_state_files_without_modifying_them() {
-    let native = Native::new();
-    run(native.shared(), "");
+    let native = NativeEnv::new();
+    run(native.cmu_with_state_file(), "");
     run_dojo(&native, &["--lesson", "users", "--state", "lab"]);
     let world = fs::read_to_string(native.path("world")).unwrap();
     let lab = fs::read_to_string(native.path("lab")).unwrap();
@@ -94,30 +97,30 @@ fn rejects_invalid_state_files_without_modifying_them() {
     ];
 
     for (source, text, message) in cases {
-        let file = native.put("state", &text);
+        let file = native.write_file("state", &text);
         let mut command = if source == "--state" {
             native.dojo(&["--state", "state"])
         } else {
-            native.utility(CONFIG)
+            native.cmu(CMU_CONFIG_PATH)
         };
         command.env("HSM_DOJO_STATE", "state");
         let result = run(command, "listUsers\n");
-        assert_eq!(result.out, "", "{source} {message}");
+        assert_eq!(result.stdout, "", "{source} {message}");
         assert_eq!(result.status, Some(1), "{source} {message}");
         assert!(
-            result.words.starts_with("hsm-dojo: "),
+            result.stderr.starts_with("hsm-dojo: "),
             "{message}: {}",
-            result.words
+            result.stderr
         );
         assert!(
-            result.words.contains(message),
+            result.stderr.contains(message),
             "{message}: {}",
-            result.words
+            result.stderr
         );
         assert!(
-            result.words.contains("state: "),
+            result.stderr.contains("state: "),
             "the error should name the file: {}",
-            result.words
+            result.stderr
         );
         assert_eq!(fs::read_to_string(file).unwrap(), text);
     }
@@ -125,48 +128,52 @@ fn rejects_invalid_state_files_without_modifying_them() {
 
 #[test]
 fn escapes_control_characters_from_a_state_file() {
-    let native = Native::new();
+    let native = NativeEnv::new();
     run_dojo(&native, &["--state", "lab"]);
     let lab = fs::read_to_string(native.path("lab")).unwrap();
-    native.put("lab", lab.replace("ip-10-0-0-10", "\\u001b[2J"));
+    native.write_file("lab", lab.replace("ip-10-0-0-10", "\\u001b[2J"));
     let result = run(native.dojo(&["--state", "lab"]), "pwd\n");
     assert!(
-        result.out.contains("[ec2-user@^[[2J ~]$ "),
+        result.stdout.contains("[ec2-user@^[[2J ~]$ "),
         "{:?}",
-        result.out
+        result.stdout
     );
-    assert!(!result.out.contains('\x1b'), "{:?}", result.out);
+    assert!(!result.stdout.contains('\x1b'), "{:?}", result.stdout);
 }
 
 #[test]
 fn rejects_unusable_state_file_paths() {
-    let native = Native::new();
+    let native = NativeEnv::new();
     fs::create_dir(native.path("folder")).unwrap();
-    fs::set_permissions(native.put("fixed", ""), fs::Permissions::from_mode(0o444)).unwrap();
+    fs::set_permissions(
+        native.write_file("fixed", ""),
+        fs::Permissions::from_mode(0o444),
+    )
+    .unwrap();
     for (path, message) in [
         ("folder", "isn't a regular file"),
         ("missing/world", "lock file"),
         ("fixed", "read-only"),
     ] {
-        let mut command = native.utility(CONFIG);
+        let mut command = native.cmu(CMU_CONFIG_PATH);
         command.env("HSM_DOJO_STATE", path);
         for command in [command, native.dojo(&["--state", path])] {
             let result = run(command, "");
-            assert_eq!(result.out, "", "{path}");
+            assert_eq!(result.stdout, "", "{path}");
             assert_eq!(result.status, Some(1), "{path}");
-            assert!(result.words.contains(message), "{path}: {}", result.words);
-            assert!(result.words.contains(path), "{path}: {}", result.words);
+            assert!(result.stderr.contains(message), "{path}: {}", result.stderr);
+            assert!(result.stderr.contains(path), "{path}: {}", result.stderr);
         }
     }
 }
 
 #[test]
 fn initializes_an_empty_file_and_preserves_a_symlink_to_it() {
-    let native = Native::new();
-    native.put("empty", "");
+    let native = NativeEnv::new();
+    native.write_file("empty", "");
     symlink("empty", native.path("world")).unwrap();
     assert_eq!(
-        run(native.shared(), ACTIVATION_INPUT).out,
+        run(native.cmu_with_state_file(), ACTIVATION_INPUT).stdout,
         ACTIVATION_OUTPUT
     );
     assert!(
@@ -183,7 +190,7 @@ fn initializes_an_empty_file_and_preserves_a_symlink_to_it() {
 
 #[test]
 fn every_command_opens_worlds_from_earlier_versions() {
-    let native = Native::new();
+    let native = NativeEnv::new();
     let saved =
         fs::read_to_string(Path::new(env!("CARGO_MANIFEST_DIR")).join("tests/samples/saved.txt"))
             .unwrap();
@@ -194,23 +201,23 @@ fn every_command_opens_worlds_from_earlier_versions() {
         .collect();
 
     for text in &worlds {
-        native.put("world", text);
+        native.write_file("world", text);
         assert_status(&run_dojo(&native, &["users", "world"]), 0);
         let shell = run(native.dojo(&["--state", "world"]), ":reset\npwd\n");
         assert_status(&shell, 0);
         let can_reset = !shell
-            .words
+            .stderr
             .contains("doesn't record the environment's initial settings");
         assert_eq!(
             can_reset,
             start_settings(text).is_object(),
             "{}",
-            shell.words
+            shell.stderr
         );
 
-        let cmu = run(native.shared(), "quit\n");
-        assert_not_contains(&cmu.words, "state file");
-        assert!(cmu.status < Some(2), "{}", cmu.words);
+        let cmu = run(native.cmu_with_state_file(), "quit\n");
+        assert_not_contains(&cmu.stderr, "state file");
+        assert!(cmu.status < Some(2), "{}", cmu.stderr);
         assert_eq!(
             start_settings(&fs::read_to_string(native.path("world")).unwrap()),
             start_settings(text)
@@ -224,7 +231,7 @@ fn every_command_opens_worlds_from_earlier_versions() {
 #[test]
 fn reports_a_deleted_or_emptied_state_file() {
     let native = three_hsm_installation();
-    let mut command = native.shared();
+    let mut command = native.cmu_with_state_file();
     let mut child = command
         .stdin(Stdio::piped())
         .stdout(Stdio::piped())
@@ -248,10 +255,10 @@ fn reports_a_deleted_or_emptied_state_file() {
     assert_contains(&stderr, "was deleted while hsm-dojo was using it");
     assert!(!native.path("world").exists());
 
-    assert_status(&run(native.shared(), "quit\n"), 0);
-    native.put("world", "");
-    let emptied = run(native.shared(), "quit\n");
+    assert_status(&run(native.cmu_with_state_file(), "quit\n"), 0);
+    native.write_file("world", "");
+    let emptied = run(native.cmu_with_state_file(), "quit\n");
     assert_status(&emptied, 1);
-    assert_contains(&emptied.words, "used to contain saved state");
+    assert_contains(&emptied.stderr, "used to contain saved state");
     assert_eq!(fs::read(native.path("world")).unwrap(), b"");
 }

@@ -9,11 +9,11 @@ use std::{
 };
 
 use super::helpers::{assert_not_contains, assert_status, run_dojo};
-use crate::support::native::{CONFIG, Native, PROGRAM, run};
+use crate::support::native::{CMU_CONFIG_PATH, NativeEnv, PROGRAM, run};
 
 /// Returns a command that runs the shell line `setup`, then executes `program` in the same process.
 fn command_with_setup(
-    native: &Native,
+    native: &NativeEnv,
     setup: &str,
     program: impl AsRef<Path>,
     args: &[&str],
@@ -25,11 +25,16 @@ fn command_with_setup(
 
 #[test]
 fn reports_failure_to_write_stdout() {
-    let native = Native::new();
+    let native = NativeEnv::new();
     let message =
         "hsm-dojo: can't write to standard output: No space left on device (os error 28).\n";
     let redirect_to_full = "exec > /dev/full";
-    let mut cmu = command_with_setup(&native, redirect_to_full, "cloudhsm_mgmt_util", &[CONFIG]);
+    let mut cmu = command_with_setup(
+        &native,
+        redirect_to_full,
+        "cloudhsm_mgmt_util",
+        &[CMU_CONFIG_PATH],
+    );
     cmu.env("HSM_DOJO_STATE", "world");
     for command in [
         cmu,
@@ -38,11 +43,14 @@ fn reports_failure_to_write_stdout() {
         command_with_setup(&native, redirect_to_full, PROGRAM, &["audit", "lab"]),
     ] {
         let result = run(command, "pwd\n");
-        assert_eq!(result.words, message);
+        assert_eq!(result.stderr, message);
         assert_status(&result, 1);
     }
 
-    assert_eq!(native.names(), ["lab", "lab.lock", "world", "world.lock"]);
+    assert_eq!(
+        native.file_names(),
+        ["lab", "lab.lock", "world", "world.lock"]
+    );
     assert!(
         native.world().cluster.clients().is_empty(),
         "CMU should have closed its sessions"
@@ -51,7 +59,7 @@ fn reports_failure_to_write_stdout() {
 
 #[test]
 fn rejects_device_file_and_dangling_link_as_state_file() {
-    let native = Native::new();
+    let native = NativeEnv::new();
     symlink("nowhere/lab", native.path("link")).unwrap();
     for (file, message) in [
         (
@@ -64,7 +72,7 @@ fn rejects_device_file_and_dangling_link_as_state_file() {
              Create that file or remove the link.\n",
         ),
     ] {
-        let mut cmu = native.utility(CONFIG);
+        let mut cmu = native.cmu(CMU_CONFIG_PATH);
         cmu.env("HSM_DOJO_STATE", file);
         for command in [
             cmu,
@@ -72,13 +80,13 @@ fn rejects_device_file_and_dangling_link_as_state_file() {
             native.dojo(&["audit", file]),
         ] {
             let result = run(command, "quit\n");
-            assert_eq!(result.out, "");
+            assert_eq!(result.stdout, "");
             assert_status(&result, 1);
-            assert!(result.words.ends_with(message), "{}", result.words);
+            assert!(result.stderr.ends_with(message), "{}", result.stderr);
         }
     }
 
-    assert_eq!(native.names(), ["link"]);
+    assert_eq!(native.file_names(), ["link"]);
     assert_eq!(
         fs::read_link(native.path("link")).unwrap(),
         Path::new("nowhere/lab")
@@ -87,7 +95,7 @@ fn rejects_device_file_and_dangling_link_as_state_file() {
 
 #[test]
 fn file_size_limit_leaves_saved_state_unchanged() {
-    let native = Native::new();
+    let native = NativeEnv::new();
     let limited =
         |program: &str, args: &[&str]| command_with_setup(&native, "ulimit -f 1", program, args);
     let message = "can't write to this file: File too large (os error 27). \
@@ -98,19 +106,22 @@ fn file_size_limit_leaves_saved_state_unchanged() {
         limited(PROGRAM, &["--lesson", "users", "--state", "lab"]),
         "pwd\n",
     );
-    assert_eq!(fresh.out, "");
+    assert_eq!(fresh.stdout, "");
     assert_status(&fresh, 1);
-    assert!(fresh.words.ends_with(message), "{}", fresh.words);
-    assert!(native.names().is_empty());
+    assert!(fresh.stderr.ends_with(message), "{}", fresh.stderr);
+    assert!(native.file_names().is_empty());
 
     run(
         native.dojo(&["--lesson", "users", "--state", "lab"]),
         "pwd\n",
     );
-    run(native.shared(), "loginHSM PRECO admin wrong12\n");
+    run(
+        native.cmu_with_state_file(),
+        "loginHSM PRECO admin wrong12\n",
+    );
     let saved = ["lab", "world"].map(|name| fs::read(native.path(name)).unwrap());
 
-    let mut cmu = limited("cloudhsm_mgmt_util", &[CONFIG]);
+    let mut cmu = limited("cloudhsm_mgmt_util", &[CMU_CONFIG_PATH]);
     cmu.env("HSM_DOJO_STATE", "world");
     for command in [
         cmu,
@@ -119,20 +130,23 @@ fn file_size_limit_leaves_saved_state_unchanged() {
     ] {
         let result = run(command, "listUsers\n");
         assert_status(&result, 1);
-        assert!(result.words.ends_with(message), "{}", result.words);
-        assert_not_contains(&result.words, "is slow");
+        assert!(result.stderr.ends_with(message), "{}", result.stderr);
+        assert_not_contains(&result.stderr, "is slow");
     }
 
     assert_eq!(
         ["lab", "world"].map(|name| fs::read(native.path(name)).unwrap()),
         saved
     );
-    assert_eq!(native.names(), ["lab", "lab.lock", "world", "world.lock"]);
+    assert_eq!(
+        native.file_names(),
+        ["lab", "lab.lock", "world", "world.lock"]
+    );
 }
 
 #[test]
 fn state_file_respects_umask_and_lock_file_is_world_writable() {
-    let native = Native::new();
+    let native = NativeEnv::new();
     let mode = |name: &str| {
         fs::metadata(native.path(name))
             .unwrap()
@@ -160,14 +174,17 @@ fn state_file_respects_umask_and_lock_file_is_world_writable() {
 
 #[test]
 fn removes_temporary_file_left_by_a_killed_process() {
-    let native = Native::new();
-    run(native.shared(), "");
+    let native = NativeEnv::new();
+    run(native.cmu_with_state_file(), "");
     let saved = native.world();
 
     // Simulate a process that was killed after writing a temporary file but before renaming it.
-    native.put(".world.hsm-dojo-new", "{\"program\":\"hsm-");
-    let result = run(native.shared(), "loginHSM PRECO admin password\nquit\n");
+    native.write_file(".world.hsm-dojo-new", "{\"program\":\"hsm-");
+    let result = run(
+        native.cmu_with_state_file(),
+        "loginHSM PRECO admin password\nquit\n",
+    );
     assert_status(&result, 0);
-    assert_eq!(native.names(), ["world", "world.lock"]);
+    assert_eq!(native.file_names(), ["world", "world.lock"]);
     assert_ne!(native.world(), saved);
 }

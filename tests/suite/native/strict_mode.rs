@@ -72,15 +72,15 @@ fn strict_mode_exits_at_the_first_unsimulated_feature() {
             result.status,
             Some(EXIT_NOT_SIMULATED),
             "{message}: {} {}",
-            result.out,
-            result.words
+            result.stdout,
+            result.stderr
         );
-        let last_line = result.words.lines().last().unwrap();
-        assert!(last_line.contains(message), "{message}: {}", result.words);
+        let last_line = result.stderr.lines().last().unwrap();
+        assert!(last_line.contains(message), "{message}: {}", result.stderr);
         assert!(
-            !result.out.contains("\"users\""),
+            !result.stdout.contains("\"users\""),
             "{message}: {}",
-            result.words
+            result.stderr
         );
     }
     assert!(
@@ -93,13 +93,13 @@ fn strict_mode_exits_at_the_first_unsimulated_feature() {
     assert_status(&run(lenient, lines), 0);
 
     let ordinary_errors = run(
-        strict(native.shared()),
+        strict(native.cmu_with_state_file()),
         "nonsense\nloginHSM CO admin wrong-one\nlistUsers\nquit\n",
     );
     assert_eq!(
         ordinary_errors.status,
         Some(0),
         "errors that the real tool also reports shouldn't stop a strict run: {}",
-        ordinary_errors.words
+        ordinary_errors.stderr
     );
 }

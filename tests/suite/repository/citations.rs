@@ -235,8 +235,8 @@ fn files_with_comments() -> Vec<(PathBuf, String)> {
         let text = read(&path);
         files.push((path, text));
     }
-    for folder in ["tests/transcripts", "scripts"] {
-        for entry in fs::read_dir(root().join(folder)).unwrap() {
+    for directory in ["tests/transcripts", "scripts"] {
+        for entry in fs::read_dir(root().join(directory)).unwrap() {
             let path = entry.unwrap().path();
             if path.is_file() {
                 let text = read(&path).replacen('#', "//", 1).replace("\n#", "\n//");

@@ -8,7 +8,7 @@ use std::{
 
 use dojo_lesson::{EVENTS, FACTS, Fact, FactKind};
 use hsm_dojo::{
-    authoring::{self, TEMPLATE, Trial},
+    authoring::{self, LessonTests, TEMPLATE},
     course,
 };
 
@@ -18,7 +18,7 @@ use super::helpers::{has_extension, read, root};
 fn pages() -> impl Iterator<Item = PathBuf> {
     [".", "docs"]
         .into_iter()
-        .flat_map(|folder| fs::read_dir(root().join(folder)).unwrap())
+        .flat_map(|directory| fs::read_dir(root().join(directory)).unwrap())
         .map(|entry| entry.unwrap().path())
         .filter(|path| has_extension(path, "md"))
 }
@@ -81,7 +81,7 @@ fn loads_without(fact: &FactKind, omitted: &str) -> bool {
         .filter(|field| **field != omitted)
         .map(|field| ((*field).to_owned(), valid_value(field).to_owned()))
         .collect();
-    Fact::read(fact.name, &fields).is_ok()
+    Fact::parse(fact.name, &fields).is_ok()
 }
 
 /// Formats the Fields cell of a row in the table of facts or events.
@@ -168,13 +168,18 @@ fn lesson_can_use_every_documented_shared_id() {
         &TEMPLATE.replace(shared_line, &format!("shared = {ids:?}")),
     )
     .unwrap();
-    assert!(Trial::new(&lesson, None, None).all().flaws.is_empty());
+    assert!(
+        LessonTests::new(&lesson, None, None)
+            .run_all()
+            .failures
+            .is_empty()
+    );
 }
 
 #[test]
 fn every_lesson_is_listed() {
     let text = read("docs/lessons.md");
-    for lesson in course::catalogue() {
+    for lesson in course::catalog() {
         assert!(
             text.contains(&format!("`#/lesson/{}", lesson.id)),
             "{}",

@@ -14,10 +14,10 @@ pub fn read(path: impl AsRef<Path>) -> String {
     fs::read_to_string(root().join(path)).unwrap()
 }
 
-/// Lists the files in `folder` and all of its subdirectories, in no particular order.
-pub fn files_under(folder: &Path) -> Vec<PathBuf> {
+/// Lists the files in `directory` and all of its subdirectories, in no particular order.
+pub fn files_under(directory: &Path) -> Vec<PathBuf> {
     let mut files = Vec::new();
-    for entry in fs::read_dir(folder).unwrap() {
+    for entry in fs::read_dir(directory).unwrap() {
         let path = entry.unwrap().path();
         if path.is_dir() {
             files.extend(files_under(&path));
@@ -36,8 +36,8 @@ pub fn has_extension(path: &Path, extension: &str) -> bool {
 /// benchmarks.
 pub fn rust_files() -> Vec<PathBuf> {
     let mut files = vec![root().join("build.rs")];
-    for folder in ["src", "crates", "tests", "benches"] {
-        files.extend(files_under(&root().join(folder)));
+    for directory in ["src", "crates", "tests", "benches"] {
+        files.extend(files_under(&root().join(directory)));
     }
     files.retain(|path| has_extension(path, "rs"));
     files.sort();

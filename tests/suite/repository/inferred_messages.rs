@@ -12,8 +12,8 @@ const MIN_DUPLICATE_LEN: usize = 12;
 /// inline unit tests.
 fn code_outside_inferred_rs() -> String {
     let mut code = String::new();
-    for folder in ["src", "crates"] {
-        for path in files_under(&root().join(folder)) {
+    for directory in ["src", "crates"] {
+        for path in files_under(&root().join(directory)) {
             if !path.ends_with("inferred.rs") {
                 code += read(path).split("#[cfg(test)]\nmod tests").next().unwrap();
             }

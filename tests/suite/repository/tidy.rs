@@ -24,13 +24,13 @@ fn every_test_file_is_declared_as_a_module() {
             path.with_extension("")
         };
         let name = module.file_name().unwrap().to_str().unwrap();
-        let folder = module.parent().unwrap();
+        let directory = module.parent().unwrap();
         let parents = [
-            folder.join("mod.rs"),
-            folder.join("main.rs"),
-            folder.with_extension("rs"),
+            directory.join("mod.rs"),
+            directory.join("main.rs"),
+            directory.with_extension("rs"),
             // `tests/journey/main.rs` declares the modules in `shipped` inline.
-            folder.with_file_name("main.rs"),
+            directory.with_file_name("main.rs"),
         ];
         let parent = parents
             .iter()

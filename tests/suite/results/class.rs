@@ -1,12 +1,12 @@
 //! Tests for the class report and its CSV export.
 
-use hsm_dojo::results::{self, Checked, Class, ResultFile, Verdict};
+use hsm_dojo::results::{self, CheckedResult, ClassReport, ResultFile, Verdict};
 
 use super::common::two_attempts;
 use crate::support::learner::{Learner, verdict};
 
-fn checked(file: &str, result: ResultFile) -> Checked {
-    Checked {
+fn checked(file: &str, result: ResultFile) -> CheckedResult {
+    CheckedResult {
         file: file.to_owned(),
         verdict: verdict(&result.write()),
         result,
@@ -16,13 +16,13 @@ fn checked(file: &str, result: ResultFile) -> Checked {
 #[test]
 fn report_has_a_row_per_learner_and_lists_the_most_common_mistake_first() {
     let learner_who_types = |seed, lines: &[&str]| {
-        let mut learner = Learner::at("users", seed, None);
+        let mut learner = Learner::start("users", seed, None);
         learner.play(&["^connect", "^start"]).play(lines);
         learner
     };
     let ann = learner_who_types(1, &["ls", "ls", "ls", "frobnicate"]);
     let bob = learner_who_types(2, &["frobnicate"]);
-    let class = Class::of(&[
+    let class = ClassReport::new(&[
         checked("b", bob.result("Bob")),
         checked("a", ann.result("Ann")),
         checked("a2", ann.result("ann")),
@@ -52,7 +52,7 @@ fn report_has_a_row_per_learner_and_lists_the_most_common_mistake_first() {
         .find(|mistake| !mistake.text.contains("Didn't finish"))
         .unwrap();
     assert_eq!(most_common.text, "Run \"help\" to list CMU's commands.");
-    assert_eq!(most_common.people.join(" "), "Ann Bob Cem");
+    assert_eq!(most_common.learners.join(" "), "Ann Bob Cem");
 
     let remarks = &class.remarks;
     assert!(remarks[0].starts_with("Skipped a2:"), "{remarks:?}");
@@ -85,7 +85,7 @@ fn csv_escapes_formulas_and_control_characters_in_names() {
 
 #[test]
 fn edited_result_is_not_shown_as_complete() {
-    let complete_rows = |submission: &Checked| {
+    let complete_rows = |submission: &CheckedResult| {
         results::csv(std::slice::from_ref(submission))
             .matches("Z\",\"yes\"")
             .count()
@@ -95,10 +95,10 @@ fn edited_result_is_not_shown_as_complete() {
     for entry in &mut submission.result.attempts {
         entry.claim.complete = true;
     }
-    assert!(submission.words()[0].starts_with("Complete"));
+    assert!(submission.status_and_details()[0].starts_with("Complete"));
     assert_eq!(complete_rows(&submission), 2);
 
     submission.verdict = Verdict::Edited("name".to_owned());
-    assert_eq!(submission.words()[0], "Not accepted");
+    assert_eq!(submission.status_and_details()[0], "Not accepted");
     assert_eq!(complete_rows(&submission), 0);
 }

@@ -29,14 +29,14 @@ const MAX_ACTIONS: usize = 30;
 
 /// Returns the lines in an exercise's test scripts, except for shortcuts that expand to many lines.
 fn plausible_lines(id: &str) -> Vec<String> {
-    let authored = support::authored(Exercise::find(id).unwrap().entry.id).unwrap();
+    let authored = support::load_authored(Exercise::find(id).unwrap().entry.id).unwrap();
     let step_scripts = authored
-        .trials
+        .step_tests
         .iter()
         .flat_map(|tests| tests.alternatives.iter().chain(&tests.near_misses));
     step_scripts
-        .chain(&authored.examples)
-        .chain(authored.silences.iter().flatten())
+        .chain(&authored.note_examples)
+        .chain(authored.note_counterexamples.iter().flatten())
         .flatten()
         .filter(|line| !line.starts_with("^before") && *line != "^token-in-hand")
         .cloned()
@@ -55,10 +55,10 @@ pub fn for_random_results(min_attempts: u32, mut check: impl FnMut(&Learner, Res
         let exam_minutes = (seed % 7 == 0).then_some(30);
         let mut learner = Learner {
             random,
-            ..Learner::at(FAST_EXERCISES[index], seed as u64, exam_minutes)
+            ..Learner::start(FAST_EXERCISES[index], seed as u64, exam_minutes)
         };
-        for _ in 0..=learner.below(MAX_ACTIONS) {
-            learner.act(&lines[index]);
+        for _ in 0..=learner.random_below(MAX_ACTIONS) {
+            learner.act_randomly(&lines[index]);
         }
 
         let result = learner.result("Learner");
@@ -76,12 +76,12 @@ pub fn for_random_results(min_attempts: u32, mut check: impl FnMut(&Learner, Res
 /// Returns a learner who made two attempts at `activate-linux`. The first uses a hint and
 /// **Show me** and is abandoned. The second completes the lesson after one wrong password.
 pub fn two_attempts() -> Learner {
-    let mut learner = Learner::at("activate-linux", 1, None);
+    let mut learner = Learner::start("activate-linux", 1, None);
     learner
         .play(&["^connect", "^start"])
-        .press(Input::Hint)
-        .press(Input::Show("loginHSM PRECO admin password".into()));
-    learner.press(Input::Reset).play(&[
+        .send(Input::Hint)
+        .send(Input::Show("loginHSM PRECO admin password".into()));
+    learner.send(Input::Reset).play(&[
         "^connect",
         "^start",
         "loginHSM PRECO admin Wrong-one1",

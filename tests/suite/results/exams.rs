@@ -3,59 +3,59 @@
 use hsm_dojo::{
     course::Counter,
     lab::{Effect, FIRST_TERMINAL, Input},
-    results::{self, Dated, ResultFile, Verdict},
+    results::{self, DatedAttempt, ResultFile, Verdict},
 };
 
 use crate::support::learner::{DATE, Learner, verdict};
 
 /// Returns the learner's latest attempt with the given start and end times, written as `HH:MM`.
-fn attempt_between(learner: &Learner, start: &str, end: &str) -> Dated {
+fn attempt_between(learner: &Learner, start: &str, end: &str) -> DatedAttempt {
     let timestamp = |time| format!("2026-12-26T{time}:00.000Z");
-    Dated {
+    DatedAttempt {
         began: timestamp(start),
         ended: timestamp(end),
-        ..learner.dated().pop().unwrap()
+        ..learner.dated_attempts().pop().unwrap()
     }
 }
 
 #[test]
 fn exam_disables_help_and_grades_the_first_attempt() {
-    let mut exam = Learner::at("activate-linux", 1, Some(30));
+    let mut exam = Learner::start("activate-linux", 1, Some(30));
     exam.play(&["^connect", "^start"])
         .play(&["loginHSM PRECO admin wrong-one"; 6]);
 
     let cluster_before = exam.lab.world().cluster.clone();
-    let commands_before = exam.lab.tally().of(Counter::Commands);
+    let commands_before = exam.lab.tally().get(Counter::Commands);
     for input in [
         Input::Undo,
         Input::Reset,
         Input::Hint,
         Input::Show("quit".into()),
     ] {
-        exam.press(input);
+        exam.send(input);
     }
     assert_eq!(exam.lab.world().cluster, cluster_before);
-    assert_eq!(exam.lab.tally().of(Counter::Commands), commands_before);
+    assert_eq!(exam.lab.tally().get(Counter::Commands), commands_before);
 
     let resumed = exam.lab.resume(FIRST_TERMINAL);
     let mut effects = exam.effects.iter().chain(&resumed);
     assert!(!effects.any(|effect| matches!(effect, Effect::Coach(_))));
     assert_eq!(exam.lab.hints(FIRST_TERMINAL).total(), 0);
-    assert!(exam.lab.missing(FIRST_TERMINAL, false).is_empty());
+    assert!(exam.lab.step_feedback(FIRST_TERMINAL, false).is_empty());
 
-    let mut retake = Learner::at("activate-linux", 2, Some(60));
+    let mut retake = Learner::start("activate-linux", 2, Some(60));
     retake.play(&["^connect", "^start", "^activate", "quit"]);
-    let mut later = retake.dated();
+    let mut later = retake.dated_attempts();
     later[0].began = "2026-12-26T11:00:00.000Z".to_owned();
     let result = ResultFile::new(
         "Ann",
         DATE,
         exam.lab.lesson().unwrap(),
         None,
-        [later, exam.dated()].concat(),
+        [later, exam.dated_attempts()].concat(),
     );
 
-    let graded = &result.attempts[result.counting().unwrap()].claim;
+    let graded = &result.attempts[result.graded_index().unwrap()].claim;
     assert!(!graded.complete);
     assert_eq!(graded.hints, 0);
     assert!(graded.shown.is_empty());
@@ -68,18 +68,18 @@ fn exam_disables_help_and_grades_the_first_attempt() {
 
 #[test]
 fn remarks_flag_irregular_exam_attempts() {
-    let mut exam = Learner::at("users", 1, Some(30));
+    let mut exam = Learner::start("users", 1, Some(30));
     let earlier_copy = attempt_between(exam.play(&["pwd"]), "10:00", "10:01");
     exam.play(&["^connect"]);
 
-    let mut other_tab = Learner::at("users", 1, Some(30));
+    let mut other_tab = Learner::start("users", 1, Some(30));
     other_tab.play(&["pwd", "ls"]);
 
-    let mut practice = Learner::at("users", 2, None);
+    let mut practice = Learner::start("users", 2, None);
     practice.play(&["pwd"]);
 
-    let mut resumed = Learner::at("users", 3, None);
-    resumed.play(&["pwd"]).lab.record_after(Vec::new());
+    let mut resumed = Learner::start("users", 3, None);
+    resumed.play(&["pwd"]).lab.resume_recording(Vec::new());
 
     let attempts = vec![
         attempt_between(&exam, "10:00", "10:31"),
@@ -89,8 +89,13 @@ fn remarks_flag_irregular_exam_attempts() {
         attempt_between(&resumed, "09:00", "09:01"),
     ];
     let result = ResultFile::new("Ann", DATE, exam.lab.lesson().unwrap(), None, attempts);
-    assert!(matches!(verdict(&result.write()), Verdict::Follows(_)));
-    assert_eq!(result.attempts[result.counting().unwrap()].claim.reached, 1);
+    assert!(matches!(verdict(&result.write()), Verdict::Verified(_)));
+    assert_eq!(
+        result.attempts[result.graded_index().unwrap()]
+            .claim
+            .reached,
+        1
+    );
 
     let remarks = results::remarks(&result);
     let prefixes = [

@@ -8,7 +8,7 @@ use std::{
     process::{Command, Output, Stdio},
 };
 
-use hsm_dojo::course::{catalogue, drill::Level};
+use hsm_dojo::course::{catalog, drill::Level};
 use tempfile::TempDir;
 
 use crate::support::real_programs;
@@ -26,19 +26,19 @@ const PACKAGES: [&str; 3] = [
 /// Runs `scripts/scorm` on `page` and returns the directory that it wrote the packages to. If
 /// `lessons` is empty, the packages contain the whole course.
 fn build_packages(page: &str, lessons: &[&str]) -> (TempDir, Output) {
-    let folder = tempfile::tempdir().unwrap();
-    let path = folder.path().join("page.html");
+    let directory = tempfile::tempdir().unwrap();
+    let path = directory.path().join("page.html");
     fs::write(&path, page).unwrap();
     let list = Command::new(env!("CARGO_BIN_EXE_hsm-dojo"))
         .args(["--list", "--json"])
         .output()
         .unwrap();
 
-    real_programs::need("python");
+    real_programs::require("python");
     let script = Path::new(env!("CARGO_MANIFEST_DIR")).join("scripts/scorm");
     let mut child = real_programs::program(script)
         .arg(path)
-        .arg(folder.path())
+        .arg(directory.path())
         .args(lessons)
         .stdin(Stdio::piped())
         .stdout(Stdio::piped())
@@ -48,15 +48,15 @@ fn build_packages(page: &str, lessons: &[&str]) -> (TempDir, Output) {
     // The write can fail, because the script doesn't read its input if it rejects the arguments.
     _ = child.stdin.take().unwrap().write_all(&list.stdout);
     let output = child.wait_with_output().unwrap();
-    (folder, output)
+    (directory, output)
 }
 
-fn read_from_package(folder: &TempDir, package: &str, file: &str) -> String {
+fn read_from_package(directory: &TempDir, package: &str, file: &str) -> String {
     let unzip = "import sys, zipfile; \
                  sys.stdout.buffer.write(zipfile.ZipFile(sys.argv[1]).read(sys.argv[2]))";
     let output = real_programs::program("python3")
         .args(["-c", unzip])
-        .arg(folder.path().join(package))
+        .arg(directory.path().join(package))
         .arg(file)
         .output();
     String::from_utf8(output.unwrap().stdout).unwrap()
@@ -73,25 +73,25 @@ fn query_values<'a>(manifest: &'a str, prefix: &str) -> Vec<&'a str> {
 
 #[test]
 fn full_course_lists_every_lesson_in_catalog_order() {
-    let (folder, output) = build_packages(PAGE, &[]);
+    let (directory, output) = build_packages(PAGE, &[]);
     assert!(
         output.status.success(),
         "{}",
         String::from_utf8_lossy(&output.stderr)
     );
 
-    let lessons: Vec<_> = catalogue()
+    let lessons: Vec<_> = catalog()
         .iter()
         .map(|lesson| lesson.id)
         .filter(|id| !id.starts_with("drill"))
         .collect();
     let manifest_names = ["imsmanifest.xml", "imsmanifest.xml", "cmi5.xml"];
     for (package, manifest_name) in PACKAGES.into_iter().zip(manifest_names) {
-        let manifest = read_from_package(&folder, package, manifest_name);
+        let manifest = read_from_package(&directory, package, manifest_name);
         assert_eq!(query_values(&manifest, "?lesson="), lessons, "{package}");
         assert_eq!(
             query_values(&manifest, "?drill="),
-            Level::ALL.map(Level::word),
+            Level::ALL.map(Level::name),
             "{package}"
         );
     }
@@ -99,15 +99,15 @@ fn full_course_lists_every_lesson_in_catalog_order() {
 
 #[test]
 fn package_can_contain_a_single_numbered_drill() {
-    let (folder, _) = build_packages(PAGE, &["drill-hard-4711"]);
-    let manifest = read_from_package(&folder, PACKAGES[0], "imsmanifest.xml");
+    let (directory, _) = build_packages(PAGE, &["drill-hard-4711"]);
+    let manifest = read_from_package(&directory, PACKAGES[0], "imsmanifest.xml");
     assert!(manifest.contains("?lesson=drill-hard-4711"), "{manifest}");
     assert_eq!(manifest.matches("<item").count(), 1, "{manifest}");
 }
 
 #[test]
 fn page_is_tagged_with_its_standard_and_only_cmi5_allows_network_requests() {
-    let (folder, _) = build_packages(PAGE, &["users"]);
+    let (directory, _) = build_packages(PAGE, &["users"]);
     let standards = ["scorm-1.2", "scorm-2004", "cmi5"];
     for (package, standard) in PACKAGES.into_iter().zip(standards) {
         let mut expected = PAGE.replace("<html", &format!("<html data-platform={standard}"));
@@ -115,13 +115,13 @@ fn page_is_tagged_with_its_standard_and_only_cmi5_allows_network_requests() {
             expected = expected.replace("connect-src 'none'", "connect-src https: http:");
         }
         assert_eq!(
-            read_from_package(&folder, package, "hsm-dojo.html"),
+            read_from_package(&directory, package, "hsm-dojo.html"),
             expected,
             "{package}"
         );
     }
 
-    let manifest = read_from_package(&folder, PACKAGES[0], "imsmanifest.xml");
+    let manifest = read_from_package(&directory, PACKAGES[0], "imsmanifest.xml");
     assert_eq!(manifest.matches("<item").count(), 1);
 }
 
@@ -130,7 +130,7 @@ fn packages_are_reproducible() {
     let (first, _) = build_packages(PAGE, &[]);
     let (second, _) = build_packages(PAGE, &[]);
     for package in PACKAGES {
-        let read = |folder: &TempDir| fs::read(folder.path().join(package)).unwrap();
+        let read = |directory: &TempDir| fs::read(directory.path().join(package)).unwrap();
         assert_eq!(read(&first), read(&second), "{package}");
     }
 }

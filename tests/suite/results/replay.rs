@@ -6,7 +6,7 @@ use hsm_dojo::{
     assets::Certificates,
     authoring::script,
     course::{self, Counter},
-    lab::{Done, Effect, Input, Lab},
+    lab::{Effect, Input, Lab, RecordedInput},
     results::{self, ResultFile, VERSION, Verdict},
     saved,
 };
@@ -20,10 +20,10 @@ use crate::support::{
 #[test]
 fn random_attempts_replay_to_the_same_state() {
     let certificates = Rc::new(Certificates::built_in());
-    for_random_results(effort::long_cases(200, 1_000), |learner, result| {
+    for_random_results(effort::slow_cases(200, 1_000), |learner, result| {
         let text = result.write();
         assert!(
-            matches!(verdict(&text), Verdict::Follows(_)),
+            matches!(verdict(&text), Verdict::Verified(_)),
             "{}\n{text}",
             verdict(&text)
         );
@@ -35,7 +35,7 @@ fn random_attempts_replay_to_the_same_state() {
             learner.lab.lesson().cloned().map(Rc::new),
         );
         for recorded in &attempt.inputs {
-            for _ in 0..=recorded.again {
+            for _ in 0..=recorded.repeats {
                 let job = lab
                     .awaited_job(recorded.terminal)
                     .map(|job| (job.clone(), support::run_job(&job)));
@@ -59,10 +59,10 @@ fn result_keeps_every_attempt_and_contains_no_passwords() {
     let [first, second] = &claims(&learner)[..] else {
         panic!("expected two attempts")
     };
-    assert_eq!(first.words(), "3 of 5 steps");
+    assert_eq!(first.status(), "3 of 5 steps");
     assert_eq!(first.hints, 1);
     assert_eq!(first.shown.len(), 1);
-    assert_eq!(second.words(), "Complete");
+    assert_eq!(second.status(), "Complete");
     assert_eq!(second.commands, 5);
     assert_eq!(second.mistake_count(), 1);
 
@@ -70,29 +70,29 @@ fn result_keeps_every_attempt_and_contains_no_passwords() {
     assert!(!text.contains("Kiyomizu7"));
     assert!(!text.contains("Wrong-one1"));
     assert!(text.contains("loginHSM PRECO admin typed-digest:"));
-    let transcript = results::typed_lines(&learner.result("Ann").attempts[1]);
+    let transcript = results::input_transcript(&learner.result("Ann").attempts[1]);
     assert_eq!(transcript[2].1, "loginHSM PRECO admin ********");
 
     // Undo all the way back through the first attempt, then start a third one.
     for _ in 0..12 {
-        learner.press(Input::Undo);
+        learner.send(Input::Undo);
     }
     learner.reload();
-    learner.press(Input::Reset).play(&["^connect"]);
+    learner.send(Input::Reset).play(&["^connect"]);
     let after = claims(&learner);
     assert_eq!(after.len(), 3);
     assert_eq!(after[0].shown, first.shown);
     assert_eq!(&after[1], second);
     assert_eq!(
         verdict(&learner.result("Ann").write()),
-        Verdict::Follows(Vec::new())
+        Verdict::Verified(Vec::new())
     );
 }
 
 #[test]
 fn lesson_solutions_are_verified() {
     for lesson in course::lessons().iter().step_by(effort::stride(9, 3)) {
-        let mut learner = Learner::at(&lesson.id, 1, None);
+        let mut learner = Learner::start(&lesson.id, 1, None);
         for step in &lesson.steps {
             script::attempt(&mut learner, &step.solution).unwrap();
         }
@@ -101,7 +101,7 @@ fn lesson_solutions_are_verified() {
         assert!(result.attempts[0].claim.complete, "{}", lesson.id);
         assert_eq!(
             verdict(&result.write()),
-            Verdict::Follows(Vec::new()),
+            Verdict::Verified(Vec::new()),
             "{}",
             lesson.id
         );
@@ -115,7 +115,7 @@ fn passwords_in_any_syntax_are_replayed_without_being_stored() {
         .filter(|line| line.contains('«'));
     for (id, start_tool) in [("users", "^start"), ("users-cloudhsm-cli", "^start-cli")] {
         for line in lines.clone() {
-            let mut learner = Learner::at(id, 1, None);
+            let mut learner = Learner::start(id, 1, None);
             learner.play(&[
                 "^connect",
                 start_tool,
@@ -132,7 +132,7 @@ fn passwords_in_any_syntax_are_replayed_without_being_stored() {
             });
             assert!(is_visible || !text.contains("hunter"), "{id}: {line}");
             assert!(
-                matches!(verdict(&text), Verdict::Follows(_)),
+                matches!(verdict(&text), Verdict::Verified(_)),
                 "{id}: {line}: {}",
                 verdict(&text)
             );
@@ -144,7 +144,7 @@ fn passwords_in_any_syntax_are_replayed_without_being_stored() {
 fn unrecorded_input_is_reported_as_not_replayed() {
     // The lab was opened without its earlier recording.
     let mut learner = two_attempts();
-    learner.lab.record_after(Vec::new());
+    learner.lab.resume_recording(Vec::new());
     let Verdict::NotReplayed(reason) = verdict(&learner.result("Ann").write()) else {
         panic!("a resumed lab shouldn't be replayed")
     };
@@ -154,13 +154,13 @@ fn unrecorded_input_is_reported_as_not_replayed() {
     );
 
     // The recording exceeded its size limit.
-    let mut learner = Learner::at("activate-linux", 1, None);
+    let mut learner = Learner::start("activate-linux", 1, None);
     for _ in 0..100 {
         learner.play(&[&format!("# {}", "x".repeat(4_000))]);
     }
     let attempt = &learner.lab.attempts()[0];
-    assert_eq!(attempt.inputs.last().unwrap().input, Done::Gap);
-    assert_eq!(attempt.outcome.tally.of(Counter::Commands), 100);
+    assert_eq!(attempt.inputs.last().unwrap().input, RecordedInput::Gap);
+    assert_eq!(attempt.outcome.tally.get(Counter::Commands), 100);
     assert!(saved::write(attempt).len() < 310_000);
     assert_eq!(
         verdict(&learner.result("Ann").write()),
@@ -170,7 +170,7 @@ fn unrecorded_input_is_reported_as_not_replayed() {
 
 #[test]
 fn stray_password_is_recorded_as_a_digest_that_cannot_be_used_to_log_in() {
-    let mut learner = Learner::at("users", 1, None);
+    let mut learner = Learner::start("users", 1, None);
     let digest = hsm_dojo::secret::stand_in(&learner.lab.world().salt, "co12345");
     learner.play(&[
         "^connect",
@@ -183,7 +183,7 @@ fn stray_password_is_recorded_as_a_digest_that_cannot_be_used_to_log_in() {
     assert!(!text.contains("co12345"));
     assert!(!learner.lab.progress().unwrap().done().contains("log-in"));
     assert!(
-        matches!(verdict(&text), Verdict::Follows(_)),
+        matches!(verdict(&text), Verdict::Verified(_)),
         "{}",
         verdict(&text)
     );
@@ -191,12 +191,12 @@ fn stray_password_is_recorded_as_a_digest_that_cannot_be_used_to_log_in() {
 
 #[test]
 fn stale_undo_history_is_ignored() {
-    let mut learner = Learner::at("users", 1, None);
+    let mut learner = Learner::start("users", 1, None);
     let stale_history = learner.play(&["^connect"]).lab.save_undo_history(12);
-    let mut lab = support::load(&learner.play(&["pwd"]).lab.save()).unwrap();
+    let mut lab = support::load_lab(&learner.play(&["pwd"]).lab.save()).unwrap();
 
     assert_eq!(lab.load_undo_history(&stale_history), Ok(()));
-    assert_eq!(lab.last_snapshot(), None);
+    assert_eq!(lab.next_undo_snapshot(), None);
 }
 
 #[test]
@@ -232,7 +232,7 @@ fn invalid_result_file_is_rejected_with_a_reason() {
 
 #[test]
 fn verify_command_prints_the_verdict_and_sets_the_exit_status() {
-    let folder = tempfile::tempdir().unwrap();
+    let directory = tempfile::tempdir().unwrap();
     let text = two_attempts().result("Ann\u{1b}[2J").write();
     let utf16: Vec<u8> = format!("\u{feff}{}", text.replace('\n', "\r\n"))
         .encode_utf16()
@@ -264,7 +264,7 @@ fn verify_command_prints_the_verdict_and_sets_the_exit_status() {
             "This result was saved with HSM Dojo 9.9.9.",
         ),
         (
-            results::sealed(too_long).into(),
+            results::with_checksum(too_long).into(),
             "--",
             3,
             "the attempts in the file exceed the replay limit of 30000 inputs",
@@ -276,9 +276,9 @@ fn verify_command_prints_the_verdict_and_sets_the_exit_status() {
             "Couldn't verify a.json: the file is truncated or corrupted",
         ),
     ] {
-        std::fs::write(folder.path().join("a.json"), bytes).unwrap();
+        std::fs::write(directory.path().join("a.json"), bytes).unwrap();
         let output = Command::new(env!("CARGO_BIN_EXE_hsm-dojo"))
-            .current_dir(&folder)
+            .current_dir(&directory)
             .args(["verify", option, "a.json"])
             .output()
             .unwrap();

@@ -6,7 +6,7 @@ use std::rc::Rc;
 use hsm_dojo::{
     course::{self, Exercise, Lesson},
     lab::{Input, Lab, Start},
-    results::{self, Checked, Class, ResultFile, Verdict},
+    results::{self, CheckedResult, ClassReport, ResultFile, Verdict},
     saved::{self, Value},
 };
 use serde_json::json;
@@ -23,9 +23,9 @@ const FIRST_RELEASE: &str = include_str!("../../samples/results_1.txt");
 /// **Show me**. Returns the result file as JSON.
 fn unfinished_attempt(lesson: Lesson, seed: u64) -> Value {
     let start = Start::lesson(Exercise::find(&lesson.id).unwrap(), seed).unwrap();
-    let mut learner = Learner::of(Lab::new(start, Some(Rc::new(lesson))));
+    let mut learner = Learner::new(Lab::new(start, Some(Rc::new(lesson))));
     learner.play(&["^connect", "^start", "loginHSM PRECO admin Wrong-one1"]);
-    learner.press(Input::Show("listUsers".into()));
+    learner.send(Input::Show("listUsers".into()));
     saved::parse(&learner.result(&format!("Learner {seed}")).write()).unwrap()
 }
 
@@ -40,15 +40,15 @@ fn reworded_lesson() -> Lesson {
         step.title = format!("An older title for {}", step.id);
     }
     for note in &mut lesson.coach {
-        if let Some(takeaway) = &mut note.teaches {
+        if let Some(takeaway) = &mut note.takeaway {
             *takeaway = "An older takeaway.".to_owned();
         }
     }
     lesson
 }
 
-fn check(text: &str) -> Checked {
-    results::check_now(
+fn check(text: &str) -> CheckedResult {
+    results::check_blocking(
         "result.json".to_owned(),
         ResultFile::read(text).unwrap(),
         support::run_job,
@@ -66,7 +66,7 @@ fn a_result_from_a_reworded_lesson_is_verified_and_shown_in_the_current_wording(
     let checked = check(&saved::write(&old));
     let current = check(&saved::write(&unfinished_attempt(current_lesson(), 1)));
     assert!(
-        matches!(checked.verdict, Verdict::Follows(_)),
+        matches!(checked.verdict, Verdict::Verified(_)),
         "{}",
         checked.verdict
     );
@@ -79,11 +79,11 @@ fn a_class_groups_a_mistake_across_wordings() {
         unfinished_attempt(reworded_lesson(), 1),
         unfinished_attempt(current_lesson(), 2),
     ];
-    let class = Class::of(&results.map(|result| check(&saved::write(&result))));
+    let class = ClassReport::new(&results.map(|result| check(&saved::write(&result))));
     assert!(!class.mistakes.is_empty());
     for mistake in class.mistakes {
         assert_eq!(
-            mistake.people,
+            mistake.learners,
             ["Learner 1", "Learner 2"],
             "{}",
             mistake.text
@@ -108,7 +108,7 @@ fn wrong_ids_fail_verification_despite_a_recomputed_checksum() {
     ] {
         let mut forged = result.clone();
         forged["attempts"][0]["claim"]["ids"][field] = value;
-        let Verdict::DoesNotFollow(reason) = verdict(&results::sealed(forged)) else {
+        let Verdict::Failed(reason) = verdict(&results::with_checksum(forged)) else {
             panic!("editing {field} should fail verification")
         };
         assert!(reason.starts_with("attempt 1, ids"), "{reason}");
@@ -122,14 +122,14 @@ fn results_from_the_first_release_are_verified() {
         let stored = ResultFile::read(text).unwrap().result;
         let checked = check(text);
         assert!(
-            matches!(checked.verdict, Verdict::Follows(_)),
+            matches!(checked.verdict, Verdict::Verified(_)),
             "{}: {}",
             stored.exercise,
             checked.verdict
         );
         for (stored, replayed) in stored.attempts.iter().zip(&checked.result.attempts) {
             assert_eq!(stored.claim.ids, None);
-            assert_eq!(stored.claim.counts(), replayed.claim.counts());
+            assert_eq!(stored.claim.stats(), replayed.claim.stats());
         }
     }
 }
@@ -151,7 +151,10 @@ fn completion_and_counts_are_still_compared_without_ids() {
         );
         // Another version may simulate differently, so this mismatch isn't reported as a forgery.
         assert!(
-            matches!(verdict(&results::sealed(forged)), Verdict::OtherVersion(_)),
+            matches!(
+                verdict(&results::with_checksum(forged)),
+                Verdict::OtherVersion(_)
+            ),
             "{field}"
         );
     }

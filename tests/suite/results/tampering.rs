@@ -69,7 +69,7 @@ fn location(path: &str) -> String {
 fn verification_locates_each_random_edit() {
     let mut random = TestRunner::deterministic();
     let mut located = 0;
-    for_random_results(effort::long_cases(125, 250), |_, result| {
+    for_random_results(effort::slow_cases(125, 250), |_, result| {
         let original = saved::parse(&result.write()).unwrap();
         let mut paths = Vec::new();
         collect_leaves(&original, "", &mut paths);
@@ -84,7 +84,7 @@ fn verification_locates_each_random_edit() {
             match ResultFile::read(&saved::write(&with_edit(&original, path))) {
                 Ok(parsed) => {
                     assert_eq!(
-                        results::verify_now(&parsed, support::run_job),
+                        results::verify_blocking(&parsed, support::run_job),
                         Verdict::Edited(location(path)),
                         "{path}"
                     );
@@ -98,7 +98,7 @@ fn verification_locates_each_random_edit() {
             }
         }
     });
-    assert!(located >= effort::long_cases(500, 1_000), "{located}");
+    assert!(located >= effort::slow_cases(500, 1_000), "{located}");
 }
 
 #[test]
@@ -131,7 +131,7 @@ fn removals_are_detected_but_reformatting_is_allowed() {
     let mut sorted = original;
     sorted.sort_all_objects();
     assert!(
-        matches!(verdict(&saved::write(&sorted)), Verdict::Follows(_)),
+        matches!(verdict(&saved::write(&sorted)), Verdict::Verified(_)),
         "whitespace and key order shouldn't count as edits"
     );
 }
@@ -153,8 +153,8 @@ fn replay_detects_edits_despite_a_recomputed_checksum() {
     paths.retain(|path| !path.ends_with("mistakes") && !is_wording(path));
 
     for path in &paths {
-        let forged = results::sealed(with_edit(&original, path));
-        let Verdict::DoesNotFollow(reason) = verdict(&forged) else {
+        let forged = results::with_checksum(with_edit(&original, path));
+        let Verdict::Failed(reason) = verdict(&forged) else {
             panic!("{path}")
         };
         assert!(
@@ -179,7 +179,7 @@ fn replay_detects_edits_despite_a_recomputed_checksum() {
     ] {
         let mut edited = original.clone();
         *edited.pointer_mut(path).unwrap() = value;
-        let Verdict::DoesNotFollow(reason) = verdict(&results::sealed(edited)) else {
+        let Verdict::Failed(reason) = verdict(&results::with_checksum(edited)) else {
             panic!("{path}")
         };
         assert!(reason.starts_with(expected), "{path}: {reason}");
@@ -192,7 +192,7 @@ fn result_from_another_version_is_noted_but_not_treated_as_edited() {
     json["version"] = "0.0.9+1234abcd".into();
     let text = saved::write(&json);
     assert!(
-        matches!(verdict(&text), Verdict::Follows(_)),
+        matches!(verdict(&text), Verdict::Verified(_)),
         "a result that replays correctly should be verified regardless of its version"
     );
     let remarks = results::remarks(&ResultFile::read(&text).unwrap().result);
@@ -206,7 +206,7 @@ fn result_from_another_version_is_noted_but_not_treated_as_edited() {
     );
 
     let expected = Verdict::OtherVersion("0.0.9+1234abcd".to_owned());
-    assert_eq!(verdict(&results::sealed(json)), expected);
+    assert_eq!(verdict(&results::with_checksum(json)), expected);
     assert!(expected.to_string().contains(VERSION));
     assert!(!expected.to_string().contains("edit"));
 }

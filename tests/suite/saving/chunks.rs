@@ -6,8 +6,8 @@ use hsm_dojo::{
     host::Preset,
     hsm::CHUNK_EVENTS,
     lab::{
-        ChunkKey, ChunkReader, ChunkWriter, Input, Lab, LoadError, SAVE_FORMAT, SavedLab,
-        SavedParts, is_in_parts, named_chunks,
+        ChunkKey, ChunkReader, ChunkWriter, ChunkedSave, Input, Lab, LoadError, SAVE_FORMAT,
+        SavedLab, is_chunked, referenced_chunks,
     },
     saved,
 };
@@ -24,17 +24,17 @@ struct Store {
 impl Store {
     /// Saves a lab, and returns its head and the number of bytes written.
     fn save(&mut self, lab: &Lab) -> (String, usize) {
-        let parts = lab.save_parts(&mut self.chunk_writer);
+        let parts = lab.save_chunked(&mut self.chunk_writer);
         self.write(parts)
     }
 
     fn save_undo(&mut self, lab: &Lab) -> (String, usize) {
-        let parts = lab.save_undo_parts(12, &mut self.chunk_writer);
+        let parts = lab.save_undo_chunked(12, &mut self.chunk_writer);
         self.write(parts)
     }
 
     /// Stores the chunks that are new. Returns the head, and the size of the head and those chunks.
-    fn write(&mut self, parts: SavedParts) -> (String, usize) {
+    fn write(&mut self, parts: ChunkedSave) -> (String, usize) {
         let mut bytes = parts.head.len();
         for key in parts.chunks {
             let chunk_writer = &self.chunk_writer;
@@ -52,7 +52,7 @@ impl Store {
     }
 
     fn read(&self, head: &str) -> Result<SavedLab, LoadError> {
-        SavedLab::read_parts(head, &mut self.reader())
+        SavedLab::read_chunked(head, &mut self.reader())
     }
 }
 
@@ -85,7 +85,7 @@ fn small_lab_is_saved_as_a_single_document() {
     assert_eq!(store.save(&lab).0, lab.save());
     assert_eq!(store.save_undo(&lab).0, lab.save_undo_history(12));
     assert!(store.chunks.is_empty());
-    assert!(!is_in_parts(&lab.save()));
+    assert!(!is_chunked(&lab.save()));
 }
 
 /// The cost of saving again after one more command.
@@ -148,13 +148,13 @@ fn chunked_save_round_trips() {
     let mut store = Store::default();
     let (head, _) = store.save(&terminal.lab);
     let (undo, _) = store.save_undo(&terminal.lab);
-    assert!(is_in_parts(&head));
-    assert!(is_in_parts(&undo));
+    assert!(is_chunked(&head));
+    assert!(is_chunked(&undo));
 
     let mut reloaded = store.read(&head).unwrap().open(None);
     assert_eq!(reloaded.save(), terminal.lab.save());
     reloaded
-        .load_undo_parts(&undo, &mut store.reader())
+        .load_undo_chunked(&undo, &mut store.reader())
         .unwrap();
 
     let mut from_single_document = SavedLab::read(&terminal.lab.save()).unwrap().open(None);
@@ -185,8 +185,10 @@ fn lab_and_undo_history_share_chunks_and_read_each_once() {
         reads.set(reads.get() + 1);
         store.chunks.get(key).cloned()
     });
-    let mut reloaded = SavedLab::read_parts(&head, &mut reader).unwrap().open(None);
-    reloaded.load_undo_parts(&undo, &mut reader).unwrap();
+    let mut reloaded = SavedLab::read_chunked(&head, &mut reader)
+        .unwrap()
+        .open(None);
+    reloaded.load_undo_chunked(&undo, &mut reader).unwrap();
     assert_eq!(reads.get(), store.chunks.len());
 
     let sealed_chunks = |lab: &Lab| {
@@ -222,13 +224,13 @@ fn rejects_head_with_the_wrong_number_of_logs() {
             format!("{}{sealed}}}", &head[..sealed_start])
         };
         assert!(
-            matches!(store.read(&changed(&head)), Err(LoadError::Damaged(_))),
+            matches!(store.read(&changed(&head)), Err(LoadError::Corrupted(_))),
             "{sealed}"
         );
 
         let mut reloaded = store.read(&head).unwrap().open(None);
-        let loaded = reloaded.load_undo_parts(&changed(&undo), &mut store.reader());
-        assert!(matches!(loaded, Err(LoadError::Damaged(_))), "{sealed}");
+        let loaded = reloaded.load_undo_chunked(&changed(&undo), &mut store.reader());
+        assert!(matches!(loaded, Err(LoadError::Corrupted(_))), "{sealed}");
         assert_eq!(reloaded.undo_labels().count(), 0);
     }
 }
@@ -241,13 +243,13 @@ fn lists_every_chunk_that_a_head_references() {
     let keys: Vec<ChunkKey> = store.chunks.keys().cloned().collect();
     assert!(keys.len() > 2);
 
-    let mut referenced = named_chunks(&undo, &mut store.reader()).unwrap();
+    let mut referenced = referenced_chunks(&undo, &mut store.reader()).unwrap();
     referenced.sort();
     assert_eq!(referenced, keys, "each chunk should be listed exactly once");
 
     let short_undo = cmu_after_commands(10).lab.save_undo_history(12);
     assert!(
-        named_chunks(&short_undo, &mut store.reader())
+        referenced_chunks(&short_undo, &mut store.reader())
             .unwrap()
             .is_empty()
     );
@@ -257,9 +259,9 @@ fn lists_every_chunk_that_a_head_references() {
 fn diverging_labs_share_their_common_chunks() {
     let mut terminal = cmu_after_commands(150);
     let mut store = Store::default();
-    let common = terminal.lab.save_parts(&mut store.chunk_writer).chunks;
+    let common = terminal.lab.save_chunked(&mut store.chunk_writer).chunks;
 
-    let mut fork = Terminal::of(terminal.lab.clone());
+    let mut fork = Terminal::from_lab(terminal.lab.clone());
     log_in_and_out(&mut terminal, 100);
     fork.play(&["loginHSM PRECO admin wrong"]);
     log_in_and_out(&mut fork, 100);
@@ -287,22 +289,22 @@ fn missing_or_damaged_chunk_is_an_error() {
 
     for key in keys {
         let text = store.chunks.remove(&key).unwrap();
-        assert!(matches!(store.read(&head), Err(LoadError::Damaged(_))));
+        assert!(matches!(store.read(&head), Err(LoadError::Corrupted(_))));
 
         store.chunks.insert(
             key.clone(),
             text.replace("CN", "XX").replace("Login", "Logout"),
         );
-        assert!(matches!(store.read(&head), Err(LoadError::Damaged(_))));
+        assert!(matches!(store.read(&head), Err(LoadError::Corrupted(_))));
 
         store.chunks.insert(key, text);
         assert!(store.read(&head).is_ok());
     }
 
     let foreign = head.replace("hsm-dojo", "other");
-    assert!(matches!(store.read(&foreign), Err(LoadError::Foreign)));
+    assert!(matches!(store.read(&foreign), Err(LoadError::NotALab)));
     let newer = head.replacen("\"format\":2", "\"format\":4", 1);
-    assert!(matches!(store.read(&newer), Err(LoadError::Newer(4))));
+    assert!(matches!(store.read(&newer), Err(LoadError::NewerFormat(4))));
 }
 
 #[test]
@@ -315,10 +317,10 @@ fn reports_a_head_loaded_without_its_chunks() {
     // Releases that predate chunks read only format 1, so they report this head as too new.
     assert!(head.contains("\"format\":2"));
     assert_eq!(SAVE_FORMAT, 1);
-    assert_eq!(SavedLab::read(&head).unwrap_err(), LoadError::InParts);
-    assert_eq!(lab.load_undo_history(&undo), Err(LoadError::InParts));
+    assert_eq!(SavedLab::read(&head).unwrap_err(), LoadError::MissingChunks);
+    assert_eq!(lab.load_undo_history(&undo), Err(LoadError::MissingChunks));
     assert!(
-        LoadError::InParts
+        LoadError::MissingChunks
             .to_string()
             .contains("\"Export this lab\"")
     );

@@ -17,7 +17,7 @@ use crate::{
     support::{
         Terminal,
         aws_shell::{SUBNETS, Shell},
-        effort, load,
+        effort, load_lab,
     },
 };
 
@@ -117,7 +117,7 @@ fn assert_subtree_survives(text: &str, root: &str, stride: usize, open: fn(&[u8]
 fn assert_lab_survives(text: &str) {
     let rewritten = serde_json::from_str::<Value>(text).unwrap().to_string();
     assert!(
-        load(&rewritten).is_ok(),
+        load_lab(&rewritten).is_ok(),
         "the lab should still load after it's reserialized without changes"
     );
     assert_survives(text, entries::lab);
@@ -200,7 +200,7 @@ fn command_with_mismatched_saved_answers_terminates() {
             let running = json!({ "running": { "task": task, "waits_for": waits_for } });
             let changed = saved.replace(r#""state":"ready""#, &format!(r#""state":{running}"#));
             assert_ne!(changed, saved);
-            assert!(load(&changed).is_ok(), "{command} {answers}");
+            assert!(load_lab(&changed).is_ok(), "{command} {answers}");
         }
     }
 }
@@ -224,10 +224,10 @@ fn modified_account_is_rejected_or_usable() {
         "/state/world/account",
         effort::stride(11, 1),
         |text| {
-            let Ok(lab) = load(std::str::from_utf8(text).unwrap()) else {
+            let Ok(lab) = load_lab(std::str::from_utf8(text).unwrap()) else {
                 return;
             };
-            let mut terminal = Terminal::of(lab);
+            let mut terminal = Terminal::from_lab(lab);
             drop(hsm_dojo::view::account(terminal.lab.world()));
             terminal.play(&[
                 "for one in clusters backups; do aws cloudhsmv2 describe-$one; done; \
@@ -256,10 +256,10 @@ fn modified_keys_are_rejected_or_usable() {
         .unwrap();
 
     assert_subtree_survives(&saved, keys, effort::stride(5, 1), |text| {
-        let Ok(lab) = load(std::str::from_utf8(text).unwrap()) else {
+        let Ok(lab) = load_lab(std::str::from_utf8(text).unwrap()) else {
             return;
         };
-        let mut terminal = Terminal::of(lab);
+        let mut terminal = Terminal::from_lab(lab);
         drop(hsm_dojo::view::keys(terminal.lab.world(), "", 99));
         terminal.play(&[
             "key list --verbose",
@@ -281,7 +281,7 @@ fn truncated_lab_is_rejected() {
         .filter(|length| text.is_char_boundary(*length))
     {
         assert!(
-            load(&text[..length]).is_err(),
+            load_lab(&text[..length]).is_err(),
             "loaded after truncation to {length} bytes"
         );
     }

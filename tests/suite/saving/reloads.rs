@@ -11,9 +11,9 @@ use hsm_dojo::{
 };
 
 use crate::support::{
-    START_COMMANDS, Terminal, load,
-    native::{Native, Talk, run},
-    samples::record,
+    CMU_START_COMMANDS, Terminal, load_lab,
+    native::{NativeEnv, PipedProcess, run},
+    samples::named_sample,
     solution::solution,
 };
 
@@ -21,7 +21,7 @@ use crate::support::{
 fn play_with_reloads(lines: &[&str]) -> String {
     let mut terminal = Terminal::sandbox(Preset::Single);
     for line in lines {
-        terminal = Terminal::of(load(&terminal.lab.save()).unwrap());
+        terminal = Terminal::from_lab(load_lab(&terminal.lab.save()).unwrap());
         terminal.play(&[line]);
     }
     terminal.screen
@@ -29,7 +29,7 @@ fn play_with_reloads(lines: &[&str]) -> String {
 
 #[test]
 fn files_and_shell_state_survive_a_reload() {
-    let script = format!("{} <<EOF", START_COMMANDS[0]);
+    let script = format!("{} <<EOF", CMU_START_COMMANDS[0]);
     for (lines, expected) in [
         (
             &["printf 'Number of Approvals = 2;\\n' > a", "cat a"][..],
@@ -83,12 +83,12 @@ fn editor_draft_survives_a_reload_without_changing_the_file() {
     terminal.play(&["echo old > notes", "vi notes"]);
     terminal
         .lab
-        .keep_draft(FIRST_TERMINAL, "Captain Nemo".to_owned());
+        .store_draft(FIRST_TERMINAL, "Captain Nemo".to_owned());
     terminal
         .lab
-        .keep_draft(FIRST_TERMINAL, "x".repeat(QUOTA + 1));
+        .store_draft(FIRST_TERMINAL, "x".repeat(QUOTA + 1));
 
-    let editing = load(&terminal.lab.save())
+    let editing = load_lab(&terminal.lab.save())
         .unwrap()
         .editing(FIRST_TERMINAL)
         .unwrap();
@@ -97,7 +97,9 @@ fn editor_draft_survives_a_reload_without_changing_the_file() {
 
     terminal.play(&["^C", "cat > other"]);
     let before = terminal.lab.save();
-    terminal.lab.keep_draft(FIRST_TERMINAL, "late\n".to_owned());
+    terminal
+        .lab
+        .store_draft(FIRST_TERMINAL, "late\n".to_owned());
     assert_eq!(
         terminal.lab.save(),
         before,
@@ -107,7 +109,7 @@ fn editor_draft_survives_a_reload_without_changing_the_file() {
 
 #[test]
 fn older_lab_reports_its_masked_files_once() {
-    let mut terminal = Terminal::of(load(record("lab", "masked-files")).unwrap());
+    let mut terminal = Terminal::from_lab(load_lab(named_sample("lab", "masked-files")).unwrap());
     terminal.play(&["pwd"]);
     let notice = terminal.lab.take_mask_notice().unwrap();
     // The asterisks of the CAUTION banner in `session.log` don't count as a mask.
@@ -117,12 +119,15 @@ fn older_lab_reports_its_masked_files_once() {
     );
 
     terminal.apply(Input::Undo);
-    assert_eq!(load(&terminal.lab.save()).unwrap().take_mask_notice(), None);
+    assert_eq!(
+        load_lab(&terminal.lab.save()).unwrap().take_mask_notice(),
+        None
+    );
 }
 
 #[test]
 fn older_lab_reports_masks_in_shell_state() {
-    let mut terminal = Terminal::of(load(record("lab", "masked-files")).unwrap());
+    let mut terminal = Terminal::from_lab(load_lab(named_sample("lab", "masked-files")).unwrap());
     terminal.play(&["rm approval.txt hello.txt"]);
     let notice = terminal.lab.take_mask_notice().unwrap();
     assert!(
@@ -134,7 +139,7 @@ fn older_lab_reports_masks_in_shell_state() {
 #[test]
 fn unmasked_labs_have_no_mask_notice() {
     assert_eq!(
-        load(record("lab", "files-edited"))
+        load_lab(named_sample("lab", "files-edited"))
             .unwrap()
             .take_mask_notice(),
         None
@@ -142,16 +147,19 @@ fn unmasked_labs_have_no_mask_notice() {
 
     let mut terminal = Terminal::sandbox(Preset::Single);
     terminal.play(&["echo '********' > stars"]);
-    assert_eq!(load(&terminal.lab.save()).unwrap().take_mask_notice(), None);
+    assert_eq!(
+        load_lab(&terminal.lab.save()).unwrap().take_mask_notice(),
+        None
+    );
 }
 
 #[test]
 fn native_shell_reports_masked_files_once() {
     for kind in ["lab", "world"] {
-        let native = Native::new();
-        native.put("state", record(kind, "masked-files"));
-        let first = run(native.dojo(&["--state", "state"]), "").words;
-        let second = run(native.dojo(&["--state", "state"]), "").words;
+        let native = NativeEnv::new();
+        native.write_file("state", named_sample(kind, "masked-files"));
+        let first = run(native.dojo(&["--state", "state"]), "").stderr;
+        let second = run(native.dojo(&["--state", "state"]), "").stderr;
         assert!(first.contains("hello.txt"), "{kind}: {first}\n{second}");
         assert!(!second.contains("hello.txt"), "{kind}: {first}\n{second}");
     }
@@ -162,25 +170,27 @@ fn native_shell_reports_masked_files_once() {
 /// The tests that call this end in `outlives_its_processes`, which `.cargo/mutants.toml` uses to
 /// skip them.
 fn play_restarting_after_each_line(id: &str) {
-    let native = Native::new();
+    let native = NativeEnv::new();
     let mut first_terminal_prompt: Option<String> = None;
     for typing in solution(id) {
         let mut command = native.dojo(&["--lesson", id, "--state", "lab"]);
         command.stderr(std::process::Stdio::null());
-        let mut process = Talk::start_at(
+        let mut process = PipedProcess::start_with_prompt(
             command,
-            first_terminal_prompt.as_ref().unwrap_or(&typing.before),
+            first_terminal_prompt
+                .as_ref()
+                .unwrap_or(&typing.prompt_before),
         );
         if typing.terminal == FIRST_TERMINAL {
-            first_terminal_prompt = Some(typing.after.clone());
+            first_terminal_prompt = Some(typing.prompt_after.clone());
         } else {
-            process.ask(":terminal", &typing.before);
+            process.send(":terminal", &typing.prompt_before);
         }
-        process.ask(&typing.line, &typing.after);
+        process.send(&typing.line, &typing.prompt_after);
         process.kill();
     }
 
-    let lab = load(&fs::read_to_string(native.path("lab")).unwrap()).unwrap();
+    let lab = load_lab(&fs::read_to_string(native.path("lab")).unwrap()).unwrap();
     for (step, state) in lab.steps() {
         assert_eq!(state, StepState::Done, "{}", step.id);
     }

@@ -15,7 +15,9 @@ use hsm_dojo::{
 };
 use serde_json::{Value, json};
 
-use crate::support::{START_COMMANDS, Terminal, file, load, samples::named};
+use crate::support::{
+    CMU_START_COMMANDS, Terminal, load_lab, read_instance_file, samples::samples_of_kind,
+};
 
 /// How to resume each saved lab: the record's name, the lines to enter, and text that must then
 /// appear on the screen.
@@ -315,13 +317,13 @@ const CONTINUED: &[(&str, &[&str], &str)] = &[
     ),
     (
         "fault-none-left",
-        &[START_COMMANDS[0]],
+        &[CMU_START_COMMANDS[0]],
         "Connection to server 10.0.2.9(10.0.2.9) on port 2225 failed:Connection timed out\n",
     ),
     (
         "faults-planned",
         &[
-            START_COMMANDS[0],
+            CMU_START_COMMANDS[0],
             "loginHSM CO admin co12345",
             "createUser CU bob password1",
             "y",
@@ -334,12 +336,12 @@ const CONTINUED: &[(&str, &[&str], &str)] = &[
     ),
     (
         "several-terminals",
-        &[START_COMMANDS[0]],
+        &[CMU_START_COMMANDS[0]],
         "E2E enabled on server 0(server1)\naws-cloudhsm>",
     ),
     (
         "files-edited",
-        &["cat notes.txt", START_COMMANDS[0]],
+        &["cat notes.txt", CMU_START_COMMANDS[0]],
         "über \"alles\"\n\ttab \\ 🔑\n",
     ),
     (
@@ -359,7 +361,7 @@ const CONTINUED: &[(&str, &[&str], &str)] = &[
 ];
 
 fn records_of_kind(kind: &str) -> impl Iterator<Item = &'static str> {
-    named(kind).into_iter().map(|(_, record)| record)
+    samples_of_kind(kind).into_iter().map(|(_, record)| record)
 }
 
 /// Describes the first value in `old` that's missing, changed, or reordered in `new`, or returns
@@ -457,9 +459,9 @@ fn assert_nothing_lost(old: &str, new: &str) {
 #[test]
 fn labs_from_earlier_versions_load_unchanged() {
     for record in records_of_kind("lab") {
-        let saved = load(record).unwrap().save();
+        let saved = load_lab(record).unwrap().save();
         assert_nothing_lost(record, &saved);
-        assert_eq!(load(&saved).unwrap().save(), saved);
+        assert_eq!(load_lab(&saved).unwrap().save(), saved);
     }
 }
 
@@ -473,9 +475,9 @@ fn waiting_for(lab: &Lab, terminal: TerminalId) -> Option<Waiting> {
 fn serve_file_requests(terminal: &mut Terminal) {
     while let Some(Waiting::File(request)) = waiting_for(&terminal.lab, FIRST_TERMINAL) {
         let response = match request {
-            FileRequest::Read { path } => file(terminal.lab.world(), &path),
+            FileRequest::Read { path } => read_instance_file(terminal.lab.world(), &path),
             FileRequest::Digest { path, hash } => {
-                file(terminal.lab.world(), &path).map(|bytes| hash.digest(&bytes))
+                read_instance_file(terminal.lab.world(), &path).map(|bytes| hash.digest(&bytes))
             }
             FileRequest::Write { .. } => Ok(Vec::new()),
         };
@@ -485,14 +487,14 @@ fn serve_file_requests(terminal: &mut Terminal) {
 
 /// Loads a saved lab and serves its pending file requests.
 fn open_lab(record: &str) -> Terminal {
-    let mut terminal = Terminal::of(load(record).unwrap());
+    let mut terminal = Terminal::from_lab(load_lab(record).unwrap());
     serve_file_requests(&mut terminal);
     terminal
 }
 
 #[test]
 fn saved_labs_can_be_resumed() {
-    let labs = named("lab");
+    let labs = samples_of_kind("lab");
     for (name, ..) in CONTINUED {
         assert!(
             labs.iter().any(|(candidate, _)| candidate == name),
@@ -530,13 +532,13 @@ fn base_name(name: &str) -> &str {
 
 #[test]
 fn pending_file_request_under_a_shell_is_served_on_load() {
-    for (name, record) in named("lab")
+    for (name, record) in samples_of_kind("lab")
         .into_iter()
         .filter(|(name, _)| base_name(name).starts_with("alone-"))
     {
         let pending = record.replace(r#""opening":"cmu""#, r#""opening":{"shell":"instance"}"#);
         assert_ne!(pending, record, "{name}");
-        let lab = load(&pending).unwrap();
+        let lab = load_lab(&pending).unwrap();
         let waiting = waiting_for(&lab, FIRST_TERMINAL);
         assert!(
             matches!(waiting, Some(Waiting::Line(_) | Waiting::Time(_))),
@@ -553,7 +555,7 @@ fn rejects_terminal_id_that_leaves_no_room_for_another() {
         let sessions = tree["state"]["sessions"].as_object_mut().unwrap();
         let first = sessions["1"].clone();
         sessions.insert(id.to_string(), first);
-        load(&tree.to_string())
+        load_lab(&tree.to_string())
     };
     assert_eq!(with_terminal(2).unwrap().open_shell(), 3);
     assert!(with_terminal(u32::MAX).is_err());
@@ -562,12 +564,12 @@ fn rejects_terminal_id_that_leaves_no_room_for_another() {
 
 #[test]
 fn saved_lessons_can_be_completed() {
-    for (name, record) in named("lab") {
+    for (name, record) in samples_of_kind("lab") {
         if name.starts_with("lesson-") || name.starts_with("drill-") {
             let mut terminal = open_lab(record);
             while let Some(step) = terminal.lab.current_step().map(|step| step.id.clone()) {
                 terminal.play_solution(&step);
-                assert!(terminal.done().contains(&step), "{name}: {step}");
+                assert!(terminal.completed_steps().contains(&step), "{name}: {step}");
             }
             assert!(terminal.lab.is_complete(), "{name}: {}", terminal.screen);
         }
@@ -576,8 +578,8 @@ fn saved_lessons_can_be_completed() {
 
 #[test]
 fn interrupt_stops_the_running_program_in_every_saved_lab() {
-    for (name, record) in named("lab") {
-        let mut lab = load(record).unwrap();
+    for (name, record) in samples_of_kind("lab") {
+        let mut lab = load_lab(record).unwrap();
         for id in lab.terminals().collect::<Vec<_>>() {
             let now = lab.world().clock;
             let client = lab.session(id).unwrap().client();
@@ -590,7 +592,7 @@ fn interrupt_stops_the_running_program_in_every_saved_lab() {
                 matches!(waiting, None | Some(Waiting::Line(_))),
                 "{name}: {waiting:?}"
             );
-            assert_eq!(waiting.is_none(), session.has_no_shell(), "{name}");
+            assert_eq!(waiting.is_none(), session.is_standalone(), "{name}");
             assert!(
                 !lab.world().cluster.clients().contains(&client),
                 "{name}: the HSM sessions should be closed"
@@ -601,7 +603,7 @@ fn interrupt_stops_the_running_program_in_every_saved_lab() {
 
 #[test]
 fn every_saved_lab_handles_end_of_input() {
-    for (name, record) in named("lab") {
+    for (name, record) in samples_of_kind("lab") {
         let mut terminal = open_lab(record);
         let before = terminal.lab.session(FIRST_TERMINAL).unwrap();
         let should_exit = before.input_kind() == Some(InputKind::Command)
@@ -615,7 +617,7 @@ fn every_saved_lab_handles_end_of_input() {
             "{name}: {}",
             terminal.screen
         );
-        if !after.has_no_shell() {
+        if !after.is_standalone() {
             assert_eq!(
                 after.input_kind(),
                 Some(InputKind::Command),
@@ -628,17 +630,17 @@ fn every_saved_lab_handles_end_of_input() {
 
 #[test]
 fn undo_histories_from_earlier_versions_still_work() {
-    for (name, record) in named("trail") {
+    for (name, record) in samples_of_kind("trail") {
         let history: Value = serde_json::from_str(record).unwrap();
         let has_same_start =
             |lab: &str| serde_json::from_str::<Value>(lab).unwrap()["start"] == history["start"];
-        let labs = named("lab");
+        let labs = samples_of_kind("lab");
         let (_, lab) = labs
             .iter()
             .find(|(lab_name, lab)| *lab_name == name && has_same_start(lab))
             .unwrap();
 
-        let mut lab = load(lab).unwrap();
+        let mut lab = load_lab(lab).unwrap();
         assert_eq!(lab.load_undo_history(record), Ok(()));
         assert_nothing_lost(
             &without_snapshot_numbers(record),
@@ -694,7 +696,7 @@ fn undoable_state(saved: &str) -> Value {
 fn worlds_from_earlier_versions_load_unchanged() {
     for record in records_of_kind("world") {
         let file = saved::parse(record).unwrap();
-        let world: World = saved::read_tree(&file["world"]).unwrap();
+        let world: World = saved::from_value(&file["world"]).unwrap();
         let tree: Value = serde_json::from_str(record).unwrap();
         assert_nothing_lost(&tree["world"].to_string(), &saved::write(&world));
     }
@@ -704,8 +706,8 @@ fn worlds_from_earlier_versions_load_unchanged() {
 fn screens_from_earlier_versions_load_unchanged() {
     for record in records_of_kind("screens") {
         let file = saved::parse(record).unwrap();
-        let screen: Screen = saved::read_tree(&file["screen"]).unwrap();
-        let other_screens: Vec<(TerminalId, Screen)> = saved::read_tree(&file["further"]).unwrap();
+        let screen: Screen = saved::from_value(&file["screen"]).unwrap();
+        let other_screens: Vec<(TerminalId, Screen)> = saved::from_value(&file["further"]).unwrap();
         let resaved = format!(
             r#"{{"format":1,"screen":{},"further":{}}}"#,
             saved::write(&screen),
@@ -727,7 +729,7 @@ fn settings_from_earlier_versions_still_apply() {
 
         let chosen: Vec<_> = pairs.collect();
         assert_eq!(
-            settings.text(),
+            settings.to_json(),
             json!({ "format": 1, "chosen": chosen }).to_string()
         );
     }

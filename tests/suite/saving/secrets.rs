@@ -53,11 +53,11 @@ fn terminal_at(place: &str) -> Terminal {
 /// Concatenates everything that a lab saves or exports.
 fn all_saved_data(terminal: &Terminal) -> String {
     let world = terminal.lab.world();
-    let log = view::raw(
+    let log = view::raw_audit_log(
         world,
         &view::audit(world, &AuditFilter::default(), usize::MAX).0,
     );
-    let screen = saved::write(&terminal.stored.masked_tail(usize::MAX));
+    let screen = saved::write(&terminal.stored_screen.masked_tail(usize::MAX));
     let labels: Vec<&str> = terminal.lab.undo_labels().collect();
     [
         terminal.lab.save(),
@@ -88,7 +88,7 @@ fn parse_cases() -> Vec<(&'static str, Vec<&'static str>)> {
 
 /// Returns the plain text of the screen as it's saved, with passwords masked.
 fn saved_screen(terminal: &Terminal) -> String {
-    let screen = terminal.stored.masked_tail(usize::MAX);
+    let screen = terminal.stored_screen.masked_tail(usize::MAX);
     screen
         .blocks()
         .flat_map(|block| &block.lines)

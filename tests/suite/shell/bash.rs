@@ -134,7 +134,7 @@ fn clear_leaves_only_the_prompt() {
 fn outermost_shell_restarts_after_exit() {
     let mut terminal = Terminal::sandbox(Preset::Activation);
     terminal.play(&["exit", "^D"]);
-    assert_eq!(terminal.exits, [0, 0]);
+    assert_eq!(terminal.exit_statuses, [0, 0]);
     assert_eq!(terminal.prompt(), PROMPT);
 }
 
@@ -179,8 +179,8 @@ fn real_openssl_verifies_the_customer_ca_certificate() {
     assert!(pem.starts_with("-----BEGIN CERTIFICATE-----\n"));
     assert!(pem.ends_with("-----END CERTIFICATE-----\n"));
 
-    let folder = tempfile::tempdir().unwrap();
-    std::fs::write(folder.path().join("ca.crt"), pem).unwrap();
+    let directory = tempfile::tempdir().unwrap();
+    std::fs::write(directory.path().join("ca.crt"), pem).unwrap();
     let args = [
         "verify",
         "-check_ss_sig",
@@ -190,7 +190,7 @@ fn real_openssl_verifies_the_customer_ca_certificate() {
         "ca.crt",
         "ca.crt",
     ];
-    let openssl = real_programs::openssl(folder.path(), &args);
+    let openssl = real_programs::openssl(directory.path(), &args);
     assert!(
         openssl.status.success(),
         "{}",

@@ -10,7 +10,7 @@ use hsm_dojo::{
 };
 use proptest::prelude::*;
 
-use crate::support::{START_COMMANDS, Terminal, effort, load};
+use crate::support::{CMU_START_COMMANDS, Terminal, effort, load_lab};
 
 /// How many ticks a command can run for before the test sends Ctrl-C.
 const MAX_TICKS: usize = 12;
@@ -256,7 +256,7 @@ const LINUX_SESSIONS: &[&[&str]] = &[
         "^D",
     ],
     &[
-        START_COMMANDS[0],
+        CMU_START_COMMANDS[0],
         "loginHSM CO § §",
         "loginHSM CO admin co12345",
         "createUser CU § -hpswd",
@@ -268,7 +268,7 @@ const LINUX_SESSIONS: &[&[&str]] = &[
         "quit",
     ],
     &[
-        START_COMMANDS[0],
+        CMU_START_COMMANDS[0],
         "changePswd CU § §",
         "y",
         "R",
@@ -319,7 +319,7 @@ const WINDOWS_SESSIONS: &[&[&str]] = &[
         "Get-Content a",
         "exit",
     ],
-    &[START_COMMANDS[1], "loginHSM CO § -hpswd", "§", "quit"],
+    &[CMU_START_COMMANDS[1], "loginHSM CO § -hpswd", "§", "quit"],
 ];
 
 /// Generates a mix of random lines, control keys, and complete or truncated sessions.
@@ -357,7 +357,7 @@ fn enter(lab: &mut Lab, line: &str, mut after_input: impl FnMut(&mut Lab)) -> Ve
         }
         (_, None) => Input::Line(line.to_owned()),
         (_, Some(_)) => {
-            lab.keep_draft(FIRST_TERMINAL, line.to_owned());
+            lab.store_draft(FIRST_TERMINAL, line.to_owned());
             Input::Tick
         }
     };
@@ -387,7 +387,7 @@ fn check_reloads(flavour: Flavour, lines: Vec<String>) -> Result<(), TestCaseErr
     let mut original = Terminal::new(Start::sandbox(Preset::ThreeHsms, flavour, 1)).lab;
     let mut reloaded = original.clone();
     for line in lines {
-        let reload = |lab: &mut Lab| *lab = load(&lab.save()).unwrap();
+        let reload = |lab: &mut Lab| *lab = load_lab(&lab.save()).unwrap();
         prop_assert_eq!(
             enter(&mut original, &line, |_| {}),
             enter(&mut reloaded, &line, reload),
@@ -425,7 +425,7 @@ fn sessions_are_unaffected_by_reloads() {
 }
 
 proptest! {
-    #![proptest_config(effort::long_property(60, 1_000))]
+    #![proptest_config(effort::slow_proptest_config(60, 1_000))]
 
     #[test]
     fn random_bash_input_is_unaffected_by_reloads(

@@ -5,12 +5,12 @@
 use hsm_dojo::{
     clock::LabTime,
     host::Preset,
-    lab::{Editing, Effect, FIRST_TERMINAL, Input},
+    lab::{EditRequest, Effect, FIRST_TERMINAL, Input},
     program::FileFailure,
 };
 
 use super::helpers::{PROMPT, last_output};
-use crate::support::{Terminal, load};
+use crate::support::{Terminal, load_lab};
 
 const PACKAGE_URL: &str = "https://s3.amazonaws.com/cloudhsmv2-software/CloudHsmClient/EL7/\
                            cloudhsm-client-latest.el7.x86_64.rpm";
@@ -70,7 +70,7 @@ fn sudo_and_su_run_programs_as_another_user() {
         assert_eq!(terminal.prompt(), prompt, "{line}");
     }
     assert!(
-        terminal.exits.is_empty(),
+        terminal.exit_statuses.is_empty(),
         "the login shell shouldn't have exited"
     );
 }
@@ -108,7 +108,7 @@ fn client_package_can_be_removed_and_reinstalled() {
     assert_eq!(terminal.prompt(), "Is this ok [y/d/N]: ");
 
     // The installation survives a reload at the confirmation prompt.
-    terminal = Terminal::of(load(&terminal.lab.save()).unwrap());
+    terminal = Terminal::from_lab(load_lab(&terminal.lab.save()).unwrap());
     assert!(last_output(&mut terminal, &["y"]).ends_with("\nComplete!\n"));
     assert_eq!(
         last_output(&mut terminal, &["rpm -q cloudhsm-client"]),
@@ -205,7 +205,7 @@ fn editor_stays_open_until_saved_or_closed() {
         FIRST_TERMINAL,
         Input::Line("vi notes".to_owned()),
     );
-    let editing = Editing {
+    let editing = EditRequest {
         path: "/home/ec2-user/notes".to_owned(),
         text: String::new(),
         draft: None,
@@ -213,7 +213,7 @@ fn editor_stays_open_until_saved_or_closed() {
     assert_eq!(effects.last(), Some(&Effect::Edit(editing.clone())));
 
     // The editor is still open after a reload.
-    terminal = Terminal::of(load(&terminal.lab.save()).unwrap());
+    terminal = Terminal::from_lab(load_lab(&terminal.lab.save()).unwrap());
     assert_eq!(terminal.lab.editing(FIRST_TERMINAL), Some(editing));
     terminal.apply(save("one\n"));
     assert_eq!(terminal.prompt(), PROMPT);
@@ -383,7 +383,7 @@ fn cluster_activates_with_an_hsm2m_config() {
         "sudo cp c.json /opt/cloudhsm/etc/cloudhsm-cli.cfg",
         "/opt/cloudhsm/bin/cloudhsm-cli cluster activate --password Kiyomizu7",
     ]);
-    assert_eq!(terminal.state(), "ACTIVE", "{}", terminal.screen);
+    assert_eq!(terminal.cluster_state(), "ACTIVE", "{}", terminal.screen);
 }
 
 #[test]
@@ -395,7 +395,7 @@ fn saving_does_not_mask_files_or_variables() {
         "echo 'I am Captain Nemo' > hello.txt",
         "export TEAM=Harbour-Lamp9",
     ]);
-    let mut reloaded = Terminal::of(load(&terminal.lab.save()).unwrap());
+    let mut reloaded = Terminal::from_lab(load_lab(&terminal.lab.save()).unwrap());
     assert_eq!(
         last_output(
             &mut reloaded,

@@ -3,9 +3,9 @@
 use hsm_dojo::host::Preset;
 
 use super::helpers::windows_terminal;
-use crate::support::{Terminal, walk_through, walk_through::Typewriter};
+use crate::support::{Terminal, walk_through, walk_through::WalkThroughTerminal};
 
-impl Typewriter for Terminal {
+impl WalkThroughTerminal for Terminal {
     fn prompt(&self) -> String {
         Self::prompt(self)
     }
@@ -28,7 +28,7 @@ fn walkthroughs_match_the_reference() {
     linux.play(&["sudo yum remove -y cloudhsm-client", "ls /opt/cloudhsm"]);
     assert_eq!(
         walk_through::play(&walk_through::section(15), &mut linux),
-        walk_through::COMPARED_ON_LINUX
+        walk_through::LINUX_CHECKED_COMMANDS
     );
 
     let mut windows = windows_terminal();

@@ -6,7 +6,7 @@
 use std::{fs, path::PathBuf};
 
 use super::helpers::windows_terminal;
-use crate::support::load;
+use crate::support::load_lab;
 
 /// Enters the input from the transcript `expected` and returns the resulting screen. Stops as soon
 /// as the screen differs from the transcript.
@@ -19,15 +19,15 @@ fn replay(expected: &str) -> String {
             .unwrap()
             .to_owned();
         terminal.play(&[line]);
-        load(&terminal.lab.save()).expect("the lab should reload after every line");
+        load_lab(&terminal.lab.save()).expect("the lab should reload after every line");
     }
     terminal.screen
 }
 
 #[test]
 fn output_matches_every_transcript() {
-    let folder = PathBuf::from(env!("CARGO_MANIFEST_DIR")).join("tests/suite/shell/windows");
-    let mut files: Vec<_> = fs::read_dir(folder)
+    let directory = PathBuf::from(env!("CARGO_MANIFEST_DIR")).join("tests/suite/shell/windows");
+    let mut files: Vec<_> = fs::read_dir(directory)
         .unwrap()
         .map(|entry| entry.unwrap().path())
         .collect();

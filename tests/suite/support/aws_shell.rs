@@ -11,7 +11,7 @@ use crate::support::{self, Terminal};
 pub const SUBNETS: &str = "subnet-fd54af9b subnet-49a1bc00";
 
 /// A command line that creates a CA and uses it to sign `cluster.csr`.
-pub const SIGN: &str = "openssl req -x509 -newkey ec -pkeyopt ec_paramgen_curve:P-256 -nodes \
+pub const CREATE_CA_AND_SIGN: &str = "openssl req -x509 -newkey ec -pkeyopt ec_paramgen_curve:P-256 -nodes \
     -days 3652 -subj /CN=Ours -keyout ca.key -out ca.crt \
     && openssl x509 -req -days 3652 -in cluster.csr -CA ca.crt -CAkey ca.key \
     -CAcreateserial -out cluster.crt";
@@ -40,7 +40,7 @@ impl Shell {
     }
 
     /// Opens a Linux shell with an empty AWS account in the current era.
-    pub fn empty() -> Self {
+    pub fn empty_account() -> Self {
         Self::new(Preset::EmptyAccount, Flavour::Linux)
     }
 
@@ -67,7 +67,7 @@ impl Shell {
     }
 
     /// Runs a command and returns its output and exit status.
-    pub fn answer(&mut self, line: &str) -> (String, i32) {
+    pub fn run_with_status(&mut self, line: &str) -> (String, i32) {
         let printed = self.run(line);
 
         let echo_status = if self.0.lab.start().flavour == Flavour::Linux {
@@ -85,7 +85,7 @@ impl Shell {
     /// Runs a command that must succeed and returns its output.
     #[track_caller]
     pub fn ok(&mut self, line: &str) -> String {
-        let (printed, status) = self.answer(line);
+        let (printed, status) = self.run_with_status(line);
         assert_eq!(status, 0, "{line}\n{printed}{:?}", self.0.notices.last());
         printed
     }
@@ -94,7 +94,7 @@ impl Shell {
     ///
     /// Returns the error in the form `ExceptionName: message`.
     #[track_caller]
-    pub fn refused(&mut self, line: &str) -> String {
+    pub fn aws_error(&mut self, line: &str) -> String {
         // Every request first brings the account up to date, even one that's then rejected.
         let world = self.0.lab.world();
         let mut before = world.account().cloned();
@@ -102,7 +102,7 @@ impl Shell {
             account.settle(world.clock, &world.salt);
         }
 
-        let (printed, status) = self.answer(line);
+        let (printed, status) = self.run_with_status(line);
         assert_eq!(status, SERVICE_ERROR_STATUS, "{line}\n{printed}");
         assert_eq!(
             self.0.lab.world().account(),
@@ -118,7 +118,7 @@ impl Shell {
 
     /// Evaluates a JMESPath query, such as `State`, against the current cluster's description.
     #[track_caller]
-    pub fn ask(&mut self, query: &str) -> String {
+    pub fn query_cluster(&mut self, query: &str) -> String {
         let describe =
             "aws cloudhsmv2 describe-clusters --filters clusterIds={cluster} --output text";
         self.ok(&format!("{describe} --query \"Clusters[0].{query}\""))
@@ -128,28 +128,28 @@ impl Shell {
 
     /// Polls the current cluster until `query` returns `expected`.
     #[track_caller]
-    pub fn wait(&mut self, query: &str, expected: &str) {
+    pub fn wait_for(&mut self, query: &str, expected: &str) {
         for _ in 0..MAX_POLLS {
-            if self.ask(query) == expected {
+            if self.query_cluster(query) == expected {
                 return;
             }
         }
-        panic!("{query} is {}", self.ask(query));
+        panic!("{query} is {}", self.query_cluster(query));
     }
 
     /// Reads a file in the home directory.
-    pub fn file(&self, name: &str) -> Vec<u8> {
-        support::file(self.0.lab.world(), &format!("/home/ec2-user/{name}"))
+    pub fn read_file(&self, name: &str) -> Vec<u8> {
+        support::read_instance_file(self.0.lab.world(), &format!("/home/ec2-user/{name}"))
             .unwrap_or_else(|_| panic!("couldn't read {name}"))
     }
 
     /// Writes a file in the home directory by running `printf` in the shell.
-    pub fn put(&mut self, name: &str, text: &str) {
+    pub fn write_file(&mut self, name: &str, text: &str) {
         self.ok(&format!(
             "printf '%b' '{}' > {name}",
             text.replace('\r', "\\r").replace('\n', "\\n")
         ));
-        assert_eq!(self.file(name), text.as_bytes());
+        assert_eq!(self.read_file(name), text.as_bytes());
     }
 
     /// Creates a cluster and waits until it's `UNINITIALIZED`.
@@ -162,15 +162,15 @@ impl Shell {
         self.ok(&format!(
             "aws cloudhsmv2 create-cluster --hsm-type {hsm_type} --subnet-ids {SUBNETS}"
         ));
-        self.wait("State", "UNINITIALIZED");
+        self.wait_for("State", "UNINITIALIZED");
         self
     }
 
     /// Creates a cluster and its first HSM, then saves the CSR as `cluster.csr`.
-    pub fn with_request(self) -> Self {
+    pub fn with_csr(self) -> Self {
         let mut shell = self.with_cluster();
         shell.ok("aws cloudhsmv2 create-hsm --cluster-id {cluster} --availability-zone us-west-2a");
-        shell.wait("Hsms[0].State", "ACTIVE");
+        shell.wait_for("Hsms[0].State", "ACTIVE");
         shell.ok("aws cloudhsmv2 describe-clusters --output text \
              --query Clusters[].Certificates.ClusterCsr >cluster.csr");
         shell
@@ -178,10 +178,10 @@ impl Shell {
 
     /// Creates a cluster and completes its setup up to the `INITIALIZED` state.
     pub fn initialized(self) -> Self {
-        let mut shell = self.with_request();
-        shell.ok(SIGN);
+        let mut shell = self.with_csr();
+        shell.ok(CREATE_CA_AND_SIGN);
         shell.ok(INITIALIZE);
-        shell.wait("State", "INITIALIZED");
+        shell.wait_for("State", "INITIALIZED");
         shell
     }
 

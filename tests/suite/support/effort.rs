@@ -30,29 +30,29 @@ fn effort() -> Effort {
 
 /// Returns how many cases to try: `all` of them, except in a quick run.
 pub fn cases(all: u32) -> u32 {
-    long_cases(all, all)
+    slow_cases(all, all)
 }
 
 /// Returns how many cases a slow test should try: `usual` in a normal run and `all` in a full run.
-pub fn long_cases(usual: u32, all: u32) -> u32 {
+pub fn slow_cases(usual: u32, all: u32) -> u32 {
     select(all.div_ceil(QUICK_DIVISOR), usual, all)
 }
 
 /// Configures a property test with `all` cases, or fewer in a quick run. Failures aren't saved to
 /// regression files.
-pub fn property(all: u32) -> ProptestConfig {
-    long_property(all, all)
+pub fn proptest_config(all: u32) -> ProptestConfig {
+    slow_proptest_config(all, all)
 }
 
 /// Configures a slow property test, with `usual` cases in a normal run and `all` in a full run.
-pub fn long_property(usual: u32, all: u32) -> ProptestConfig {
+pub fn slow_proptest_config(usual: u32, all: u32) -> ProptestConfig {
     let rng_seed = if effort() == Effort::Full {
         RngSeed::Random
     } else {
         RngSeed::Fixed(1)
     };
     ProptestConfig {
-        cases: long_cases(usual, all),
+        cases: slow_cases(usual, all),
         failure_persistence: None,
         rng_seed,
         ..ProptestConfig::default()
@@ -79,7 +79,7 @@ pub fn select<T>(quick: T, usual: T, full: T) -> T {
     dead_code,
     reason = "only the journey tests, which also include this file, use it"
 )]
-pub fn share<T>(
+pub fn shard<T>(
     cases: impl IntoIterator<Item = T>,
     index: usize,
     test_count: usize,

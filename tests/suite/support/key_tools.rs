@@ -9,7 +9,7 @@ use hsm_dojo::{
 use serde_json::Value;
 
 use crate::support::{
-    self, START_COMMANDS, Terminal,
+    self, CMU_START_COMMANDS, Terminal,
     aws_shell::{SUBNETS, Shell},
 };
 
@@ -19,10 +19,10 @@ pub const KMU: &str = "/opt/cloudhsm/bin/key_mgmt_util";
 
 /// The HSMs' IP addresses in the `keys` and `active-cluster` presets. New keys are generated on the
 /// first HSM.
-pub const HSMS: [&str; 2] = ["10.0.1.10", "10.0.2.10"];
+pub const HSM_ADDRESSES: [&str; 2] = ["10.0.1.10", "10.0.2.10"];
 
 /// Returns the CloudHSM CLI login command for a user in the `keys` or `active-cluster` preset.
-pub fn login(user: &str) -> String {
+pub fn login_command(user: &str) -> String {
     let role_and_password = if user == "admin" {
         "admin --password co12345"
     } else {
@@ -41,7 +41,7 @@ impl Shell {
 
     pub fn start_cli(&mut self, user: &str) {
         self.run(&format!("{CLI} interactive"));
-        self.data(&login(user));
+        self.data(&login_command(user));
     }
 
     /// Opens the `keys` preset, starts CMU, and logs in as `user`.
@@ -52,7 +52,7 @@ impl Shell {
     }
 
     pub fn start_cmu(&mut self, user: &str) {
-        self.run(START_COMMANDS[0]);
+        self.run(CMU_START_COMMANDS[0]);
         let credentials = if user == "admin" {
             "CO admin co12345".to_owned()
         } else {
@@ -77,9 +77,9 @@ impl Shell {
     }
 
     /// Logs out of CloudHSM CLI and logs back in as `user`.
-    pub fn become_(&mut self, user: &str) {
+    pub fn switch_user(&mut self, user: &str) {
         self.run("logout");
-        self.data(&login(user));
+        self.data(&login_command(user));
     }
 
     /// Runs a CloudHSM CLI command and parses its JSON response.
@@ -123,15 +123,15 @@ impl Shell {
 
     /// Returns the verbose `key list` entry for `label`, which must match exactly one key.
     #[track_caller]
-    pub fn shown(&mut self, label: &str) -> Value {
+    pub fn describe_key(&mut self, label: &str) -> Value {
         let mut data = self.data(&format!("key list -v --filter attr.label={label}"));
         assert_eq!(data["total_key_count"], 1, "{label}");
         data["matched_keys"][0].take()
     }
 
     /// Injects faults into the HSM at `address`. They're written as in a lesson, such as `slow`.
-    pub fn fault(&mut self, address: &str, faults: &str) {
-        let change = NodeChange::Faults(Fault::find_all(faults).unwrap());
+    pub fn inject_faults(&mut self, address: &str, faults: &str) {
+        let change = NodeChange::Faults(Fault::parse_list(faults).unwrap());
         self.0.apply(Input::Fault {
             address: address.to_owned(),
             change,
@@ -140,7 +140,7 @@ impl Shell {
 
     /// Writes a file in the home directory without using the shell, so it works while a tool is
     /// running.
-    pub fn put_text(&mut self, name: &str, text: &str) {
+    pub fn upload_file(&mut self, name: &str, text: &str) {
         self.0.apply(Input::PutFile {
             machine: MachineId::Instance,
             path: name.to_owned(),
@@ -149,7 +149,7 @@ impl Shell {
     }
 
     /// Runs shell commands in a second terminal, leaving the tool in the first one running.
-    pub fn beside(&mut self, lines: &[&str]) {
+    pub fn run_in_second_terminal(&mut self, lines: &[&str]) {
         for line in lines {
             self.0.play(&[format!("$ {line}")]);
         }
@@ -157,9 +157,9 @@ impl Shell {
 
     /// Generates a key pair and registers it for quorum authentication. `user` must be logged in to
     /// CloudHSM CLI. The key files are named `USER.key` and `USER.pub`.
-    pub fn register(&mut self, user: &str) -> Value {
+    pub fn register_quorum_key(&mut self, user: &str) -> Value {
         self.data("quorum token-sign generate --service registration --token reg");
-        self.beside(&[
+        self.run_in_second_terminal(&[
             &format!(
                 "openssl genrsa -out {user}.key 2048 2>/dev/null; \
                  openssl rsa -in {user}.key -pubout -out {user}.pub"
@@ -176,7 +176,7 @@ impl Shell {
     /// Signs the quorum token in `file` with each user's key and adds the signatures to the file.
     pub fn approve(&mut self, file: &str, users: &[&str]) {
         for user in users {
-            self.beside(&[
+            self.run_in_second_terminal(&[
                 &format!("jq -r .token {file} | base64 -d > digest"),
                 &sign_digest_command(user),
                 &format!(
@@ -196,7 +196,7 @@ impl Shell {
             .save()
             .replace("\"kind\":\"hsm2m\"", "\"kind\":\"hsm2m-non-fips\"");
 
-        let mut shell = Self(Terminal::of(support::load(&saved).unwrap()));
+        let mut shell = Self(Terminal::from_lab(support::load_lab(&saved).unwrap()));
         shell.start_cli("alice");
         shell
     }

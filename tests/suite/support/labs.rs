@@ -7,7 +7,7 @@ use std::{
     sync::{Mutex, PoisonError},
 };
 
-use dojo_lesson::loader::{self, Authored};
+use dojo_lesson::loader::{self, LoadedLesson};
 use hsm_dojo::{
     assets::Certificates,
     course::{self, Lesson},
@@ -30,7 +30,7 @@ fn lesson_for(start: &Start) -> Option<Rc<Lesson>> {
     let id = start.lesson.as_deref()?;
     CACHE.with_borrow_mut(|cache| {
         if !cache.contains_key(id) {
-            let lesson = match authored(id) {
+            let lesson = match load_authored(id) {
                 Some(source) => saved::read(&saved::write(&source.lesson)).unwrap(),
                 None => course::built_in(id)?,
             };
@@ -42,7 +42,7 @@ fn lesson_for(start: &Start) -> Option<Rc<Lesson>> {
 
 /// Loads a lesson and its test scripts from `static/courses`. Returns `None` if no file there
 /// defines `id`, as is the case for a generated drill.
-pub fn authored(id: &str) -> Option<Authored> {
+pub fn load_authored(id: &str) -> Option<LoadedLesson> {
     let text = course_file(id)?;
     let shared = course_file("shared")?;
     loader::load_all(&format!("{id}.toml"), &text, ("shared.toml", &shared))
@@ -69,7 +69,7 @@ pub(super) fn new_lab(start: Start) -> Lab {
 }
 
 /// Opens a saved lab along with its lesson, ready to run jobs.
-pub fn load(text: &str) -> Result<Lab, LoadError> {
+pub fn load_lab(text: &str) -> Result<Lab, LoadError> {
     let saved = SavedLab::read(text)?;
     let lesson = lesson_for(saved.start());
     Ok(with_crypto(saved.open(lesson)))
@@ -99,7 +99,7 @@ pub fn run_job(job: &Job) -> JobOutput {
 }
 
 /// Reads a file on the client instance as root.
-pub fn file(world: &World, path: &str) -> Result<Vec<u8>, FileFailure> {
+pub fn read_instance_file(world: &World, path: &str) -> Result<Vec<u8>, FileFailure> {
     let files = &world.instance.files;
     files
         .read(&files.style().path(path), "root")

@@ -4,13 +4,13 @@ use std::rc::Rc;
 
 use hsm_dojo::{
     assets::Certificates,
-    authoring::{script, script::Stage},
+    authoring::{script, script::ScriptDriver},
     course,
     course::Exercise,
     host::MachineId,
     lab::{Attempt, Effect, FIRST_TERMINAL, Input, Lab, SavedLab, Start, TerminalId},
     results,
-    results::{Dated, ResultFile, VERSION, Verdict},
+    results::{DatedAttempt, ResultFile, VERSION, Verdict},
     saved,
 };
 use proptest::{
@@ -46,13 +46,13 @@ pub struct Learner {
     pub effects: Vec<Effect>,
 }
 
-impl Stage for Learner {
+impl ScriptDriver for Learner {
     fn lab(&mut self) -> &mut Lab {
         &mut self.lab
     }
 
     fn enter(&mut self, terminal: TerminalId, mut input: Input) {
-        let mut delay_micros = self.below(MAX_PAUSE_MICROS) as u64;
+        let mut delay_micros = self.random_below(MAX_PAUSE_MICROS) as u64;
         for turn in 0..MAX_TURNS {
             let at = self.lab.world().clock.plus_micros(delay_micros);
             let effects = self.lab.apply(at, terminal, input);
@@ -80,10 +80,10 @@ impl Stage for Learner {
 
 impl Learner {
     /// Starts recording attempts in `lab`.
-    pub fn of(mut lab: Lab) -> Self {
+    pub fn new(mut lab: Lab) -> Self {
         lab.set_certificates(Rc::new(Certificates::built_in()));
         lab.run_jobs_with(None);
-        lab.record_from_start();
+        lab.start_recording();
         Self {
             lab,
             random: TestRunner::deterministic(),
@@ -92,27 +92,27 @@ impl Learner {
     }
 
     /// Starts the built-in lesson or drill `id`. If `exam` is set, it's a time limit in minutes.
-    pub fn at(id: &str, seed: u64, exam: Option<u32>) -> Self {
+    pub fn start(id: &str, seed: u64, exam: Option<u32>) -> Self {
         let start = Start {
             exam,
             ..Start::lesson(Exercise::find(id).unwrap(), seed).unwrap()
         };
-        Self::of(Lab::new(start, course::built_in(id).map(Rc::new)))
+        Self::new(Lab::new(start, course::built_in(id).map(Rc::new)))
     }
 
     /// Returns a random number in `0..limit`.
-    pub fn below(&mut self, limit: usize) -> usize {
+    pub fn random_below(&mut self, limit: usize) -> usize {
         (0..limit).new_tree(&mut self.random).unwrap().current()
     }
 
     /// Runs script lines, which can use the shortcuts in `docs/lesson-format.md`.
     pub fn play(&mut self, lines: &[&str]) -> &mut Self {
-        script::play(self, lines).unwrap();
+        script::run(self, lines).unwrap();
         self
     }
 
     /// Sends one input, such as a request for a hint, to the first terminal.
-    pub fn press(&mut self, input: Input) -> &mut Self {
+    pub fn send(&mut self, input: Input) -> &mut Self {
         self.enter(FIRST_TERMINAL, input);
         self
     }
@@ -127,16 +127,16 @@ impl Learner {
             .unwrap();
         lab.set_certificates(Rc::new(Certificates::built_in()));
         lab.run_jobs_with(None);
-        lab.record_after(attempts);
+        lab.resume_recording(attempts);
         self.lab = lab;
     }
 
     /// Returns the recorded attempts, stamped with [`DATE`] and the current version.
-    pub fn dated(&self) -> Vec<Dated> {
+    pub fn dated_attempts(&self) -> Vec<DatedAttempt> {
         self.lab
             .attempts()
             .iter()
-            .map(|attempt| Dated {
+            .map(|attempt| DatedAttempt {
                 began: DATE.to_owned(),
                 ended: DATE.to_owned(),
                 version: VERSION.to_owned(),
@@ -151,21 +151,21 @@ impl Learner {
             name,
             DATE,
             self.lab.lesson().unwrap(),
-            self.lab.own().cloned(),
-            self.dated(),
+            self.lab.custom_lesson().cloned(),
+            self.dated_attempts(),
         )
     }
 
     /// Performs one random action, such as solving the current step, undoing, reloading, or typing
     /// one of `lines`.
-    pub fn act(&mut self, lines: &[String]) {
+    pub fn act_randomly(&mut self, lines: &[String]) {
         let step = self.lab.current_step().cloned();
         let terminals: Vec<_> = self.lab.terminals().collect();
-        let terminal = terminals[self.below(terminals.len())];
-        match (self.below(32), step) {
+        let terminal = terminals[self.random_below(terminals.len())];
+        match (self.random_below(32), step) {
             (0..=7, Some(step)) => script::attempt(self, &step.solution).unwrap(),
             (8, Some(step)) => {
-                let line = script::filled(&self.lab, &step.solution[0]);
+                let line = script::expand_line(&self.lab, &step.solution[0]);
                 self.enter(terminal, Input::Show(line));
             }
             (9, Some(step)) => self.enter(terminal, Input::Skip(step.id)),
@@ -188,8 +188,8 @@ impl Learner {
                 self.enter(terminal, input);
             }
             _ => {
-                let line = &lines[self.below(lines.len())];
-                script::play(self, &[line]).unwrap();
+                let line = &lines[self.random_below(lines.len())];
+                script::run(self, &[line]).unwrap();
             }
         }
     }
@@ -197,5 +197,5 @@ impl Learner {
 
 /// Parses the text of a result file and verifies it by replay.
 pub fn verdict(text: &str) -> Verdict {
-    results::verify_now(&ResultFile::read(text).unwrap(), support::run_job)
+    results::verify_blocking(&ResultFile::read(text).unwrap(), support::run_job)
 }

@@ -17,43 +17,43 @@ use crate::support::real_programs;
 pub const PROGRAM: &str = env!("CARGO_BIN_EXE_hsm-dojo");
 
 /// The path of CMU's configuration file on the emulated client instance.
-pub const CONFIG: &str = "/opt/cloudhsm/etc/cloudhsm_mgmt_util.cfg";
+pub const CMU_CONFIG_PATH: &str = "/opt/cloudhsm/etc/cloudhsm_mgmt_util.cfg";
 
 /// CMU's prompt in global mode.
-pub const PROMPT: &str = "aws-cloudhsm>";
+pub const CMU_PROMPT: &str = "aws-cloudhsm>";
 
 /// The symlinks in each test directory. Started through one of them, `hsm-dojo` acts as that tool.
 const TOOL_LINKS: [&str; 3] = ["cloudhsm_mgmt_util", "cloudhsm-cli", "configure-cli"];
 
 /// A temporary working directory that has a symlink to `hsm-dojo` for each tool.
-pub struct Native {
-    folder: TempDir,
+pub struct NativeEnv {
+    directory: TempDir,
 }
 
 /// The output and exit status of a finished process.
-pub struct Run {
-    pub out: String,
-    pub words: String,
+pub struct RunOutput {
+    pub stdout: String,
+    pub stderr: String,
     /// `None` if a signal killed the process.
     pub status: Option<i32>,
 }
 
-impl Native {
+impl NativeEnv {
     pub fn new() -> Self {
-        let folder = tempfile::tempdir().unwrap();
+        let directory = tempfile::tempdir().unwrap();
         for name in TOOL_LINKS {
-            symlink(PROGRAM, folder.path().join(name)).unwrap();
+            symlink(PROGRAM, directory.path().join(name)).unwrap();
         }
-        Self { folder }
+        Self { directory }
     }
 
     pub fn path(&self, name: &str) -> PathBuf {
-        self.folder.path().join(name)
+        self.directory.path().join(name)
     }
 
     /// Returns the sorted names of the directory's entries, excluding the tool symlinks.
-    pub fn names(&self) -> Vec<String> {
-        let mut names: Vec<String> = fs::read_dir(self.folder.path())
+    pub fn file_names(&self) -> Vec<String> {
+        let mut names: Vec<String> = fs::read_dir(self.directory.path())
             .unwrap()
             .map(|entry| entry.unwrap().file_name().into_string().unwrap())
             .filter(|name| !TOOL_LINKS.contains(&name.as_str()))
@@ -63,7 +63,7 @@ impl Native {
     }
 
     /// Writes a file in the directory and returns its path.
-    pub fn put(&self, name: &str, contents: impl AsRef<[u8]>) -> PathBuf {
+    pub fn write_file(&self, name: &str, contents: impl AsRef<[u8]>) -> PathBuf {
         fs::write(self.path(name), contents).unwrap();
         self.path(name)
     }
@@ -76,7 +76,7 @@ impl Native {
             .args(args)
             .env_clear()
             .env("HSM_DOJO_SEED", "1")
-            .current_dir(self.folder.path());
+            .current_dir(self.directory.path());
         command
     }
 
@@ -85,7 +85,7 @@ impl Native {
     }
 
     /// Runs a script in the real Bash, with `hsm-dojo` and the `bin` subdirectory on the `PATH`.
-    pub fn bash(&self, script: &str) -> Run {
+    pub fn bash(&self, script: &str) -> RunOutput {
         let program_directory = Path::new(PROGRAM).parent().unwrap().to_owned();
         let inherited_path = std::env::var_os("PATH").unwrap();
         let path = std::env::join_paths(
@@ -95,35 +95,41 @@ impl Native {
         );
 
         let mut command = self.command("bash", &["--norc", "-c", script]);
-        real_programs::surround(&mut command).env("PATH", path.unwrap());
+        real_programs::set_environment(&mut command).env("PATH", path.unwrap());
         run(command, "")
     }
 
     /// Runs a Bash script in which every command must succeed, and returns its standard output.
     #[track_caller]
-    pub fn ok(&self, script: &str) -> String {
+    pub fn bash_ok(&self, script: &str) -> String {
         let run = self.bash(&format!("set -euo pipefail\n{script}"));
-        assert_eq!(run.status, Some(0), "{script}\n{}{}", run.out, run.words);
-        run.out
+        assert_eq!(
+            run.status,
+            Some(0),
+            "{script}\n{}{}",
+            run.stdout,
+            run.stderr
+        );
+        run.stdout
     }
 
     /// Creates a directory with the state file `w.json` and its tools installed in `bin`. The
     /// `options` are passed to `hsm-dojo init`.
     pub fn installed(options: &str) -> Self {
         let native = Self::new();
-        native.ok(&format!(
+        native.bash_ok(&format!(
             "hsm-dojo init w.json {options}; hsm-dojo install bin --state w.json"
         ));
         native
     }
 
-    pub fn utility(&self, config: &str) -> Command {
+    pub fn cmu(&self, config: &str) -> Command {
         self.command(self.path("cloudhsm_mgmt_util"), &[config])
     }
 
     /// Returns a command that runs CMU against the state file named `world`.
-    pub fn shared(&self) -> Command {
-        let mut command = self.utility(CONFIG);
+    pub fn cmu_with_state_file(&self) -> Command {
+        let mut command = self.cmu(CMU_CONFIG_PATH);
         command.env("HSM_DOJO_STATE", "world");
         command
     }
@@ -131,7 +137,7 @@ impl Native {
     /// Loads the state file named `world`.
     pub fn world(&self) -> World {
         let file = saved::parse(&fs::read_to_string(self.path("world")).unwrap()).unwrap();
-        saved::read_tree(&file["world"]).unwrap()
+        saved::from_value(&file["world"]).unwrap()
     }
 
     /// Copies the `hsm-dojo` executable into the directory and returns the copy's path.
@@ -146,7 +152,7 @@ impl Native {
     }
 
     /// Returns the opcodes in the first HSM's audit log, from the state file named `world`.
-    pub fn opcodes(&self) -> Vec<Opcode> {
+    pub fn audit_opcodes(&self) -> Vec<Opcode> {
         self.world().cluster.nodes()[0]
             .hsm()
             .audit_log()
@@ -157,7 +163,7 @@ impl Native {
 }
 
 /// Runs a command to completion with `input` as its standard input.
-pub fn run(mut command: Command, input: impl AsRef<[u8]>) -> Run {
+pub fn run(mut command: Command, input: impl AsRef<[u8]>) -> RunOutput {
     let mut child = command
         .stdin(Stdio::piped())
         .stdout(Stdio::piped())
@@ -169,28 +175,28 @@ pub fn run(mut command: Command, input: impl AsRef<[u8]>) -> Run {
 
     let output = child.wait_with_output().unwrap();
     let decode = |bytes| String::from_utf8(bytes).expect("output should be UTF-8");
-    Run {
-        out: decode(output.stdout),
-        words: decode(output.stderr),
+    RunOutput {
+        stdout: decode(output.stdout),
+        stderr: decode(output.stderr),
         status: output.status.code(),
     }
 }
 
 /// A running process that a test drives through pipes, one line at a time.
-pub struct Talk {
+pub struct PipedProcess {
     pub child: Child,
     stdin: ChildStdin,
     stdout: ChildStdout,
 }
 
-impl Talk {
+impl PipedProcess {
     /// Spawns a CMU command and waits for its first prompt.
     pub fn start(command: Command) -> Self {
-        Self::start_at(command, PROMPT)
+        Self::start_with_prompt(command, CMU_PROMPT)
     }
 
     /// Spawns a command and waits for `prompt`.
-    pub fn start_at(mut command: Command, prompt: &str) -> Self {
+    pub fn start_with_prompt(mut command: Command, prompt: &str) -> Self {
         let mut child = command
             .stdin(Stdio::piped())
             .stdout(Stdio::piped())
@@ -203,18 +209,18 @@ impl Talk {
             stdin,
             stdout,
         };
-        process.until(prompt);
+        process.read_until(prompt);
         process
     }
 
     /// Sends a line and returns the output before the next prompt.
-    pub fn ask(&mut self, line: &str, prompt: &str) -> String {
+    pub fn send(&mut self, line: &str, prompt: &str) -> String {
         writeln!(self.stdin, "{line}").unwrap();
-        self.until(prompt)
+        self.read_until(prompt)
     }
 
     /// Reads through the next `prompt` and returns the output before it.
-    pub fn until(&mut self, prompt: &str) -> String {
+    pub fn read_until(&mut self, prompt: &str) -> String {
         let mut output = Vec::new();
         let mut byte = [0];
         while !output.ends_with(prompt.as_bytes()) {
@@ -244,10 +250,10 @@ impl Talk {
 }
 
 /// Finds `start` in a code block of a lesson's introduction and returns the block from there on.
-pub fn shown(lesson: &str, start: &str) -> String {
+pub fn lesson_listing(lesson: &str, start: &str) -> String {
     let text = course::built_in(lesson).unwrap().text;
     let listing = text.0.iter().find_map(|block| match block {
-        course::Block::Listing(code) => code.find(start).map(|offset| &code[offset..]),
+        course::Block::Code(code) => code.find(start).map(|offset| &code[offset..]),
         _ => None,
     });
     listing

@@ -13,16 +13,16 @@ use rustix::{
     termios::{LocalModes, tcgetattr},
 };
 
-use crate::support::native::{CONFIG, Native, PROGRAM};
+use crate::support::native::{CMU_CONFIG_PATH, NativeEnv, PROGRAM};
 
 /// The shell prompt on the client instance.
-pub const INSTANCE: &str = "[ec2-user@ip-10-0-0-10 ~]$ ";
+pub const INSTANCE_PROMPT: &str = "[ec2-user@ip-10-0-0-10 ~]$ ";
 
 /// How long to wait for output. It's generous so that tests pass on a busy machine.
-pub const PATIENCE_MILLIS: u64 = 60_000;
+pub const TIMEOUT_MILLIS: u64 = 60_000;
 
 /// What CMU prints at startup, before its first prompt.
-pub const START: &str = "\
+pub const CMU_BANNER: &str = "\
 Connecting to the server(s), it may take time\r
 depending on the server(s) load, please wait...\r
 \r
@@ -31,15 +31,15 @@ Connected to server 'server1': hostname '10.0.1.12', port 2225.\r
 E2E enabled on server 0(server1)\r
 ";
 
-pub const LOGGED_IN: &str = "\r\nloginHSM success on server 0(server1)\r\n";
+pub const LOGIN_OUTPUT: &str = "\r\nloginHSM success on server 0(server1)\r\n";
 
-pub const QUIT: &str = "\r\ndisconnecting from servers, please wait...\r\n";
+pub const QUIT_OUTPUT: &str = "\r\ndisconnecting from servers, please wait...\r\n";
 
 /// The escape sequence that turns off bracketed paste. The line editor sends it after each line.
-pub const PASTES_UNMARKED: &str = "\x1b[?2004l";
+pub const DISABLE_BRACKETED_PASTE: &str = "\x1b[?2004l";
 
 /// CMU's prompt in global mode.
-pub const MAIN: &str = "aws-cloudhsm>";
+pub const MAIN_PROMPT: &str = "aws-cloudhsm>";
 
 /// Runs the program, then prints its exit status and the terminal settings that it left behind.
 ///
@@ -71,36 +71,36 @@ stty -a | tr ' ;' '\n\n' | grep -x -e echo -e -echo -e icanon -e -icanon
 "#;
 
 /// A program running on a pseudoterminal.
-pub struct Terminal {
+pub struct PtyTerminal {
     pub session: PtySession,
     process: Pid,
     /// Keeps the temporary directory from being deleted while the program runs.
-    _native: Rc<Native>,
+    _native: Rc<NativeEnv>,
 }
 
-impl Terminal {
+impl PtyTerminal {
     pub fn new(program: &str, args: &[&str]) -> Self {
-        Self::on(Rc::new(Native::new()), program, args)
+        Self::in_directory(Rc::new(NativeEnv::new()), program, args)
     }
 
     /// Starts a program in a directory that other terminals can share.
-    pub fn on(native: Rc<Native>, program: &str, args: &[&str]) -> Self {
+    pub fn in_directory(native: Rc<NativeEnv>, program: &str, args: &[&str]) -> Self {
         Self::spawn_script(SCRIPT, native, program, args)
     }
 
     /// Starts a program with job control enabled, so that Ctrl-Z can suspend it.
-    pub fn as_job(program: &str, args: &[&str]) -> Self {
-        Self::spawn_script(JOB_SCRIPT, Rc::new(Native::new()), program, args)
+    pub fn with_job_control(program: &str, args: &[&str]) -> Self {
+        Self::spawn_script(JOB_SCRIPT, Rc::new(NativeEnv::new()), program, args)
     }
 
-    fn spawn_script(script: &str, native: Rc<Native>, program: &str, args: &[&str]) -> Self {
+    fn spawn_script(script: &str, native: Rc<NativeEnv>, program: &str, args: &[&str]) -> Self {
         let mut command = native.command("sh", &["-c", script]);
         command
             .arg(native.path(program))
             .args(args)
             .env("TERM", "xterm")
             .env("PATH", env::var_os("PATH").unwrap());
-        let mut session = spawn_command(command, Some(PATIENCE_MILLIS)).unwrap();
+        let mut session = spawn_command(command, Some(TIMEOUT_MILLIS)).unwrap();
 
         session.exp_string("process ").unwrap();
         let pid = session.exp_string("\r\n").unwrap().parse().unwrap();
@@ -112,18 +112,18 @@ impl Terminal {
     }
 
     /// Starts CMU and waits for its first prompt.
-    pub fn utility() -> Self {
-        let mut terminal = Self::new("cloudhsm_mgmt_util", &[CONFIG]);
-        terminal.expect(&format!("{START}{MAIN}"));
+    pub fn cmu() -> Self {
+        let mut terminal = Self::new("cloudhsm_mgmt_util", &[CMU_CONFIG_PATH]);
+        terminal.expect(&format!("{CMU_BANNER}{MAIN_PROMPT}"));
         terminal
     }
 
     /// Starts CMU and logs in as the PRECO.
     pub fn logged_in() -> Self {
-        let mut terminal = Self::utility();
+        let mut terminal = Self::cmu();
         terminal.type_line(
             "loginHSM PRECO admin password",
-            &format!("{LOGGED_IN}{MAIN}"),
+            &format!("{LOGIN_OUTPUT}{MAIN_PROMPT}"),
         );
         terminal
     }
@@ -150,18 +150,18 @@ impl Terminal {
     }
 
     /// Presses `key` together with Ctrl and expects `output`.
-    pub fn press(&mut self, key: char, output: &str) {
+    pub fn press_ctrl(&mut self, key: char, output: &str) {
         self.session.send_control(key).unwrap();
         self.expect(output);
     }
 
-    pub fn ask_to_end(&self) {
+    pub fn send_sigterm(&self) {
         kill_process(self.process, Signal::TERM).unwrap();
     }
 
     /// Presses Ctrl-Z and checks that the program restored the terminal settings before it was
     /// suspended. The job control script then resumes it.
-    pub fn stop_and_continue(&mut self) {
+    pub fn suspend_and_resume(&mut self) {
         self.session.send_control('z').unwrap();
         // Skip the message that some shells print about a stopped job.
         self.session.exp_string("stopped\r\n").unwrap();
@@ -170,7 +170,7 @@ impl Terminal {
 
     /// Waits until the program has turned off the terminal's echo.
     pub fn wait_for_no_echo(&self) {
-        let deadline = Instant::now() + Duration::from_millis(PATIENCE_MILLIS);
+        let deadline = Instant::now() + Duration::from_millis(TIMEOUT_MILLIS);
         let terminal = self.session.process().get_file_handle().unwrap();
         while tcgetattr(&terminal)
             .unwrap()
@@ -185,18 +185,18 @@ impl Terminal {
     /// Starts the emulated shell and waits for its first prompt.
     pub fn shell() -> Self {
         let mut terminal = Self::new(PROGRAM, &[]);
-        terminal.session.exp_string(INSTANCE).unwrap();
+        terminal.session.exp_string(INSTANCE_PROMPT).unwrap();
         terminal
     }
 
     /// Types a line at the emulated shell's prompt and expects its echo, followed by `output`.
     pub fn type_command(&mut self, line: &str, output: &str) {
         self.session.send_line(line).unwrap();
-        self.expect(&format!("{line}\r\n{PASTES_UNMARKED}{output}"));
+        self.expect(&format!("{line}\r\n{DISABLE_BRACKETED_PASTE}{output}"));
     }
 
     /// Asserts that the program exited with `status` and restored the terminal settings.
-    pub fn ended(mut self, status: u8) {
+    pub fn expect_exit(mut self, status: u8) {
         self.expect(&format!("status {status}\r\nicanon\r\necho\r\n"));
         assert_eq!(self.session.exp_eof().unwrap(), "");
     }

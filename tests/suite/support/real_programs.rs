@@ -18,7 +18,7 @@ const DEPENDENCIES: [(&str, &[&str]); 5] = [
 ];
 
 /// Fails the test with installation instructions if the dependency `name` is missing.
-pub fn need(name: &str) {
+pub fn require(name: &str) {
     let (_, probe) = DEPENDENCIES
         .iter()
         .find(|(dependency, _)| *dependency == name)
@@ -33,12 +33,12 @@ pub fn need(name: &str) {
 /// Returns a command that has only the environment variables from [`surround`].
 pub fn program(name: impl AsRef<OsStr>) -> Command {
     let mut command = Command::new(name);
-    surround(command.env_clear());
+    set_environment(command.env_clear());
     command
 }
 
 /// Sets the environment variables that real programs need.
-pub fn surround(command: &mut Command) -> &mut Command {
+pub fn set_environment(command: &mut Command) -> &mut Command {
     // Python may need `HOME` to find its modules.
     for name in ["PATH", "HOME"] {
         if let Some(value) = env::var_os(name) {
@@ -60,13 +60,13 @@ pub fn surround(command: &mut Command) -> &mut Command {
 }
 
 /// Runs the real OpenSSL in the given directory.
-pub fn openssl(folder: &Path, args: &[&str]) -> Output {
+pub fn openssl(directory: &Path, args: &[&str]) -> Output {
     program("openssl")
         .args(args)
-        .current_dir(folder)
+        .current_dir(directory)
         .output()
         .unwrap_or_else(|_| {
-            need("openssl");
-            panic!("couldn't start openssl in {}", folder.display())
+            require("openssl");
+            panic!("couldn't start openssl in {}", directory.display())
         })
 }

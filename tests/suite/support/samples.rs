@@ -1,13 +1,13 @@
 //! Looks up samples of data that earlier releases saved.
 
 /// One sample per line, prefixed with its kind. A line of the kind `name` labels the next sample.
-pub const RECORDS: &str = include_str!("../../samples/saved.txt");
+pub const SAVED_SAMPLES: &str = include_str!("../../samples/saved.txt");
 
 /// Returns the name and text of every sample of one kind. The oldest samples have empty names.
-pub fn named(kind: &str) -> Vec<(&'static str, &'static str)> {
+pub fn samples_of_kind(kind: &str) -> Vec<(&'static str, &'static str)> {
     let mut records = Vec::new();
     let mut name = "";
-    for line in RECORDS.lines() {
+    for line in SAVED_SAMPLES.lines() {
         let (line_kind, text) = line.split_once(' ').unwrap();
         if line_kind == "name" {
             name = text;
@@ -23,8 +23,8 @@ pub fn named(kind: &str) -> Vec<(&'static str, &'static str)> {
 }
 
 /// Returns the text of the sample with this kind and name.
-pub fn record(kind: &str, name: &str) -> &'static str {
-    let (_, text) = named(kind)
+pub fn named_sample(kind: &str, name: &str) -> &'static str {
+    let (_, text) = samples_of_kind(kind)
         .into_iter()
         .find(|(sample_name, _)| *sample_name == name)
         .unwrap();

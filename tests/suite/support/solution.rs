@@ -8,17 +8,17 @@ use hsm_dojo::{
 };
 
 /// One line of a solution, with its placeholders filled in.
-pub struct Typing {
+pub struct SolutionLine {
     pub terminal: TerminalId,
     /// The prompt at which the line is typed.
-    pub before: String,
+    pub prompt_before: String,
     pub line: String,
     /// The prompt that appears once the line has been processed.
-    pub after: String,
+    pub prompt_after: String,
 }
 
 /// Completes the built-in lesson `id` in a scratch lab and returns the lines that were typed.
-pub fn solution(id: &str) -> Vec<Typing> {
+pub fn solution(id: &str) -> Vec<SolutionLine> {
     let lesson = Rc::new(course::built_in(id).unwrap());
     let start = Start::lesson(Exercise::find(id).unwrap(), 1).unwrap();
     let mut lab = Lab::new(start, Some(lesson.clone()));
@@ -29,20 +29,20 @@ pub fn solution(id: &str) -> Vec<Typing> {
             world: lab.world(),
             session: lab.session(FIRST_TERMINAL),
         };
-        let expanded = course::filled(template, &scene);
-        let (terminal, line) = lab.place_line(FIRST_TERMINAL, &expanded).unwrap();
-        let before = lab.prompt(terminal).unwrap().text;
+        let expanded = course::expand_placeholders(template, &scene);
+        let (terminal, line) = lab.route_line(FIRST_TERMINAL, &expanded).unwrap();
+        let prompt_before = lab.prompt(terminal).unwrap().text;
 
         let mut effects = lab.apply(lab.world().clock, terminal, Input::Line(line.to_owned()));
         while let Some(Effect::WakeAt(at)) = effects.pop() {
             effects = lab.apply(at, terminal, Input::Tick);
         }
 
-        typed.push(Typing {
+        typed.push(SolutionLine {
             terminal,
-            before,
+            prompt_before,
             line: line.to_owned(),
-            after: lab.prompt(terminal).unwrap().text,
+            prompt_after: lab.prompt(terminal).unwrap().text,
         });
     }
     assert!(lab.is_complete(), "{id}");

@@ -10,23 +10,23 @@ use hsm_dojo::{
     program::{FileFailure, FileRequest, Waiting},
 };
 
-use crate::support::{file, run_job};
+use crate::support::{read_instance_file, run_job};
 
 /// A running HSM tool. It borrows the world for each call, so several tools can share one world.
 #[derive(Clone)]
-pub struct Utility {
+pub struct StandaloneTool {
     session: Session,
     /// The output since the last call to [`Self::take_printed`], including prompts.
     pub printed: String,
     /// Every event that the tool has reported.
     pub events: Vec<ToolEvent>,
     /// `None` while the tool is running.
-    pub ended: Option<i32>,
+    pub exit_status: Option<i32>,
 }
 
-impl Utility {
+impl StandaloneTool {
     /// Starts CMU with the client instance's configuration file.
-    pub fn start(client: Client, world: &mut World) -> Self {
+    pub fn start_cmu(client: Client, world: &mut World) -> Self {
         let config = world.instance.cmu_config().to_owned();
         Self::launch(Tool::Cmu, client, &[config], world)
     }
@@ -39,18 +39,19 @@ impl Utility {
     fn launch(tool: Tool, client: Client, arguments: &[String], world: &mut World) -> Self {
         let mut console = Console::default();
         let environment = Environment::default();
-        let session = Session::alone(tool, client, arguments, environment, world, &mut console);
-        Self::opened(session, world, console)
+        let session =
+            Session::standalone(tool, client, arguments, environment, world, &mut console);
+        Self::from_session(session, world, console)
     }
 
     /// Wraps a newly started session and runs it until its first prompt. `console` holds the
     /// session's output so far.
-    pub fn opened(session: Session, world: &mut World, console: Console) -> Self {
+    pub fn from_session(session: Session, world: &mut World, console: Console) -> Self {
         let mut tool = Self {
             session,
             printed: String::new(),
             events: Vec::new(),
-            ended: None,
+            exit_status: None,
         };
         tool.run_to_prompt(world, console);
         tool
@@ -58,13 +59,13 @@ impl Utility {
 
     /// Types a line and runs the tool until its next prompt.
     pub fn enter(&mut self, world: &mut World, line: &str) {
-        self.act(world, |session, world, console| {
+        self.with_session(world, |session, world, console| {
             session.line(line, world, console);
         });
     }
 
     /// Calls `action` on the session, then runs the tool until its next prompt.
-    pub fn act(
+    pub fn with_session(
         &mut self,
         world: &mut World,
         action: impl FnOnce(&mut Session, &mut World, &mut Console),
@@ -83,12 +84,12 @@ impl Utility {
                     self.session.tick(world, &mut console);
                 }
                 Some(Waiting::File(FileRequest::Read { path })) => {
-                    let contents = file(world, &path);
-                    self.session.file(contents, world, &mut console);
+                    let contents = read_instance_file(world, &path);
+                    self.session.deliver_file(contents, world, &mut console);
                 }
                 Some(Waiting::File(FileRequest::Digest { path, hash })) => {
-                    let digest = file(world, &path).map(|bytes| hash.digest(&bytes));
-                    self.session.file(digest, world, &mut console);
+                    let digest = read_instance_file(world, &path).map(|bytes| hash.digest(&bytes));
+                    self.session.deliver_file(digest, world, &mut console);
                 }
                 Some(Waiting::File(FileRequest::Write { path, bytes })) => {
                     let result = if path.starts_with('/') {
@@ -101,10 +102,11 @@ impl Utility {
                             .map(|_| Vec::new())
                             .map_err(|_| FileFailure)
                     };
-                    self.session.file(result, world, &mut console);
+                    self.session.deliver_file(result, world, &mut console);
                 }
                 Some(Waiting::Job(job)) => {
-                    self.session.job(&job, run_job(&job), world, &mut console);
+                    self.session
+                        .deliver_job_output(&job, run_job(&job), world, &mut console);
                 }
                 _ => break,
             }
@@ -114,7 +116,7 @@ impl Utility {
         for effect in console.into_effects() {
             match effect {
                 Effect::Print(text) => self.printed += &text.plain(),
-                Effect::Exit(status) => self.ended = Some(status),
+                Effect::Exit(status) => self.exit_status = Some(status),
                 _ => {}
             }
         }
@@ -136,7 +138,7 @@ impl Utility {
     /// Returns the details of each command that the tool has rejected so far.
     pub fn rejections(&self) -> impl Iterator<Item = &Rejection> {
         self.events.iter().filter_map(|event| match event {
-            ToolEvent::CommandRefused(rejection) => Some(rejection),
+            ToolEvent::CommandRejected(rejection) => Some(rejection),
             _ => None,
         })
     }

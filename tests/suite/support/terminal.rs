@@ -3,7 +3,7 @@
 use std::{cell::RefCell, collections::BTreeMap};
 
 use hsm_dojo::{
-    authoring::script::{self, Stage},
+    authoring::script::{self, ScriptDriver},
     clock::LabTime,
     course::{Exercise, Scene},
     host::{Flavour, Preset},
@@ -15,7 +15,7 @@ use hsm_dojo::{
 use crate::support::labs::new_lab;
 
 /// The command lines that start CMU on Linux and on Windows, in that order.
-pub const START_COMMANDS: [&str; 2] = script::START_CMU;
+pub const CMU_START_COMMANDS: [&str; 2] = script::START_CMU;
 
 /// How many times a program can yield without advancing the clock before it's sent Ctrl-C.
 const MAX_BUSY_TURNS: usize = 20;
@@ -30,29 +30,29 @@ pub struct Terminal {
     /// The screen as plain text, including prompts and echoed input.
     pub screen: String,
     /// The screen in the structured form that a front end stores.
-    pub stored: Screen,
+    pub stored_screen: Screen,
     /// The text of each message from the simulator itself.
     pub notices: Vec<String>,
     /// The IDs of the coach notes that have appeared.
     pub notes: Vec<String>,
     /// The status from each [`Effect::Exit`].
-    pub exits: Vec<i32>,
+    pub exit_statuses: Vec<i32>,
 }
 
 impl Terminal {
     pub fn new(start: Start) -> Self {
-        Self::of(new_lab(start))
+        Self::from_lab(new_lab(start))
     }
 
     /// Attaches to an existing lab. If a program is busy, it runs until its next prompt.
-    pub fn of(lab: Lab) -> Self {
+    pub fn from_lab(lab: Lab) -> Self {
         let mut terminal = Self {
             lab,
             screen: String::new(),
-            stored: Screen::default(),
+            stored_screen: Screen::default(),
             notices: Vec::new(),
             notes: Vec::new(),
-            exits: Vec::new(),
+            exit_statuses: Vec::new(),
         };
         let effects = terminal.lab.resume(FIRST_TERMINAL);
         terminal.handle_effects(effects);
@@ -110,7 +110,7 @@ impl Terminal {
 
     /// Starts CMU from the client instance's shell, leaving only its prompt on the screen.
     pub fn start_cmu(&mut self, flavour: Flavour) {
-        let [linux, windows] = START_COMMANDS;
+        let [linux, windows] = CMU_START_COMMANDS;
         let command = if flavour == Flavour::Windows {
             windows
         } else {
@@ -123,7 +123,7 @@ impl Terminal {
 
     /// Runs script lines, which can use the shortcuts and placeholders in `docs/lesson-format.md`.
     pub fn play(&mut self, lines: &[impl AsRef<str>]) {
-        script::play(self, lines).unwrap();
+        script::run(self, lines).unwrap();
     }
 
     /// Runs script lines, then requests a check if the current step waits for the learner to say
@@ -138,12 +138,12 @@ impl Terminal {
     }
 
     /// Fills in the placeholders in a script line, such as `{cluster}`.
-    pub fn filled(&self, line: &str) -> String {
-        script::filled(&self.lab, line)
+    pub fn expand(&self, line: &str) -> String {
+        script::expand_line(&self.lab, line)
     }
 
     fn has_same_state(&self, other: &Self) -> bool {
-        self.lab.last_snapshot() == other.lab.last_snapshot()
+        self.lab.next_undo_snapshot() == other.lab.next_undo_snapshot()
             && self.lab.terminals().count() == other.lab.terminals().count()
             && self.screen == other.screen
             && self.lab.world() == other.lab.world()
@@ -193,7 +193,7 @@ impl Terminal {
     fn record_effects(&mut self, effects: Vec<Effect>) -> Option<LabTime> {
         let mut wake_at = None;
         for effect in effects {
-            self.stored.apply(&effect);
+            self.stored_screen.apply(&effect);
             match effect {
                 Effect::Typed { text, newline } => {
                     self.screen += &text.plain();
@@ -206,7 +206,7 @@ impl Terminal {
                 Effect::WakeAt(at) => wake_at = Some(at),
                 Effect::Notice(text) | Effect::NotSimulated(text) => self.notices.push(text),
                 Effect::Coach(note) => self.notes.push(note),
-                Effect::Exit(status) => self.exits.push(status),
+                Effect::Exit(status) => self.exit_statuses.push(status),
                 Effect::Clear => self.screen.clear(),
                 _ => {}
             }
@@ -226,18 +226,18 @@ impl Terminal {
     }
 
     /// Returns the IDs of the completed steps, in alphabetical order.
-    pub fn done(&self) -> Vec<String> {
+    pub fn completed_steps(&self) -> Vec<String> {
         let progress = self.lab.progress().unwrap();
         progress.done().iter().cloned().collect()
     }
 
     /// Returns the current cluster's state as the AWS API spells it, such as `ACTIVE`.
-    pub fn state(&self) -> &'static str {
+    pub fn cluster_state(&self) -> &'static str {
         self.lab.world().cluster.state().word()
     }
 }
 
-impl Stage for Terminal {
+impl ScriptDriver for Terminal {
     fn lab(&mut self) -> &mut Lab {
         &mut self.lab
     }
@@ -257,7 +257,7 @@ impl Stage for Terminal {
         // The cached state is valid only for a built-in lesson in which nothing has happened yet.
         let lesson = self.lab.lesson().unwrap();
         let id = lesson.id.clone();
-        let is_at_start = self.lab.own().is_none()
+        let is_at_start = self.lab.custom_lesson().is_none()
             && self.has_same_state(&Self::before(&id, &lesson.steps[0].id));
         if is_at_start {
             *self = Self::before(&id, step);

@@ -5,13 +5,13 @@
 //! checked.
 
 /// The number of commands in the Linux walk-through whose output is checked.
-pub const COMPARED_ON_LINUX: usize = 19;
+pub const LINUX_CHECKED_COMMANDS: usize = 19;
 
 /// The cluster ID in the reference. It's replaced with the ID that the lab generated.
 const REFERENCE_CLUSTER_ID: &str = "cluster-igklspoyj5v";
 
 /// A terminal that a walk-through can be typed into.
-pub trait Typewriter {
+pub trait WalkThroughTerminal {
     /// Returns the current prompt, including its trailing space.
     fn prompt(&self) -> String;
 
@@ -38,7 +38,7 @@ pub fn section(number: u8) -> String {
 /// Types each command in `transcript` and asserts that the terminal's output matches.
 ///
 /// Returns the number of commands whose output was checked.
-pub fn play(transcript: &str, terminal: &mut impl Typewriter) -> usize {
+pub fn play(transcript: &str, terminal: &mut impl WalkThroughTerminal) -> usize {
     let mut compared = 0;
     let mut lines = transcript.lines().peekable();
     while let Some(line) = lines.next() {
@@ -85,7 +85,7 @@ pub fn play(transcript: &str, terminal: &mut impl Typewriter) -> usize {
 }
 
 /// Answers OpenSSL's prompts for a passphrase or a subject field, which the transcripts leave out.
-fn answer_openssl_prompts(terminal: &mut impl Typewriter) {
+fn answer_openssl_prompts(terminal: &mut impl WalkThroughTerminal) {
     while terminal.prompt().contains("pass phrase") || terminal.prompt().ends_with("]:") {
         let answer = if terminal.prompt().ends_with("]:") {
             "US"

@@ -11,7 +11,7 @@ use hsm_dojo::{
 
 /// A user to create on an HSM.
 #[derive(Clone)]
-pub struct Account<'a> {
+pub struct TestUser<'a> {
     /// The type as CMU spells it, such as `CO`.
     pub user_type: &'a str,
     pub name: &'a str,
@@ -21,7 +21,7 @@ pub struct Account<'a> {
     pub quorum_key: bool,
 }
 
-impl<'a> Account<'a> {
+impl<'a> TestUser<'a> {
     pub fn new(user_type: &'a str, name: &'a str, password: &'a str) -> Self {
         Self {
             user_type,
@@ -64,7 +64,7 @@ impl WorldBuilder {
     }
 
     /// Starts from a preset whose HSMs have the given IP addresses.
-    pub fn at(preset: Preset, flavour: Flavour, addresses: &[&str]) -> Self {
+    pub fn with_addresses(preset: Preset, flavour: Flavour, addresses: &[&str]) -> Self {
         let start = Start::sandbox(preset, flavour, 1);
         let addresses: Vec<String> = addresses
             .iter()
@@ -78,9 +78,9 @@ impl WorldBuilder {
 
     /// Starts from a cluster with one HSM for each pair of an IP address and its users. User IDs
     /// are assigned in order, starting at 1.
-    pub fn hsms(flavour: Flavour, hsms: &[(&str, Vec<Account>)]) -> Self {
+    pub fn hsms(flavour: Flavour, hsms: &[(&str, Vec<TestUser>)]) -> Self {
         let addresses: Vec<&str> = hsms.iter().map(|(address, _)| *address).collect();
-        let mut builder = Self::at(Preset::Single, flavour, &addresses);
+        let mut builder = Self::with_addresses(Preset::Single, flavour, &addresses);
         for (address, users) in hsms {
             builder = builder.users(address, users);
         }
@@ -91,10 +91,10 @@ impl WorldBuilder {
     ///
     /// The first user is the officer that the HSM is initialized with. The appliance user, if
     /// present, must be second.
-    pub fn users(mut self, address: &str, users: &[Account]) -> Self {
+    pub fn users(mut self, address: &str, users: &[TestUser]) -> Self {
         let cluster = &self.world.cluster;
         assert!(
-            cluster.at(address).is_some(),
+            cluster.hsm_at(address).is_some(),
             "there is no HSM at {address}"
         );
 
@@ -129,8 +129,8 @@ impl WorldBuilder {
         lab
     }
 
-    fn replacement_hsm(&self, old: &Hsm, users: &[Account]) -> Hsm {
-        let secret = |account: &Account| {
+    fn replacement_hsm(&self, old: &Hsm, users: &[TestUser]) -> Hsm {
+        let secret = |account: &TestUser| {
             Secret::new(&self.world.salt, account.password.expect(account.name))
         };
         let (officer, others) = users
@@ -138,7 +138,7 @@ impl WorldBuilder {
             .expect("an HSM needs at least an officer");
         let first_user = (officer.user_type(), officer.name, secret(officer));
         let mut hsm =
-            Hsm::initialized(old.id(), old.policy().clone(), first_user).on_card(old.card());
+            Hsm::initialized(old.id(), old.policy().clone(), first_user).with_card(old.card());
 
         // Initialization has already created the appliance user.
         let has_app_user = others

@@ -20,8 +20,8 @@ use hsm_dojo::{
 
 use crate::{
     support::{
-        Utility, effort,
-        world_builder::{Account, WorldBuilder},
+        StandaloneTool, effort,
+        world_builder::{TestUser, WorldBuilder},
     },
     tools::{
         helpers::{enter_lines, rejection_reasons, write_file},
@@ -41,14 +41,14 @@ const MODES: [&str; 2] = ["", "server 0"];
 
 /// Starts CMU on three HSMs and logs in as `admin`. Every HSM has the crypto user `bob`, but only
 /// the first has the officer `carol`.
-fn cmu_on_three_hsms() -> (World, Utility) {
+fn cmu_on_three_hsms() -> (World, StandaloneTool) {
     let users = vec![
-        Account::new("CO", "admin", "co12345"),
-        Account::app_user(),
-        Account::new("CU", "bob", "password1"),
+        TestUser::new("CO", "admin", "co12345"),
+        TestUser::app_user(),
+        TestUser::new("CU", "bob", "password1"),
     ];
     let mut first = users.clone();
-    first.push(Account::new("CO", "carol", "password1"));
+    first.push(TestUser::new("CO", "carol", "password1"));
     let hsms = [
         (ADDRESSES[0], first),
         (ADDRESSES[1], users.clone()),
@@ -63,7 +63,7 @@ fn cmu_on_three_hsms() -> (World, Utility) {
         write_file(&mut world, path, &bytes);
     }
 
-    let mut cmu = Utility::start(Client(1), &mut world);
+    let mut cmu = StandaloneTool::start_cmu(Client(1), &mut world);
     cmu.enter(&mut world, "loginHSM CO admin co12345");
     cmu.take_printed();
     cmu.events.clear();
@@ -183,7 +183,7 @@ fn command_line(command: &CmuCommand, replacement: Option<(usize, &str)>) -> Str
 
 /// Answers prompts until the current command finishes, typing `on_failure` at any retry or rollback
 /// prompt.
-fn finish_command(cmu: &mut Utility, world: &mut World, on_failure: &str) {
+fn finish_command(cmu: &mut StandaloneTool, world: &mut World, on_failure: &str) {
     for _ in 0..20 {
         let answer = match cmu.session().input_kind() {
             Some(InputKind::Hidden) => "Kiyomizu7",
@@ -447,7 +447,7 @@ fn all_faults() -> Vec<(Fault, bool)> {
 /// Counts the lines that the user types for `command`, including passwords and the confirmation. A
 /// fault can start before any of them.
 fn step_count(command: &CmuCommand) -> usize {
-    1 + command.hidden_prompts.len() + usize::from(command.before_caution.is_some())
+    1 + command.hidden_prompts.len() + usize::from(command.caution_prefix.is_some())
 }
 
 /// Builds a command line that prompts for its password, which gives a fault more places to start.
@@ -596,8 +596,9 @@ fn sync_user_is_all_or_nothing_under_faults() {
 
 #[test]
 fn create_user_and_sync_user_enforce_the_user_limit() {
-    let mut world = WorldBuilder::at(Preset::Big, Flavour::Linux, &ADDRESSES[..2]).world();
-    let mut cmu = Utility::start(Client(1), &mut world);
+    let mut world =
+        WorldBuilder::with_addresses(Preset::Big, Flavour::Linux, &ADDRESSES[..2]).world();
+    let mut cmu = StandaloneTool::start_cmu(Client(1), &mut world);
     for line in [
         "loginHSM CO admin co12345",
         "createUser CU dave password1",

@@ -4,7 +4,7 @@
 use std::fs;
 
 use hsm_dojo::{
-    arguments::{CommandSpec, Name, parse},
+    arguments::{BinName, CommandSpec, parse},
     cloudhsm_cli::{line, table},
     text::Text,
 };
@@ -43,7 +43,7 @@ fn completes_commands_options_and_values() {
 }
 
 proptest! {
-    #![proptest_config(effort::property(3_000))]
+    #![proptest_config(effort::proptest_config(3_000))]
 
     #[test]
     fn word_splitting_matches_shlex(line in "[ab#$\"'\\\\ \t`é-]{0,16}") {
@@ -55,7 +55,7 @@ proptest! {
         line in "(login|user|help)? ?[a-u#\"'\\\\ =é-]{0,30}\r?",
     ) {
         line::complete(&line);
-        let text = Text::typed(&line, line::passwords(&line));
+        let text = Text::typed(&line, line::password_ranges(&line));
         prop_assert_eq!(text.plain(), line);
     }
 }
@@ -63,7 +63,7 @@ proptest! {
 /// Returns all of `command`'s descendants, each with its full path, such as `" user create"`.
 fn subcommands(command: &'static CommandSpec, path: &str) -> Vec<(String, &'static CommandSpec)> {
     let mut found = Vec::new();
-    for child in command.commands {
+    for child in command.subcommands {
         let path = format!("{path} {}", child.name);
         found.push((path.clone(), child));
         found.extend(subcommands(child, &path));
@@ -98,7 +98,7 @@ fn published_usage_blocks(section: &str, next: &str) -> Vec<String> {
 
 /// Returns the help text or usage error that CloudHSM CLI prints instead of running `line`.
 fn parser_output(line: &str) -> String {
-    let parsed = parse(&table::ROOT, &line::words(line).unwrap(), Name::Hidden);
+    let parsed = parse(&table::ROOT, &line::words(line).unwrap(), BinName::Hidden);
     parsed.err().unwrap().text.trim_end().to_owned()
 }
 
@@ -133,7 +133,10 @@ fn help_matches_the_reference_and_the_command_table() {
             };
             assert!(help.contains(&expected), "{path}: {option}");
             assert!(
-                option.possible.iter().all(|value| help.contains(value)),
+                option
+                    .possible_values
+                    .iter()
+                    .all(|value| help.contains(value)),
                 "{path}: {option}"
             );
         }

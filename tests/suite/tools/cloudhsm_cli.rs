@@ -65,7 +65,7 @@ impl Cli {
     }
 
     fn set_fault(&mut self, address: &str, fault: &str) {
-        set_fault(&mut self.terminal, address, Fault::find(fault).unwrap());
+        set_fault(&mut self.terminal, address, Fault::parse(fault).unwrap());
     }
 
     fn restart(&mut self) {
@@ -137,7 +137,7 @@ fn slow_hsm_delays_the_response() {
     let mut cli = Cli::new(Preset::Single);
     cli.set_fault("10.0.2.9", "slow");
     let mut lab = cli.terminal.lab;
-    let mut screen = cli.terminal.stored;
+    let mut screen = cli.terminal.stored_screen;
     let now = lab.world().clock;
 
     let started = lab.apply(now, FIRST_TERMINAL, Input::Line(LOGIN.to_owned()));
@@ -203,7 +203,7 @@ fn activation_needs_a_reachable_hsm() {
         Err("HSM is disconnected".to_owned()),
         "a lost connection stays lost"
     );
-    assert_eq!(cli.terminal.state(), "INITIALIZED");
+    assert_eq!(cli.terminal.cluster_state(), "INITIALIZED");
 
     let before = cli.terminal.lab.world().clock;
     cli.restart();
@@ -212,7 +212,7 @@ fn activation_needs_a_reachable_hsm() {
         cli.terminal.lab.world().clock.micros() - before.micros() > 4_000_000,
         "CloudHSM CLI waits for a slow HSM"
     );
-    assert_eq!(cli.terminal.state(), "ACTIVE");
+    assert_eq!(cli.terminal.cluster_state(), "ACTIVE");
     assert_eq!(
         cli.run(activate),
         Err("Cluster has already been activated".to_owned())
@@ -278,7 +278,7 @@ fn run_single_command(setup: &[&str], command: &str) -> (String, bool) {
     let output = output_of(&mut terminal, command);
     assert_eq!(terminal.scene().session.unwrap().program(), "shell");
 
-    let hsm = terminal.lab.world().cluster.at(SECOND).unwrap();
+    let hsm = terminal.lab.world().cluster.hsm_at(SECOND).unwrap();
     (output, hsm.user(UserType::Cu, "alice").is_some())
 }
 
@@ -364,7 +364,7 @@ fn password_must_have_8_to_32_characters_and_be_confirmed() {
                 u8::from(outcome.is_err())
             )
         );
-        assert_eq!(cli.terminal.state() == "ACTIVE", outcome.is_ok());
+        assert_eq!(cli.terminal.cluster_state() == "ACTIVE", outcome.is_ok());
     }
 
     for (length, is_valid) in [(32, true), (33, false)] {
@@ -389,7 +389,7 @@ fn command_can_be_canceled_at_each_prompt() {
             cli.terminal.play(&[key]);
             let program = if key == "^D" { "cloudhsm-cli" } else { "shell" };
             assert_eq!(cli.terminal.scene().session.unwrap().program(), program);
-            assert_eq!(cli.terminal.state(), "INITIALIZED");
+            assert_eq!(cli.terminal.cluster_state(), "INITIALIZED");
         }
     }
 
@@ -409,5 +409,5 @@ fn activates_a_cluster_on_windows() {
     ]);
     assert_eq!(terminal.prompt(), PROMPT, "{}", terminal.screen);
     terminal.play(&["cluster activate", "Kiyomizu7", "Kiyomizu7", "quit"]);
-    assert_eq!(terminal.state(), "ACTIVE");
+    assert_eq!(terminal.cluster_state(), "ACTIVE");
 }

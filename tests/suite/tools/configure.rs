@@ -26,7 +26,7 @@ fn option_a_writes_the_address_to_both_config_files() {
     );
     let client = output_of(&mut terminal, "cat /opt/cloudhsm/etc/cloudhsm_client.cfg");
     assert!(client.contains("\"hostname\": \"10.0.3.11\""), "{client}");
-    assert!(!terminal.lab.world().is_configured());
+    assert!(!terminal.lab.world().is_cmu_configured());
 
     terminal.play(&[START]);
     assert!(
@@ -55,7 +55,7 @@ fn option_cmu_lists_every_hsm_with_the_given_one_first() {
         output_of(&mut terminal, &format!("sudo {CONFIGURE} --cmu 10.0.3.11")),
         expected
     );
-    assert!(terminal.lab.world().is_configured());
+    assert!(terminal.lab.world().is_cmu_configured());
     assert_eq!(
         terminal.lab.world().instance.configured_hosts(),
         ["10.0.3.11", "10.0.1.12", "10.0.2.9"]
@@ -145,7 +145,7 @@ fn rejected_arguments_leave_the_config_unchanged() {
             output,
             "{line}"
         );
-        assert!(terminal.lab.world().is_configured(), "{line}");
+        assert!(terminal.lab.world().is_cmu_configured(), "{line}");
 
         // Read the exit status from the shell's error about a nonexistent program.
         let error = output_of(&mut terminal, "./$?");

@@ -14,8 +14,8 @@ use hsm_dojo::{
 
 use crate::{
     support::{
-        Utility,
-        world_builder::{Account, WorldBuilder},
+        StandaloneTool,
+        world_builder::{TestUser, WorldBuilder},
     },
     tools::helpers::enter_lines,
 };
@@ -27,13 +27,13 @@ fn two_hsms() -> World {
 
 fn two_hsms_builder() -> WorldBuilder {
     let second = vec![
-        Account::new("CO", "admin", "co12345"),
-        Account::app_user(),
-        Account::new("CU", "bob", "password1"),
-        Account::new("CU", "eve", "password1"),
+        TestUser::new("CO", "admin", "co12345"),
+        TestUser::app_user(),
+        TestUser::new("CU", "bob", "password1"),
+        TestUser::new("CU", "eve", "password1"),
     ];
     let mut first = second.clone();
-    first.push(Account::new("CO", "carol", "password1"));
+    first.push(TestUser::new("CO", "carol", "password1"));
     WorldBuilder::hsms(
         Flavour::Linux,
         &[("10.0.2.9", first), ("10.0.3.11", second)],
@@ -42,11 +42,11 @@ fn two_hsms_builder() -> WorldBuilder {
 
 /// Two HSMs with two officers each.
 fn two_officers() -> World {
-    let [admin, carol] = ["admin", "carol"].map(|name| Account::new("CO", name, "co12345"));
+    let [admin, carol] = ["admin", "carol"].map(|name| TestUser::new("CO", name, "co12345"));
     let users = vec![
         admin,
-        Account::app_user(),
-        Account::new("CU", "bob", "password1"),
+        TestUser::app_user(),
+        TestUser::new("CU", "bob", "password1"),
         carol,
     ];
     WorldBuilder::hsms(
@@ -64,7 +64,7 @@ fn without_certificate() -> World {
 
 /// One HSM that already has the maximum number of users.
 fn full_hsm() -> World {
-    WorldBuilder::at(Preset::Big, Flavour::Linux, &["10.0.1.10"]).world()
+    WorldBuilder::with_addresses(Preset::Big, Flavour::Linux, &["10.0.1.10"]).world()
 }
 
 const LOGIN: &str = "loginHSM CO admin co12345";
@@ -655,7 +655,7 @@ fn every_rejection_is_printed_reported_and_audited() {
     for row in ROWS {
         let Row { id, input, .. } = *row;
         let mut world = (row.world)();
-        let mut cmu = Utility::start(Client(1), &mut world);
+        let mut cmu = StandaloneTool::start_cmu(Client(1), &mut world);
         enter_lines(&mut cmu, &mut world, row.setup);
         let recorded = world.cluster.nodes()[0].hsm().audit_log().len();
         cmu.take_printed();
@@ -732,7 +732,7 @@ const FAULT_ERRORS: &[(&str, &str, u16)] = &[
 fn every_documented_error_can_be_injected_as_a_fault() {
     let reference = fs::read_to_string("docs/reference/errors.md").unwrap();
     // For errors that `FAULT_ERRORS` doesn't list, only the response code is checked.
-    let code_only = HsmError::OWN
+    let code_only = HsmError::INTRINSIC
         .iter()
         .filter(|error| error.code().is_some())
         .map(|error| (error.id(), None))
@@ -755,11 +755,11 @@ fn every_documented_error_can_be_injected_as_a_fault() {
         );
 
         let mut world = two_hsms();
-        let mut cmu = Utility::start(Client(1), &mut world);
+        let mut cmu = StandaloneTool::start_cmu(Client(1), &mut world);
         cmu.enter(&mut world, LOGIN);
         world.cluster.set_fault(
             "10.0.2.9",
-            Fault::find(&format!("fails createUser 1 {id}")).unwrap(),
+            Fault::parse(&format!("fails createUser 1 {id}")).unwrap(),
         );
         cmu.take_printed();
 
@@ -767,7 +767,7 @@ fn every_documented_error_can_be_injected_as_a_fault() {
         cmu.enter(&mut world, "y");
         let printed = cmu.take_printed();
         let last = world.cluster.nodes()[0].hsm().audit_log().last().unwrap();
-        let error = HsmError::named(id).unwrap();
+        let error = HsmError::from_name(id).unwrap();
         assert_eq!(Some(last.response.code), error.code(), "{id}");
 
         let Some((text, code)) = expected else {
@@ -836,11 +836,11 @@ fn each_command_has_its_own_failure_message_and_prompt() {
         let name = line.split(' ').next().unwrap();
         for (id, reason) in reasons {
             let mut world = two_hsms();
-            let mut cmu = Utility::start(Client(1), &mut world);
+            let mut cmu = StandaloneTool::start_cmu(Client(1), &mut world);
             cmu.enter(&mut world, LOGIN);
             world.cluster.set_fault(
                 "10.0.3.11",
-                Fault::find(&format!("fails {name} 1 {id}")).unwrap(),
+                Fault::parse(&format!("fails {name} 1 {id}")).unwrap(),
             );
 
             cmu.enter(&mut world, line);
@@ -856,7 +856,7 @@ fn each_command_has_its_own_failure_message_and_prompt() {
 #[test]
 fn successful_commands_are_audited() {
     let mut world = two_hsms();
-    let mut cmu = Utility::start(Client(1), &mut world);
+    let mut cmu = StandaloneTool::start_cmu(Client(1), &mut world);
     let start = world.cluster.nodes()[0]
         .hsm()
         .audit_log()

@@ -11,7 +11,7 @@ use hsm_dojo::{
     lab::{Effect, FIRST_TERMINAL, Input, Lab, NodeChange, TerminalId},
 };
 
-use crate::support::{Terminal, load, native::CONFIG};
+use crate::support::{Terminal, load_lab, native::CMU_CONFIG_PATH};
 
 /// The IP address of the second HSM in [`Preset::ThreeHsms`].
 const SECOND: &str = "10.0.3.11";
@@ -44,7 +44,7 @@ fn log_in(user_type: UserType, name: &str) -> NodeChange {
 }
 
 /// Types `line` in the given terminal, then advances the clock until it needs more input.
-pub fn play_in(lab: &mut Lab, terminal: TerminalId, line: &str) {
+pub fn enter_in_terminal(lab: &mut Lab, terminal: TerminalId, line: &str) {
     let mut effects = lab.apply(lab.world().clock, terminal, Input::Line(line.to_owned()));
     while let Some(Effect::WakeAt(at)) = effects.pop() {
         effects = lab.apply(at, terminal, Input::Tick);
@@ -110,7 +110,7 @@ fn unreachable_hsm_times_out_while_the_others_continue() {
 #[test]
 fn startup_fails_on_an_unreachable_hsm_but_waits_for_a_slow_one() {
     let mut terminal = Terminal::sandbox(Preset::ThreeHsms);
-    let start = &format!("/opt/cloudhsm/bin/cloudhsm_mgmt_util {CONFIG}");
+    let start = &format!("/opt/cloudhsm/bin/cloudhsm_mgmt_util {CMU_CONFIG_PATH}");
     set_second_hsm_fault(&mut terminal, Fault::Unreachable);
     terminal.play(&[start]);
     assert!(
@@ -214,7 +214,7 @@ fn fault_is_reported_and_can_be_undone_and_redone() {
     );
     assert_eq!(terminal.prompt(), "aws-cloudhsm>", "CMU is still running");
     assert_eq!(
-        load(&terminal.lab.save()).unwrap().world(),
+        load_lab(&terminal.lab.save()).unwrap().world(),
         terminal.lab.world()
     );
 }
@@ -333,12 +333,12 @@ fn user_logged_in_elsewhere_is_busy_until_logout() {
         .lab
         .world()
         .cluster
-        .at("10.0.2.9")
+        .hsm_at("10.0.2.9")
         .unwrap()
         .audit_log();
     let user_events = |opcode| {
         log.iter()
-            .filter(|event| event.opcode == opcode && event.about.is_some())
+            .filter(|event| event.opcode == opcode && event.user.is_some())
             .count()
     };
     assert_eq!(user_events(Opcode::Login), 2);
@@ -372,7 +372,7 @@ fn login_elsewhere_resets_failures_and_logout_tolerates_a_missing_user() {
         log_in(UserType::Cu, "example_user"),
     );
     let mut world = terminal.lab.world().clone();
-    let hsm = world.cluster.at("10.0.2.9").unwrap();
+    let hsm = world.cluster.hsm_at("10.0.2.9").unwrap();
     let user = hsm.user(UserType::Cu, "example_user");
     assert_eq!(user.map(User::login_failures), Some(0));
 
@@ -383,12 +383,9 @@ fn login_elsewhere_resets_failures_and_logout_tolerates_a_missing_user() {
         hsm.open_session(Client::ELSEWHERE);
         hsm.log_out_elsewhere(at)
     };
-    assert_eq!(
-        world.cluster.change_device("10.0.2.9", log_out),
-        Some(false)
-    );
+    assert_eq!(world.cluster.update_hsm("10.0.2.9", log_out), Some(false));
 
-    let hsm = world.cluster.at("10.0.2.9").unwrap();
+    let hsm = world.cluster.hsm_at("10.0.2.9").unwrap();
     assert!(hsm.clients().all(|client| client != Client::ELSEWHERE));
     assert!(
         hsm.audit_log()

@@ -14,7 +14,7 @@ use hsm_dojo::{
 
 use crate::support::{
     Terminal,
-    native::{CONFIG, Native, run},
+    native::{CMU_CONFIG_PATH, NativeEnv, run},
     real_programs,
 };
 
@@ -31,7 +31,7 @@ fn expected_certificate(hsm: &Hsm, number: u32) -> String {
 
 #[test]
 fn saved_certificates_match_the_hsm() {
-    for (flavour, folder) in [
+    for (flavour, directory) in [
         (Flavour::Linux, "/home/ec2-user"),
         (Flavour::Windows, r"C:\Program Files\Amazon\CloudHSM"),
     ] {
@@ -42,11 +42,11 @@ fn saved_certificates_match_the_hsm() {
             for kind in KINDS {
                 terminal.play(&[&format!("getCert {kind}.crt {kind}")]);
                 let files = &terminal.lab.world().instance.files;
-                let directory = files.style().path(folder);
-                let path = files.style().resolve(&directory, &format!("{kind}.crt"));
+                let base = files.style().path(directory);
+                let path = files.style().resolve(&base, &format!("{kind}.crt"));
                 let saved = files.read(&path, "root");
                 let expected =
-                    expected_certificate(terminal.lab.world().cluster.at(ip).unwrap(), kind);
+                    expected_certificate(terminal.lab.world().cluster.hsm_at(ip).unwrap(), kind);
                 assert_eq!(saved, Ok(expected.as_bytes()), "{}", terminal.screen);
             }
         }
@@ -76,7 +76,7 @@ fn try_get_cert(terminal: &mut Terminal, line: &str) -> bool {
 
 #[test]
 fn only_the_customer_ca_can_be_saved_before_certificates_load() {
-    let mut terminal = Terminal::of(Lab::new(
+    let mut terminal = Terminal::from_lab(Lab::new(
         Start::sandbox(Preset::Single, Flavour::Linux, 1),
         None,
     ));
@@ -147,29 +147,29 @@ fn certificates_survive_undo_redo_and_reset() {
 
 #[test]
 fn real_openssl_verifies_the_saved_chain() {
-    let native = Native::new();
+    let native = NativeEnv::new();
     let lines: String = KINDS
         .iter()
         .map(|kind| format!("getCert {kind}.crt {kind}\n"))
         .collect();
     let outcome = run(
-        native.utility(CONFIG),
+        native.cmu(CMU_CONFIG_PATH),
         format!("server 0\n{lines}getCert no/folder.crt 1\ngetCert . 1\nquit\n"),
     );
     assert_eq!(
-        outcome.out.matches("getCert Success\n").count(),
+        outcome.stdout.matches("getCert Success\n").count(),
         5,
         "{}",
-        outcome.out
+        outcome.stdout
     );
-    assert!(outcome.out.contains("Failed to open no/folder.crt\n"));
-    assert!(outcome.out.contains("Failed to open .\n"));
+    assert!(outcome.stdout.contains("Failed to open no/folder.crt\n"));
+    assert!(outcome.stdout.contains("Failed to open .\n"));
     assert!(
         outcome
-            .words
+            .stderr
             .contains("Can't write to no/folder.crt on this computer: "),
         "{}",
-        outcome.words
+        outcome.stderr
     );
 
     let world = Preset::Activation.world(Flavour::Linux, 1);

@@ -6,7 +6,7 @@ use hsm_dojo::{
     lab::{Input, NodeChange},
 };
 
-use crate::support::{Terminal, Utility};
+use crate::support::{StandaloneTool, Terminal};
 
 /// The user's home directory on a Linux client instance.
 pub const HOME: &str = "/home/ec2-user";
@@ -37,14 +37,14 @@ pub fn write_file(world: &mut World, path: &str, bytes: &[u8]) {
 }
 
 /// Types each of `lines` into a standalone tool.
-pub fn enter_lines(tool: &mut Utility, world: &mut World, lines: &[&str]) {
+pub fn enter_lines(tool: &mut StandaloneTool, world: &mut World, lines: &[&str]) {
     for line in lines {
         tool.enter(world, line);
     }
 }
 
 /// Returns the reason ID, such as `max-users`, of each rejection that `tool` has reported.
-pub fn rejection_reasons(tool: &Utility) -> Vec<&str> {
+pub fn rejection_reasons(tool: &StandaloneTool) -> Vec<&str> {
     tool.rejections()
         .map(|rejection| rejection.reason)
         .collect()

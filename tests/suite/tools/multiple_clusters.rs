@@ -7,7 +7,7 @@ use crate::support::{
     Terminal,
     aws_shell::Shell,
     key_tools::{CLI, CONFIGURE},
-    load,
+    load_lab,
 };
 
 #[test]
@@ -17,7 +17,7 @@ fn keys_and_users_are_replicated_between_clones() {
     let ambiguous = "multiple clusters provided in configuration file. Please specify `cluster-id`";
     assert_eq!(shell.error(&format!("{CLI} user list")), ambiguous);
     assert_eq!(
-        shell.answer(&format!("{CONFIGURE} -a 10.0.1.10")),
+        shell.run_with_status(&format!("{CONFIGURE} -a 10.0.1.10")),
         (format!("{ambiguous}\n"), 1)
     );
 
@@ -96,7 +96,7 @@ fn named_cluster_is_selected_even_if_the_connection_fails() {
          --groups sg-1a7d3e58 $group",
     );
 
-    let (_, status) = shell.answer(&format!("{CLI} user list --cluster-id {first}"));
+    let (_, status) = shell.run_with_status(&format!("{CLI} user list --cluster-id {first}"));
     assert_ne!(status, 0);
     assert_eq!(shell.0.lab.world().cluster.id(), first);
 }
@@ -111,7 +111,7 @@ fn key_replication_fails_between_unrelated_clusters() {
         &format!("\"id\":\"{second}\",\"certificate\":\"x\","),
         1,
     );
-    shell.0 = Terminal::of(load(&saved).unwrap());
+    shell.0 = Terminal::from_lab(load_lab(&saved).unwrap());
 
     for side in ["", "DESTINATION_"] {
         shell.ok(&format!(

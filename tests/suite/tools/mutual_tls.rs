@@ -5,12 +5,12 @@ use hsm_dojo::host::Preset;
 
 use crate::support::{
     aws_shell::Shell,
-    key_tools::{CLI, CONFIGURE, HSMS},
+    key_tools::{CLI, CONFIGURE, HSM_ADDRESSES},
 };
 
 /// Shell commands that create three CAs (`ca`, `other`, and `third`) and a client certificate,
 /// `me.crt`, signed by the first.
-pub const CERTIFICATES: [&str; 3] = [
+pub const CREATE_CERTIFICATES: [&str; 3] = [
     "new='openssl req -newkey ec -pkeyopt ec_paramgen_curve:P-256 -nodes'",
     "for n in ca other third; do $new -x509 -days 365 -subj /CN=$n \
      -keyout $n.key -out $n.crt; done",
@@ -18,8 +18,8 @@ pub const CERTIFICATES: [&str; 3] = [
      openssl x509 -req -in me.csr -CA ca.crt -CAkey ca.key -CAcreateserial -out me.crt",
 ];
 
-/// The `configure-cli` options that select the client certificate and key from [`CERTIFICATES`].
-pub const CLIENT: &str = "--client-cert-hsm-tls-file /home/ec2-user/me.crt \
+/// The `configure-cli` options that select the client certificate and key from [`CREATE_CERTIFICATES`].
+pub const CLIENT_TLS_OPTIONS: &str = "--client-cert-hsm-tls-file /home/ec2-user/me.crt \
                           --client-key-hsm-tls-file /home/ec2-user/me.key";
 
 const REGISTER: &str = "cluster mtls register-trust-anchor --path";
@@ -28,8 +28,10 @@ const ENFORCE: &str = "cluster mtls set-enforcement --level cluster";
 #[test]
 fn rejects_invalid_duplicate_and_excess_trust_anchors() {
     let mut shell = Shell::cli(Preset::ActiveCluster, "admin");
-    shell.beside(&CERTIFICATES);
-    shell.beside(&["for n in $(seq 13); do cat ca.crt; done > long; head -c 300 ca.crt > cut"]);
+    shell.run_in_second_terminal(&CREATE_CERTIFICATES);
+    shell.run_in_second_terminal(&[
+        "for n in $(seq 13); do cat ca.crt; done > long; head -c 300 ca.crt > cut",
+    ]);
     assert_eq!(
         shell.error(&format!("{REGISTER} long")),
         "Oversized Certificate: Certificate is too long"
@@ -44,11 +46,11 @@ fn rejects_invalid_duplicate_and_excess_trust_anchors() {
 
     // Register the trust anchor on only one HSM. Registering it again repairs the cluster.
     shell.run("quit");
-    shell.fault(HSMS[1], "unreachable");
+    shell.inject_faults(HSM_ADDRESSES[1], "unreachable");
     shell.start_cli("admin");
     shell.data(&format!("{REGISTER} ca.crt"));
     shell.run("quit");
-    shell.fault(HSMS[1], "healthy");
+    shell.inject_faults(HSM_ADDRESSES[1], "healthy");
     shell.start_cli("admin");
     let coverage = |shell: &mut Shell| {
         shell.data("cluster mtls list-trust-anchors")["trust_anchors"][0]["cluster-coverage"]
@@ -83,7 +85,7 @@ fn rejects_invalid_duplicate_and_excess_trust_anchors() {
 #[test]
 fn enforcement_requires_a_trusted_certificate_and_its_key() {
     let mut shell = Shell::cli(Preset::ActiveCluster, "admin");
-    shell.beside(&CERTIFICATES);
+    shell.run_in_second_terminal(&CREATE_CERTIFICATES);
     shell.data(&format!("{REGISTER} ca.crt"));
     shell.data("user create --username deputy --role admin --password password1");
     assert!(
@@ -94,16 +96,16 @@ fn enforcement_requires_a_trusted_certificate_and_its_key() {
 
     let enforce_as =
         |pin: &str| format!("CLOUDHSM_ROLE=admin CLOUDHSM_PIN={pin} {CLI} {ENFORCE} > answer");
-    shell.beside(&[
-        &format!("{CONFIGURE} {CLIENT}"),
+    shell.run_in_second_terminal(&[
+        &format!("{CONFIGURE} {CLIENT_TLS_OPTIONS}"),
         &enforce_as("deputy:password1"),
     ]);
     assert!(
-        String::from_utf8(shell.file("answer"))
+        String::from_utf8(shell.read_file("answer"))
             .unwrap()
             .contains("An Admin must be logged in to set policy on an HSM")
     );
-    shell.beside(&[&enforce_as("admin:co12345")]);
+    shell.run_in_second_terminal(&[&enforce_as("admin:co12345")]);
     assert_eq!(
         shell.error("user list"),
         "HSM is disconnected",
@@ -122,10 +124,12 @@ fn enforcement_requires_a_trusted_certificate_and_its_key() {
     ] {
         shell.ok(&format!(
             "{CONFIGURE} {}",
-            CLIENT.replace("me.key", key).replace("me.crt", certificate)
+            CLIENT_TLS_OPTIONS
+                .replace("me.key", key)
+                .replace("me.crt", certificate)
         ));
         assert_eq!(
-            shell.answer(&format!("{CLI} user list")),
+            shell.run_with_status(&format!("{CLI} user list")),
             ("Error: \"HSM is disconnected\"\n".to_owned(), 1),
             "{key}"
         );
@@ -136,7 +140,7 @@ fn enforcement_requires_a_trusted_certificate_and_its_key() {
                    location : No such file or directory\n";
     assert_eq!(shell.run(&format!("{CLI} user list")), missing);
 
-    shell.ok(&format!("{CONFIGURE} {CLIENT}"));
+    shell.ok(&format!("{CONFIGURE} {CLIENT_TLS_OPTIONS}"));
     shell.start_cli("admin");
     shell.error("cluster mtls deregister-trust-anchor --certificate-reference 1");
     let off = shell.data("cluster mtls set-enforcement --level none");
@@ -149,13 +153,13 @@ fn enforcement_requires_a_trusted_certificate_and_its_key() {
 #[test]
 fn cluster_quorum_protects_trust_anchor_registration() {
     let mut shell = Shell::cli(Preset::ActiveCluster, "admin");
-    shell.beside(&CERTIFICATES);
+    shell.run_in_second_terminal(&CREATE_CERTIFICATES);
     shell.data("user create --username deputy --role admin --password password1");
     shell.run("logout");
     shell.data("login --username deputy --role admin --password password1");
-    shell.register("deputy");
-    shell.become_("admin");
-    shell.register("admin");
+    shell.register_quorum_key("deputy");
+    shell.switch_user("admin");
+    shell.register_quorum_key("admin");
 
     shell.data("quorum token-sign set-quorum-value --service cluster --value 2");
     assert_eq!(

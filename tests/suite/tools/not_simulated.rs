@@ -4,7 +4,7 @@
 use std::fs;
 
 use crate::support::{
-    native::{CONFIG, Native},
+    native::{CMU_CONFIG_PATH, NativeEnv},
     real_programs,
 };
 
@@ -39,22 +39,22 @@ fn documented_commands() -> Vec<(String, String)> {
 
 #[test]
 fn documented_commands_work_or_report_not_simulated() {
-    let native = Native::installed("--preset single --cluster-id cluster-1234abcdefg");
+    let native = NativeEnv::installed("--preset single --cluster-id cluster-1234abcdefg");
     assert!(documented_commands().len() > 30);
     for (line, outcome) in documented_commands() {
         let run = |strict| native.bash(&format!("{ADMIN}; HSM_DOJO_STRICT={strict} {line}"));
         let strict = run(1);
         if outcome == "refused" {
-            let response: serde_json::Value = serde_json::from_str(&strict.out)
-                .unwrap_or_else(|_| panic!("{line}: {}", strict.words));
+            let response: serde_json::Value = serde_json::from_str(&strict.stdout)
+                .unwrap_or_else(|_| panic!("{line}: {}", strict.stderr));
             assert_eq!(response["error_code"], 1, "{line}");
-            assert_eq!(strict.words, "", "{line}");
+            assert_eq!(strict.stderr, "", "{line}");
             assert_eq!(strict.status, Some(1), "{line}");
             continue;
         }
         if outcome == "works" {
-            assert_eq!(strict.words.as_str(), "", "{line}: {}", strict.out);
-            assert_eq!(strict.status, Some(0), "{line}: {}", strict.out);
+            assert_eq!(strict.stderr.as_str(), "", "{line}: {}", strict.stdout);
+            assert_eq!(strict.status, Some(0), "{line}: {}", strict.stdout);
             continue;
         }
 
@@ -63,18 +63,23 @@ fn documented_commands_work_or_report_not_simulated() {
             strict.status,
             Some(NOT_SIMULATED),
             "{line}: {}",
-            strict.words
+            strict.stderr
         );
-        assert_eq!(lenient.status, Some(1), "{line}: {}", strict.words);
+        assert_eq!(lenient.status, Some(1), "{line}: {}", strict.stderr);
         for run in [strict, lenient] {
-            assert!(run.out.is_empty(), "{line}: {}{}", run.out, run.words);
             assert!(
-                run.words.starts_with("hsm-dojo: "),
+                run.stdout.is_empty(),
                 "{line}: {}{}",
-                run.out,
-                run.words
+                run.stdout,
+                run.stderr
             );
-            assert!(!run.words.contains("error"), "{line}: {}", run.words);
+            assert!(
+                run.stderr.starts_with("hsm-dojo: "),
+                "{line}: {}{}",
+                run.stdout,
+                run.stderr
+            );
+            assert!(!run.stderr.contains("error"), "{line}: {}", run.stderr);
         }
     }
 }
@@ -100,7 +105,7 @@ fn reference_table_covers_every_configure_cli_option() {
 
 #[test]
 fn every_cmu_command_works_or_fails_in_strict_mode() {
-    let native = Native::installed("--preset single");
+    let native = NativeEnv::installed("--preset single");
     let text = reference("cmu");
     let headings = text
         .lines()
@@ -111,53 +116,57 @@ fn every_cmu_command_works_or_fails_in_strict_mode() {
 
     for name in names {
         let run = native.bash(&format!(
-            "HSM_DOJO_STRICT=1 cloudhsm_mgmt_util {CONFIG} <<<$'server 0\\n{name}'"
+            "HSM_DOJO_STRICT=1 cloudhsm_mgmt_util {CMU_CONFIG_PATH} <<<$'server 0\\n{name}'"
         ));
         let is_simulated = hsm_dojo::cmu::COMMANDS
             .iter()
             .any(|command| command.name == name);
         let expected = if is_simulated { 0 } else { NOT_SIMULATED };
-        assert!(run.status == Some(expected), "{name}: {}", run.out);
-        assert!(!run.out.contains("Invalid command"), "{name}: {}", run.out);
+        assert!(run.status == Some(expected), "{name}: {}", run.stdout);
+        assert!(
+            !run.stdout.contains("Invalid command"),
+            "{name}: {}",
+            run.stdout
+        );
     }
 }
 
 #[test]
 fn unsupported_option_does_not_block_the_other_options() {
-    real_programs::need("jq");
-    let native = Native::installed("--preset new-client");
-    native.ok(
+    real_programs::require("jq");
+    let native = NativeEnv::installed("--preset new-client");
+    native.bash_ok(
         "hsm-dojo certificate w.json >etc/customerCA.crt; configure-cli -a 10.0.1.12 \
          --disable-key-availability-check",
     );
-    native.ok(
+    native.bash_ok(
         "jq -e .clusters[0].cluster.options.disable_key_availability_check etc/cloudhsm-cli.cfg",
     );
-    native.ok("cloudhsm-cli cluster activate --password Kiyomizu7");
+    native.bash_ok("cloudhsm-cli cluster activate --password Kiyomizu7");
 
     for (line, option) in [
         ("configure-cli -a 10.7.7.7 --endpoint x", "--endpoint"),
         ("configure --ssl --pkey k --cert c -a 10.7.7.7", "--ssl"),
     ] {
         let run = native.bash(line);
-        assert!(run.status == Some(0), "{}", run.words);
+        assert!(run.status == Some(0), "{}", run.stderr);
         assert!(
-            run.words
+            run.stderr
                 .contains(&format!("{option}. The other options still apply.")),
             "{}",
-            run.words
+            run.stderr
         );
         assert_eq!(
             native.bash(&format!("HSM_DOJO_STRICT=1 {line}")).status,
             Some(NOT_SIMULATED)
         );
     }
-    native.ok("grep 10.7.7.7 etc/cloudhsm-cli.cfg; grep 10.7.7.7 etc/cloudhsm_mgmt_util.cfg");
+    native.bash_ok("grep 10.7.7.7 etc/cloudhsm-cli.cfg; grep 10.7.7.7 etc/cloudhsm_mgmt_util.cfg");
 }
 
 #[test]
 fn replicate_copies_a_user_to_the_hsms_that_lack_it() {
-    let native = Native::installed("--preset out-of-sync --cluster-id cluster-1234abcdefg");
+    let native = NativeEnv::installed("--preset out-of-sync --cluster-id cluster-1234abcdefg");
     let replicate = |name: &str| {
         format!(
             "cloudhsm-cli user replicate --username {name} --role crypto-user \
@@ -167,28 +176,28 @@ fn replicate_copies_a_user_to_the_hsms_that_lack_it() {
     assert!(
         native
             .bash(&replicate("example_user"))
-            .out
+            .stdout
             .contains("User is not logged in")
     );
     assert!(
         native
             .bash(&format!("{ADMIN}; {}", replicate("nobody")))
-            .out
+            .stdout
             .contains("Specified user does not exist")
     );
 
-    native.ok("hsm-dojo fault w.json 10.0.3.11 'fails syncUser 1 max-users'");
+    native.bash_ok("hsm-dojo fault w.json 10.0.3.11 'fails syncUser 1 max-users'");
     let failed = native.bash(&format!("{ADMIN}; {}", replicate("example_user")));
-    assert!(failed.status == Some(1), "{}", failed.out);
+    assert!(failed.status == Some(1), "{}", failed.stdout);
     assert!(
         failed
-            .out
+            .stdout
             .contains("User replicate failed on 1 of 3 connections"),
         "{}",
-        failed.out
+        failed.stdout
     );
 
-    let response = native.ok(&format!("{ADMIN}; {}", replicate("example_user")));
+    let response = native.bash_ok(&format!("{ADMIN}; {}", replicate("example_user")));
     let user = serde_json::json!({
         "username": "example_user",
         "role": "crypto-user",
@@ -202,7 +211,7 @@ fn replicate_copies_a_user_to_the_hsms_that_lack_it() {
         response,
         format!("{:#}\n", serde_json::json!({"error_code": 0, "data": data}))
     );
-    native.ok("hsm-dojo check w.json 'password example_user is password1 on all'");
+    native.bash_ok("hsm-dojo check w.json 'password example_user is password1 on all'");
 }
 
 #[test]
@@ -230,35 +239,39 @@ fn every_kind_of_unsupported_call_is_recorded() {
         ),
     ] {
         for strict in [0, 1] {
-            let native = Native::installed("--preset keys");
-            native.ok(&format!(
+            let native = NativeEnv::installed("--preset keys");
+            native.bash_ok(&format!(
                 "export HSM_DOJO_STATE=w.json; HSM_DOJO_STRICT={strict} {call} 2>/dev/null || true"
             ));
 
             let checked = native.bash("hsm-dojo check w.json all-simulated");
-            assert_eq!(checked.out, "check failed: all-simulated\n", "{call}");
+            assert_eq!(checked.stdout, "check failed: all-simulated\n", "{call}");
             assert_eq!(checked.status, Some(1), "{call}");
             assert!(
                 checked
-                    .words
+                    .stderr
                     .starts_with("hsm-dojo: 1 call wasn't simulated"),
                 "{call}: {}",
-                checked.words
+                checked.stderr
             );
-            assert!(checked.words.contains(summary), "{call}: {}", checked.words);
+            assert!(
+                checked.stderr.contains(summary),
+                "{call}: {}",
+                checked.stderr
+            );
         }
     }
 }
 
 #[test]
 fn check_lists_unsupported_calls_even_when_it_passes() {
-    let native = Native::installed("--preset single");
-    native.ok("hsm-dojo --state w.json <<<'man ls; man ls; man cat'");
+    let native = NativeEnv::installed("--preset single");
+    native.bash_ok("hsm-dojo --state w.json <<<'man ls; man ls; man cat'");
     let checked = native.bash("hsm-dojo check w.json 'state ACTIVE'");
-    assert_eq!(checked.out.as_str(), "");
+    assert_eq!(checked.stdout.as_str(), "");
     assert_eq!(checked.status, Some(0));
     assert_eq!(
-        checked.words,
+        checked.stderr,
         "hsm-dojo: 3 calls weren't simulated, so the real tools may produce a different result:\n\
          hsm-dojo:     HSM Dojo doesn't include the man page for ls. (2 times)\n\
          hsm-dojo:     HSM Dojo doesn't include the man page for cat.\n"
@@ -267,44 +280,48 @@ fn check_lists_unsupported_calls_even_when_it_passes() {
 
 #[test]
 fn check_counts_calls_that_it_does_not_list() {
-    let native = Native::installed("--preset single");
-    native.ok("hsm-dojo --state w.json <<<'for n in $(seq 50); do date -d day$n; done; true'");
-    let report = native.bash("hsm-dojo check w.json healthy").words;
+    let native = NativeEnv::installed("--preset single");
+    native.bash_ok("hsm-dojo --state w.json <<<'for n in $(seq 50); do date -d day$n; done; true'");
+    let report = native.bash("hsm-dojo check w.json healthy").stderr;
     assert!(report.starts_with("hsm-dojo: 50 calls"), "{report}");
     assert!(report.ends_with("and 30 more\n"), "{report}");
 }
 
 #[test]
 fn lab_remembers_unsupported_calls_unless_undone() {
-    let native = Native::new();
-    native.ok("hsm-dojo --lesson users --state lab.json <<<$':connect\\nman ls\\n:undo'");
-    native.ok("hsm-dojo check lab.json all-simulated");
+    let native = NativeEnv::new();
+    native.bash_ok("hsm-dojo --lesson users --state lab.json <<<$':connect\\nman ls\\n:undo'");
+    native.bash_ok("hsm-dojo check lab.json all-simulated");
 
-    native.ok("hsm-dojo --state lab.json <<<'man ls'; hsm-dojo aws --state lab.json s3 ls || true");
+    native.bash_ok(
+        "hsm-dojo --state lab.json <<<'man ls'; hsm-dojo aws --state lab.json s3 ls || true",
+    );
     let checked = native.bash("hsm-dojo check lab.json all-simulated");
     assert_eq!(checked.status, Some(1));
     assert!(
-        checked.words.starts_with("hsm-dojo: 2 calls"),
+        checked.stderr.starts_with("hsm-dojo: 2 calls"),
         "{}",
-        checked.words
+        checked.stderr
     );
 }
 
 #[test]
 fn recorded_calls_contain_no_passwords() {
-    let native = Native::installed("--preset single");
-    native.ok(&format!(
+    let native = NativeEnv::installed("--preset single");
+    native.bash_ok(&format!(
         "{ADMIN}; cloudhsm-cli user create --username ann --role crypto-user --password swordfish"
     ));
-    native.ok("export HSM_DOJO_STATE=w.json
+    native.bash_ok(
+        "export HSM_DOJO_STATE=w.json
         hsm-dojo aws configure swordfish || true
         hsm-dojo aws configure Kiyomizu7 || true
         hsm-dojo aws secretsmanager create-secret --secret-string opensesame || true
-        hsm-dojo <<<'curl https://ann:opensesame@example.invalid/' || true");
+        hsm-dojo <<<'curl https://ann:opensesame@example.invalid/' || true",
+    );
     assert!(
         native
             .bash("hsm-dojo check w.json healthy")
-            .words
+            .stderr
             .starts_with("hsm-dojo: 4 calls")
     );
 
@@ -316,7 +333,7 @@ fn recorded_calls_contain_no_passwords() {
 
 #[test]
 fn running_an_unsupported_tool_by_symlink_is_recorded() {
-    let native = Native::installed("--preset single");
+    let native = NativeEnv::installed("--preset single");
     assert_eq!(
         native
             .bash("ln -s \"$(command -v hsm-dojo)\" bin/pkpspeed; bin/pkpspeed")
@@ -326,8 +343,8 @@ fn running_an_unsupported_tool_by_symlink_is_recorded() {
     let checked = native.bash("hsm-dojo check w.json all-simulated");
     assert_eq!(checked.status, Some(1));
     assert!(
-        checked.words.contains("doesn't simulate pkpspeed."),
+        checked.stderr.contains("doesn't simulate pkpspeed."),
         "{}",
-        checked.words
+        checked.stderr
     );
 }

@@ -15,8 +15,8 @@ use hsm_dojo::{
 
 use crate::{
     support::{
-        Terminal, file,
-        world_builder::{Account, WorldBuilder},
+        Terminal, read_instance_file,
+        world_builder::{TestUser, WorldBuilder},
     },
     tools::{
         helpers::{HOME, write_file},
@@ -116,13 +116,14 @@ fn register_other_officers(session: &mut Session) {
         session.run(&format!(
             "openssl rsa -in {name}.key -outform PEM -pubout -out {name}.pub"
         ));
-        let key = file(session.terminal.lab.world(), &format!("{HOME}/{name}.pub")).unwrap();
+        let key = read_instance_file(session.terminal.lab.world(), &format!("{HOME}/{name}.pub"))
+            .unwrap();
         let key = PublicKey::new(String::from_utf8(key).unwrap());
         session.edit_world(|world| {
             for address in ["10.0.2.14", "10.0.1.4"] {
                 let register =
                     |hsm: &mut Hsm| hsm.register_quorum_key(UserType::Co, &name, key.clone());
-                assert_eq!(world.cluster.change_device(address, register), Some(true));
+                assert_eq!(world.cluster.update_hsm(address, register), Some(true));
             }
         });
     }
@@ -212,7 +213,10 @@ fn token_issue_time(world: &World) -> LabTime {
 
 #[test]
 fn two_factor_session_matches_the_published_output() {
-    let users = vec![Account::new("CO", "admin", "co12345"), Account::app_user()];
+    let users = vec![
+        TestUser::new("CO", "admin", "co12345"),
+        TestUser::app_user(),
+    ];
     let mut session = Session::new(Some(
         WorldBuilder::hsms(Flavour::Linux, &[("10.0.1.11", users)]).world(),
     ));

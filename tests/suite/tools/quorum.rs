@@ -15,7 +15,7 @@ use hsm_dojo::{
 use serde_json::Value;
 
 use crate::{
-    support::{Terminal, Utility, file, load},
+    support::{StandaloneTool, Terminal, load_lab, read_instance_file},
     tools::{
         helpers::{HOME, rejection_reasons, write_file},
         signing::{public_key, sign_digest, signature},
@@ -29,7 +29,7 @@ fn write_home_file(terminal: &mut Terminal, name: &str, bytes: &[u8]) {
 }
 
 fn read_home_file(terminal: &Terminal, name: &str) -> Vec<u8> {
-    file(terminal.lab.world(), &format!("{HOME}/{name}")).unwrap()
+    read_instance_file(terminal.lab.world(), &format!("{HOME}/{name}")).unwrap()
 }
 
 /// Clears the screen, types `lines`, and returns the screen, including echoed input and prompts.
@@ -263,7 +263,7 @@ fn failed_get_token_writes_no_file() {
         &["loginHSM CO officer1 password1", "getToken 3 officer1 t"],
     );
     assert!(screen.contains("getToken failed"), "{screen}");
-    assert!(file(terminal.lab.world(), &format!("{HOME}/t")).is_err());
+    assert!(read_instance_file(terminal.lab.world(), &format!("{HOME}/t")).is_err());
 }
 
 #[test]
@@ -289,11 +289,11 @@ fn registration_token_is_limited_to_245_bytes() {
 #[test]
 fn too_few_approvals_are_reported_to_lessons() {
     let mut world = with_token().lab.world().clone();
-    let mut tool = Utility::start(Client(7), &mut world);
+    let mut tool = StandaloneTool::start_cmu(Client(7), &mut world);
     tool.enter(&mut world, "loginHSM CO officer1 password1");
     tool.enter(&mut world, "getToken 3 officer1 t");
 
-    let sig = signature(1, &file(&world, "t").unwrap());
+    let sig = signature(1, &read_instance_file(&world, "t").unwrap());
     write_file(&mut world, "/sig", &sig);
     let text = "Multi Token File Path = t;\n\
                 Token File Path = ;\nNumber of Approvals = 1;\nApprover Type = 2;\n\
@@ -313,7 +313,7 @@ fn too_few_approvals_are_reported_to_lessons() {
 fn has_token_fact_checks_service_and_approvals() {
     let mut terminal = with_token();
     let has_token = |terminal: &Terminal, service, approvals| {
-        Goal::Holds(Fact::HasToken { service, approvals }).is_reached(&terminal.scene(), &|_| false)
+        Goal::Fact(Fact::HasToken { service, approvals }).is_met(&terminal.scene(), &|_| false)
     };
     assert_eq!(
         [(3, 0), (3, 1), (4, 0)].map(|(service, minimum)| has_token(&terminal, service, minimum)),
@@ -494,7 +494,7 @@ fn m_values_are_saved_only_when_a_quorum_is_set() {
     let plain = Terminal::sandbox(Preset::Quorum).lab.save();
     assert!(!plain.contains("m_values"), "{plain}");
 
-    let mut terminal = Terminal::of(load(&with_token().lab.save()).unwrap());
+    let mut terminal = Terminal::from_lab(load_lab(&with_token().lab.save()).unwrap());
     assert!(screen_after(&mut terminal, &["getMValue 3"]).contains("[2]"));
 }
 

@@ -5,7 +5,7 @@
 
 use hsm_dojo::{
     bytes::Bytes,
-    crypto::{Form, Job, JobOutput, Search},
+    crypto::{Job, JobOutput, KeyFormat, RsaKeySearch},
 };
 use sha2::{Digest, Sha256};
 
@@ -13,11 +13,11 @@ use crate::support::run_job;
 
 /// Generates an officer's RSA private key in DER format.
 fn private_key(officer: usize) -> Vec<u8> {
-    let mut search = Search::new(2_048, [officer as u8; 32]);
+    let mut search = RsaKeySearch::new(2_048, [officer as u8; 32]);
     loop {
         match run_job(&Job::Search(search)) {
-            JobOutput::Searched { next, .. } => search = next,
-            JobOutput::Found {
+            JobOutput::SearchProgress { next, .. } => search = next,
+            JobOutput::KeyFound {
                 key: Bytes(key), ..
             } => return key,
             other => panic!("{other:?}"),
@@ -28,7 +28,7 @@ fn private_key(officer: usize) -> Vec<u8> {
 /// Runs a job that produces bytes, and returns them.
 fn job_bytes(job: &Job) -> Vec<u8> {
     match run_job(job) {
-        JobOutput::Made(Bytes(bytes)) => bytes,
+        JobOutput::Data(Bytes(bytes)) => bytes,
         other => panic!("{other:?}"),
     }
 }
@@ -37,7 +37,7 @@ fn job_bytes(job: &Job) -> Vec<u8> {
 pub fn public_key(officer: usize) -> Vec<u8> {
     job_bytes(&Job::Write {
         key: Bytes(private_key(officer)),
-        form: Form::Public { pem: true },
+        format: KeyFormat::Public { pem: true },
     })
 }
 

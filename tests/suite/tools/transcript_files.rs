@@ -17,15 +17,15 @@ use std::{
 use hsm_dojo::{
     cloud::Fault,
     host::{Flavour, MachineId, Preset, World},
-    hsm::{Client, Closing, Operation, SessionHandle},
+    hsm::{Client, CloseReason, Operation, SessionHandle},
     hsm_text::parse_user_type,
     lab::{PromptKind, Start},
     secret::Secret,
 };
 
 use crate::support::{
-    Terminal, file,
-    world_builder::{Account, WorldBuilder},
+    Terminal, read_instance_file,
+    world_builder::{TestUser, WorldBuilder},
 };
 
 /// The client that the `elsewhere` directive logs in from.
@@ -51,8 +51,8 @@ struct Player {
 
 impl Transcript {
     fn all() -> Vec<Self> {
-        let folder = PathBuf::from(env!("CARGO_MANIFEST_DIR")).join("tests/transcripts");
-        let mut files: Vec<_> = fs::read_dir(folder)
+        let directory = PathBuf::from(env!("CARGO_MANIFEST_DIR")).join("tests/transcripts");
+        let mut files: Vec<_> = fs::read_dir(directory)
             .unwrap()
             .map(|entry| entry.unwrap().path())
             .collect();
@@ -206,7 +206,7 @@ impl Player {
     /// Handles `fault: <IP address> <fault>`.
     fn set_fault(&mut self, value: &str) {
         let (address, fault) = value.split_once(' ').unwrap();
-        let fault = Fault::find(fault).expect(value);
+        let fault = Fault::parse(fault).expect(value);
         assert!(
             self.with_world(|world| world.cluster.set_fault(address, fault)),
             "{address}"
@@ -218,7 +218,8 @@ impl Player {
     fn put_certificate(&mut self, value: &str) {
         let (path, state) = value.rsplit_once(' ').unwrap();
         let world = Preset::Single.world(Flavour::Linux, 1);
-        let read = |path: &str| String::from_utf8(file(&world, path).unwrap()).unwrap();
+        let read =
+            |path: &str| String::from_utf8(read_instance_file(&world, path).unwrap()).unwrap();
         let text = match state {
             "missing" => None,
             "right" => Some(read("/opt/cloudhsm/etc/customerCA.crt")),
@@ -254,7 +255,7 @@ impl Player {
                 ["nobody"] => {
                     for (ip, handle) in sessions.drain(..) {
                         cluster
-                            .perform(&ip, at, handle, &Operation::Close(Closing::Quit))
+                            .perform(&ip, at, handle, &Operation::Close(CloseReason::Quit))
                             .unwrap();
                     }
                 }
@@ -300,16 +301,16 @@ impl Player {
 
 /// Parses an `hsm` directive, such as `10.0.0.1 PCO admin co12345 key, AU app_user`, into an IP
 /// address and users. `key` gives the user a quorum key.
-fn parse_hsm(text: &str) -> (&str, Vec<Account<'_>>) {
+fn parse_hsm(text: &str) -> (&str, Vec<TestUser<'_>>) {
     let (address, users) = text.split_once(' ').unwrap();
     let users = users
         .split(", ")
         .map(|words| match words.split(' ').collect::<Vec<_>>()[..] {
-            ["AU", "app_user"] => Account::app_user(),
-            [user_type, name, password] => Account::new(user_type, name, password),
-            [user_type, name, password, "key"] => Account {
+            ["AU", "app_user"] => TestUser::app_user(),
+            [user_type, name, password] => TestUser::new(user_type, name, password),
+            [user_type, name, password, "key"] => TestUser {
                 quorum_key: true,
-                ..Account::new(user_type, name, password)
+                ..TestUser::new(user_type, name, password)
             },
             _ => panic!("{words}"),
         });

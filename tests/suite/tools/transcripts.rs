@@ -10,7 +10,7 @@ use hsm_dojo::{
     lab::{Effect, FIRST_TERMINAL, Input, Lab, Start, TerminalId},
 };
 
-use crate::support::{Terminal, file};
+use crate::support::{Terminal, read_instance_file};
 
 /// The CAUTION box, from the blank line before it through the confirmation prompt
 /// (`docs/reference/cmu.md` 6.1).
@@ -94,7 +94,7 @@ fn the_activation_page_on_linux() {
         terminal.screen,
         format!("{prompt}{}{prompt}", activation(start))
     );
-    assert_eq!(terminal.state(), "ACTIVE");
+    assert_eq!(terminal.cluster_state(), "ACTIVE");
 }
 
 #[test]
@@ -562,7 +562,7 @@ fn run_until_idle<'a>(
                 let file = if path == name {
                     Ok(text.as_bytes().to_vec())
                 } else {
-                    file(lab.world(), path)
+                    read_instance_file(lab.world(), path)
                 };
                 lab.apply(lab.world().clock, terminal, Input::File(file))
             }
@@ -645,7 +645,7 @@ fn ctrl_c_exits_cmu_at_every_prompt() {
             "{lines:?}: {}",
             terminal.screen
         );
-        assert_eq!(terminal.state(), "INITIALIZED");
+        assert_eq!(terminal.cluster_state(), "INITIALIZED");
         assert!(terminal.lab.world().cluster.clients().is_empty());
     }
 }

@@ -11,33 +11,33 @@ pub struct CommandSpec {
     pub about: &'static str,
     /// The subcommands, not including `help`. A subcommand is required unless the command has
     /// options of its own.
-    pub commands: &'static [CommandSpec],
+    pub subcommands: &'static [CommandSpec],
     /// The options, not including `--help` and `--version`.
     pub options: &'static [Opt],
     /// The real tool's published help text, which is printed verbatim instead of generated help.
     pub help: Option<&'static str>,
     /// Adjustments that make the generated help match the published help. Setting this also hides
     /// `--version` from the help.
-    pub page: Option<Page>,
+    pub layout: Option<HelpLayout>,
     /// The version that `--version` prints. Only the root needs one.
     pub version: &'static str,
 }
 
 /// The ways in which a command's published help differs from what clap generates by default.
 #[derive(Clone, Copy, Debug, Default)]
-pub struct Page {
+pub struct HelpLayout {
     /// A replacement for the generated usage line, without the `Usage: ` prefix.
     pub usage: Option<&'static str>,
     /// Puts each option's description below its name, even if it would fit on the same line.
-    pub in_lines: bool,
+    pub next_line_help: bool,
     /// Leaves out the command's description.
-    pub is_bare: bool,
+    pub omit_about: bool,
     /// Leaves out the blank line after the usage line.
-    pub is_tight: bool,
+    pub omit_blank_line: bool,
 }
 
 /// Validates an option's value, returning the reason if it's invalid.
-pub type Check = fn(&str) -> Result<(), String>;
+pub type ValueValidator = fn(&str) -> Result<(), String>;
 
 /// The definition of a command-line option.
 #[derive(Debug)]
@@ -47,17 +47,17 @@ pub struct Opt {
     /// How many values the option takes.
     pub value: Value,
     /// The allowed values, or an empty list to allow any value.
-    pub possible: &'static [&'static str],
+    pub possible_values: &'static [&'static str],
     /// Whether it's an error to leave the option out.
     pub required: bool,
     /// The name of a group of mutually exclusive options, exactly one of which is required.
-    pub either: Option<&'static str>,
+    pub exclusive_group: Option<&'static str>,
     /// The name of another option that must be present whenever this one is.
-    pub needs: Option<&'static str>,
+    pub requires: Option<&'static str>,
     /// A single-character alias for a long option.
     pub short: Option<char>,
     /// Validates each value. It's ignored if the option has a list of allowed values.
-    pub check: Option<Check>,
+    pub validator: Option<ValueValidator>,
     /// A one-sentence description for the generated help, optionally followed by a blank line and
     /// an explanation of the allowed values. It's empty if the command has published help text.
     pub help: &'static str,
@@ -72,9 +72,9 @@ pub enum Value {
     /// The option takes exactly one value.
     One(&'static str),
     /// The option takes at least one value.
-    Several(&'static str),
+    OneOrMore(&'static str),
     /// The option takes any number of values and can be repeated.
-    Any(&'static str),
+    ZeroOrMore(&'static str),
 }
 
 /// The `help` subcommand that clap adds to every command that has subcommands.
@@ -89,22 +89,22 @@ impl CommandSpec {
     pub const PLAIN: Self = Self {
         name: "",
         about: "",
-        commands: &[],
+        subcommands: &[],
         options: &[],
         help: None,
-        page: None,
+        layout: None,
         version: "",
     };
 
     /// Returns the subcommands, followed by the implicit `help` if there are any.
-    pub fn all_commands(&self) -> Vec<&'static Self> {
-        let help = (!self.commands.is_empty()).then_some(&HELP);
-        self.commands.iter().chain(help).collect()
+    pub fn all_subcommands(&self) -> Vec<&'static Self> {
+        let help = (!self.subcommands.is_empty()).then_some(&HELP);
+        self.subcommands.iter().chain(help).collect()
     }
 
     /// Looks up a direct subcommand by name, including the implicit `help`.
     pub fn find(&self, name: &str) -> Option<&'static Self> {
-        self.all_commands()
+        self.all_subcommands()
             .into_iter()
             .find(|command| command.name == name)
     }
@@ -116,7 +116,7 @@ impl CommandSpec {
 
     /// Returns `true` if the command only groups its subcommands and can't run by itself.
     pub fn is_group(&self) -> bool {
-        !self.commands.is_empty() && self.options.is_empty()
+        !self.subcommands.is_empty() && self.options.is_empty()
     }
 }
 
@@ -125,12 +125,12 @@ impl Opt {
     pub const PLAIN: Self = Self {
         name: "",
         value: Value::None,
-        possible: &[],
+        possible_values: &[],
         required: false,
-        either: None,
-        needs: None,
+        exclusive_group: None,
+        requires: None,
         short: None,
-        check: None,
+        validator: None,
         help: "",
     };
 
@@ -153,8 +153,8 @@ impl fmt::Display for Opt {
         match self.value {
             Value::None => Ok(()),
             Value::One(name) => write!(f, " <{name}>"),
-            Value::Several(name) => write!(f, " <{name}>..."),
-            Value::Any(name) => write!(f, " [<{name}>...]"),
+            Value::OneOrMore(name) => write!(f, " <{name}>..."),
+            Value::ZeroOrMore(name) => write!(f, " [<{name}>...]"),
         }
     }
 }

@@ -8,6 +8,9 @@ mod build;
 mod command;
 mod parse;
 
-pub use build::Name;
-pub use command::{Check, CommandSpec, Opt, Page, Value};
+pub use build::BinName;
+pub use command::{CommandSpec, HelpLayout, Opt, Value, ValueValidator};
 pub use parse::{EarlyExit, Matches, parse};
+
+#[doc(hidden)]
+pub use crate::deprecated::arguments::*;

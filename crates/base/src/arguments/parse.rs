@@ -3,7 +3,7 @@
 use clap::{ArgMatches, parser::ValueSource};
 
 use super::{
-    build::{self, Name},
+    build::{self, BinName},
     command::{CommandSpec, Opt, Value},
 };
 
@@ -38,7 +38,7 @@ impl Matches {
     }
 
     /// Returns the names of the options on the command line.
-    pub fn given(&self) -> impl Iterator<Item = &'static str> {
+    pub fn option_names(&self) -> impl Iterator<Item = &'static str> {
         self.options.iter().map(|(option, _)| option.name)
     }
 
@@ -49,11 +49,11 @@ impl Matches {
 
     /// Returns the first value of the option `name`, or `None` if it's absent or has no value.
     pub fn get(&self, name: &str) -> Option<&str> {
-        self.all(name).first().map(String::as_str)
+        self.get_all(name).first().map(String::as_str)
     }
 
     /// Returns every value of the option `name`. The slice is empty if the option is absent.
-    pub fn all(&self, name: &str) -> &[String] {
+    pub fn get_all(&self, name: &str) -> &[String] {
         self.options
             .iter()
             .find(|(option, _)| option.name == name)
@@ -97,7 +97,7 @@ impl Matches {
 pub fn parse(
     root: &'static CommandSpec,
     args: &[String],
-    name: Name,
+    name: BinName,
 ) -> Result<Matches, EarlyExit> {
     let parsed = build::tool(root, name)
         .try_get_matches_from(args)

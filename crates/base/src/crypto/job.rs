@@ -2,7 +2,7 @@
 
 use serde::{Deserialize, Serialize};
 
-use super::{keys, search::Search, x509};
+use super::{keys, search::RsaKeySearch, x509};
 use crate::{bytes::Bytes, saved::embedded};
 
 /// A deterministic cryptographic computation that a program asks the front end to run.
@@ -10,7 +10,7 @@ use crate::{bytes::Bytes, saved::embedded};
 #[serde(rename_all = "kebab-case")]
 pub enum Job {
     /// Runs the next step of RSA key generation. Each step is short so that the user can interrupt.
-    Search(Search),
+    Search(RsaKeySearch),
     /// Generates an EC key from a seed. A 32-byte seed selects P-256, and a 48-byte seed P-384.
     NewEcKey(Bytes),
     /// Parses a key file, decrypting it if necessary.
@@ -22,12 +22,13 @@ pub enum Job {
         /// Whether to expect a public key instead of a private key.
         is_public: bool,
     },
-    /// Converts a key to another format. A public key can only be written as [`Form::Public`].
+    /// Converts a key to another format. A public key can only be written as [`KeyFormat::Public`].
     Write {
         /// The contents of the key file, in PEM or DER format.
         key: Bytes,
         /// The format to convert the key to.
-        form: Form,
+        #[serde(rename = "form")]
+        format: KeyFormat,
     },
     /// Signs a SHA-2 digest, using PKCS #1 v1.5 for an RSA key or ECDSA for an EC key.
     Sign {
@@ -73,14 +74,16 @@ pub enum Job {
 #[serde(rename_all = "kebab-case")]
 pub enum JobOutput {
     /// A step of RSA key generation finished, and the key isn't complete yet.
-    Searched {
+    #[serde(rename = "searched")]
+    SearchProgress {
         /// The number of prime candidates that this step tested.
         tested: u32,
         /// The state to pass to the next [`Job::Search`].
-        next: Search,
+        next: RsaKeySearch,
     },
     /// RSA key generation is complete.
-    Found {
+    #[serde(rename = "found")]
+    KeyFound {
         /// The number of prime candidates that the last step tested.
         tested: u32,
         /// The new private key, in PKCS #8 DER format.
@@ -96,7 +99,8 @@ pub enum JobOutput {
         modulus: Bytes,
     },
     /// A new EC key, a converted key file, or a signature.
-    Made(Bytes),
+    #[serde(rename = "made")]
+    Data(Bytes),
     /// The result of a [`Job::Verify`] or [`Job::VerifyBytes`].
     Verified {
         /// The algorithm and size of the public key.
@@ -105,17 +109,18 @@ pub enum JobOutput {
         is_valid: bool,
     },
     /// The result of a [`Job::X509`].
-    X509(#[serde(with = "embedded")] x509::Answer),
+    X509(#[serde(with = "embedded")] x509::TaskOutput),
     /// The result of a [`Job::Key`].
-    Key(#[serde(with = "embedded")] keys::Answer),
+    Key(#[serde(with = "embedded")] keys::TaskOutput),
     /// The job failed because its input was invalid.
-    Refused(Refusal),
+    #[serde(rename = "refused")]
+    Failed(JobError),
 }
 
 impl JobOutput {
     /// Returns the job that continues RSA key generation, or `None` if this output is final.
     pub fn next_job(&self) -> Option<Job> {
-        if let Self::Searched { next, .. } = self {
+        if let Self::SearchProgress { next, .. } = self {
             Some(Job::Search(next.clone()))
         } else {
             None
@@ -138,7 +143,7 @@ pub enum KeyKind {
 /// The reason that a [`Job`] failed.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, Serialize, Deserialize)]
 #[serde(rename_all = "kebab-case")]
-pub enum Refusal {
+pub enum JobError {
     /// The file doesn't contain the expected kind of key.
     NotAKey,
     /// The key is encrypted, and the passphrase doesn't decrypt it.
@@ -152,7 +157,7 @@ pub enum Refusal {
 /// The format of a key file.
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
 #[serde(rename_all = "kebab-case")]
-pub enum Form {
+pub enum KeyFormat {
     /// A private key in PKCS #1 (RSA) or SEC 1 (EC) format, as OpenSSL 1.0.2 writes it.
     Traditional {
         /// Whether to write PEM instead of DER.
@@ -183,7 +188,8 @@ pub struct Encryption {
     /// The passphrase that the encryption key is derived from.
     pub passphrase: String,
     /// The initialization vector, which is 16 random bytes.
-    pub vector: Bytes,
+    #[serde(rename = "vector")]
+    pub iv: Bytes,
 }
 
 #[cfg(test)]
@@ -195,11 +201,11 @@ mod tests {
     fn key_and_certificate_results_are_saved_as_json_strings() {
         for (output, text) in [
             (
-                JobOutput::Key(keys::Answer::Verified(true)),
+                JobOutput::Key(keys::TaskOutput::Verified(true)),
                 r#"{"key":"{\"verified\":true}"}"#,
             ),
             (
-                JobOutput::X509(x509::Answer::Read(Vec::new())),
+                JobOutput::X509(x509::TaskOutput::Read(Vec::new())),
                 r#"{"x509":"{\"read\":[]}"}"#,
             ),
         ] {

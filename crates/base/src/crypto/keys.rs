@@ -5,6 +5,9 @@ use serde::{Deserialize, Serialize};
 use super::{Job, JobOutput};
 use crate::{bytes::Bytes, saved};
 
+#[doc(hidden)]
+pub use crate::deprecated::crypto_keys::*;
+
 /// The algorithm that a key is used with.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, Serialize, Deserialize)]
 #[serde(rename_all = "kebab-case")]
@@ -43,7 +46,7 @@ pub enum Curve {
 
 /// The cryptographic contents of a key. Fields that don't apply to the key are empty.
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
-pub struct Material {
+pub struct KeyMaterial {
     /// Determines which of the other fields are set and how they're encoded.
     pub algorithm: Algorithm,
     /// The raw bytes of a secret key, a private key in PKCS #8 DER format, or an ML-DSA seed.
@@ -53,20 +56,20 @@ pub struct Material {
     #[serde(default, skip_serializing_if = "saved::is_default")]
     pub public: Bytes,
     /// The modulus of an RSA key, or the public point of an EC key.
-    #[serde(default, skip_serializing_if = "saved::is_default")]
-    pub number: Bytes,
+    #[serde(rename = "number", default, skip_serializing_if = "saved::is_default")]
+    pub public_value: Bytes,
     /// The public exponent of an RSA key.
     #[serde(default, skip_serializing_if = "saved::is_default")]
     pub exponent: Bytes,
     /// The three-byte key check value (`docs/reference/hsm-model.md` 6.3).
-    #[serde(default, skip_serializing_if = "saved::is_default")]
-    pub check: Bytes,
+    #[serde(rename = "check", default, skip_serializing_if = "saved::is_default")]
+    pub check_value: Bytes,
 }
 
-impl Material {
+impl KeyMaterial {
     /// Returns a copy without the secret, which leaves the public key of a key pair.
     #[must_use]
-    pub fn public_half(&self) -> Self {
+    pub fn to_public(&self) -> Self {
         Self {
             secret: Bytes::default(),
             ..self.clone()
@@ -158,7 +161,8 @@ pub enum Wrapping {
         /// Additional data that's authenticated but not encrypted.
         aad: Bytes,
         /// The length of the authentication tag, in bytes.
-        tag: usize,
+        #[serde(rename = "tag")]
+        tag_len: usize,
     },
     /// AES key wrap (RFC 3394) without padding.
     NoPad,
@@ -178,7 +182,7 @@ pub enum Wrapping {
 /// How to interpret the bytes of a key that's being imported or unwrapped.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, Serialize, Deserialize)]
 #[serde(rename_all = "kebab-case")]
-pub enum Reading {
+pub enum ImportFormat {
     /// The raw bytes of a secret key for this algorithm.
     Secret(Algorithm),
     /// An RSA private key in PKCS #8 DER format.
@@ -200,7 +204,8 @@ pub enum KeyFile {
     /// A PKCS #8 `PRIVATE KEY` file in which this key handle replaces the secret values.
     Reference(u32),
     /// A `CLOUDHSM KEY REFERENCE` file that contains this key handle and the public key.
-    OwnReference(u32),
+    #[serde(rename = "own-reference")]
+    CloudHsmReference(u32),
 }
 
 /// A key operation to run as a [`Job`]. Each seed is 32 random bytes.
@@ -208,34 +213,36 @@ pub enum KeyFile {
 #[serde(rename_all = "kebab-case")]
 pub enum Task {
     /// Generates a key, given `(algorithm, length, seed)`. The length is in bytes and applies only
-    /// to secret keys. RSA keys need a [`Search`](super::Search) instead.
+    /// to secret keys. RSA keys need a [`RsaKeySearch`](super::RsaKeySearch) instead.
     Generate(Algorithm, usize, Bytes),
     /// Parses the bytes of a key that's being imported.
-    Read(Reading, Bytes),
+    Read(ImportFormat, Bytes),
     /// Encodes a key as a PEM file that doesn't contain its secret.
-    Write(Material, KeyFile),
+    Write(KeyMaterial, KeyFile),
     /// Creates a signature, given `(key, message, seed)`.
-    Sign(Material, Message, Bytes),
+    Sign(KeyMaterial, Message, Bytes),
     /// Checks a signature, given `(key, message, signature)`.
-    Verify(Material, Message, Bytes),
+    Verify(KeyMaterial, Message, Bytes),
     /// Encrypts a key, given `(wrapping key, mechanism, payload, seed)`.
-    Wrap(Material, Wrapping, Bytes, Bytes),
+    Wrap(KeyMaterial, Wrapping, Bytes, Bytes),
     /// Decrypts and parses a key, given `(unwrapping key, mechanism, wrapped bytes, key type)`.
-    Unwrap(Material, Wrapping, Bytes, Reading),
+    Unwrap(KeyMaterial, Wrapping, Bytes, ImportFormat),
 }
 
 /// The result of a key [`Task`].
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
 #[serde(rename_all = "kebab-case")]
-pub enum Answer {
+pub enum TaskOutput {
     /// The key that was generated, parsed, or unwrapped.
-    Key(Material),
+    Key(KeyMaterial),
     /// A signature, a wrapped key, or the contents of a key file.
-    Made(Bytes),
+    #[serde(rename = "made")]
+    Data(Bytes),
     /// Whether the signature is valid.
     Verified(bool),
     /// The key or the data isn't valid for the operation.
-    Refused,
+    #[serde(rename = "refused")]
+    Failed,
 }
 
 impl From<&Task> for Job {
@@ -244,11 +251,11 @@ impl From<&Task> for Job {
     }
 }
 
-impl From<&JobOutput> for Answer {
+impl From<&JobOutput> for TaskOutput {
     fn from(output: &JobOutput) -> Self {
         match output {
             JobOutput::Key(result) => result.clone(),
-            _ => Self::Refused,
+            _ => Self::Failed,
         }
     }
 }

@@ -15,8 +15,11 @@ mod search;
 pub mod x509;
 
 pub use digest::Hasher;
-pub use job::{Encryption, Form, Job, JobOutput, KeyKind, Refusal};
-pub use search::Search;
+pub use job::{Encryption, Job, JobError, JobOutput, KeyFormat, KeyKind};
+pub use search::RsaKeySearch;
+
+#[doc(hidden)]
+pub use crate::deprecated::crypto::*;
 
 /// Returns `true` if `file` contains a PEM private key that's encrypted with a passphrase.
 pub fn is_protected(file: &[u8]) -> bool {

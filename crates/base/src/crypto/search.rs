@@ -6,45 +6,47 @@ use crate::bytes::Bytes;
 
 /// An in-progress search for the two primes of an RSA key.
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
-pub struct Search {
+pub struct RsaKeySearch {
     /// The size of the modulus, in bits.
     pub bits: u32,
     /// The 32 random bytes that determine which key is generated.
     pub seed: Bytes,
     /// The first prime, or `None` if it hasn't been found yet.
-    pub first: Option<Bytes>,
+    #[serde(rename = "first")]
+    pub first_prime: Option<Bytes>,
     /// The next number to test, or `None` if the search for the current prime hasn't started.
-    pub next: Option<Bytes>,
+    #[serde(rename = "next")]
+    pub next_candidate: Option<Bytes>,
     /// The public exponent, or `None` for the default of 65,537.
     #[serde(default, skip_serializing_if = "Option::is_none")]
     pub exponent: Option<u32>,
 }
 
-impl Search {
+impl RsaKeySearch {
     /// The smallest and largest supported modulus sizes, in bits. OpenSSL can go beyond both, but
     /// smaller keys aren't accepted anywhere and larger ones take minutes to generate.
-    pub const BITS: [u32; 2] = [1_024, 4_096];
+    pub const BITS_RANGE: [u32; 2] = [1_024, 4_096];
 
-    /// Returns `true` if `bits` is an even number in the supported range, [`Self::BITS`].
-    pub fn is_offered(bits: u32) -> bool {
-        let [min, max] = Self::BITS;
+    /// Returns `true` if `bits` is an even number in the supported range, [`Self::BITS_RANGE`].
+    pub fn is_supported_size(bits: u32) -> bool {
+        let [min, max] = Self::BITS_RANGE;
         bits.is_multiple_of(2) && (min..=max).contains(&bits)
     }
 
     /// Starts a search for a key with a modulus of `bits` bits, which must be a
-    /// [supported size](Self::is_offered).
+    /// [supported size](Self::is_supported_size).
     pub fn new(bits: u32, seed: [u8; 32]) -> Self {
         Self {
             bits,
             seed: Bytes(seed.to_vec()),
-            first: None,
-            next: None,
+            first_prime: None,
+            next_candidate: None,
             exponent: None,
         }
     }
 
     /// Returns `true` if the search has moved on to the second prime.
-    pub fn has_first(&self) -> bool {
-        self.first.is_some()
+    pub fn has_first_prime(&self) -> bool {
+        self.first_prime.is_some()
     }
 }

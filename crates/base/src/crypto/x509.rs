@@ -6,6 +6,9 @@ use serde::{Deserialize, Serialize};
 use super::{Job, JobOutput, KeyKind};
 use crate::bytes::Bytes;
 
+#[doc(hidden)]
+pub use crate::deprecated::crypto_x509::*;
+
 /// The maximum number of certificates in one file. Parsing each one requires a signature check.
 pub const CERTIFICATES_MAX: usize = 200;
 
@@ -13,7 +16,7 @@ pub const CERTIFICATES_MAX: usize = 200;
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
 #[serde(rename_all = "kebab-case")]
 pub enum Task {
-    /// Parses every certificate or CSR in a file. The result is [`Answer::Read`].
+    /// Parses every certificate or CSR in a file. The result is [`TaskOutput::Read`].
     Read {
         /// The contents of the file to parse.
         file: Bytes,
@@ -22,10 +25,10 @@ pub enum Task {
         /// Whether the file is in PEM format instead of DER.
         is_pem: bool,
     },
-    /// Creates and signs a certificate or CSR. The result is [`Answer::Read`].
+    /// Creates and signs a certificate or CSR. The result is [`TaskOutput::Read`].
     Sign(Box<Template>),
     /// Builds and verifies the chain from a certificate to a root. The result is
-    /// [`Answer::Checked`].
+    /// [`TaskOutput::Checked`].
     Check {
         /// The certificate at the start of the chain.
         certificate: Box<Certificate>,
@@ -41,7 +44,7 @@ pub enum Task {
 /// The result of a certificate [`Task`].
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
 #[serde(rename_all = "kebab-case")]
-pub enum Answer {
+pub enum TaskOutput {
     /// The certificates or CSRs that were parsed or signed. The list is empty if any is malformed.
     Read(Vec<Certificate>),
     /// The chain that [`Task::Check`] built, including any verification errors.
@@ -50,12 +53,12 @@ pub enum Answer {
 
 impl Task {
     /// Wraps the task in a [`Job`] that a program can wait for.
-    pub fn job(self) -> Job {
+    pub fn into_job(self) -> Job {
         Job::X509(Box::new(self))
     }
 }
 
-impl Answer {
+impl TaskOutput {
     /// Extracts the certificates that a job parsed or signed. Any other output gives an empty list.
     pub fn certificates(output: &JobOutput) -> Vec<Certificate> {
         if let JobOutput::X509(Self::Read(certificates)) = output {
@@ -66,13 +69,13 @@ impl Answer {
     }
 
     /// Extracts the chain that a job verified. Any other output gives a chain that fails with
-    /// [`Flaw::NoLocalIssuer`].
+    /// [`ChainError::NoLocalIssuer`].
     pub fn chain(output: &JobOutput) -> Chain {
         match output {
             JobOutput::X509(Self::Checked(chain)) => chain.clone(),
             _ => Chain {
                 subjects: vec![Name::default()],
-                flaws: vec![(0, Flaw::NoLocalIssuer)],
+                errors: vec![(0, ChainError::NoLocalIssuer)],
                 unsupported_algorithm: None,
             },
         }
@@ -117,7 +120,8 @@ pub const ATTRIBUTES: [(&str, &str); 10] = [
 #[derive(Clone, Debug, Default, PartialEq, Eq, Serialize, Deserialize)]
 pub struct Name {
     /// The relative distinguished names. Each is a list of one or more `(short name, value)` pairs.
-    pub parts: Vec<Vec<(String, String)>>,
+    #[serde(rename = "parts")]
+    pub rdns: Vec<Vec<(String, String)>>,
     /// The original DER encoding. It's empty if the name wasn't parsed from a certificate or CSR.
     pub der: Bytes,
     /// The name hash that OpenSSL uses to look up a certificate in a directory.
@@ -126,8 +130,8 @@ pub struct Name {
 
 impl Name {
     /// Returns the first `CN` attribute, or an empty string if there isn't one.
-    pub fn common(&self) -> &str {
-        self.parts
+    pub fn common_name(&self) -> &str {
+        self.rdns
             .iter()
             .flatten()
             .find(|(name, _)| name == "CN")
@@ -204,7 +208,8 @@ pub struct Certificate {
     /// The public key's algorithm and size, or `None` if that kind of key isn't simulated.
     pub kind: Option<KeyKind>,
     /// The modulus of an RSA key, or the public point of an EC key.
-    pub number: Bytes,
+    #[serde(rename = "number")]
+    pub public_value: Bytes,
     /// The public exponent of an RSA key.
     pub exponent: u64,
     /// The extensions, as `(is_critical, extension)` pairs.
@@ -269,7 +274,8 @@ pub struct Chain {
     /// The subject of each certificate, starting with the one being verified.
     pub subjects: Vec<Name>,
     /// The verification errors as `(depth, error)` pairs, in the order that OpenSSL reports them.
-    pub flaws: Vec<(usize, Flaw)>,
+    #[serde(rename = "flaws")]
+    pub errors: Vec<(usize, ChainError)>,
     /// A signature algorithm in the chain that isn't simulated. If this is set, the chain couldn't
     /// be verified and the list of errors is meaningless.
     #[serde(default, skip_serializing_if = "Option::is_none")]
@@ -279,11 +285,12 @@ pub struct Chain {
 /// A certificate verification error. Each discriminant is OpenSSL's code for that error.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, Serialize, Deserialize)]
 #[serde(rename_all = "kebab-case")]
-pub enum Flaw {
+pub enum ChainError {
     /// A trusted certificate isn't a root, and its issuer wasn't found.
     NoIssuer = 2,
     /// The signature doesn't match the issuer's key.
-    Signature = 7,
+    #[serde(rename = "signature")]
+    BadSignature = 7,
     /// The certificate's validity period hasn't started.
     NotYetValid = 9,
     /// The certificate's validity period has ended.
@@ -295,5 +302,6 @@ pub enum Flaw {
     /// The issuer of an untrusted certificate wasn't found.
     NoLocalIssuer = 20,
     /// The issuer isn't allowed to sign certificates.
-    NoCa = 79,
+    #[serde(rename = "no-ca")]
+    InvalidCa = 79,
 }

@@ -79,7 +79,7 @@ pub fn write<T: Serialize + ?Sized>(value: &T) -> String {
 ///
 /// # Panics
 /// Panics in the same cases as [`write()`].
-pub fn write_indented<T: Serialize + ?Sized>(value: &T) -> String {
+pub fn write_pretty<T: Serialize + ?Sized>(value: &T) -> String {
     serde_json::to_string_pretty(value).expect("the value should be representable as JSON")
 }
 
@@ -87,7 +87,7 @@ pub fn write_indented<T: Serialize + ?Sized>(value: &T) -> String {
 ///
 /// # Panics
 /// Panics in the same cases as [`write()`].
-pub fn write_tree<T: Serialize + ?Sized>(value: &T) -> Value {
+pub fn to_value<T: Serialize + ?Sized>(value: &T) -> Value {
     serde_json::to_value(value).expect("the value should be representable as JSON")
 }
 
@@ -142,14 +142,14 @@ pub fn is_too_deep(text: &str) -> bool {
 /// # Errors
 /// Fails if [`parse`] rejects the text or if the JSON doesn't match `T`.
 pub fn read<T: DeserializeOwned>(text: &str) -> Result<T, Error> {
-    read_tree(&parse(text)?)
+    from_value(&parse(text)?)
 }
 
 /// Deserializes a `T` from JSON that has already been parsed.
 ///
 /// # Errors
 /// Returns [`Error::Unexpected`] if the JSON doesn't match `T`.
-pub fn read_tree<T: DeserializeOwned>(value: &Value) -> Result<T, Error> {
+pub fn from_value<T: DeserializeOwned>(value: &Value) -> Result<T, Error> {
     serde_path_to_error::deserialize(value).map_err(|error| {
         let path: Vec<_> = error.path().iter().filter_map(segment_name).collect();
         let message = error.into_inner().to_string();

@@ -78,7 +78,7 @@ pub(crate) fn aws_arguments(arguments: Vec<String>) -> Vec<String> {
     names
         .into_iter()
         .filter_map(encode)
-        .chain(aws_cli::with_home(arguments, &home.to_string_lossy()))
+        .chain(aws_cli::expand_home(arguments, &home.to_string_lossy()))
         .collect()
 }
 
@@ -93,9 +93,9 @@ pub(crate) fn find_program(name: &Path) -> Option<PathBuf> {
     if name.components().count() > 1 || name.is_absolute() {
         return Some(name.to_owned());
     }
-    let folders = env::var_os("PATH")?;
-    env::split_paths(&folders)
-        .map(|folder| folder.join(name))
+    let directories = env::var_os("PATH")?;
+    env::split_paths(&directories)
+        .map(|directory| directory.join(name))
         .find(|path| path.is_file())
 }
 

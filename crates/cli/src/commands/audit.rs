@@ -1,7 +1,7 @@
 //! `hsm-dojo audit`: prints the HSM audit logs as JSON, or in the format used by CloudWatch Logs
 //! (`docs/reference/hsm-model.md` 10).
 
-use dojo_base::{saved, text::visible};
+use dojo_base::{saved, text::escape_control};
 use dojo_cluster::{
     hsm::{AuditEvent, SessionHandle},
     hsm_text,
@@ -74,10 +74,16 @@ fn select_rows<'a>(world: &'a World, address: Option<&str>) -> Result<Vec<AuditR
 /// Formats records as they appear in CloudWatch Logs. Control characters other than tabs are
 /// escaped, since they can appear in usernames.
 fn format_text(world: &World, rows: &[AuditRow]) -> String {
-    view::raw(world, rows)
+    view::raw_audit_log(world, rows)
         .trim_end()
         .lines()
-        .map(|line| line.split('\t').map(visible).collect::<Vec<_>>().join("\t") + "\n")
+        .map(|line| {
+            line.split('\t')
+                .map(escape_control)
+                .collect::<Vec<_>>()
+                .join("\t")
+                + "\n"
+        })
         .collect()
 }
 
@@ -92,7 +98,7 @@ fn format_json(world: &World, rows: &[AuditRow]) -> String {
             opcode,
             session,
             response,
-            about,
+            user,
             keys,
         } = event;
         let record = Record {
@@ -105,8 +111,8 @@ fn format_json(world: &World, rows: &[AuditRow]) -> String {
             session: *session,
             response: response.code,
             response_text: hsm_text::response_text(response).to_owned(),
-            user_name: about.as_ref().map(|(name, _)| name.to_string()),
-            user_type: about
+            user_name: user.as_ref().map(|(name, _)| name.to_string()),
+            user_type: user
                 .as_ref()
                 .map(|(_, user_type)| user_type.audit_name().to_owned()),
             key_handle: keys.map(|(secret, _)| secret),

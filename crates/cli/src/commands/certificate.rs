@@ -6,7 +6,7 @@ use std::path::Path;
 use dojo_base::diagnosis::{Expected, diagnose};
 use dojo_cluster::{
     cloud::Cluster,
-    hsm::{Verdict, first_certificate},
+    hsm::{TrustVerdict, first_certificate},
 };
 use x509_cert::{Certificate, der::Decode};
 
@@ -113,9 +113,9 @@ pub(crate) fn explain(path: &Path, contents: Option<&[u8]>, cluster: &Cluster) -
 
     let cause = match contents.map(|bytes| (bytes, hsm.verify_trust_anchor(bytes))) {
         None => format!("{path} is missing or can't be read"),
-        Some((_, Verdict::Right)) => return None,
+        Some((_, TrustVerdict::Trusted)) => return None,
         // The tool has already explained what's wrong with the format.
-        Some((bytes, Verdict::NotACertificate))
+        Some((bytes, TrustVerdict::NotACertificate))
             if diagnose(bytes, Expected::Certificate).is_some() =>
         {
             return Some(advice);

@@ -4,8 +4,8 @@
 
 mod words;
 
-use dojo_base::text::visible;
-use dojo_cluster::hsm::is_user_name;
+use dojo_base::text::escape_control;
+use dojo_cluster::hsm::is_valid_user_name;
 use dojo_lab::{
     course::{Fact, Scene},
     host::{UnsupportedCalls, World, keys},
@@ -111,7 +111,7 @@ const SERVICES: [&str; 2] = ["3", "4"];
 /// Exit status if any condition isn't met.
 const EXIT_FAILED: i32 = 1;
 
-/// A fact's field names and values, as [`Fact::read`] expects them.
+/// A fact's field names and values, as [`Fact::parse`] expects them.
 type Fields = Vec<(String, String)>;
 
 /// A condition from the command line.
@@ -141,12 +141,12 @@ pub(crate) fn run(command_args: CommandArgs) -> Result<i32, Failure> {
         if let Some(name) = condition.unknown_user(&world) {
             report += &format!(
                 "check failed: {} (no HSM has a user named {name})\n",
-                visible(text)
+                escape_control(text)
             );
         } else if !condition.is_met(&world) {
             report += &format!(
                 "check failed: {}{}\n",
-                visible(text),
+                escape_control(text),
                 condition.describe_failing_hsms(&world)
             );
         }
@@ -279,8 +279,8 @@ impl Condition {
                     .collect();
                 hsms.unwrap_or(on).is_met(&results)
             }
-            (_, Some(hsms)) => fact.clone().with_on(hsms.clone()).holds(&scene),
-            (_, None) => fact.holds(&scene),
+            (_, Some(hsms)) => fact.clone().with_on(hsms.clone()).is_true(&scene),
+            (_, None) => fact.is_true(&scene),
         };
         self.facts.iter().any(is_true) != self.is_negated
     }
@@ -292,7 +292,7 @@ impl Condition {
         | Fact::LockedOut { name, .. }
         | Fact::Failures { name, .. }
         | Fact::KeyRegistered { name, .. }
-        | Fact::ServersAgree {
+        | Fact::HsmsInSync {
             name: Some(name), ..
         }) = self.facts.first()?
         else {
@@ -320,7 +320,7 @@ impl Condition {
         let on = self.facts.first().and_then(Fact::on);
         let is_cluster_wide = matches!(on, Some(Quantifier::Everywhere | Quantifier::Somewhere));
         if is_cluster_wide && !failing.is_empty() && failing.len() < nodes.len() {
-            format!(" (fails on {})", visible(&failing.join(", ")))
+            format!(" (fails on {})", escape_control(&failing.join(", ")))
         } else {
             String::new()
         }
@@ -394,7 +394,7 @@ fn parse_key_conditions(text: &str, words: &[Word]) -> Result<Vec<String>, Strin
         .find(|word| word.text() == text)
         .map(|word| word.items.clone())
         .unwrap_or_default();
-    keys::check_conditions(&as_strs(&conditions)).map_err(|reason| {
+    keys::validate_condition_list(&as_strs(&conditions)).map_err(|reason| {
         format!("{reason}. If a value contains spaces or commas, put quotes around it.")
     })?;
     Ok(conditions)
@@ -407,7 +407,7 @@ fn check_user_names(names: &str, words: &[Word], form: &str) -> Result<(), Strin
         let is_own_word = words
             .iter()
             .any(|word| word.text() == name && (word.is_quoted || name != "on"));
-        if !is_user_name(name) || !is_own_word {
+        if !is_valid_user_name(name) || !is_own_word {
             return Err(format!(
                 "{name:?} isn't a valid username. Expected '{form}'."
             ));
@@ -418,7 +418,7 @@ fn check_user_names(names: &str, words: &[Word], form: &str) -> Result<(), Strin
 
 /// Builds one fact for each user type that the fields allow.
 fn read_facts(kind: &FactKind, fields: &Fields) -> Result<Vec<Fact>, String> {
-    let read = |fields: &Fields| Fact::read(kind.name, fields).map_err(|reason| reason + ".");
+    let read = |fields: &Fields| Fact::parse(kind.name, fields).map_err(|reason| reason + ".");
     let types = match field_value(fields, "type") {
         None if kind.fields.contains(&"type") => UserKind::VARIANTS,
         Some("admin") => &["CO", "PCO"],

@@ -1,11 +1,11 @@
 //! `hsm-dojo fault` and the shell's `:fault` command, which list, inject, and clear HSM faults.
 
-use dojo_base::{saved, text::visible};
+use dojo_base::{saved, text::escape_control};
 use dojo_cluster::{
     cloud::{COMMANDS, Fault, Node},
     hsm::{HsmError, UserType},
     hsm_text,
-    hsm_text::user_type_word,
+    hsm_text::user_type_name,
 };
 use dojo_lab::{
     host::{Flavour, Unchanged, World},
@@ -94,10 +94,10 @@ fn apply(world: &mut World, input: Input) -> Result<String, Failure> {
     match outcome {
         Ok(message)
         | Err(Unchanged {
-            is_so_already: true,
-            why: message,
+            already_in_state: true,
+            reason: message,
         }) => Ok(message),
-        Err(Unchanged { why: reason, .. }) => {
+        Err(Unchanged { reason, .. }) => {
             Err(Failure::Usage(format!("nothing was changed: {reason}.")))
         }
     }
@@ -125,8 +125,8 @@ struct OtherLogin<'a> {
 /// Formats an HSM's faults in the same syntax that sets them. An HSM without faults is `healthy`.
 fn conditions(node: &Node) -> Vec<String> {
     match node.faults().list() {
-        [] => vec![Fault::Healthy.words()],
-        faults => faults.iter().map(Fault::words).collect(),
+        [] => vec![Fault::Healthy.to_spec()],
+        faults => faults.iter().map(Fault::to_spec).collect(),
     }
 }
 
@@ -139,7 +139,7 @@ fn list_json(world: &World) -> String {
             hsm: node.hsm().id(),
             conditions: conditions(node),
             elsewhere: node.hsm().logged_in_elsewhere().map(|user| OtherLogin {
-                user_type: user_type_word(user.user_type()),
+                user_type: user_type_name(user.user_type()),
                 name: user.name(),
             }),
         };
@@ -162,11 +162,11 @@ pub(crate) fn list(world: &World) -> Vec<String> {
         if let Some(user) = node.hsm().logged_in_elsewhere() {
             line += &format!(
                 ", {} {} logged in elsewhere",
-                user_type_word(user.user_type()),
+                user_type_name(user.user_type()),
                 user.name()
             );
         }
-        lines.push(visible(&line).into_owned());
+        lines.push(escape_control(&line).into_owned());
     }
     lines
 }
@@ -213,17 +213,17 @@ fn usage_hint() -> String {
 /// Parses one fault from a semicolon-separated list. The error identifies the invalid argument if
 /// possible, and otherwise quotes the whole command from `all_words`.
 fn parse_fault(text: &str, all_words: &[&str]) -> Result<Fault, String> {
-    if let Some(fault) = Fault::find(text) {
+    if let Some(fault) = Fault::parse(text) {
         return Ok(fault);
     }
 
     let words: Vec<_> = text.split(' ').collect();
     let message = match words.as_slice() {
-        ["fails", .., times, _] if Fault::times(times).is_none() => format!(
+        ["fails", .., times, _] if Fault::parse_times(times).is_none() => format!(
             "{times:?} isn't a valid count. Specify how many operations should fail (1 or more), \
              as in 'fails createUser 1 user-exists'."
         ),
-        ["fails", .., _, error] if HsmError::named(error).is_none() => {
+        ["fails", .., _, error] if HsmError::from_name(error).is_none() => {
             let valid: Vec<_> = HsmError::ALL
                 .iter()
                 .filter_map(|error| Some(format!("{} ({})", error.id(), error.code()?)))
@@ -322,7 +322,7 @@ mod tests {
         let Ok(Some(Input::Fault { change, .. })) = parse(&several) else {
             panic!("expected a list of faults")
         };
-        let planned = Fault::find("fails createUser bob 1 quorum-missing").unwrap();
+        let planned = Fault::parse("fails createUser bob 1 quorum-missing").unwrap();
         assert_eq!(change, NodeChange::Faults(vec![Fault::Slow, planned]));
 
         assert!(matches!(parse(&["add"]), Ok(Some(Input::AddHsm))));

@@ -12,7 +12,7 @@ use crate::{
     failure::Failure,
     terminal::screen,
     world::{
-        client_folder::{ClientFolder, TRUST_ANCHOR, etc_files},
+        client_directory::{ClientDirectory, TRUST_ANCHOR, etc_files},
         installation::Installation,
         settings::{Settings, describe_state},
     },
@@ -43,7 +43,7 @@ pub(crate) fn init(command_args: CommandArgs) -> Result<i32, Failure> {
     if needs_cluster
         && settings
             .preset
-            .is_some_and(|preset| preset.empty_in().is_some())
+            .is_some_and(|preset| preset.empty_account_era().is_some())
     {
         return Err(Subcommand::Init.usage_error(
             "--unconfigured, --trust-anchor, and --cluster-id require a preset that has a cluster",
@@ -71,17 +71,17 @@ pub(crate) fn init(command_args: CommandArgs) -> Result<i32, Failure> {
         && let Some(previous) = &previous
     {
         return Err(file
-            .error(StateError::Taken(describe_state(previous)))
+            .error(StateError::AlreadyInitialized(describe_state(previous)))
             .into());
     }
 
     let mut state = State::World(Box::new(SharedWorld::new(origin.world(), Some(origin))));
     if let Some(previous) = &previous
-        && let Some(folder) = ClientFolder::find(file.path(), Some(previous), None)
+        && let Some(directory) = ClientDirectory::find(file.path(), Some(previous), None)
     {
-        let folder = folder.repopulate(state.world())?;
-        folder.link_from(file.path(), &mut state, false);
-        report_preexisting_files(&folder);
+        let directory = directory.repopulate(state.world())?;
+        directory.link_from(file.path(), &mut state, false);
+        report_preexisting_files(&directory);
     }
     lock.replace(&state)?;
 
@@ -105,12 +105,12 @@ pub(crate) fn install(command_args: CommandArgs) -> Result<i32, Failure> {
         aws,
         ..
     } = command_args;
-    let [folder] = operands.as_slice() else {
+    let [directory] = operands.as_slice() else {
         return Err(
             Subcommand::Install.usage_error("specify exactly one directory to install into")
         );
     };
-    let folder = PathBuf::from(folder);
+    let directory = PathBuf::from(directory);
     let settings = Settings::new(world_options, None)?;
     let Some(path) = &settings.state else {
         return Err(Subcommand::Install.usage_error("missing a state file"));
@@ -125,15 +125,15 @@ pub(crate) fn install(command_args: CommandArgs) -> Result<i32, Failure> {
     let path = absolute(path);
     let installation = settings
         .to_installation(path.clone())
-        .link(&folder, &link_names(aws))?;
+        .link(&directory, &link_names(aws))?;
     let names = link_names(aws).join(", ");
     screen::print_notice(&format!(
         "Installed {names} in {}. These tools use the state file {}.",
-        folder.display(),
+        directory.display(),
         path.display()
     ));
 
-    match set_up_client_folder(installation, &settings, &file, state.as_ref()) {
+    match set_up_client_directory(installation, &settings, &file, state.as_ref()) {
         Ok(None) => {}
         Ok(Some(client)) => {
             screen::print_notice(&format!(
@@ -150,9 +150,9 @@ pub(crate) fn install(command_args: CommandArgs) -> Result<i32, Failure> {
     Ok(0)
 }
 
-fn report_preexisting_files(folder: &ClientFolder) {
-    if !folder.preexisting().is_empty() {
-        let names = folder.preexisting().join(", ");
+fn report_preexisting_files(directory: &ClientDirectory) {
+    if !directory.preexisting().is_empty() {
+        let names = directory.preexisting().join(", ");
         screen::print_notice(&format!(
             "The tools will read these existing files but never overwrite them: {names}."
         ));
@@ -161,12 +161,12 @@ fn report_preexisting_files(folder: &ClientFolder) {
 
 /// Creates or updates an installation's configuration directory. Returns `None` for a Windows
 /// world, which doesn't use one.
-fn set_up_client_folder(
+fn set_up_client_directory(
     installation: Installation,
     settings: &Settings,
     file: &StateFile,
     state: Option<&State>,
-) -> Result<Option<ClientFolder>, Failure> {
+) -> Result<Option<ClientDirectory>, Failure> {
     let world = state.map_or_else(
         || settings.origin(Flavour::default()).world(),
         |state| state.world().clone(),
@@ -176,9 +176,9 @@ fn set_up_client_folder(
     }
 
     // The directory is the source of truth, so don't reset one that already belongs to this world.
-    let existing = ClientFolder::for_state_file(installation.clone(), file.path())
-        .filter(|folder| folder.is_linked_from(file.path(), state));
-    let folder = if let Some(existing) = existing
+    let existing = ClientDirectory::for_state_file(installation.clone(), file.path())
+        .filter(|directory| directory.is_linked_from(file.path(), state));
+    let directory = if let Some(existing) = existing
         && let Some(State::World(shared)) = state
     {
         // The current world still has copies of any files that the user removed, so take their
@@ -192,16 +192,16 @@ fn set_up_client_folder(
         if state.is_none() {
             files.remove(TRUST_ANCHOR);
         }
-        ClientFolder::populate(installation, &files)?
+        ClientDirectory::populate(installation, &files)?
     };
 
     // If the state file can't be locked now, the first tool that uses it adds the link instead.
     if matches!(state, Some(State::World(_)))
         && let Ok(lock) = file.lock()
         && let Some(mut state) = lock.read()?
-        && folder.link_from(file.path(), &mut state, false)
+        && directory.link_from(file.path(), &mut state, false)
     {
         lock.save(&state)?;
     }
-    Ok(Some(folder))
+    Ok(Some(directory))
 }

@@ -2,7 +2,7 @@
 
 use std::{fs::File, io::Read, path::Path};
 
-use dojo_lab::handed;
+use dojo_lab::exchange_file;
 
 /// Reads a text file, stopping as soon as it exceeds the size limit.
 ///
@@ -13,9 +13,9 @@ pub(crate) fn read(path: &Path) -> Result<String, String> {
     let mut bytes = Vec::new();
     File::open(path)
         .and_then(|file| {
-            file.take(handed::BYTES_MAX as u64 + 1)
+            file.take(exchange_file::BYTES_MAX as u64 + 1)
                 .read_to_end(&mut bytes)
         })
         .map_err(|error| format!("the file can't be read: {error}"))?;
-    handed::text(&bytes)
+    exchange_file::decode_text(&bytes)
 }

@@ -3,9 +3,9 @@
 
 use std::{path::Path, rc::Rc};
 
-use dojo_base::text::{undirected, visible};
+use dojo_base::text::{escape_bidi, escape_control};
 use dojo_cluster::assets::Certificates;
-use dojo_lab::{authoring, authoring::Trial, course, view};
+use dojo_lab::{authoring, authoring::LessonTests, course, view};
 
 use super::input_file;
 use crate::{
@@ -63,8 +63,8 @@ pub(crate) fn run(command_args: CommandArgs) -> Result<i32, Failure> {
 /// Validates a lesson file and runs its tests, printing any problems in the style of a compiler.
 /// Returns `true` if there were none.
 fn check(path: &Path) -> Result<bool, Failure> {
-    let file = visible(&path.display().to_string()).into_owned();
-    let print = |text: &str| Screen::new().print(&format!("{}\n", undirected(text)));
+    let file = escape_control(&path.display().to_string()).into_owned();
+    let print = |text: &str| Screen::new().print(&format!("{}\n", escape_bidi(text)));
 
     let text = match input_file::read(path) {
         Ok(text) => text,
@@ -84,17 +84,17 @@ fn check(path: &Path) -> Result<bool, Failure> {
     let mut passed = true;
     for version in &versions {
         let host = if versions.len() > 1 {
-            format!(" ({})", version.own.lesson().host)
+            format!(" ({})", version.custom_lesson.lesson().host)
         } else {
             String::new()
         };
         let certificates = Rc::new(Certificates::built_in());
-        let report = Trial::new(version, Some(certificates), Some(dojo_jobs::run)).all();
-        for problem in &report.flaws {
+        let report = LessonTests::new(version, Some(certificates), Some(dojo_jobs::run)).run_all();
+        for problem in &report.failures {
             print(&format!("{file}:{problem}"))?;
         }
         print(&format!("{file}{host}: {}", report.summary()))?;
-        passed &= report.flaws.is_empty();
+        passed &= report.failures.is_empty();
     }
     Ok(passed)
 }

@@ -9,14 +9,14 @@ const MIN_ID_WIDTH: usize = 12;
 
 /// Formats the lessons and presets as two aligned tables.
 pub(crate) fn text() -> String {
-    let width = course::catalogue()
+    let width = course::catalog()
         .iter()
         .map(|lesson| lesson.id.len())
         .max()
         .unwrap_or_default()
         .max(MIN_ID_WIDTH);
 
-    let lessons: String = course::catalogue()
+    let lessons: String = course::catalog()
         .iter()
         .map(|lesson| {
             format!(
@@ -47,7 +47,7 @@ struct Row<'a> {
 
 /// Formats the lessons and presets as JSON, with one object per line.
 pub(crate) fn json() -> String {
-    let lessons = course::catalogue().iter().map(|lesson| Row {
+    let lessons = course::catalog().iter().map(|lesson| Row {
         kind: "lesson",
         id: lesson.id,
         title: lesson.title,

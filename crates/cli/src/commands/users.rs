@@ -1,10 +1,10 @@
 //! `hsm-dojo users`: lists the users on each HSM, as text or JSON.
 
-use dojo_base::{saved, text::visible};
+use dojo_base::{saved, text::escape_control};
 use dojo_cluster::{
     cloud::Node,
     hsm::{Client, User},
-    hsm_text::user_type_word,
+    hsm_text::user_type_name,
 };
 use dojo_lab::host::World;
 use serde::Serialize;
@@ -50,7 +50,7 @@ impl<'a> Row<'a> {
             address: &node.eni_ip,
             hsm: hsm.id(),
             id: user.id(),
-            user_type: user_type_word(user.user_type()),
+            user_type: user_type_name(user.user_type()),
             name: user.name(),
             login_failures: user.login_failures(),
             locked: hsm.is_locked(user),
@@ -84,7 +84,7 @@ impl<'a> Row<'a> {
         for note in notes.into_iter().flatten() {
             line += &format!(", {note}");
         }
-        visible(&line).into_owned() + "\n"
+        escape_control(&line).into_owned() + "\n"
     }
 }
 

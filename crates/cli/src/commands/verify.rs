@@ -4,11 +4,11 @@ use std::path::Path;
 
 use dojo_base::{
     saved,
-    text::{undirected, visible},
+    text::{escape_bidi, escape_control},
 };
 use dojo_lab::{
     results,
-    results::{Checked, Class, ResultFile, Verdict},
+    results::{CheckedResult, ClassReport, ResultFile, Verdict},
 };
 use serde_json::json;
 
@@ -44,7 +44,7 @@ pub(crate) fn run(command_args: CommandArgs) -> Result<i32, Failure> {
     for path in operands.iter().map(Path::new) {
         let file = path.display().to_string();
         match input_file::read(path).and_then(|text| ResultFile::read(&text)) {
-            Ok(result) => reports.push(results::check_now(file, result, dojo_jobs::run)),
+            Ok(result) => reports.push(results::check_blocking(file, result, dojo_jobs::run)),
             Err(reason) => {
                 screen::print_notice(&escape(&format!("Couldn't verify {file}: {reason}.")));
             }
@@ -69,23 +69,23 @@ pub(crate) fn run(command_args: CommandArgs) -> Result<i32, Failure> {
     Screen::new().print(&output)?;
 
     let has_unreadable_file = reports.len() < operands.len();
-    if has_unreadable_file || reports.iter().any(|report| report.verdict.is_wrong()) {
+    if has_unreadable_file || reports.iter().any(|report| report.verdict.is_invalid()) {
         return Ok(EXIT_FAILED);
     }
     let all_verified = reports
         .iter()
-        .all(|report| matches!(report.verdict, Verdict::Follows(_)));
+        .all(|report| matches!(report.verdict, Verdict::Verified(_)));
     Ok(if all_verified { 0 } else { EXIT_UNVERIFIED })
 }
 
 /// Escapes control and bidirectional formatting characters, since result files are untrusted.
 fn escape(line: &str) -> String {
-    undirected(&visible(line)).into_owned()
+    escape_bidi(&escape_control(line)).into_owned()
 }
 
 /// Formats one file's verdict, followed by a line for each attempt.
-fn report_lines(report: &Checked) -> Vec<String> {
-    let Checked {
+fn report_lines(report: &CheckedResult) -> Vec<String> {
+    let CheckedResult {
         file,
         result,
         verdict,
@@ -104,7 +104,7 @@ fn report_lines(report: &Checked) -> Vec<String> {
             .exam
             .map(|minutes| format!(", {minutes}-minute exam"))
             .unwrap_or_default();
-        let counts = if result.counting() == Some(index) && result.attempts.len() > 1 {
+        let counts = if result.graded_index() == Some(index) && result.attempts.len() > 1 {
             " (this attempt counts)"
         } else {
             ""
@@ -112,18 +112,18 @@ fn report_lines(report: &Checked) -> Vec<String> {
         lines.push(format!(
             "  attempt {}{exam}{counts}: {}; {}",
             index + 1,
-            attempt.claim.words(),
-            attempt.claim.counts()
+            attempt.claim.status(),
+            attempt.claim.stats()
         ));
     }
     lines
 }
 
 /// Formats the summary for the whole class: the most common mistakes, followed by any remarks.
-fn class_lines(reports: &[Checked]) -> Vec<String> {
-    let Class {
+fn class_lines(reports: &[CheckedResult]) -> Vec<String> {
+    let ClassReport {
         mistakes, remarks, ..
-    } = Class::of(reports);
+    } = ClassReport::new(reports);
     let mut lines = Vec::new();
     if !mistakes.is_empty() {
         lines.extend([String::new(), "Mistakes, most common first:".to_owned()]);
@@ -131,7 +131,7 @@ fn class_lines(reports: &[Checked]) -> Vec<String> {
             lines.push(format!(
                 "  {} ({})",
                 mistake.text,
-                mistake.people.join(", ")
+                mistake.learners.join(", ")
             ));
         }
     }
@@ -142,14 +142,14 @@ fn class_lines(reports: &[Checked]) -> Vec<String> {
     lines
 }
 
-fn to_json(report: &Checked) -> String {
-    let Checked {
+fn to_json(report: &CheckedResult) -> String {
+    let CheckedResult {
         file,
         result,
         verdict,
     } = report;
     let attempts = result.attempts.iter().enumerate().map(|(index, attempt)| {
-        let counts = result.counting() == Some(index);
+        let counts = result.graded_index() == Some(index);
         json!({
             "began": attempt.began,
             "ended": attempt.ended,
@@ -160,7 +160,7 @@ fn to_json(report: &Checked) -> String {
     });
     saved::write(&json!({
         "file": file,
-        "check": verdict.word(),
+        "check": verdict.name(),
         "message": verdict.to_string(),
         "remarks": results::remarks(result),
         "name": result.name,

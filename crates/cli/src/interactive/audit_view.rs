@@ -1,6 +1,6 @@
 //! The shell's `:audit` command, which prints audit records as one-line summaries or in full.
 
-use dojo_base::text::visible;
+use dojo_base::text::escape_control;
 use dojo_lab::{
     host::World,
     view,
@@ -16,25 +16,25 @@ const FULL: &str = "full";
 /// response, and username.
 pub(crate) fn lines(world: &World, arguments: &str) -> Vec<String> {
     let arguments = arguments.trim();
-    let (full, find) = match arguments.split_once(' ').unwrap_or((arguments, "")) {
-        (FULL, find) => (true, find),
+    let (full, query) = match arguments.split_once(' ').unwrap_or((arguments, "")) {
+        (FULL, query) => (true, query),
         _ => (false, arguments),
     };
     let filter = AuditFilter {
-        find,
+        query,
         ..AuditFilter::default()
     };
     let (rows, _) = view::audit(world, &filter, usize::MAX);
 
     match rows.as_slice() {
         [] => vec!["No matching audit records.".to_owned()],
-        rows if full => view::raw(world, rows)
+        rows if full => view::raw_audit_log(world, rows)
             .lines()
-            .map(|line| visible(&line.replace('\t', "")).into_owned())
+            .map(|line| escape_control(&line.replace('\t', "")).into_owned())
             .collect(),
         rows => rows
             .iter()
-            .map(|row| visible(&summary_line(world, row)).into_owned())
+            .map(|row| escape_control(&summary_line(world, row)).into_owned())
             .collect(),
     }
 }
@@ -44,17 +44,17 @@ fn summary_line(world: &World, row: &AuditRow) -> String {
     let AuditColumns {
         time,
         sequence,
-        about,
+        subject,
         response,
     } = row.columns();
     let session = row.event.session;
     let opcode = row.event.opcode.name();
-    let about = if about.is_empty() {
-        about
+    let subject = if subject.is_empty() {
+        subject
     } else {
-        format!(" {about}")
+        format!(" {subject}")
     };
-    format!("{time} {address:<9} {sequence:>5} {session} {opcode}{about} {response}")
+    format!("{time} {address:<9} {sequence:>5} {session} {opcode}{subject} {response}")
 }
 
 #[cfg(test)]

@@ -99,10 +99,10 @@ impl Coach {
             return vec![no_step_message(lab)];
         }
         let hints = lab.hints(terminal);
-        match self.hints.climb(&hints) {
+        match self.hints.reveal_next(&hints) {
             Some(Hint::Situation(situation)) => with_title(
-                view::SITUATION.to_owned(),
-                &lab.filled(&situation.text, terminal),
+                view::SITUATION_HEADING.to_owned(),
+                &lab.fill_placeholders(&situation.text, terminal),
                 width,
             ),
             Some(Hint::Step { .. }) | None => self.last_hint(lab, terminal, &hints, width),
@@ -116,11 +116,11 @@ impl Coach {
         hints: &Hints,
         width: usize,
     ) -> Vec<String> {
-        let shown = self.hints.shown(hints);
+        let shown = self.hints.revealed(hints);
         match shown.last() {
             Some(hint) => with_title(
                 format!("Hint {} of {}", shown.len(), hints.total()),
-                &lab.filled(hint, terminal),
+                &lab.fill_placeholders(hint, terminal),
                 width,
             ),
             None => vec!["This step doesn't have any hints.".to_owned()],
@@ -146,13 +146,13 @@ const COMMANDS_OVERVIEW: &str = "Simulator commands start with a colon and work 
 fn step_completed(lab: &Lab, step: &Step, terminal: TerminalId, width: usize) -> Vec<String> {
     let mut lines = vec![format!("Done: {}", step.title)];
     if lab
-        .steps_done_ahead()
+        .steps_completed_early()
         .iter()
         .any(|ahead| ahead.id == step.id)
     {
         lines.extend(with_title(
-            view::AHEAD.to_owned(),
-            &lab.filled(&step.text, terminal),
+            view::COMPLETED_EARLY_HEADING.to_owned(),
+            &lab.fill_placeholders(&step.text, terminal),
             width,
         ));
     }
@@ -175,7 +175,7 @@ pub(crate) fn step(lab: &Lab, terminal: TerminalId, width: usize) -> Vec<String>
         lines.push(String::new());
     }
     lines.extend(prose::lines(&lab.step_text(step, terminal), width));
-    if step.by_word {
+    if step.needs_confirmation {
         lines.push("Run :done when you're finished.".to_owned());
     }
     lines
@@ -193,11 +193,11 @@ pub(crate) fn missing(
         return vec![no_step_message(lab)];
     }
 
-    let sentences = lab.missing(terminal, requested);
+    let sentences = lab.step_feedback(terminal, requested);
     if sentences.is_empty() {
         return Vec::new();
     }
-    let mut lines = vec![view::MISSING.to_owned()];
+    let mut lines = vec![view::MISSING_HEADING.to_owned()];
     for sentence in &sentences {
         lines.extend(bullet(sentence, width));
     }
@@ -210,7 +210,10 @@ pub(crate) fn sheet(lab: &Lab, terminal: TerminalId, width: usize) -> Vec<String
         return vec![no_step_message(lab)];
     };
     let mut lines = vec![lesson.title.clone(), String::new()];
-    lines.extend(prose::lines(&lab.filled(&lesson.text, terminal), width));
+    lines.extend(prose::lines(
+        &lab.fill_placeholders(&lesson.text, terminal),
+        width,
+    ));
     lines
 }
 
@@ -235,7 +238,7 @@ fn lesson_completed(lab: &Lab, lesson: &Lesson, width: usize) -> Vec<String> {
         lines.push(format!("Next lesson: hsm-dojo --lesson {next}"));
     }
     if !lesson.findings.is_empty() {
-        lines.push(format!("{}:", view::FINDINGS));
+        lines.push(format!("{}:", view::FINDINGS_HEADING));
         for finding in &lesson.findings {
             lines.extend(bullet(finding, width));
         }
@@ -251,12 +254,12 @@ fn summary(lab: &Lab, width: usize) -> Vec<String> {
     };
 
     let statistics: Vec<String> = summary
-        .facts
+        .stats
         .iter()
         .map(|(name, value)| format!("{name}: {value}."))
         .collect();
     let mut lines = prose::wrap(&statistics.join(" "), "", width);
-    for takeaway in summary.lessons() {
+    for takeaway in summary.takeaways() {
         lines.extend(prose::wrap(&takeaway, "- ", width));
     }
     lines
@@ -272,7 +275,7 @@ pub(crate) fn steps(lab: &Lab) -> Vec<String> {
         .map(|(step, state)| {
             format!(
                 "{:>7}  {}{}",
-                state.word(),
+                state.name(),
                 step.title,
                 optional_suffix(step)
             )
@@ -285,7 +288,7 @@ pub(crate) fn note(lab: &Lab, terminal: TerminalId, id: &str, width: usize) -> V
     let Some(note) = lab.lesson().and_then(|lesson| lesson.note(id)) else {
         return Vec::new();
     };
-    let mut lines = prose::lines(&lab.filled(&note.text, terminal), width);
+    let mut lines = prose::lines(&lab.fill_placeholders(&note.text, terminal), width);
     if lab.is_dead_end(terminal) {
         lines.push(
             "At a command prompt, run :undo to undo your last command or :reset to start over."

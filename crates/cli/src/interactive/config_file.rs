@@ -5,7 +5,7 @@ use std::path::PathBuf;
 
 use dojo_base::diagnosis::{Expected, diagnose};
 use dojo_cluster::{
-    client::{PORT, SDK_PORT},
+    client::{CMU_PORT, SDK_PORT},
     cloudhsm_cli, cmu,
 };
 use dojo_lab::host::{ClientFiles, ClientPaths, Tool, World};
@@ -14,7 +14,7 @@ use super::local_file::{LocalFile, locate};
 use crate::{
     commands::certificate,
     world::{
-        client_folder::{ClientFolder, ETC},
+        client_directory::{ClientDirectory, ETC},
         lookup,
     },
 };
@@ -41,16 +41,16 @@ impl ConfigFile {
         tool: Tool,
         args: &[String],
         world: &World,
-        folder: Option<&ClientFolder>,
+        directory: Option<&ClientDirectory>,
     ) -> Option<Self> {
         let path = match (tool, args) {
             (Tool::Cmu, [path]) => path.clone(),
             (Tool::Cmu | Tool::Kmu | Tool::Aws, _) => return None,
-            _ => cloudhsm_cli::named_config(args)
+            _ => cloudhsm_cli::config_path_argument(args)
                 .unwrap_or_else(|| world.instance.flavour.cli_config().to_owned()),
         };
 
-        let real_path = locate(&path, folder);
+        let real_path = locate(&path, directory);
         Some(Self {
             tool,
             file: LocalFile::read(real_path.as_deref()),
@@ -76,7 +76,7 @@ impl ConfigFile {
     fn parse_error(&self, text: &str) -> Option<String> {
         match self.tool {
             Tool::Cmu => cmu::config_error(text),
-            _ => cloudhsm_cli::Config::read(text)
+            _ => cloudhsm_cli::Config::parse(text)
                 .err()
                 .map(|error| error.to_string()),
         }
@@ -86,17 +86,17 @@ impl ConfigFile {
     pub fn explain_trust_anchor(
         &self,
         world: &World,
-        folder: Option<&ClientFolder>,
+        directory: Option<&ClientDirectory>,
     ) -> Option<String> {
         let bytes = self.file.or_in_lab(world, &self.path).ok()?;
         let text = String::from_utf8_lossy(&bytes);
         let paths = match self.tool {
             Tool::Cmu => cmu::configured_trust_anchors(&text),
-            _ => vec![cloudhsm_cli::Config::read(&text).ok()?.servers().ok()?.1],
+            _ => vec![cloudhsm_cli::Config::parse(&text).ok()?.servers().ok()?.1],
         };
 
         paths.iter().find_map(|path| {
-            let real_path = locate(path, folder);
+            let real_path = locate(path, directory);
             // The tool has already consumed a pipe, so it can't be read again.
             if real_path.as_ref().is_some_and(|path| !path.is_file()) {
                 return None;
@@ -105,10 +105,10 @@ impl ConfigFile {
             let contents = LocalFile::read(real_path.as_deref())
                 .or_in_lab(world, path)
                 .ok();
-            let in_folder = folder
+            let in_directory = directory
                 .zip(path.strip_prefix(ETC))
-                .map(|(folder, name)| folder.path().join(name));
-            let display_path = real_path.or(in_folder).unwrap_or_else(|| path.into());
+                .map(|(directory, name)| directory.path().join(name));
+            let display_path = real_path.or(in_directory).unwrap_or_else(|| path.into());
             certificate::explain(&display_path, contents.as_deref(), &world.cluster)
         })
     }
@@ -140,7 +140,7 @@ impl ConfigFile {
             ));
         }
 
-        if let Ok(config) = cloudhsm_cli::Config::read(&text)
+        if let Ok(config) = cloudhsm_cli::Config::parse(&text)
             && let Ok((servers, _)) = config.servers()
             && servers.iter().all(|server| server.port != SDK_PORT)
         {
@@ -153,14 +153,14 @@ impl ConfigFile {
         }
 
         let hosts = self.hosts(&text);
-        let has_hsm = |host: &String| world.cluster.at(host).is_some();
+        let has_hsm = |host: &String| world.cluster.hsm_at(host).is_some();
         let lists_an_hsm = hosts.iter().any(has_hsm);
         let port = if self.tool == Tool::Cmu {
-            PORT
+            CMU_PORT
         } else {
             SDK_PORT
         };
-        if lists_an_hsm && !world.cluster.admits(port) {
+        if lists_an_hsm && !world.cluster.allows_port(port) {
             return Some(format!(
                 "The cluster's security group doesn't allow traffic from the client instance on \
                  port {port}. Attach that security group to the instance, or add an inbound rule \

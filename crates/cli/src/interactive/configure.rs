@@ -20,7 +20,7 @@ use crate::{
         screen::{Screen, Waiting},
     },
     world::{
-        client_folder::TRUST_ANCHOR,
+        client_directory::TRUST_ANCHOR,
         handle::WorldHandle,
         installation::path_error,
         lab_clock::{Pace, micros_elapsed, run_until_idle},
@@ -44,7 +44,7 @@ pub(crate) fn run(tool: Tool, settings: Settings, args: &[String]) -> Result<i32
     };
     // Without a configuration directory, the other tools would read a real file at this path
     // instead of the one that's about to be written.
-    let shadowing_file = if handle.folder().is_none() {
+    let shadowing_file = if handle.directory().is_none() {
         locate(config_path, None)
     } else {
         None
@@ -78,14 +78,14 @@ pub(crate) fn run(tool: Tool, settings: Settings, args: &[String]) -> Result<i32
     if status != 0 && args.iter().any(|arg| arg == "--cmu") {
         let world = lab.world();
         let path = flavour.customer_ca();
-        let display_path = match handle.folder() {
-            Some(folder) => {
-                folder.check_size(TRUST_ANCHOR)?;
-                folder.path().join(TRUST_ANCHOR)
+        let display_path = match handle.directory() {
+            Some(directory) => {
+                directory.check_size(TRUST_ANCHOR)?;
+                directory.path().join(TRUST_ANCHOR)
             }
             None => path.into(),
         };
-        let contents = world.instance.bytes(path);
+        let contents = world.instance.read_file(path);
         if let Some(message) = certificate::explain(&display_path, contents, &world.cluster) {
             screen::print_notice(&message);
         }

@@ -6,13 +6,13 @@ use std::{
     process::{Command, ExitStatus},
 };
 
-use dojo_lab::lab::Editing;
+use dojo_lab::lab::EditRequest;
 
 use crate::{args::environment, terminal::screen::print_notice};
 
 /// Runs the editor and returns the new text, or `None` if the user didn't save any changes. An I/O
 /// error is printed as a notice and also returns `None`.
-pub(crate) fn edit(editing: &Editing) -> Option<String> {
+pub(crate) fn edit(editing: &EditRequest) -> Option<String> {
     try_edit(editing).unwrap_or_else(|error| {
         print_notice(&format!(
             "The editor failed: {error}. {} wasn't changed.",
@@ -22,15 +22,15 @@ pub(crate) fn edit(editing: &Editing) -> Option<String> {
     })
 }
 
-fn try_edit(editing: &Editing) -> io::Result<Option<String>> {
-    let folder = tempfile::tempdir()?;
+fn try_edit(editing: &EditRequest) -> io::Result<Option<String>> {
+    let directory = tempfile::tempdir()?;
     let name = editing
         .path
         .rsplit(['/', '\\'])
         .next()
         .filter(|name| !name.is_empty())
         .unwrap_or("text");
-    let file = folder.path().join(name);
+    let file = directory.path().join(name);
     // If there's no text yet, let the editor create the file, so that its existence shows whether
     // the user saved.
     if !editing.text.is_empty() {

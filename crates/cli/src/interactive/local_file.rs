@@ -19,8 +19,8 @@ use dojo_lab::host::World;
 use crate::{
     terminal::screen,
     world::{
-        client_folder,
-        client_folder::{ClientFolder, ETC},
+        client_directory,
+        client_directory::{ClientDirectory, ETC},
     },
 };
 
@@ -133,30 +133,32 @@ pub(crate) fn digest(
 ///
 /// A path in `/opt/cloudhsm/etc` is looked up in the configuration directory first. The file isn't
 /// opened, because it could be a pipe.
-pub(crate) fn locate(path: &str, folder: Option<&ClientFolder>) -> Option<PathBuf> {
+pub(crate) fn locate(path: &str, directory: Option<&ClientDirectory>) -> Option<PathBuf> {
     let etc_name = path.strip_prefix(ETC);
-    if let Some(folder) = folder
+    if let Some(directory) = directory
         && let Some(name) = etc_name
     {
-        let in_folder = folder.path().join(name);
-        if may_exist(&in_folder) {
-            return Some(in_folder);
+        let in_directory = directory.path().join(name);
+        if may_exist(&in_directory) {
+            return Some(in_directory);
         }
     }
 
     // If `install` created the file at the real path, it belongs to another world. Otherwise, it
     // would have been found in this world's configuration directory.
     let is_usable = may_exist(Path::new(path))
-        && !etc_name.is_some_and(client_folder::is_installed_at_real_path);
+        && !etc_name.is_some_and(client_directory::is_installed_at_real_path);
     is_usable.then(|| PathBuf::from(path))
 }
 
 /// Returns `true` if `path` should be read from the simulated instance, either because the lab has
 /// a synced copy or because there's no real file.
-pub(crate) fn is_in_lab(path: &str, folder: Option<&ClientFolder>, world: &World) -> bool {
-    let is_synced =
-        folder.is_some() && path.strip_prefix(ETC).is_some_and(client_folder::is_synced);
-    (is_synced && world.instance.bytes(path).is_some()) || locate(path, folder).is_none()
+pub(crate) fn is_in_lab(path: &str, directory: Option<&ClientDirectory>, world: &World) -> bool {
+    let is_synced = directory.is_some()
+        && path
+            .strip_prefix(ETC)
+            .is_some_and(client_directory::is_synced);
+    (is_synced && world.instance.read_file(path).is_some()) || locate(path, directory).is_none()
 }
 
 /// Writes a real file, and prints a notice if that fails. On success, returns the empty response

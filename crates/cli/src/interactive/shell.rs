@@ -8,13 +8,13 @@ use std::{
     rc::Rc,
 };
 
-use dojo_base::{clock::LabTime, program::FileFailure, text::visible};
+use dojo_base::{clock::LabTime, program::FileFailure, text::escape_control};
 use dojo_cluster::assets::Certificates;
 use dojo_lab::{
     course,
     course::{Exercise, Lesson, drill::DrillId},
     host::Flavour,
-    lab::{Editing, Effect, FIRST_TERMINAL, Input, Lab, Prompt, PromptKind, Start, TerminalId},
+    lab::{EditRequest, Effect, FIRST_TERMINAL, Input, Lab, Prompt, PromptKind, Start, TerminalId},
     view,
 };
 use dojo_store::{FileLock, State, StateError, StateFile};
@@ -142,7 +142,7 @@ fn check_lesson(file: &StateFile, state: &State, lesson: Option<Exercise>) -> Re
         Ok(())
     } else {
         Err(file
-            .error(StateError::OtherLab(describe_state(state)))
+            .error(StateError::OptionsMismatch(describe_state(state)))
             .into())
     }
 }
@@ -160,7 +160,7 @@ fn new_lab(settings: &Settings, lesson: Option<Exercise>) -> Result<Lab, Failure
     };
 
     start.fixed_clock = settings.seed.is_some();
-    let start = start.on(unix_now());
+    let start = start.with_real_date(unix_now());
     let lesson = load_lesson(&start);
     Ok(Lab::new(start, lesson))
 }
@@ -217,7 +217,7 @@ impl<'a> Shell<'a> {
             Storage::World(handle) => {
                 let client = handle.client();
                 handle.update(&mut lab, |lab| {
-                    lab.open_shell_of(FIRST_TERMINAL, client);
+                    lab.open_shell_as(FIRST_TERMINAL, client);
                     Ok(())
                 })?;
                 (handle.has_fixed_clock(), handle.is_strict())
@@ -292,7 +292,7 @@ impl<'a> Shell<'a> {
 
     /// Opens a simulated file in the user's real editor, and passes the result to the lab. If the
     /// previous attempt couldn't be saved, offers to reopen that text.
-    fn edit_file(&mut self, editing: Editing) -> Result<Vec<Effect>, Failure> {
+    fn edit_file(&mut self, editing: EditRequest) -> Result<Vec<Effect>, Failure> {
         let unsaved = self.unsaved_text.take();
         let edited = if !self.keyboard.is_terminal() || !self.screen.is_terminal() {
             screen::print_notice(
@@ -302,7 +302,7 @@ impl<'a> Shell<'a> {
         } else if unsaved.is_some() && !self.confirm_reopen_editor()? {
             None
         } else {
-            let editing = Editing {
+            let editing = EditRequest {
                 text: unsaved.or(editing.draft).unwrap_or(editing.text),
                 draft: None,
                 ..editing
@@ -355,7 +355,7 @@ impl<'a> Shell<'a> {
             // The terminal driver didn't echo this line, so echo it here unless it's a secret.
             self.screen.print_prompt(&prompt.text)?;
             if prompt.echoes() {
-                self.screen.print(&format!("{}\n", visible(&line)))?;
+                self.screen.print(&format!("{}\n", escape_control(&line)))?;
             }
             return Ok(KeyboardInput::Line(line));
         }
@@ -383,7 +383,11 @@ impl<'a> Shell<'a> {
         let Some(editor) = &mut self.editor else {
             return Ok(KeyboardInput::EndOfInput);
         };
-        let answer = editor.read(&mut self.keyboard, &mut self.screen, &visible(&prompt.text))?;
+        let answer = editor.read(
+            &mut self.keyboard,
+            &mut self.screen,
+            &escape_control(&prompt.text),
+        )?;
         let KeyboardInput::Line(text) = answer else {
             return Ok(answer);
         };
@@ -409,7 +413,7 @@ impl<'a> Shell<'a> {
         let (command, arguments) = line.trim().split_once(' ').unwrap_or((line.trim(), ""));
         match command {
             ":audit" if self.lab().conceals("audit") => {
-                return Ok(self.print_and_resume(vec![view::CONCEALED.to_owned()]));
+                return Ok(self.print_and_resume(vec![view::CONCEALED_MESSAGE.to_owned()]));
             }
             ":audit" => {
                 let lines = audit_view::lines(self.lab().world(), arguments);
@@ -431,7 +435,7 @@ impl<'a> Shell<'a> {
             ":skip" => self.skip(),
             ":step" => Ok(self.print_and_resume(coach::step(&self.lab(), self.terminal, width))),
             ":steps" => Ok(self.print_and_resume(coach::steps(&self.lab()))),
-            ":done" if self.lab().waits_for_word(self.terminal) => self.apply(Input::Check),
+            ":done" if self.lab().awaits_confirmation(self.terminal) => self.apply(Input::Check),
             ":done" => {
                 self.apply(Input::Check)?;
                 Ok(self.print_and_resume(coach::missing(&self.lab(), self.terminal, width, true)))
@@ -567,7 +571,7 @@ impl<'a> Shell<'a> {
         self.update_lab(|lab| {
             let mut effects = lab.apply(now, FIRST_TERMINAL, Input::Reset);
             lab.set_world(origin.world());
-            lab.open_shell_of(FIRST_TERMINAL, client);
+            lab.open_shell_as(FIRST_TERMINAL, client);
             effects.retain(|effect| !matches!(effect, Effect::Prompt(_)));
             effects.extend(lab.resume(FIRST_TERMINAL));
             effects

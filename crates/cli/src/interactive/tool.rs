@@ -21,7 +21,7 @@ use crate::{
         screen::{Screen, Waiting},
     },
     world::{
-        client_folder::ClientFolder,
+        client_directory::ClientDirectory,
         handle::WorldHandle,
         lab_clock::{LabClock, Pace, micros_elapsed, run_until_idle, unix_now},
         settings::Settings,
@@ -38,7 +38,7 @@ pub(crate) fn run(tool: Tool, settings: Settings, args: &[String]) -> Result<i32
     let mut process = Process::new(tool, settings, args)?;
     let mut keyboard = Keyboard::open()?;
     process.signal = keyboard.signal_flag();
-    let config = ConfigFile::read(tool, args, process.lab.world(), process.handle.folder());
+    let config = ConfigFile::read(tool, args, process.lab.world(), process.handle.directory());
     let effects = process.start(tool, args, config.as_ref())?;
 
     let outcome = run_until_exit(&mut process, &mut keyboard, effects);
@@ -168,11 +168,11 @@ impl Process {
         let pace = self.handle.pace();
         self.handle.adopt_addresses(&mut self.lab, &hosts);
 
-        let folder = self.handle.folder().cloned();
+        let directory = self.handle.directory().cloned();
         let effects = self.handle.update(&mut self.lab, |lab| {
             let variables = environment::tool_variables(&lab.world().salt);
             let effects = lab.open_tool(FIRST_TERMINAL, client, tool, args, variables);
-            Ok(run_in_lab(lab, effects, config, folder.as_ref(), pace))
+            Ok(run_in_lab(lab, effects, config, directory.as_ref(), pace))
         })?;
         let mut effects = self.serve_file_requests(effects, config)?;
 
@@ -185,7 +185,7 @@ impl Process {
             }
             // CMU starts even without a valid CA certificate, so check that either way.
             if explanation.is_none() && (has_failed || tool == Tool::Cmu) {
-                explanation = config.explain_trust_anchor(world, folder.as_ref());
+                explanation = config.explain_trust_anchor(world, directory.as_ref());
             }
             if let Some(message) = explanation {
                 // Insert the notice before the final prompt or exit.
@@ -206,11 +206,11 @@ impl Process {
     /// Applies one input with the world locked, stopping early if the tool needs a real file.
     fn step(&mut self, now: LabTime, input: Input) -> Result<Vec<Effect>, Failure> {
         let pace = self.clock.pace();
-        let folder = self.handle.folder().cloned();
+        let directory = self.handle.directory().cloned();
         let (effects, elapsed) = self.handle.update(&mut self.lab, |lab| {
             let before = lab.world().clock.max(now);
             let effects = lab.apply(now, FIRST_TERMINAL, input);
-            let effects = run_in_lab(lab, effects, None, folder.as_ref(), pace);
+            let effects = run_in_lab(lab, effects, None, directory.as_ref(), pace);
             Ok((effects, micros_elapsed(lab, before)))
         })?;
         self.elapsed_micros += elapsed;
@@ -263,7 +263,7 @@ impl Process {
         path: &str,
         effects: &mut Vec<Effect>,
     ) -> Result<LocalFile, Failure> {
-        let file = LocalFile::read(local_file::locate(path, self.handle.folder()).as_deref());
+        let file = LocalFile::read(local_file::locate(path, self.handle.directory()).as_deref());
         if let Some(message) = file.size_error(path) {
             // The AWS CLI would otherwise report that the file doesn't exist.
             if self.tool == Tool::Aws {
@@ -278,7 +278,7 @@ impl Process {
     /// Hashes a real file, or the lab's file if there's no real one. Returns `None` if a signal
     /// arrives first.
     fn digest(&self, path: &str, hash: Hash) -> Option<Result<Vec<u8>, FileFailure>> {
-        let Some(real_path) = local_file::locate(path, self.handle.folder()) else {
+        let Some(real_path) = local_file::locate(path, self.handle.directory()) else {
             let contents = LocalFile::Missing.or_in_lab(self.lab.world(), path);
             return Some(contents.map(|bytes| hash.digest(&bytes)));
         };
@@ -300,12 +300,12 @@ fn run_in_lab(
     lab: &mut Lab,
     effects: Vec<Effect>,
     config: Option<&ConfigFile>,
-    folder: Option<&ClientFolder>,
+    directory: Option<&ClientDirectory>,
     pace: Pace,
 ) -> Vec<Effect> {
     let is_in_lab = |path: &str, world: &World| match config {
         Some(config) if config.path == path => matches!(config.file, LocalFile::Missing),
-        _ => local_file::is_in_lab(path, folder, world),
+        _ => local_file::is_in_lab(path, directory, world),
     };
 
     let mut effects = run_until_idle(lab, FIRST_TERMINAL, effects, pace);
@@ -376,7 +376,7 @@ mod tests {
     #[test]
     fn new_world_uses_the_addresses_in_a_real_config_file() {
         for hosts in [&["192.0.2.7"][..], &["192.0.2.7", "192.0.2.8"]] {
-            let config = Config::new("/opt/cloudhsm/etc/customerCA.crt", "", hosts).text();
+            let config = Config::new("/opt/cloudhsm/etc/customerCA.crt", "", hosts).to_json();
             let (output, process) = list_users(file(&config), |_| {});
             assert!(output.contains("\"error_code\": 0"), "{output}");
             let nodes = process.lab.world().cluster.nodes();
@@ -389,10 +389,10 @@ mod tests {
 
     #[test]
     fn reads_the_trust_anchor_from_the_real_file_system() {
-        let folder = tempfile::tempdir().unwrap();
-        let path = folder.path().join("chainCA.crt");
+        let directory = tempfile::tempdir().unwrap();
+        let path = directory.path().join("chainCA.crt");
         let path = path.to_str().unwrap();
-        let config = Config::new(path, "", &["10.0.1.12"]).text();
+        let config = Config::new(path, "", &["10.0.1.12"]).to_json();
         let bytes = |name| assets::installed(name).unwrap().as_bytes().to_vec();
 
         let missing = format!(
@@ -428,7 +428,7 @@ mod tests {
         let (output, _) = list_users(file(""), |_| {});
         assert!(output.contains(&format!("{path} is empty.")), "{output}");
 
-        let as_installed = Config::new("", "", &["%%HSM_IP_ADDRESS%%"]).text();
+        let as_installed = Config::new("", "", &["%%HSM_IP_ADDRESS%%"]).to_json();
         let (output, _) = list_users(file(&as_installed), |_| {});
         assert_eq!(
             output,

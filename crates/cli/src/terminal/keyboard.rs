@@ -407,7 +407,7 @@ impl Keyboard {
             };
 
             if !self.is_terminal {
-                let message = match LineError::of(line) {
+                let message = match LineError::check(line) {
                     None => return Ok(input),
                     Some(LineError::TooLong(_)) => {
                         format!("is longer than the limit of {LINE_MAX} characters")

@@ -1,6 +1,6 @@
 //! The line editor's text buffer, and how its contents are laid out on the screen.
 
-use dojo_base::text::{undirected, visible};
+use dojo_base::text::{escape_bidi, escape_control};
 use unicode_width::UnicodeWidthChar;
 
 /// An editable line of text with a cursor. Words are separated by whitespace.
@@ -152,9 +152,9 @@ impl Line {
 
 /// Escapes control and bidirectional formatting characters for display, but keeps newlines.
 pub(crate) fn escape(text: &str) -> String {
-    undirected(text)
+    escape_bidi(text)
         .split('\n')
-        .map(visible)
+        .map(escape_control)
         .collect::<Vec<_>>()
         .join("\n")
 }

@@ -13,12 +13,12 @@ pub(crate) fn lines(document: &Document, width: usize) -> Vec<String> {
         }
         match block {
             Block::Paragraph(inlines) => lines.extend(wrap(&plain(inlines), "", width)),
-            Block::Points(items) => lines.extend(
+            Block::List(items) => lines.extend(
                 items
                     .iter()
                     .flat_map(|item| wrap(&plain(item), "- ", width)),
             ),
-            Block::Listing(code) => {
+            Block::Code(code) => {
                 lines.extend(code.lines().map(|line| format!("{CODE_INDENT}{line}")));
             }
         }
@@ -29,7 +29,7 @@ pub(crate) fn lines(document: &Document, width: usize) -> Vec<String> {
 /// Converts formatted text to plain text. Emphasis is dropped, and code is put in backticks.
 pub(crate) fn plain(inlines: &[Inline]) -> String {
     let text = |inline: &Inline| match inline {
-        Inline::Words(text) | Inline::Strong(text) | Inline::Emphasis(text) => text.clone(),
+        Inline::Text(text) | Inline::Strong(text) | Inline::Emphasis(text) => text.clone(),
         Inline::Code(code) => format!("`{code}`"),
     };
     inlines.iter().map(text).collect()
@@ -69,15 +69,15 @@ mod tests {
 
     #[test]
     fn wraps_paragraphs_and_lists_but_not_code() {
-        let words = |text: &str| Inline::Words(text.to_owned());
+        let words = |text: &str| Inline::Text(text.to_owned());
         let document = Document(vec![
             Block::Paragraph(vec![
                 words("one two "),
                 Inline::Code("three".to_owned()),
                 words(" four"),
             ]),
-            Block::Points(vec![vec![words("five six seven")], vec![words("eight")]]),
-            Block::Listing("a line of code that is long\n  x".to_owned()),
+            Block::List(vec![vec![words("five six seven")], vec![words("eight")]]),
+            Block::Code("a line of code that is long\n  x".to_owned()),
         ]);
         let expected = [
             "one two",

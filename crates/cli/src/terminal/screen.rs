@@ -12,7 +12,7 @@ use std::{
 
 use dojo_base::{
     clock::LabTime,
-    text::{undirected, visible},
+    text::{escape_bidi, escape_control},
 };
 use dojo_lab::lab::{Effect, Prompt};
 
@@ -97,7 +97,7 @@ impl Screen {
             _ => text,
         };
         let text = if self.is_terminal {
-            undirected(text)
+            escape_bidi(text)
         } else {
             text.into()
         };
@@ -122,7 +122,7 @@ impl Screen {
     /// Prints a prompt with control characters escaped, because it may contain names from an
     /// untrusted state file.
     pub fn print_prompt(&mut self, text: &str) -> Result<(), Failure> {
-        self.print(&visible(text))
+        self.print(&escape_control(text))
     }
 
     /// Prints a simulated program's prompt, keeping password prompts out of machine-readable
@@ -130,7 +130,7 @@ impl Screen {
     pub fn print_program_prompt(&mut self, prompt: &Prompt) -> Result<(), Failure> {
         self.prompted_on_stderr = self.machine_readable && !self.is_terminal && !prompt.echoes();
         if self.prompted_on_stderr {
-            print_stderr(&visible(&prompt.text));
+            print_stderr(&escape_control(&prompt.text));
             return Ok(());
         }
         self.print_prompt(&prompt.text)
@@ -176,7 +176,7 @@ impl Screen {
 fn print_stderr(text: &str) {
     let stderr = io::stderr();
     let text = if stderr.is_terminal() {
-        undirected(text)
+        escape_bidi(text)
     } else {
         text.into()
     };
@@ -190,7 +190,7 @@ fn print_stderr(text: &str) {
 pub(crate) fn print_notice(text: &str) {
     let stderr = io::stderr();
     let (text, max_width) = if stderr.is_terminal() {
-        (undirected(text), width_after_prefix(columns(&stderr)))
+        (escape_bidi(text), width_after_prefix(columns(&stderr)))
     } else {
         (text.into(), usize::MAX)
     };
@@ -202,7 +202,7 @@ pub(crate) fn print_notice(text: &str) {
         } else {
             max_width
         };
-        for row in wrap::rows(&visible(line), width) {
+        for row in wrap::rows(&escape_control(line), width) {
             output += &with_prefix(&row);
             output += "\n";
         }

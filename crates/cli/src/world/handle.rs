@@ -11,7 +11,7 @@ use dojo_lab::{
 use dojo_store::{Origin, ProcessSlot, SharedWorld, State, StateError, StateFile};
 
 use super::{
-    client_folder::{ClientFolder, synced_files},
+    client_directory::{ClientDirectory, synced_files},
     lab_clock::{Pace, micros_since_change},
     settings::Settings,
 };
@@ -28,7 +28,7 @@ pub(crate) struct WorldHandle {
     /// Holds the lock that tells other processes that this one is still running.
     slot: Option<ProcessSlot>,
     /// The configuration directory, if the state file belongs to an installation.
-    folder: Option<ClientFolder>,
+    directory: Option<ClientDirectory>,
     /// Whether there was no saved world when this handle was opened.
     is_new: bool,
     /// Whether [`Self::update`] has been called.
@@ -48,7 +48,10 @@ impl WorldHandle {
             .transpose()?
             .map(StateFile::recent_records_only);
         let lock = file.as_ref().map(StateFile::lock).transpose()?;
-        let slot = lock.as_ref().map(|lock| lock.enter()).transpose()?;
+        let slot = lock
+            .as_ref()
+            .map(|lock| lock.register_process())
+            .transpose()?;
         let state = lock.as_ref().map(|lock| lock.read()).transpose()?.flatten();
 
         let origin = settings.origin(default_flavour);
@@ -65,18 +68,18 @@ impl WorldHandle {
         };
         let mut lab = Lab::new(start, None);
 
-        let mut folder = None;
+        let mut directory = None;
         if let Some(file) = &file {
             if let Some(state) = &state {
                 settings.check(file, state)?;
                 lab.set_world(state.world().clone());
             }
-            folder =
-                ClientFolder::find(file.path(), state.as_ref(), settings.installation.as_ref());
-            if let Some(folder) = &folder
-                && !folder.is_linked_from(file.path(), state.as_ref())
+            directory =
+                ClientDirectory::find(file.path(), state.as_ref(), settings.installation.as_ref());
+            if let Some(directory) = &directory
+                && !directory.is_linked_from(file.path(), state.as_ref())
             {
-                folder.refresh_untouched(lab.world())?;
+                directory.refresh_untouched(lab.world())?;
             }
         }
         drop(lock);
@@ -88,7 +91,7 @@ impl WorldHandle {
             settings,
             origin,
             slot,
-            folder,
+            directory,
             is_new,
             has_updated: false,
         };
@@ -96,8 +99,8 @@ impl WorldHandle {
     }
 
     /// Returns the configuration directory, if the state file belongs to an installation.
-    pub fn folder(&self) -> Option<&ClientFolder> {
-        self.folder.as_ref()
+    pub fn directory(&self) -> Option<&ClientDirectory> {
+        self.directory.as_ref()
     }
 
     /// Rebuilds a new world so that it has HSMs at the IP addresses from a configuration file. Has
@@ -107,7 +110,7 @@ impl WorldHandle {
             && !hosts.is_empty()
             && let Some(origin) = &mut self.origin
         {
-            origin.adopt(hosts);
+            origin.adopt_addresses(hosts);
             lab.set_world(origin.world());
         }
     }
@@ -164,10 +167,10 @@ impl WorldHandle {
         self.origin = state.origin();
 
         let mut world = state.world().clone();
-        if let Some(folder) = &self.folder {
-            folder.import(&mut world);
+        if let Some(directory) = &self.directory {
+            directory.import(&mut world);
             if is_first_update {
-                needs_save |= folder.link_from(file.path(), &mut state, true);
+                needs_save |= directory.link_from(file.path(), &mut state, true);
             }
         }
 
@@ -175,7 +178,7 @@ impl WorldHandle {
         // standalone tool couldn't compare the worlds anyway, since it doesn't load backups.
         let has_history = lab.undo_labels().chain(lab.redo_labels()).next().is_some();
         if has_history && world != *lab.world() {
-            lab.forget_history();
+            lab.clear_undo_history();
         }
 
         // A script may sleep between commands to wait for an AWS operation, so count that time.
@@ -183,7 +186,7 @@ impl WorldHandle {
             && !self.has_fixed_clock()
             && world
                 .account()
-                .is_some_and(|account| account.pending().is_some())
+                .is_some_and(|account| account.next_change().is_some())
         {
             world.clock = world.clock.plus_micros(micros_since_change(file.path()));
             world.settle();
@@ -199,7 +202,7 @@ impl WorldHandle {
             if client == own_client {
                 !is_first_update
             } else {
-                file.is_present(&state, client)
+                file.is_client_alive(&state, client)
             }
         });
 
@@ -207,8 +210,8 @@ impl WorldHandle {
         file.ensure_intact()?;
         let output = result?;
 
-        if let Some(folder) = &self.folder {
-            folder.export(&files_before, lab.world())?;
+        if let Some(directory) = &self.directory {
+            directory.export(&files_before, lab.world())?;
         }
         if needs_save || state.world() != lab.world() {
             state.set_world(lab.world().clone());

@@ -13,7 +13,7 @@ use std::{
 
 use dojo_base::saved;
 use dojo_lab::host::{Flavour, Preset};
-use dojo_store::paths::{absolute, folder_of, place, reference};
+use dojo_store::paths::{absolute, directory_of, portable_path, replace_atomically};
 use serde::{Deserialize, Serialize};
 
 use super::lab_clock::Pace;
@@ -62,7 +62,8 @@ pub(crate) struct Installation {
 #[derive(Clone, Debug, Default, Serialize, Deserialize)]
 pub(crate) struct EtcManifest {
     /// The directory's path, which can be relative to the settings file's directory.
-    pub folder: PathBuf,
+    #[serde(rename = "folder")]
+    pub directory: PathBuf,
     /// The files that `install` created, each with the SHA-256 digest of its original contents.
     #[serde(rename = "made")]
     pub created: BTreeMap<String, String>,
@@ -92,13 +93,13 @@ impl Installation {
         let mut next = environment::find_program(name);
         for _ in 0..MAX_LINK_DEPTH {
             let Some(link) = next else { return Ok(None) };
-            let file = folder_of(&link).join(SETTINGS_FILE);
+            let file = directory_of(&link).join(SETTINGS_FILE);
             if file.is_file() {
                 return Self::read(&file).map(Some);
             }
             next = fs::read_link(&link)
                 .ok()
-                .map(|target| folder_of(&link).join(target));
+                .map(|target| directory_of(&link).join(target));
         }
         Ok(None)
     }
@@ -118,33 +119,33 @@ impl Installation {
 
         let settings = saved.settings;
         Ok(Self {
-            state: settings.state.map(|state| folder_of(path).join(state)),
+            state: settings.state.map(|state| directory_of(path).join(state)),
             file: path.to_owned(),
             ..settings
         })
     }
 
-    /// Creates the settings file and a link to this executable for each of `names` in `folder`.
+    /// Creates the settings file and a link to this executable for each of `names` in `directory`.
     ///
     /// Fails without changing anything if that would overwrite a file that an earlier installation
     /// didn't create.
-    pub fn link(self, folder: &Path, names: &[&str]) -> Result<Self, Failure> {
+    pub fn link(self, directory: &Path, names: &[&str]) -> Result<Self, Failure> {
         self.check_state_path()?;
         let io_error = |path: &Path, error: io::Error| path_error(path, &error.to_string());
         let executable = env::current_exe()
             .and_then(fs::canonicalize)
-            .map_err(|error| io_error(folder, error))?;
-        let links: Vec<_> = names.iter().map(|name| folder.join(name)).collect();
-        let file = folder.join(SETTINGS_FILE);
+            .map_err(|error| io_error(directory, error))?;
+        let links: Vec<_> = names.iter().map(|name| directory.join(name)).collect();
+        let file = directory.join(SETTINGS_FILE);
         check_can_overwrite(&links, &file, &executable)?;
 
-        fs::create_dir_all(folder).map_err(|error| io_error(folder, error))?;
+        fs::create_dir_all(directory).map_err(|error| io_error(directory, error))?;
         let etc = Self::read(&file).ok().and_then(|previous| previous.etc);
         let installation = Self { file, etc, ..self };
         installation.save()?;
 
         for link in &links {
-            place(link, |temporary| symlink(&executable, temporary))
+            replace_atomically(link, |temporary| symlink(&executable, temporary))
                 .map_err(|error| io_error(link, error))?;
         }
         Ok(installation)
@@ -155,7 +156,7 @@ impl Installation {
         let state = self
             .state
             .as_ref()
-            .map(|state| reference(&self.file, state, &self.project_root()));
+            .map(|state| portable_path(&self.file, state, &self.project_root()));
         let settings = Self {
             state,
             ..self.clone()
@@ -168,14 +169,14 @@ impl Installation {
             format: FORMAT,
             settings,
         });
-        place(&self.file, |temporary| fs::write(temporary, text + "\n"))
+        replace_atomically(&self.file, |temporary| fs::write(temporary, text + "\n"))
             .map_err(|error| path_error(&self.file, &error.to_string()))
     }
 
     /// Returns the parent of the directory that has the links. Paths inside it are saved as
     /// relative paths, so that a copy of the whole project is independent of the original.
     pub fn project_root(&self) -> PathBuf {
-        folder_of(folder_of(&absolute(&self.file))).to_owned()
+        directory_of(directory_of(&absolute(&self.file))).to_owned()
     }
 
     /// Fails if the state file's path isn't UTF-8, since it couldn't be saved as JSON.

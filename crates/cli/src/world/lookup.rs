@@ -22,7 +22,7 @@ pub(crate) fn lesson(id: &str) -> Result<Exercise, Failure> {
 }
 
 pub(crate) fn level(name: &str) -> Result<Level, Failure> {
-    Level::find(name).ok_or_else(|| unknown_error("drill level", name, level_names()))
+    Level::from_name(name).ok_or_else(|| unknown_error("drill level", name, level_names()))
 }
 
 /// Finds the operating system for a `--host` value.
@@ -36,11 +36,11 @@ pub(crate) fn preset_ids() -> Vec<&'static str> {
 
 /// Returns the IDs of the lessons in the catalog. There are too many drills to include.
 pub(crate) fn lesson_ids() -> Vec<&'static str> {
-    course::catalogue().iter().map(|lesson| lesson.id).collect()
+    course::catalog().iter().map(|lesson| lesson.id).collect()
 }
 
 pub(crate) fn level_names() -> Vec<&'static str> {
-    Level::ALL.map(Level::word).to_vec()
+    Level::ALL.map(Level::name).to_vec()
 }
 
 pub(crate) fn flavour_ids() -> Vec<&'static str> {

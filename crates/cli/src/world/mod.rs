@@ -6,10 +6,10 @@
 //! processes can share it.
 //!
 //! `hsm-dojo install` creates an [`Installation`](installation::Installation), which connects a
-//! directory of links to a state file. Its [`ClientFolder`](client_folder::ClientFolder) holds the
+//! directory of links to a state file. Its [`ClientDirectory`](client_folder::ClientFolder) holds the
 //! tools' configuration as real files that scripts can edit.
 
-pub(crate) mod client_folder;
+pub(crate) mod client_directory;
 pub(crate) mod handle;
 pub(crate) mod installation;
 pub(crate) mod lab_clock;

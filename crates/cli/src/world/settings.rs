@@ -129,7 +129,7 @@ impl Settings {
             fixed_clock: self.seed.is_some(),
             ..Origin::default()
         };
-        Origin::of_lab(&origin.start().on(unix_now()))
+        Origin::from_start(&origin.start().with_real_date(unix_now()))
     }
 
     /// Fails if the user requested a preset, seed, or operating system that `state` wasn't created
@@ -151,7 +151,7 @@ impl Settings {
             Ok(())
         } else {
             Err(file
-                .error(StateError::OtherLab(describe_state(state)))
+                .error(StateError::OptionsMismatch(describe_state(state)))
                 .into())
         }
     }
@@ -172,7 +172,7 @@ pub(crate) fn describe_state(state: &State) -> String {
             Start {
                 lesson: Some(id), ..
             } => format!("the lesson {id}"),
-            start => with_origin("a sandbox", &Origin::of_lab(start)),
+            start => with_origin("a sandbox", &Origin::from_start(start)),
         },
         State::World(shared) => match &shared.origin {
             Some(origin) => with_origin("an environment", origin),

@@ -3,7 +3,7 @@
 use dojo_lab::host::{Flavour, World};
 use dojo_store::{StateError, StateFile};
 
-use super::{client_folder::ClientFolder, settings::Settings};
+use super::{client_directory::ClientDirectory, settings::Settings};
 use crate::{
     args::options::{CommandArgs, Subcommand},
     failure::Failure,
@@ -83,18 +83,18 @@ impl Target {
         self.settings.check(&self.file, &state)?;
 
         let mut world = state.world().clone();
-        if let Some(folder) = ClientFolder::find(self.file.path(), Some(&state), None) {
-            if folder.is_linked_from(self.file.path(), Some(&state)) {
-                folder.import(&mut world);
+        if let Some(directory) = ClientDirectory::find(self.file.path(), Some(&state), None) {
+            if directory.is_linked_from(self.file.path(), Some(&state)) {
+                directory.import(&mut world);
             } else {
-                folder.import_changes(&mut world);
+                directory.import_changes(&mut world);
             }
         }
 
         // Closing sessions adds audit records. `audit` shouldn't show those until a later command
         // has saved them.
         if self.command != Subcommand::Audit {
-            world.drop_lost_clients(|client| self.file.is_present(&state, client));
+            world.drop_lost_clients(|client| self.file.is_client_alive(&state, client));
         }
         Ok(world)
     }

@@ -109,7 +109,7 @@ impl Client {
             job,
         };
         service::invoke(operation.service, operation.name, &mut call).map_err(|stop| match stop {
-            replay::Stop::Waits(need) => Stop::Waits(need),
+            replay::Stop::Waiting(need) => Stop::Waiting(need),
             replay::Stop::Ended(error) if error.is_not_simulated() => {
                 let feature = match operation.missing_feature(request) {
                     Some((member, feature)) => {
@@ -146,7 +146,7 @@ impl Client {
                  you connect."
             ));
         }
-        if *context.clock > before.clock && context.home.has_learner {
+        if *context.clock > before.clock && context.home.in_lab_shell {
             let seconds = (context.clock.micros() - before.clock.micros()).div_ceil(1_000_000);
             let unit = if seconds == 1 { "second" } else { "seconds" };
             console.notice(format!(
@@ -156,7 +156,7 @@ impl Client {
         }
 
         if has_succeeded {
-            console.report(ToolEvent::ServiceAnswered {
+            console.report(ToolEvent::ServiceResponded {
                 operation: operation.command(),
             });
         }

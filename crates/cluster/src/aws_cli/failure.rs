@@ -112,14 +112,14 @@ impl Failure {
                 };
                 context
                     .console
-                    .error(&format!("\n{}\n", failure.message(context.version)));
+                    .print_error(&format!("\n{}\n", failure.message(context.version)));
                 context.console.explain(notice);
             }
         }
 
         context
             .console
-            .report(ToolEvent::refused(PROGRAM, command, reason));
+            .report(ToolEvent::rejected(PROGRAM, command, reason));
         Exit {
             status,
             ..Exit::default()
@@ -187,7 +187,7 @@ impl Failure {
             (Self::Service(operation, error), _) => {
                 format!(
                     "{prefix}An error occurred ({}) when calling the {operation} operation: {}",
-                    error.class, error.message
+                    error.code, error.message
                 )
             }
             (Self::Other(text) | Self::NotSimulated(text) | Self::NotSimulatedInQuery(text), _) => {

@@ -37,7 +37,7 @@ pub struct Home {
     pub has_role: bool,
     /// `true` in a lab's shell. `false` when the `hsm-dojo` command runs `aws` directly, in which
     /// case the caller's credentials may be real.
-    pub has_learner: bool,
+    pub in_lab_shell: bool,
 }
 
 impl Home {
@@ -46,7 +46,7 @@ impl Home {
         // CI environments often set AWS_PROFILE to a real profile that's unrelated to the lab.
         let variable = self
             .variable("profile")
-            .filter(|profile| self.has_learner || self.has_profile(profile));
+            .filter(|profile| self.in_lab_shell || self.has_profile(profile));
         option
             .filter(|profile| !profile.is_empty())
             .or(variable)
@@ -79,7 +79,7 @@ impl Home {
     /// Returns the configured Region. Outside a lab's shell, it defaults to the lab's Region.
     pub(super) fn region(&self, profile: &str) -> Option<String> {
         self.setting(profile, "region")
-            .or_else(|| (!self.has_learner).then(|| REGION.to_owned()))
+            .or_else(|| (!self.in_lab_shell).then(|| REGION.to_owned()))
     }
 
     /// Returns a setting from the environment. An empty variable counts as unset, except for
@@ -109,7 +109,7 @@ impl Home {
     /// Writes a setting to `config` or `credentials`, leaving all other lines unchanged.
     pub(super) fn write_setting(&mut self, profile: &str, name: &str, value: &str) {
         // Outside a lab's shell, any other setting could hold a real credential, so don't save it.
-        if !self.has_learner && !["region", "output", "cli_pager"].contains(&name) {
+        if !self.in_lab_shell && !["region", "output", "cli_pager"].contains(&name) {
             // Create the profile anyway, because the script will expect it to exist.
             if !self.has_profile(profile) {
                 self.write_setting(profile, "region", REGION);

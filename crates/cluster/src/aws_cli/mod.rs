@@ -32,11 +32,11 @@ use dojo_base::{
     clock::LabTime,
     console::Console,
     program::{Event, Waiting},
-    replay::{self, Given, Need},
+    replay::{self, Need, RecordedResponse},
 };
 pub use home::{Home, VARIABLES, take_variables, variable_argument};
 use serde::{Deserialize, Serialize};
-pub use values::with_home;
+pub use values::expand_home;
 
 use self::{
     arguments::{Command, CommandLine},
@@ -51,6 +51,9 @@ use crate::{
     secret::Salt,
     service::{Account, network::REGION, table::Operation},
 };
+
+#[doc(hidden)]
+pub use crate::deprecated::aws_cli::*;
 
 /// The program name that identifies the AWS CLI in tool events.
 pub const PROGRAM: &str = "aws";
@@ -96,12 +99,12 @@ pub struct AwsCli {
     arguments: Vec<String>,
     /// The lines, files, and job results received so far, which are replayed on each rerun.
     #[serde(rename = "given")]
-    responses: Vec<Given>,
+    responses: Vec<RecordedResponse>,
     #[serde(rename = "wants")]
     waiting_for: Option<Need>,
 }
 
-type Replay<'a> = replay::Replay<'a, Given>;
+type Replay<'a> = replay::Replay<'a, RecordedResponse>;
 type Stop = replay::Stop<Failure>;
 
 impl AwsCli {
@@ -110,9 +113,11 @@ impl AwsCli {
     pub fn handle(&mut self, event: Event, context: &mut Context) -> Option<Exit> {
         match event {
             Event::Started(arguments) => self.arguments = arguments,
-            Event::Line(line) => self.responses.push(Given::Line(line)),
-            Event::File(file) => self.responses.push(Given::File(file.ok().map(Bytes))),
-            Event::Job(output) => self.responses.push(Given::Job(output)),
+            Event::Line(line) => self.responses.push(RecordedResponse::Line(line)),
+            Event::File(file) => self
+                .responses
+                .push(RecordedResponse::File(file.ok().map(Bytes))),
+            Event::Job(output) => self.responses.push(RecordedResponse::Job(output)),
             Event::Interrupt => {
                 return Some(Exit {
                     status: INTERRUPTED,
@@ -123,7 +128,7 @@ impl AwsCli {
                 let failure = Failure::other("EOF when reading a line");
                 return Some(failure.report("configure", context));
             }
-            Event::Time | Event::Bytes(_) | Event::ProgramsEnded(_) => return None,
+            Event::Time | Event::Bytes(_) | Event::ChildrenExited(_) => return None,
         }
 
         let line = arguments::parse(&self.arguments, context.version);
@@ -153,7 +158,7 @@ impl AwsCli {
                 }
                 Some(exit)
             }
-            Err(Stop::Waits(need)) => {
+            Err(Stop::Waiting(need)) => {
                 self.waiting_for = Some(need);
                 None
             }
@@ -240,7 +245,7 @@ fn run_operation(
     }
     let max_items = paginator.as_ref().and_then(|paginator| paginator.max_items);
     if max_items.is_some_and(|count| count <= 0) && context.version != Version::V2_11 {
-        context.console.error(
+        context.console.print_error(
             "warning: Non-positive values for --max-items may result in undefined behavior.\n",
         );
     }
@@ -258,7 +263,7 @@ fn run_operation(
     };
     if !matches!(
         responses,
-        Err(Stop::Waits(_) | Stop::Ended(Failure::NotSimulated(_)))
+        Err(Stop::Waiting(_) | Stop::Ended(Failure::NotSimulated(_)))
     ) {
         client.finish(responses.is_ok(), context);
     }
@@ -295,7 +300,7 @@ fn check_profile(profile: &str, context: &mut Context) -> Result<(), Failure> {
     if context.home.has_profile(profile) {
         return Ok(());
     }
-    if !context.home.has_learner {
+    if !context.home.in_lab_shell {
         // The profile may well exist on the user's computer, where the real CLI would succeed.
         context.console.not_simulated(format!(
             "{SIMULATOR} doesn't read the AWS CLI profiles on this computer. To create this \

@@ -65,7 +65,7 @@ pub(super) fn request(
 }
 
 /// Replaces `~` with the home directory in `file://` paths, where a shell leaves it alone.
-pub fn with_home(arguments: Vec<String>, home: &str) -> Vec<String> {
+pub fn expand_home(arguments: Vec<String>, home: &str) -> Vec<String> {
     let expand = |word: String| {
         let Some((before, path)) = word.split_once("file://~") else {
             return word;

@@ -6,7 +6,7 @@ use serde::{Deserialize, Serialize};
 use super::{MICROS_PER_SERVER, Network, Server};
 use crate::{
     cloud::Cluster,
-    hsm::{Closing, Hsm, HsmError, Operation, Reply, Verdict},
+    hsm::{CloseReason, Hsm, HsmError, Operation, Reply, TrustVerdict},
 };
 
 /// An error from [`Connections::open`].
@@ -64,9 +64,9 @@ impl Connections {
 
     /// Returns the simulated time at which a connection attempt that starts now will succeed or
     /// fail.
-    pub fn opening_ends_at(&self, index: usize, network: &Network) -> LabTime {
+    pub fn connect_finishes_at(&self, index: usize, network: &Network) -> LabTime {
         let server = &self.servers[index];
-        let delay = network.cluster.opening_delay(&server.hostname, server.port);
+        let delay = network.cluster.connect_delay(&server.hostname, server.port);
         network
             .clock
             .plus_micros(MICROS_PER_SERVER.saturating_add(delay))
@@ -84,7 +84,7 @@ impl Connections {
         network: &mut Network,
     ) -> Result<(), OpenError> {
         let server = &mut self.servers[index];
-        if !network.cluster.is_reached(&server.hostname, server.port) {
+        if !network.cluster.can_connect(&server.hostname, server.port) {
             return Err(OpenError::TimedOut);
         }
         if server.port != listening_port {
@@ -206,7 +206,7 @@ impl Connections {
 
         network
             .cluster
-            .at(&self.servers[index].hostname)
+            .hsm_at(&self.servers[index].hostname)
             .ok_or(HsmError::SessionLost)
     }
 
@@ -268,7 +268,7 @@ impl Connections {
     }
 
     /// Closes every session, passing `closing` to the HSMs as the reason.
-    pub fn close(&mut self, closing: Closing, network: &mut Network) {
+    pub fn close(&mut self, closing: CloseReason, network: &mut Network) {
         for server in &mut self.servers {
             network.close(server, closing);
         }
@@ -282,7 +282,7 @@ impl Connections {
         outcome: Result<T, HsmError>,
     ) -> Result<T, HsmError> {
         if matches!(outcome, Err(HsmError::SessionLost)) {
-            network.close(&mut self.servers[index], Closing::Lost);
+            network.close(&mut self.servers[index], CloseReason::Lost);
         }
         outcome
     }
@@ -299,9 +299,9 @@ fn encrypt(
             return Ok(Encryption::MissingFile);
         };
         match hsm.verify_trust_anchor(file) {
-            Verdict::Right => {}
-            Verdict::Foreign => return Ok(Encryption::WrongTrustAnchor),
-            Verdict::NotACertificate => return Ok(Encryption::NotACertificate),
+            TrustVerdict::Trusted => {}
+            TrustVerdict::Untrusted => return Ok(Encryption::WrongTrustAnchor),
+            TrustVerdict::NotACertificate => return Ok(Encryption::NotACertificate),
         }
     }
 
@@ -314,7 +314,7 @@ mod tests {
     use super::*;
     use crate::{
         assets,
-        client::PORT,
+        client::CMU_PORT,
         cloud::{Fault, Node},
         hsm::{Client, Policy, UserType},
         secret::{Salt, Secret},
@@ -351,8 +351,8 @@ mod tests {
             clock: &mut clock,
             client: Client(1),
         };
-        let mut connections = connections(PORT);
-        connections.open(0, PORT, network).unwrap();
+        let mut connections = connections(CMU_PORT);
+        connections.open(0, CMU_PORT, network).unwrap();
         assert!(connections.has_unencrypted_session(network.cluster));
 
         assert_eq!(
@@ -383,7 +383,7 @@ mod tests {
             Ok("hsm-1")
         );
 
-        connections.close(Closing::Quit, network);
+        connections.close(CloseReason::Quit, network);
         assert!(network.cluster.clients().is_empty());
         assert!(!connections.servers()[0].is_connected(network.cluster));
         assert_eq!(*network.clock, LabTime::from_micros(MICROS_PER_SERVER));
@@ -399,13 +399,13 @@ mod tests {
             client: Client(1),
         };
         assert_eq!(
-            connections(1).open(0, PORT, network),
+            connections(1).open(0, CMU_PORT, network),
             Err(OpenError::Refused)
         );
 
         network.cluster.set_fault(IP, Fault::Unreachable);
         assert_eq!(
-            connections(PORT).open(0, PORT, network),
+            connections(CMU_PORT).open(0, CMU_PORT, network),
             Err(OpenError::TimedOut)
         );
     }
@@ -419,8 +419,8 @@ mod tests {
             clock: &mut clock,
             client: Client(1),
         };
-        let mut connections = connections(PORT);
-        connections.open(0, PORT, network).unwrap();
+        let mut connections = connections(CMU_PORT);
+        connections.open(0, CMU_PORT, network).unwrap();
 
         network.cluster.set_fault(IP, Fault::Unreachable);
         assert!(connections.latency(0, network) > 0);

@@ -8,12 +8,12 @@
 use dojo_base::console::Console;
 
 use super::{
-    ClientOptions, ClusterClient, Connections, Network, SDK_PORT, Server, ServerResults, key_event,
-    number_keys, succeeded,
+    ClientOptions, ClusterClient, Connections, Network, SDK_PORT, Server, ServerResults,
+    all_succeeded, assign_key_handles, key_event,
 };
 use crate::{
     hsm::{
-        Change, Closing, Hsm, HsmError, Key, KeyOperation, Operation, SessionHandle, Source,
+        Change, CloseReason, Hsm, HsmError, Key, KeyOperation, Operation, SessionHandle, Source,
         UserType,
     },
     secret::Secret,
@@ -21,12 +21,12 @@ use crate::{
 
 /// The state of the client daemon on the application's machine.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
-pub enum Daemon {
+pub enum DaemonState {
     /// The daemon isn't running.
     Stopped,
     /// The daemon is running, but its configured HSM doesn't respond or has a different trust
     /// anchor.
-    Lost,
+    Disconnected,
     /// The daemon is running and can reach its configured HSM.
     Connected,
 }
@@ -73,11 +73,11 @@ impl<'a> DaemonClient<'a> {
         network: Network<'a>,
         console: &'a mut Console,
         program: &'static str,
-        single: bool,
+        single_command: bool,
     ) -> Self {
         let options = ClientOptions {
-            skips_availability: true,
-            takes_weak_hashes: true,
+            skip_availability_check: true,
+            allow_weak_hashes: true,
         };
         Self {
             client: ClusterClient {
@@ -85,7 +85,7 @@ impl<'a> DaemonClient<'a> {
                 network,
                 options,
                 program,
-                single,
+                single_command,
                 console,
             },
             credentials,
@@ -94,15 +94,15 @@ impl<'a> DaemonClient<'a> {
 
     /// Updates the sessions to match the daemon, which has a session on every HSM that responds,
     /// and none once it stops.
-    pub fn refresh(&mut self, daemon: Daemon) {
+    pub fn refresh(&mut self, daemon: DaemonState) {
         let ClusterClient {
             connections,
             network,
             ..
         } = &mut self.client;
-        if daemon == Daemon::Stopped {
+        if daemon == DaemonState::Stopped {
             *self.credentials = None;
-            connections.close(Closing::Lost, network);
+            connections.close(CloseReason::Lost, network);
             return;
         }
 
@@ -125,7 +125,7 @@ impl<'a> DaemonClient<'a> {
         );
 
         let connected = connections.connected();
-        if connected.is_empty() && daemon == Daemon::Lost {
+        if connected.is_empty() && daemon == DaemonState::Disconnected {
             return;
         }
         let trust_anchor = network.cluster.trust_anchor().to_owned();
@@ -182,8 +182,8 @@ impl<'a> DaemonClient<'a> {
             let (_, session) = self.hsm_and_session(first).map_err(DaemonError::Rejected)?;
             let address = self.server(first).hostname.clone();
             let Network { cluster, clock, .. } = &mut self.client.network;
-            cluster.change_device(&address, |hsm| {
-                hsm.refuse(**clock, session, &operation, HsmError::UserTypeDenied);
+            cluster.update_hsm(&address, |hsm| {
+                hsm.record_rejection(**clock, session, &operation, HsmError::UserTypeDenied);
             });
             return Err(DaemonError::Rejected(HsmError::UserTypeDenied));
         }
@@ -311,7 +311,8 @@ impl<'a> DaemonClient<'a> {
     /// Fails if no HSM responds.
     pub fn key_creator(&self) -> Result<usize, DaemonError> {
         let connections = &self.client.connections;
-        let candidates = connections.makers(&connections.connected(), self.client.network.cluster);
+        let candidates =
+            connections.key_creation_order(&connections.connected(), self.client.network.cluster);
         self.responding(candidates)
             .first()
             .copied()
@@ -340,7 +341,7 @@ impl<'a> DaemonClient<'a> {
         keys: &mut [Key],
         min_copies: usize,
     ) -> Result<CreatedKeys, HsmError> {
-        number_keys(keys, self.client.network.cluster);
+        assign_key_handles(keys, self.client.network.cluster);
         let operation = KeyOperation::Create(keys, Source::Generated);
         let origin = self.client.origin(creator);
         let event = self
@@ -407,7 +408,7 @@ impl<'a> DaemonClient<'a> {
 
         let operation = Operation::Key(KeyOperation::Delete(handle));
         for (index, result) in results.iter_mut().filter(|(_, result)| result.is_ok()) {
-            *result = succeeded(&self.client.perform_on(&[*index], &operation));
+            *result = all_succeeded(&self.client.perform_on(&[*index], &operation));
         }
         first_success(&results).map_err(DaemonError::Rejected)?;
         Ok(self.node_results(&results))
@@ -524,7 +525,7 @@ impl<'a> DaemonClient<'a> {
             self.client
                 .network
                 .cluster
-                .answers(&self.server(*index).hostname)
+                .is_reachable(&self.server(*index).hostname)
         });
         servers
     }

@@ -20,9 +20,9 @@ pub enum ClientError {
     /// A quorum token has valid approvals, but not enough of them.
     TooFewApprovals {
         /// The number of approvals that were submitted.
-        given: usize,
+        submitted: usize,
         /// The number of approvals that the quorum requires.
-        needed: u32,
+        required: u32,
     },
     /// The signer isn't authorized, signed the wrong data, or used a spent token.
     InvalidApproval(HsmError),

@@ -2,13 +2,13 @@
 //! (`docs/reference/cloudhsm-cli-keys.md` 3 and 4).
 
 use dojo_base::{
-    crypto::keys::Material,
-    replay::{Given, Replay, Stop},
+    crypto::keys::KeyMaterial,
+    replay::{RecordedResponse, Replay, Stop},
 };
 
 use super::{
-    Approvals, ClientError, ClusterClient, FoundKey, KeyOrder, number_keys, quorum::GuardedKey,
-    succeeded,
+    Approvals, ClientError, ClusterClient, FoundKey, KeySpec, all_succeeded, assign_key_handles,
+    quorum::GuardedKey,
 };
 use crate::hsm::{Change, HsmError, Key, KeyOperation, Operation, Service, Source};
 
@@ -17,7 +17,7 @@ const MIN_TOKEN_KEY_COPIES: usize = 2;
 
 impl ClusterClient<'_> {
     fn require_copies(&self, copies: usize) -> Result<(), ClientError> {
-        if self.options.skips_availability || copies >= MIN_TOKEN_KEY_COPIES {
+        if self.options.skip_availability_check || copies >= MIN_TOKEN_KEY_COPIES {
             Ok(())
         } else {
             Err(ClientError::KeyUnavailable)
@@ -106,10 +106,10 @@ impl ClusterClient<'_> {
     /// Fails if the HSMs don't support the requested key. Also returns early to wait for a job.
     pub fn generate<T>(
         &self,
-        spec: KeyOrder,
+        spec: KeySpec,
         seed: [u8; 32],
-        replay: &mut Replay<Given<T>>,
-    ) -> Result<Material, Stop<ClientError>> {
+        replay: &mut Replay<RecordedResponse<T>>,
+    ) -> Result<KeyMaterial, Stop<ClientError>> {
         for index in self.connections.connected() {
             if let Some(hsm) = self.connections.hsm(index, self.network.cluster) {
                 spec.check(hsm).map_err(ClientError::Hsm)?;
@@ -159,8 +159,10 @@ impl ClusterClient<'_> {
         source: Source,
         guards: &[GuardedKey],
     ) -> Result<Vec<FoundKey>, ClientError> {
-        number_keys(&mut keys, self.network.cluster);
-        let servers = self.connections.makers(servers, self.network.cluster);
+        assign_key_handles(&mut keys, self.network.cluster);
+        let servers = self
+            .connections
+            .key_creation_order(servers, self.network.cluster);
         let creator = self.perform_once(&servers, KeyOperation::Create(&keys, source), guards)?;
         for key in keys.iter().filter(|key| key.is_token()) {
             self.connections
@@ -192,7 +194,7 @@ impl ClusterClient<'_> {
         servers: &[usize],
         operation: KeyOperation,
     ) -> Result<(), ClientError> {
-        succeeded(&self.perform_on(servers, &Operation::Key(operation)))
+        all_succeeded(&self.perform_on(servers, &Operation::Key(operation)))
             .map_err(ClientError::KeyOperation)
     }
 
@@ -240,7 +242,7 @@ impl ClusterClient<'_> {
             KeyOperation::Share {
                 key,
                 user,
-                begins: is_shared,
+                is_shared,
             },
         )?;
 

@@ -8,14 +8,17 @@
 use dojo_base::{
     bytes::Bytes,
     crypto::keys::{
-        Algorithm, Answer, Curve, Hash, Material, Message, Reading, Scheme, Task, Wrapping,
+        Algorithm, Curve, Hash, ImportFormat, KeyMaterial, Message, Scheme, Task, TaskOutput,
+        Wrapping,
     },
     event::HsmChange,
-    replay::{Given, Replay, Stop},
+    replay::{RecordedResponse, Replay, Stop},
 };
 
-use super::{Approvals, ClientError, ClusterClient, FoundKey, event_about, quorum::GuardedKey};
-use crate::hsm::{Class, DeviceKind, Flag, HsmError, Key, KeyOperation, Operation, Service};
+use super::{
+    Approvals, ClientError, ClusterClient, FoundKey, key_change_event, quorum::GuardedKey,
+};
+use crate::hsm::{Class, Flag, HsmError, HsmType, Key, KeyOperation, Operation, Service};
 
 /// A signature or wrapped key that has been computed, but that no HSM has authorized yet.
 #[must_use]
@@ -39,13 +42,13 @@ impl ClusterClient<'_> {
         found: &'k FoundKey,
         message: Message,
         seed: [u8; 32],
-        replay: &mut Replay<Given<T>>,
+        replay: &mut Replay<RecordedResponse<T>>,
     ) -> Result<Prepared<'k>, Stop<ClientError>> {
         self.require_available(found)?;
         let key = found.key();
-        let is_fips = self.connections.device_kind(self.network.cluster) == DeviceKind::Hsm2m;
+        let is_fips = self.connections.hsm_type(self.network.cluster) == HsmType::Hsm2m;
         if is_fips
-            && !self.options.takes_weak_hashes
+            && !self.options.allow_weak_hashes
             && is_weak_hash(message.scheme, key.material.algorithm)
         {
             return Err(ClientError::WeakHash.into());
@@ -53,7 +56,7 @@ impl ClusterClient<'_> {
 
         let operation = KeyOperation::Use(key.handle, Flag::Sign);
         let task = Task::Sign((*key.material).clone(), message, Bytes(seed.to_vec()));
-        let Answer::Made(Bytes(output)) = replay.job((&task).into())?.into() else {
+        let TaskOutput::Data(Bytes(output)) = replay.job((&task).into())?.into() else {
             return Err(self.job_error(found, operation));
         };
         Ok(Prepared {
@@ -75,13 +78,13 @@ impl ClusterClient<'_> {
         found: &FoundKey,
         message: Message,
         signature: Bytes,
-        replay: &mut Replay<Given<T>>,
+        replay: &mut Replay<RecordedResponse<T>>,
     ) -> Result<(), Stop<ClientError>> {
         self.require_available(found)?;
         let key = found.key();
         let operation = KeyOperation::Use(key.handle, Flag::Verify);
-        let task = Task::Verify(key.material.public_half(), message, signature);
-        let Answer::Verified(is_valid) = replay.job((&task).into())?.into() else {
+        let task = Task::Verify(key.material.to_public(), message, signature);
+        let TaskOutput::Verified(is_valid) = replay.job((&task).into())?.into() else {
             return Err(self.job_error(found, operation));
         };
         if key.class != Class::Public {
@@ -93,7 +96,7 @@ impl ClusterClient<'_> {
             return Err(ClientError::Hsm(HsmError::BadSignature).into());
         }
 
-        self.console.report(event_about(
+        self.console.report(key_change_event(
             HsmChange::KeyVerified,
             key,
             &self.origin(server),
@@ -112,7 +115,7 @@ impl ClusterClient<'_> {
         wrapping_key: &'k FoundKey,
         mechanism: Wrapping,
         seed: [u8; 32],
-        replay: &mut Replay<Given<T>>,
+        replay: &mut Replay<RecordedResponse<T>>,
     ) -> Result<Prepared<'k>, Stop<ClientError>> {
         self.require_available(payload)?;
         self.require_available(wrapping_key)?;
@@ -120,7 +123,7 @@ impl ClusterClient<'_> {
 
         let operation = KeyOperation::Wrap {
             payload: payload.key().handle,
-            with: wrapping_key.key().handle,
+            wrapping_key: wrapping_key.key().handle,
         };
         let secret = payload.key().material.secret.clone();
         let task = Task::Wrap(
@@ -129,7 +132,7 @@ impl ClusterClient<'_> {
             secret,
             Bytes(seed.to_vec()),
         );
-        let Answer::Made(Bytes(output)) = replay.job((&task).into())?.into() else {
+        let TaskOutput::Data(Bytes(output)) = replay.job((&task).into())?.into() else {
             return Err(self.job_error(payload, operation));
         };
 
@@ -154,16 +157,16 @@ impl ClusterClient<'_> {
         unwrapping_key: &FoundKey,
         mechanism: Wrapping,
         wrapped: Bytes,
-        reading: Reading,
-        replay: &mut Replay<Given<T>>,
-    ) -> Result<Material, Stop<ClientError>> {
+        reading: ImportFormat,
+        replay: &mut Replay<RecordedResponse<T>>,
+    ) -> Result<KeyMaterial, Stop<ClientError>> {
         self.require_available(unwrapping_key)?;
         self.check_mechanism(&mechanism)?;
 
         let key = unwrapping_key.key();
         let task = Task::Unwrap((*key.material).clone(), mechanism, wrapped, reading);
         match replay.job((&task).into())?.into() {
-            Answer::Key(material) => Ok(material),
+            TaskOutput::Key(material) => Ok(material),
             _ => Err(self.job_error(unwrapping_key, KeyOperation::Use(key.handle, Flag::Unwrap))),
         }
     }
@@ -198,7 +201,7 @@ impl ClusterClient<'_> {
     fn check_mechanism(&self, mechanism: &Wrapping) -> Result<(), ClientError> {
         for index in self.connections.connected() {
             if let Some(hsm) = self.connections.hsm(index, self.network.cluster) {
-                hsm.offers_wrapping(*self.network.clock, mechanism)
+                hsm.check_wrapping_mechanism(*self.network.clock, mechanism)
                     .map_err(ClientError::MechanismNotAllowed)?;
             }
         }
@@ -213,7 +216,7 @@ impl ClusterClient<'_> {
             server
                 .hsm_and_session(self.network.cluster)
                 .and_then(|(hsm, session)| {
-                    hsm.authorise(*self.network.clock, session, &Operation::Key(operation))
+                    hsm.authorize(*self.network.clock, session, &Operation::Key(operation))
                 });
         let error = match authorization {
             Ok(_) | Err(HsmError::QuorumMissing) => HsmError::InvalidInput,

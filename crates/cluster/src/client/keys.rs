@@ -6,11 +6,11 @@ use std::{cmp::Reverse, ops::RangeInclusive, rc::Rc};
 use dojo_base::{
     bytes::Bytes,
     crypto::{
-        Job, JobOutput, Search,
-        keys::{Algorithm, Answer, Material, Reading, Task},
+        Job, JobOutput, RsaKeySearch,
+        keys::{Algorithm, ImportFormat, KeyMaterial, Task, TaskOutput},
     },
     event::{EventKey, HsmChange, ToolEvent},
-    replay::{Given, Need, Replay},
+    replay::{Need, RecordedResponse, Replay},
 };
 
 use super::{Connections, EventOrigin, Network};
@@ -48,7 +48,7 @@ impl FoundKey {
 
 /// The parameters of a key to generate.
 #[derive(Clone, Copy, Debug)]
-pub struct KeyOrder {
+pub struct KeySpec {
     /// The key's algorithm, including the curve for an EC key.
     pub algorithm: Algorithm,
     /// The length of a secret key in bytes, or of an RSA modulus in bits.
@@ -57,14 +57,14 @@ pub struct KeyOrder {
     pub exponent: u32,
 }
 
-impl KeyOrder {
+impl KeySpec {
     /// Checks that `hsm` can generate this key.
     ///
     /// # Errors
-    /// Fails if [`Hsm::offers`] rejects the algorithm or size, or if an RSA exponent is even or out
+    /// Fails if [`Hsm::check_algorithm`] rejects the algorithm or size, or if an RSA exponent is even or out
     /// of range.
     pub fn check(self, hsm: &Hsm) -> Result<(), HsmError> {
-        hsm.offers(self.algorithm, self.size)?;
+        hsm.check_algorithm(self.algorithm, self.size)?;
 
         let is_valid_exponent = self.exponent % 2 == 1 && RSA_EXPONENTS.contains(&self.exponent);
         if is_valid_exponent || self.algorithm != Algorithm::Rsa {
@@ -84,24 +84,24 @@ impl KeyOrder {
     pub fn generate_material<T>(
         self,
         seed: [u8; 32],
-        replay: &mut Replay<Given<T>>,
-    ) -> Result<Option<Material>, Need> {
+        replay: &mut Replay<RecordedResponse<T>>,
+    ) -> Result<Option<KeyMaterial>, Need> {
         let task = match self.algorithm {
             Algorithm::Rsa => {
-                let search = Search {
+                let search = RsaKeySearch {
                     exponent: Some(self.exponent),
-                    ..Search::new(self.size as u32, seed)
+                    ..RsaKeySearch::new(self.size as u32, seed)
                 };
-                let JobOutput::Found { key, .. } = replay.job(Job::Search(search))? else {
+                let JobOutput::KeyFound { key, .. } = replay.job(Job::Search(search))? else {
                     return Ok(None);
                 };
-                Task::Read(Reading::RsaPrivate, key.clone())
+                Task::Read(ImportFormat::RsaPrivate, key.clone())
             }
             algorithm => Task::Generate(algorithm, self.size, Bytes(seed.to_vec())),
         };
 
         match replay.job((&task).into())?.into() {
-            Answer::Key(material) => Ok(Some(material)),
+            TaskOutput::Key(material) => Ok(Some(material)),
             _ => Ok(None),
         }
     }
@@ -115,7 +115,7 @@ impl Connections {
         for (index, server) in self.servers().iter().enumerate() {
             let found = server
                 .hsm_and_session(cluster)
-                .and_then(|(hsm, session)| hsm.keys_found(session));
+                .and_then(|(hsm, session)| hsm.visible_keys(session));
             if let Ok(keys) = found {
                 copies.extend(keys.map(|key| (index, Rc::clone(key))));
             }
@@ -137,12 +137,12 @@ impl Connections {
 
     /// Returns `servers` in the order in which they're tried when creating a key: highest node ID
     /// first.
-    pub fn makers(&self, servers: &[usize], cluster: &Cluster) -> Vec<usize> {
+    pub fn key_creation_order(&self, servers: &[usize], cluster: &Cluster) -> Vec<usize> {
         let mut servers = servers.to_vec();
         servers.sort_by_key(|index| {
             Reverse(
                 cluster
-                    .at(&self.servers()[*index].hostname)
+                    .hsm_at(&self.servers()[*index].hostname)
                     .map(Hsm::node_id),
             )
         });
@@ -188,7 +188,7 @@ impl Connections {
         let lacks_key = |index: &usize| {
             network
                 .cluster
-                .at(&self.servers()[*index].hostname)
+                .hsm_at(&self.servers()[*index].hostname)
                 .is_some_and(|hsm| hsm.key(handle).is_none())
         };
         let destinations: Vec<_> = self.connected().into_iter().filter(lacks_key).collect();
@@ -211,9 +211,9 @@ impl Connections {
 
 /// Assigns the cluster's next free handles to new keys, in order. For a key pair, the public key
 /// comes first.
-pub fn number_keys(keys: &mut [Key], cluster: &Cluster) {
+pub fn assign_key_handles(keys: &mut [Key], cluster: &Cluster) {
     for (key, offset) in keys.iter_mut().zip(0..) {
-        key.handle = cluster.next_key().saturating_add(offset);
+        key.handle = cluster.next_key_handle().saturating_add(offset);
     }
 }
 
@@ -231,10 +231,14 @@ pub fn key_event(operation: KeyOperation, hsm: &Hsm, origin: &EventOrigin) -> Op
         KeyOperation::Create(keys, Source::Unwrapped(_)) => (HsmChange::KeyUnwrapped, keys.last()),
         KeyOperation::Delete(key) => (HsmChange::KeyDeleted, stored(key)),
         KeyOperation::Share {
-            key, begins: true, ..
+            key,
+            is_shared: true,
+            ..
         } => (HsmChange::KeyShared, stored(key)),
         KeyOperation::Share {
-            key, begins: false, ..
+            key,
+            is_shared: false,
+            ..
         } => (HsmChange::KeyUnshared, stored(key)),
         KeyOperation::Change(key, Change::Flag(..) | Change::Label(_) | Change::Id(_)) => {
             (HsmChange::KeyChanged, stored(key))
@@ -251,11 +255,11 @@ pub fn key_event(operation: KeyOperation, hsm: &Hsm, origin: &EventOrigin) -> Op
         }
         _ => return None,
     };
-    Some(event_about(change, key?, origin))
+    Some(key_change_event(change, key?, origin))
 }
 
 /// Builds the event for a change to `key`, such as [`HsmChange::KeyDeleted`].
-pub fn event_about(change: KeyChangeKind, key: &Key, origin: &EventOrigin) -> ToolEvent {
+pub fn key_change_event(change: KeyChangeKind, key: &Key, origin: &EventOrigin) -> ToolEvent {
     let class = match key.class {
         Class::Secret => "secret",
         Class::Public => "public",

@@ -23,21 +23,24 @@ mod server;
 mod session;
 
 pub use connections::{Connections, Encryption, OpenError};
-pub use daemon::{CreatedKeys, Daemon, DaemonClient, DaemonError, NodeResults};
+pub use daemon::{CreatedKeys, DaemonClient, DaemonError, DaemonState, NodeResults};
 use dojo_base::clock::LabTime;
 pub use dojo_base::event::EventOrigin;
 pub use error::ClientError;
 pub use key_use::Prepared;
-pub use keys::{FoundKey, KeyOrder, ServerResults, event_about, key_event, number_keys};
+pub use keys::{FoundKey, KeySpec, ServerResults, assign_key_handles, key_change_event, key_event};
 pub use quorum::Approvals;
-pub use responses::{Answers, finished, succeeded};
-pub use server::{PORT, SDK_PORT, Server, is_host};
-pub use session::{ClientOptions, ClusterClient, ConnectError, Factors, Login, LoginError};
+pub use responses::{Responses, all_succeeded, succeeded_or_already_applied};
+pub use server::{CMU_PORT, SDK_PORT, Server, is_valid_host};
+pub use session::{ClientOptions, ClusterClient, ConnectError, Login, LoginError, SecondFactors};
 
 use crate::{
-    hsm::{Client, Closing, HsmError, Operation, Reply},
+    hsm::{Client, CloseReason, HsmError, Operation, Reply},
     service::Clusters,
 };
+
+#[doc(hidden)]
+pub use crate::deprecated::client::*;
 
 /// The simulated time that one round trip to a server takes, in microseconds
 /// (`docs/reference/README.md`, "Data").
@@ -86,7 +89,7 @@ impl Network<'_> {
     }
 
     /// Closes the session on a server, if there is one.
-    fn close(&mut self, server: &mut Server, closing: Closing) {
+    fn close(&mut self, server: &mut Server, closing: CloseReason) {
         // This fails if the HSM has already lost the session, which leaves nothing to close.
         let _ = self.perform(server, &Operation::Close(closing));
         server.forget_session();

@@ -1,9 +1,9 @@
 //! Quorum approvals: checking the signatures on a token and submitting them to the HSMs.
 
-use dojo_base::replay::{Given, Need, Replay};
+use dojo_base::replay::{Need, RecordedResponse, Replay};
 use sha2::{Digest, Sha256};
 
-use super::{ClientError, ClusterClient, Connections, succeeded};
+use super::{ClientError, ClusterClient, Connections, all_succeeded};
 use crate::{
     cloud::Cluster,
     hsm::{
@@ -30,7 +30,7 @@ impl Approvals {
         approvers: UserType,
         connections: &Connections,
         cluster: &Cluster,
-        replay: &mut Replay<Given<T>>,
+        replay: &mut Replay<RecordedResponse<T>>,
     ) -> Result<Self, Need> {
         let digest = Sha256::digest(&records).to_vec();
         let mut by_server = Vec::new();
@@ -82,7 +82,7 @@ impl ClusterClient<'_> {
         let mut token_found = false;
         for (server, approvals) in &checked.by_server {
             let operation = Operation::ApproveToken { records, approvals };
-            match succeeded(&self.perform_on(&[*server], &operation)) {
+            match all_succeeded(&self.perform_on(&[*server], &operation)) {
                 Ok(()) => token_found = true,
                 // An HSM that has already carried out the operation has spent its token.
                 Err(HsmError::NoSuchToken) => {}
@@ -117,8 +117,8 @@ impl ClusterClient<'_> {
                     .iter()
                     .find(|token| is_in_request(token.record()));
                 ClientError::TooFewApprovals {
-                    given: submitted,
-                    needed: token.map_or(0, |token| hsm.approvals_for(token)),
+                    submitted,
+                    required: token.map_or(0, |token| hsm.required_approvals(token)),
                 }
             }
             (HsmError::BadSignature | HsmError::NoSuchUser | HsmError::InvalidInput, _) => {
@@ -142,7 +142,7 @@ impl ClusterClient<'_> {
     }
 
     fn spend_tokens(&mut self, &GuardedKey { key, service, .. }: &GuardedKey, servers: &[usize]) {
-        if key.approvals(service) > 1 {
+        if key.required_approvals(service) > 1 {
             self.perform_on(
                 servers,
                 &Operation::Key(KeyOperation::SpendToken(key.handle, service)),
@@ -159,7 +159,7 @@ impl ClusterClient<'_> {
         guards: &[GuardedKey],
     ) -> Result<usize, ClientError> {
         for server in servers {
-            match succeeded(&self.perform_on(&[*server], &Operation::Key(operation))) {
+            match all_succeeded(&self.perform_on(&[*server], &Operation::Key(operation))) {
                 Err(HsmError::SessionLost) => {}
                 Err(error) => return Err(ClientError::KeyOperation(error)),
                 Ok(()) => {

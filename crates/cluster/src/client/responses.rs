@@ -3,13 +3,13 @@
 use crate::hsm::{HsmError, Reply};
 
 /// One response from each HSM that an operation was sent to, in the order they were contacted.
-pub type Answers = Vec<Result<Reply, HsmError>>;
+pub type Responses = Vec<Result<Reply, HsmError>>;
 
 /// Checks that an operation succeeded on every HSM.
 ///
 /// # Errors
 /// Returns the first HSM error, or [`HsmError::SessionLost`] if no HSM was contacted.
-pub fn succeeded(responses: &Answers) -> Result<(), HsmError> {
+pub fn all_succeeded(responses: &Responses) -> Result<(), HsmError> {
     if responses.is_empty() {
         return Err(HsmError::SessionLost);
     }
@@ -22,13 +22,16 @@ pub fn succeeded(responses: &Answers) -> Result<(), HsmError> {
     }
 }
 
-/// Like [`succeeded`], but tolerates HSMs that return `already_applied` because an earlier attempt
+/// Like [`all_succeeded`], but tolerates HSMs that return `already_applied` because an earlier attempt
 /// made the change there.
 ///
 /// # Errors
 /// Returns the first other error, or `already_applied` itself if every HSM returned it.
-pub fn finished(responses: &Answers, already_applied: HsmError) -> Result<(), HsmError> {
-    let remaining: Answers = responses
+pub fn succeeded_or_already_applied(
+    responses: &Responses,
+    already_applied: HsmError,
+) -> Result<(), HsmError> {
+    let remaining: Responses = responses
         .iter()
         .filter(|response| **response != Err(already_applied))
         .cloned()
@@ -36,6 +39,6 @@ pub fn finished(responses: &Answers, already_applied: HsmError) -> Result<(), Hs
     if remaining.is_empty() && !responses.is_empty() {
         Err(already_applied)
     } else {
-        succeeded(&remaining)
+        all_succeeded(&remaining)
     }
 }

@@ -10,7 +10,7 @@ use crate::{
 };
 
 /// The port on which an HSM accepts connections from CMU (`docs/reference/cmu.md` 2.1).
-pub const PORT: u16 = 2225;
+pub const CMU_PORT: u16 = 2225;
 
 /// The port on which an HSM accepts connections from Client SDK 5
 /// (`docs/reference/cloudhsm-cli.md` 2.4).
@@ -32,7 +32,7 @@ pub struct Server {
     pub name: String,
     /// The HSM's IP address or hostname.
     pub hostname: String,
-    /// The TCP port to connect to, normally [`PORT`] or [`SDK_PORT`].
+    /// The TCP port to connect to, normally [`CMU_PORT`] or [`SDK_PORT`].
     pub port: u16,
     /// The path of the issuing certificate, which is the cluster's trust anchor. Defaults to
     /// [`Server::OWNER_CERT_PATH`], because older saved labs don't have this field.
@@ -65,12 +65,12 @@ impl Server {
     /// Returns the ID of the HSM at this server's address, or an empty string if there's no HSM
     /// there.
     pub fn hsm_id<'c>(&self, cluster: &'c Cluster) -> &'c str {
-        cluster.at(&self.hostname).map_or("", Hsm::id)
+        cluster.hsm_at(&self.hostname).map_or("", Hsm::id)
     }
 
     /// Returns the user who's logged in on this server's session, if any.
     pub fn logged_in<'c>(&self, cluster: &'c Cluster) -> Option<&'c User> {
-        cluster.at(&self.hostname)?.logged_in(self.session?)
+        cluster.hsm_at(&self.hostname)?.logged_in(self.session?)
     }
 
     /// Returns `true` if the tool has a session that the HSM still considers open.
@@ -92,7 +92,9 @@ impl Server {
         &self,
         cluster: &'c Cluster,
     ) -> Result<(&'c Hsm, SessionHandle), HsmError> {
-        let hsm = cluster.at(&self.hostname).ok_or(HsmError::SessionLost)?;
+        let hsm = cluster
+            .hsm_at(&self.hostname)
+            .ok_or(HsmError::SessionLost)?;
         let session = self
             .session
             .filter(|handle| hsm.has_session(*handle))
@@ -115,7 +117,7 @@ impl Server {
 }
 
 /// Returns `true` if `text` is a syntactically valid IP address or hostname.
-pub fn is_host(text: &str) -> bool {
+pub fn is_valid_host(text: &str) -> bool {
     let looks_like_address = |byte: u8| byte.is_ascii_digit() || byte == b'.';
     if text.contains(':') || text.bytes().all(looks_like_address) {
         return text.parse::<IpAddr>().is_ok();

@@ -9,11 +9,11 @@ use dojo_base::{
 
 use super::{
     Connections, Encryption, Network, SDK_PORT, Server, key_event,
-    responses::{Answers, succeeded},
+    responses::{Responses, all_succeeded},
 };
 use crate::{
     cloud::Cluster,
-    hsm::{Closing, DeviceKind, Hsm, HsmError, MtlsOperation, Operation, Proof, User, UserType},
+    hsm::{CloseReason, Hsm, HsmError, HsmType, MtlsOperation, Operation, Proof, User, UserType},
     secret::Secret,
 };
 
@@ -21,9 +21,9 @@ use crate::{
 #[derive(Clone, Copy, Debug, Default, PartialEq, Eq)]
 pub struct ClientOptions {
     /// Whether token keys can be created and used even if only one HSM has them.
-    pub skips_availability: bool,
+    pub skip_availability_check: bool,
     /// Whether ECDSA can use a hash function that's weaker than its key.
-    pub takes_weak_hashes: bool,
+    pub allow_weak_hashes: bool,
 }
 
 /// A Client SDK 5 client, which presents a whole cluster to an application as a single HSM.
@@ -39,7 +39,7 @@ pub struct ClusterClient<'a> {
     /// The program name to report in events.
     pub program: &'static str,
     /// Whether the program was started to run a single command, rather than interactively.
-    pub single: bool,
+    pub single_command: bool,
     /// Receives an event for each key operation and approval.
     pub console: &'a mut Console,
 }
@@ -52,11 +52,11 @@ pub enum ConnectError {
     /// The trust anchor isn't the cluster's.
     WrongTrustAnchor,
     /// An HSM requires mutual TLS and doesn't accept the client's certificate.
-    NotAdmitted,
+    ClientCertificateRejected,
 }
 
 /// The second-factor signatures for a login, by server index.
-pub type Factors = BTreeMap<usize, Proof>;
+pub type SecondFactors = BTreeMap<usize, Proof>;
 
 /// The credentials for [`ClusterClient::log_in`].
 pub struct Login<'a> {
@@ -67,7 +67,7 @@ pub struct Login<'a> {
     /// The salted digest of the password.
     pub password: &'a Secret,
     /// The second-factor signatures. Empty for a user without two-factor authentication.
-    pub factors: &'a Factors,
+    pub factors: &'a SecondFactors,
 }
 
 /// An error from [`ClusterClient::log_in`].
@@ -83,7 +83,7 @@ pub enum LoginError {
     /// An HSM rejected the login.
     Rejected(HsmError),
     /// The password is correct, but the user also needs a second factor.
-    FactorMissing,
+    SecondFactorMissing,
     /// The HSM that checked the password has locked the user out.
     LockedOut {
         /// The error that the HSM returned.
@@ -98,15 +98,15 @@ pub enum LoginError {
 impl Connections {
     /// Returns the HSM behind a server, if it still exists.
     pub fn hsm<'c>(&self, index: usize, cluster: &'c Cluster) -> Option<&'c Hsm> {
-        cluster.at(&self.servers()[index].hostname)
+        cluster.hsm_at(&self.servers()[index].hostname)
     }
 
     /// Returns the type of the connected HSMs, or the default type if none is connected.
-    pub fn device_kind(&self, cluster: &Cluster) -> DeviceKind {
+    pub fn hsm_type(&self, cluster: &Cluster) -> HsmType {
         self.connected()
             .into_iter()
             .find_map(|index| self.hsm(index, cluster))
-            .map_or_else(DeviceKind::default, |hsm| hsm.policy().kind)
+            .map_or_else(HsmType::default, |hsm| hsm.policy().hsm_type)
     }
 
     /// Returns the logged-in user from the first server that has one.
@@ -144,7 +144,7 @@ impl Connections {
 
     /// Creates unopened connections to every HSM in a cluster, as Client SDK 5 does after
     /// discovery.
-    pub fn to_every_hsm(cluster: &Cluster) -> Self {
+    pub fn for_cluster(cluster: &Cluster) -> Self {
         let server = |ip: &String| Server::new(ip.clone(), ip.clone(), SDK_PORT, String::new());
         Self::new(
             cluster
@@ -175,9 +175,9 @@ impl ClusterClient<'_> {
 
         let is_reachable =
             (0..connections.len()).any(|index| connections.open(index, SDK_PORT, network).is_ok());
-        connections.close(Closing::Quit, network);
+        connections.close(CloseReason::Quit, network);
         **connections = if is_reachable {
-            Connections::to_every_hsm(network.cluster)
+            Connections::for_cluster(network.cluster)
         } else {
             Connections::default()
         };
@@ -198,7 +198,7 @@ impl ClusterClient<'_> {
             match connections.encrypt(index, Some(trust_anchor), network) {
                 Ok(Encryption::Established) => {}
                 Ok(_) => failure = Some(ConnectError::WrongTrustAnchor),
-                Err(_) => failure = Some(ConnectError::NotAdmitted),
+                Err(_) => failure = Some(ConnectError::ClientCertificateRejected),
             }
         }
         if failure.is_none() && connections.connected().is_empty() {
@@ -208,7 +208,7 @@ impl ClusterClient<'_> {
         let Some(failure) = failure else {
             return Ok(());
         };
-        connections.close(Closing::Quit, network);
+        connections.close(CloseReason::Quit, network);
         Err(failure)
     }
 
@@ -254,16 +254,16 @@ impl ClusterClient<'_> {
             password,
             second_factor: factors.get(&index),
         };
-        let mut outcome = succeeded(&self.perform_on(&[first], &operation(first)));
+        let mut outcome = all_succeeded(&self.perform_on(&[first], &operation(first)));
         let is_locked = outcome.is_err() && self.user_matches(first, login, Hsm::is_locked);
         if outcome.is_ok() && !others.is_empty() {
             outcome = if factors.is_empty() {
-                succeeded(&self.perform_on(&others, &operation(first)))
+                all_succeeded(&self.perform_on(&others, &operation(first)))
             } else {
                 // Each HSM needs its own signature.
-                others
-                    .into_iter()
-                    .try_for_each(|index| succeeded(&self.perform_on(&[index], &operation(index))))
+                others.into_iter().try_for_each(|index| {
+                    all_succeeded(&self.perform_on(&[index], &operation(index)))
+                })
             };
             if outcome.is_err() {
                 _ = self.log_out();
@@ -291,7 +291,7 @@ impl ClusterClient<'_> {
                 lacks_factor,
             })
         } else if lacks_factor {
-            Err(LoginError::FactorMissing)
+            Err(LoginError::SecondFactorMissing)
         } else {
             Err(LoginError::Rejected(reported_error))
         }
@@ -316,7 +316,7 @@ impl ClusterClient<'_> {
     /// # Errors
     /// Returns the first error from any HSM.
     pub fn log_out(&mut self) -> Result<(), HsmError> {
-        succeeded(&self.perform_on(&self.connections.connected(), &Operation::Logout))
+        all_succeeded(&self.perform_on(&self.connections.connected(), &Operation::Logout))
     }
 
     /// Contacts every HSM for a read-only `command`, and returns the servers that responded.
@@ -338,7 +338,7 @@ impl ClusterClient<'_> {
 
     /// Performs an operation on several servers in parallel, and returns their responses in the
     /// same order.
-    pub fn perform_on(&mut self, servers: &[usize], operation: &Operation) -> Answers {
+    pub fn perform_on(&mut self, servers: &[usize], operation: &Operation) -> Responses {
         // An event describes its key as it was before the operation.
         let events: Vec<_> = servers
             .iter()
@@ -368,7 +368,7 @@ impl ClusterClient<'_> {
             by: username,
             address: server.hostname.clone(),
             alone: false,
-            single: self.single,
+            single: self.single_command,
         }
     }
 

@@ -12,7 +12,7 @@ use crate::hsm::{HsmError, KeyOperation, Operation};
 
 /// A simulated problem with an HSM.
 ///
-/// Command lines, lessons, and saved data all use the syntax that [`Fault::find`] parses.
+/// Command lines, lessons, and saved data all use the syntax that [`Fault::parse`] parses.
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
 #[serde(try_from = "String", into = "String")]
 pub enum Fault {
@@ -32,7 +32,7 @@ pub enum Fault {
     /// The HSM rejects the next few matching operations.
     Fails {
         /// How many more operations to reject.
-        times: u32,
+        parse_times: u32,
         /// The error that each rejected operation returns.
         error: HsmError,
         /// Selects the operations to reject.
@@ -208,7 +208,7 @@ impl Fault {
     /// - `drops [done] [COMMAND [USER]]`
     /// - `fails [COMMAND [USER]] TIMES ERROR`, where `TIMES` is at least 1 and `ERROR` is an HSM
     ///   error's ID or code
-    pub fn find(spec: &str) -> Option<Self> {
+    pub fn parse(spec: &str) -> Option<Self> {
         let args: Vec<&str> = spec.split(' ').collect();
         Some(match args.as_slice() {
             ["healthy"] => Self::Healthy,
@@ -223,8 +223,8 @@ impl Fault {
                 trigger: Trigger::parse(trigger)?,
             },
             ["fails", trigger @ .., times, error] => Self::Fails {
-                times: Self::times(times)?,
-                error: HsmError::named(error)?,
+                parse_times: Self::parse_times(times)?,
+                error: HsmError::from_name(error)?,
                 trigger: Trigger::parse(trigger)?,
             },
             _ => return None,
@@ -232,15 +232,15 @@ impl Fault {
     }
 
     /// Parses a semicolon-separated list of faults, or returns `None` if any of them is invalid.
-    pub fn find_all(specs: &str) -> Option<Vec<Self>> {
+    pub fn parse_list(specs: &str) -> Option<Vec<Self>> {
         specs
             .split(';')
-            .map(|spec| Self::find(spec.trim_matches(' ')))
+            .map(|spec| Self::parse(spec.trim_matches(' ')))
             .collect()
     }
 
     /// Parses the `TIMES` argument of a `fails` fault, which is a positive integer with no sign.
-    pub fn times(text: &str) -> Option<u32> {
+    pub fn parse_times(text: &str) -> Option<u32> {
         let times = text.parse().ok()?;
         (times > 0 && text.bytes().all(|byte| byte.is_ascii_digit())).then_some(times)
     }
@@ -248,7 +248,7 @@ impl Fault {
     /// Creates a fault that rejects the next `times` operations of any kind.
     pub const fn fails(times: u32, error: HsmError) -> Self {
         Self::Fails {
-            times,
+            parse_times: times,
             error,
             trigger: Trigger::ANY,
         }
@@ -263,8 +263,8 @@ impl Fault {
         }
     }
 
-    /// Formats the fault in the syntax that [`Fault::find`] parses.
-    pub fn words(&self) -> String {
+    /// Formats the fault in the syntax that [`Fault::parse`] parses.
+    pub fn to_spec(&self) -> String {
         match self {
             Self::Healthy => "healthy".to_owned(),
             Self::Slow => "slow".to_owned(),
@@ -274,11 +274,11 @@ impl Fault {
                 format!("{keyword}{}", trigger.to_spec())
             }
             Self::Fails {
-                times,
+                parse_times,
                 error,
                 trigger,
             } => {
-                format!("fails{} {times} {}", trigger.to_spec(), error.id())
+                format!("fails{} {parse_times} {}", trigger.to_spec(), error.id())
             }
         }
     }
@@ -320,7 +320,7 @@ impl Fault {
 
 impl From<Fault> for String {
     fn from(fault: Fault) -> Self {
-        fault.words()
+        fault.to_spec()
     }
 }
 
@@ -328,7 +328,7 @@ impl TryFrom<String> for Fault {
     type Error = String;
 
     fn try_from(spec: String) -> Result<Self, String> {
-        Self::find(&spec).ok_or_else(|| format!("unknown fault {spec:?}"))
+        Self::parse(&spec).ok_or_else(|| format!("unknown fault {spec:?}"))
     }
 }
 
@@ -337,7 +337,7 @@ impl TryFrom<String> for Fault {
 impl fmt::Display for Fault {
     fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
         match self {
-            Self::Healthy | Self::Slow | Self::Unreachable => f.write_str(&self.words()),
+            Self::Healthy | Self::Slow | Self::Unreachable => f.write_str(&self.to_spec()),
             Self::Drops { done, trigger } => {
                 let when = if *done { "after" } else { "before" };
                 let operation = trigger.describe(1);
@@ -347,11 +347,11 @@ impl fmt::Display for Fault {
                 )
             }
             Self::Fails {
-                times,
+                parse_times,
                 error,
                 trigger,
             } => {
-                let operations = trigger.describe(*times);
+                let operations = trigger.describe(*parse_times);
                 write!(f, "will reject its next {operations} ({})", error.id())
             }
         }

@@ -12,7 +12,7 @@ use super::{
     Node,
     fault::{Fault, Request, command_of},
 };
-use crate::hsm::{Closing, Hsm, HsmError, Operation, Reply, SessionHandle};
+use crate::hsm::{CloseReason, Hsm, HsmError, Operation, Reply, SessionHandle};
 
 /// The extra simulated time that a slow HSM takes to respond.
 const SLOW_MICROS: u64 = 4_000_000;
@@ -23,7 +23,7 @@ pub(super) const TIMEOUT_MICROS: u64 = 3_000_000;
 
 /// An HSM's active faults: at most one persistent fault, followed by any number of scheduled ones.
 ///
-/// The list is empty for a healthy HSM. It's saved in the syntax that [`Fault::find_all`] parses.
+/// The list is empty for a healthy HSM. It's saved in the syntax that [`Fault::parse_list`] parses.
 #[derive(Clone, Debug, Default, PartialEq, Eq, Serialize, Deserialize)]
 #[serde(try_from = "String", into = "String")]
 pub struct Faults(Vec<Fault>);
@@ -39,10 +39,10 @@ impl Faults {
         let existing = self.0.iter().position(|active| fault.replaces(active));
         match (&fault, existing) {
             (Fault::Healthy, _) => self.0.clear(),
-            (Fault::Fails { times: 0, .. }, Some(index)) => {
+            (Fault::Fails { parse_times: 0, .. }, Some(index)) => {
                 self.0.remove(index);
             }
-            (Fault::Fails { times: 0, .. }, None) => {}
+            (Fault::Fails { parse_times: 0, .. }, None) => {}
             (_, Some(index)) => self.0[index] = fault,
             (_, None) if fault.is_persistent() => self.0.insert(0, fault),
             (_, None) => self.0.push(fault),
@@ -56,17 +56,17 @@ impl Faults {
 
     /// Removes the faults listed in `specs`, regardless of their remaining counts.
     ///
-    /// `specs` uses the syntax of [`Fault::find_all`]. If it's invalid, nothing is removed.
+    /// `specs` uses the syntax of [`Fault::parse_list`]. If it's invalid, nothing is removed.
     pub fn remove(&mut self, specs: &str) {
-        for target in Fault::find_all(specs).unwrap_or_default() {
+        for target in Fault::parse_list(specs).unwrap_or_default() {
             self.0.retain(|fault| !fault.eq_ignoring_count(&target));
         }
     }
 
     /// Returns `true` if any fault listed in `specs` is still active, regardless of its remaining
     /// count.
-    pub fn has_planned(&self, specs: &str) -> bool {
-        let targets = Fault::find_all(specs).unwrap_or_default();
+    pub fn contains_any(&self, specs: &str) -> bool {
+        let targets = Fault::parse_list(specs).unwrap_or_default();
         targets
             .iter()
             .any(|target| self.0.iter().any(|fault| fault.eq_ignoring_count(target)))
@@ -88,7 +88,7 @@ impl Faults {
     }
 
     /// Returns `true` unless the HSM is unreachable. A slow HSM still responds.
-    pub fn answers(&self) -> bool {
+    pub fn is_reachable(&self) -> bool {
         !self.has_persistent(&Fault::Unreachable)
     }
 
@@ -112,7 +112,7 @@ impl Faults {
 
     /// Decides what happens to a request, and uses up one firing of the first matching fault.
     fn deliver(&mut self, request: &Request) -> Delivery {
-        if !self.answers() {
+        if !self.is_reachable() {
             return Delivery::TimedOut;
         }
         let Some(index) = self
@@ -123,10 +123,12 @@ impl Faults {
             return Delivery::Delivered;
         };
 
-        if let Fault::Fails { times, error, .. } = &mut self.0[index]
-            && *times > 1
+        if let Fault::Fails {
+            parse_times, error, ..
+        } = &mut self.0[index]
+            && *parse_times > 1
         {
-            *times -= 1;
+            *parse_times -= 1;
             return Delivery::Rejected(*error);
         }
         match self.0.remove(index) {
@@ -149,9 +151,9 @@ impl From<Vec<Fault>> for Faults {
 
 impl From<Faults> for String {
     fn from(faults: Faults) -> Self {
-        let specs: Vec<_> = faults.0.iter().map(Fault::words).collect();
+        let specs: Vec<_> = faults.0.iter().map(Fault::to_spec).collect();
         if specs.is_empty() {
-            Fault::Healthy.words()
+            Fault::Healthy.to_spec()
         } else {
             specs.join("; ")
         }
@@ -162,7 +164,7 @@ impl TryFrom<String> for Faults {
     type Error = &'static str;
 
     fn try_from(specs: String) -> Result<Self, Self::Error> {
-        Fault::find_all(&specs)
+        Fault::parse_list(&specs)
             .map(Self::from)
             .ok_or("invalid HSM fault")
     }
@@ -217,7 +219,7 @@ impl Node {
             let request = Request {
                 command: command_of(operation),
                 user: self.hsm().audited_user_name(handle, operation),
-                permitted: self.hsm().authorise(at, handle, operation).is_ok(),
+                permitted: self.hsm().authorize(at, handle, operation).is_ok(),
             };
             self.faults.deliver(&request)
         };
@@ -225,7 +227,8 @@ impl Node {
         match delivery {
             Delivery::Delivered => self.hsm_mut().perform(at, handle, operation),
             Delivery::Rejected(error) => {
-                self.hsm_mut().refuse(at, handle, operation, error);
+                self.hsm_mut()
+                    .record_rejection(at, handle, operation, error);
                 Err(error)
             }
             Delivery::TimedOut => Err(HsmError::SessionLost),
@@ -246,7 +249,7 @@ impl Node {
         handle: SessionHandle,
         operation: &Operation,
     ) -> Result<Reply, HsmError> {
-        if !self.faults.answers() {
+        if !self.faults.is_reachable() {
             return match operation {
                 Operation::Close(_) => self.drop_connection(at, handle),
                 _ => Err(HsmError::SessionLost),
@@ -291,7 +294,7 @@ impl Node {
 
     fn drop_connection(&mut self, at: LabTime, handle: SessionHandle) -> Result<Reply, HsmError> {
         self.hsm_mut()
-            .perform(at, handle, &Operation::Close(Closing::Lost))
+            .perform(at, handle, &Operation::Close(CloseReason::Lost))
     }
 }
 
@@ -345,7 +348,7 @@ mod tests {
     }
 
     fn set_faults(cluster: &mut Cluster, specs: &str) {
-        for fault in Fault::find_all(specs).expect(specs) {
+        for fault in Fault::parse_list(specs).expect(specs) {
             assert!(cluster.set_fault(IP, fault));
         }
     }
@@ -353,7 +356,7 @@ mod tests {
     /// Returns the opcode and response code of each event logged after the session was encrypted.
     fn log(cluster: &Cluster) -> Vec<(Opcode, u16)> {
         cluster
-            .at(IP)
+            .hsm_at(IP)
             .unwrap()
             .audit_log()
             .since(5)
@@ -367,7 +370,7 @@ mod tests {
             let (mut cluster, handle) = cluster(fault);
             assert_eq!(login(&mut cluster, handle), Ok(Reply::Done));
             assert_eq!(cluster.delay(IP), delay);
-            assert!(cluster.answers(IP));
+            assert!(cluster.is_reachable(IP));
         }
     }
 
@@ -386,7 +389,7 @@ mod tests {
             Err(HsmError::SessionLost)
         );
         assert_eq!(cluster.open_session(IP, Client(2)), None);
-        assert!(!cluster.answers(IP));
+        assert!(!cluster.is_reachable(IP));
         assert_eq!(cluster.delay(IP), 3_000_000);
 
         cluster.set_fault(IP, Fault::Healthy);
@@ -395,7 +398,7 @@ mod tests {
 
         cluster.set_fault(IP, Fault::Unreachable);
         cluster
-            .perform(IP, AT, handle, &Operation::Close(Closing::Quit))
+            .perform(IP, AT, handle, &Operation::Close(CloseReason::Quit))
             .unwrap();
         assert_eq!(
             log(&cluster),
@@ -415,7 +418,7 @@ mod tests {
             };
             assert_eq!(log(&cluster), expected);
             assert_eq!(saved_faults(&cluster), "healthy");
-            assert_eq!(cluster.at(IP).unwrap().clients().count(), 0);
+            assert_eq!(cluster.hsm_at(IP).unwrap().clients().count(), 0);
             assert_eq!(
                 login(&mut cluster, handle),
                 Err(HsmError::SessionLost),
@@ -437,8 +440,8 @@ mod tests {
         assert_eq!(saved_faults(&cluster), "healthy");
 
         assert_eq!(log(&cluster), [(Opcode::Login, 0xd3), (Opcode::Login, 0)]);
-        let rejected = &cluster.at(IP).unwrap().audit_log()[5];
-        assert_eq!(rejected.about, Some(("Admin".to_owned(), UserType::Co)));
+        let rejected = &cluster.hsm_at(IP).unwrap().audit_log()[5];
+        assert_eq!(rejected.user, Some(("Admin".to_owned(), UserType::Co)));
     }
 
     #[test]
@@ -474,9 +477,9 @@ mod tests {
                 cluster.perform(IP, AT, handle, &operation),
                 Err(HsmError::UserBusy)
             );
-            let last = cluster.at(IP).unwrap().audit_log().last().unwrap();
+            let last = cluster.hsm_at(IP).unwrap().audit_log().last().unwrap();
             assert_eq!((last.opcode, last.response.code), (opcode, 0xd2));
-            assert_eq!(last.about, Some((name.to_owned(), UserType::Co)));
+            assert_eq!(last.user, Some((name.to_owned(), UserType::Co)));
         }
     }
 
@@ -542,7 +545,7 @@ mod tests {
         cluster.perform(IP, AT, handle, &create).unwrap();
 
         let user = cluster
-            .at(IP)
+            .hsm_at(IP)
             .unwrap()
             .user(user_type, name)
             .unwrap()
@@ -695,7 +698,7 @@ mod tests {
                 "will drop the connection after performing its next changePswd operation for admin",
             ),
         ] {
-            assert_eq!(Fault::find(spec).unwrap().to_string(), description);
+            assert_eq!(Fault::parse(spec).unwrap().to_string(), description);
         }
     }
 
@@ -704,14 +707,14 @@ mod tests {
         for fault in [Fault::drops(true), Fault::fails(1, HsmError::UserBusy)] {
             let (mut cluster, handle) = cluster(fault.clone());
             cluster
-                .perform(IP, AT, handle, &Operation::Close(Closing::Quit))
+                .perform(IP, AT, handle, &Operation::Close(CloseReason::Quit))
                 .unwrap();
             assert!(cluster.open_session(IP, Client(1)).is_some());
             assert_eq!(
                 cluster.perform(IP, AT, handle, &Operation::Logout),
                 Err(HsmError::SessionLost)
             );
-            assert_eq!(saved_faults(&cluster), fault.words());
+            assert_eq!(saved_faults(&cluster), fault.to_spec());
         }
     }
 
@@ -719,7 +722,7 @@ mod tests {
     fn unknown_address_has_no_faults_and_times_out() {
         let (mut cluster, handle) = cluster(Fault::Healthy);
         assert!(!cluster.set_fault("10.9.9.9", Fault::Slow));
-        assert!(!cluster.answers("10.9.9.9"));
+        assert!(!cluster.is_reachable("10.9.9.9"));
         assert_eq!(cluster.faults("10.9.9.9"), None);
         assert_eq!(cluster.delay("10.9.9.9"), 3_000_000);
         assert_eq!(
@@ -738,7 +741,7 @@ mod tests {
             Fault::Unreachable,
             Fault::drops(true),
             Fault::fails(3, HsmError::NoSuchUser),
-            Fault::find("fails createUser bob 2 user-exists").unwrap(),
+            Fault::parse("fails createUser bob 2 user-exists").unwrap(),
         ] {
             let (cluster, _) = cluster(fault);
             assert_eq!(saved::read::<Cluster>(&saved::write(&cluster)), Ok(cluster));

@@ -14,10 +14,10 @@ pub const SYNCHRONIZATION_MINUTES: u64 = 20;
 
 impl Cluster {
     /// Returns a key handle that no HSM in the cluster has used.
-    pub fn next_key(&self) -> u32 {
+    pub fn next_key_handle(&self) -> u32 {
         self.nodes
             .iter()
-            .map(|node| node.hsm().next_key())
+            .map(|node| node.hsm().next_key_handle())
             .max()
             .unwrap_or_default()
     }
@@ -44,21 +44,25 @@ impl Cluster {
         let due_copies = self
             .nodes
             .iter()
-            .filter(|node| node.faults.answers())
+            .filter(|node| node.faults.is_reachable())
             .flat_map(|node| node.hsm().keys())
             .filter(|key| {
                 key.is_token()
                     && key.created.plus_micros(delay_micros) <= now
                     && !self.deleted_keys.contains(&key.handle)
             });
-        let due: Vec<_> = merged(due_copies)
+        let due: Vec<_> = group_by_handle(due_copies)
             .into_iter()
             .map(|copies| Rc::clone(copies[0]))
             .collect();
 
-        for node in self.nodes.iter_mut().filter(|node| node.faults.answers()) {
+        for node in self
+            .nodes
+            .iter_mut()
+            .filter(|node| node.faults.is_reachable())
+        {
             for key in &due {
-                if node.hsm().takes(key) {
+                if node.hsm().can_import_key(key) {
                     node.hsm_mut().put_key(key);
                 }
             }
@@ -76,7 +80,7 @@ impl Cluster {
 
 /// Groups copies of the same key together, in ascending handle order. Each group keeps its input
 /// order.
-pub fn merged<'a>(keys: impl Iterator<Item = &'a Rc<Key>>) -> Vec<Vec<&'a Rc<Key>>> {
+pub fn group_by_handle<'a>(keys: impl Iterator<Item = &'a Rc<Key>>) -> Vec<Vec<&'a Rc<Key>>> {
     let mut keys: Vec<_> = keys.collect();
     keys.sort_by_key(|key| key.handle);
     keys.chunk_by(|a, b| a.handle == b.handle)

@@ -18,14 +18,14 @@ use std::{fmt, rc::Rc};
 use dojo_base::{clock::LabTime, saved};
 pub use fault::{COMMANDS, Fault, Trigger};
 pub use faults::Faults;
-pub use keys::{SYNCHRONIZATION_MINUTES, merged};
+pub use keys::{SYNCHRONIZATION_MINUTES, group_by_handle};
 use serde::{Deserialize, Serialize};
 
 use crate::{
     assets,
     hsm::{
-        Card, Client, Hsm, HsmError, KeyOperation, Operation, Reply, SessionHandle, UserType,
-        Verdict, first_certificate,
+        Card, Client, Hsm, HsmError, KeyOperation, Operation, Reply, SessionHandle, TrustVerdict,
+        UserType, first_certificate,
     },
 };
 
@@ -115,7 +115,7 @@ impl Node {
     }
 
     /// Returns `true` if both nodes point to the same HSM in memory, as unchanged snapshots do.
-    pub fn shares_device(&self, other: &Self) -> bool {
+    pub fn shares_hsm(&self, other: &Self) -> bool {
         Rc::ptr_eq(&self.hsm, &other.hsm)
     }
 
@@ -190,7 +190,7 @@ impl Cluster {
 
     /// Returns a copy of the cluster that has no HSMs, only a backup of the first one. Returns
     /// `None` if there's no HSM to back up.
-    pub(crate) fn backed_up(&self, at: LabTime) -> Option<Self> {
+    pub(crate) fn to_backup(&self, at: LabTime) -> Option<Self> {
         let hsm = self
             .nodes
             .first()?
@@ -221,19 +221,19 @@ impl Cluster {
     }
 
     /// Returns `true` if the cluster's security group lets the client instance connect to `port`.
-    pub fn admits(&self, port: u16) -> bool {
+    pub fn allows_port(&self, port: u16) -> bool {
         !self.closed_ports.contains(&port)
     }
 
     /// Returns `true` if the client instance can connect to an HSM at `eni_ip` on `port`.
-    pub fn is_reached(&self, eni_ip: &str, port: u16) -> bool {
-        self.answers(eni_ip) && self.admits(port)
+    pub fn can_connect(&self, eni_ip: &str, port: u16) -> bool {
+        self.is_reachable(eni_ip) && self.allows_port(port)
     }
 
     /// Returns the extra simulated time, in microseconds, that it takes to connect to `eni_ip` on
     /// `port`. If the connection can't be made, this is the client's timeout.
-    pub fn opening_delay(&self, eni_ip: &str, port: u16) -> u64 {
-        if self.admits(port) {
+    pub fn connect_delay(&self, eni_ip: &str, port: u16) -> u64 {
+        if self.allows_port(port) {
             self.delay(eni_ip)
         } else {
             faults::TIMEOUT_MICROS
@@ -251,13 +251,13 @@ impl Cluster {
     }
 
     /// Returns the owner's CA certificate in PEM format, or `None` if it's the built-in one.
-    pub fn own_trust_anchor(&self) -> Option<&str> {
+    pub fn custom_trust_anchor(&self) -> Option<&str> {
         self.trust_anchor.as_deref()
     }
 
     /// Returns the owner's CA certificate in PEM format, falling back to the built-in one.
     pub fn trust_anchor(&self) -> &str {
-        self.own_trust_anchor()
+        self.custom_trust_anchor()
             .or(assets::installed(assets::CUSTOMER_CA))
             .unwrap_or_default()
     }
@@ -268,7 +268,7 @@ impl Cluster {
         let Some(certificate) = first_certificate(pem) else {
             return;
         };
-        for hsm in self.devices_mut() {
+        for hsm in self.hsms_mut() {
             hsm.trust(&certificate);
         }
         self.trust_anchor = Some(pem.to_owned());
@@ -278,7 +278,7 @@ impl Cluster {
     pub fn is_owned_by(&self, file: &[u8]) -> bool {
         self.nodes
             .iter()
-            .all(|node| node.hsm().verify_trust_anchor(file) == Verdict::Right)
+            .all(|node| node.hsm().verify_trust_anchor(file) == TrustVerdict::Trusted)
     }
 
     /// Returns the lifecycle state, as `describe-clusters` would report it.
@@ -302,7 +302,7 @@ impl Cluster {
     }
 
     /// Returns the HSM at `eni_ip`, even if it's unreachable.
-    pub fn at(&self, eni_ip: &str) -> Option<&Hsm> {
+    pub fn hsm_at(&self, eni_ip: &str) -> Option<&Hsm> {
         self.node(eni_ip).map(Node::hsm)
     }
 
@@ -330,7 +330,7 @@ impl Cluster {
     }
 
     /// Clears the faults listed in `spec` from the HSM at `eni_ip`. See [`Faults::remove`].
-    pub fn end_fault(&mut self, eni_ip: &str, spec: &str) {
+    pub fn clear_fault(&mut self, eni_ip: &str, spec: &str) {
         if let Some(node) = self.node_mut(eni_ip) {
             node.faults.remove(spec);
         }
@@ -344,13 +344,15 @@ impl Cluster {
     }
 
     /// Returns `true` if there's an HSM at `eni_ip` and no fault makes it unreachable.
-    pub fn answers(&self, eni_ip: &str) -> bool {
-        self.faults(eni_ip).is_some_and(Faults::answers)
+    pub fn is_reachable(&self, eni_ip: &str) -> bool {
+        self.faults(eni_ip).is_some_and(Faults::is_reachable)
     }
 
     /// Opens an unencrypted session on the HSM at `eni_ip`, or returns `None` if nothing responds.
     pub fn open_session(&mut self, eni_ip: &str, client: Client) -> Option<SessionHandle> {
-        let node = self.node_mut(eni_ip).filter(|node| node.faults.answers())?;
+        let node = self
+            .node_mut(eni_ip)
+            .filter(|node| node.faults.is_reachable())?;
         Some(node.hsm_mut().open_session(client))
     }
 
@@ -389,7 +391,7 @@ impl Cluster {
         let has_key = |hsm: &Hsm, key: u32| hsm.key(key).is_some();
         let key_to_delete = match operation {
             Operation::Key(KeyOperation::Delete(key) | KeyOperation::Discard(key))
-                if self.at(eni_ip).is_some_and(|hsm| has_key(hsm, *key)) =>
+                if self.hsm_at(eni_ip).is_some_and(|hsm| has_key(hsm, *key)) =>
             {
                 Some(*key)
             }
@@ -411,7 +413,7 @@ impl Cluster {
 
     /// Returns the HSM that a new one is cloned from: the first HSM, or the backup if the cluster
     /// is empty.
-    pub fn source_of_added(&self) -> Option<&Hsm> {
+    pub fn clone_source(&self) -> Option<&Hsm> {
         self.nodes.first().or(self.backup.first()).map(Node::hsm)
     }
 
@@ -438,17 +440,13 @@ impl Cluster {
 
     /// Calls `change` on the HSM at `eni_ip`, bypassing its faults. Returns `None` if there's no
     /// HSM there.
-    pub fn change_device<T>(
-        &mut self,
-        eni_ip: &str,
-        change: impl FnOnce(&mut Hsm) -> T,
-    ) -> Option<T> {
+    pub fn update_hsm<T>(&mut self, eni_ip: &str, change: impl FnOnce(&mut Hsm) -> T) -> Option<T> {
         Some(change(self.node_mut(eni_ip)?.hsm_mut()))
     }
 
     /// Iterates mutably over every HSM, including the backup. Saving uses this to detach and
     /// reattach the data that's stored separately.
-    pub fn devices_mut(&mut self) -> impl Iterator<Item = &mut Hsm> {
+    pub fn hsms_mut(&mut self) -> impl Iterator<Item = &mut Hsm> {
         self.nodes
             .iter_mut()
             .chain(&mut self.backup)

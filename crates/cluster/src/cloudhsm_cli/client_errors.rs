@@ -31,9 +31,9 @@ impl From<ClientError> for CommandError {
                 Self::from(error).with_notice(RSA_PKCS_DEPRECATED.to_owned())
             }
             ClientError::TooFewApprovals {
-                given: approvals,
-                needed,
-            } => Self::new("approval-too-few", too_few_approvals(approvals, needed)),
+                submitted: approvals,
+                required,
+            } => Self::new("approval-too-few", too_few_approvals(approvals, required)),
             ClientError::InvalidApproval(error) => Self::new(error.id(), INVALID_APPROVAL),
         }
     }
@@ -56,7 +56,7 @@ impl From<ClientError> for Stop {
 /// [`Stop`].
 pub(super) fn convert_stop(stop: replay::Stop<ClientError>) -> Stop {
     match stop {
-        replay::Stop::Waits(need) => need.into(),
+        replay::Stop::Waiting(need) => need.into(),
         replay::Stop::Ended(error) => error.into(),
     }
 }

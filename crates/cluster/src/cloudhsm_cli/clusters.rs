@@ -21,12 +21,12 @@ use crate::{
 
 /// The error for a command without `--cluster-id` when multiple clusters are configured
 /// (`docs/reference/cloudhsm-cli.md` 14).
-pub const SEVERAL_CLUSTERS: &str =
+pub const MULTIPLE_CLUSTERS_ERROR: &str =
     "multiple clusters provided in configuration file. Please specify `cluster-id`";
 
 /// The configuration keys for the paths of the mutual TLS client certificate and its private key,
 /// in that order.
-pub const CLIENT_FILES: [&str; 2] = ["client_cert_hsm_tls_path", "client_key_hsm_tls_path"];
+pub const CLIENT_FILE_KEYS: [&str; 2] = ["client_cert_hsm_tls_path", "client_key_hsm_tls_path"];
 
 /// A cluster's settings from the configuration file, other than its list of servers.
 #[derive(Clone, Debug, Default, PartialEq, Serialize, Deserialize)]
@@ -36,7 +36,7 @@ pub(super) struct ClusterConfig {
     pub id: String,
     /// The path in `hsm_ca_file`.
     pub trust_anchor: String,
-    /// The values of [`CLIENT_FILES`], or `None` if neither is set.
+    /// The values of [`CLIENT_FILE_KEYS`], or `None` if neither is set.
     #[serde(rename = "client")]
     pub client_files: Option<[String; 2]>,
     #[serde(rename = "skips_availability")]
@@ -50,11 +50,11 @@ impl ClusterConfig {
     pub fn new(cluster: &Value) -> Self {
         let string = |key: &str| cluster[key].as_str().unwrap_or_default().to_owned();
         let is_enabled = |option: &str| cluster["options"][option] == true;
-        let has_client_files = CLIENT_FILES.iter().any(|key| cluster[key].is_string());
+        let has_client_files = CLIENT_FILE_KEYS.iter().any(|key| cluster[key].is_string());
         Self {
             id: string("cluster_id"),
             trust_anchor: string("hsm_ca_file"),
-            client_files: has_client_files.then(|| CLIENT_FILES.map(string)),
+            client_files: has_client_files.then(|| CLIENT_FILE_KEYS.map(string)),
             skip_availability_check: is_enabled("disable_key_availability_check"),
             allow_weak_hashes: is_enabled("enable_ecdsa_with_weak_hash_function"),
         }
@@ -72,11 +72,11 @@ impl CloudhsmCli {
             connections: &mut self.connections,
             network: context.network.reborrow(),
             options: ClientOptions {
-                skips_availability: self.cluster_config.skip_availability_check,
-                takes_weak_hashes: self.cluster_config.allow_weak_hashes,
+                skip_availability_check: self.cluster_config.skip_availability_check,
+                allow_weak_hashes: self.cluster_config.allow_weak_hashes,
             },
             program: PROGRAM,
-            single: self.single_command,
+            single_command: self.single_command,
             console: context.console,
         }
     }
@@ -124,7 +124,10 @@ impl CloudhsmCli {
             return if self.other_clusters.is_empty() {
                 Ok(())
             } else {
-                Err(CommandError::new("several-clusters", SEVERAL_CLUSTERS))
+                Err(CommandError::new(
+                    "several-clusters",
+                    MULTIPLE_CLUSTERS_ERROR,
+                ))
             };
         };
 

@@ -12,13 +12,15 @@ use super::{
     replay::{Replay, Stop},
     reply::{
         CommandError, HsmRow, Hsms, INCONSISTENT, NamedUser, Replicated, Strategy, UserRow, Users,
-        coverage, role_word, success,
+        coverage, role_name, success,
     },
     request::{Action, PASSWORD_LENGTH, Request, Role},
     table::{DESTINATION_CLUSTER_ID, SOURCE_CLUSTER_ID},
 };
 use crate::{
-    client::{Answers, Factors, Login, LoginError, finished, succeeded},
+    client::{
+        Login, LoginError, Responses, SecondFactors, all_succeeded, succeeded_or_already_applied,
+    },
     hsm::{Hsm, HsmError, KeyChange, Operation, Reply, User, UserType},
     inferred,
     secret::Secret,
@@ -88,7 +90,7 @@ impl CloudhsmCli {
                 let (username, user_type) = self.register_quorum_key(request, replay, context)?;
                 return Ok(success(&NamedUser {
                     username,
-                    role: role_word(user_type),
+                    role: role_name(user_type),
                 }));
             }
             Action::Logout => {
@@ -109,7 +111,7 @@ impl CloudhsmCli {
                     second_factor: None,
                 };
                 let results = self.perform(&operation, context);
-                finished(&results, HsmError::UserExists)?;
+                succeeded_or_already_applied(&results, HsmError::UserExists)?;
             }
             Action::ChangePassword | Action::ChangeMfa => {
                 let password = check_length(password()?)?;
@@ -120,7 +122,7 @@ impl CloudhsmCli {
             Action::DeleteUser => {
                 self.approve(request, replay, context)?;
                 let results = self.perform(&Operation::DeleteUser { user_type, name }, context);
-                finished(&results, HsmError::NoSuchUser)?;
+                succeeded_or_already_applied(&results, HsmError::NoSuchUser)?;
             }
             Action::Quit => {}
         }
@@ -132,7 +134,7 @@ impl CloudhsmCli {
     }
 
     /// Performs an operation on every connected HSM. See [`Self::perform_on`].
-    pub(super) fn perform(&mut self, operation: &Operation, context: &mut Context) -> Answers {
+    pub(super) fn perform(&mut self, operation: &Operation, context: &mut Context) -> Responses {
         let servers = self.connections.connected();
         self.perform_on(&servers, operation, context)
     }
@@ -143,7 +145,7 @@ impl CloudhsmCli {
         servers: &[usize],
         operation: &Operation,
         context: &mut Context,
-    ) -> Answers {
+    ) -> Responses {
         // Build the events first, because they describe the state before the change: who was logged
         // in, and whether the password is different.
         let events: Vec<_> = servers
@@ -178,12 +180,12 @@ impl CloudhsmCli {
                 password,
                 ..
             } => HsmChange::UserCreated {
-                user_type: role_word(user_type).to_owned(),
+                user_type: role_name(user_type).to_owned(),
                 user: name.to_owned(),
                 placeholder: password.is_placeholder(),
             },
             Operation::DeleteUser { user_type, name } => HsmChange::UserDeleted {
-                user_type: role_word(user_type).to_owned(),
+                user_type: role_name(user_type).to_owned(),
                 user: name.to_owned(),
             },
             Operation::ChangePassword {
@@ -192,10 +194,10 @@ impl CloudhsmCli {
                 password,
                 ..
             } => {
-                let hsm = context.network.cluster.at(&origin.address);
+                let hsm = context.network.cluster.hsm_at(&origin.address);
                 let user = hsm.and_then(|hsm| hsm.user(user_type, name));
                 HsmChange::PasswordSet {
-                    user_type: role_word(user_type).to_owned(),
+                    user_type: role_name(user_type).to_owned(),
                     user: name.to_owned(),
                     unchanged: user.is_some_and(|user| user.has_password(password)),
                     placeholder: password.is_placeholder(),
@@ -245,7 +247,7 @@ impl CloudhsmCli {
             password: &Secret::new(context.salt, PRECO_PASSWORD),
             second_factor: None,
         };
-        succeeded(&self.perform_on(&unactivated, &login, context))?;
+        all_succeeded(&self.perform_on(&unactivated, &login, context))?;
 
         let change_password = Operation::ChangePassword {
             user_type,
@@ -255,7 +257,7 @@ impl CloudhsmCli {
         };
         let results = self.perform_on(&unactivated, &change_password, context);
         self.perform_on(&unactivated, &Operation::Logout, context);
-        succeeded(&results)?;
+        all_succeeded(&results)?;
         Ok(success("Cluster activation successful"))
     }
 
@@ -270,7 +272,7 @@ impl CloudhsmCli {
             username,
             password,
         } = *credentials;
-        self.log_in(role, username, password, &Factors::new(), context)
+        self.log_in(role, username, password, &SecondFactors::new(), context)
     }
 
     fn log_in(
@@ -278,7 +280,7 @@ impl CloudhsmCli {
         role: Role,
         name: &str,
         password: &Secret,
-        factors: &Factors,
+        factors: &SecondFactors,
         context: &mut Context,
     ) -> Result<(), CommandError> {
         let login = Login {
@@ -299,7 +301,7 @@ impl CloudhsmCli {
             LoginError::AlreadyLoggedIn => CommandError::new("logged-in", inferred::CLI_LOGGED_IN),
             LoginError::Inconsistent => inconsistent_user(),
             LoginError::Rejected(error) => error.into(),
-            LoginError::FactorMissing => factor_missing(),
+            LoginError::SecondFactorMissing => factor_missing(),
             LoginError::LockedOut {
                 error,
                 is_new,
@@ -325,7 +327,7 @@ impl CloudhsmCli {
         &mut self,
         request: &Request,
         password: &Secret,
-        factors: &Factors,
+        factors: &SecondFactors,
         context: &mut Context,
     ) -> Result<(), CommandError> {
         let user_type = request.role.unwrap_or(Role::Admin).user_type();
@@ -352,11 +354,11 @@ impl CloudhsmCli {
         };
 
         if factors.is_empty() {
-            return Ok(succeeded(&self.perform(&operation(0), context))?);
+            return Ok(all_succeeded(&self.perform(&operation(0), context))?);
         }
         // Each HSM issued its own challenge, so each one gets a different proof.
         for index in self.connections.connected() {
-            succeeded(&self.perform_on(&[index], &operation(index), context))?;
+            all_succeeded(&self.perform_on(&[index], &operation(index), context))?;
         }
         Ok(())
     }
@@ -438,7 +440,7 @@ impl CloudhsmCli {
         let mut user = self
             .user_rows(&servers, context)
             .into_iter()
-            .find(|row| row.username.eq_ignore_ascii_case(name) && row.role == role_word(user_type))
+            .find(|row| row.username.eq_ignore_ascii_case(name) && row.role == role_name(user_type))
             .ok_or(HsmError::NoSuchUser)?;
         user.quorum.get_or_insert_default();
         Ok(success(&Replicated {
@@ -512,7 +514,7 @@ impl UserCopy {
         Self {
             rank: rank(user.user_type()),
             username: user.name().to_ascii_lowercase(),
-            role: role_word(user.user_type()),
+            role: role_name(user.user_type()),
             is_locked: hsm.is_locked(user),
             has_mfa_key: user.has_two_factor(),
             has_quorum_key: user.has_quorum_key(),

@@ -5,7 +5,7 @@ use dojo_base::saved;
 use serde::{Deserialize, Serialize};
 
 use crate::{
-    client::{SDK_PORT, Server, is_host},
+    client::{SDK_PORT, Server, is_valid_host},
     inferred,
     inferred::fill,
 };
@@ -15,7 +15,7 @@ use crate::{
 const HSM_TYPES: [&str; 2] = ["hsm1", "hsm2m"];
 
 /// The placeholder that a newly installed configuration file has instead of an HSM's IP address.
-pub const NO_ADDRESS: &str = "%%HSM_IP_ADDRESS%%";
+pub const ADDRESS_PLACEHOLDER: &str = "%%HSM_IP_ADDRESS%%";
 
 /// The contents of CloudHSM CLI's JSON configuration file.
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
@@ -79,18 +79,18 @@ impl Config {
     /// # Errors
     ///
     /// Returns an error if `text` isn't valid JSON or doesn't have the expected fields.
-    pub fn read(text: &str) -> Result<Self, saved::Error> {
+    pub fn parse(text: &str) -> Result<Self, saved::Error> {
         saved::read(text)
     }
 
     /// Formats the configuration as indented JSON, ready to write to the file.
-    pub fn text(&self) -> String {
-        saved::write_indented(self)
+    pub fn to_json(&self) -> String {
+        saved::write_pretty(self)
     }
 
     /// Returns the JSON value of a cluster's `servers` field for HSMs at `addresses`.
-    pub fn servers_member(addresses: &[&str]) -> saved::Value {
-        saved::write_tree(&hosts(addresses))
+    pub fn servers_json(addresses: &[&str]) -> saved::Value {
+        saved::to_value(&hosts(addresses))
     }
 
     /// Returns the first cluster's enabled servers and the path of its trust anchor.
@@ -124,7 +124,7 @@ impl ClusterEntry {
             hsm_ca_file: trust_anchor,
             mut servers,
         } = self.cluster;
-        if let Some(host) = servers.iter().find(|host| !is_host(&host.hostname)) {
+        if let Some(host) = servers.iter().find(|host| !is_valid_host(&host.hostname)) {
             return Err(invalid_value("hostname", &host.hostname));
         }
 
@@ -161,7 +161,7 @@ fn hosts(addresses: &[&str]) -> Vec<Host> {
 /// Returns the addresses of the first cluster's enabled servers in a configuration file. The list
 /// is empty if the file is invalid.
 pub fn configured_hosts(text: &str) -> Vec<String> {
-    let Ok(config) = Config::read(text) else {
+    let Ok(config) = Config::parse(text) else {
         return Vec::new();
     };
     let (servers, _) = config.servers().unwrap_or_default();

@@ -73,7 +73,7 @@ impl Environment {
     }
 
     /// Returns `true` if `name` is one of the variables that the tool uses.
-    pub fn reads(name: &str) -> bool {
+    pub fn is_known_variable(name: &str) -> bool {
         [ROLE, PIN].contains(&name.strip_prefix(DESTINATION).unwrap_or(name))
     }
 

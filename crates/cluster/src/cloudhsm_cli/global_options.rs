@@ -3,7 +3,7 @@
 //! The command tables follow Client SDK 5.8, which predates these options. Current scripts rely on
 //! them, so they're parsed separately and never rejected as unknown arguments.
 
-use dojo_base::arguments::{self, CommandSpec, EarlyExit, Matches, Name, Opt, Value};
+use dojo_base::arguments::{self, BinName, CommandSpec, EarlyExit, Matches, Opt, Value};
 
 use crate::cloud::Cluster;
 
@@ -50,7 +50,7 @@ pub(super) fn extract(words: &[String]) -> Result<(Matches, Vec<String>), EarlyE
         }
     }
 
-    let matches = arguments::parse(&GLOBAL, &global_words, Name::Hidden)?;
+    let matches = arguments::parse(&GLOBAL, &global_words, BinName::Hidden)?;
     Ok((matches, remaining))
 }
 
@@ -62,12 +62,12 @@ pub(super) fn value(arguments: &[String], option: &str) -> Option<String> {
 }
 
 /// Returns the path passed to `--config` in the tool's arguments, if any.
-pub fn named_config(arguments: &[String]) -> Option<String> {
+pub fn config_path_argument(arguments: &[String]) -> Option<String> {
     value(arguments, "config")
 }
 
 /// Returns a notice explaining that `id` isn't the lab's only cluster, or `None` if it is.
-pub fn other_cluster(id: &str, cluster: &Cluster) -> Option<String> {
+pub fn unknown_cluster_notice(id: &str, cluster: &Cluster) -> Option<String> {
     let actual_id = cluster.id();
     (id != actual_id).then(|| {
         format!(

@@ -56,7 +56,7 @@ pub(super) fn strip_continuation(line: &str) -> Option<&str> {
 
     let is_key_command = ["key", "crypto"].contains(&start.split_whitespace().next()?);
     let can_continue =
-        is_key_command && start.len() < MAX_CONTINUED_BYTES && passwords(start).is_empty();
+        is_key_command && start.len() < MAX_CONTINUED_BYTES && password_ranges(start).is_empty();
     can_continue.then_some(start)
 }
 
@@ -171,7 +171,7 @@ impl Position {
     fn next_words(&self, words: &[String]) -> Vec<String> {
         let command = self.command();
         let mut candidates = Vec::new();
-        for subcommand in command.all_commands() {
+        for subcommand in command.all_subcommands() {
             if table::leads_to_simulated(&[&self.path[..], &[subcommand]].concat()) {
                 candidates.push(subcommand.name.to_owned());
             }
@@ -203,7 +203,7 @@ pub fn complete(line: &str) -> Vec<String> {
 
     let candidates = if let Some(option) = position.option {
         option
-            .possible
+            .possible_values
             .iter()
             .map(|value| (*value).to_owned())
             .collect()
@@ -226,7 +226,7 @@ pub fn is_command(line: &str) -> bool {
 
 /// Returns the byte ranges of everything in `line` that may be a password, so that it can be
 /// masked.
-pub fn passwords(line: &str) -> Vec<Range<usize>> {
+pub fn password_ranges(line: &str) -> Vec<Range<usize>> {
     password_words(line)
         .into_iter()
         .map(|word| word.range)

@@ -32,10 +32,10 @@ pub mod table;
 mod token_sign;
 
 use clusters::ClusterConfig;
-pub use clusters::{CLIENT_FILES, SEVERAL_CLUSTERS};
-pub use config::{Config, NO_ADDRESS, configured_hosts};
+pub use clusters::{CLIENT_FILE_KEYS, MULTIPLE_CLUSTERS_ERROR};
+pub use config::{ADDRESS_PLACEHOLDER, Config, configured_hosts};
 use dojo_base::{
-    arguments::Name,
+    arguments::BinName,
     bytes::Bytes,
     clock::LabTime,
     console::{Console, Prompt},
@@ -47,20 +47,20 @@ use dojo_base::{
     versions::ClientSdk,
 };
 pub use environment::{Environment, PIN, ROLE};
-pub use global_options::{named_config, other_cluster};
+pub use global_options::{config_path_argument, unknown_cluster_notice};
 pub use keys::attributes;
 use replay::{Recorded, Replay, Stop};
 use reply::CommandError;
-pub use reply::role_word;
+pub use reply::role_name;
 use request::Request;
-pub use request::{Action, OPTIONS_LATER, Role};
+pub use request::{Action, Role, STARTUP_ONLY_OPTIONS};
 use serde::{Deserialize, Serialize};
 use table::ROOT;
 
 use crate::{
     client::{Connections, Network, Server},
     cloud::Cluster,
-    hsm::{Closing, User},
+    hsm::{CloseReason, User},
     secret::{Salt, Secret},
 };
 
@@ -198,9 +198,9 @@ impl CloudhsmCli {
             Event::EndOfInput => self.handle_end_of_input(context),
             Event::Time => self.handle_timer(context),
             Event::File(file) => self.handle_file(file.ok(), context),
-            Event::Interrupt => self.exit(INTERRUPTED, Closing::Lost, context),
+            Event::Interrupt => self.exit(INTERRUPTED, CloseReason::Lost, context),
             Event::Job(output) => self.handle_job(output, context),
-            Event::Bytes(_) | Event::ProgramsEnded(_) => Outcome::Running,
+            Event::Bytes(_) | Event::ChildrenExited(_) => Outcome::Running,
         }
     }
 
@@ -227,7 +227,7 @@ impl CloudhsmCli {
     pub fn input_kind(&self) -> Option<InputKind> {
         match self.state {
             State::Ready => Some(InputKind::Command),
-            State::Continuing(_) => Some(InputKind::Rest),
+            State::Continuing(_) => Some(InputKind::Continuation),
             State::ReadingPassword { .. } => Some(InputKind::Hidden),
             State::Replaying {
                 need: Need::Line(_),
@@ -284,16 +284,16 @@ impl CloudhsmCli {
             Ok(words) if words.is_empty() => return Outcome::Running,
             Ok(words) => words,
             Err(error) => {
-                context.console.error(&format!("{error}\n"));
+                context.console.print_error(&format!("{error}\n"));
                 context
                     .console
-                    .report(ToolEvent::refused(PROGRAM, "", "usage"));
+                    .report(ToolEvent::rejected(PROGRAM, "", "usage"));
                 return Outcome::Running;
             }
         };
 
         let passwords = line::password_texts(line);
-        match parser::parse(&ROOT, &words, Name::Hidden, &passwords, context) {
+        match parser::parse(&ROOT, &words, BinName::Hidden, &passwords, context) {
             Ok(Some(request)) if request.action == Action::Quit => self.quit(0, context),
             Ok(Some(request)) => self.begin(request, context),
             Ok(None) | Err(_) => Outcome::Running,
@@ -343,13 +343,13 @@ impl CloudhsmCli {
     ) -> Outcome {
         let mut replay = Replay::new(&recorded);
         let result = self.run(&request, &mut replay, context);
-        let newly_recorded = replay.into_kept();
+        let newly_recorded = replay.into_recorded();
         recorded.extend(newly_recorded);
 
         match result {
             Ok(output) => self.finish(&request, Ok(output), context),
             Err(Stop::Ended(error)) => self.finish(&request, Err(error), context),
-            Err(Stop::Waits(need)) => self.wait_in(State::Replaying {
+            Err(Stop::Waiting(need)) => self.wait_in(State::Replaying {
                 request,
                 recorded,
                 need,
@@ -378,11 +378,11 @@ impl CloudhsmCli {
     ) -> Outcome {
         let status = i32::from(result.is_err());
         match result {
-            Ok(output) => context.console.line(&output),
+            Ok(output) => context.console.print_line(&output),
             Err(error) => {
                 let event = request.rejection_event(PROGRAM, &error, context.network.cluster);
                 context.console.report(event);
-                context.console.line(&reply::failure(&error));
+                context.console.print_line(&reply::failure(&error));
                 context.console.explain(error.notice);
             }
         }
@@ -510,10 +510,10 @@ impl CloudhsmCli {
     /// Closes all sessions and exits without printing anything
     /// (`docs/reference/cloudhsm-cli.md` 3.3).
     fn quit(&mut self, status: i32, context: &mut Context) -> Outcome {
-        self.exit(status, Closing::Quit, context)
+        self.exit(status, CloseReason::Quit, context)
     }
 
-    fn exit(&mut self, status: i32, closing: Closing, context: &mut Context) -> Outcome {
+    fn exit(&mut self, status: i32, closing: CloseReason, context: &mut Context) -> Outcome {
         // Report the exit only if startup got far enough to report `ProgramStarted`.
         if matches!(
             self.state,
@@ -529,10 +529,10 @@ impl CloudhsmCli {
             });
         }
         self.close(closing, context);
-        Outcome::Ended(status)
+        Outcome::Exited(status)
     }
 
-    fn close(&mut self, closing: Closing, context: &mut Context) {
+    fn close(&mut self, closing: CloseReason, context: &mut Context) {
         self.map_clusters(context, |cli, context| {
             cli.connections.close(closing, &mut context.network);
         });

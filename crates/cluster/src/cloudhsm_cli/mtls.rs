@@ -5,8 +5,8 @@ use base64::{Engine, prelude::BASE64_STANDARD};
 use dojo_base::{
     bytes::Bytes,
     crypto::{
-        Form, Job, JobOutput, KeyKind,
-        x509::{Answer, Certificate, Flaw, Kind, Task},
+        Job, JobOutput, KeyFormat, KeyKind,
+        x509::{Certificate, ChainError, Kind, Task, TaskOutput},
     },
     diagnosis::{self, Expected},
     replay::Need,
@@ -22,8 +22,8 @@ use super::{
     request::Request,
 };
 use crate::{
-    client::{finished, succeeded},
-    hsm::{DeviceKind, HsmError, MtlsOperation, MutualTls, Operation, TrustAnchor},
+    client::{all_succeeded, succeeded_or_already_applied},
+    hsm::{HsmError, HsmType, MtlsOperation, MutualTls, Operation, TrustAnchor},
     inferred,
 };
 
@@ -45,8 +45,8 @@ impl CloudhsmCli {
             self.client(context).read("")?;
             Ok(String::new())
         })?;
-        if self.connections.device_kind(context.network.cluster) == DeviceKind::Hsm1 {
-            return Err(CommandError::new("older-hsm", inferred::CLI_OLDER_HSM).into());
+        if self.connections.hsm_type(context.network.cluster) == HsmType::Hsm1 {
+            return Err(CommandError::new("older-hsm", inferred::CLI_UNSUPPORTED_ON_HSM1).into());
         }
 
         match request.action {
@@ -77,21 +77,23 @@ impl CloudhsmCli {
             .find_map(|state| state.anchor(&pem))
             .map(|anchor| anchor.reference);
         let reference = existing_reference
-            .or_else(|| states.first()?.free().next())
+            .or_else(|| states.first()?.free_references().next())
             .unwrap_or_default();
         let anchor = TrustAnchor { reference, pem };
 
         let results = self.perform(&Operation::Mtls(MtlsOperation::Register(&anchor)), context);
-        finished(&results, HsmError::ObjectExists).map_err(|error| match error {
-            HsmError::ObjectExists => CommandError::new(
-                "anchor-exists",
-                "Invalid Certificate: Trust anchor already exists.",
-            ),
-            HsmError::InvalidInput => {
-                CommandError::new("max-anchors", "Maximum number of certificates registered.")
-            }
-            other => other.into(),
-        })?;
+        succeeded_or_already_applied(&results, HsmError::ObjectExists).map_err(
+            |error| match error {
+                HsmError::ObjectExists => CommandError::new(
+                    "anchor-exists",
+                    "Invalid Certificate: Trust anchor already exists.",
+                ),
+                HsmError::InvalidInput => {
+                    CommandError::new("max-anchors", "Maximum number of certificates registered.")
+                }
+                other => other.into(),
+            },
+        )?;
         if existing_reference.is_some() {
             // The HSMs that were missing the anchor now have it, but the tool still reports an
             // error.
@@ -120,7 +122,7 @@ impl CloudhsmCli {
         self.approve(request, replay, context)?;
 
         let operation = Operation::Mtls(MtlsOperation::Deregister(reference));
-        finished(&self.perform(&operation, context), HsmError::NoCertificate)?;
+        succeeded_or_already_applied(&self.perform(&operation, context), HsmError::NoCertificate)?;
         Ok(message(&format!(
             "Trust anchor with reference {reference:#04x} deregistered successfully"
         )))
@@ -148,7 +150,7 @@ impl CloudhsmCli {
 
         let enforce = request.option("level") == Some("cluster");
         let results = self.perform(&Operation::Mtls(MtlsOperation::Enforce(enforce)), context);
-        succeeded(&results).map_err(|error| match error {
+        all_succeeded(&results).map_err(|error| match error {
             HsmError::NotLoggedIn | HsmError::NotPermitted => CommandError::new(
                 error.id(),
                 "An Admin must be logged in to set policy on an HSM",
@@ -261,7 +263,7 @@ fn parse_certificates(file: &[u8], replay: &mut Replay) -> Result<Vec<Certificat
         kind: Kind::Certificate,
         is_pem: true,
     };
-    Ok(Answer::certificates(replay.job(task.job())?))
+    Ok(TaskOutput::certificates(replay.job(task.into_job())?))
 }
 
 /// Encodes a certificate as canonical PEM, so that certificates can be compared as strings.
@@ -297,7 +299,7 @@ pub(super) fn issuers(
     let mut chain = parse_certificates(certificate, replay)?;
     let public_key = replay.job(Job::Write {
         key: Bytes(key.to_vec()),
-        form: Form::Public { pem: false },
+        format: KeyFormat::Public { pem: false },
     })?;
     // `Job::Write` also accepts a public key, which proves nothing, so check for a private one.
     let private_key = replay.job(Job::Read {
@@ -308,7 +310,7 @@ pub(super) fn issuers(
     let is_private = matches!(private_key, JobOutput::Read { .. });
     let matches_certificate = chain
         .first()
-        .is_some_and(|leaf| *public_key == JobOutput::Made(leaf.public_key.clone()));
+        .is_some_and(|leaf| *public_key == JobOutput::Data(leaf.public_key.clone()));
     if !is_private || !matches_certificate {
         return Ok(Vec::new());
     }
@@ -324,10 +326,13 @@ pub(super) fn issuers(
             untrusted: chain.clone(),
             now,
         };
-        let flaws = Answer::chain(replay.job(task.job())?).flaws;
+        let flaws = TaskOutput::chain(replay.job(task.into_job())?).errors;
         // A script may create certificates on a real machine whose clock is ahead of the lab's, so
         // accept ones that aren't valid yet.
-        if flaws.iter().all(|(_, flaw)| *flaw == Flaw::NotYetValid) {
+        if flaws
+            .iter()
+            .all(|(_, flaw)| *flaw == ChainError::NotYetValid)
+        {
             issuers.push(anchor);
         }
     }

@@ -1,8 +1,8 @@
 //! Turns the words of a command into a [`Request`], and prints help and usage errors.
 
 use dojo_base::{
-    arguments::{self, CommandSpec, EarlyExit, Name},
-    console::{Effect, output_hiding},
+    arguments::{self, BinName, CommandSpec, EarlyExit},
+    console::{Effect, output_with_secrets},
     event::ToolEvent,
     versions::ClientSdk,
 };
@@ -20,13 +20,13 @@ use super::{Context, PROGRAM, global_options, help, request::Request};
 pub(super) fn parse(
     root: &'static CommandSpec,
     words: &[String],
-    name: Name,
+    name: BinName,
     passwords: &[String],
     context: &mut Context,
 ) -> Result<Option<Request>, i32> {
     let (global, remaining) = global_options::extract(words)
         .map_err(|exit| print_early_exit(exit, root, words, passwords, context))?;
-    let is_interactive = matches!(name, Name::Hidden);
+    let is_interactive = matches!(name, BinName::Hidden);
     if is_interactive && global.has("config") {
         let feature = format!("{} --config", command_name(root, &remaining));
         return Err(report_not_simulated(&feature, context));
@@ -64,8 +64,8 @@ fn print_early_exit(
         return status;
     }
 
-    let output = output_hiding(&text, passwords.iter().map(String::as_str));
-    context.console.ask(Effect::PrintError(output));
+    let output = output_with_secrets(&text, passwords.iter().map(String::as_str));
+    context.console.emit(Effect::PrintError(output));
 
     // This tool's commands are all lowercase, whereas most CMU commands have capital letters.
     let has_capitals = words
@@ -79,7 +79,7 @@ fn print_early_exit(
     let command = command_name(root, words);
     context
         .console
-        .report(ToolEvent::refused(PROGRAM, &command, reason));
+        .report(ToolEvent::rejected(PROGRAM, &command, reason));
     status
 }
 
@@ -91,7 +91,7 @@ fn report_not_simulated(feature: &str, context: &mut Context) -> i32 {
     ));
     context
         .console
-        .report(ToolEvent::refused(PROGRAM, feature, "not-yet"));
+        .report(ToolEvent::rejected(PROGRAM, feature, "not-yet"));
     1
 }
 

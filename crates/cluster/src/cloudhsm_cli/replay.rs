@@ -19,7 +19,7 @@ use crate::{
 pub(super) type Replay<'a> = replay::Replay<'a, Recorded>;
 
 /// An input or result that's saved so that later runs of the same command can reuse it.
-pub(super) type Recorded = replay::Given<Memo>;
+pub(super) type Recorded = replay::RecordedResponse<Memo>;
 
 /// Bytes that HSMs returned, each paired with the index of its server.
 pub(super) type ServerRecords = Vec<(usize, Vec<u8>)>;
@@ -110,7 +110,7 @@ pub(super) fn once_records(
         .iter()
         .map(|(server, bytes)| (*server, Bytes(bytes.clone())))
         .collect();
-    replay.keep(Recorded::Other(Memo::Records(copy)));
+    replay.record(Recorded::Other(Memo::Records(copy)));
     Ok(records)
 }
 
@@ -128,7 +128,7 @@ pub(super) fn once(
     }
 
     let text = step()?;
-    replay.keep(Recorded::Other(Memo::Text(text.clone())));
+    replay.record(Recorded::Other(Memo::Text(text.clone())));
     Ok(text)
 }
 

@@ -5,7 +5,7 @@ use dojo_base::{clock::LabTime, saved};
 use serde::Serialize;
 
 use crate::{
-    hsm::{Hsm, HsmError, Token, UserType, VALIDITY},
+    hsm::{Hsm, HsmError, TOKEN_LIFETIME_SECONDS, Token, UserType},
     hsm_text, inferred,
 };
 
@@ -195,8 +195,8 @@ pub(super) struct Timeouts {
 impl Default for Timeouts {
     fn default() -> Self {
         Self {
-            generated: VALIDITY,
-            approved: VALIDITY,
+            generated: TOKEN_LIFETIME_SECONDS,
+            approved: TOKEN_LIFETIME_SECONDS,
         }
     }
 }
@@ -242,7 +242,7 @@ struct Reply<'a, T: ?Sized> {
 
 /// Formats a successful response, without a trailing newline.
 pub(super) fn success<T: Serialize + ?Sized>(data: &T) -> String {
-    saved::write_indented(&Reply {
+    saved::write_pretty(&Reply {
         error_code: 0,
         data,
     })
@@ -260,7 +260,7 @@ pub(super) const fn coverage(is_full: bool) -> &'static str {
 
 /// Formats an error response, without a trailing newline.
 pub(super) fn failure(error: &CommandError) -> String {
-    saved::write_indented(&Reply {
+    saved::write_pretty(&Reply {
         error_code: 1,
         data: error.message.as_str(),
     })
@@ -271,7 +271,7 @@ pub(super) const INCONSISTENT: &str = "inconsistent";
 
 /// Returns the role that CloudHSM CLI displays for a user type, such as `admin` for a CO
 /// (`docs/reference/cloudhsm-cli.md` 11).
-pub const fn role_word(user_type: UserType) -> &'static str {
+pub const fn role_name(user_type: UserType) -> &'static str {
     match user_type {
         UserType::Preco => "unactivated-admin",
         UserType::Co | UserType::Pco => "admin",

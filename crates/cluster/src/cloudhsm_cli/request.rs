@@ -16,7 +16,7 @@ use crate::{
 };
 
 /// The options that work on the tool's command line but not at the interactive prompt.
-pub const OPTIONS_LATER: [&str; 1] = ["config"];
+pub const STARTUP_ONLY_OPTIONS: [&str; 1] = ["config"];
 
 /// The options that are stored in their own [`Request`] fields instead of in `options`.
 const FIELD_OPTIONS: [&str; 4] = ["username", "role", "password", "change-password"];
@@ -289,9 +289,12 @@ impl Request {
 
         let mut options = BTreeMap::new();
         let mut lists = BTreeMap::new();
-        for name in matches.given().filter(|name| !FIELD_OPTIONS.contains(name)) {
+        for name in matches
+            .option_names()
+            .filter(|name| !FIELD_OPTIONS.contains(name))
+        {
             if takes_multiple_values(matches, name) {
-                lists.insert(name.to_owned(), matches.all(name).to_vec());
+                lists.insert(name.to_owned(), matches.get_all(name).to_vec());
             } else {
                 let value = matches.get(name).unwrap_or_default();
                 options.insert(name.to_owned(), value.to_owned());
@@ -340,7 +343,7 @@ impl Request {
         error: &CommandError,
         cluster: &Cluster,
     ) -> ToolEvent {
-        ToolEvent::CommandRefused(Rejection {
+        ToolEvent::CommandRejected(Rejection {
             program,
             command: self.action.command().to_owned(),
             reason: error.id,
@@ -370,6 +373,7 @@ fn takes_multiple_values(matches: &Matches, name: &str) -> bool {
         .iter()
         .flat_map(|command| command.options)
         .any(|option| {
-            option.name == name && matches!(option.value, Value::Several(_) | Value::Any(_))
+            option.name == name
+                && matches!(option.value, Value::OneOrMore(_) | Value::ZeroOrMore(_))
         })
 }

@@ -5,7 +5,7 @@
 //! HSMs that don't respond are skipped, as long as at least one does.
 
 use dojo_base::{
-    arguments::Name,
+    arguments::BinName,
     clock::LabTime,
     diagnosis::{self, Expected},
     event::ToolEvent,
@@ -15,7 +15,7 @@ use dojo_base::{
 
 use super::{
     CloudhsmCli, Config, Context, PROGRAM, State,
-    clusters::{CLIENT_FILES, ClusterConfig},
+    clusters::{CLIENT_FILE_KEYS, ClusterConfig},
     config, global_options, mtls, parser,
     replay::{Recorded, Replay, Stop},
     reply::CommandError,
@@ -24,7 +24,7 @@ use super::{
 };
 use crate::{
     client::{ConnectError, Connections},
-    hsm::Closing,
+    hsm::CloseReason,
     inferred::fill,
 };
 
@@ -53,9 +53,10 @@ struct TlsCredentials<'a> {
 impl CloudhsmCli {
     /// Parses the arguments and requests the configuration file.
     pub(super) fn start(&mut self, arguments: &[String], context: &mut Context) -> Outcome {
-        let pending = match parser::parse(&table::PROGRAM, arguments, Name::Shown, &[], context) {
+        let pending = match parser::parse(&table::PROGRAM, arguments, BinName::Shown, &[], context)
+        {
             Ok(request) => request,
-            Err(status) => return Outcome::Ended(status),
+            Err(status) => return Outcome::Exited(status),
         };
 
         self.single_command = pending.is_some();
@@ -80,7 +81,7 @@ impl CloudhsmCli {
             .unwrap_or_default();
         let notice = file.and_then(|file| diagnosis::explain(path, &file, Expected::Text));
         context.console.explain(notice);
-        let parsed = saved::read_tree(&json)
+        let parsed = saved::from_value(&json)
             .map_err(|_| config::unreadable_message(path))
             .and_then(Config::all_servers);
         let servers_by_cluster = match parsed {
@@ -123,7 +124,7 @@ impl CloudhsmCli {
         let lists_an_hsm = self
             .servers()
             .iter()
-            .any(|server| cluster.at(&server.hostname).is_some());
+            .any(|server| cluster.hsm_at(&server.hostname).is_some());
         if self.cluster_config.id.is_empty() && lists_an_hsm {
             cluster.id().clone_into(&mut self.cluster_config.id);
         }
@@ -133,11 +134,11 @@ impl CloudhsmCli {
     /// cluster will end, or `None` if there are no HSMs to try.
     fn connection_deadline(&self, context: &Context) -> Option<LabTime> {
         let network = &context.network;
-        let discovered = Connections::to_every_hsm(network.cluster);
+        let discovered = Connections::for_cluster(network.cluster);
         [&self.connections, &discovered]
             .into_iter()
             .flat_map(|connections| {
-                (0..connections.len()).map(|index| connections.opening_ends_at(index, network))
+                (0..connections.len()).map(|index| connections.connect_finishes_at(index, network))
             })
             .max()
     }
@@ -152,17 +153,17 @@ impl CloudhsmCli {
     ) -> Outcome {
         let mut replay = Replay::new(&recorded);
         let result = self.connect(pending.as_ref(), &mut replay, context);
-        let newly_recorded = replay.into_kept();
+        let newly_recorded = replay.into_recorded();
         recorded.extend(newly_recorded);
 
         match result {
-            Err(Stop::Waits(need)) => self.wait_in(State::Starting {
+            Err(Stop::Waiting(need)) => self.wait_in(State::Starting {
                 pending,
                 recorded,
                 need,
             }),
             Err(Stop::Ended(error)) => {
-                self.close(Closing::Quit, context);
+                self.close(CloseReason::Quit, context);
                 let outcome = fail(error.id, &error.message, context);
                 context.console.explain(error.notice);
                 outcome
@@ -195,7 +196,7 @@ impl CloudhsmCli {
             match cli.load_tls_credentials(replay, context) {
                 Ok(credentials) => Some(Ok(credentials)),
                 Err(Stop::Ended(error)) => Some(Err(error)),
-                Err(Stop::Waits(need)) => {
+                Err(Stop::Waiting(need)) => {
                     first_need = Some(need);
                     None
                 }
@@ -253,8 +254,8 @@ impl CloudhsmCli {
             });
         };
 
-        let certificate = read(CLIENT_FILES[0], certificate_path)?;
-        let key = read(CLIENT_FILES[1], key_path)?;
+        let certificate = read(CLIENT_FILE_KEYS[0], certificate_path)?;
+        let key = read(CLIENT_FILE_KEYS[1], key_path)?;
         let issuers = mtls::issuers(certificate, key, replay, context)?;
         let client_notice = if issuers.is_empty() {
             diagnosis::explain(certificate_path, certificate, Expected::Certificate)
@@ -292,7 +293,7 @@ impl CloudhsmCli {
                     );
                     CommandError::new("wrong-certificate", UNREACHABLE).with_notice(notice)
                 }
-                ConnectError::NotAdmitted => {
+                ConnectError::ClientCertificateRejected => {
                     CommandError::new("not-mutual", NOT_ADMITTED).with_notice(client_notice.clone())
                 }
             })
@@ -302,9 +303,9 @@ impl CloudhsmCli {
 /// Exits after a startup failure. The message goes to standard error, because standard output is
 /// reserved for JSON.
 fn fail(reason: &'static str, message: &str, context: &mut Context) -> Outcome {
-    context.console.error(&format!("{message}\n"));
+    context.console.print_error(&format!("{message}\n"));
     context
         .console
-        .report(ToolEvent::refused(PROGRAM, "", reason));
-    Outcome::Ended(1)
+        .report(ToolEvent::rejected(PROGRAM, "", reason));
+    Outcome::Exited(1)
 }

@@ -1,7 +1,7 @@
 //! The definitions of CloudHSM CLI's commands and options, which drive parsing, help, and
 //! completion (`docs/reference/cloudhsm-cli.md` 6).
 
-use dojo_base::arguments::{CommandSpec, Opt, Page, Value};
+use dojo_base::arguments::{CommandSpec, HelpLayout, Opt, Value};
 
 use super::{
     help,
@@ -15,13 +15,13 @@ use crate::inferred;
 
 /// The commands available at the interactive prompt.
 pub static ROOT: CommandSpec = CommandSpec {
-    commands: &[CLUSTER, LOGIN, LOGOUT, QUORUM, USER, KEY, CRYPTO, QUIT],
+    subcommands: &[CLUSTER, LOGIN, LOGOUT, QUORUM, USER, KEY, CRYPTO, QUIT],
     ..TOOL
 };
 
 /// The commands available as arguments to `cloudhsm-cli` in a shell.
 pub static PROGRAM: CommandSpec = CommandSpec {
-    commands: &[
+    subcommands: &[
         INTERACTIVE,
         CLUSTER,
         LOGIN,
@@ -49,7 +49,7 @@ pub fn is_simulated(path: &[&CommandSpec]) -> bool {
 
 /// Returns `true` if the command at `path`, or any command nested under it, is simulated.
 pub(super) fn leads_to_simulated(path: &[&CommandSpec]) -> bool {
-    let mut subcommands = path.last().into_iter().flat_map(|last| last.commands);
+    let mut subcommands = path.last().into_iter().flat_map(|last| last.subcommands);
     is_simulated(path) || subcommands.any(|sub| leads_to_simulated(&[path, &[sub]].concat()))
 }
 
@@ -69,7 +69,7 @@ const TOOL: CommandSpec = CommandSpec {
 const INTERACTIVE: CommandSpec = plain("interactive", inferred::ABOUT_INTERACTIVE);
 
 const CLUSTER: CommandSpec = CommandSpec {
-    commands: &[
+    subcommands: &[
         CommandSpec {
             options: &[PASSWORD],
             ..published("activate", help::CLUSTER_ACTIVATE)
@@ -82,7 +82,7 @@ const CLUSTER: CommandSpec = CommandSpec {
 
 /// The `cluster mtls` commands (`docs/reference/cloudhsm-cli-keys.md` 6).
 const MTLS: CommandSpec = CommandSpec {
-    commands: &[
+    subcommands: &[
         with_usage(
             "cluster mtls register-trust-anchor [OPTIONS] --path [<PATH>...]",
             subcommand(
@@ -101,7 +101,7 @@ const MTLS: CommandSpec = CommandSpec {
         CommandSpec {
             options: &[
                 Opt {
-                    check: Some(|text| attributes::parse_reference(text).map(drop)),
+                    validator: Some(|text| attributes::parse_reference(text).map(drop)),
                     ..required("certificate-reference", "CERTIFICATE_REFERENCE")
                 },
                 CLUSTER_ID,
@@ -127,7 +127,7 @@ const MTLS: CommandSpec = CommandSpec {
                 &[
                     CLUSTER_ID,
                     Opt {
-                        possible: &["none", "cluster"],
+                        possible_values: &["none", "cluster"],
                         ..with_help(
                             required("level", "LEVEL"),
                             "Level to be set for mtls in the cluster",
@@ -143,7 +143,7 @@ const MTLS: CommandSpec = CommandSpec {
 
 const LOGIN: CommandSpec = CommandSpec {
     options: &[USERNAME, ROLE, PASSWORD, option("config", "CONFIG")],
-    commands: &[CommandSpec {
+    subcommands: &[CommandSpec {
         options: &[required("token", "TOKEN")],
         ..published("mfa-token-sign", help::LOGIN_MFA_TOKEN_SIGN)
     }],
@@ -153,7 +153,7 @@ const LOGIN: CommandSpec = CommandSpec {
 const LOGOUT: CommandSpec = published("logout", help::LOGOUT);
 
 const USER: CommandSpec = CommandSpec {
-    commands: &[
+    subcommands: &[
         published("list", help::USER_LIST),
         CommandSpec {
             options: &[USERNAME, ROLE, PASSWORD, APPROVAL],
@@ -190,18 +190,18 @@ const USER: CommandSpec = CommandSpec {
 };
 
 const CHANGE_MFA: CommandSpec = CommandSpec {
-    commands: &[CommandSpec {
+    subcommands: &[CommandSpec {
         options: &[
             USERNAME,
             ROLE,
             option("change-password", "CHANGE_PASSWORD"),
             Opt {
-                either: Some("one"),
+                exclusive_group: Some("one"),
                 ..option("token", "TOKEN")
             },
             APPROVAL,
             Opt {
-                either: Some("one"),
+                exclusive_group: Some("one"),
                 ..flag("deregister")
             },
             flag("change-quorum"),
@@ -212,8 +212,8 @@ const CHANGE_MFA: CommandSpec = CommandSpec {
 };
 
 const CHANGE_QUORUM: CommandSpec = CommandSpec {
-    commands: &[CommandSpec {
-        commands: &[CommandSpec {
+    subcommands: &[CommandSpec {
+        subcommands: &[CommandSpec {
             options: &[
                 required("public-key", "PUBLIC_KEY"),
                 required("signed-token", "SIGNED_TOKEN"),
@@ -226,12 +226,12 @@ const CHANGE_QUORUM: CommandSpec = CommandSpec {
 };
 
 const QUORUM: CommandSpec = CommandSpec {
-    commands: &[CommandSpec {
-        commands: &[
+    subcommands: &[CommandSpec {
+        subcommands: &[
             CommandSpec {
                 options: &[
                     Opt {
-                        possible: &[
+                        possible_values: &[
                             "user",
                             "quorum",
                             "cluster",
@@ -251,7 +251,7 @@ const QUORUM: CommandSpec = CommandSpec {
             CommandSpec {
                 options: &[
                     Opt {
-                        possible: &["user", "quorum", "cluster"],
+                        possible_values: &["user", "quorum", "cluster"],
                         ..required("service", "SERVICE")
                     },
                     required("value", "VALUE"),
@@ -263,11 +263,11 @@ const QUORUM: CommandSpec = CommandSpec {
             CommandSpec {
                 options: &[
                     Opt {
-                        either: Some("one"),
+                        exclusive_group: Some("one"),
                         ..option("generated", "GENERATED")
                     },
                     Opt {
-                        either: Some("one"),
+                        exclusive_group: Some("one"),
                         ..option("approved", "APPROVED")
                     },
                 ],
@@ -275,7 +275,7 @@ const QUORUM: CommandSpec = CommandSpec {
             },
             CommandSpec {
                 options: &[Opt {
-                    possible: &["user", "all"],
+                    possible_values: &["user", "all"],
                     ..required("scope", "SCOPE")
                 }],
                 ..published("delete", help::QUORUM_DELETE)
@@ -294,7 +294,7 @@ pub(super) const DESTINATION_CLUSTER_ID: &str = "destination-cluster-id";
 
 const USERNAME: Opt = required("username", "USERNAME");
 pub(super) const ROLE: Opt = Opt {
-    possible: &["crypto-user", "admin"],
+    possible_values: &["crypto-user", "admin"],
     ..with_help(
         required("role", "ROLE"),
         "Role the user has in the cluster\n\nPossible values:\n\
@@ -317,11 +317,11 @@ pub(super) const CLUSTER_ID: Opt = with_help(
 );
 
 /// The default layout for generated help.
-pub(super) const HELP_PAGE: Page = Page {
+pub(super) const HELP_PAGE: HelpLayout = HelpLayout {
     usage: None,
-    in_lines: false,
-    is_bare: false,
-    is_tight: false,
+    next_line_help: false,
+    omit_about: false,
+    omit_blank_line: false,
 };
 
 /// Defines a command whose help is generated from its options, in the layout that AWS publishes.
@@ -332,7 +332,7 @@ pub(super) const fn subcommand(
 ) -> CommandSpec {
     CommandSpec {
         options,
-        page: Some(HELP_PAGE),
+        layout: Some(HELP_PAGE),
         ..plain(name, about)
     }
 }
@@ -340,7 +340,7 @@ pub(super) const fn subcommand(
 /// Overrides the usage line in a command's generated help.
 pub(super) const fn with_usage(usage: &'static str, command: CommandSpec) -> CommandSpec {
     CommandSpec {
-        page: Some(Page {
+        layout: Some(HelpLayout {
             usage: Some(usage),
             ..HELP_PAGE
         }),
@@ -355,7 +355,7 @@ pub(super) const fn with_help(option: Opt, help: &'static str) -> Opt {
 /// Restricts an option's value to unsigned 32-bit integers.
 pub(super) const fn number(option: Opt) -> Opt {
     Opt {
-        check: Some(|text| {
+        validator: Some(|text| {
             text.parse::<u32>()
                 .map(drop)
                 .map_err(|error| error.to_string())
@@ -422,11 +422,15 @@ mod tests {
             );
         }
 
-        for group in command.options.iter().filter_map(|option| option.either) {
+        for group in command
+            .options
+            .iter()
+            .filter_map(|option| option.exclusive_group)
+        {
             let size = command
                 .options
                 .iter()
-                .filter(|option| option.either == Some(group))
+                .filter(|option| option.exclusive_group == Some(group))
                 .count();
             assert_eq!(
                 size, 2,
@@ -436,7 +440,7 @@ mod tests {
         }
 
         let simulated_subcommands: usize = command
-            .commands
+            .subcommands
             .iter()
             .map(|sub| check_and_count(&[path, &[sub]].concat(), &names))
             .sum();

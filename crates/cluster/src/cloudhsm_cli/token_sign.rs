@@ -15,13 +15,13 @@ use sha2::{Digest, Sha256};
 
 use super::{
     CloudhsmCli, Context, PROGRAM,
-    keys::attributes::reference,
+    keys::attributes::format_key_reference,
     replay::{self, Replay, ServerRecords, Stop},
     reply::{CommandError, INCONSISTENT, Timeouts, TokenRow, TokenRows, success},
     request::Request,
 };
 use crate::{
-    client::{Approvals, Factors, succeeded},
+    client::{Approvals, SecondFactors, all_succeeded},
     hsm::{Hsm, HsmError, KeyOperation, Operation, Proof, Reply, Service, TokenScope, UserType},
     inferred,
 };
@@ -87,7 +87,7 @@ fn sha256(bytes: &[u8]) -> Vec<u8> {
 }
 
 fn file_contents(file: &impl Serialize) -> String {
-    saved::write_indented(file) + "\n"
+    saved::write_pretty(file) + "\n"
 }
 
 fn bad_token_file(notice: String) -> Stop {
@@ -169,9 +169,9 @@ impl CloudhsmCli {
         is_registration: bool,
         replay: &mut Replay,
         context: &mut Context,
-    ) -> Result<Factors, Stop> {
+    ) -> Result<SecondFactors, Stop> {
         let Some(path) = request.option("token") else {
-            return Ok(Factors::new());
+            return Ok(SecondFactors::new());
         };
 
         let records = replay::once_records(replay, || {
@@ -203,7 +203,7 @@ impl CloudhsmCli {
         let new_key = key_file.map(|(_, bytes)| String::from_utf8_lossy(bytes).into_owned());
 
         let mut notice = None;
-        let mut factors = Factors::new();
+        let mut factors = SecondFactors::new();
         for (server, record) in records {
             let Some(key) = new_key
                 .clone()
@@ -217,7 +217,7 @@ impl CloudhsmCli {
                 .tokens
                 .iter()
                 .find(|token| token.unsigned == unsigned)
-                .map(|token| Proof::decoded(&token.signed))
+                .map(|token| Proof::decode_base64(&token.signed))
                 .unwrap_or_default();
             let output = replay.job(Proof::job(&key, digest.clone(), signature))?;
             notice = key_file.and_then(|(path, bytes)| Proof::explain_key(path, bytes, output));
@@ -271,11 +271,16 @@ impl CloudhsmCli {
             );
         }
 
-        let records = Proof::decoded(&file.approval_data);
+        let records = Proof::decode_base64(&file.approval_data);
         let signatures: Vec<_> = file
             .signatures
             .iter()
-            .map(|entry| (entry.username.as_str(), Proof::decoded(&entry.signature)))
+            .map(|entry| {
+                (
+                    entry.username.as_str(),
+                    Proof::decode_base64(&entry.signature),
+                )
+            })
             .collect();
         Ok(Approvals::check(
             records,
@@ -311,7 +316,7 @@ impl CloudhsmCli {
             let found = self.select_key(request, "filter", replay, context)?;
             let handle = found.key().handle;
             servers = found.servers();
-            key_reference = Some(reference(handle));
+            key_reference = Some(format_key_reference(handle));
             Operation::Key(KeyOperation::GetToken(handle, service))
         } else {
             self.require_admin(context)?;
@@ -368,8 +373,8 @@ impl CloudhsmCli {
             )));
         };
 
-        let digest = Proof::decoded(&token.unsigned);
-        let signature = Proof::decoded(&token.signed);
+        let digest = Proof::decode_base64(&token.unsigned);
+        let signature = Proof::decode_base64(&token.signed);
         let output = replay.job(Proof::job(&key, digest.clone(), signature))?;
         let proof = &Proof::new(&key, digest, output);
 
@@ -384,7 +389,7 @@ impl CloudhsmCli {
             name: &name,
             proof,
         };
-        succeeded(&self.perform(&operation, context)).map_err(|error| {
+        all_succeeded(&self.perform(&operation, context)).map_err(|error| {
             CommandError::from(error).with_notice(Proof::explain_key(key_path, key_file, output))
         })?;
         Ok((name, user_type))
@@ -413,7 +418,7 @@ impl CloudhsmCli {
             service: requested_service(request),
             value,
         };
-        succeeded(&self.perform(&operation, context))?;
+        all_succeeded(&self.perform(&operation, context))?;
         Ok(success("Set Quorum Value successful"))
     }
 
@@ -428,7 +433,7 @@ impl CloudhsmCli {
         } else {
             TokenScope::Own
         };
-        succeeded(&self.perform(&Operation::DeleteTokens(scope), context))?;
+        all_succeeded(&self.perform(&Operation::DeleteTokens(scope), context))?;
         Ok(success("Deletion of quorum token(s) successful"))
     }
 
@@ -524,9 +529,9 @@ impl CloudhsmCli {
         rows.into_iter()
             .map(|(hsm_count, row)| {
                 if hsm_count == servers.len() {
-                    saved::write_tree(&row)
+                    saved::to_value(&row)
                 } else {
-                    saved::write_tree(&row.into_inconsistent())
+                    saved::to_value(&row.into_inconsistent())
                 }
             })
             .collect()
@@ -554,7 +559,7 @@ impl CloudhsmCli {
                 json!({
                     "username": group.username,
                     "service": group.service,
-                    "key-reference": reference(group.handle),
+                    "key-reference": format_key_reference(group.handle),
                     "minimum-token-count": minimum_count,
                 })
             })

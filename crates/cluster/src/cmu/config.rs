@@ -4,7 +4,7 @@
 use dojo_base::saved;
 use serde::Deserialize;
 
-use crate::client::{PORT, Server, is_host};
+use crate::client::{CMU_PORT, Server, is_valid_host};
 
 #[derive(Deserialize)]
 struct File {
@@ -30,7 +30,7 @@ struct Encryption {
 }
 
 fn default_port() -> u16 {
-    PORT
+    CMU_PORT
 }
 
 impl From<Entry> for Server {
@@ -57,7 +57,7 @@ pub fn parse(text: &str) -> Result<Vec<Server>, String> {
         return Err("found an array where an object belongs".to_owned());
     }
 
-    let file: File = saved::read_tree(&tree).map_err(|error| error.to_string())?;
+    let file: File = saved::from_value(&tree).map_err(|error| error.to_string())?;
     let servers: Vec<_> = file
         .servers
         .into_iter()
@@ -67,7 +67,10 @@ pub fn parse(text: &str) -> Result<Vec<Server>, String> {
     if servers.is_empty() {
         return Err("no servers are enabled".to_owned());
     }
-    if let Some(invalid) = servers.iter().find(|server| !is_host(&server.hostname)) {
+    if let Some(invalid) = servers
+        .iter()
+        .find(|server| !is_valid_host(&server.hostname))
+    {
         return Err(format!(
             "'{}' isn't a valid IP address or hostname",
             invalid.hostname

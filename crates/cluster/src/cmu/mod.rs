@@ -41,7 +41,7 @@ use crate::{
     assets::Certificates,
     client::{Connections, Network, Server},
     cloud::Cluster,
-    hsm::{Closing, User},
+    hsm::{CloseReason, User},
     secret::Salt,
 };
 
@@ -108,11 +108,12 @@ impl Cmu {
             Event::Time => self.handle_timer(context),
             Event::File(file) => self.handle_file(file.ok(), context),
             Event::Interrupt => {
-                self.connections.close(Closing::Lost, &mut context.network);
-                Outcome::Ended(INTERRUPTED)
+                self.connections
+                    .close(CloseReason::Lost, &mut context.network);
+                Outcome::Exited(INTERRUPTED)
             }
             Event::Job(output) => self.handle_job(output, context),
-            Event::Bytes(_) | Event::ProgramsEnded(_) => Outcome::Running,
+            Event::Bytes(_) | Event::ChildrenExited(_) => Outcome::Running,
         }
     }
 
@@ -171,7 +172,7 @@ impl Cmu {
 
     /// Returns `true` if CMU is at the `Retry/rollBack/Ignore` prompt and has already deleted the
     /// user on another server, so rolling back would restore something.
-    pub fn can_restore(&self) -> bool {
+    pub fn can_roll_back(&self) -> bool {
         match &self.state {
             State::Running { task, .. } => {
                 self.input_kind() == Some(InputKind::Rollback) && !task.collected.is_empty()
@@ -264,8 +265,9 @@ impl Cmu {
     /// Closes every session and exits (`docs/reference/cmu.md` 9.5).
     fn quit(&mut self, context: &mut Context) -> Outcome {
         context.console.print(wording::DISCONNECTING);
-        self.connections.close(Closing::Quit, &mut context.network);
-        Outcome::Ended(0)
+        self.connections
+            .close(CloseReason::Quit, &mut context.network);
+        Outcome::Exited(0)
     }
 
     /// Takes the current state, leaving CMU at its main prompt unless the caller sets another one.

@@ -99,7 +99,7 @@ impl Cmu {
                 (Stage::After, Run::Servers(stages)) => (stages.after)(self, &mut task, context),
             };
             let next = next.unwrap_or_else(|stop| match stop {
-                Stop::Waits(need) => Next::Wait(need.into()),
+                Stop::Waiting(need) => Next::Wait(need.into()),
                 Stop::Ended(error) => commands::reject(&task.request, &error, context),
             });
 
@@ -109,10 +109,10 @@ impl Cmu {
                 Next::Done | Next::Failed => {}
                 Next::Wait(waits_for) => return self.wait(task, waits_for),
                 Next::Stop => return Outcome::Running,
-                Next::Exit(status) => return Outcome::Ended(status),
+                Next::Exit(status) => return Outcome::Exited(status),
             }
 
-            if let (Stage::Prepare, Some(before_caution)) = (task.stage, command.before_caution) {
+            if let (Stage::Prepare, Some(before_caution)) = (task.stage, command.caution_prefix) {
                 context.console.print(before_caution);
                 context.console.print(wording::CAUTION);
                 return self.wait(task, WaitsFor::Confirm);
@@ -180,7 +180,7 @@ impl Cmu {
 
         let next = match (stages.each)(&mut self.target(index), task, context) {
             Ok(next) => next,
-            Err(Stop::Waits(need)) => Next::Wait(need.into()),
+            Err(Stop::Waiting(need)) => Next::Wait(need.into()),
             Err(Stop::Ended(error)) => {
                 self.fail(&task.request, stages.second_line, &error, index, context);
                 if stages.failure_prompt != FailurePrompt::None {
@@ -194,7 +194,7 @@ impl Cmu {
 
         match next {
             Next::Done if stages.prints_success => {
-                context.console.line(&wording::success(
+                context.console.print_line(&wording::success(
                     task.request.command.name,
                     &self.target(index),
                 ));

@@ -283,7 +283,7 @@ fn check_task(
     let request = &task.request;
     let runs_on_servers = matches!(request.command.run, Run::Servers(_));
     let is_possible = match (task.stage, waits_for) {
-        (Stage::Prepare, WaitsFor::Confirm) => request.command.before_caution.is_some(),
+        (Stage::Prepare, WaitsFor::Confirm) => request.command.caution_prefix.is_some(),
         (Stage::Server(_), WaitsFor::Failure) => task.failure_prompt() != FailurePrompt::None,
         (Stage::Server(_), WaitsFor::Latency { .. }) => runs_on_servers,
         (_, WaitsFor::Confirm | WaitsFor::Failure | WaitsFor::Latency { .. }) => false,

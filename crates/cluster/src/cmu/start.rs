@@ -16,8 +16,8 @@ use super::{
     config, wording,
 };
 use crate::{
-    client::{Connections, OpenError, PORT},
-    hsm::Closing,
+    client::{CMU_PORT, Connections, OpenError},
+    hsm::CloseReason,
     inferred,
 };
 
@@ -25,9 +25,9 @@ impl Cmu {
     /// Requests the configuration file, whose path must be the only argument.
     pub(super) fn start(&mut self, arguments: &[String], context: &mut Context) -> Outcome {
         let [path] = arguments else {
-            context.console.line(inferred::START_USAGE);
+            context.console.print_line(inferred::START_USAGE);
             commands::report_startup_error("config-argument", context);
-            return Outcome::Ended(1);
+            return Outcome::Exited(1);
         };
         self.state = State::Configuring { path: path.clone() };
         Outcome::Running
@@ -44,7 +44,7 @@ impl Cmu {
             .as_ref()
             .and_then(|file| config::parse(&String::from_utf8_lossy(file)).ok());
         let Some(servers) = servers else {
-            context.console.line(&inferred::fill(
+            context.console.print_line(&inferred::fill(
                 inferred::CONFIG_UNREADABLE,
                 &[("path", path)],
             ));
@@ -52,7 +52,7 @@ impl Cmu {
                 .console
                 .explain(file.and_then(|file| diagnosis::explain(path, &file, Expected::Text)));
             commands::report_startup_error("config-file", context);
-            return Outcome::Ended(1);
+            return Outcome::Exited(1);
         };
 
         self.connections = Connections::new(servers);
@@ -76,14 +76,14 @@ impl Cmu {
         };
 
         context.console.print(&wording::connecting(server));
-        let due = self.connections.opening_ends_at(next, &context.network);
+        let due = self.connections.connect_finishes_at(next, &context.network);
         self.state = State::Connecting { next, due };
         Outcome::Running
     }
 
     /// Completes a connection attempt once its delay has passed, and exits if it failed.
     pub(super) fn finish_connecting(&mut self, next: usize, context: &mut Context) -> Outcome {
-        let outcome = self.connections.open(next, PORT, &mut context.network);
+        let outcome = self.connections.open(next, CMU_PORT, &mut context.network);
         let server = &self.servers()[next];
         if let Err(error) = outcome {
             let cause = match error {
@@ -93,8 +93,9 @@ impl Cmu {
             context
                 .console
                 .print(&wording::connection_failed(server, cause));
-            self.connections.close(Closing::Quit, &mut context.network);
-            return Outcome::Ended(1);
+            self.connections
+                .close(CloseReason::Quit, &mut context.network);
+            return Outcome::Exited(1);
         }
 
         context.console.print(&wording::connected(server));

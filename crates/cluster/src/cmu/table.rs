@@ -25,7 +25,7 @@ pub struct CmuCommand {
     pub(super) prepare: StageFn,
     /// The text to print before the CAUTION box, either a blank line or nothing
     /// (`docs/reference/cmu.md` 6.2). `None` if the command doesn't show the box.
-    pub before_caution: Option<&'static str>,
+    pub caution_prefix: Option<&'static str>,
     /// Whether the command works without end-to-end encryption, in limited commands mode
     /// (`docs/reference/cmu.md` 3.4).
     pub(super) works_unencrypted: bool,
@@ -179,7 +179,7 @@ impl CmuCommand {
         description: "",
         hidden_prompts: &[],
         prepare: commands::nothing,
-        before_caution: None,
+        caution_prefix: None,
         works_unencrypted: false,
         availability: Availability::Everywhere,
         run: Run::Once(commands::nothing),

@@ -119,7 +119,7 @@ impl From<Need> for WaitsFor {
 }
 
 /// One piece of input that a command has received, recorded so that it can be replayed.
-pub(super) type TaskInput = replay::Given<Recorded, Bytes>;
+pub(super) type TaskInput = replay::RecordedResponse<Recorded, Bytes>;
 
 /// The CMU-specific values that a task records, in addition to lines, files, and job results.
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
@@ -369,7 +369,7 @@ impl Target<'_> {
         context
             .network
             .cluster
-            .at(&self.server().hostname)?
+            .hsm_at(&self.server().hostname)?
             .user(user_type, name)
     }
 

@@ -7,7 +7,7 @@ use super::{table::FailurePrompt, task::Target};
 use crate::{
     client::Server,
     hsm::{Hsm, Service, Token, User},
-    hsm_text::{hardware_lines, user_type_word},
+    hsm_text::{hardware_lines, user_type_name},
     inferred,
 };
 
@@ -239,7 +239,7 @@ pub fn user_row(user: &User) -> String {
     let mut row = String::with_capacity(128);
     push_right_aligned(&mut row, &user.id().to_string(), 10);
     push_right_aligned(&mut row, "", 14);
-    push_left_aligned(&mut row, user_type_word(user.user_type()), 16);
+    push_left_aligned(&mut row, user_type_name(user.user_type()), 16);
     push_left_aligned(&mut row, user.name(), 31);
     push_right_aligned(&mut row, yes_no(user.has_quorum_key()), 12);
     push_right_aligned(&mut row, &user.login_failures().to_string(), 16);
@@ -278,7 +278,7 @@ pub fn server_info(
         Some(user) => format!(
             "Logged in as '{}({})'",
             user.name(),
-            user_type_word(user.user_type())
+            user_type_name(user.user_type())
         ),
         None => inferred::NOT_LOGGED_IN_STATE.to_owned(),
     };

@@ -108,7 +108,7 @@ impl Opcode {
     ];
 
     /// Looks up an opcode by its exact name in the log, such as `CN_LOGIN`.
-    pub fn find(name: &str) -> Option<Self> {
+    pub fn from_name(name: &str) -> Option<Self> {
         Self::ALL.into_iter().find(|opcode| opcode.name() == name)
     }
 
@@ -236,7 +236,8 @@ pub struct AuditEvent {
     /// Whether the operation succeeded, and the error code if it didn't.
     pub response: AuditResponse,
     /// The name and type of the user that the operation targeted, if any.
-    pub about: Option<(String, UserType)>,
+    #[serde(rename = "about")]
+    pub user: Option<(String, UserType)>,
     /// For a key operation, the private or secret key's handle and then the public key's. An absent
     /// key is 0.
     #[serde(default, skip_serializing_if = "Option::is_none")]

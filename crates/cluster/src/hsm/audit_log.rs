@@ -25,7 +25,7 @@ impl AuditChunk {
 
     /// Creates a placeholder for a chunk that isn't in memory. It's empty, but still counts as
     /// [`CHUNK_EVENTS`] events so that later events keep their positions.
-    pub fn absent() -> Rc<Self> {
+    pub fn placeholder() -> Rc<Self> {
         Rc::new(Self(Vec::new()))
     }
 
@@ -171,7 +171,7 @@ mod tests {
             opcode: Opcode::Login,
             session: SessionHandle(1),
             response: AuditResponse::success(),
-            about: None,
+            user: None,
             keys: None,
         }
     }

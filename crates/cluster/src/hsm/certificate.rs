@@ -61,7 +61,7 @@ impl Card {
     ///
     /// The first HSM is always on the first card, because the cluster certificate names that card.
     /// The other HSMs get consecutive cards, starting from an offset that depends on `seed`.
-    pub fn of_hsm(seed: u64, index: usize) -> Self {
+    pub fn for_hsm(seed: u64, index: usize) -> Self {
         if index == 0 {
             return Self(0);
         }
@@ -120,11 +120,11 @@ impl CertificateKind {
 /// The result of comparing a client's certificate file with an HSM's trust anchor
 /// (`docs/reference/lifecycle.md` 10.4).
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
-pub enum Verdict {
+pub enum TrustVerdict {
     /// The file contains the owner's certificate.
-    Right,
+    Trusted,
     /// The file contains a different certificate, or the HSM has no owner yet.
-    Foreign,
+    Untrusted,
     /// The file doesn't contain a well-formed PEM certificate.
     NotACertificate,
 }
@@ -149,7 +149,7 @@ impl Hsm {
 
     /// Moves the HSM to `card`, which changes its serial number and hardware certificates.
     #[must_use]
-    pub fn on_card(mut self, card: Card) -> Self {
+    pub fn with_card(mut self, card: Card) -> Self {
         self.card = card;
         self
     }
@@ -178,9 +178,9 @@ impl Hsm {
     /// Compares a client's copy of the owner certificate with this HSM's trust anchor.
     ///
     /// Only the first certificate in `file` counts. Line endings and surrounding text are ignored.
-    pub fn verify_trust_anchor(&self, file: &[u8]) -> Verdict {
+    pub fn verify_trust_anchor(&self, file: &[u8]) -> TrustVerdict {
         let Some(der) = first_certificate(&String::from_utf8_lossy(file)) else {
-            return Verdict::NotACertificate;
+            return TrustVerdict::NotACertificate;
         };
 
         let digest: [u8; 32] = Sha256::digest(der).into();
@@ -189,9 +189,9 @@ impl Hsm {
             None => [TRUST_ANCHOR, LEGACY_TRUST_ANCHOR].contains(&digest),
         };
         if is_owners && !self.unclaimed {
-            Verdict::Right
+            TrustVerdict::Trusted
         } else {
-            Verdict::Foreign
+            TrustVerdict::Untrusted
         }
     }
 
@@ -211,7 +211,7 @@ pub fn first_certificate(text: &str) -> Option<Vec<u8>> {
 
 /// Extracts the certificates from PEM text exactly as written, and drops everything else, such as
 /// private keys.
-pub fn only_certificates(text: &str) -> String {
+pub fn extract_certificates(text: &str) -> String {
     let extract_block = |after_begin: &str| {
         // The next marker must be the end marker, or the block would swallow whatever follows it.
         let (body, rest) = after_begin.split_at(after_begin.find("-----")?);
@@ -275,14 +275,14 @@ mod tests {
         Hsm::initialized("hsm-aaaaaaaaaaa", Policy::default(), officer)
     }
 
-    fn verify_trust_anchor(text: &str) -> Verdict {
+    fn verify_trust_anchor(text: &str) -> TrustVerdict {
         new_hsm().verify_trust_anchor(text.as_bytes())
     }
 
     #[test]
     fn hsms_in_cluster_get_distinct_cards() {
         for seed in [0, 1, 26, 27, u64::MAX] {
-            let mut cards: Vec<_> = (0..28).map(|index| Card::of_hsm(seed, index)).collect();
+            let mut cards: Vec<_> = (0..28).map(|index| Card::for_hsm(seed, index)).collect();
             for _ in 0..100 {
                 let serials: std::collections::BTreeSet<_> =
                     cards.iter().map(|card| card.serial_number()).collect();
@@ -293,8 +293,8 @@ mod tests {
             }
         }
 
-        assert_eq!(Card::of_hsm(5, 0).serial_number(), "5.3G1953-ICM001225");
-        assert_ne!(Card::of_hsm(5, 1), Card::of_hsm(6, 1));
+        assert_eq!(Card::for_hsm(5, 0).serial_number(), "5.3G1953-ICM001225");
+        assert_ne!(Card::for_hsm(5, 1), Card::for_hsm(6, 1));
         assert_eq!(Card(255).serial_number(), Card(255 % 28).serial_number());
         assert_eq!(
             Card::next_free(&[Card(255)]),
@@ -314,7 +314,7 @@ mod tests {
     #[test]
     fn only_hardware_certificates_differ_between_cards() {
         let first = new_hsm();
-        let second = new_hsm().on_card(Card(7));
+        let second = new_hsm().with_card(Card(7));
         let certificates = Certificates::built_in();
         for number in [1, 2, 4, 8, 16] {
             let kind = CertificateKind::from_number(number).unwrap();
@@ -338,7 +338,10 @@ mod tests {
             assert_eq!(hsm.certificate(kind).is_some(), stored, "{number}");
         }
         let anchor = assets::installed(assets::CUSTOMER_CA).unwrap();
-        assert_eq!(hsm.verify_trust_anchor(anchor.as_bytes()), Verdict::Foreign);
+        assert_eq!(
+            hsm.verify_trust_anchor(anchor.as_bytes()),
+            TrustVerdict::Untrusted
+        );
     }
 
     #[test]
@@ -356,12 +359,12 @@ mod tests {
             &in_one_line,
             &chain,
         ] {
-            assert_eq!(verify_trust_anchor(file), Verdict::Right, "{file}");
+            assert_eq!(verify_trust_anchor(file), TrustVerdict::Trusted, "{file}");
         }
         let between_bytes = [b"\xff\n", text.as_bytes(), b"\xff"].concat();
         assert_eq!(
             new_hsm().verify_trust_anchor(&between_bytes),
-            Verdict::Right
+            TrustVerdict::Trusted
         );
     }
 
@@ -376,11 +379,15 @@ mod tests {
             cluster,
             &text.replacen("US", "UA", 1),
         ] {
-            assert_eq!(verify_trust_anchor(foreign), Verdict::Foreign, "{foreign}");
+            assert_eq!(
+                verify_trust_anchor(foreign),
+                TrustVerdict::Untrusted,
+                "{foreign}"
+            );
         }
         assert_eq!(
             verify_trust_anchor(assets::installed(assets::CLIENT_CRT).unwrap()),
-            Verdict::Foreign
+            TrustVerdict::Untrusted
         );
     }
 
@@ -404,7 +411,7 @@ mod tests {
         ] {
             assert_eq!(
                 verify_trust_anchor(garbage),
-                Verdict::NotACertificate,
+                TrustVerdict::NotACertificate,
                 "{garbage}"
             );
         }

@@ -166,7 +166,7 @@ impl HsmError {
         }
     }
 
-    /// Every error, starting with those in [`Self::OWN`]. The rest come from faults or tools.
+    /// Every error, starting with those in [`Self::INTRINSIC`]. The rest come from faults or tools.
     ///
     /// When several errors share a response code, a lookup by code finds the first one.
     pub const ALL: &[Self] = &[
@@ -208,14 +208,14 @@ impl HsmError {
     ];
 
     /// The errors that can occur on a simulated HSM without an injected fault.
-    pub const OWN: &[Self] = Self::ALL.split_at(31).0;
+    pub const INTRINSIC: &[Self] = Self::ALL.split_at(31).0;
 
     /// Parses an error from its ID, its decimal response code, its published name (such as
     /// `RET_MXN_AUTH_FAILED`), or the ID of another situation that produces the same response
     /// (`docs/reference/errors.md` 4).
     ///
     /// Returns `None` for connection errors, because they aren't responses from an HSM.
-    pub fn named(name: &str) -> Option<Self> {
+    pub fn from_name(name: &str) -> Option<Self> {
         let id = match name {
             "RET_USER_LOGIN_FAILURE" | "locked" | "2fa-required" => "login-failure",
             "RET_MXN_AUTH_FAILED" | "approval-too-few" => "quorum-missing",
@@ -241,8 +241,8 @@ mod tests {
     #[test]
     fn parses_error_from_id_code_or_published_name() {
         for error in HsmError::ALL.iter().filter(|error| error.code().is_some()) {
-            assert_eq!(HsmError::named(error.id()), Some(*error));
-            let by_code = HsmError::named(&error.code().unwrap().to_string()).unwrap();
+            assert_eq!(HsmError::from_name(error.id()), Some(*error));
+            let by_code = HsmError::from_name(&error.code().unwrap().to_string()).unwrap();
             assert_eq!(by_code.code(), error.code());
         }
 
@@ -259,7 +259,7 @@ mod tests {
             ("locked", HsmError::LoginFailure),
             ("approver-unknown", HsmError::NoSuchUser),
         ] {
-            assert_eq!(HsmError::named(name), Some(error), "{name}");
+            assert_eq!(HsmError::from_name(name), Some(error), "{name}");
         }
 
         for name in [
@@ -271,12 +271,12 @@ mod tests {
             "ret_mxn_auth_failed",
             "user-missing ",
         ] {
-            assert_eq!(HsmError::named(name), None, "{name}");
+            assert_eq!(HsmError::from_name(name), None, "{name}");
         }
     }
 
     #[test]
     fn intrinsic_errors_end_with_key_use_denied() {
-        assert_eq!(HsmError::OWN.last(), Some(&HsmError::KeyUseDenied));
+        assert_eq!(HsmError::INTRINSIC.last(), Some(&HsmError::KeyUseDenied));
     }
 }

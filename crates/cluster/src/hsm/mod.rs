@@ -33,7 +33,9 @@ use std::{fmt, rc::Rc};
 
 pub use audit::{AuditEvent, AuditResponse, Opcode};
 pub use audit_log::{AuditChunk, AuditLog, CHUNK_EVENTS};
-pub use certificate::{Card, CertificateKind, Verdict, first_certificate, only_certificates};
+pub use certificate::{
+    Card, CertificateKind, TrustVerdict, extract_certificates, first_certificate,
+};
 use dojo_base::{bytes::Bytes, clock::LabTime, saved};
 pub use error::HsmError;
 pub use keys::{
@@ -41,17 +43,22 @@ pub use keys::{
     KeyQuorum, LABEL_MAX, Lifetime, MaskedKey, Source, key_pages,
 };
 pub use mtls::{MtlsOperation, MutualTls, TrustAnchor};
-pub use operation::{Closing, MaskedUser, Operation, Reply};
+pub use operation::{CloseReason, MaskedUser, Operation, Reply};
 use perform::AuditSubject;
 pub use proof::{Proof, SignatureVerdict};
 use quorum::MValues;
-pub use quorum::{Approval, RECORD_LENGTH, Service, TOKENS_MAX, Token, TokenScope, VALIDITY};
-pub use rules::is_user_name;
+pub use quorum::{
+    Approval, RECORD_LENGTH, Service, TOKEN_LIFETIME_SECONDS, TOKENS_MAX, Token, TokenScope,
+};
+pub use rules::is_valid_user_name;
 use serde::{Deserialize, Serialize};
 pub use user::{KeyChange, PublicKey, User, UserType};
 pub use users::user_pages;
 
 use crate::secret::Secret;
+
+#[doc(hidden)]
+pub use crate::deprecated::hsm::*;
 
 /// Identifies a session on one HSM. It's displayed in hexadecimal, as in the audit log.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord, Serialize, Deserialize)]
@@ -60,7 +67,7 @@ pub struct SessionHandle(u32);
 impl SessionHandle {
     /// A placeholder for the lifetime of a new session key. The HSM replaces it with the handle of
     /// the session that creates the key.
-    pub const THIS: Self = Self(0);
+    pub const CURRENT: Self = Self(0);
 }
 
 impl fmt::Display for SessionHandle {
@@ -108,14 +115,14 @@ pub struct Policy {
     /// (`docs/reference/cmu.md` 7.5). The limit is 5, or 20 in clusters from before February 2018.
     pub login_failures_max: u32,
     /// Determines the HSM's key capacity and the algorithms and features that it supports.
-    #[serde(default, skip_serializing_if = "saved::is_default")]
-    pub kind: DeviceKind,
+    #[serde(rename = "kind", default, skip_serializing_if = "saved::is_default")]
+    pub hsm_type: HsmType,
 }
 
 /// An HSM's hardware type, together with its FIPS mode.
 #[derive(Clone, Copy, Debug, Default, PartialEq, Eq, Serialize, Deserialize)]
 #[serde(rename_all = "kebab-case")]
-pub enum DeviceKind {
+pub enum HsmType {
     /// `hsm1.medium`, which is always in FIPS mode.
     #[default]
     Hsm1,
@@ -125,7 +132,7 @@ pub enum DeviceKind {
     Hsm2mNonFips,
 }
 
-impl DeviceKind {
+impl HsmType {
     /// Returns how many keys this type of HSM can store (`docs/reference/hsm-model.md` 11).
     pub const fn keys_max(self) -> usize {
         if matches!(self, Self::Hsm1) {
@@ -140,7 +147,7 @@ impl Default for Policy {
     fn default() -> Self {
         Self {
             login_failures_max: 5,
-            kind: DeviceKind::Hsm1,
+            hsm_type: HsmType::Hsm1,
         }
     }
 }
@@ -268,8 +275,8 @@ impl Hsm {
 
     /// Sets the hardware type and FIPS mode.
     #[must_use]
-    pub fn of_kind(mut self, kind: DeviceKind) -> Self {
-        self.policy.kind = kind;
+    pub fn with_type(mut self, kind: HsmType) -> Self {
+        self.policy.hsm_type = kind;
         self
     }
 
@@ -300,7 +307,7 @@ impl Hsm {
 
     /// Estimates how many bytes of memory this HSM doesn't share with `other`, which is an earlier
     /// or later snapshot of it.
-    pub fn bytes_apart(&self, other: &Self) -> usize {
+    pub fn unshared_bytes(&self, other: &Self) -> usize {
         let users = if Rc::ptr_eq(&self.users, &other.users) {
             0
         } else {

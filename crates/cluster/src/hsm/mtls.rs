@@ -7,7 +7,7 @@ use std::rc::Rc;
 
 use serde::{Deserialize, Serialize};
 
-use super::{DeviceKind, Hsm, HsmError, Service, SessionHandle};
+use super::{Hsm, HsmError, HsmType, Service, SessionHandle};
 
 /// The reference numbers available to trust anchors, which limits an HSM to two of them.
 const REFERENCES: [u32; 2] = [1, 2];
@@ -52,7 +52,7 @@ impl MutualTls {
     }
 
     /// Returns the unused reference numbers in ascending order.
-    pub fn free(&self) -> impl Iterator<Item = u32> {
+    pub fn free_references(&self) -> impl Iterator<Item = u32> {
         REFERENCES.into_iter().filter(|reference| {
             self.anchors
                 .iter()
@@ -91,7 +91,7 @@ impl Hsm {
         }
 
         self.check_officer(session)?;
-        if self.policy.kind == DeviceKind::Hsm1 {
+        if self.policy.hsm_type == HsmType::Hsm1 {
             return Err(HsmError::PolicyViolation);
         }
 
@@ -99,7 +99,7 @@ impl Hsm {
             MtlsOperation::Register(anchor) if settings.anchor(&anchor.pem).is_some() => {
                 Err(HsmError::ObjectExists)
             }
-            MtlsOperation::Register(_) if settings.free().next().is_none() => {
+            MtlsOperation::Register(_) if settings.free_references().next().is_none() => {
                 Err(HsmError::InvalidInput)
             }
             MtlsOperation::Deregister(reference)
@@ -142,9 +142,9 @@ impl Hsm {
             }
             MtlsOperation::Register(anchor) => {
                 let reference = settings
-                    .free()
+                    .free_references()
                     .find(|reference| *reference == anchor.reference)
-                    .or_else(|| settings.free().next());
+                    .or_else(|| settings.free_references().next());
                 if let Some(reference) = reference {
                     settings.anchors.push(TrustAnchor {
                         reference,

@@ -38,7 +38,7 @@ pub enum Operation<'a> {
     CreateUser {
         /// Must be CO, PCO, or CU. A PCO is created as a CO.
         user_type: UserType,
-        /// The new user's name, which must satisfy [`is_user_name`](super::is_user_name).
+        /// The new user's name, which must satisfy [`is_valid_user_name`](super::is_valid_user_name).
         name: &'a str,
         /// The initial password, which must be 7 to 32 printable characters.
         password: &'a Secret,
@@ -102,7 +102,7 @@ pub enum Operation<'a> {
     /// Enables end-to-end encryption, which most other operations require.
     Encrypt,
     /// Closes the session, discarding its quorum tokens and session keys.
-    Close(Closing),
+    Close(CloseReason),
 }
 
 impl Operation<'_> {
@@ -121,7 +121,7 @@ impl Operation<'_> {
 
 /// The reason that a session was closed (`docs/reference/README.md`, "Words and checks").
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
-pub enum Closing {
+pub enum CloseReason {
     /// The tool closed the session normally.
     Quit,
     /// The process died or the connection dropped.

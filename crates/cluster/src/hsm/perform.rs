@@ -6,7 +6,7 @@
 use dojo_base::clock::LabTime;
 
 use super::{
-    AuditEvent, AuditResponse, Client, Closing, Hsm, HsmError, KeyChange, MaskedUser, NAME_MAX,
+    AuditEvent, AuditResponse, Client, CloseReason, Hsm, HsmError, KeyChange, MaskedUser, NAME_MAX,
     Opcode, Operation, PublicKey, Reply, Service, Session, SessionHandle, User, UserType,
 };
 
@@ -59,7 +59,7 @@ impl Hsm {
         // Capture this first, because the log describes the user as it was before the operation.
         let subject = self.audit_subject(handle, operation);
         let outcome = self
-            .authorise(at, handle, operation)
+            .authorize(at, handle, operation)
             .and_then(|()| self.apply(at, handle, operation));
 
         let response = match (operation, &outcome) {
@@ -91,7 +91,7 @@ impl Hsm {
     /// Logs an operation as rejected with `error`, without attempting it.
     ///
     /// Nothing is logged for a session control operation or for an error with no response code.
-    pub fn refuse(
+    pub fn record_rejection(
         &mut self,
         at: LabTime,
         handle: SessionHandle,
@@ -115,7 +115,7 @@ impl Hsm {
             .map(|session| session.handle)
             .collect();
         for handle in handles {
-            self.close(at, handle, Closing::Lost);
+            self.close(at, handle, CloseReason::Lost);
         }
     }
 
@@ -129,7 +129,7 @@ impl Hsm {
     }
 
     /// Closes a session. This is logged only if a user was still logged in.
-    fn close(&mut self, at: LabTime, handle: SessionHandle, reason: Closing) {
+    fn close(&mut self, at: LabTime, handle: SessionHandle, reason: CloseReason) {
         let user = self.logged_in(handle).map(audit_identity);
         self.end_login(handle);
         self.sessions.retain(|session| session.handle != handle);
@@ -284,7 +284,7 @@ impl Hsm {
             Operation::Key(operation) => return self.apply_key(at, handle, *operation),
             Operation::Mtls(operation) => {
                 for evicted in self.apply_mtls(handle, *operation) {
-                    self.close(at, evicted, Closing::Lost);
+                    self.close(at, evicted, CloseReason::Lost);
                 }
             }
             Operation::Encrypt => self.encrypt(at, handle),
@@ -353,7 +353,7 @@ impl Hsm {
             opcode: subject.opcode,
             session,
             response,
-            about: user,
+            user,
             keys: subject.keys,
         });
     }
@@ -383,10 +383,10 @@ const fn create_opcode(user_type: UserType) -> Opcode {
     }
 }
 
-const fn close_opcode(reason: Closing) -> Opcode {
+const fn close_opcode(reason: CloseReason) -> Opcode {
     match reason {
-        Closing::Quit => Opcode::CloseSession,
-        Closing::Lost => Opcode::AppFinalize,
+        CloseReason::Quit => Opcode::CloseSession,
+        CloseReason::Lost => Opcode::AppFinalize,
     }
 }
 
@@ -482,7 +482,7 @@ mod tests {
         let officer = hsm.logged_in(handle).unwrap();
         assert_eq!((officer.id(), officer.user_type()), (1, UserType::Co));
         let last = hsm.audit_log().last().unwrap();
-        assert_eq!(last.about, Some(("admin".to_owned(), UserType::Preco)));
+        assert_eq!(last.user, Some(("admin".to_owned(), UserType::Preco)));
     }
 
     #[test]
@@ -561,8 +561,12 @@ mod tests {
     fn closing_session_blocks_operations_and_is_logged_only_with_user() {
         let (mut hsm, handle) = hsm_with_session();
         let before = hsm.audit_log().len();
-        hsm.perform(LabTime::default(), handle, &Operation::Close(Closing::Quit))
-            .unwrap();
+        hsm.perform(
+            LabTime::default(),
+            handle,
+            &Operation::Close(CloseReason::Quit),
+        )
+        .unwrap();
         assert_eq!(hsm.audit_log().len(), before);
         assert_eq!(
             login(&mut hsm, handle, "password"),

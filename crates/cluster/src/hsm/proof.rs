@@ -46,7 +46,7 @@ impl Proof {
     /// Decodes a Base64 signature or digest, ignoring whitespace.
     ///
     /// Invalid input decodes to an empty vector, which never passes verification.
-    pub fn decoded(encoded: &str) -> Vec<u8> {
+    pub fn decode_base64(encoded: &str) -> Vec<u8> {
         BASE64_STANDARD
             .decode(encoded.split_whitespace().collect::<String>())
             .unwrap_or_default()

@@ -8,14 +8,14 @@ use dojo_base::{bytes::Bytes, clock::LabTime, saved};
 use serde::{Deserialize, Serialize};
 use sha2::{Digest, Sha256};
 
-use super::{DeviceKind, Hsm, HsmError, Key, SessionHandle, User, UserType};
+use super::{Hsm, HsmError, HsmType, Key, SessionHandle, User, UserType};
 use crate::hsm::{Proof, proof::SignatureVerdict};
 
 /// The maximum number of quorum tokens on one HSM (`docs/reference/hsm-model.md` 11).
 pub const TOKENS_MAX: usize = 1_024;
 
 /// How long after it's issued a quorum token expires, in seconds.
-pub const VALIDITY: u64 = 600;
+pub const TOKEN_LIFETIME_SECONDS: u64 = 600;
 
 /// The length of a token's record, in bytes (`docs/reference/cloudhsm-cli.md` 8.2).
 pub const RECORD_LENGTH: usize = 80;
@@ -58,7 +58,7 @@ impl Service {
     }
 
     /// Looks up a service by number. Only the services in [`Service::ALL`] are recognized.
-    pub fn find(number: u32) -> Option<Self> {
+    pub fn from_number(number: u32) -> Option<Self> {
         Self::ALL
             .into_iter()
             .find(|service| u32::from(service.number()) == number)
@@ -168,7 +168,7 @@ impl Token {
     /// An expired token keeps working until the HSM evicts it to make room for a new one.
     pub fn seconds_left(&self, now: LabTime) -> u64 {
         let age = now.micros().saturating_sub(self.issued.micros()) / 1_000_000;
-        VALIDITY.saturating_sub(age)
+        TOKEN_LIFETIME_SECONDS.saturating_sub(age)
     }
 }
 
@@ -197,7 +197,7 @@ pub enum TokenScope {
 impl Key {
     /// Returns the number of approvals that this key requires for `service`. A value below 2 means
     /// that none are required.
-    pub fn approvals(&self, service: Service) -> u32 {
+    pub fn required_approvals(&self, service: Service) -> u32 {
         match service {
             Service::KeyUsage => self.quorum.usage,
             Service::KeyManagement => self.quorum.management,
@@ -209,9 +209,9 @@ impl Key {
 impl Hsm {
     /// Returns the services that have an M value on this type of HSM.
     pub fn services(&self) -> &'static [Service] {
-        match self.policy.kind {
-            DeviceKind::Hsm1 => &Service::ALL,
-            DeviceKind::Hsm2m | DeviceKind::Hsm2mNonFips => {
+        match self.policy.hsm_type {
+            HsmType::Hsm1 => &Service::ALL,
+            HsmType::Hsm2m | HsmType::Hsm2mNonFips => {
                 &[Service::Users, Service::Quorum, Service::Cluster]
             }
         }
@@ -219,9 +219,9 @@ impl Hsm {
 
     /// Returns the number of approvals that `token` requires, based on its key if it has one and on
     /// its service otherwise.
-    pub fn approvals_for(&self, token: &Token) -> u32 {
+    pub fn required_approvals(&self, token: &Token) -> u32 {
         match token.key.and_then(|handle| self.key(handle)) {
-            Some(key) => key.approvals(token.service),
+            Some(key) => key.required_approvals(token.service),
             None => self.m_value(token.service),
         }
     }
@@ -233,7 +233,7 @@ impl Hsm {
         key: &Key,
         service: Service,
     ) -> Result<(), HsmError> {
-        let is_approved = key.approvals(service) < QUORUM_MIN
+        let is_approved = key.required_approvals(service) < QUORUM_MIN
             || self.find_key_token(handle, key.handle, service).is_some();
         if is_approved {
             Ok(())
@@ -472,7 +472,7 @@ impl Hsm {
             }
 
             let may_approve = match token.key {
-                Some(key) => self.key(key).is_some_and(|key| key.serves(approver)),
+                Some(key) => self.key(key).is_some_and(|key| key.is_usable_by(approver)),
                 None => approver.user_type().is_officer(),
             };
             if !may_approve {
@@ -489,7 +489,7 @@ impl Hsm {
             }
         }
 
-        if approvals.len() < self.approvals_for(token) as usize {
+        if approvals.len() < self.required_approvals(token) as usize {
             Err(HsmError::QuorumMissing)
         } else {
             Ok(())

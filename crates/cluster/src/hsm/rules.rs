@@ -19,7 +19,7 @@ impl Hsm {
     ///
     /// # Errors
     /// Returns the error that [`Hsm::perform`] would reject the operation with.
-    pub fn authorise(
+    pub fn authorize(
         &self,
         at: LabTime,
         handle: SessionHandle,
@@ -211,7 +211,7 @@ impl Hsm {
         if !matches!(user_type, UserType::Co | UserType::Pco | UserType::Cu) {
             return Err(HsmError::InvalidInput);
         }
-        if !is_user_name(name) {
+        if !is_valid_user_name(name) {
             return Err(HsmError::BadUserName);
         }
         check_password(password)?;
@@ -281,7 +281,7 @@ impl Hsm {
 
 /// Returns `true` if `name` is 1 to 31 ASCII letters, digits, or underscores
 /// (`docs/reference/cmu.md` 7.3).
-pub fn is_user_name(name: &str) -> bool {
+pub fn is_valid_user_name(name: &str) -> bool {
     (1..=NAME_MAX).contains(&name.len())
         && name
             .bytes()

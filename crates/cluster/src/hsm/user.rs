@@ -212,7 +212,7 @@ impl User {
     }
 
     /// Returns `true` if the password is a placeholder in angle brackets, like `<NewPassword>`.
-    pub fn has_placeholder(&self) -> bool {
+    pub fn has_placeholder_password(&self) -> bool {
         self.password.as_ref().is_some_and(Secret::is_placeholder)
     }
 

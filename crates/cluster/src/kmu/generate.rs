@@ -3,7 +3,7 @@
 
 use dojo_base::{
     bytes::Bytes,
-    crypto::keys::{Algorithm, Curve, Material},
+    crypto::keys::{Algorithm, Curve, KeyMaterial},
 };
 
 use super::{
@@ -12,7 +12,7 @@ use super::{
     wording::{self, Failure},
 };
 use crate::{
-    client::{DaemonError, KeyOrder},
+    client::{DaemonError, KeySpec},
     hsm::{Class, Flag, Hsm, HsmError, Key, KeyQuorum, Lifetime, SessionHandle, UserType},
 };
 
@@ -57,7 +57,7 @@ impl Kmu {
             }
         };
 
-        let spec = KeyOrder {
+        let spec = KeySpec {
             algorithm,
             size: request.number("-s").unwrap_or_default() as usize,
             exponent: 0,
@@ -93,7 +93,7 @@ impl Kmu {
             .into());
         };
 
-        let spec = KeyOrder {
+        let spec = KeySpec {
             algorithm: Algorithm::Rsa,
             size: size as usize,
             exponent,
@@ -125,7 +125,7 @@ impl Kmu {
             _ => return Err(Failure::usage("Invalid EC Curve ID.", request).into()),
         };
 
-        let spec = KeyOrder {
+        let spec = KeySpec {
             algorithm: Algorithm::Ec(curve),
             size: 0,
             exponent: 0,
@@ -170,17 +170,17 @@ impl Kmu {
     fn generate(
         &mut self,
         function: &str,
-        spec: KeyOrder,
+        spec: KeySpec,
         request: &Request,
         replay: &mut Replay,
         context: &mut Context,
     ) -> CommandResult {
         let cluster = &context.network.cluster;
         let now = context.network.clock.micros();
-        let seed = context.salt.chance(&format!(
+        let seed = context.salt.random_bytes(&format!(
             "key {} {} {now}",
             cluster.id(),
-            cluster.next_key()
+            cluster.next_key_handle()
         ));
 
         let mut client = self.client(context);
@@ -259,7 +259,7 @@ fn shared_users(request: &Request, hsm: &Hsm) -> Result<Vec<String>, HsmError> {
 
 /// Builds a key from the request's flags, with KMU's default usage attributes
 /// (`docs/reference/hsm-model.md` 6.5).
-fn new_key(class: Class, material: &Material, shared: &[String], request: &Request) -> Key {
+fn new_key(class: Class, material: &KeyMaterial, shared: &[String], request: &Request) -> Key {
     let mut key = Key::new(class, material.clone(), request.text("-l"));
     let uses: &[_] = match (material.algorithm, class) {
         (Algorithm::Aes, _) => &[Flag::Encrypt, Flag::Decrypt, Flag::Wrap, Flag::Unwrap],
@@ -277,11 +277,11 @@ fn new_key(class: Class, material: &Material, shared: &[String], request: &Reque
 
     key.id = Bytes(request.text("-id").into());
     if request.has("-sess") {
-        key.lifetime = Lifetime::Session(SessionHandle::THIS);
+        key.lifetime = Lifetime::Session(SessionHandle::CURRENT);
     }
     if class != Class::Public {
         let approvals = request.number("-m_value").unwrap_or(0);
-        key.shared = shared.to_vec();
+        key.shared_with = shared.to_vec();
         key.quorum = KeyQuorum {
             management: approvals,
             usage: approvals,

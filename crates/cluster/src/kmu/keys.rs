@@ -28,7 +28,7 @@ const KEY_CLASSES: &[u32] = &[2, 3, 4];
 /// The PKCS #11 key type numbers that `findKey -t` accepts.
 const KEY_TYPES: &[u32] = &[0, 1, 3, 16, 18, 21, 31];
 
-/// The number of attributes, from the start of [`key_text::ORDER`], that `getAttribute` includes
+/// The number of attributes, from the start of [`key_text::ATTRIBUTE_ORDER`], that `getAttribute` includes
 /// when it's asked for all of them.
 const ATTRIBUTE_COUNT: usize = 20;
 
@@ -94,11 +94,12 @@ impl Kmu {
                 && text_matches("-l", key.label.as_bytes())
                 && text_matches("-id", &key.id.0)
                 && (check_value.is_empty()
-                    || check_value.trim_start_matches("0x") == to_hex(&key.material.check.0))
+                    || check_value.trim_start_matches("0x") == to_hex(&key.material.check_value.0))
                 && modulus.is_none_or(|file| has_modulus(file, key))
-                && user_ids
-                    .iter()
-                    .all(|id| hsm.user_by_id(*id).is_some_and(|user| key.serves(user)))
+                && user_ids.iter().all(|id| {
+                    hsm.user_by_id(*id)
+                        .is_some_and(|user| key.is_usable_by(user))
+                })
         };
         let handles = client.key_handles(key_matches);
 
@@ -146,7 +147,7 @@ impl Kmu {
         let (hsm, key) = client.key(handle).map_err(failed)?;
 
         // The possible approvers are the owner and the users that the key is shared with.
-        let is_unusable = key.quorum.usage as usize > key.shared.len() + 1;
+        let is_unusable = key.quorum.usage as usize > key.shared_with.len() + 1;
         let warning = if is_unusable {
             "         This key is unusable as M > N. Better delete this.\n"
         } else {
@@ -155,7 +156,7 @@ impl Kmu {
         Ok(format!(
             "{}\n{}{warning}",
             wording::result(FUNCTION, Ok(())),
-            key_text::users_of(key, hsm)
+            key_text::key_info_lines(key, hsm)
         ))
     }
 
@@ -176,11 +177,11 @@ impl Kmu {
             client.read_keys("getAttribute").map_err(failed)?;
         }
         let (_, key) = client.key(handle).map_err(failed)?;
-        let wants_all = attribute == key_text::ALL;
+        let wants_all = attribute == key_text::ALL_ATTRIBUTES;
         let values = if wants_all {
-            key_text::values(key, &key_text::ORDER[..ATTRIBUTE_COUNT])
+            key_text::attribute_values(key, &key_text::ATTRIBUTE_ORDER[..ATTRIBUTE_COUNT])
         } else {
-            key_text::values(key, &[attribute])
+            key_text::attribute_values(key, &[attribute])
         };
         if values.is_empty() {
             return Err(failed(DaemonError::Rejected(HsmError::BadAttribute)).into());
@@ -284,7 +285,7 @@ fn explain_modulus(path: &str, file: &[u8]) -> Option<String> {
 /// Returns `true` if `file` contains the key's modulus, either as raw bytes or in the hex format
 /// that `getAttribute` writes.
 fn has_modulus(file: &[u8], key: &Key) -> bool {
-    let modulus = &key.material.number.0;
+    let modulus = &key.material.public_value.0;
     let digits: String = String::from_utf8_lossy(file).split_whitespace().collect();
     !modulus.is_empty() && (file == modulus || digits.contains(&to_hex(modulus)))
 }

@@ -20,19 +20,22 @@ use dojo_base::{
     console::{Console, Prompt},
     event::ToolEvent,
     program::{Event, InputKind, Outcome, Waiting},
-    replay::{self, Given, Need},
+    replay::{self, Need, RecordedResponse},
 };
 use serde::{Deserialize, Serialize};
 use table::{Parsed, Request};
 use wording::Failure;
 
-pub use crate::client::Daemon;
+pub use crate::client::DaemonState;
 use crate::{
     client::{Connections, Network, Server},
     cloud::Cluster,
-    hsm::{Closing, User},
+    hsm::{CloseReason, User},
     secret::{Salt, Secret},
 };
+
+#[doc(hidden)]
+pub use crate::deprecated::kmu::*;
 
 /// The program name that identifies KMU in events.
 pub const PROGRAM: &str = "key_mgmt_util";
@@ -48,7 +51,7 @@ pub struct Context<'a> {
     /// Access to the cluster and the simulated clock.
     pub network: Network<'a>,
     /// The current state of the client daemon on KMU's machine.
-    pub daemon: Daemon,
+    pub daemon: DaemonState,
     /// The lab's salt, used to hash passwords and to seed key generation.
     pub salt: &'a Salt,
     /// Receives KMU's output and events.
@@ -91,13 +94,13 @@ enum State {
         request: Request,
         /// The input that the command has received so far.
         #[serde(rename = "given")]
-        inputs: Vec<Given>,
+        inputs: Vec<RecordedResponse>,
         #[serde(rename = "wants")]
         need: Need,
     },
 }
 
-type Replay<'a> = replay::Replay<'a, Given>;
+type Replay<'a> = replay::Replay<'a, RecordedResponse>;
 
 /// A command's output, or the reason that it stopped early.
 type CommandResult = Result<String, replay::Stop<Failure>>;
@@ -106,12 +109,12 @@ impl Kmu {
     /// Handles one event, ignoring any that KMU isn't waiting for.
     pub fn handle(&mut self, event: Event, context: &mut Context) -> Outcome {
         match (std::mem::replace(&mut self.state, State::Ready), event) {
-            (_, Event::Interrupt) => self.exit(INTERRUPTED, Closing::Lost, context),
+            (_, Event::Interrupt) => self.exit(INTERRUPTED, CloseReason::Lost, context),
             (State::New, Event::Started(arguments)) => self.start(&arguments, context),
             (State::Ready, Event::Line(line)) => {
                 self.run_command(&line.split_whitespace().collect::<Vec<_>>(), context)
             }
-            (State::Ready, Event::EndOfInput) => self.exit(0, Closing::Quit, context),
+            (State::Ready, Event::EndOfInput) => self.exit(0, CloseReason::Quit, context),
             (State::PasswordPrompt(request), Event::Line(line)) => {
                 // The terminal doesn't echo Enter at a hidden prompt, so KMU prints the newline.
                 context.console.print("\n");
@@ -151,15 +154,15 @@ impl Kmu {
     fn resume(
         &mut self,
         request: Request,
-        mut inputs: Vec<Given>,
+        mut inputs: Vec<RecordedResponse>,
         need: Need,
         event: Event,
         context: &mut Context,
     ) -> Outcome {
         let input = match (&need, event) {
-            (Need::Line(_), Event::Line(line)) => Given::Line(line),
+            (Need::Line(_), Event::Line(line)) => RecordedResponse::Line(line),
             (Need::Read(_) | Need::Digest { .. } | Need::Write { .. }, Event::File(file)) => {
-                Given::File(file.ok().map(Bytes))
+                RecordedResponse::File(file.ok().map(Bytes))
             }
             (Need::Job(_), Event::Job(output)) => {
                 // Only the last output in a chain of jobs is recorded.
@@ -171,7 +174,7 @@ impl Kmu {
                         need,
                     });
                 }
-                Given::Job(output)
+                RecordedResponse::Job(output)
             }
             _ => {
                 return self.wait_in(State::Replaying {
@@ -226,15 +229,15 @@ impl Kmu {
     }
 
     fn start(&mut self, arguments: &[String], context: &mut Context) -> Outcome {
-        if context.daemon == Daemon::Connected {
+        if context.daemon == DaemonState::Connected {
             self.refresh_connections(context);
         }
         if self.connections.connected().is_empty() {
             context.console.print(wording::NO_DAEMON);
             context
                 .console
-                .report(ToolEvent::refused(PROGRAM, "", "no-daemon"));
-            return Outcome::Ended(NO_DAEMON);
+                .report(ToolEvent::rejected(PROGRAM, "", "no-daemon"));
+            return Outcome::Exited(NO_DAEMON);
         }
         context
             .console
@@ -256,7 +259,7 @@ impl Kmu {
         let name = words.first().copied().unwrap_or_default();
         match table::parse(words, context.salt) {
             Parsed::Request(request) if request.command == "exit" => {
-                return self.exit(0, Closing::Quit, context);
+                return self.exit(0, CloseReason::Quit, context);
             }
             Parsed::Request(request) if request.has("-hpswd") => {
                 return self.wait_in(State::PasswordPrompt(request));
@@ -272,7 +275,7 @@ impl Kmu {
                 let command = table::find(name).map_or("", |command| command.name);
                 context
                     .console
-                    .report(ToolEvent::refused(PROGRAM, command, reason));
+                    .report(ToolEvent::rejected(PROGRAM, command, reason));
             }
             Parsed::NotSimulated => {
                 context.console.not_simulated(format!(
@@ -281,7 +284,7 @@ impl Kmu {
                 ));
                 context
                     .console
-                    .report(ToolEvent::refused(PROGRAM, name, "not-yet"));
+                    .report(ToolEvent::rejected(PROGRAM, name, "not-yet"));
             }
         }
         self.finish_command(false, context)
@@ -298,7 +301,12 @@ impl Kmu {
     }
 
     /// Runs a command with the input it has received so far, until it finishes or needs more.
-    fn execute(&mut self, request: Request, inputs: Vec<Given>, context: &mut Context) -> Outcome {
+    fn execute(
+        &mut self,
+        request: Request,
+        inputs: Vec<RecordedResponse>,
+        context: &mut Context,
+    ) -> Outcome {
         self.refresh_connections(context);
         let result = match table::find(&request.command) {
             Some(command) => (command.run)(self, &request, &mut Replay::new(&inputs), context),
@@ -312,14 +320,14 @@ impl Kmu {
             }
             Err(replay::Stop::Ended(failure)) => {
                 context.console.print(&failure.text);
-                context.console.report(ToolEvent::refused(
+                context.console.report(ToolEvent::rejected(
                     PROGRAM,
                     &request.command,
                     failure.reason,
                 ));
                 self.finish_command(false, context)
             }
-            Err(replay::Stop::Waits(need)) => self.wait_in(State::Replaying {
+            Err(replay::Stop::Waiting(need)) => self.wait_in(State::Replaying {
                 request,
                 inputs,
                 need,
@@ -335,28 +343,28 @@ impl Kmu {
             return Outcome::Running;
         };
         if !succeeded {
-            return self.exit(1, Closing::Quit, context);
+            return self.exit(1, CloseReason::Quit, context);
         }
         if words.is_empty() {
-            return self.exit(0, Closing::Quit, context);
+            return self.exit(0, CloseReason::Quit, context);
         }
 
         context
             .console
-            .line(&format!("Command: {}", words.join(" ")));
+            .print_line(&format!("Command: {}", words.join(" ")));
         self.run_command(
             &words.iter().map(String::as_str).collect::<Vec<_>>(),
             context,
         )
     }
 
-    fn exit(&mut self, status: i32, closing: Closing, context: &mut Context) -> Outcome {
+    fn exit(&mut self, status: i32, closing: CloseReason, context: &mut Context) -> Outcome {
         self.connections.close(closing, &mut context.network);
         context.console.report(ToolEvent::ProgramEnded {
             program: PROGRAM,
             status,
         });
-        Outcome::Ended(status)
+        Outcome::Exited(status)
     }
 
     fn wait_in(&mut self, state: State) -> Outcome {

@@ -10,7 +10,7 @@ use super::table::Request;
 use crate::{
     client::DaemonError,
     hsm::{Hsm, HsmError, Key},
-    hsm_text::{error_text, user_type_word},
+    hsm_text::{error_text, user_type_name},
     inferred, key_text,
 };
 
@@ -124,12 +124,12 @@ fn code_and_message(status: Status) -> (u32, &'static str) {
             0x3000_0085,
             "HSM CLUSTER ERROR: Server in cluster is unavailable",
         ),
-        HsmError::NotLoggedIn => (inferred::KMU_CODES, error_text(error)),
-        HsmError::InvalidInput => (inferred::KMU_CODES + 1, error_text(error)),
+        HsmError::NotLoggedIn => (inferred::KMU_FIRST_CODE, error_text(error)),
+        HsmError::InvalidInput => (inferred::KMU_FIRST_CODE + 1, error_text(error)),
         HsmError::BadAttribute | HsmError::AttributeReadOnly => {
-            (inferred::KMU_CODES + 2, inferred::BAD_ATTRIBUTE)
+            (inferred::KMU_FIRST_CODE + 2, inferred::BAD_ATTRIBUTE)
         }
-        HsmError::TooManyKeys => (inferred::KMU_CODES + 3, error_text(error)),
+        HsmError::TooManyKeys => (inferred::KMU_FIRST_CODE + 3, error_text(error)),
         _ => (error.code().unwrap_or_default().into(), error_text(error)),
     }
 }
@@ -227,7 +227,7 @@ pub fn users(hsm: &Hsm) -> String {
     let yes_no = |value| if value { "YES" } else { "NO" };
     for (index, user) in (1..).zip(hsm.users()) {
         let id = user.id();
-        let user_type = user_type_word(user.user_type());
+        let user_type = user_type_name(user.user_type());
         let name = user.name();
         let key = yes_no(user.has_quorum_key());
         let failures = user.login_failures();

@@ -27,7 +27,7 @@ const DEFAULT_RETENTION_DAYS: u16 = 90;
 /// Key-value pairs, in the order in which the keys were first added.
 pub(super) type Tags = Vec<(String, String)>;
 
-/// An AWS account. It owns its clusters, one in each [`Record`].
+/// An AWS account. It owns its clusters, one in each [`ClusterRecord`].
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
 pub struct Account {
     /// The simulated year, which determines the HSM type and the API features that are available.
@@ -41,7 +41,7 @@ pub struct Account {
     /// Every security group in the VPC, including the one that's created for each cluster.
     pub groups: Vec<SecurityGroup>,
     /// The clusters, oldest first.
-    pub clusters: Vec<Record>,
+    pub clusters: Vec<ClusterRecord>,
     /// The index of the current cluster: the first one, or the one that was most recently changed
     /// or connected to.
     #[serde(rename = "at_hand")]
@@ -51,7 +51,7 @@ pub struct Account {
     /// Clusters that are gone but still listed as `DELETED`. The `due` time of each is when it
     /// leaves the list.
     #[serde(default, skip_serializing_if = "Vec::is_empty")]
-    pub(super) deleted_clusters: Vec<Record>,
+    pub(super) deleted_clusters: Vec<ClusterRecord>,
     /// When expired backups are next purged, if there are any backups.
     #[serde(default, skip_serializing_if = "Option::is_none")]
     pub(super) next_purge: Option<LabTime>,
@@ -67,17 +67,19 @@ pub struct Account {
 
 /// A cluster together with the settings and lifecycle state that AWS keeps for it.
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
-pub struct Record {
+pub struct ClusterRecord {
     /// The cluster itself, with the HSMs that tools can connect to.
     pub cluster: Cluster,
     /// The HSMs that the API lists but that tools can't connect to.
-    pub slots: Vec<PendingHsm>,
+    #[serde(rename = "slots")]
+    pub pending_hsms: Vec<PendingHsm>,
     /// The HSM type as the API spells it, such as `hsm2m.medium`.
     pub hsm_type: String,
     /// The IDs of the cluster's subnets, at most one per Availability Zone.
     pub subnets: Vec<String>,
     /// The ID of the cluster's security group.
-    pub group: String,
+    #[serde(rename = "group")]
+    pub security_group: String,
     /// When the cluster finishes being created, initialized, or deleted. `None` if none of those
     /// is in progress.
     pub due: Option<LabTime>,
@@ -103,7 +105,7 @@ pub struct PendingHsm {
     /// The IP address that's reserved for the HSM.
     pub address: String,
     /// Why tools can't connect to the HSM.
-    pub phase: Phase,
+    pub phase: HsmPhase,
     /// The snapshot that the new HSM is restored from. `None` if the cluster is uninitialized or
     /// the HSM is being deleted.
     pub(super) source: Option<Hsm>,
@@ -112,23 +114,24 @@ pub struct PendingHsm {
 /// The lifecycle stage of an HSM that tools can't connect to.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, Serialize, Deserialize)]
 #[serde(rename_all = "kebab-case")]
-pub enum Phase {
+pub enum HsmPhase {
     /// The HSM is being created and will be ready at this time.
     Creating(LabTime),
     /// The HSM is ready, but its cluster hasn't been initialized.
-    Unclaimed,
+    #[serde(rename = "unclaimed")]
+    Uninitialized,
     /// The HSM couldn't be created and has to be deleted.
     Degraded,
     /// The HSM is being deleted and will be gone at this time.
     Deleting(LabTime),
 }
 
-impl Phase {
+impl HsmPhase {
     /// Returns the HSM's `State` as the API reports it.
     pub const fn state_name(self) -> &'static str {
         match self {
             Self::Creating(_) => "CREATE_IN_PROGRESS",
-            Self::Unclaimed => "ACTIVE",
+            Self::Uninitialized => "ACTIVE",
             Self::Degraded => "DEGRADED",
             Self::Deleting(_) => "DELETE_IN_PROGRESS",
         }
@@ -187,7 +190,7 @@ impl Account {
     }
 
     /// Creates an account that owns an existing cluster. Its client instance has no role.
-    pub fn around(cluster: Cluster, instance_address: &str, salt: &Salt) -> Self {
+    pub fn with_cluster(cluster: Cluster, instance_address: &str, salt: &Salt) -> Self {
         let mut account = Self {
             has_role: false,
             ..Self::empty(Era::Y2023, instance_address)
@@ -200,9 +203,9 @@ impl Account {
             .collect();
         record.is_backed_up = cluster.state() == ClusterState::Active;
 
-        account.instance_groups.push(record.group.clone());
+        account.instance_groups.push(record.security_group.clone());
         account.groups.push(record.new_group(cluster.id()));
-        account.clusters.push(Record { cluster, ..record });
+        account.clusters.push(ClusterRecord { cluster, ..record });
         account
     }
 
@@ -220,8 +223,8 @@ impl Account {
     /// Returns `true` if any HSM has this IP address, including one that's still being created.
     pub fn has_hsm_at(&self, address: &str) -> bool {
         self.clusters.iter().any(|record| {
-            record.cluster.at(address).is_some()
-                || record.slots.iter().any(|hsm| hsm.address == address)
+            record.cluster.hsm_at(address).is_some()
+                || record.pending_hsms.iter().any(|hsm| hsm.address == address)
         })
     }
 
@@ -231,17 +234,17 @@ impl Account {
     }
 
     /// Returns the record of the current cluster, or `None` if the account has no clusters.
-    pub fn selected_record(&self) -> Option<&Record> {
+    pub fn selected_record(&self) -> Option<&ClusterRecord> {
         self.clusters.get(self.selected)
     }
 
     /// Returns the record of the current cluster, for modification.
-    pub fn selected_record_mut(&mut self) -> Option<&mut Record> {
+    pub fn selected_record_mut(&mut self) -> Option<&mut ClusterRecord> {
         self.clusters.get_mut(self.selected)
     }
 
     /// Iterates over the records of all clusters except the current one.
-    pub fn other_records(&self) -> impl Iterator<Item = &Record> {
+    pub fn other_records(&self) -> impl Iterator<Item = &ClusterRecord> {
         self.clusters
             .iter()
             .enumerate()
@@ -255,13 +258,13 @@ impl Account {
     }
 
     /// Creates a record with default settings and a placeholder cluster.
-    pub(super) fn new_record(&mut self, id: &str, created: LabTime, salt: &Salt) -> Record {
-        Record {
+    pub(super) fn new_record(&mut self, id: &str, created: LabTime, salt: &Salt) -> ClusterRecord {
+        ClusterRecord {
             cluster: Cluster::none(),
-            slots: Vec::new(),
+            pending_hsms: Vec::new(),
             hsm_type: self.hsm_type().to_owned(),
             subnets: Vec::new(),
-            group: derived_id("sg", id, salt),
+            security_group: derived_id("sg", id, salt),
             due: None,
             created,
             mode: "FIPS".to_owned(),
@@ -280,7 +283,7 @@ impl Account {
         const SUFFIX_LENGTH: usize = 11;
 
         self.ids_issued = self.ids_issued.wrapping_add(1);
-        let random_bytes = salt.chance(&format!("{kind} {}", self.ids_issued));
+        let random_bytes = salt.random_bytes(&format!("{kind} {}", self.ids_issued));
         let suffix: String = random_bytes[..SUFFIX_LENGTH]
             .iter()
             .map(|byte| char::from(ALPHABET[usize::from(*byte) % ALPHABET.len()]))
@@ -292,11 +295,11 @@ impl Account {
 /// Derives a stable EC2-style ID for a resource that belongs to `owner`, such as an HSM's network
 /// interface (`eni`) or a cluster's security group (`sg`).
 pub(super) fn derived_id(kind: &str, owner: &str, salt: &Salt) -> String {
-    let random_bytes = salt.chance(&format!("{kind} of {owner}"));
+    let random_bytes = salt.random_bytes(&format!("{kind} of {owner}"));
     format!("{kind}-0{}", to_hex(&random_bytes[..8]))
 }
 
-impl Record {
+impl ClusterRecord {
     /// Returns the CSR and certificates of the cluster's first HSM, or `None` until that HSM is
     /// ready. The API includes them only while the cluster is `UNINITIALIZED`.
     pub fn identity(&self) -> Option<Identity> {
@@ -305,13 +308,13 @@ impl Record {
     }
 
     /// Marks the cluster's first HSM as `DEGRADED`, as if its creation had failed. Returns `None`
-    /// and changes nothing unless that HSM is in [`Phase::Unclaimed`].
-    pub fn fail_hsm(&mut self) -> Option<()> {
-        let hsm = self.slots.first_mut()?;
-        if hsm.phase != Phase::Unclaimed {
+    /// and changes nothing unless that HSM is in [`HsmPhase::Uninitialized`].
+    pub fn degrade_first_hsm(&mut self) -> Option<()> {
+        let hsm = self.pending_hsms.first_mut()?;
+        if hsm.phase != HsmPhase::Uninitialized {
             return None;
         }
-        hsm.phase = Phase::Degraded;
+        hsm.phase = HsmPhase::Degraded;
         self.identity = None;
         Some(())
     }
@@ -327,14 +330,14 @@ impl Record {
     /// Creates the cluster's security group, which lets its own members connect to the HSMs.
     pub(super) fn new_group(&self, id: &str) -> SecurityGroup {
         SecurityGroup {
-            id: self.group.clone(),
+            id: self.security_group.clone(),
             name: format!("cloudhsm-{id}-sg"),
-            rules: vec![Rule::tcp(HSM_PORTS, &self.group)],
+            rules: vec![Rule::tcp(HSM_PORTS, &self.security_group)],
         }
     }
 
     /// Counts the cluster's HSMs in any state.
     pub(super) fn hsm_count(&self) -> usize {
-        self.cluster.nodes().len() + self.slots.len()
+        self.cluster.nodes().len() + self.pending_hsms.len()
     }
 }

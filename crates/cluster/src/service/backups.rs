@@ -21,7 +21,7 @@ impl Account {
         if record.cluster.state() != ClusterState::Active {
             return;
         }
-        let Some(cluster) = record.cluster.backed_up(now) else {
+        let Some(cluster) = record.cluster.to_backup(now) else {
             return;
         };
 

@@ -8,7 +8,7 @@ use dojo_base::{
 };
 use serde_json::{Map, Value};
 
-use super::{Account, Record, network::REGION, progress::POLL_STEP_MICROS};
+use super::{Account, ClusterRecord, network::REGION, progress::POLL_STEP_MICROS};
 use crate::{inferred, inferred::fill, secret::Salt};
 
 /// The members of a request, by their names in the API, such as `ClusterId`.
@@ -18,7 +18,7 @@ pub type Request = Map<String, Value>;
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub struct ApiError {
     /// The AWS error code, such as `CloudHsmInvalidRequestException`.
-    pub class: &'static str,
+    pub code: &'static str,
     /// The error message, in the service's wording.
     pub message: String,
     /// A keyword for the cause, such as `wrong-state`, which lessons can match in events.
@@ -37,7 +37,7 @@ impl ApiError {
     /// feature that it needs. The message then names that feature, and a client must present it as
     /// a notice instead of a service error.
     pub fn is_not_simulated(&self) -> bool {
-        self.class == NOT_SIMULATED
+        self.code == NOT_SIMULATED
     }
 }
 
@@ -74,7 +74,7 @@ pub struct Call<'a> {
 /// Returns the CloudHSM error for a request that's well formed but can't be carried out.
 pub(super) fn invalid_request(reason: &'static str, message: impl Into<String>) -> Stop {
     Stop::Ended(ApiError {
-        class: INVALID_REQUEST,
+        code: INVALID_REQUEST,
         message: message.into(),
         reason,
         notice: None,
@@ -88,7 +88,7 @@ pub(super) fn invalid_request_with_notice(
     notice: String,
 ) -> Stop {
     Stop::Ended(ApiError {
-        class: INVALID_REQUEST,
+        code: INVALID_REQUEST,
         message: message.to_owned(),
         reason,
         notice: Some(notice),
@@ -98,7 +98,7 @@ pub(super) fn invalid_request_with_notice(
 /// Returns the CloudHSM error for a request that refers to something that doesn't exist.
 pub(super) fn not_found(message: String) -> Stop {
     Stop::Ended(ApiError {
-        class: "CloudHsmResourceNotFoundException",
+        code: "CloudHsmResourceNotFoundException",
         message,
         reason: "not-found",
         notice: None,
@@ -114,7 +114,7 @@ pub(super) fn resource_not_found(id: &str) -> Stop {
 /// the sentence "HSM Dojo doesn't simulate ...".
 pub(super) fn not_simulated(feature: impl Into<String>) -> Stop {
     Stop::Ended(ApiError {
-        class: NOT_SIMULATED,
+        code: NOT_SIMULATED,
         message: feature.into(),
         reason: "not-yet",
         notice: None,
@@ -154,7 +154,7 @@ impl<'a> Call<'a> {
     }
 
     /// Returns the clusters in the request's Region.
-    pub(super) fn clusters(&self) -> &[Record] {
+    pub(super) fn clusters(&self) -> &[ClusterRecord] {
         if self.region == REGION {
             &self.account.clusters
         } else {

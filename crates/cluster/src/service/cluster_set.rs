@@ -99,7 +99,7 @@ impl Clusters {
 
     /// Returns the cluster that has an HSM at `address`.
     pub fn with_hsm_at(&self, address: &str) -> Option<&Cluster> {
-        self.all().find(|cluster| cluster.at(address).is_some())
+        self.all().find(|cluster| cluster.hsm_at(address).is_some())
     }
 
     /// Selects the cluster with this ID. If there's none, the selection doesn't change.
@@ -113,7 +113,7 @@ impl Clusters {
         self.select(|cluster| {
             addresses
                 .clone()
-                .any(|address| cluster.at(address).is_some())
+                .any(|address| cluster.hsm_at(address).is_some())
         });
     }
 

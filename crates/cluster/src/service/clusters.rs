@@ -7,7 +7,7 @@ use dojo_base::clock::Era;
 use serde_json::{Value, json};
 
 use super::{
-    Call, Record,
+    Call, ClusterRecord,
     call::{ApiResult, Stop, invalid_request, not_found, quota_message, strings},
     network::{REGION, Subnet, VPC},
     operation::Service,
@@ -53,7 +53,7 @@ pub(super) fn create(call: &mut Call) -> ApiResult {
     if let Some(backup) = &source
         && mode.is_some_and(|mode| backup.mode != mode)
     {
-        return Err(invalid_request("mode", inferred::API_OTHER_MODE));
+        return Err(invalid_request("mode", inferred::API_MODE_MISMATCH));
     }
     if call.account.clusters.len() >= CLUSTERS_MAX {
         return Err(invalid_request(
@@ -64,7 +64,7 @@ pub(super) fn create(call: &mut Call) -> ApiResult {
 
     let id = call.account.new_id("cluster", call.salt);
     let defaults = call.account.new_record(&id, *call.clock, call.salt);
-    let mut record = Record {
+    let mut record = ClusterRecord {
         subnets,
         tags,
         due: Some(call.time_after(CREATE_CLUSTER)),
@@ -147,7 +147,7 @@ pub(super) fn describe(call: &mut Call) -> ApiResult {
         .clusters()
         .iter()
         .filter(|record| cluster_matches(call, record, awaited_state))
-        .filter_map(Record::pending)
+        .filter_map(ClusterRecord::next_change)
         .min()
         .map(|change| change.due);
     // A script may also poll until a deleted cluster is no longer listed.
@@ -169,7 +169,7 @@ pub(super) fn describe(call: &mut Call) -> ApiResult {
 }
 
 /// Returns `true` if the cluster would match the request's `Filters` when it's in `state`.
-fn cluster_matches(call: &Call, record: &Record, state: &str) -> bool {
+fn cluster_matches(call: &Call, record: &ClusterRecord, state: &str) -> bool {
     call.matches_filters(&[
         ("clusterIds", record.cluster.id()),
         ("vpcIds", VPC),
@@ -178,7 +178,7 @@ fn cluster_matches(call: &Call, record: &Record, state: &str) -> bool {
 }
 
 /// Returns the clusters that the Region still lists as `DELETED`.
-fn deleted_clusters<'a>(call: &'a Call) -> &'a [Record] {
+fn deleted_clusters<'a>(call: &'a Call) -> &'a [ClusterRecord] {
     if call.region == REGION {
         &call.account.deleted_clusters
     } else {

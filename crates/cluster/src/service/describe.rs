@@ -5,7 +5,7 @@ use dojo_base::clock::{Era, LabTime};
 use serde_json::{Map, Value, json};
 
 use super::{
-    Backup, Call, Phase, Record,
+    Backup, Call, ClusterRecord, HsmPhase,
     account::{Tags, derived_id},
     network::{ACCOUNT, Subnet, VPC},
 };
@@ -33,11 +33,11 @@ pub(super) fn tag_list(tags: &Tags) -> Value {
         .collect()
 }
 
-impl Record {
+impl ClusterRecord {
     /// Returns the cluster's `State` as the API reports it.
     pub(super) fn state_name(&self) -> &'static str {
         match self.cluster.state() {
-            ClusterState::Active if self.pending().is_some() => "UPDATE_IN_PROGRESS",
+            ClusterState::Active if self.next_change().is_some() => "UPDATE_IN_PROGRESS",
             ClusterState::Deleted => "DELETED",
             state => state.word(),
         }
@@ -68,7 +68,7 @@ impl Call<'_> {
     }
 
     /// Describes a cluster. `include_tags` is `false` for `CreateCluster`, whose response has none.
-    pub(super) fn describe_cluster(&self, record: &Record, include_tags: bool) -> Value {
+    pub(super) fn describe_cluster(&self, record: &ClusterRecord, include_tags: bool) -> Value {
         let cluster = &record.cluster;
         let state = cluster.state();
 
@@ -80,11 +80,11 @@ impl Call<'_> {
                 id,
                 &node.availability_zone,
                 &node.eni_ip,
-                Phase::Unclaimed,
+                HsmPhase::Uninitialized,
             )
         });
         let pending_hsms = record
-            .slots
+            .pending_hsms
             .iter()
             .map(|hsm| self.describe_hsm(record, &hsm.id, &hsm.zone, &hsm.address, hsm.phase));
         let hsms: Value = usable_hsms.chain(pending_hsms).collect();
@@ -97,7 +97,7 @@ impl Call<'_> {
             .collect();
         let certificates = match (state, record.identity()) {
             (ClusterState::Uninitialized, Some(identity)) => json!({
-                "ClusterCsr": identity.request,
+                "ClusterCsr": identity.csr,
                 "HsmCertificate": identity.hsm,
                 "AwsHardwareCertificate": identity.aws_hardware,
                 "ManufacturerHardwareCertificate": identity.manufacturer_hardware,
@@ -115,7 +115,7 @@ impl Call<'_> {
             "CreateTimestamp": timestamp(record.created),
             "Hsms": hsms,
             "HsmType": record.hsm_type,
-            "SecurityGroup": (state != ClusterState::CreateInProgress).then_some(&record.group),
+            "SecurityGroup": (state != ClusterState::CreateInProgress).then_some(&record.security_group),
             "SourceBackupId": record.source_backup,
             "State": record.state_name(),
             "StateMessage": state_message,
@@ -131,16 +131,18 @@ impl Call<'_> {
     /// Describes an HSM. Its network interface and IP address are omitted while it's being created.
     pub(super) fn describe_hsm(
         &self,
-        record: &Record,
+        record: &ClusterRecord,
         id: &str,
         zone: &str,
         address: &str,
-        phase: Phase,
+        phase: HsmPhase,
     ) -> Value {
-        let has_address = !matches!(phase, Phase::Creating(_));
+        let has_address = !matches!(phase, HsmPhase::Creating(_));
         let state_message = match phase {
-            Phase::Unclaimed if self.account.era < Era::Y2026 => Some("HSM created."),
-            Phase::Degraded => Some("HSM creation failed. Please delete this HSM and try again."),
+            HsmPhase::Uninitialized if self.account.era < Era::Y2026 => Some("HSM created."),
+            HsmPhase::Degraded => {
+                Some("HSM creation failed. Please delete this HSM and try again.")
+            }
             _ => None,
         };
         without_nulls(json!({

@@ -3,7 +3,7 @@
 use serde_json::json;
 
 use super::{
-    Call, PendingHsm, Phase, Record,
+    Call, ClusterRecord, HsmPhase, PendingHsm,
     account::derived_id,
     call::{ApiResult, Stop, invalid_request, quota_message, resource_not_found},
     network::Subnet,
@@ -37,7 +37,12 @@ pub(super) fn create(call: &mut Call) -> ApiResult {
         return Err(invalid_request("no-subnet", message));
     };
     let address = choose_address(call, subnet)?;
-    let hsm_count: usize = call.account.clusters.iter().map(Record::hsm_count).sum();
+    let hsm_count: usize = call
+        .account
+        .clusters
+        .iter()
+        .map(ClusterRecord::hsm_count)
+        .sum();
     if hsm_count >= HSMS_MAX {
         return Err(invalid_request("quota", quota_message("HSMs", HSMS_MAX)));
     }
@@ -46,14 +51,14 @@ pub(super) fn create(call: &mut Call) -> ApiResult {
     // it's being created.
     let source = record
         .cluster
-        .source_of_added()
+        .clone_source()
         .map(|hsm| hsm.restored(String::new(), Card::default(), *call.clock));
     let id = call.account.new_id("hsm", call.salt);
-    let phase = Phase::Creating(call.time_after(CREATE_HSM));
+    let phase = HsmPhase::Creating(call.time_after(CREATE_HSM));
     let description = call.describe_hsm(&call.account.clusters[index], &id, zone, &address, phase);
 
     call.account.back_up(index, *call.clock, call.salt);
-    call.account.clusters[index].slots.push(PendingHsm {
+    call.account.clusters[index].pending_hsms.push(PendingHsm {
         id,
         zone: zone.to_owned(),
         address,
@@ -103,14 +108,14 @@ pub(super) fn delete(call: &mut Call) -> ApiResult {
         .iter()
         .find(|node| is_target(node.hsm().id(), &node.eni_ip));
     let pending_index = record
-        .slots
+        .pending_hsms
         .iter()
         .position(|hsm| is_target(&hsm.id, &hsm.address));
     if record.due.is_some() && (node.is_some() || pending_index.is_some()) {
         return Err(call.wrong_state(index));
     }
 
-    let phase = Phase::Deleting(call.time_after(DELETE_HSM));
+    let phase = HsmPhase::Deleting(call.time_after(DELETE_HSM));
     let id = if let Some(node) = node {
         let id = node.hsm().id().to_owned();
         let hsm = PendingHsm {
@@ -123,12 +128,12 @@ pub(super) fn delete(call: &mut Call) -> ApiResult {
         call.account.back_up(index, *call.clock, call.salt);
         let record = &mut call.account.clusters[index];
         record.cluster.remove(&hsm.address);
-        record.slots.push(hsm);
+        record.pending_hsms.push(hsm);
         id
     } else if let Some(pending_index) = pending_index {
         let record = &mut call.account.clusters[index];
-        let hsm = &mut record.slots[pending_index];
-        if !matches!(hsm.phase, Phase::Unclaimed | Phase::Degraded) {
+        let hsm = &mut record.pending_hsms[pending_index];
+        if !matches!(hsm.phase, HsmPhase::Uninitialized | HsmPhase::Degraded) {
             let message = fill(inferred::API_HSM_STATE, &[("id", &hsm.id)]);
             return Err(invalid_request("wrong-state", message));
         }

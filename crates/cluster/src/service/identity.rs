@@ -11,7 +11,7 @@ pub(super) const COUNT: usize = 5;
 
 /// Returns the PEM section of `identities.pem` with this name, such as `customer key`, or an empty
 /// string if there isn't one.
-pub fn text(name: &str) -> &'static str {
+pub fn pem(name: &str) -> &'static str {
     section(include_str!("identities.pem"), name).unwrap_or_default()
 }
 
@@ -20,7 +20,7 @@ pub fn text(name: &str) -> &'static str {
 #[derive(Clone, Copy, Debug)]
 pub struct Identity {
     /// The certificate signing request that the cluster's owner has to sign (`ClusterCsr`).
-    pub request: &'static str,
+    pub csr: &'static str,
     /// The certificate that the HSM hardware issued for the key in the CSR (`HsmCertificate`).
     pub hsm: &'static str,
     /// The certificate that AWS issued for the HSM hardware (`AwsHardwareCertificate`).
@@ -33,10 +33,10 @@ pub struct Identity {
 impl Identity {
     pub(super) fn new(hsm_type: &str, index: usize) -> Self {
         Self {
-            request: text(&format!("{hsm_type} csr {index}")),
-            hsm: text(&format!("{hsm_type} hsm {index}")),
-            aws_hardware: text(&format!("{hsm_type} aws")),
-            manufacturer_hardware: text(&format!("{hsm_type} manufacturer")),
+            csr: pem(&format!("{hsm_type} csr {index}")),
+            hsm: pem(&format!("{hsm_type} hsm {index}")),
+            aws_hardware: pem(&format!("{hsm_type} aws")),
+            manufacturer_hardware: pem(&format!("{hsm_type} manufacturer")),
         }
     }
 }

@@ -74,23 +74,23 @@ impl Backup {
 
 impl Account {
     /// Iterates over the snapshots that HSMs still being created will be restored from.
-    pub fn pending_devices_mut(&mut self) -> impl Iterator<Item = &mut Hsm> {
+    pub fn pending_snapshots_mut(&mut self) -> impl Iterator<Item = &mut Hsm> {
         self.clusters
             .iter_mut()
-            .flat_map(|record| &mut record.slots)
+            .flat_map(|record| &mut record.pending_hsms)
             .filter_map(|hsm| hsm.source.as_mut())
     }
 
     /// Returns `true` if the backups and pending HSMs are too large to rewrite with every save.
     pub fn has_bulky_backups(&self) -> bool {
         let is_bulky = |image: &ClusterImage| match image.contents.parsed() {
-            Some(cluster) => cluster.source_of_added().is_some_and(Hsm::exceeds_one_page),
+            Some(cluster) => cluster.clone_source().is_some_and(Hsm::exceeds_one_page),
             None => true,
         };
         let mut pending = self
             .clusters
             .iter()
-            .flat_map(|record| &record.slots)
+            .flat_map(|record| &record.pending_hsms)
             .filter_map(|hsm| hsm.source.as_ref());
 
         self.backups.len() > INLINE_BACKUPS_MAX

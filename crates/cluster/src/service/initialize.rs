@@ -6,17 +6,17 @@ use dojo_base::{
     clock::{LabTime, unix_date},
     crypto::{
         KeyKind,
-        x509::{self, Certificate, Flaw, Kind, Task},
+        x509::{self, Certificate, ChainError, Kind, Task},
     },
 };
 use serde_json::json;
 
 use super::{
-    Call, Record,
+    Call, ClusterRecord,
     call::{ApiResult, Stop, invalid_request, invalid_request_with_notice, not_simulated},
     progress::INITIALIZE,
 };
-use crate::{cloud::ClusterState, hsm::only_certificates, inferred, inferred::fill};
+use crate::{cloud::ClusterState, hsm::extract_certificates, inferred, inferred::fill};
 
 /// How far ahead the clock of the computer that signed a certificate may be.
 const CLOCK_SKEW_SECONDS: u64 = 300;
@@ -44,25 +44,25 @@ pub(super) fn initialize(call: &mut Call) -> ApiResult {
         _ => {
             return Err(invalid_request(
                 "no-certificate",
-                inferred::API_NO_CERTIFICATE,
+                inferred::API_BAD_CERTIFICATE,
             ));
         }
     };
 
     // Comparing public keys also catches swapping the two files or passing the trust anchor twice.
-    let csrs = parse_pem(call, identity.request, Kind::Request)?;
+    let csrs = parse_pem(call, identity.csr, Kind::Request)?;
     if csrs
         .iter()
         .all(|csr| csr.public_key != certificate.public_key)
     {
-        return Err(invalid_request("other-key", inferred::API_OTHER_KEY));
+        return Err(invalid_request("other-key", inferred::API_KEY_MISMATCH));
     }
     check_anchors(&anchors)?;
     check_chain(call, &certificate, &anchors)?;
     check_dates(call, &certificate, &anchors)?;
 
     let now = *call.clock;
-    call.account.clusters[index].claim(signed, anchor, now);
+    call.account.clusters[index].start_initialization(signed, anchor, now);
     call.account.selected = index;
     Ok(json!({
         "State": ClusterState::InitializeInProgress.word(),
@@ -78,8 +78,8 @@ fn parse_pem(call: &mut Call, pem: &str, kind: Kind) -> Result<Vec<Certificate>,
         kind,
         is_pem: true,
     };
-    let output = (call.job)(task.job())?;
-    Ok(x509::Answer::certificates(&output))
+    let output = (call.job)(task.into_job())?;
+    Ok(x509::TaskOutput::certificates(&output))
 }
 
 /// Checks that every trust anchor is a CA certificate with a supported key type.
@@ -119,7 +119,7 @@ fn check_chain(
         untrusted: Vec::new(),
         now: lab_seconds(call),
     };
-    let chain = x509::Answer::chain(&(call.job)(task.job())?);
+    let chain = x509::TaskOutput::chain(&(call.job)(task.into_job())?);
     if let Some(algorithm) = chain.unsupported_algorithm {
         return Err(not_simulated(format!(
             "this certificate's signature algorithm ({algorithm})"
@@ -127,12 +127,12 @@ fn check_chain(
     }
 
     let first_flaw = chain
-        .flaws
+        .errors
         .into_iter()
-        .find(|(_, flaw)| !matches!(flaw, Flaw::NotYetValid | Flaw::Expired));
+        .find(|(_, flaw)| !matches!(flaw, ChainError::NotYetValid | ChainError::Expired));
     match first_flaw {
         None => Ok(()),
-        Some((0, _)) => Err(invalid_request("other-ca", inferred::API_OTHER_CA)),
+        Some((0, _)) => Err(invalid_request("other-ca", inferred::API_ISSUER_MISMATCH)),
         Some(_) => Err(invalid_request("trust-anchor", inferred::API_TRUST_ANCHOR)),
     }
 }
@@ -184,7 +184,7 @@ fn check_dates(
     if let Some(notice) = date_notice(certificate, "signed certificate") {
         return Err(invalid_request_with_notice(
             "expired",
-            inferred::API_NO_CERTIFICATE,
+            inferred::API_BAD_CERTIFICATE,
             notice,
         ));
     }
@@ -195,14 +195,14 @@ fn lab_seconds(call: &Call) -> u64 {
     call.clock.unix_micros() / 1_000_000
 }
 
-impl Record {
+impl ClusterRecord {
     /// Starts initializing the cluster with a signed certificate and a trust anchor, both in PEM
     /// format. The caller is responsible for validating them.
-    pub fn claim(&mut self, signed: &str, anchor: &str, now: LabTime) {
+    pub fn start_initialization(&mut self, signed: &str, anchor: &str, now: LabTime) {
         // People often keep a CA's private key in the same file as its certificate, and that key
         // must not be saved.
-        self.cluster.trust(&only_certificates(anchor));
-        self.cluster.set_certificate(&only_certificates(signed));
+        self.cluster.trust(&extract_certificates(anchor));
+        self.cluster.set_certificate(&extract_certificates(signed));
         self.cluster.set_state(ClusterState::InitializeInProgress);
         self.due = Some(now.plus_micros(INITIALIZE));
     }

@@ -1,7 +1,7 @@
 //! The simulated AWS APIs: CloudHSM, plus the parts of EC2, KMS, and STS that a cluster needs
 //! (`docs/reference/lifecycle.md`, `docs/reference/road-from-an-empty-account.md`).
 //!
-//! An [`Account`] holds all of the state: security groups, backups, key stores, and one [`Record`]
+//! An [`Account`] holds all of the state: security groups, backups, key stores, and one [`ClusterRecord`]
 //! per cluster. A lab reaches its account and its current cluster through [`Clusters`].
 //!
 //! To call an operation, a client puts a [`Request`] in a [`Call`] and passes it to [`invoke`],
@@ -38,7 +38,7 @@ pub mod table;
 mod tags;
 pub mod validation;
 
-pub use account::{Account, Backup, PendingHsm, Phase, Record};
+pub use account::{Account, Backup, ClusterRecord, HsmPhase, PendingHsm};
 pub use backup_list::{BackupList, BackupSummary};
 pub use call::{ApiError, Call, Request, Stop};
 pub use cluster_set::Clusters;
@@ -46,3 +46,6 @@ pub use image::ClusterImage;
 pub use kms::{KMS_USER, KeyStore};
 pub use operation::{Service, invoke};
 pub use progress::{POLL_STEP_MICROS, PendingChange};
+
+#[doc(hidden)]
+pub use crate::deprecated::service::*;

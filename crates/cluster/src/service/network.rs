@@ -5,6 +5,9 @@ use std::net::Ipv4Addr;
 
 use serde::{Deserialize, Serialize};
 
+#[doc(hidden)]
+pub use crate::deprecated::service_network::*;
+
 /// The AWS account ID, as it appears in ARNs.
 pub const ACCOUNT: &str = "111122223333";
 /// The only Region in which the account has a network.
@@ -12,7 +15,7 @@ pub const REGION: &str = "us-west-2";
 /// The ID of the account's only VPC.
 pub const VPC: &str = "vpc-50ae0636";
 /// The CIDR block that contains all of the VPC's subnets.
-pub const VPC_RANGE: &str = "10.0.0.0/16";
+pub const VPC_CIDR: &str = "10.0.0.0/16";
 /// The EC2 instance ID of the client instance.
 pub const INSTANCE: &str = "i-0c5d9e2a7b1f4836d";
 /// The ID of the VPC's default security group, which the client instance starts out with.

@@ -112,13 +112,13 @@ fn decode(operation: &Operation, token: &str) -> Option<Position> {
 }
 
 fn invalid_token(operation: &Operation) -> Stop {
-    let class = match operation.service {
+    let code = match operation.service {
         Service::CloudHsm => "CloudHsmInvalidRequestException",
         Service::Kms => "InvalidMarkerException",
         Service::Ec2 | Service::Sts => "InvalidPaginationToken",
     };
     Stop::Ended(ApiError {
-        class,
+        code,
         message: inferred::API_TOKEN.to_owned(),
         reason: "malformed",
         notice: None,

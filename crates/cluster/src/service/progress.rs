@@ -3,10 +3,10 @@
 
 use dojo_base::clock::LabTime;
 
-use super::{Account, Phase, Record, identity, network::HSM_PORTS};
+use super::{Account, ClusterRecord, HsmPhase, identity, network::HSM_PORTS};
 use crate::{
     cloud::{Cluster, ClusterState, Node},
-    hsm::{Card, DeviceKind, Hsm, Policy, UserType},
+    hsm::{Card, Hsm, HsmType, Policy, UserType},
     secret::{Salt, Secret},
 };
 
@@ -37,47 +37,47 @@ pub struct PendingChange {
     /// When the change finishes.
     pub due: LabTime,
     /// A sentence for the learner about what will happen, such as `The HSM will be ready`.
-    pub result: &'static str,
+    pub description: &'static str,
 }
 
-impl Record {
+impl ClusterRecord {
     /// Returns the change to the cluster or its HSMs that will finish first.
-    pub fn pending(&self) -> Option<PendingChange> {
-        let result = match self.cluster.state() {
+    pub fn next_change(&self) -> Option<PendingChange> {
+        let description = match self.cluster.state() {
             ClusterState::CreateInProgress => "The cluster will be created",
             ClusterState::InitializeInProgress => "The cluster will be initialized",
             _ => "The cluster will be deleted",
         };
-        let hsm_changes = self.slots.iter().filter_map(|hsm| match hsm.phase {
-            Phase::Creating(due) => Some(PendingChange {
+        let hsm_changes = self.pending_hsms.iter().filter_map(|hsm| match hsm.phase {
+            HsmPhase::Creating(due) => Some(PendingChange {
                 due,
-                result: "The HSM will be ready",
+                description: "The HSM will be ready",
             }),
-            Phase::Deleting(due) => Some(PendingChange {
+            HsmPhase::Deleting(due) => Some(PendingChange {
                 due,
-                result: "The HSM will be deleted",
+                description: "The HSM will be deleted",
             }),
-            Phase::Unclaimed | Phase::Degraded => None,
+            HsmPhase::Uninitialized | HsmPhase::Degraded => None,
         });
         hsm_changes
-            .chain(self.due.map(|due| PendingChange { due, result }))
+            .chain(self.due.map(|due| PendingChange { due, description }))
             .min()
     }
 
     /// Returns the HSM variant that the cluster's HSM type and mode call for.
-    fn kind(&self) -> DeviceKind {
+    fn kind(&self) -> HsmType {
         match (&*self.hsm_type, &*self.mode) {
-            ("hsm1.medium", _) => DeviceKind::Hsm1,
-            (_, "FIPS") => DeviceKind::Hsm2m,
-            _ => DeviceKind::Hsm2mNonFips,
+            ("hsm1.medium", _) => HsmType::Hsm1,
+            (_, "FIPS") => HsmType::Hsm2m,
+            _ => HsmType::Hsm2mNonFips,
         }
     }
 
     /// Returns `true` if the cluster comes from an older save that didn't record the type of each
     /// HSM, so that its HSMs were wrongly loaded as `hsm1.medium`.
     fn needs_kind_migration(&self) -> bool {
-        let is_hsm1 = |node: &Node| node.hsm().policy().kind == DeviceKind::Hsm1;
-        self.kind() != DeviceKind::Hsm1 && self.cluster.nodes().iter().any(is_hsm1)
+        let is_hsm1 = |node: &Node| node.hsm().policy().hsm_type == HsmType::Hsm1;
+        self.kind() != HsmType::Hsm1 && self.cluster.nodes().iter().any(is_hsm1)
     }
 
     /// Returns `true` if the cluster has been activated but hasn't had its first backup.
@@ -92,10 +92,10 @@ impl Record {
             ClusterState::CreateInProgress if self.source_backup.is_some() => ClusterState::Active,
             ClusterState::CreateInProgress => ClusterState::Uninitialized,
             ClusterState::InitializeInProgress => {
-                for pending in std::mem::take(&mut self.slots) {
+                for pending in std::mem::take(&mut self.pending_hsms) {
                     let preco = (UserType::Preco, "admin", Secret::new(salt, "password"));
-                    let hsm =
-                        Hsm::initialized(pending.id, Policy::default(), preco).of_kind(self.kind());
+                    let hsm = Hsm::initialized(pending.id, Policy::default(), preco)
+                        .with_type(self.kind());
                     self.cluster
                         .add(Node::new(pending.address, pending.zone, hsm));
                 }
@@ -115,19 +115,19 @@ impl Record {
 
     /// Finishes creating and deleting the HSMs that are due.
     fn complete_hsms(&mut self, now: LabTime) {
-        for mut pending in std::mem::take(&mut self.slots) {
+        for mut pending in std::mem::take(&mut self.pending_hsms) {
             match (pending.phase, pending.source.as_ref()) {
-                (Phase::Deleting(due), _) if due <= now => {}
-                (Phase::Creating(due), Some(source)) if due <= now => {
+                (HsmPhase::Deleting(due), _) if due <= now => {}
+                (HsmPhase::Creating(due), Some(source)) if due <= now => {
                     let hsm = self.restore_hsm(source, pending.id, due);
                     self.cluster
                         .add(Node::new(pending.address, pending.zone, hsm));
                 }
-                (Phase::Creating(due), None) if due <= now => {
-                    pending.phase = Phase::Unclaimed;
-                    self.slots.push(pending);
+                (HsmPhase::Creating(due), None) if due <= now => {
+                    pending.phase = HsmPhase::Uninitialized;
+                    self.pending_hsms.push(pending);
                 }
-                _ => self.slots.push(pending),
+                _ => self.pending_hsms.push(pending),
             }
         }
     }
@@ -143,7 +143,7 @@ impl Record {
         let mut hsm = source
             .restored(id, card, time)
             .with_node_id(node_id)
-            .of_kind(self.kind());
+            .with_type(self.kind());
 
         // Don't bring back keys that were deleted after the snapshot.
         let is_in_sync = peers().any(|peer| peer.key_list() == hsm.key_list());
@@ -156,13 +156,16 @@ impl Record {
 
 impl Account {
     /// Returns the change that will finish first, across all clusters.
-    pub fn pending(&self) -> Option<PendingChange> {
-        self.clusters.iter().filter_map(Record::pending).min()
+    pub fn next_change(&self) -> Option<PendingChange> {
+        self.clusters
+            .iter()
+            .filter_map(ClusterRecord::next_change)
+            .min()
     }
 
     /// Returns `true` if [`Account::settle`] has work to do for a cluster.
     pub fn is_due(&self, now: LabTime) -> bool {
-        self.pending().is_some_and(|change| change.due <= now)
+        self.next_change().is_some_and(|change| change.due <= now)
             || self
                 .selected_record()
                 .is_some_and(|record| record.needs_backup() || record.needs_kind_migration())
@@ -192,8 +195,8 @@ impl Account {
 
         if record.needs_kind_migration() {
             let kind = record.kind();
-            for hsm in record.cluster.devices_mut() {
-                *hsm = hsm.clone().of_kind(kind);
+            for hsm in record.cluster.hsms_mut() {
+                *hsm = hsm.clone().with_type(kind);
             }
         }
 
@@ -204,7 +207,10 @@ impl Account {
         }
 
         let record = &self.clusters[index];
-        let has_ready_hsm = record.slots.iter().any(|hsm| hsm.phase == Phase::Unclaimed);
+        let has_ready_hsm = record
+            .pending_hsms
+            .iter()
+            .any(|hsm| hsm.phase == HsmPhase::Uninitialized);
         if record.identity.is_none() && has_ready_hsm {
             self.assign_identity(index);
         }
@@ -245,8 +251,9 @@ impl Account {
             }
 
             // A security group can't be deleted while it's attached to the instance.
-            if !self.instance_groups.contains(&record.group) {
-                self.groups.retain(|group| group.id != record.group);
+            if !self.instance_groups.contains(&record.security_group) {
+                self.groups
+                    .retain(|group| group.id != record.security_group);
             }
 
             // The cluster's users, keys, and certificates survive only in its backups.
@@ -262,7 +269,7 @@ impl Account {
             let is_open = |port: u16| {
                 self.groups
                     .iter()
-                    .filter(|group| group.id == record.group)
+                    .filter(|group| group.id == record.security_group)
                     .flat_map(|group| &group.rules)
                     .any(|rule| rule.allows(port, &self.instance_address, &self.instance_groups))
             };

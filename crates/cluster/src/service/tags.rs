@@ -43,7 +43,7 @@ pub(super) fn merge_requested(call: &Call, mut tags: Tags) -> Result<Tags, Stop>
 
     if tags.len() > TAGS_MAX {
         return Err(Stop::Ended(ApiError {
-            class: "CloudHsmResourceLimitExceededException",
+            code: "CloudHsmResourceLimitExceededException",
             message: quota_message("tags", TAGS_MAX),
             reason: "quota",
             notice: None,

@@ -270,7 +270,7 @@ pub(super) fn missing_member(service: Service, name: &'static str) -> Stop {
 }
 
 fn rejection(service: Service, sentences: &[String]) -> Stop {
-    let (class, reason) = match service {
+    let (code, reason) = match service {
         Service::CloudHsm => ("CloudHsmInvalidRequestException", "malformed"),
         Service::Kms | Service::Sts => ("ValidationException", "malformed"),
         Service::Ec2 => ("InvalidParameterValue", "ec2"),
@@ -286,7 +286,7 @@ fn rejection(service: Service, sentences: &[String]) -> Stop {
         sentences.join("; ")
     );
     Stop::Ended(ApiError {
-        class,
+        code,
         message,
         reason,
         notice: None,

@@ -1,11 +1,11 @@
 //! Tests for the clap parsers that are built from command tables.
 
-use dojo_base::arguments::{CommandSpec, EarlyExit, Matches, Name, Opt, Value, parse};
+use dojo_base::arguments::{BinName, CommandSpec, EarlyExit, Matches, Opt, Value, parse};
 use dojo_cluster::cloudhsm_cli::{line, table};
 
 /// A sample tool with features that CloudHSM CLI's tables lack, such as top-level options.
 static SAMPLE: CommandSpec = CommandSpec {
-    commands: &[CommandSpec {
+    subcommands: &[CommandSpec {
         name: "add-cluster",
         about: "Add a cluster",
         ..CommandSpec::PLAIN
@@ -20,7 +20,7 @@ const SIMPLE: CommandSpec = CommandSpec {
     options: &[
         Opt {
             name: "a",
-            value: Value::Several("ENI IP address"),
+            value: Value::OneOrMore("ENI IP address"),
             help: "Addresses of the HSMs",
             ..Opt::PLAIN
         },
@@ -33,7 +33,7 @@ const SIMPLE: CommandSpec = CommandSpec {
         Opt {
             name: "log-level",
             value: Value::One("error | warn | info"),
-            possible: &["error", "warn", "info"],
+            possible_values: &["error", "warn", "info"],
             help: "What is written to the log",
             ..Opt::PLAIN
         },
@@ -47,7 +47,7 @@ const SIMPLE: CommandSpec = CommandSpec {
 };
 
 fn parse_line(root: &'static CommandSpec, text: &str) -> Result<Matches, EarlyExit> {
-    parse(root, &line::words(text).unwrap(), Name::Hidden)
+    parse(root, &line::words(text).unwrap(), BinName::Hidden)
 }
 
 /// Asserts that parsing `text` fails with a usage error, and returns the message.
@@ -62,7 +62,7 @@ fn usage_error(root: &'static CommandSpec, text: &str) -> String {
 /// Returns `path`, followed by the path of every command nested under `command`.
 fn command_paths(command: &'static CommandSpec, path: &str) -> Vec<String> {
     let mut paths = vec![path.to_owned()];
-    for subcommand in command.commands {
+    for subcommand in command.subcommands {
         paths.extend(command_paths(
             subcommand,
             &format!("{path} {}", subcommand.name),
@@ -80,10 +80,10 @@ fn options_are_listed_in_the_order_typed_with_their_values() {
     .unwrap();
     assert_eq!(matches.command(), "add-cluster");
     assert_eq!(
-        matches.given().collect::<Vec<_>>(),
+        matches.option_names().collect::<Vec<_>>(),
         ["check", "a", "log-level"]
     );
-    assert_eq!(matches.all("a"), ["10.0.0.1", "10.0.0.2"]);
+    assert_eq!(matches.get_all("a"), ["10.0.0.1", "10.0.0.2"]);
     assert_eq!(matches.get("log-level"), Some("warn"));
     assert_eq!(matches.get("check"), None);
     assert!(!matches.has("ca"));
@@ -155,8 +155,8 @@ fn usage_lines_name_the_tool_only_in_a_shell() {
             .unwrap()
             .to_owned()
     };
-    assert_eq!(usage(Name::Shown), "Usage: configure-sample add-cluster");
-    assert_eq!(usage(Name::Hidden), "Usage: add-cluster");
+    assert_eq!(usage(BinName::Shown), "Usage: configure-sample add-cluster");
+    assert_eq!(usage(BinName::Hidden), "Usage: add-cluster");
 }
 
 /// In a debug build, this also runs clap's own consistency checks on every table entry.

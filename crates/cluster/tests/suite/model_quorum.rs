@@ -6,7 +6,7 @@
 use dojo_base::{bytes::Bytes, clock::LabTime};
 use dojo_cluster::{
     hsm::{
-        Approval, Client, Closing, Hsm, HsmError, KeyChange, Operation, Policy, Proof, Reply,
+        Approval, Client, CloseReason, Hsm, HsmError, KeyChange, Operation, Policy, Proof, Reply,
         Service, SessionHandle, SignatureVerdict, Token, TokenScope, UserType,
     },
     secret::{Salt, Secret},
@@ -369,7 +369,7 @@ impl Harness {
             }
             Step::Logout => self.perform(session, &Operation::Logout),
             Step::Reopen => {
-                let result = self.perform(session, &Operation::Close(Closing::Quit));
+                let result = self.perform(session, &Operation::Close(CloseReason::Quit));
                 self.sessions[session] = open_encrypted_session(&mut self.hsm, &mut self.now, 9);
                 result
             }
@@ -521,7 +521,7 @@ fn open_encrypted_session(hsm: &mut Hsm, now: &mut LabTime, client: u32) -> Sess
 }
 
 proptest! {
-    #![proptest_config(effort::property(3_000))]
+    #![proptest_config(effort::proptest_config(3_000))]
 
     #[test]
     fn hsm_matches_quorum_model(steps in prop::collection::vec(step(), 0..60)) {

@@ -5,7 +5,7 @@ use der::{
     Encode, Tag, TagNumber,
     asn1::{AnyRef, BitStringRef, UintRef},
 };
-use dojo_base::crypto::keys::{Algorithm, Curve, KeyFile, Material};
+use dojo_base::crypto::keys::{Algorithm, Curve, KeyFile, KeyMaterial};
 use rsa::pkcs8::SubjectPublicKeyInfoRef;
 
 use crate::keys::to_pem;
@@ -15,7 +15,7 @@ const RSA_SECRET_FIELDS: usize = 6;
 
 /// Encodes a public key or a private key reference as PEM. Returns `None` if the key doesn't
 /// support that format.
-pub(super) fn write(key: &Material, form: KeyFile) -> Option<Vec<u8>> {
+pub(super) fn write(key: &KeyMaterial, form: KeyFile) -> Option<Vec<u8>> {
     let public = &key.public.0;
     match form {
         KeyFile::Public => Some(to_pem("PUBLIC KEY", public.clone())),
@@ -27,7 +27,7 @@ pub(super) fn write(key: &Material, form: KeyFile) -> Option<Vec<u8>> {
             let der = tagged(Tag::Sequence, &[version, algorithm, private_key])?;
             Some(to_pem("PRIVATE KEY", der))
         }
-        KeyFile::OwnReference(handle) => {
+        KeyFile::CloudHsmReference(handle) => {
             let der = tagged(Tag::Sequence, &[handle.to_der().ok()?, public.clone()])?;
             Some(to_pem("CLOUDHSM KEY REFERENCE", der))
         }
@@ -36,20 +36,20 @@ pub(super) fn write(key: &Material, form: KeyFile) -> Option<Vec<u8>> {
 
 /// Encodes a PKCS #1 or SEC 1 private key in which every secret value is replaced by `handle`.
 /// Returns `None` unless it's an RSA or ECDSA key.
-fn placeholder_private_key(key: &Material, handle: u32) -> Option<Vec<u8>> {
+fn placeholder_private_key(key: &KeyMaterial, handle: u32) -> Option<Vec<u8>> {
     let handle = handle.to_be_bytes();
     let integer = |bytes: &[u8]| UintRef::new(bytes).ok()?.to_der().ok();
     let fields = match key.algorithm {
         Algorithm::Rsa => {
             let version = integer(&[0])?;
-            let modulus = integer(&key.number.0)?;
+            let modulus = integer(&key.public_value.0)?;
             let exponent = integer(&key.exponent.0)?;
             let secrets = vec![integer(&handle)?; RSA_SECRET_FIELDS];
             [vec![version, modulus, exponent], secrets].concat()
         }
         Algorithm::Ec(curve) if curve != Curve::Ed25519 => {
             let version = integer(&[1])?;
-            let point = &key.number.0;
+            let point = &key.public_value.0;
             // The scalar is as long as one of the point's two coordinates.
             let padding = vec![0; (point.len() / 2).checked_sub(handle.len())?];
             let scalar = tagged(Tag::OctetString, &[padding, handle.to_vec()])?;

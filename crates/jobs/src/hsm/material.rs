@@ -3,7 +3,7 @@
 use aes::cipher::{BlockCipherEncrypt, KeyInit};
 use dojo_base::{
     bytes::Bytes,
-    crypto::keys::{Algorithm, Curve, Material, Reading},
+    crypto::keys::{Algorithm, Curve, ImportFormat, KeyMaterial},
 };
 use ml_dsa::Keypair;
 use p256::elliptic_curve::{Generate, sec1::ToSec1Point};
@@ -39,7 +39,7 @@ pub(super) fn generate(
     algorithm: Algorithm,
     length: usize,
     rng: &mut ChaCha20Rng,
-) -> Option<Material> {
+) -> Option<KeyMaterial> {
     match algorithm {
         Algorithm::Aes | Algorithm::Des3 | Algorithm::GenericSecret => {
             if length > MAX_KEY_BYTES {
@@ -65,7 +65,7 @@ pub(super) fn generate(
         Algorithm::MlDsa(parameter_set) => with_ml_dsa!(parameter_set, Params => {
             let seed = random_seed(rng);
             let public = ml_dsa::SigningKey::<Params>::from_seed(&seed.into()).verifying_key();
-            Some(Material {
+            Some(KeyMaterial {
                 secret: Bytes(seed.to_vec()),
                 ..public_material(algorithm, &public, Vec::new())?
             })
@@ -81,33 +81,33 @@ fn random_seed(rng: &mut ChaCha20Rng) -> [u8; 32] {
 
 /// Parses a key of the expected type. Public keys are PEM, private keys are PKCS #8 DER, and
 /// symmetric keys are raw bytes.
-pub(super) fn read(reading: Reading, bytes: &[u8]) -> Option<Material> {
+pub(super) fn read(reading: ImportFormat, bytes: &[u8]) -> Option<KeyMaterial> {
     // For a PEM file, the limit applies to the decoded key instead.
-    let is_pem = matches!(reading, Reading::RsaPublic | Reading::EcPublic);
+    let is_pem = matches!(reading, ImportFormat::RsaPublic | ImportFormat::EcPublic);
     if !is_pem && bytes.len() > MAX_KEY_BYTES {
         return None;
     }
 
     match reading {
-        Reading::RsaPublic => {
+        ImportFormat::RsaPublic => {
             let der = public_key_der(bytes)?;
             rsa_public_key(&rsa::PublicKey::from_public_key_der(&der).ok()?)
         }
-        Reading::EcPublic => {
+        ImportFormat::EcPublic => {
             let der = public_key_der(bytes)?;
             CURVES
                 .into_iter()
                 .find_map(|curve| ec_public_key(curve, &der))
         }
-        Reading::Secret(algorithm) => symmetric_key(algorithm, bytes),
-        Reading::RsaPrivate => {
+        ImportFormat::Secret(algorithm) => symmetric_key(algorithm, bytes),
+        ImportFormat::RsaPrivate => {
             let public = rsa::PrivateKey::from_pkcs8_der(bytes).ok()?.to_public_key();
-            Some(Material {
+            Some(KeyMaterial {
                 secret: Bytes(bytes.to_vec()),
                 ..rsa_public_key(&public)?
             })
         }
-        Reading::EcPrivate => CURVES
+        ImportFormat::EcPrivate => CURVES
             .into_iter()
             .find_map(|curve| ec_private_key(curve, bytes)),
     }
@@ -125,20 +125,20 @@ fn public_key_der(file: &[u8]) -> Option<Vec<u8>> {
 
 /// Builds the material for a symmetric key. Returns `None` if `bytes` has the wrong length for the
 /// algorithm.
-fn symmetric_key(algorithm: Algorithm, bytes: &[u8]) -> Option<Material> {
+fn symmetric_key(algorithm: Algorithm, bytes: &[u8]) -> Option<KeyMaterial> {
     let check = match algorithm {
         Algorithm::Aes => with_aes!(bytes, Aes => check_value::<Aes>(bytes))?,
         Algorithm::Des3 => check_value::<des::TdesEde3>(bytes)?,
         Algorithm::GenericSecret if !bytes.is_empty() => Bytes::default(),
         _ => return None,
     };
-    Some(Material {
+    Some(KeyMaterial {
         algorithm,
         secret: Bytes(bytes.to_vec()),
         public: Bytes::default(),
-        number: Bytes::default(),
+        public_value: Bytes::default(),
         exponent: Bytes::default(),
-        check,
+        check_value: check,
     })
 }
 
@@ -150,7 +150,7 @@ fn check_value<C: BlockCipherEncrypt + KeyInit>(key: &[u8]) -> Option<Bytes> {
 }
 
 /// Parses a PKCS #8 private key. Returns `None` if it isn't a key on `curve`.
-fn ec_private_key(curve: Curve, der: &[u8]) -> Option<Material> {
+fn ec_private_key(curve: Curve, der: &[u8]) -> Option<KeyMaterial> {
     let public = if curve == Curve::Ed25519 {
         let key = ed25519_dalek::SigningKey::from_pkcs8_der(der).ok()?;
         key.verifying_key().to_public_key_der().ok()?
@@ -160,14 +160,14 @@ fn ec_private_key(curve: Curve, der: &[u8]) -> Option<Material> {
             key.public_key().to_public_key_der().ok()
         })?
     };
-    Some(Material {
+    Some(KeyMaterial {
         secret: Bytes(der.to_vec()),
         ..ec_public_key(curve, public.as_bytes())?
     })
 }
 
 /// Parses a DER public key. Returns `None` if it isn't a key on `curve`.
-fn ec_public_key(curve: Curve, der: &[u8]) -> Option<Material> {
+fn ec_public_key(curve: Curve, der: &[u8]) -> Option<KeyMaterial> {
     if curve == Curve::Ed25519 {
         let key = ed25519_dalek::VerifyingKey::from_public_key_der(der).ok()?;
         return public_material(Algorithm::Ec(curve), &key, key.to_bytes().to_vec());
@@ -179,10 +179,10 @@ fn ec_public_key(curve: Curve, der: &[u8]) -> Option<Material> {
     })
 }
 
-fn rsa_public_key(key: &rsa::PublicKey) -> Option<Material> {
+fn rsa_public_key(key: &rsa::PublicKey) -> Option<KeyMaterial> {
     let modulus = key.n().as_ref().to_be_bytes_trimmed_vartime().into_vec();
     let exponent = Bytes(key.e().to_be_bytes_trimmed_vartime().into_vec());
-    Some(Material {
+    Some(KeyMaterial {
         exponent,
         ..public_material(Algorithm::Rsa, key, modulus)?
     })
@@ -194,19 +194,19 @@ fn public_material(
     algorithm: Algorithm,
     key: &impl EncodePublicKey,
     modulus_or_point: Vec<u8>,
-) -> Option<Material> {
+) -> Option<KeyMaterial> {
     let der = key.to_public_key_der().ok()?.into_vec();
     let bits = SubjectPublicKeyInfoRef::try_from(&*der)
         .ok()?
         .subject_public_key
         .raw_bytes();
-    let check = Bytes(Sha1::digest(bits)[..CHECK_VALUE_BYTES].to_vec());
-    Some(Material {
+    let check_value = Bytes(Sha1::digest(bits)[..CHECK_VALUE_BYTES].to_vec());
+    Some(KeyMaterial {
         algorithm,
         secret: Bytes::default(),
         public: Bytes(der),
-        number: Bytes(modulus_or_point),
+        public_value: Bytes(modulus_or_point),
         exponent: Bytes::default(),
-        check,
+        check_value,
     })
 }

@@ -85,24 +85,24 @@ mod wrapping;
 
 use dojo_base::{
     bytes::Bytes,
-    crypto::keys::{Answer, Task},
+    crypto::keys::{Task, TaskOutput},
 };
 use rand_chacha::{ChaCha20Rng, rand_core::SeedableRng};
 use rsa::sha2::{Digest, Sha256};
 
-pub(super) fn run(task: &Task) -> Answer {
-    let bytes_output = |bytes| Answer::Made(Bytes(bytes));
+pub(super) fn run(task: &Task) -> TaskOutput {
+    let bytes_output = |bytes| TaskOutput::Data(Bytes(bytes));
     let output = match task {
         Task::Generate(algorithm, length, seed) => {
-            material::generate(*algorithm, *length, &mut seeded_rng(seed)).map(Answer::Key)
+            material::generate(*algorithm, *length, &mut seeded_rng(seed)).map(TaskOutput::Key)
         }
-        Task::Read(reading, bytes) => material::read(*reading, &bytes.0).map(Answer::Key),
+        Task::Read(reading, bytes) => material::read(*reading, &bytes.0).map(TaskOutput::Key),
         Task::Write(key, form) => files::write(key, *form).map(bytes_output),
         Task::Sign(key, message, seed) => {
             signatures::sign(key, message, &mut seeded_rng(seed)).map(bytes_output)
         }
         Task::Verify(key, message, signature) => {
-            signatures::verify(key, message, &signature.0).map(Answer::Verified)
+            signatures::verify(key, message, &signature.0).map(TaskOutput::Verified)
         }
         Task::Wrap(key, mechanism, payload, seed) => {
             wrapping::wrap(key, mechanism, &payload.0, &mut seeded_rng(seed)).map(bytes_output)
@@ -110,10 +110,10 @@ pub(super) fn run(task: &Task) -> Answer {
         Task::Unwrap(key, mechanism, wrapped, reading) => {
             wrapping::unwrap(key, mechanism, &wrapped.0)
                 .and_then(|bytes| material::read(*reading, &bytes))
-                .map(Answer::Key)
+                .map(TaskOutput::Key)
         }
     };
-    output.unwrap_or(Answer::Refused)
+    output.unwrap_or(TaskOutput::Failed)
 }
 
 fn seeded_rng(seed: &Bytes) -> ChaCha20Rng {

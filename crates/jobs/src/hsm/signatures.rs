@@ -1,6 +1,6 @@
 //! Signing and verification with ECDSA, RSA, Ed25519, and ML-DSA keys.
 
-use dojo_base::crypto::keys::{Algorithm, Curve, Hash, Material, Message, Scheme};
+use dojo_base::crypto::keys::{Algorithm, Curve, Hash, KeyMaterial, Message, Scheme};
 use ed25519_dalek::Signer;
 use p256::ecdsa::signature::hazmat::{PrehashVerifier, RandomizedPrehashSigner};
 use rand_chacha::ChaCha20Rng;
@@ -14,7 +14,7 @@ use rsa::{
 };
 
 /// Signs a message. Returns `None` if the key, scheme, and data aren't compatible.
-pub(super) fn sign(key: &Material, message: &Message, rng: &mut ChaCha20Rng) -> Option<Vec<u8>> {
+pub(super) fn sign(key: &KeyMaterial, message: &Message, rng: &mut ChaCha20Rng) -> Option<Vec<u8>> {
     let secret = key.secret.0.as_slice();
     let data = message.data.0.as_slice();
     let rsa_key = || rsa::PrivateKey::from_pkcs8_der(secret).ok();
@@ -30,7 +30,9 @@ pub(super) fn sign(key: &Material, message: &Message, rng: &mut ChaCha20Rng) -> 
         (Scheme::RsaPkcs(hash), Algorithm::Rsa) => rsa_key()?
             .sign(Pkcs1v15Sign::new_unprefixed(), &digest_info(hash, message)?)
             .ok(),
-        (Scheme::RsaPss(hash, salt_bytes), Algorithm::Rsa) if salt_bytes < key.number.0.len() => {
+        (Scheme::RsaPss(hash, salt_bytes), Algorithm::Rsa)
+            if salt_bytes < key.public_value.0.len() =>
+        {
             let digest = digest(hash, message)?;
             with_hash!(hash, H => {
                 let padding = Pss::<H>::new_with_salt(salt_bytes);
@@ -59,7 +61,7 @@ pub(super) fn sign(key: &Material, message: &Message, rng: &mut ChaCha20Rng) -> 
 }
 
 /// Returns whether a signature is valid, or `None` if the key, scheme, and data aren't compatible.
-pub(super) fn verify(key: &Material, message: &Message, signature: &[u8]) -> Option<bool> {
+pub(super) fn verify(key: &KeyMaterial, message: &Message, signature: &[u8]) -> Option<bool> {
     let public = key.public.0.as_slice();
     let data = message.data.0.as_slice();
     let rsa_key = || rsa::PublicKey::from_public_key_der(public).ok();
@@ -81,7 +83,9 @@ pub(super) fn verify(key: &Material, message: &Message, signature: &[u8]) -> Opt
             let padding = Pkcs1v15Sign::new_unprefixed();
             Some(key.verify(padding, &digest_info, signature).is_ok())
         }
-        (Scheme::RsaPss(hash, salt_bytes), Algorithm::Rsa) if salt_bytes < key.number.0.len() => {
+        (Scheme::RsaPss(hash, salt_bytes), Algorithm::Rsa)
+            if salt_bytes < key.public_value.0.len() =>
+        {
             let digest = digest(hash, message)?;
             with_hash!(hash, H => {
                 let padding = Pss::<H>::new_with_salt(salt_bytes);

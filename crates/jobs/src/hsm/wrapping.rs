@@ -2,7 +2,7 @@
 
 use aes_gcm::{AeadInOut, AesGcm, KeyInit, aead::consts::U12};
 use aes_kw::{AesKw, AesKwp};
-use dojo_base::crypto::keys::{Algorithm, Hash, Material, Wrapping};
+use dojo_base::crypto::keys::{Algorithm, Hash, KeyMaterial, Wrapping};
 use rand_chacha::{ChaCha20Rng, rand_core::Rng};
 use rsa::{
     BoxedUint, Oaep, Pkcs1v15Encrypt,
@@ -20,7 +20,7 @@ const MIN_PKCS1_PADDING: usize = 8;
 /// Encrypts `payload` with `key`. Returns `None` if the mechanism doesn't suit the key or the
 /// payload's length.
 pub(super) fn wrap(
-    key: &Material,
+    key: &KeyMaterial,
     mechanism: &Wrapping,
     payload: &[u8],
     rng: &mut ChaCha20Rng,
@@ -30,7 +30,7 @@ pub(super) fn wrap(
         Wrapping::Gcm {
             iv,
             aad,
-            tag: tag_bytes,
+            tag_len: tag_bytes,
         } => {
             let (ciphertext, full_tag) = gcm_encrypt(aes_key(key)?, &iv.0, &aad.0, payload)?;
             Some([&ciphertext, full_tag.get(..*tag_bytes)?].concat())
@@ -56,13 +56,13 @@ pub(super) fn wrap(
 
 /// Decrypts `wrapped` with `key`. Returns `None` if the mechanism doesn't suit the key, or if an
 /// integrity or padding check fails.
-pub(super) fn unwrap(key: &Material, mechanism: &Wrapping, wrapped: &[u8]) -> Option<Vec<u8>> {
+pub(super) fn unwrap(key: &KeyMaterial, mechanism: &Wrapping, wrapped: &[u8]) -> Option<Vec<u8>> {
     let rsa_key = || rsa::PrivateKey::from_pkcs8_der(&key.secret.0).ok();
     match mechanism {
         Wrapping::Gcm {
             iv,
             aad,
-            tag: tag_bytes,
+            tag_len: tag_bytes,
         } => {
             // Decrypting with `aes_gcm` would take a separate type for each tag length. GCM uses
             // the same keystream in both directions, so encrypt once to recover the payload and
@@ -88,7 +88,8 @@ pub(super) fn unwrap(key: &Material, mechanism: &Wrapping, wrapped: &[u8]) -> Op
         Wrapping::RsaPkcs => pkcs1_decrypt(&rsa_key()?, wrapped),
         Wrapping::RsaOaep(hash) => oaep_decrypt(&rsa_key()?, *hash, wrapped),
         Wrapping::RsaAes(hash) => {
-            let (wrapped_key, wrapped_payload) = wrapped.split_at_checked(key.number.0.len())?;
+            let (wrapped_key, wrapped_payload) =
+                wrapped.split_at_checked(key.public_value.0.len())?;
             let ephemeral_key = oaep_decrypt(&rsa_key()?, *hash, wrapped_key)?;
             aes_kwp_unwrap(&ephemeral_key, wrapped_payload)
         }
@@ -96,7 +97,7 @@ pub(super) fn unwrap(key: &Material, mechanism: &Wrapping, wrapped: &[u8]) -> Op
 }
 
 /// Returns the key's bytes if it's an AES key.
-fn aes_key(key: &Material) -> Option<&[u8]> {
+fn aes_key(key: &KeyMaterial) -> Option<&[u8]> {
     (key.algorithm == Algorithm::Aes).then_some(key.secret.0.as_slice())
 }
 

@@ -2,8 +2,8 @@
 
 use std::num::NonZeroU32;
 
-use dojo_base::text::visible;
-use dojo_cluster::hsm::is_user_name;
+use dojo_base::text::escape_control;
+use dojo_cluster::hsm::is_valid_user_name;
 use dojo_lesson::{
     Comparison, KeyPurpose,
     Quantifier::{Everywhere, Somewhere},
@@ -19,10 +19,10 @@ use crate::{
 
 /// One condition in a task's goal, such as "`alice` is locked out on every HSM."
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
-pub struct Aim {
-    /// The ID of an entry in [`AIMS`].
+pub struct TaskCriterion {
+    /// The ID of an entry in [`CRITERION_KINDS`].
     pub kind: String,
-    /// The instructor's input for each of the kind's fields. [`Aim::goal`] validates it.
+    /// The instructor's input for each of the kind's fields. [`TaskCriterion::goal`] validates it.
     pub values: Vec<String>,
 }
 
@@ -30,7 +30,7 @@ pub struct Aim {
 type Field = (&'static str, &'static [&'static str]);
 
 /// A kind of goal condition, including the form fields that the task editor shows for it.
-pub struct AimKind {
+pub struct CriterionKind {
     /// The ID that drafts are saved with, such as `no-user`.
     pub id: &'static str,
     /// Describes the condition. The placeholders `{0}` and `{1}` must appear in that order.
@@ -49,8 +49,8 @@ const fn kind(
     sentence: &'static str,
     fields: &'static [Field],
     goal: fn(&[String]) -> Result<Goal, String>,
-) -> AimKind {
-    AimKind {
+) -> CriterionKind {
+    CriterionKind {
         id,
         sentence,
         fields,
@@ -59,13 +59,13 @@ const fn kind(
 }
 
 /// Every kind of goal condition, in the order that the task editor lists them.
-pub static AIMS: &[AimKind] = &[
+pub static CRITERION_KINDS: &[CriterionKind] = &[
     kind(
         "user",
         "`{0}` exists on every HSM with the user type `{1}`.",
         &[USER_FIELD, ("Type", &USER_TYPES)],
         |values| {
-            fact_goal(Fact::UserIs {
+            fact_goal(Fact::UserExists {
                 name: username(&values[0])?,
                 user_type: parse_value("type", &values[1])?,
                 on: Everywhere,
@@ -121,7 +121,7 @@ pub static AIMS: &[AimKind] = &[
         "`{0}` exists on every HSM and isn't locked out on any of them.",
         &[USER_FIELD],
         |values| {
-            let locked = Goal::Holds(Fact::LockedOut {
+            let locked = Goal::Fact(Fact::LockedOut {
                 name: username(&values[0])?,
                 on: Somewhere,
             });
@@ -151,7 +151,7 @@ pub static AIMS: &[AimKind] = &[
                 .parse()
                 .map_err(|_| "the number of officers must be greater than 0")?;
             fact_goal(Fact::Officers {
-                least: least.get(),
+                min: least.get(),
                 on: Everywhere,
             })
         },
@@ -161,8 +161,8 @@ pub static AIMS: &[AimKind] = &[
         "All HSMs have the same {0}.",
         &[("What to compare", Comparison::VARIANTS)],
         |values| {
-            fact_goal(Fact::ServersAgree {
-                what: parse_value("in", &values[0])?,
+            fact_goal(Fact::HsmsInSync {
+                comparison: parse_value("in", &values[0])?,
                 name: None,
             })
         },
@@ -174,7 +174,7 @@ pub static AIMS: &[AimKind] = &[
         |values| fact_goal(Fact::ClusterState(values[0].clone())),
     ),
     kind("healthy", "No HSM has a fault.", &[], |_| {
-        fact_goal(Fact::EachHealthy)
+        fact_goal(Fact::AllHealthy)
     }),
     kind(
         "configured",
@@ -192,7 +192,7 @@ pub static AIMS: &[AimKind] = &[
         "certificate",
         "The client instance has the cluster's issuing certificate.",
         &[],
-        |_| fact_goal(Fact::CertificateRight),
+        |_| fact_goal(Fact::CertificateInstalled),
     ),
     kind(
         "registered",
@@ -239,7 +239,7 @@ pub static AIMS: &[AimKind] = &[
             fact_goal(Fact::FileWith {
                 name: Some(values[0].clone()),
                 text: String::new(),
-                newer: None,
+                not_older_than: None,
             })
         },
     ),
@@ -251,18 +251,18 @@ pub static AIMS: &[AimKind] = &[
             fact_goal(Fact::FileWith {
                 name: Some(values[0].clone()),
                 text: values[1].clone(),
-                newer: None,
+                not_older_than: None,
             })
         },
     ),
 ];
 
 fn fact_goal(fact: Fact) -> Result<Goal, String> {
-    Ok(Goal::Holds(fact))
+    Ok(Goal::Fact(fact))
 }
 
 fn username(name: &str) -> Result<String, String> {
-    if !is_user_name(name) {
+    if !is_valid_user_name(name) {
         return Err(format!(
             "\"{name}\" isn't a valid username (use 1 to 31 letters, digits, or underscores)"
         ));
@@ -276,9 +276,9 @@ fn parse_number(text: &str) -> Result<u16, String> {
 }
 
 fn has_key(attributes: &str, on: Quantifier) -> Result<Goal, String> {
-    keys::check(attributes)?;
+    keys::validate_conditions(attributes)?;
     fact_goal(Fact::KeyWith {
-        words: attributes.to_owned(),
+        attributes: attributes.to_owned(),
         on,
     })
 }
@@ -287,7 +287,7 @@ fn has_key(attributes: &str, on: Quantifier) -> Result<Goal, String> {
 fn user_exists(name: &str, on: &Quantifier) -> Result<Goal, String> {
     let name = username(name)?;
     let of_type = |user_type| {
-        Goal::Holds(Fact::UserIs {
+        Goal::Fact(Fact::UserExists {
             name: name.clone(),
             user_type,
             on: on.clone(),
@@ -308,7 +308,7 @@ fn split_names(list: &str) -> impl Iterator<Item = &str> {
     list.split([' ', ',']).filter(|name| !name.is_empty())
 }
 
-impl AimKind {
+impl CriterionKind {
     /// Returns the sentence as plain text for a menu, with an ellipsis for each value.
     pub fn label(&self) -> String {
         self.format_sentence(self.fields.iter().map(|_| "…"))
@@ -329,21 +329,22 @@ impl AimKind {
     }
 }
 
-impl Aim {
+impl TaskCriterion {
     /// Creates a condition, trimming the values and escaping any control characters in them.
     pub fn new(kind: &str, values: &[&str]) -> Self {
         Self {
             kind: kind.to_owned(),
             values: values
                 .iter()
-                .map(|value| visible(value.trim()).into_owned())
+                .map(|value| escape_control(value.trim()).into_owned())
                 .collect(),
         }
     }
 
     /// Returns `None` if the kind is unknown or the number of values is wrong for it.
-    fn find_kind(&self) -> Option<&'static AimKind> {
-        AIMS.iter()
+    fn find_kind(&self) -> Option<&'static CriterionKind> {
+        CRITERION_KINDS
+            .iter()
             .find(|kind| kind.id == self.kind && kind.fields.len() == self.values.len())
     }
 
@@ -372,12 +373,12 @@ impl Aim {
     }
 
     /// Returns `true` if the condition is valid and is met in `world`.
-    pub fn holds(&self, world: &World) -> bool {
+    pub fn is_met(&self, world: &World) -> bool {
         let scene = Scene {
             world,
             session: None,
         };
         self.goal()
-            .is_ok_and(|goal| goal.is_reached(&scene, &|_| false))
+            .is_ok_and(|goal| goal.is_met(&scene, &|_| false))
     }
 }

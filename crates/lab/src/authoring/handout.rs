@@ -3,12 +3,12 @@
 use std::{ops::RangeInclusive, rc::Rc};
 
 use base64::{Engine, engine::general_purpose::URL_SAFE_NO_PAD as BASE64};
-use dojo_base::{saved, text::visible};
+use dojo_base::{saved, text::escape_control};
 use serde::{Deserialize, Serialize};
 
 use crate::{
-    handed::{self, PROGRAM},
-    lab::Own,
+    exchange_file::{self, PROGRAM},
+    lab::CustomLesson,
     platform::packing,
 };
 
@@ -26,9 +26,9 @@ const FORMAT: u32 = 1;
 #[derive(Clone, Debug, PartialEq)]
 pub struct Handout {
     /// The exercise that learners will work on.
-    pub own: Rc<Own>,
+    pub custom_lesson: Rc<CustomLesson>,
     /// The time limit in minutes if this is an exam, or `None` for practice.
-    pub exam: Option<u32>,
+    pub exam_minutes: Option<u32>,
 }
 
 /// The file format of a [`Handout`].
@@ -41,7 +41,7 @@ struct HandoutFile {
     id: String,
     #[serde(default, skip_serializing_if = "Option::is_none")]
     exam: Option<u32>,
-    own: Rc<Own>,
+    own: Rc<CustomLesson>,
 }
 
 impl Handout {
@@ -51,22 +51,22 @@ impl Handout {
             program: PROGRAM.to_owned(),
             kind: KIND.to_owned(),
             format: FORMAT,
-            id: self.own.id().to_owned(),
-            exam: self.exam,
-            own: Rc::clone(&self.own),
+            id: self.custom_lesson.id().to_owned(),
+            exam: self.exam_minutes,
+            own: Rc::clone(&self.custom_lesson),
         })
     }
 
     /// Suggests a file name based on the exercise's title.
     pub fn file_name(&self) -> String {
-        let kind = if self.exam.is_some() {
+        let kind = if self.exam_minutes.is_some() {
             "examination"
         } else {
             "task"
         };
         format!(
             "hsm-dojo-{kind}-{}.json",
-            handed::file_stem(&self.own.lesson().title)
+            exchange_file::file_stem(&self.custom_lesson.lesson().title)
         )
     }
 
@@ -76,12 +76,16 @@ impl Handout {
     /// Returns a message for the user if `text` isn't a handout that this version can read, or if
     /// it was edited or corrupted.
     pub fn read(text: &str) -> Result<Self, String> {
-        let corrupted =
-            |reason: &str| format!("the task was edited or corrupted ({})", visible(reason));
+        let corrupted = |reason: &str| {
+            format!(
+                "the task was edited or corrupted ({})",
+                escape_control(reason)
+            )
+        };
 
-        let tree = handed::tree(text, KIND, FORMAT)?;
+        let tree = exchange_file::parse_json(text, KIND, FORMAT)?;
         let HandoutFile { id, exam, own, .. } =
-            saved::read_tree(&tree).map_err(|error| corrupted(&error.to_string()))?;
+            saved::from_value(&tree).map_err(|error| corrupted(&error.to_string()))?;
         if let Some(minutes) = exam
             && !EXAM_MINUTES.contains(&minutes)
         {
@@ -92,7 +96,10 @@ impl Handout {
         if id != own.id() {
             return Err(corrupted("its contents don't match its ID"));
         }
-        Ok(Self { own, exam })
+        Ok(Self {
+            custom_lesson: own,
+            exam_minutes: exam,
+        })
     }
 
     /// Encodes the handout as the part of a link that follows `task/`. Returns `None` if that would

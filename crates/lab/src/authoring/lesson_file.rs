@@ -2,14 +2,14 @@
 
 use std::rc::Rc;
 
-use dojo_base::text::visible;
-use dojo_lesson::loader::{self, Authored, LessonError};
+use dojo_base::text::escape_control;
+use dojo_lesson::loader::{self, LessonError, LoadedLesson};
 
 use super::validate;
 use crate::{
     course::{Exercise, Goal},
     host::{Software, World},
-    lab::Own,
+    lab::CustomLesson,
 };
 
 /// A short example lesson that authors can use as a starting point.
@@ -29,18 +29,18 @@ const MAX_FILE_BYTES: usize = 500_000;
 
 /// A custom lesson that has been parsed and validated.
 #[derive(Clone, Debug)]
-pub struct Written {
+pub struct LessonFile {
     /// The lesson in the form that a lab runs.
-    pub own: Rc<Own>,
+    pub custom_lesson: Rc<CustomLesson>,
     /// The lesson with its test cases and source line numbers.
-    pub authored: Authored,
+    pub authored: LoadedLesson,
 }
 
 /// Loads a lesson for the host named in its `host` field. See [`load_all`].
 ///
 /// # Errors
 /// Fails if any version of the lesson is invalid, even one for another host.
-pub fn load(file: &str, text: &str) -> Result<Written, LessonError> {
+pub fn load(file: &str, text: &str) -> Result<LessonFile, LessonError> {
     load_all(file, text).map(|mut versions| versions.remove(0))
 }
 
@@ -49,7 +49,7 @@ pub fn load(file: &str, text: &str) -> Result<Written, LessonError> {
 ///
 /// # Errors
 /// Returns the first error found, with its line number and field.
-pub fn load_all(file: &str, text: &str) -> Result<Vec<Written>, LessonError> {
+pub fn load_all(file: &str, text: &str) -> Result<Vec<LessonFile>, LessonError> {
     if text.len() > MAX_FILE_BYTES {
         let message = format!(
             "the file is larger than the {} KB limit",
@@ -75,16 +75,16 @@ pub fn load_all(file: &str, text: &str) -> Result<Vec<Written>, LessonError> {
 
 fn error_at(file: &str, line: usize, message: &str) -> LessonError {
     LessonError {
-        file: visible(file).into(),
+        file: escape_control(file).into(),
         line,
-        message: visible(message).into(),
+        message: escape_control(message).into(),
     }
 }
 
 /// Checks a lesson against the scenario that it starts in, by applying its initial changes once.
-fn validate_version(file: &str, authored: Authored) -> Result<Written, LessonError> {
-    let Authored { lesson, lines, .. } = &authored;
-    let custom = Own::of_lesson(lesson.clone()).map_err(|message| {
+fn validate_version(file: &str, authored: LoadedLesson) -> Result<LessonFile, LessonError> {
+    let LoadedLesson { lesson, lines, .. } = &authored;
+    let custom = CustomLesson::from_lesson(lesson.clone()).map_err(|message| {
         // The message starts with the name of the field that it's about.
         let line = if message.starts_with("world") {
             None
@@ -115,16 +115,16 @@ fn validate_version(file: &str, authored: Authored) -> Result<Written, LessonErr
     }
     validate_goals(file, &authored, &world)?;
 
-    Ok(Written {
-        own: Rc::new(custom),
+    Ok(LessonFile {
+        custom_lesson: Rc::new(custom),
         authored,
     })
 }
 
 /// Checks the conditions in the lesson's steps, coach notes, and situations. Shared notes and
 /// situations, which have no line number in this file, are skipped.
-fn validate_goals(file: &str, authored: &Authored, world: &World) -> Result<(), LessonError> {
-    let Authored { lesson, lines, .. } = authored;
+fn validate_goals(file: &str, authored: &LoadedLesson, world: &World) -> Result<(), LessonError> {
+    let LoadedLesson { lesson, lines, .. } = authored;
     let check = |field: &str, goal: &Goal, line: usize| {
         validate::check_goal(goal, world)
             .map_err(|reason| error_at(file, line, &format!("{field}: {reason}")))

@@ -7,14 +7,14 @@ use dojo_base::{
     clock::LabTime,
     crypto::{Job, JobOutput},
     saved,
-    text::visible,
+    text::escape_control,
 };
 use dojo_cluster::assets::Certificates;
 use dojo_lesson::loader::Route;
 
 use super::{
-    Written,
-    script::{self, Stage},
+    LessonFile,
+    script::{self, ScriptDriver},
     validate,
 };
 use crate::{
@@ -40,7 +40,7 @@ const SCREEN_BYTES: usize = 4_000;
 
 /// A failed lesson test, with the details that an author needs to fix it.
 #[derive(Clone, Debug, PartialEq, Eq)]
-pub struct Flaw {
+pub struct TestFailure {
     /// The line in the lesson file where the tested item starts, or 0 for a shared coach note or
     /// situation.
     pub line: usize,
@@ -50,7 +50,7 @@ pub struct Flaw {
     pub screen: Vec<String>,
 }
 
-impl fmt::Display for Flaw {
+impl fmt::Display for TestFailure {
     fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
         write!(f, "{}: {}", self.line, self.message)?;
         for line in &self.screen {
@@ -62,32 +62,35 @@ impl fmt::Display for Flaw {
 
 /// Runs the tests for one lesson and collects the failures.
 ///
-/// [`Trial::new`] runs the solutions, because the other tests start from the states that they
-/// produce. Call [`Trial::all`] to run the rest.
-pub struct Trial<'a> {
-    loaded: &'a Written,
+/// [`LessonTests::new`] runs the solutions, because the other tests start from the states that they
+/// produce. Call [`LessonTests::run_all`] to run the rest.
+pub struct LessonTests<'a> {
+    loaded: &'a LessonFile,
     /// The lab at the start of each step, up to the first step whose solution fails.
     checkpoints: Vec<TestLab>,
     /// The failures so far, in the order that the tests ran.
-    pub flaws: Vec<Flaw>,
+    pub failures: Vec<TestFailure>,
     /// The number of tests run so far, including failures.
-    pub played: usize,
+    pub test_count: usize,
     /// Whether to also test the shared coach notes and situations that the lesson uses. It's off by
     /// default, because their examples are written for the built-in lessons.
-    pub with_shared: bool,
+    pub include_shared: bool,
 }
 
-impl<'a> Trial<'a> {
+impl<'a> LessonTests<'a> {
     /// Runs the lesson's solutions.
     ///
     /// If `run_job` is `None`, programs can't generate keys or sign anything. Use
-    /// [`Trial::lacked_job`] to find out whether that affected the results.
+    /// [`LessonTests::skipped_job`] to find out whether that affected the results.
     pub fn new(
-        loaded: &'a Written,
+        loaded: &'a LessonFile,
         certificates: Option<Rc<Certificates>>,
         run_job: Option<RunJob>,
     ) -> Self {
-        let mut lab = Lab::of_own(loaded.own.start(1), Rc::clone(&loaded.own));
+        let mut lab = Lab::from_custom_lesson(
+            loaded.custom_lesson.start(1),
+            Rc::clone(&loaded.custom_lesson),
+        );
         if let Some(certificates) = certificates {
             lab.set_certificates(certificates);
         }
@@ -102,9 +105,9 @@ impl<'a> Trial<'a> {
         let mut tests = Self {
             loaded,
             checkpoints: vec![start],
-            flaws: Vec::new(),
-            played: 0,
-            with_shared: false,
+            failures: Vec::new(),
+            test_count: 0,
+            include_shared: false,
         };
         tests.solutions();
         tests
@@ -113,22 +116,22 @@ impl<'a> Trial<'a> {
     /// Runs the remaining tests, unless there's already a failure. When a solution is broken, most
     /// other tests would fail for the same reason.
     #[must_use]
-    pub fn all(mut self) -> Self {
-        if self.flaws.is_empty() {
-            self.alternatives();
-            self.near_misses();
-            self.notes();
-            self.situations();
-            self.routes();
+    pub fn run_all(mut self) -> Self {
+        if self.failures.is_empty() {
+            self.run_alternatives();
+            self.run_near_misses();
+            self.run_notes();
+            self.run_situations();
+            self.run_routes();
         }
         self
     }
 
     /// Summarizes the results, as in "3 steps, 12 tests passed."
     pub fn summary(&self) -> String {
-        let steps = view::counted(self.loaded.authored.lesson.steps.len(), "step");
-        let tests = view::counted(self.played, "test");
-        match self.flaws.len() {
+        let steps = view::pluralize(self.loaded.authored.lesson.steps.len(), "step");
+        let tests = view::pluralize(self.test_count, "test");
+        match self.failures.len() {
             0 => format!("{steps}, {tests} passed."),
             failed => format!("{steps}, {failed} of {tests} failed."),
         }
@@ -136,23 +139,23 @@ impl<'a> Trial<'a> {
 
     /// Returns `true` if a test needed a cryptographic job that couldn't be run, which makes the
     /// failures unreliable.
-    pub fn lacked_job(&self) -> bool {
+    pub fn skipped_job(&self) -> bool {
         self.checkpoints[0].skipped_job.get()
     }
 
     /// Tests that each of a step's alternatives completes the step.
-    pub fn alternatives(&mut self) {
+    pub fn run_alternatives(&mut self) {
         self.step_scripts(true);
     }
 
     /// Tests that none of a step's near misses completes the step.
-    pub fn near_misses(&mut self) {
+    pub fn run_near_misses(&mut self) {
         self.step_scripts(false);
     }
 
     /// Tests that each coach note appears after its `example` script, but not after any of its
     /// `never` scripts.
-    pub fn notes(&mut self) {
+    pub fn run_notes(&mut self) {
         let authored = &self.loaded.authored;
         for (index, note) in authored.lesson.coach.iter().enumerate() {
             let Some(line) = self.line_to_report(authored.lines.notes[index]) else {
@@ -160,11 +163,11 @@ impl<'a> Trial<'a> {
             };
             let name = format!("the note \"{}\"", note.id);
 
-            let example = &authored.examples[index];
+            let example = &authored.note_examples[index];
             let (lab, lines) = self.starting_point(example);
             self.test(lab, line, "coach.example:", |lab| {
                 let (setup, last) = split_last_line(lines);
-                script::play(lab, setup)?;
+                script::run(lab, setup)?;
                 if lab.notes.contains(&note.id) {
                     return Err(format!(
                         "{name} appears too early, before the last line of its example."
@@ -177,14 +180,14 @@ impl<'a> Trial<'a> {
                         "{name} doesn't appear after the input {example:?}."
                     ));
                 }
-                lab.check_claims(&authored.note_claims, &note.id, &name)
+                lab.check_claims(&authored.note_assumptions, &note.id, &name)
             });
 
-            for counterexample in &authored.silences[index] {
+            for counterexample in &authored.note_counterexamples[index] {
                 let (lab, lines) = self.starting_point(counterexample);
                 self.test(lab, line, "coach.never:", |lab| {
                     let (setup, last) = split_last_line(lines);
-                    script::play(lab, setup)?;
+                    script::run(lab, setup)?;
                     lab.capture_notes(last)?;
                     if lab.notes.contains(&note.id) {
                         return Err(format!(
@@ -198,21 +201,21 @@ impl<'a> Trial<'a> {
     }
 
     /// Tests that each situation's example leads to it, and that its `way` script recovers from it.
-    pub fn situations(&mut self) {
+    pub fn run_situations(&mut self) {
         let authored = &self.loaded.authored;
         for (index, situation) in authored.lesson.situations.iter().enumerate() {
             let Some(line) = self.line_to_report(authored.lines.situations[index]) else {
                 continue;
             };
-            let (lab, lines) = self.starting_point(&authored.arrivals[index]);
+            let (lab, lines) = self.starting_point(&authored.situation_examples[index]);
             self.test(lab, line, "situations:", |lab| {
-                lab.check_situation(situation, lines, &authored.situation_claims)
+                lab.check_situation(situation, lines, &authored.situation_assumptions)
             });
         }
     }
 
     /// Tests that each route completes the expected steps and triggers the expected coach notes.
-    pub fn routes(&mut self) {
+    pub fn run_routes(&mut self) {
         let authored = &self.loaded.authored;
         for (route, line) in authored.routes.iter().zip(&authored.lines.routes) {
             let (lab, lines) = self.starting_point(&route.lines);
@@ -236,7 +239,7 @@ impl<'a> Trial<'a> {
         for (index, (step, line)) in lesson.steps.iter().zip(&authored.lines.steps).enumerate() {
             let before = self.checkpoints[index].clone();
             self.test(before.clone(), *line, "text:", |lab| {
-                lab.check_text(step, &authored.step_claims)
+                lab.check_text(step, &authored.step_assumptions)
             });
             let solved = self.test(before.clone(), *line, "solution:", |lab| {
                 lab.check_solution(lesson, index)
@@ -263,7 +266,7 @@ impl<'a> Trial<'a> {
         let authored = &self.loaded.authored;
         let reachable_steps = authored.lesson.steps.iter().take(self.checkpoints.len());
         for (index, step) in reachable_steps.enumerate() {
-            let tests = &authored.trials[index];
+            let tests = &authored.step_tests[index];
             let (field, scripts) = if should_complete {
                 ("alternatives:", &tests.alternatives)
             } else {
@@ -294,14 +297,14 @@ impl<'a> Trial<'a> {
         field: &str,
         check: impl FnOnce(&mut TestLab) -> TestResult,
     ) -> Option<TestLab> {
-        self.played += 1;
+        self.test_count += 1;
         let Err(reason) = check(&mut lab) else {
             return Some(lab);
         };
 
-        self.flaws.push(Flaw {
+        self.failures.push(TestFailure {
             line,
-            message: visible(&format!("{field} {reason}")).into_owned(),
+            message: escape_control(&format!("{field} {reason}")).into_owned(),
             screen: lab.recent_output(),
         });
         None
@@ -325,7 +328,7 @@ impl<'a> Trial<'a> {
     /// Returns the line number for failures of a coach note or situation, or `None` to skip it.
     /// `line` is `None` for one that's defined in the shared file.
     fn line_to_report(&self, line: Option<usize>) -> Option<usize> {
-        line.or(self.with_shared.then_some(0))
+        line.or(self.include_shared.then_some(0))
     }
 }
 
@@ -344,7 +347,7 @@ struct TestLab {
     skipped_job: Rc<Cell<bool>>,
 }
 
-impl Stage for TestLab {
+impl ScriptDriver for TestLab {
     fn lab(&mut self) -> &mut Lab {
         &mut self.lab
     }
@@ -409,14 +412,14 @@ impl TestLab {
             .collect();
         lines[lines.len().saturating_sub(SCREEN_LINES)..]
             .iter()
-            .map(|line| visible(&line.replace('\t', " ")).into_owned())
+            .map(|line| escape_control(&line.replace('\t', " ")).into_owned())
             .collect()
     }
 
     /// Runs a script, leaving only the coach notes that it triggers in `self.notes`.
     fn capture_notes(&mut self, lines: &[String]) -> TestResult {
         self.notes.clear();
-        script::play(self, lines)
+        script::run(self, lines)
     }
 
     fn has_completed(&self, step: &str) -> bool {
@@ -436,7 +439,7 @@ impl TestLab {
         claims
             .iter()
             .filter(|(owner, _)| owner == id)
-            .all(|(_, claim)| claim.is_reached(&script::scene(&self.lab), &|_| false))
+            .all(|(_, claim)| claim.is_met(&script::scene(&self.lab), &|_| false))
     }
 
     /// Checks the `states` conditions of a note or situation after its example has run. The error
@@ -463,7 +466,7 @@ impl TestLab {
             .current_step()
             .is_some_and(|current| current.id == step)
         {
-            for sentence in self.lab.missing(FIRST_TERMINAL, true) {
+            for sentence in self.lab.step_feedback(FIRST_TERMINAL, true) {
                 message += " ";
                 message += &view::plain_sentence(&sentence);
             }
@@ -482,7 +485,7 @@ impl TestLab {
 
     /// Checks that just pressing Enter doesn't complete any step.
     fn check_initial_state(&mut self, lesson: &Lesson) -> TestResult {
-        script::play(self, &[""])?;
+        script::run(self, &[""])?;
         if let Some(step) = lesson
             .steps
             .iter()
@@ -505,7 +508,7 @@ impl TestLab {
 
         let expanded: String = std::iter::once(&step.text)
             .chain(step.hints.iter().map(|hint| &hint.text))
-            .map(|text| saved::write(&self.lab.filled(text, FIRST_TERMINAL)))
+            .map(|text| saved::write(&self.lab.fill_placeholders(text, FIRST_TERMINAL)))
             .collect();
         let unexpanded = expanded
             .split('{')
@@ -549,7 +552,7 @@ impl TestLab {
         }
 
         for id in &self.notes {
-            if lesson.note(id).is_some_and(|note| note.teaches.is_some()) {
+            if lesson.note(id).is_some_and(|note| note.takeaway.is_some()) {
                 return Err(format!(
                     "the solution triggers the coach note \"{id}\", which counts as a mistake."
                 ));
@@ -570,7 +573,7 @@ impl TestLab {
         claims: &[(String, Goal)],
     ) -> TestResult {
         let name = format!("the situation \"{}\"", situation.id);
-        script::play(self, example)?;
+        script::run(self, example)?;
 
         // Skip past optional steps that the situation doesn't apply to.
         while let Some(step) = self.lab.current_step()
@@ -604,12 +607,12 @@ impl TestLab {
             script::LEARNER_PASSWORD.to_owned()
         };
         let recovery: Vec<_> = situation
-            .way
+            .recovery
             .iter()
-            .map(|line| line.replace(course::YOURS, &password))
+            .map(|line| line.replace(course::PASSWORD_PLACEHOLDER, &password))
             .collect();
 
-        script::play(self, &recovery)?;
+        script::run(self, &recovery)?;
         if !recovery.is_empty() && self.situation_id() == Some(&situation.id) {
             return Err(format!(
                 "{name} still applies after the lines in its `way` field run."
@@ -633,7 +636,7 @@ impl TestLab {
         }
 
         let (setup, last) = split_last_line(lines);
-        script::play(self, setup)?;
+        script::run(self, setup)?;
         self.notes.clear();
         script::attempt(self, last)?;
 

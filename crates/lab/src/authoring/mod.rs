@@ -3,9 +3,9 @@
 //! There are two ways to create one:
 //!
 //! - A **task** starts from a snapshot of a sandbox. The instructor fills in a [`Draft`] with
-//!   instructions and a list of goal conditions, each represented by [`Aim`].
+//!   instructions and a list of goal conditions, each represented by [`TaskCriterion`].
 //! - A **custom lesson** is a TOML file in the same format as the built-in lessons. [`load`] parses
-//!   and validates it, and [`Trial`] runs its test cases, which are written as [`script`]s.
+//!   and validates it, and [`LessonTests`] runs its test cases, which are written as [`script`]s.
 //!
 //! A [`Handout`] packages either kind as a file or link for learners.
 
@@ -18,9 +18,12 @@ mod suggest;
 mod task;
 mod validate;
 
-pub use criteria::{AIMS, Aim, AimKind};
+pub use criteria::{CRITERION_KINDS, CriterionKind, TaskCriterion};
 pub use handout::{EXAM_MINUTES, Handout, LINK_MAX};
-pub use lesson_file::{SCHEMA, TEMPLATE, Written, load, load_all};
-pub use lesson_tests::{Flaw, RunJob, Trial};
-pub use suggest::aims_between;
-pub use task::{Draft, HIDDEN};
+pub use lesson_file::{LessonFile, SCHEMA, TEMPLATE, load, load_all};
+pub use lesson_tests::{LessonTests, RunJob, TestFailure};
+pub use suggest::suggest_criteria;
+pub use task::{Draft, HIDEABLE};
+
+#[doc(hidden)]
+pub use crate::deprecated::authoring::*;

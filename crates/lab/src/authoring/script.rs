@@ -1,7 +1,7 @@
 //! Runs the scripts that make up a lesson's solutions and test cases.
 //!
 //! A script is a list of input lines, which are entered after their placeholders are expanded. The
-//! prefixes `$ ` and `> ` mark input for a shell (see [`Lab::place_line`]). A line that starts with
+//! prefixes `$ ` and `> ` mark input for a shell (see [`Lab::route_line`]). A line that starts with
 //! `^` is a shortcut, such as `^start`. `docs/lesson-format.md` lists the shortcuts.
 
 use crate::{
@@ -9,6 +9,9 @@ use crate::{
     host::Flavour,
     lab::{FIRST_TERMINAL, Input, Lab, TerminalId},
 };
+
+#[doc(hidden)]
+pub use crate::deprecated::authoring_script::*;
 
 /// The password that a script enters wherever a learner would choose their own.
 pub const LEARNER_PASSWORD: &str = "Own-Passw0rd";
@@ -37,7 +40,7 @@ const SHORTCUTS: &str = "^before, ^connect, ^start, ^start-cli, ^tool, ^as-admin
                          ^elsewhere, ^C, ^D, ^done";
 
 /// Delivers a script's input to a lab and handles the resulting effects.
-pub trait Stage {
+pub trait ScriptDriver {
     /// Returns the lab that the script runs in.
     fn lab(&mut self) -> &mut Lab;
 
@@ -55,21 +58,22 @@ pub trait Stage {
 ///
 /// # Errors
 /// Fails if a shortcut or step ID is unknown, or if the script is too long or too deeply nested.
-pub fn play(driver: &mut impl Stage, lines: &[impl AsRef<str>]) -> Result<(), String> {
+pub fn run(driver: &mut impl ScriptDriver, lines: &[impl AsRef<str>]) -> Result<(), String> {
     Interpreter::new(driver).run(lines)
 }
 
 /// Runs a script, then chooses **I'm done** if that's all that the current step still needs.
 ///
 /// # Errors
-/// Fails for the same reasons as [`play`].
-pub fn attempt(driver: &mut impl Stage, lines: &[impl AsRef<str>]) -> Result<(), String> {
+/// Fails for the same reasons as [`run`].
+pub fn attempt(driver: &mut impl ScriptDriver, lines: &[impl AsRef<str>]) -> Result<(), String> {
     Interpreter::new(driver).attempt(lines)
 }
 
 /// Expands a line's placeholders, using [`LEARNER_PASSWORD`] for a password that the learner picks.
-pub fn filled(lab: &Lab, line: &str) -> String {
-    course::filled(line, &scene(lab)).replace(course::YOURS, LEARNER_PASSWORD)
+pub fn expand_line(lab: &Lab, line: &str) -> String {
+    course::expand_placeholders(line, &scene(lab))
+        .replace(course::PASSWORD_PLACEHOLDER, LEARNER_PASSWORD)
 }
 
 /// Returns the scene for evaluating facts from the lab's first terminal.
@@ -82,13 +86,13 @@ pub fn scene(lab: &Lab) -> Scene<'_> {
 
 /// Runs one script, expanding its shortcuts and enforcing the limits on length and nesting.
 struct Interpreter<'a> {
-    driver: &'a mut dyn Stage,
+    driver: &'a mut dyn ScriptDriver,
     line_count: usize,
     depth: usize,
 }
 
 impl<'a> Interpreter<'a> {
-    fn new(driver: &'a mut dyn Stage) -> Self {
+    fn new(driver: &'a mut dyn ScriptDriver) -> Self {
         Self {
             driver,
             line_count: 0,
@@ -116,7 +120,7 @@ impl<'a> Interpreter<'a> {
 
     fn attempt(&mut self, lines: &[impl AsRef<str>]) -> Result<(), String> {
         self.run(lines)?;
-        if self.driver.lab().waits_for_word(FIRST_TERMINAL) {
+        if self.driver.lab().awaits_confirmation(FIRST_TERMINAL) {
             self.driver.enter(FIRST_TERMINAL, Input::Check);
         }
         Ok(())
@@ -127,8 +131,8 @@ impl<'a> Interpreter<'a> {
             return self.run_shortcut(shortcut);
         }
 
-        let line = filled(self.driver.lab(), line);
-        if let Some((terminal, line)) = self.driver.lab().place_line(FIRST_TERMINAL, &line) {
+        let line = expand_line(self.driver.lab(), line);
+        if let Some((terminal, line)) = self.driver.lab().route_line(FIRST_TERMINAL, &line) {
             self.driver.enter(terminal, Input::Line(line.to_owned()));
         }
         Ok(())
@@ -246,7 +250,7 @@ impl<'a> Interpreter<'a> {
             approvals: 0,
         };
         for (_, solution) in self.solutions() {
-            if !has_token.holds(&scene(self.driver.lab())) {
+            if !has_token.is_true(&scene(self.driver.lab())) {
                 self.run(&solution)?;
             }
         }
@@ -280,7 +284,7 @@ impl<'a> Interpreter<'a> {
         let is_at_shell = lab
             .session(terminal)
             .is_some_and(|session| session.program() == "shell");
-        let line = filled(lab, line);
+        let line = expand_line(lab, line);
 
         if is_at_shell {
             self.driver

@@ -2,10 +2,10 @@
 
 use dojo_cluster::{
     hsm::{Service, User, UserType},
-    hsm_text::user_type_word,
+    hsm_text::user_type_name,
 };
 
-use super::Aim;
+use super::TaskCriterion;
 use crate::{
     course::{Fact, Quantifier, Scene},
     host::World,
@@ -18,10 +18,10 @@ const MAX_LISTED: usize = 40;
 ///
 /// If there are any, the list also gets conditions that pin down the final set of users, so that
 /// learners can't add or delete others along the way.
-pub fn aims_between(start: &World, solved: &World) -> Vec<Aim> {
+pub fn suggest_criteria(start: &World, solved: &World) -> Vec<TaskCriterion> {
     let mut criteria = Vec::new();
     for criterion in [start, solved].into_iter().flat_map(candidates) {
-        if !criteria.contains(&criterion) && criterion.holds(solved) && !criterion.holds(start) {
+        if !criteria.contains(&criterion) && criterion.is_met(solved) && !criterion.is_met(start) {
             criteria.push(criterion);
         }
     }
@@ -37,8 +37,8 @@ pub fn aims_between(start: &World, solved: &World) -> Vec<Aim> {
     if !criteria.is_empty() && (1..=MAX_LISTED).contains(&names.len()) {
         let names = names.join(", ");
         for kind in ["users", "no-other-users"] {
-            let criterion = Aim::new(kind, &[&names]);
-            if criterion.holds(solved) {
+            let criterion = TaskCriterion::new(kind, &[&names]);
+            if criterion.is_met(solved) {
                 criteria.push(criterion);
             }
         }
@@ -51,7 +51,7 @@ fn is_locked_out(world: &World, name: &str) -> bool {
         name: name.to_owned(),
         on: Quantifier::Somewhere,
     };
-    fact.holds(&Scene {
+    fact.is_true(&Scene {
         world,
         session: None,
     })
@@ -72,25 +72,28 @@ fn users(world: &World) -> impl Iterator<Item = &User> {
 }
 
 /// Lists conditions about the cluster, users, and keys in `world`, whether or not they're true.
-fn candidates(world: &World) -> Vec<Aim> {
-    let mut criteria = vec![Aim::new("state", &[world.cluster.state().word()])];
+fn candidates(world: &World) -> Vec<TaskCriterion> {
+    let mut criteria = vec![TaskCriterion::new("state", &[world.cluster.state().word()])];
 
     for user in users(world) {
         let name = user.name();
-        criteria.push(Aim::new("user", &[name, user_type_word(user.user_type())]));
+        criteria.push(TaskCriterion::new(
+            "user",
+            &[name, user_type_name(user.user_type())],
+        ));
         for kind in ["no-user", "unlocked", "locked"] {
-            criteria.push(Aim::new(kind, &[name]));
+            criteria.push(TaskCriterion::new(kind, &[name]));
         }
         for purpose in ["quorum", "login"] {
-            criteria.push(Aim::new("registered", &[name, purpose]));
+            criteria.push(TaskCriterion::new("registered", &[name, purpose]));
         }
     }
 
     for comparison in ["users", "passwords"] {
-        criteria.push(Aim::new("agree", &[comparison]));
+        criteria.push(TaskCriterion::new("agree", &[comparison]));
     }
     for kind in ["healthy", "configured", "cli-configured", "certificate"] {
-        criteria.push(Aim::new(kind, &[]));
+        criteria.push(TaskCriterion::new(kind, &[]));
     }
 
     for node in world.cluster.nodes() {
@@ -98,16 +101,19 @@ fn candidates(world: &World) -> Vec<Aim> {
         for service in Service::ALL {
             let number = service.number().to_string();
             let minimum = hsm.m_value(service).to_string();
-            criteria.push(Aim::new("m-value", &[&number, &minimum]));
+            criteria.push(TaskCriterion::new("m-value", &[&number, &minimum]));
         }
 
         let token_keys = hsm.keys().iter().filter(|key| key.is_token());
         for key in token_keys.take(MAX_LISTED) {
             let label = format!("label={}", key.label);
-            criteria.push(Aim::new("key", &[&label]));
-            criteria.push(Aim::new("no-key", &[&label]));
-            for name in &key.shared {
-                criteria.push(Aim::new("key", &[&format!("{label} shared={name}")]));
+            criteria.push(TaskCriterion::new("key", &[&label]));
+            criteria.push(TaskCriterion::new("no-key", &[&label]));
+            for name in &key.shared_with {
+                criteria.push(TaskCriterion::new(
+                    "key",
+                    &[&format!("{label} shared={name}")],
+                ));
             }
         }
     }

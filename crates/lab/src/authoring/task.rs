@@ -1,16 +1,16 @@
 //! Builds a task, which is a one-step lesson that starts from a lab that the instructor prepared.
 
-use dojo_base::{saved::Value, text::visible};
+use dojo_base::{saved::Value, text::escape_control};
 use serde::{Deserialize, Serialize};
 
-use super::Aim;
+use super::TaskCriterion;
 use crate::{
-    course::{Block, Document, Goal, Lesson, Step, drill::words},
-    lab::{Lab, Own, Preparation},
+    course::{Block, Document, Goal, Lesson, Step, drill::parse_inline},
+    lab::{CustomLesson, Lab, TaskOptions},
 };
 
 /// The ID and label of each part of the interface that a task can hide from learners.
-pub const HIDDEN: [(&str, &str); 5] = [
+pub const HIDEABLE: [(&str, &str); 5] = [
     ("history", "Terminal history"),
     ("faults", "Faults tab"),
     ("users", "Users tab"),
@@ -18,8 +18,8 @@ pub const HIDDEN: [(&str, &str); 5] = [
     ("picture", "Cluster diagram"),
 ];
 
-/// The number of entries at the start of [`HIDDEN`] that a new draft hides. These belong to the
-/// task's [`Preparation`], and the remaining entries belong to its step.
+/// The number of entries at the start of [`HIDEABLE`] that a new draft hides. These belong to the
+/// task's [`TaskOptions`], and the remaining entries belong to its step.
 const HIDDEN_BY_DEFAULT: usize = 2;
 
 const MAX_TITLE_CHARS: usize = 100;
@@ -33,10 +33,11 @@ pub struct Draft {
     /// The instructions. Blank lines separate paragraphs, lines that start with `- ` are list
     /// items, and indented lines are code.
     pub text: String,
-    /// The IDs of the entries in [`HIDDEN`] that the instructor chose to hide.
+    /// The IDs of the entries in [`HIDEABLE`] that the instructor chose to hide.
     pub hidden: Vec<String>,
     /// The conditions that must all be met to complete the task.
-    pub aims: Vec<Aim>,
+    #[serde(rename = "aims")]
+    pub criteria: Vec<TaskCriterion>,
     /// The exam time limit exactly as it was typed, which may not be a number.
     #[serde(default)]
     pub minutes: String,
@@ -44,7 +45,7 @@ pub struct Draft {
 
 impl Default for Draft {
     fn default() -> Self {
-        let hidden = HIDDEN[..HIDDEN_BY_DEFAULT]
+        let hidden = HIDEABLE[..HIDDEN_BY_DEFAULT]
             .iter()
             .map(|(id, _)| (*id).to_owned())
             .collect();
@@ -52,14 +53,14 @@ impl Default for Draft {
             title: String::new(),
             text: String::new(),
             hidden,
-            aims: Vec::new(),
+            criteria: Vec::new(),
             minutes: String::new(),
         }
     }
 }
 
 impl Draft {
-    /// Returns `true` if the task hides the entry in [`HIDDEN`] with this ID.
+    /// Returns `true` if the task hides the entry in [`HIDEABLE`] with this ID.
     pub fn hides(&self, id: &str) -> bool {
         self.hidden.iter().any(|hidden| hidden == id)
     }
@@ -69,15 +70,15 @@ impl Draft {
     ///
     /// # Errors
     /// Returns a message for the instructor if the draft is incomplete or invalid.
-    pub fn task(&self, start: &Lab, screens: Option<Value>) -> Result<Own, String> {
+    pub fn build_task(&self, start: &Lab, screens: Option<Value>) -> Result<CustomLesson, String> {
         self.validate(start)?;
 
-        let preparation = Preparation {
+        let preparation = TaskOptions {
             screens: if self.hides("history") { None } else { screens },
-            has_faults: !self.hides("faults"),
+            allows_faults: !self.hides("faults"),
         };
         self.lesson(start)
-            .and_then(|lesson| Own::of_task(lesson, start, preparation))
+            .and_then(|lesson| CustomLesson::new_task(lesson, start, preparation))
             .map_err(|reason| format!("Couldn't create the task: {reason}."))
     }
 
@@ -98,13 +99,13 @@ impl Draft {
                 "The instructions can't be longer than {MAX_TEXT_CHARS} characters."
             ));
         }
-        if self.aims.is_empty() {
+        if self.criteria.is_empty() {
             return Err("Add at least one goal condition.".to_owned());
         }
         if self
-            .aims
+            .criteria
             .iter()
-            .all(|criterion| criterion.holds(start.world()))
+            .all(|criterion| criterion.is_met(start.world()))
         {
             return Err(
                 "Every goal condition is already true at the start, so learners would have \
@@ -117,10 +118,10 @@ impl Draft {
 
     fn lesson(&self, start: &Lab) -> Result<Lesson, String> {
         let mut goals = Vec::new();
-        for criterion in &self.aims {
+        for criterion in &self.criteria {
             let goal = criterion.goal()?;
-            let message = words(&format!("Goal not met: {}", criterion.sentence()));
-            goals.push(Goal::Worded(Box::new(goal), message));
+            let message = parse_inline(&format!("Goal not met: {}", criterion.sentence()));
+            goals.push(Goal::WithMessage(Box::new(goal), message));
         }
 
         let step = Step {
@@ -130,12 +131,12 @@ impl Draft {
             irreversible: None,
             text: parse_text(&self.text),
             asides: Vec::new(),
-            conceals: HIDDEN[HIDDEN_BY_DEFAULT..]
+            hidden_views: HIDEABLE[HIDDEN_BY_DEFAULT..]
                 .iter()
                 .filter(|(id, _)| self.hides(id))
                 .map(|(id, _)| (*id).to_owned())
                 .collect(),
-            by_word: true,
+            needs_confirmation: true,
             hints: Vec::new(),
             solution: Vec::new(),
             goal: Goal::AllOf(goals),
@@ -143,24 +144,24 @@ impl Draft {
 
         Ok(Lesson {
             id: "task".to_owned(),
-            title: visible(self.title.trim()).into_owned(),
+            title: escape_control(self.title.trim()).into_owned(),
             summary: String::new(),
             minutes: 0,
             audience: String::new(),
             host: start.start().flavour.id().to_owned(),
             world: start.start().preset.id().to_owned(),
             client: "both".to_owned(),
-            chooses: None,
+            chosen_credentials: None,
             changes: Vec::new(),
             text: parse_text(
                 "This lab was set up for you and doesn't affect your other work. When you finish \
                  the task, choose \"I'm done.\"",
             ),
-            shows: None,
+            featured_view: None,
             findings: Vec::new(),
             next: None,
             steps: vec![step],
-            goals: String::new(),
+            goals_digest: String::new(),
             situations: Vec::new(),
             coach: Vec::new(),
         })
@@ -172,7 +173,7 @@ fn parse_text(text: &str) -> Document {
     let mut blocks = Vec::new();
     let mut in_block = false;
     for line in text.lines() {
-        let line = visible(&line.replace('\t', "    ")).into_owned();
+        let line = escape_control(&line.replace('\t', "    ")).into_owned();
         if line.trim().is_empty() {
             in_block = false;
             continue;
@@ -181,18 +182,20 @@ fn parse_text(text: &str) -> Document {
         let current = if in_block { blocks.last_mut() } else { None };
         if line.starts_with("  ") {
             match current {
-                Some(Block::Listing(code)) => *code += &format!("\n{}", line.trim()),
-                _ => blocks.push(Block::Listing(line.trim().to_owned())),
+                Some(Block::Code(code)) => *code += &format!("\n{}", line.trim()),
+                _ => blocks.push(Block::Code(line.trim().to_owned())),
             }
         } else if let Some(item) = line.strip_prefix("- ") {
             match current {
-                Some(Block::Points(items)) => items.push(words(item)),
-                _ => blocks.push(Block::Points(vec![words(item)])),
+                Some(Block::List(items)) => items.push(parse_inline(item)),
+                _ => blocks.push(Block::List(vec![parse_inline(item)])),
             }
         } else {
             match current {
-                Some(Block::Paragraph(paragraph)) => paragraph.extend(words(&format!(" {line}"))),
-                _ => blocks.push(Block::Paragraph(words(&line))),
+                Some(Block::Paragraph(paragraph)) => {
+                    paragraph.extend(parse_inline(&format!(" {line}")));
+                }
+                _ => blocks.push(Block::Paragraph(parse_inline(&line))),
             }
         }
         in_block = true;

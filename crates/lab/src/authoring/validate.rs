@@ -5,7 +5,7 @@
 
 use dojo_cluster::{
     cloud::Fault,
-    hsm::{Opcode, Service, is_user_name},
+    hsm::{Opcode, Service, is_valid_user_name},
 };
 
 use crate::{
@@ -20,9 +20,9 @@ pub(super) fn check_goal(goal: &Goal, world: &World) -> Result<(), String> {
         Goal::AllOf(goals) | Goal::AnyOf(goals) | Goal::NoneOf(goals) => {
             goals.iter().try_for_each(|goal| check_goal(goal, world))
         }
-        Goal::Worded(goal, _) => check_goal(goal, world),
-        Goal::Holds(fact) => check_fact(fact, world),
-        Goal::Happened(pattern) => check_event(pattern, world),
+        Goal::WithMessage(goal, _) => check_goal(goal, world),
+        Goal::Fact(fact) => check_fact(fact, world),
+        Goal::Event(pattern) => check_event(pattern, world),
     }
 }
 
@@ -31,8 +31,8 @@ pub(super) fn apply_change(change: &Change, world: &mut World) -> Result<(), Str
     if let Some(server) = &change.server {
         check_address(server, world)?;
     }
-    if let WorldChange::HasUser { name, .. } = &change.what
-        && !is_user_name(name)
+    if let WorldChange::SetUser { name, .. } = &change.action
+        && !is_valid_user_name(name)
     {
         return Err(format!("\"{name}\" isn't a valid username"));
     }
@@ -41,13 +41,13 @@ pub(super) fn apply_change(change: &Change, world: &mut World) -> Result<(), Str
 
 fn check_fact(fact: &Fact, world: &World) -> Result<(), String> {
     match fact {
-        Fact::KeyWith { words, .. } => keys::check(words)?,
-        Fact::Planned { fault, at } => {
+        Fact::KeyWith { attributes, .. } => keys::validate_conditions(attributes)?,
+        Fact::FaultPlanned { fault, address: at } => {
             check_fault(fault)?;
             check_address(at, world)?;
         }
         Fact::TopProgram(name) => check_program(name)?,
-        Fact::MValue { service, .. } if Service::find((*service).into()).is_none() => {
+        Fact::MValue { service, .. } if Service::from_number((*service).into()).is_none() => {
             return Err(format!(
                 "there's no quorum service {service} (use 3 for user management or 4 for quorum \
                  settings)"
@@ -63,7 +63,7 @@ fn check_fact(fact: &Fact, world: &World) -> Result<(), String> {
 }
 
 fn check_event(pattern: &EventPattern, world: &World) -> Result<(), String> {
-    if pattern.stream == Stream::AuditLog && Opcode::find(&pattern.name).is_none() {
+    if pattern.stream == Stream::AuditLog && Opcode::from_name(&pattern.name).is_none() {
         return Err(format!(
             "there's no audit log opcode named \"{}\"",
             pattern.name
@@ -95,7 +95,7 @@ fn check_address(address: &str, world: &World) -> Result<(), String> {
 }
 
 fn check_fault(fault: &str) -> Result<(), String> {
-    match Fault::find_all(fault) {
+    match Fault::parse_list(fault) {
         Some(_) => Ok(()),
         None => Err(StagingError::InvalidFault(fault.to_owned()).to_string()),
     }

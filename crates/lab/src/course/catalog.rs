@@ -51,7 +51,7 @@ impl Entry {
     }
 
     /// Returns `true` for a repair drill, which has one fixed problem instead of generated ones.
-    pub fn is_repair(&self) -> bool {
+    pub fn is_repair_drill(&self) -> bool {
         self.id.starts_with("repair-")
     }
 
@@ -73,10 +73,10 @@ static CATALOG: &[Entry] = include!(concat!(env!("OUT_DIR"), "/catalogue.rs"));
 /// The name and contents of each lesson's JSON file, in catalog order. The web app's release build
 /// fetches these files instead of embedding them.
 #[cfg(not(in_parts))]
-pub static TEXTS: &[(&str, &str)] = include!(concat!(env!("OUT_DIR"), "/texts.rs"));
+pub static LESSON_FILES: &[(&str, &str)] = include!(concat!(env!("OUT_DIR"), "/texts.rs"));
 
 /// Returns the built-in lessons in the order that they're offered to learners.
-pub fn catalogue() -> &'static [Entry] {
+pub fn catalog() -> &'static [Entry] {
     CATALOG
 }
 
@@ -103,7 +103,7 @@ impl std::error::Error for LessonMismatch {}
 impl Exercise {
     /// Looks up a lesson ID such as `users` or a drill ID such as `drill-easy-4711`.
     pub fn find(id: &str) -> Option<Self> {
-        let drill = DrillId::find(id);
+        let drill = DrillId::parse(id);
         let entry_id = drill.map_or(id, |drill| drill.template());
         let entry = CATALOG.iter().find(|entry| entry.id == entry_id)?;
         Some(Self { entry, drill })
@@ -148,7 +148,7 @@ impl Exercise {
 #[cfg(not(target_arch = "wasm32"))]
 pub fn built_in(id: &str) -> Option<Lesson> {
     let exercise = Exercise::find(id)?;
-    let (_, text) = TEXTS
+    let (_, text) = LESSON_FILES
         .iter()
         .find(|(file, _)| *file == exercise.entry.file)?;
     exercise.read(text).ok()
@@ -170,9 +170,9 @@ mod tests {
     #[test]
     fn catalog_entries_match_their_lessons() {
         let lessons = lessons();
-        assert_eq!(catalogue().len(), lessons.len());
+        assert_eq!(catalog().len(), lessons.len());
 
-        for (entry, lesson) in catalogue().iter().zip(&lessons) {
+        for (entry, lesson) in catalog().iter().zip(&lessons) {
             let id = entry.id;
             assert_eq!(id, lesson.id);
             assert_eq!(entry.title, lesson.title, "{id}");
@@ -189,7 +189,7 @@ mod tests {
 
     #[test]
     fn lesson_files_round_trip() {
-        for (file, text) in TEXTS {
+        for (file, text) in LESSON_FILES {
             let lesson: Lesson = saved::read(text).unwrap();
             assert_eq!(saved::write(&lesson), *text, "{file}");
         }
@@ -198,13 +198,13 @@ mod tests {
     #[test]
     fn rejects_a_file_that_does_not_match_the_entry() {
         let exercise = Exercise::find("activate-linux").unwrap();
-        let (_, text) = TEXTS
+        let (_, text) = LESSON_FILES
             .iter()
             .find(|(file, _)| *file == exercise.entry.file)
             .unwrap();
         assert!(exercise.read(text).is_ok());
 
-        let (_, other_lesson) = TEXTS
+        let (_, other_lesson) = LESSON_FILES
             .iter()
             .find(|(file, _)| file.contains("windows"))
             .unwrap();
@@ -233,7 +233,7 @@ mod tests {
 
     #[test]
     fn rejects_deeply_nested_goals() {
-        let text = TEXTS[0].1;
+        let text = LESSON_FILES[0].1;
         let goal = r#""goal":{"#;
         let deep = text.replacen(
             goal,

@@ -35,7 +35,7 @@ impl Guide {
     }
 
     /// Returns the ID of the step that this guide completes.
-    pub fn step(&self) -> &str {
+    pub fn step_id(&self) -> &str {
         &self.step_id
     }
 
@@ -68,7 +68,8 @@ impl Guide {
             self.position += 1;
         }
 
-        let line = placeholders::filled(self.lines.get(self.position)?, scene).into_owned();
+        let line =
+            placeholders::expand_placeholders(self.lines.get(self.position)?, scene).into_owned();
         self.position += 1;
         Some(line)
     }
@@ -78,7 +79,7 @@ impl Guide {
         if let Some(situation) = lesson.situation(step, scene)
             && self.recoveries < MAX_RECOVERIES
         {
-            self.lines.clone_from(&situation.way);
+            self.lines.clone_from(&situation.recovery);
             self.recoveries += 1;
         } else {
             self.lines.clone_from(&step.solution);

@@ -21,7 +21,7 @@ impl<'a> Hints<'a> {
             .hints
             .iter()
             .enumerate()
-            .filter(|(_, hint)| hint.when.is_reached(scene, &|_| false))
+            .filter(|(_, hint)| hint.when.is_met(scene, &|_| false))
             .map(|(index, hint)| (index, &hint.text));
         Self {
             situation: lesson.situation(step, scene),
@@ -61,7 +61,7 @@ pub enum Hint<'a> {
 
 impl HintLadder {
     /// Returns the next hint without revealing it, or `None` if there are no more.
-    pub fn next<'a>(&self, hints: &Hints<'a>) -> Option<Hint<'a>> {
+    pub fn peek<'a>(&self, hints: &Hints<'a>) -> Option<Hint<'a>> {
         if let Some(situation) = hints.situation
             && !self.has_explained(situation)
         {
@@ -76,8 +76,8 @@ impl HintLadder {
     }
 
     /// Marks the next hint as revealed and returns it, or returns `None` if there are no more.
-    pub fn climb<'a>(&mut self, hints: &Hints<'a>) -> Option<Hint<'a>> {
-        let next = self.next(hints)?;
+    pub fn reveal_next<'a>(&mut self, hints: &Hints<'a>) -> Option<Hint<'a>> {
+        let next = self.peek(hints)?;
         match next {
             Hint::Situation(situation) => self.situation = Some(situation.id.clone()),
             Hint::Step { index, .. } => self.next_index = index + 1,
@@ -86,7 +86,7 @@ impl HintLadder {
     }
 
     /// Returns the step's revealed hints that still apply, in order.
-    pub fn shown<'a>(&self, hints: &Hints<'a>) -> Vec<&'a Document> {
+    pub fn revealed<'a>(&self, hints: &Hints<'a>) -> Vec<&'a Document> {
         hints
             .step
             .iter()
@@ -96,7 +96,7 @@ impl HintLadder {
     }
 
     /// Returns the situation that the learner is in, if its explanation has been revealed.
-    pub fn explained<'a>(&self, hints: &Hints<'a>) -> Option<&'a Situation> {
+    pub fn explained_situation<'a>(&self, hints: &Hints<'a>) -> Option<&'a Situation> {
         hints
             .situation
             .filter(|situation| self.has_explained(situation))
@@ -148,19 +148,19 @@ mod tests {
         let lesson = lesson();
         let [hints, _] = &hints_in_two_situations(&lesson);
         let mut ladder = HintLadder::default();
-        assert!(ladder.explained(hints).is_none());
-        assert_eq!(describe(ladder.climb(hints)), lesson.situations[0].id);
-        assert!(ladder.explained(hints).is_some());
-        assert!(ladder.shown(hints).is_empty());
+        assert!(ladder.explained_situation(hints).is_none());
+        assert_eq!(describe(ladder.reveal_next(hints)), lesson.situations[0].id);
+        assert!(ladder.explained_situation(hints).is_some());
+        assert!(ladder.revealed(hints).is_empty());
 
         for (index, hint) in lesson.steps[0].hints.iter().enumerate() {
             let expected = format!("{index}: {:?}", hint.text);
-            assert_eq!(describe(ladder.next(hints)), expected);
-            assert_eq!(describe(ladder.climb(hints)), expected);
-            assert_eq!(ladder.shown(hints).len(), index + 1);
+            assert_eq!(describe(ladder.peek(hints)), expected);
+            assert_eq!(describe(ladder.reveal_next(hints)), expected);
+            assert_eq!(ladder.revealed(hints).len(), index + 1);
         }
-        assert_eq!(describe(ladder.climb(hints)), "none");
-        assert_eq!(ladder.shown(hints).len(), hints.total());
+        assert_eq!(describe(ladder.reveal_next(hints)), "none");
+        assert_eq!(ladder.revealed(hints).len(), hints.total());
     }
 
     #[test]
@@ -168,13 +168,16 @@ mod tests {
         let lesson = lesson();
         let [first, second] = &hints_in_two_situations(&lesson);
         let mut ladder = HintLadder::default();
-        while ladder.climb(first).is_some() {}
+        while ladder.reveal_next(first).is_some() {}
 
-        assert!(ladder.explained(second).is_none());
-        assert_eq!(describe(ladder.climb(second)), lesson.situations[1].id);
-        assert_eq!(describe(ladder.climb(second)), "none");
-        assert!(ladder.explained(&Hints::default()).is_none());
-        assert!(ladder.explained(first).is_none());
+        assert!(ladder.explained_situation(second).is_none());
+        assert_eq!(
+            describe(ladder.reveal_next(second)),
+            lesson.situations[1].id
+        );
+        assert_eq!(describe(ladder.reveal_next(second)), "none");
+        assert!(ladder.explained_situation(&Hints::default()).is_none());
+        assert!(ladder.explained_situation(first).is_none());
     }
 
     #[test]
@@ -184,10 +187,10 @@ mod tests {
         hints.situation = None;
         assert!(hints.total() > 2);
         let mut ladder = HintLadder::default();
-        ladder.climb(&hints);
+        ladder.reveal_next(&hints);
         hints.step.drain(..2);
-        assert!(ladder.shown(&hints).is_empty());
-        assert!(describe(ladder.climb(&hints)).starts_with("2: "));
-        assert_eq!(ladder.shown(&hints).len(), 1);
+        assert!(ladder.revealed(&hints).is_empty());
+        assert!(describe(ladder.reveal_next(&hints)).starts_with("2: "));
+        assert_eq!(ladder.revealed(&hints).len(), 1);
     }
 }

@@ -22,17 +22,22 @@ mod progress;
 mod tally;
 
 #[cfg(not(in_parts))]
-pub use catalog::TEXTS;
-pub use catalog::{Entry, Exercise, LessonMismatch, SHELL_BASICS, catalogue};
+pub use catalog::LESSON_FILES;
+pub use catalog::{Entry, Exercise, LessonMismatch, SHELL_BASICS, catalog};
 #[cfg(not(target_arch = "wasm32"))]
 pub use catalog::{built_in, lessons};
 pub use dojo_lesson::{
-    Aside, Block, Change, Condition, Document, EventPattern, Fact, Goal, Inline, Lesson, Note,
-    Quantifier, Situation, Step, Stream, WorldChange,
+    Block, Change, ConditionalText, Document, EventPattern, Fact, Goal, Inline, Lesson, Note,
+    Quantifier, Situation, Step, Stream, UserState, WorldChange,
 };
 pub use goal::{MatchableEvent, Scene};
 pub use guide::Guide;
 pub use hint::{Hint, HintLadder, Hints};
-pub use placeholders::{YOURS, filled, filled_document, filled_sentence};
-pub use progress::{Cause, Observation, Progress, StepState};
+pub use placeholders::{
+    PASSWORD_PLACEHOLDER, expand_document, expand_placeholders, expand_sentence,
+};
+pub use progress::{InputSource, Observation, Progress, StepState};
 pub use tally::{Counter, Tally};
+
+#[doc(hidden)]
+pub use crate::deprecated::course::*;

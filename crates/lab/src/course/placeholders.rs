@@ -5,8 +5,8 @@
 //! | --- | --- |
 //! | `{server 10.0.3.11}` | CMU's server number for the HSM at that IP address |
 //! | `{id example_user 10.0.3.11}` | The user's ID on that HSM, or [`UNKNOWN_ID`] |
-//! | `{password admin co54321 co12345}` | The first listed password that's correct, or [`YOURS`] |
-//! | `{@deputy}` | The second crypto officer's name (see [`Scene::name`]) |
+//! | `{password admin co54321 co12345}` | The first listed password that's correct, or [`PASSWORD_PLACEHOLDER`] |
+//! | `{@deputy}` | The second crypto officer's name (see [`Scene::resolve_username`]) |
 //! | `{refused}` | The name of the user with the most recent failed login |
 //! | `{tries}` | The fewest additional failed logins that would lock that user out on an HSM |
 //! | `{cluster}`, `{group}` | The ID of the current cluster or its security group |
@@ -28,10 +28,10 @@ use crate::host::account;
 const UNKNOWN_ID: &str = "<id>";
 
 /// Stands in for a password that the learner chose, which the lesson has no way to know.
-pub const YOURS: &str = "<YourPassword>";
+pub const PASSWORD_PLACEHOLDER: &str = "<YourPassword>";
 
 /// Expands placeholders such as `{server 10.0.3.11}`, leaving any other braces unchanged.
-pub fn filled<'a>(text: &'a str, scene: &Scene) -> Cow<'a, str> {
+pub fn expand_placeholders<'a>(text: &'a str, scene: &Scene) -> Cow<'a, str> {
     let mut expanded = Cow::Borrowed(text);
     let mut position = 0;
     while let Some((open, close)) = next_braces(&expanded, position) {
@@ -60,7 +60,7 @@ fn resolve(placeholder: &str, scene: &Scene) -> Option<String> {
     match words[..] {
         ["server", address] => Some(scene.server_number(address)?.to_string()),
         ["id", name, address] => {
-            let hsm = scene.world.cluster.at(address)?;
+            let hsm = scene.world.cluster.hsm_at(address)?;
             let user = hsm
                 .users()
                 .iter()
@@ -68,12 +68,12 @@ fn resolve(placeholder: &str, scene: &Scene) -> Option<String> {
             Some(user.map_or_else(|| UNKNOWN_ID.to_owned(), |user| user.id().to_string()))
         }
         ["password", name, ref candidates @ ..] => {
-            Some(correct_password(scene.name(name), candidates, scene).to_owned())
+            Some(correct_password(scene.resolve_username(name), candidates, scene).to_owned())
         }
-        [name] if name.starts_with('@') => Some(scene.name(name).to_owned()),
+        [name] if name.starts_with('@') => Some(scene.resolve_username(name).to_owned()),
         ["refused"] => last_failed_login(scene).map(|(name, _)| name.clone()),
         ["tries"] => Some(tries_left(scene)?.to_string()),
-        [name] => account::fill(scene.world, name),
+        [name] => account::placeholder_value(scene.world, name),
         _ => None,
     }
 }
@@ -88,7 +88,7 @@ fn last_failed_login<'a>(scene: &Scene<'a>) -> Option<&'a (String, UserType)> {
         .iter()
         .filter_map(|node| node.hsm().audit_log().since(0).rfind(is_failed_login))
         .max_by_key(|event| event.at)?;
-    event.about.as_ref()
+    event.user.as_ref()
 }
 
 /// Returns how many more failures would lock out the user with the most recent failed login. HSMs
@@ -110,7 +110,7 @@ fn tries_left(scene: &Scene) -> Option<u32> {
 }
 
 /// Returns the first candidate that's the user's password on every HSM that has the user, or
-/// [`YOURS`] if there's no match. If the user doesn't exist yet, the first candidate is used.
+/// [`PASSWORD_PLACEHOLDER`] if there's no match. If the user doesn't exist yet, the first candidate is used.
 fn correct_password<'a>(name: &str, candidates: &[&'a str], scene: &Scene) -> &'a str {
     let nodes = scene.world.cluster.nodes();
     candidates
@@ -124,31 +124,31 @@ fn correct_password<'a>(name: &str, candidates: &[&'a str], scene: &Scene) -> &'
                 .filter(|user| user.name().eq_ignore_ascii_case(name))
                 .all(|user| user.has_password(&secret))
         })
-        .unwrap_or(YOURS)
+        .unwrap_or(PASSWORD_PLACEHOLDER)
 }
 
 /// Expands the placeholders in every block of a document, including code listings.
-pub fn filled_document(document: &Document, scene: &Scene) -> Document {
+pub fn expand_document(document: &Document, scene: &Scene) -> Document {
     let blocks = document.0.iter().map(|block| match block {
-        Block::Paragraph(sentence) => Block::Paragraph(filled_sentence(sentence, scene)),
-        Block::Points(items) => Block::Points(
+        Block::Paragraph(sentence) => Block::Paragraph(expand_sentence(sentence, scene)),
+        Block::List(items) => Block::List(
             items
                 .iter()
-                .map(|item| filled_sentence(item, scene))
+                .map(|item| expand_sentence(item, scene))
                 .collect(),
         ),
-        Block::Listing(code) => Block::Listing(filled(code, scene).into_owned()),
+        Block::Code(code) => Block::Code(expand_placeholders(code, scene).into_owned()),
     });
     Document(blocks.collect())
 }
 
 /// Expands the placeholders in a sentence, preserving its formatting.
-pub fn filled_sentence(sentence: &[Inline], scene: &Scene) -> Vec<Inline> {
-    let expand = |text: &str| filled(text, scene).into_owned();
+pub fn expand_sentence(sentence: &[Inline], scene: &Scene) -> Vec<Inline> {
+    let expand = |text: &str| expand_placeholders(text, scene).into_owned();
     sentence
         .iter()
         .map(|inline| match inline {
-            Inline::Words(text) => Inline::Words(expand(text)),
+            Inline::Text(text) => Inline::Text(expand(text)),
             Inline::Code(text) => Inline::Code(expand(text)),
             Inline::Strong(text) => Inline::Strong(expand(text)),
             Inline::Emphasis(text) => Inline::Emphasis(expand(text)),
@@ -169,7 +169,7 @@ mod tests {
             world,
             session: Some(&session),
         };
-        filled(text, &scene).into_owned()
+        expand_placeholders(text, &scene).into_owned()
     }
 
     #[test]
@@ -187,10 +187,10 @@ mod tests {
             ),
             ("{id example_user 10.0.3.11}", UNKNOWN_ID),
             ("{password admin other12 co12345}", "co12345"),
-            ("{password example_officer password1}", YOURS),
+            ("{password example_officer password1}", PASSWORD_PLACEHOLDER),
             ("{server 10.9.9.9} {else} {", "{server 10.9.9.9} {else} {"),
         ] {
-            assert_eq!(filled(text, &scene), expected, "{text}");
+            assert_eq!(expand_placeholders(text, &scene), expected, "{text}");
         }
     }
 
@@ -200,7 +200,7 @@ mod tests {
         let all = "{server 10.0.2.9}{server 10.0.3.11}{server 10.0.1.12}";
         assert_eq!(expand(all, &world), "012");
 
-        let text = world.instance.configured_for(&["10.0.1.12", "10.0.2.9"]);
+        let text = world.instance.cmu_config_for(&["10.0.1.12", "10.0.2.9"]);
         world
             .put_file(MachineId::Instance, world.instance.cmu_config(), Some(text))
             .unwrap();
@@ -218,9 +218,9 @@ mod tests {
         for (text, expected) in [
             ("{password admin co12345}", "co12345"),
             ("{password ADMIN other one co12345}", "co12345"),
-            ("{password admin other}", YOURS),
+            ("{password admin other}", PASSWORD_PLACEHOLDER),
             ("{password nobody any-1 any-2}", "any-1"),
-            ("{password admin}", YOURS),
+            ("{password admin}", PASSWORD_PLACEHOLDER),
         ] {
             assert_eq!(expand(text, world), expected, "{text}");
         }

@@ -20,7 +20,7 @@ pub struct Progress {
     /// matched so far.
     #[serde(rename = "happened")]
     matched_events: BTreeMap<String, Vec<usize>>,
-    /// The value of [`Lesson::goals`] that the indexes in `matched_events` are valid for.
+    /// The value of [`Lesson::goals_digest`] that the indexes in `matched_events` are valid for.
     #[serde(rename = "goals", default)]
     goals_digest: String,
     /// The number of audit events that have already been processed, by HSM ID.
@@ -49,7 +49,7 @@ pub enum StepState {
 
 impl StepState {
     /// Returns the state as it's spelled in the web app's `data-state` attribute.
-    pub const fn word(self) -> &'static str {
+    pub const fn name(self) -> &'static str {
         match self {
             Self::Todo => "todo",
             Self::Current => "current",
@@ -61,13 +61,13 @@ impl StepState {
 
 /// The source of an input, which determines whether it counts as an attempt at the current step.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
-pub enum Cause {
+pub enum InputSource {
     /// The learner typed the input.
     Learner,
     /// **Show me** typed the input for the learner.
-    Demonstration,
+    ShowMe,
     /// The learner chose **I'm done**.
-    Word,
+    DoneCheck,
     /// Nothing was typed. For example, a running program resumed or the lab was modified.
     Other,
 }
@@ -76,7 +76,7 @@ pub enum Cause {
 #[derive(Clone, Debug, Default, PartialEq, Eq)]
 pub struct Observation {
     /// The IDs of the steps that the input completed.
-    pub reached: Vec<String>,
+    pub completed: Vec<String>,
     /// The IDs of the coach notes that the input triggered.
     pub notes: Vec<String>,
 }
@@ -84,7 +84,7 @@ pub struct Observation {
 impl Progress {
     /// Starts tracking a lesson. Events that are already in the audit logs won't count toward
     /// goals.
-    pub fn begin(scene: &Scene) -> Self {
+    pub fn start(scene: &Scene) -> Self {
         let mut progress = Self::default();
         progress.mark_audit_read(scene);
         progress
@@ -103,17 +103,19 @@ impl Progress {
         let Some(step) = self.current(lesson) else {
             return Vec::new();
         };
-        let show_unprompted =
-            !step.by_word && !step.optional && self.attempted_step.as_ref() == Some(&step.id);
+        let show_unprompted = !step.needs_confirmation
+            && !step.optional
+            && self.attempted_step.as_ref() == Some(&step.id);
         if !show_unprompted && !requested {
             return Vec::new();
         }
 
         let matched: &[usize] = match self.matched_events.get(&step.id) {
-            Some(indexes) if self.goals_digest == lesson.goals => indexes,
+            Some(indexes) if self.goals_digest == lesson.goals_digest => indexes,
             _ => &[],
         };
-        step.goal.missing(scene, &|index| matched.contains(&index))
+        step.goal
+            .unmet_messages(scene, &|index| matched.contains(&index))
     }
 
     /// Checks the lesson's goals after an input, and returns the completed steps and coach notes.
@@ -125,12 +127,12 @@ impl Progress {
         lesson: &Lesson,
         scene: &Scene,
         events: &[ToolEvent],
-        cause: Cause,
+        cause: InputSource,
     ) -> Observation {
-        if self.goals_digest != lesson.goals {
+        if self.goals_digest != lesson.goals_digest {
             // The saved indexes refer to event patterns in another version of the lesson.
             self.matched_events.clear();
-            self.goals_digest.clone_from(&lesson.goals);
+            self.goals_digest.clone_from(&lesson.goals_digest);
         }
 
         let mut events: Vec<MatchableEvent> = events.iter().map(MatchableEvent::from).collect();
@@ -145,33 +147,33 @@ impl Progress {
             .collect();
         let triggered = lesson.coach.iter().filter(|note| {
             let indexes = self.new_matches(&note.when, &events, scene);
-            note.when
-                .is_reached(scene, &|index| indexes.contains(&index))
+            note.when.is_met(scene, &|index| indexes.contains(&index))
         });
         let notes = without_overridden(triggered.collect());
 
         let current = self.current(lesson).map(|step| step.id.clone());
-        if matches!(cause, Cause::Learner | Cause::Demonstration) {
+        if matches!(cause, InputSource::Learner | InputSource::ShowMe) {
             self.last_input_step.clone_from(&current);
         }
         if self.last_input_step == current && !events.is_empty() {
             self.attempted_step.clone_from(&current);
         }
 
-        let mut reached = Vec::new();
+        let mut completed = Vec::new();
         let mut is_after_current = false;
         for (step, indexes) in step_matches {
             let is_current = current.as_ref() == Some(&step.id);
-            let can_complete = !lesson.ends_by_word(step) || (is_current && cause == Cause::Word);
+            let can_complete = !lesson.ends_on_confirmation(step)
+                || (is_current && cause == InputSource::DoneCheck);
             if self.update_step(step, indexes, scene, can_complete) {
-                reached.push(step.id.clone());
+                completed.push(step.id.clone());
                 if is_after_current {
                     self.done_early.insert(step.id.clone());
                 }
             }
             is_after_current |= is_current;
         }
-        Observation { reached, notes }
+        Observation { completed, notes }
     }
 
     /// Skips to the end of every audit log, so that existing events aren't credited to the learner.
@@ -223,7 +225,7 @@ impl Progress {
 
     /// Returns the steps immediately before the current one that were completed early. The learner
     /// hasn't seen their instructions.
-    pub fn done_ahead<'a>(&self, lesson: &'a Lesson) -> Vec<&'a Step> {
+    pub fn completed_early<'a>(&self, lesson: &'a Lesson) -> Vec<&'a Step> {
         let mut done: Vec<&Step> = self
             .states(lesson)
             .into_iter()
@@ -286,10 +288,7 @@ impl Progress {
             }
         }
 
-        let completed = can_complete
-            && step
-                .goal
-                .is_reached(scene, &|index| matched.contains(&index));
+        let completed = can_complete && step.goal.is_met(scene, &|index| matched.contains(&index));
         if completed {
             self.done.insert(step.id.clone());
         }
@@ -322,7 +321,7 @@ impl Progress {
 /// other notes about mistakes are dropped unless they report a dead end.
 fn without_overridden(mut notes: Vec<&Note>) -> Vec<String> {
     if notes.iter().any(|note| note.overrides) {
-        notes.retain(|note| note.overrides || note.dead_end || note.teaches.is_none());
+        notes.retain(|note| note.overrides || note.dead_end || note.takeaway.is_none());
     }
     notes.into_iter().map(|note| note.id.clone()).collect()
 }
@@ -349,18 +348,18 @@ mod tests {
             .rfind(|step| !step.goal.event_patterns().is_empty())
             .unwrap();
 
-        for (digest, expect_kept) in [(lesson.goals.as_str(), true), ("", false)] {
+        for (digest, expect_kept) in [(lesson.goals_digest.as_str(), true), ("", false)] {
             let mut progress = Progress {
                 goals_digest: digest.to_owned(),
-                ..Progress::begin(&scene)
+                ..Progress::start(&scene)
             };
             progress.matched_events.insert(step.id.clone(), vec![0]);
-            progress.observe(&lesson, &scene, &[], Cause::Other);
+            progress.observe(&lesson, &scene, &[], InputSource::Other);
             assert_eq!(
                 progress.matched_events.contains_key(&step.id) || progress.done.contains(&step.id),
                 expect_kept
             );
-            assert_eq!(progress.goals_digest, lesson.goals);
+            assert_eq!(progress.goals_digest, lesson.goals_digest);
         }
     }
 }

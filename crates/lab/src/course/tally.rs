@@ -20,17 +20,17 @@ pub enum Counter<'a> {
     /// Times that the learner asked for a hint.
     Hints,
     /// Times that the learner chose **I'm done** before the step's goal was met.
-    Checks,
+    FailedChecks,
     /// Commands that the learner rolled back with undo.
-    TakenBack,
+    Undone,
     /// Passphrases that the learner entered that don't appear in any of the lesson's solutions.
-    OwnPassphrases,
+    CustomPassphrases,
     /// Lines that **Show me** typed for the step with this ID.
-    Shown(&'a str),
+    ShowMeLines(&'a str),
     /// Times that the coach note with this ID was triggered.
     Note(&'a str),
     /// Nonzero once the lesson is complete, which freezes all of the totals.
-    Closed,
+    Completed,
 }
 
 impl Counter<'_> {
@@ -40,30 +40,30 @@ impl Counter<'_> {
             Self::Millis => "millis".to_owned(),
             Self::Commands => "commands".to_owned(),
             Self::Hints => "hints".to_owned(),
-            Self::Checks => "checks".to_owned(),
-            Self::TakenBack => "taken-back".to_owned(),
-            Self::OwnPassphrases => "own-passphrases".to_owned(),
-            Self::Shown(step) => "shown ".to_owned() + step,
+            Self::FailedChecks => "checks".to_owned(),
+            Self::Undone => "taken-back".to_owned(),
+            Self::CustomPassphrases => "own-passphrases".to_owned(),
+            Self::ShowMeLines(step) => "shown ".to_owned() + step,
             Self::Note(note) => "note ".to_owned() + note,
-            Self::Closed => "closed".to_owned(),
+            Self::Completed => "closed".to_owned(),
         }
     }
 }
 
 impl Tally {
     /// Returns the total for `counter`, or 0 if it has never been incremented.
-    pub fn of(&self, counter: Counter) -> usize {
+    pub fn get(&self, counter: Counter) -> usize {
         self.0.get(&counter.name()).copied().unwrap_or_default()
     }
 
     /// Returns `true` if nothing except elapsed time has been counted.
-    pub fn is_blank(&self) -> bool {
+    pub fn has_no_activity(&self) -> bool {
         self.0.keys().all(|name| *name == Counter::Millis.name())
     }
 
     /// Adds `amount` to a total. Does nothing once the lesson is complete.
     pub fn add(&mut self, counter: Counter, amount: usize) {
-        if self.of(Counter::Closed) == 0 && amount > 0 {
+        if self.get(Counter::Completed) == 0 && amount > 0 {
             let count = self.0.entry(counter.name()).or_default();
             *count = count.saturating_add(amount);
         }

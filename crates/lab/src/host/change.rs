@@ -5,7 +5,7 @@
 use dojo_cluster::{
     cloud::{ClusterState, Fault, HSMS_MAX, Node},
     hsm::{Card, HsmError, UserType},
-    hsm_text::user_type_word,
+    hsm_text::user_type_name,
 };
 use serde::{Deserialize, Serialize};
 
@@ -37,16 +37,16 @@ pub enum NodeChange {
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub struct Unchanged {
     /// `true` if the HSM was already in the requested state, `false` if the change is impossible.
-    pub is_so_already: bool,
+    pub already_in_state: bool,
     /// An explanation for the user, without a final period.
-    pub why: String,
+    pub reason: String,
 }
 
 impl Unchanged {
     fn impossible(why: impl Into<String>) -> Self {
         Self {
-            is_so_already: false,
-            why: why.into(),
+            already_in_state: false,
+            reason: why.into(),
         }
     }
 }
@@ -77,9 +77,9 @@ impl World {
                 (description, changed)
             }
             NodeChange::LogIn { user_type, name } => {
-                let role = user_type_word(user_type);
-                let outcome = cluster
-                    .change_device(address, |hsm| hsm.log_in_elsewhere(now, user_type, &name));
+                let role = user_type_name(user_type);
+                let outcome =
+                    cluster.update_hsm(address, |hsm| hsm.log_in_elsewhere(now, user_type, &name));
                 if let Some(Err(error)) = &outcome
                     && matches!(
                         error,
@@ -98,7 +98,7 @@ impl World {
             }
             NodeChange::LogOut => {
                 let changed =
-                    cluster.change_device(address, |hsm| hsm.log_out_elsewhere(now)) == Some(true);
+                    cluster.update_hsm(address, |hsm| hsm.log_out_elsewhere(now)) == Some(true);
                 (
                     format!("{address} has no users logged in from another session"),
                     changed,
@@ -114,8 +114,8 @@ impl World {
             Ok(description)
         } else {
             Err(Unchanged {
-                is_so_already: true,
-                why: description,
+                already_in_state: true,
+                reason: description,
             })
         }
     }
@@ -151,14 +151,14 @@ impl World {
     /// Adds a copy of the first HSM, or of the last one removed if the cluster is empty, and
     /// returns its IP address. Returns `None` if the cluster is full or there's nothing to copy.
     fn restore_hsm(&mut self) -> Option<String> {
-        let source = self.cluster.source_of_added()?;
+        let source = self.cluster.clone_source()?;
         let nodes = self.cluster.nodes();
         if nodes.len() >= HSMS_MAX {
             return None;
         }
 
         let is_taken = |ip: &str| {
-            self.cluster.at(ip).is_some()
+            self.cluster.hsm_at(ip).is_some()
                 || self.account().is_some_and(|account| account.has_hsm_at(ip))
         };
         let (ip, zone) = (nodes.len()..)

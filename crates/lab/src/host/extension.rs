@@ -3,7 +3,7 @@
 
 use dojo_base::{clock::LabTime, saved::Value};
 use dojo_cluster::{
-    client::{PORT, SDK_PORT},
+    client::{CMU_PORT, SDK_PORT},
     cloudhsm_cli::Environment,
 };
 use dojo_machine::{Extension, Machine, MachineId, Port, Service};
@@ -42,7 +42,7 @@ impl dojo_machine::World for World {
     }
 
     fn chance(&self, label: &str) -> [u8; 32] {
-        self.salt.chance(label)
+        self.salt.random_bytes(label)
     }
 
     fn extension(&self) -> &'static Extension {
@@ -55,8 +55,8 @@ impl dojo_machine::World for World {
         let is_reachable = self
             .cluster
             .with_hsm_at(address)
-            .is_some_and(|cluster| cluster.is_reached(address, port));
-        if from == MachineId::Instance && is_reachable && (SDK_PORT..=PORT).contains(&port) {
+            .is_some_and(|cluster| cluster.can_connect(address, port));
+        if from == MachineId::Instance && is_reachable && (SDK_PORT..=CMU_PORT).contains(&port) {
             Port::Open
         } else {
             Port::Silent
@@ -78,7 +78,7 @@ impl dojo_machine::World for World {
     /// Mirrors CloudHSM CLI's variables into `derived`. The tool reads them from there because some
     /// saved labs have only the digest of its password.
     fn variable_set(&self, name: &str, value: &str, derived: &mut Value) {
-        if Environment::reads(name) {
+        if Environment::is_known_variable(name) {
             let mut environment = tools::decode_environment(derived);
             environment.set(name, value, &self.salt);
             *derived = tools::encode_environment(&environment);

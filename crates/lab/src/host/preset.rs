@@ -199,7 +199,7 @@ impl Preset {
 
     /// Returns the era of a preset that starts with an empty account, or `None` if the preset has a
     /// cluster.
-    pub const fn empty_in(self) -> Option<Era> {
+    pub const fn empty_account_era(self) -> Option<Era> {
         match self {
             Self::EmptyAccount => Some(Era::Y2026),
             Self::EmptyAccount2023 => Some(Era::Y2023),
@@ -208,7 +208,7 @@ impl Preset {
     }
 
     /// Returns `true` for the presets that are meant for working with keys.
-    pub const fn is_furnished(self) -> bool {
+    pub const fn is_for_key_management(self) -> bool {
         matches!(self, Self::Keys | Self::ActiveCluster)
     }
 
@@ -262,7 +262,7 @@ impl Preset {
 
     /// Builds this preset's world with `software` installed on the client instance.
     pub fn world_with(self, software: Software, flavour: Flavour, seed: u64) -> World {
-        if let Some(era) = self.empty_in() {
+        if let Some(era) = self.empty_account_era() {
             return empty_account_world(flavour, era, seed, software);
         }
         self.finish(cluster_world(flavour, seed, &self.cluster_spec(), software))
@@ -359,7 +359,7 @@ fn build_hsm(spec: &ClusterSpec, index: usize, seed: u64, salt: &Salt) -> Hsm {
 
     let mut hsm = Hsm::initialized(hsm_id(seed, index), policy, admin)
         .with_node_id(node_id)
-        .on_card(Card::of_hsm(seed, index));
+        .with_card(Card::for_hsm(seed, index));
     for (user_type, name, password) in (spec.users)(index) {
         hsm = hsm.with_user(*user_type, name, Secret::new(salt, password));
     }
@@ -372,23 +372,23 @@ fn empty_account_world(flavour: Flavour, era: Era, seed: u64, software: Software
         salt: Salt::from_seed(seed),
         clock: LabTime::default(),
         cluster: Account::empty(era, &instance.address).into(),
-        laptop: install::laptop(flavour).of_era(era),
+        laptop: install::laptop(flavour).with_era(era),
         instance,
         whole: true,
         unsupported: UnsupportedCalls::default(),
         certificates: None,
         real_time: None,
     };
-    world.begin_at(era.beginning());
+    world.set_start_time(era.start_time());
     world
 }
 
 impl World {
     /// Sets the starting time of a newly built world and its machines.
-    pub fn begin_at(&mut self, time: LabTime) {
+    pub fn set_start_time(&mut self, time: LabTime) {
         self.clock = time;
-        self.laptop.begin_at(time);
-        self.instance.begin_at(time);
+        self.laptop.set_start_time(time);
+        self.instance.set_start_time(time);
     }
 
     /// Resets the client software to its freshly installed state, with no HSMs configured, and
@@ -409,7 +409,7 @@ impl World {
 
     /// Makes the first certificate in `pem` the cluster's trust anchor, and writes `pem` over the
     /// existing copies of `customerCA.crt` on the client instance.
-    pub fn trust(&mut self, pem: &str) {
+    pub fn set_trust_anchor(&mut self, pem: &str) {
         self.cluster.trust(pem);
 
         let machine = &mut self.instance;
@@ -473,7 +473,7 @@ mod tests {
 
             let is_active = world.cluster.state() == ClusterState::Active;
             let expect_active = !matches!(preset, Preset::Activation | Preset::NewClient)
-                && preset.empty_in().is_none();
+                && preset.empty_account_era().is_none();
             assert_eq!(is_active, expect_active, "{}", preset.id());
 
             let users: usize = world
@@ -541,7 +541,7 @@ mod tests {
     #[test]
     fn old_cluster_has_a_pco_and_allows_20_failed_logins() {
         let world = Preset::OldCluster.world(Flavour::Linux, 1);
-        let hsm = world.cluster.at("10.0.2.9").unwrap();
+        let hsm = world.cluster.hsm_at("10.0.2.9").unwrap();
         let admin = &hsm.users()[0];
         assert_eq!((admin.name(), admin.user_type()), ("admin", UserType::Pco));
         assert!(admin.has_password(&Secret::new(&world.salt, "co12345")));

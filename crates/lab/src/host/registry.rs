@@ -5,28 +5,34 @@
 //! build could reach, so the web app tries each input on a copy of the lab, inside [`if_loaded`],
 //! and keeps the copy only if nothing was missing.
 
-use dojo_machine::Code;
+use dojo_machine::ProgramCode;
 
 pub use self::lookup::{if_loaded, loaded_groups, register};
 
-pub(super) fn code(id: &str) -> Option<&'static Code> {
+pub(super) fn code(id: &str) -> Option<&'static ProgramCode> {
     lookup::code(id)
 }
 
 #[cfg(not(in_parts))]
 mod lookup {
-    use dojo_machine::{Code, LINUX_CODE, OTHER_CODE, WINDOWS_CODE};
+    use dojo_machine::{LINUX_CODE, OTHER_CODE, ProgramCode, WINDOWS_CODE};
 
-    use crate::host::{LATE_CODE, TOOL_CODE};
+    use crate::host::{DEFERRED_TOOL_CODE, TOOL_CODE};
 
-    static GROUPS: [&[Code]; 5] = [TOOL_CODE, LATE_CODE, LINUX_CODE, WINDOWS_CODE, OTHER_CODE];
+    static GROUPS: [&[ProgramCode]; 5] = [
+        TOOL_CODE,
+        DEFERRED_TOOL_CODE,
+        LINUX_CODE,
+        WINDOWS_CODE,
+        OTHER_CODE,
+    ];
 
-    pub fn code(id: &str) -> Option<&'static Code> {
-        Code::find(&GROUPS, id)
+    pub fn code(id: &str) -> Option<&'static ProgramCode> {
+        ProgramCode::find(&GROUPS, id)
     }
 
     /// Makes a group of programs available. This build already has all of them.
-    pub fn register(_group: &'static [Code]) {}
+    pub fn register(_group: &'static [ProgramCode]) {}
 
     /// Returns how many groups of programs are available.
     pub fn loaded_groups() -> usize {

@@ -52,7 +52,7 @@ impl Session {
 
     /// Starts a session that runs one tool without a shell. The front end serves the tool's file
     /// requests. `configure` and `configure-cli` have already exited by the time this returns.
-    pub fn alone(
+    pub fn standalone(
         tool: Tool,
         client: Client,
         arguments: &[String],
@@ -61,7 +61,7 @@ impl Session {
         console: &mut Console,
     ) -> Self {
         let derived = encode_environment(&environment);
-        Self(dojo_machine::Session::alone(
+        Self(dojo_machine::Session::standalone(
             client.0,
             tool.installed(),
             arguments,
@@ -107,6 +107,6 @@ impl Session {
     /// the user on at least one server.
     pub fn can_restore(&self) -> bool {
         self.foreground()
-            .is_some_and(|CloudhsmMgmtUtil { cmu }| cmu.can_restore())
+            .is_some_and(|CloudhsmMgmtUtil { cmu }| cmu.can_roll_back())
     }
 }

@@ -123,12 +123,12 @@ impl World {
 
     /// Estimates how many bytes of memory this world doesn't share with `other`, which is an
     /// earlier or later snapshot of it.
-    pub fn bytes_apart(&self, other: &Self) -> usize {
-        let mut bytes = self.laptop.files.bytes_apart(&other.laptop.files)
-            + self.instance.files.bytes_apart(&other.instance.files);
+    pub fn unshared_bytes(&self, other: &Self) -> usize {
+        let mut bytes = self.laptop.files.unshared_bytes(&other.laptop.files)
+            + self.instance.files.unshared_bytes(&other.instance.files);
         for (node, other_node) in self.cluster.nodes().iter().zip(other.cluster.nodes()) {
-            if !node.shares_device(other_node) {
-                bytes += node.hsm().bytes_apart(other_node.hsm());
+            if !node.shares_hsm(other_node) {
+                bytes += node.hsm().unshared_bytes(other_node.hsm());
             }
         }
         bytes
@@ -146,7 +146,7 @@ impl World {
 
     /// Returns `true` if CMU's configuration on the client instance lists exactly the HSMs in the
     /// cluster.
-    pub fn is_configured(&self) -> bool {
+    pub fn is_cmu_configured(&self) -> bool {
         let hosts = self.instance.configured_hosts();
         let nodes = self.cluster.nodes();
         hosts.len() == nodes.len() && nodes.iter().all(|node| hosts.contains(&node.eni_ip))
@@ -168,7 +168,7 @@ impl World {
 
     /// Returns `true` if the installed `customerCA.crt` on the client instance is the trust anchor
     /// of every HSM.
-    pub fn has_right_certificate(&self) -> bool {
+    pub fn has_correct_certificate(&self) -> bool {
         self.has_trust_anchor(self.instance.flavour.customer_ca())
     }
 
@@ -180,7 +180,7 @@ impl World {
         has_owner
             && self
                 .instance
-                .bytes(path)
+                .read_file(path)
                 .is_some_and(|file| self.cluster.is_owned_by(file))
     }
 

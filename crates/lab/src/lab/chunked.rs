@@ -21,18 +21,18 @@ use serde::{
 };
 
 use super::{
-    Lab, Own, Start,
+    CustomLesson, Lab, Start,
     chunks::{AccountChunks, ChunkKey, ChunkReader, ChunkSource, ChunkWriter, reachable},
     save::{BACKUPS_FORMAT, CHUNKED_FORMAT, LoadError, SavedHeader, SavedLab},
     state::State,
     undo::UndoHistory,
 };
-use crate::{course::Tally, handed::PROGRAM, host::World};
+use crate::{course::Tally, exchange_file::PROGRAM, host::World};
 
 /// The saved form of a head. `T` is one state or an undo history, and each list has one entry per
 /// state. `O` is the custom lesson or task, which a reader can skip.
 #[derive(Serialize, Deserialize)]
-struct Head<S, T, O = Rc<Own>> {
+struct Head<S, T, O = Rc<CustomLesson>> {
     program: String,
     format: u32,
     start: S,
@@ -71,7 +71,7 @@ impl<S, T, O> Head<S, T, O> {
 impl<S, T> Head<S, T> {
     /// Serializes the head and lists its chunks. If there are no chunks, `save_inline` provides the
     /// text instead.
-    fn finish(self, writer: &ChunkWriter, save_inline: impl FnOnce() -> String) -> SavedParts
+    fn finish(self, writer: &ChunkWriter, save_inline: impl FnOnce() -> String) -> ChunkedSave
     where
         Self: Serialize,
     {
@@ -81,7 +81,7 @@ impl<S, T> Head<S, T> {
         } else {
             saved::write(&self)
         };
-        SavedParts { head, chunks }
+        ChunkedSave { head, chunks }
     }
 
     /// Separates the references from the rest of the head.
@@ -107,7 +107,7 @@ impl Detached {
     fn add(&mut self, state: &mut State, writer: &mut ChunkWriter) {
         let mut sealed = Vec::new();
         let mut keys = Vec::new();
-        for hsm in state.world.devices_mut() {
+        for hsm in state.world.hsms_mut() {
             sealed.push(writer.add_log(&hsm.detach_sealed()));
             keys.push(
                 key_pages(hsm.detach_keys().as_slice())
@@ -135,7 +135,7 @@ impl Detached {
         start: &'a Start,
         state: T,
         tally: &Tally,
-        custom_lesson: Option<Rc<Own>>,
+        custom_lesson: Option<Rc<CustomLesson>>,
     ) -> Head<&'a Start, T> {
         let Self {
             sealed,
@@ -182,7 +182,7 @@ impl Detached {
         }
 
         for (index, state) in states.into_iter().enumerate() {
-            let mut hsms: Vec<_> = state.world.devices_mut().collect();
+            let mut hsms: Vec<_> = state.world.hsms_mut().collect();
             if let Some(pages) = self.keys.get(index) {
                 ensure_same_length(hsms.len(), pages.len())?;
                 for (hsm, pages) in hsms.iter_mut().zip(pages) {
@@ -205,7 +205,7 @@ fn ensure_same_length(expected: usize, actual: usize) -> Result<(), LoadError> {
     if expected == actual {
         Ok(())
     } else {
-        Err(LoadError::Damaged(
+        Err(LoadError::Corrupted(
             "its audit logs, keys, or backups don't match its HSMs".to_owned(),
         ))
     }
@@ -213,7 +213,7 @@ fn ensure_same_length(expected: usize, actual: usize) -> Result<(), LoadError> {
 
 /// The result of a chunked save. Store the head along with the text of each chunk, which
 /// [`ChunkWriter::text`] provides.
-pub struct SavedParts {
+pub struct ChunkedSave {
     /// The JSON for everything that isn't in a chunk.
     pub head: String,
     /// Every chunk that the head refers to, directly or indirectly, without duplicates.
@@ -225,7 +225,7 @@ fn lab_head<'a>(
     start: &'a Start,
     state: &State,
     tally: &Tally,
-    custom_lesson: Option<Rc<Own>>,
+    custom_lesson: Option<Rc<CustomLesson>>,
     writer: &mut ChunkWriter,
 ) -> Head<&'a Start, State> {
     let mut state = state.clone();
@@ -246,7 +246,7 @@ pub(super) fn write_bundle(
     start: &Start,
     state: &State,
     tally: &Tally,
-    custom_lesson: Option<Rc<Own>>,
+    custom_lesson: Option<Rc<CustomLesson>>,
 ) -> String {
     let mut writer = ChunkWriter::default();
     let mut head = lab_head(start, state, tally, custom_lesson, &mut writer);
@@ -266,7 +266,7 @@ impl SavedLab {
     ///
     /// # Errors
     /// Fails if the head isn't a valid saved lab, or if a chunk is missing or corrupted.
-    pub fn read_parts(head: &str, chunks: &mut ChunkReader<'_>) -> Result<Self, LoadError> {
+    pub fn read_chunked(head: &str, chunks: &mut ChunkReader<'_>) -> Result<Self, LoadError> {
         let tree = saved::parse(head).map_err(LoadError::Unreadable)?;
         if has_external_chunks(&tree) {
             Self::from_head(read_head(&tree)?, chunks)
@@ -275,8 +275,8 @@ impl SavedLab {
         }
     }
 
-    /// Saves the lab as a head and chunks, like [`Lab::save_parts`].
-    pub fn save_parts(&self, chunk_writer: &mut ChunkWriter) -> SavedParts {
+    /// Saves the lab as a head and chunks, like [`Lab::save_chunked`].
+    pub fn save_chunked(&self, chunk_writer: &mut ChunkWriter) -> ChunkedSave {
         let head = lab_head(
             &self.start,
             &self.state,
@@ -303,8 +303,8 @@ impl SavedLab {
 }
 
 impl Lab {
-    /// Saves the lab as a head and chunks. Use [`Lab::save_undo_parts`] to save the undo history.
-    pub fn save_parts(&self, chunk_writer: &mut ChunkWriter) -> SavedParts {
+    /// Saves the lab as a head and chunks. Use [`Lab::save_undo_chunked`] to save the undo history.
+    pub fn save_chunked(&self, chunk_writer: &mut ChunkWriter) -> ChunkedSave {
         let head = lab_head(
             &self.start,
             &self.state,
@@ -316,7 +316,11 @@ impl Lab {
     }
 
     /// Saves up to `steps_max` undo steps and as many redo steps as a head and chunks.
-    pub fn save_undo_parts(&self, steps_max: usize, chunk_writer: &mut ChunkWriter) -> SavedParts {
+    pub fn save_undo_chunked(
+        &self,
+        steps_max: usize,
+        chunk_writer: &mut ChunkWriter,
+    ) -> ChunkedSave {
         let mut history = self.history.truncated(steps_max);
         let mut detached = Detached::default();
         for snapshot in history.snapshots_mut() {
@@ -326,13 +330,13 @@ impl Lab {
         head.finish(chunk_writer, || self.save_undo_history(steps_max))
     }
 
-    /// Replaces the undo history with one that [`Lab::save_undo_parts`] saved. Pass the reader that
+    /// Replaces the undo history with one that [`Lab::save_undo_chunked`] saved. Pass the reader that
     /// loaded the lab, so that the lab and its snapshots share chunks in memory.
     ///
     /// # Errors
     /// Fails without changing anything if the history is invalid, belongs to another lab, or refers
     /// to a missing chunk.
-    pub fn load_undo_parts(
+    pub fn load_undo_chunked(
         &mut self,
         head: &str,
         chunks: &mut ChunkReader<'_>,
@@ -342,7 +346,7 @@ impl Lab {
             return self.load_undo_history(head);
         }
 
-        let mut head = read_head::<UndoHistory, Rc<Own>>(&tree)?;
+        let mut head = read_head::<UndoHistory, Rc<CustomLesson>>(&tree)?;
         let detached = head.take_detached();
         let states = head
             .state
@@ -354,14 +358,14 @@ impl Lab {
 }
 
 /// Returns `true` for a head whose chunks are stored separately.
-pub fn is_in_parts(head: &str) -> bool {
+pub fn is_chunked(head: &str) -> bool {
     saved::parse(head).is_ok_and(|tree| {
-        has_external_chunks(&tree) && read_head::<IgnoredAny, Rc<Own>>(&tree).is_ok()
+        has_external_chunks(&tree) && read_head::<IgnoredAny, Rc<CustomLesson>>(&tree).is_ok()
     })
 }
 
 fn is_head(tree: &Value) -> bool {
-    saved::read_tree::<SavedHeader>(tree).is_ok_and(|header| {
+    saved::from_value::<SavedHeader>(tree).is_ok_and(|header| {
         header.program == PROGRAM && [CHUNKED_FORMAT, BACKUPS_FORMAT].contains(&header.format)
     })
 }
@@ -378,14 +382,17 @@ fn has_external_chunks(tree: &Value) -> bool {
 fn read_head<T: DeserializeOwned, O: DeserializeOwned>(
     tree: &Value,
 ) -> Result<Head<Start, T, O>, LoadError> {
-    saved::read_tree(tree).map_err(|error| LoadError::Damaged(error.to_string()))
+    saved::from_value(tree).map_err(|error| LoadError::Corrupted(error.to_string()))
 }
 
 /// Lists every chunk that a saved lab or undo history refers to, directly or indirectly.
 ///
 /// # Errors
 /// Fails if the head can't be parsed, or if a chunk is missing or corrupted.
-pub fn named_chunks(head: &str, chunks: &mut ChunkReader<'_>) -> Result<Vec<ChunkKey>, LoadError> {
+pub fn referenced_chunks(
+    head: &str,
+    chunks: &mut ChunkReader<'_>,
+) -> Result<Vec<ChunkKey>, LoadError> {
     let tree = saved::parse(head).map_err(LoadError::Unreadable)?;
     if !has_external_chunks(&tree) {
         return Ok(Vec::new());

@@ -20,7 +20,7 @@ use crate::{
 };
 
 /// The prefix of every custom lesson's ID. It's followed by 12 hex digits.
-pub const OWN_PREFIX: &str = "own-";
+pub const CUSTOM_ID_PREFIX: &str = "own-";
 
 /// The size limit for a custom lesson's JSON, in bytes. Browser storage holds two copies: one on
 /// its own and one inside the lab.
@@ -36,7 +36,7 @@ const ITEMS_MAX: usize = 200;
 /// author's lab instead of from a preset.
 #[derive(Debug, Deserialize)]
 #[serde(try_from = "Value")]
-pub struct Own {
+pub struct CustomLesson {
     /// The original JSON. It's saved unchanged, so the ID stays the same across releases.
     json: Value,
     lesson: Rc<Lesson>,
@@ -44,7 +44,8 @@ pub struct Own {
     flavour: Flavour,
     /// The starting state of a task, or `None` for a lesson that starts from its preset.
     pub(super) state: Option<State>,
-    has_faults: bool,
+    #[serde(rename = "has_faults")]
+    allows_faults: bool,
 }
 
 #[derive(Serialize, Deserialize)]
@@ -60,26 +61,26 @@ struct Saved {
 
 /// Options for how much of a task's setup the learner gets to see.
 #[derive(Clone, Debug, Default)]
-pub struct Preparation {
+pub struct TaskOptions {
     /// The saved screens of the author's terminals. If `None`, the task starts in a fresh terminal.
     pub screens: Option<Value>,
     /// Whether the learner can view and change the HSMs' faults.
-    pub has_faults: bool,
+    pub allows_faults: bool,
 }
 
-impl Serialize for Own {
+impl Serialize for CustomLesson {
     fn serialize<S: Serializer>(&self, serializer: S) -> Result<S::Ok, S::Error> {
         self.json.serialize(serializer)
     }
 }
 
-impl PartialEq for Own {
+impl PartialEq for CustomLesson {
     fn eq(&self, other: &Self) -> bool {
         self.id() == other.id()
     }
 }
 
-impl TryFrom<Value> for Own {
+impl TryFrom<Value> for CustomLesson {
     type Error = String;
 
     fn try_from(json: Value) -> Result<Self, String> {
@@ -102,7 +103,7 @@ impl TryFrom<Value> for Own {
             mut state,
             faults,
             ..
-        } = saved::read_tree(&json).map_err(|error| error.to_string())?;
+        } = saved::from_value(&json).map_err(|error| error.to_string())?;
         let (preset, flavour) = validate(&lesson)?;
         if let Some(state) = &mut state {
             state.serve_files();
@@ -111,14 +112,14 @@ impl TryFrom<Value> for Own {
             }
         }
 
-        lesson.id = OWN_PREFIX.to_owned() + &to_hex(&Sha256::digest(&text)[..6]);
+        lesson.id = CUSTOM_ID_PREFIX.to_owned() + &to_hex(&Sha256::digest(&text)[..6]);
         Ok(Self {
             json,
             lesson: Rc::new(lesson),
             preset,
             flavour,
             state,
-            has_faults: faults,
+            allows_faults: faults,
         })
     }
 }
@@ -169,8 +170,8 @@ fn validate(lesson: &Lesson) -> Result<(Preset, Flavour), String> {
     let expanded_changes: usize = lesson
         .changes
         .iter()
-        .map(|change| match &change.what {
-            WorldChange::WasTyped(lines) => lines.len(),
+        .map(|change| match &change.action {
+            WorldChange::RunLines(lines) => lines.len(),
             _ => 1,
         })
         .sum();
@@ -184,13 +185,13 @@ fn validate(lesson: &Lesson) -> Result<(Preset, Flavour), String> {
     Ok((preset, flavour))
 }
 
-impl Own {
+impl CustomLesson {
     /// Creates a custom lesson that starts from its preset.
     ///
     /// # Errors
     /// Returns a message for the author if the lesson is too large or has an invalid field.
-    pub fn of_lesson(lesson: Lesson) -> Result<Self, String> {
-        saved::write_tree(&Saved {
+    pub fn from_lesson(lesson: Lesson) -> Result<Self, String> {
+        saved::to_value(&Saved {
             lesson,
             state: None,
             faults: false,
@@ -203,10 +204,10 @@ impl Own {
     ///
     /// # Errors
     /// Returns a message for the author if the task is too large or has an invalid field.
-    pub fn of_task(lesson: Lesson, lab: &Lab, options: Preparation) -> Result<Self, String> {
-        let Preparation {
+    pub fn new_task(lesson: Lesson, lab: &Lab, options: TaskOptions) -> Result<Self, String> {
+        let TaskOptions {
             screens,
-            has_faults,
+            allows_faults,
         } = options;
 
         let mut state = lab.state.clone();
@@ -215,18 +216,18 @@ impl Own {
             let session = Session::shell(Client(FIRST_TERMINAL), MachineId::Instance, &state.world);
             state.sessions = [(FIRST_TERMINAL, session)].into();
         }
-        state.progress = Some(Progress::begin(&state.scene(FIRST_TERMINAL)));
+        state.progress = Some(Progress::start(&state.scene(FIRST_TERMINAL)));
 
-        saved::write_tree(&Saved {
+        saved::to_value(&Saved {
             lesson,
             state: Some(state),
-            faults: has_faults,
+            faults: allows_faults,
             screens,
         })
         .try_into()
     }
 
-    /// Returns the ID, which is [`OWN_PREFIX`] followed by a digest of the contents.
+    /// Returns the ID, which is [`CUSTOM_ID_PREFIX`] followed by a digest of the contents.
     pub fn id(&self) -> &str {
         &self.lesson.id
     }
@@ -255,7 +256,7 @@ impl Own {
     }
 
     /// Returns `true` if `start` names this lesson, its preset, and its operating system.
-    pub fn has_start(&self, start: &Start) -> bool {
+    pub fn matches_start(&self, start: &Start) -> bool {
         start.lesson.as_deref() == Some(self.id())
             && start.preset == self.preset
             && start.flavour == self.flavour
@@ -267,7 +268,7 @@ impl Lab {
     ///
     /// # Panics
     /// Panics if `start` names a different lesson.
-    pub fn of_own(start: Start, custom: Rc<Own>) -> Self {
+    pub fn from_custom_lesson(start: Start, custom: Rc<CustomLesson>) -> Self {
         start.assert_lesson_matches(Some(&custom.lesson));
         let state = custom
             .state
@@ -281,23 +282,23 @@ impl Lab {
     }
 
     /// Returns the lab's custom lesson or task, or `None` for a built-in lesson or the sandbox.
-    pub fn own(&self) -> Option<&Rc<Own>> {
+    pub fn custom_lesson(&self) -> Option<&Rc<CustomLesson>> {
         self.custom_lesson.as_ref()
     }
 
     /// Returns `true` if the learner can view and change the HSMs' faults, which is the case in the
     /// sandbox and in tasks that allow it.
-    pub fn offers_faults(&self) -> bool {
+    pub fn allows_faults(&self) -> bool {
         self.lesson.is_none()
             || self
                 .custom_lesson
                 .as_ref()
-                .is_some_and(|custom| custom.has_faults)
+                .is_some_and(|custom| custom.allows_faults)
     }
 
     /// Returns a copy of this lab that uses an edited version of its lesson, so that the author can
     /// continue from the same point. Returns `None` if the edit changed the lesson's scenario.
-    pub fn with_version(&self, custom: Rc<Own>) -> Option<Self> {
+    pub fn with_edited_lesson(&self, custom: Rc<CustomLesson>) -> Option<Self> {
         let scenario = |lesson: &Lesson| {
             saved::write(&(&lesson.world, &lesson.host, &lesson.client, &lesson.changes))
         };

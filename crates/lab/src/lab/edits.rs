@@ -55,7 +55,7 @@ impl Lab {
                 self.push_undo(description);
                 self.set_world(world);
             }
-            Err(unchanged) => console.notice(format!("Nothing was changed: {}.", unchanged.why)),
+            Err(unchanged) => console.notice(format!("Nothing was changed: {}.", unchanged.reason)),
         }
     }
 }
@@ -63,8 +63,8 @@ impl Lab {
 fn reason(error: FileError) -> &'static str {
     match error {
         FileError::Missing => "the file doesn't exist",
-        FileError::NotAFolder => "part of the path is a file, not a directory",
-        FileError::IsAFolder => "it's a directory",
+        FileError::NotADirectory => "part of the path is a file, not a directory",
+        FileError::IsADirectory => "it's a directory",
         FileError::Denied => "the file is a program, or its name isn't allowed on this computer",
         FileError::Full => "the disk is full",
     }

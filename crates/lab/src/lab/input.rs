@@ -9,7 +9,7 @@ use dojo_base::{
 };
 
 use crate::{
-    course::Cause,
+    course::InputSource,
     host::{MachineId, NodeChange, World},
 };
 
@@ -28,7 +28,7 @@ pub enum LineError {
 
 impl LineError {
     /// Validates a line, returning `None` if it's acceptable.
-    pub fn of(line: &str) -> Option<Self> {
+    pub fn check(line: &str) -> Option<Self> {
         let length = line.chars().count();
         if length > LINE_MAX {
             Some(Self::TooLong(length))
@@ -126,12 +126,12 @@ pub enum Input {
 
 impl Input {
     /// Classifies the input by who initiated it, for tracking lesson progress.
-    pub(super) fn cause(&self) -> Cause {
+    pub(super) fn cause(&self) -> InputSource {
         match self {
-            Self::Show(_) => Cause::Demonstration,
-            Self::Line(_) | Self::Interrupt | Self::EndOfInput => Cause::Learner,
-            Self::Check => Cause::Word,
-            _ => Cause::Other,
+            Self::Show(_) => InputSource::ShowMe,
+            Self::Line(_) | Self::Interrupt | Self::EndOfInput => InputSource::Learner,
+            Self::Check => InputSource::DoneCheck,
+            _ => InputSource::Other,
         }
     }
 }

@@ -7,7 +7,7 @@ use dojo_base::{
 
 use super::{FIRST_TERMINAL, Input, Lab, TerminalId, staging, state::State};
 use crate::course::{
-    self, Cause, Counter, Document, Fact, Guide, Hints, Inline, Lesson, Note, Observation,
+    self, Counter, Document, Fact, Guide, Hints, Inline, InputSource, Lesson, Note, Observation,
     Progress, Quantifier, Scene, Situation, Step, StepState, Tally,
 };
 
@@ -66,8 +66,12 @@ impl Lab {
 
     /// Returns the next line that **Show me** should type in this terminal, or `None` if it has
     /// nothing left to type.
-    pub fn guided_line(&self, terminal: TerminalId, guide: &mut Guide) -> Option<String> {
-        let step = if self.waits_for_word(terminal) {
+    pub fn next_demonstration_line(
+        &self,
+        terminal: TerminalId,
+        guide: &mut Guide,
+    ) -> Option<String> {
+        let step = if self.awaits_confirmation(terminal) {
             None
         } else {
             self.current_step()
@@ -77,25 +81,25 @@ impl Lab {
 
     /// Returns `true` if the current step's goal is met, and the learner only has to confirm it
     /// with [`Input::Check`].
-    pub fn waits_for_word(&self, terminal: TerminalId) -> bool {
+    pub fn awaits_confirmation(&self, terminal: TerminalId) -> bool {
         let current = self.lesson().zip(self.current_step());
-        current.is_some_and(|(lesson, step)| lesson.ends_by_word(step))
-            && self.missing(terminal, true).is_empty()
+        current.is_some_and(|(lesson, step)| lesson.ends_on_confirmation(step))
+            && self.step_feedback(terminal, true).is_empty()
     }
 
     /// Returns the steps just before the current one that the learner completed early, and whose
     /// instructions were therefore never displayed.
-    pub fn steps_done_ahead(&self) -> Vec<&Step> {
+    pub fn steps_completed_early(&self) -> Vec<&Step> {
         match (self.lesson(), self.progress()) {
-            (Some(lesson), Some(progress)) => progress.done_ahead(lesson),
+            (Some(lesson), Some(progress)) => progress.completed_early(lesson),
             _ => Vec::new(),
         }
     }
 
     /// Returns `true` if the terminal is prompting for an OpenSSL passphrase and the learner has
     /// previously entered one that isn't in the lesson's solutions.
-    pub fn asks_own_passphrase(&self, terminal: TerminalId) -> bool {
-        self.is_at_passphrase_prompt(terminal) && self.tally.of(Counter::OwnPassphrases) > 0
+    pub fn needs_learner_passphrase(&self, terminal: TerminalId) -> bool {
+        self.is_at_passphrase_prompt(terminal) && self.tally.get(Counter::CustomPassphrases) > 0
     }
 
     fn is_at_passphrase_prompt(&self, terminal: TerminalId) -> bool {
@@ -110,20 +114,20 @@ impl Lab {
     ///
     /// The list is empty until the learner has tried the step, unless the learner `requested` the
     /// explanation. During an exam, a request gets only a generic sentence.
-    pub fn missing(&self, terminal: TerminalId, requested: bool) -> Vec<Vec<Inline>> {
-        let sentences = self.missing_parts(terminal, requested);
+    pub fn step_feedback(&self, terminal: TerminalId, requested: bool) -> Vec<Vec<Inline>> {
+        let sentences = self.unmet_conditions(terminal, requested);
         if !self.is_exam() || sentences.is_empty() {
             sentences
         } else if requested {
             let message = "You haven't reached the goal yet.".to_owned();
-            vec![vec![Inline::Words(message)]]
+            vec![vec![Inline::Text(message)]]
         } else {
             Vec::new()
         }
     }
 
-    /// Like [`Lab::missing`], but lists the unmet conditions even during an exam.
-    pub fn missing_parts(&self, terminal: TerminalId, requested: bool) -> Vec<Vec<Inline>> {
+    /// Like [`Lab::step_feedback`], but lists the unmet conditions even during an exam.
+    pub fn unmet_conditions(&self, terminal: TerminalId, requested: bool) -> Vec<Vec<Inline>> {
         let Some((lesson, progress)) = self.lesson().zip(self.progress()) else {
             return Vec::new();
         };
@@ -131,13 +135,13 @@ impl Lab {
         let missing = progress.missing(lesson, &scene, requested);
         missing
             .into_iter()
-            .map(|sentence| course::filled_sentence(sentence, &scene))
+            .map(|sentence| course::expand_sentence(sentence, &scene))
             .collect()
     }
 
     /// Replaces the placeholders in lesson text with their current values, such as the cluster ID.
-    pub fn filled(&self, document: &Document, terminal: TerminalId) -> Document {
-        course::filled_document(document, &self.state.scene(terminal))
+    pub fn fill_placeholders(&self, document: &Document, terminal: TerminalId) -> Document {
+        course::expand_document(document, &self.state.scene(terminal))
     }
 
     /// Returns a step's instructions, followed by the asides whose conditions are currently met,
@@ -146,31 +150,32 @@ impl Lab {
         let scene = self.state.scene(terminal);
         let mut blocks = step.text.0.clone();
         for aside in &step.asides {
-            if aside.when.is_reached(&scene, &|_| false) {
+            if aside.when.is_met(&scene, &|_| false) {
                 blocks.extend_from_slice(&aside.text.0);
             }
         }
-        course::filled_document(&Document(blocks), &scene)
+        course::expand_document(&Document(blocks), &scene)
     }
 
     /// Returns `true` if the front end should hide a view (`users`, `audit`, or `picture`) because
     /// it would give away what the current step asks the learner to find out.
     pub fn conceals(&self, view: &str) -> bool {
         self.current_step()
-            .is_some_and(|step| step.conceals.iter().any(|concealed| concealed == view))
+            .is_some_and(|step| step.hidden_views.iter().any(|concealed| concealed == view))
     }
 
     /// Returns the username and password that **Show me** set on the learner's behalf, as long as
     /// that password is still in effect on every HSM.
-    pub fn shown_password(&self) -> Option<(&str, &str)> {
+    pub fn demonstrated_password(&self) -> Option<(&str, &str)> {
         let lesson = self.lesson()?;
-        let (name, password) = lesson.chooses.as_ref()?;
+        let (name, password) = lesson.chosen_credentials.as_ref()?;
 
         // A login command can also end with the password, but it doesn't set it.
         let sets_password =
             |line: &String| line.ends_with(password) && !line.starts_with("loginHSM");
         let was_demonstrated = lesson.steps.iter().any(|step| {
-            self.tally.of(Counter::Shown(&step.id)) > 0 && step.solution.iter().any(sets_password)
+            self.tally.get(Counter::ShowMeLines(&step.id)) > 0
+                && step.solution.iter().any(sets_password)
         });
         if !was_demonstrated {
             return None;
@@ -182,7 +187,7 @@ impl Lab {
             on: Quantifier::Everywhere,
         };
         is_password
-            .holds(&self.state.scene(FIRST_TERMINAL))
+            .is_true(&self.state.scene(FIRST_TERMINAL))
             .then_some((name.as_str(), password.as_str()))
     }
 
@@ -199,7 +204,7 @@ impl Lab {
         self.lesson()?
             .coach
             .iter()
-            .find(|note| note.dead_end && note.when.is_reached(&scene, &|_| true))
+            .find(|note| note.dead_end && note.when.is_met(&scene, &|_| true))
     }
 
     /// Adds to one of the attempt's counters. Does nothing in the sandbox.
@@ -226,12 +231,12 @@ impl Lab {
                     .flat_map(|step| &step.solution)
                     .any(|solution_line| solution_line.strip_prefix("> ") == Some(line));
                 if !is_in_solution {
-                    self.count(Counter::OwnPassphrases, 1);
+                    self.count(Counter::CustomPassphrases, 1);
                 }
             }
             Input::Show(_) => {
                 if let Some(step) = self.current_step().map(|step| step.id.clone()) {
-                    self.count(Counter::Shown(&step), 1);
+                    self.count(Counter::ShowMeLines(&step), 1);
                 }
             }
             _ => {}
@@ -254,7 +259,7 @@ impl Lab {
             let label = format!("Skip: {}", skipped.title);
             self.push_undo(label);
             self.state.progress = Some(after);
-            console.ask(Effect::Progress);
+            console.emit(Effect::Progress);
         }
     }
 
@@ -265,7 +270,7 @@ impl Lab {
         &mut self,
         id: TerminalId,
         console: Console,
-        cause: Cause,
+        cause: InputSource,
     ) -> Vec<Effect> {
         self.state.world.settle();
         let mut console = self.record_unsupported(console);
@@ -274,7 +279,7 @@ impl Lab {
         let is_bad_username = |event: &_| {
             matches!(
                 event,
-                ToolEvent::CommandRefused(Rejection {
+                ToolEvent::CommandRejected(Rejection {
                     reason: "bad-user-name",
                     ..
                 })
@@ -287,20 +292,20 @@ impl Lab {
             );
         }
 
-        if let Some(Observation { reached, notes }) = self.observe(id, &mut console, cause) {
-            if !reached.is_empty() {
-                console.ask(Effect::Progress);
+        if let Some(Observation { completed, notes }) = self.observe(id, &mut console, cause) {
+            if !completed.is_empty() {
+                console.emit(Effect::Progress);
             }
             for note in notes {
-                if cause != Cause::Demonstration {
+                if cause != InputSource::ShowMe {
                     self.count(Counter::Note(&note), 1);
                 }
                 if !self.is_exam() {
-                    console.ask(Effect::Coach(note));
+                    console.emit(Effect::Coach(note));
                 }
             }
             if self.is_complete() {
-                self.count(Counter::Closed, 1);
+                self.count(Counter::Completed, 1);
             }
         }
 
@@ -318,7 +323,7 @@ impl Lab {
             if let Effect::NotSimulated(notice) = &effect {
                 self.state.world.record_unsupported(notice);
             }
-            console.ask(effect);
+            console.emit(effect);
         }
         for event in events {
             console.report(event);
@@ -332,7 +337,7 @@ impl Lab {
         &mut self,
         id: TerminalId,
         console: &mut Console,
-        cause: Cause,
+        cause: InputSource,
     ) -> Option<Observation> {
         let lesson = self.lesson.as_deref()?;
         let State {
@@ -353,8 +358,8 @@ impl Lab {
             cause,
         );
 
-        if !observation.reached.is_empty() {
-            let just_completed = |step: &str| observation.reached.iter().any(|id| id == step);
+        if !observation.completed.is_empty() {
+            let just_completed = |step: &str| observation.completed.iter().any(|id| id == step);
             staging::clear_step_faults(lesson, just_completed, world);
             staging::apply_due(
                 lesson,

@@ -25,10 +25,10 @@ mod undo;
 
 use std::rc::Rc;
 
-pub use chunked::{SavedParts, is_in_parts, named_chunks};
+pub use chunked::{ChunkedSave, is_chunked, referenced_chunks};
 pub use chunks::{ChunkKey, ChunkReader, ChunkWriter};
-pub use custom_lesson::{OWN_PREFIX, Own, Preparation};
-pub use dojo_base::console::{Editing, Effect, Prompt, PromptKind};
+pub use custom_lesson::{CUSTOM_ID_PREFIX, CustomLesson, TaskOptions};
+pub use dojo_base::console::{EditRequest, Effect, Prompt, PromptKind};
 use dojo_base::{
     clock::LabTime,
     console::Console,
@@ -38,7 +38,7 @@ use dojo_cluster::assets::Certificates;
 pub use dojo_cluster::cloud::Fault;
 pub use edits::FILE_MAX;
 pub use input::{Input, LINE_MAX, LineError};
-pub use recording::{Attempt, Done, Outcome, Recorded};
+pub use recording::{Attempt, Outcome, RecordedInput, RecordingEntry};
 pub use save::{LoadError, SAVE_FORMAT, SavedLab};
 pub use state::Start;
 
@@ -48,6 +48,9 @@ use crate::{
     course::{Counter, Lesson, Tally, WorldChange},
     host::World,
 };
+
+#[doc(hidden)]
+pub use crate::deprecated::lab::*;
 
 /// Identifies a terminal within a lab. IDs count up from [`FIRST_TERMINAL`].
 pub type TerminalId = u32;
@@ -68,7 +71,7 @@ pub struct Lab {
     start: Start,
     lesson: Option<Rc<Lesson>>,
     /// Set if the lesson isn't in the catalog, in which case it's saved with the lab.
-    custom_lesson: Option<Rc<Own>>,
+    custom_lesson: Option<Rc<CustomLesson>>,
     state: State,
     history: UndoHistory,
     tally: Tally,
@@ -107,7 +110,7 @@ impl Lab {
         if let Some(lesson) = &mut without_commands {
             lesson
                 .changes
-                .retain(|change| !matches!(change.what, WorldChange::WasTyped(_)));
+                .retain(|change| !matches!(change.action, WorldChange::RunLines(_)));
         }
         let state = start.initial_state(without_commands.as_ref());
         Self::with_state(start, lesson, state)
@@ -157,7 +160,7 @@ impl Lab {
             Input::CloseTerminal => self.close_terminal(terminal),
             Input::Draft(text) => {
                 if let Some(session) = self.state.sessions.get_mut(&terminal) {
-                    session.keep_draft(text, &mut self.state.world);
+                    session.store_draft(text, &mut self.state.world);
                 }
             }
             Input::ReplaceWorld(world) => self.state.set_world(*world),
@@ -182,8 +185,8 @@ impl Lab {
             Input::WaitUntil(time) => self.state.world.clock = time.max(self.state.world.clock),
             Input::Hint => self.count(Counter::Hints, 1),
             Input::Check => {
-                if !self.waits_for_word(terminal) {
-                    self.count(Counter::Checks, 1);
+                if !self.awaits_confirmation(terminal) {
+                    self.count(Counter::FailedChecks, 1);
                 }
             }
             Input::PutFile {
@@ -204,7 +207,7 @@ impl Lab {
     /// nothing, and prints a notice that explains why. Returns any other input unchanged.
     fn filter_input(&self, input: Input, console: &mut Console) -> Input {
         if let Input::Line(line) | Input::Show(line) = &input
-            && let Some(error) = LineError::of(terminals::first_line(line))
+            && let Some(error) = LineError::check(terminals::first_line(line))
         {
             console.notice(error.to_string());
             return Input::WaitUntil(LabTime::default());

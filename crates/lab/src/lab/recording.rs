@@ -32,7 +32,7 @@ pub struct Attempt {
     /// The attempt's sequence number within its lab, starting at 1.
     pub number: u32,
     /// The recorded inputs, oldest first.
-    pub inputs: Vec<Rc<Recorded>>,
+    pub inputs: Vec<Rc<RecordingEntry>>,
     /// The outcome as of the latest input.
     pub outcome: Outcome,
 }
@@ -46,24 +46,26 @@ pub struct Outcome {
     /// The elapsed time and the counts of commands, hints, and mistakes.
     pub tally: Tally,
     /// The IDs of the completed steps.
-    pub done: BTreeSet<String>,
+    #[serde(rename = "done")]
+    pub completed_steps: BTreeSet<String>,
 }
 
 /// One entry in an attempt's recording: an input, with its timing and its terminal.
 #[derive(Clone, Debug, PartialEq, Serialize, Deserialize)]
-pub struct Recorded {
+pub struct RecordingEntry {
     /// The lab time since the previous input finished, in microseconds.
-    pub after: u64,
+    #[serde(rename = "after")]
+    pub delay_micros: u64,
     /// The terminal that received the input.
     pub terminal: TerminalId,
     /// The input to replay.
-    pub input: Done,
+    pub input: RecordedInput,
     /// How many more times the same input followed. Consecutive ticks are merged this way.
-    #[serde(default, skip_serializing_if = "is_default")]
-    pub again: u32,
+    #[serde(rename = "again", default, skip_serializing_if = "is_default")]
+    pub repeats: u32,
     /// Whether the input arrived before the front end had supplied the HSMs' certificates.
-    #[serde(default, skip_serializing_if = "is_default")]
-    pub early: bool,
+    #[serde(rename = "early", default, skip_serializing_if = "is_default")]
+    pub before_certificates: bool,
 }
 
 /// The saved form of an input. Most variants mirror the [`Input`] variant of the same name. An HSM
@@ -71,7 +73,7 @@ pub struct Recorded {
 #[derive(Clone, Debug, PartialEq, Serialize, Deserialize)]
 #[serde(rename_all = "kebab-case")]
 #[allow(missing_docs, reason = "undocumented variants mirror those of `Input`")]
-pub enum Done {
+pub enum RecordedInput {
     Line(String),
     /// A line that was entered at a prompt that doesn't echo, such as a password prompt.
     Hidden(String),
@@ -105,7 +107,7 @@ pub enum Done {
 
 /// An input that only advances the clock. As with any input, the lesson's goals are checked
 /// afterward.
-const NO_OP: Done = Done::WaitUntil(LabTime::from_micros(0));
+const NO_OP: RecordedInput = RecordedInput::WaitUntil(LabTime::from_micros(0));
 
 impl Attempt {
     /// The maximum number of inputs in one attempt, including repeats. A typical lesson needs a few
@@ -117,10 +119,10 @@ impl Attempt {
     const BYTES_MAX: usize = 300_000;
 
     /// Counts the inputs in a recording, including repeats.
-    pub fn count(inputs: &[Rc<Recorded>]) -> usize {
+    pub fn count_inputs(inputs: &[Rc<RecordingEntry>]) -> usize {
         inputs.iter().fold(0, |count, recorded| {
             count
-                .saturating_add(recorded.again as usize)
+                .saturating_add(recorded.repeats as usize)
                 .saturating_add(1)
         })
     }
@@ -139,28 +141,28 @@ impl Attempt {
         };
 
         // The last entry of `other` may have been repeated more times since.
-        let with_same_repeats = Recorded {
-            again: last.again,
-            ..Recorded::clone(counterpart)
+        let with_same_repeats = RecordingEntry {
+            repeats: last.repeats,
+            ..RecordingEntry::clone(counterpart)
         };
         self.inputs.starts_with(prefix)
-            && counterpart.again >= last.again
+            && counterpart.repeats >= last.repeats
             && with_same_repeats == **last
     }
 
     /// Appends an entry, or marks a gap if the recording is full.
-    fn push(&mut self, entry: Recorded) {
+    fn push(&mut self, entry: RecordingEntry) {
         let size: usize = self.inputs.iter().map(|entry| entry.estimated_size()).sum();
         let is_full = size + entry.estimated_size() > Self::BYTES_MAX
-            || Self::count(&self.inputs) + 1 >= Self::INPUTS_MAX;
+            || Self::count_inputs(&self.inputs) + 1 >= Self::INPUTS_MAX;
         if is_full {
             let ends_with_gap = self
                 .inputs
                 .last()
-                .is_some_and(|last| matches!(last.input, Done::Gap));
+                .is_some_and(|last| matches!(last.input, RecordedInput::Gap));
             if !ends_with_gap {
-                self.inputs.push(Rc::new(Recorded {
-                    input: Done::Gap,
+                self.inputs.push(Rc::new(RecordingEntry {
+                    input: RecordedInput::Gap,
                     ..entry
                 }));
             }
@@ -173,8 +175,8 @@ impl Attempt {
             && entry.is_immediate_tick()
             && last.terminal == entry.terminal
         {
-            *last = Rc::new(Recorded {
-                again: last.again + 1,
+            *last = Rc::new(RecordingEntry {
+                repeats: last.repeats + 1,
                 ..entry
             });
         } else {
@@ -183,30 +185,32 @@ impl Attempt {
     }
 }
 
-impl Recorded {
+impl RecordingEntry {
     /// The approximate size of a saved entry without its text or file contents, in bytes.
     const OVERHEAD_BYTES: usize = 50;
 
     fn estimated_size(&self) -> usize {
         let payload = match &self.input {
-            Done::Line(text)
-            | Done::Hidden(text)
-            | Done::Show(text)
-            | Done::PutFile(_, _, Some(text)) => text.len(),
-            Done::File(Some(bytes)) => bytes.0.len(),
+            RecordedInput::Line(text)
+            | RecordedInput::Hidden(text)
+            | RecordedInput::Show(text)
+            | RecordedInput::PutFile(_, _, Some(text)) => text.len(),
+            RecordedInput::File(Some(bytes)) => bytes.0.len(),
             _ => 0,
         };
         Self::OVERHEAD_BYTES + payload
     }
 
     fn is_immediate_tick(&self) -> bool {
-        matches!(self.input, Done::Tick) && self.after == 0 && !self.early
+        matches!(self.input, RecordedInput::Tick)
+            && self.delay_micros == 0
+            && !self.before_certificates
     }
 }
 
 impl Lab {
     /// Turns on recording for a newly created lab. Does nothing in the sandbox.
-    pub fn record_from_start(&mut self) {
+    pub fn start_recording(&mut self) {
         if self.lesson.is_some() {
             self.begin_attempt();
         }
@@ -215,7 +219,7 @@ impl Lab {
     /// Turns on recording for a reopened lab, resuming the attempt in `earlier` that led to its
     /// current state. If none did, a new attempt begins with a gap. Attempts that belong to other
     /// labs are ignored.
-    pub fn record_after(&mut self, mut earlier: Vec<Rc<Attempt>>) {
+    pub fn resume_recording(&mut self, mut earlier: Vec<Rc<Attempt>>) {
         earlier.retain(|attempt| attempt.start == self.start);
         self.attempts = earlier;
         if self.lesson.is_some() {
@@ -230,7 +234,7 @@ impl Lab {
 
     /// Summarizes how far the current attempt has gotten.
     pub fn outcome(&self) -> Outcome {
-        let mut done = self
+        let mut completed_steps = self
             .progress()
             .map(|progress| progress.done().clone())
             .unwrap_or_default();
@@ -241,15 +245,15 @@ impl Lab {
             && self.is_exam()
             && self
                 .terminals()
-                .any(|terminal| self.waits_for_word(terminal))
+                .any(|terminal| self.awaits_confirmation(terminal))
         {
-            done.insert(step.id.clone());
+            completed_steps.insert(step.id.clone());
         }
 
         Outcome {
             clock: self.world().clock,
             tally: self.tally.clone(),
-            done,
+            completed_steps,
         }
     }
 
@@ -282,7 +286,7 @@ impl Lab {
             self.attempts.push(attempt);
         } else {
             self.begin_attempt();
-            self.record(FIRST_TERMINAL, Done::Gap);
+            self.record(FIRST_TERMINAL, RecordedInput::Gap);
         }
     }
 
@@ -308,7 +312,7 @@ impl Lab {
             } else {
                 MachineId::Laptop
             };
-            self.record(id, Done::Open(machine));
+            self.record(id, RecordedInput::Open(machine));
         }
         self.record(terminal, NO_OP);
     }
@@ -324,34 +328,36 @@ impl Lab {
             .and_then(|session| session.waiting(self.world()));
         let redact = |line: &str| match (self.session(terminal), &waiting) {
             (Some(session), Some(Waiting::Line(_))) => {
-                session.recorded(first_line(line), self.world())
+                session.line_to_record(first_line(line), self.world())
             }
             // A busy program ignores the line. It could be a password, so leave out the text.
             _ => String::new(),
         };
         let undo_or_redo = |next: Option<&Snapshot>, input| match next {
             Some(snapshot) if snapshot.is_same_attempt() => input,
-            Some(_) => Done::Leave,
+            Some(_) => RecordedInput::Leave,
             None => NO_OP,
         };
 
         let recorded = match (input, &waiting) {
             (Input::Line(line), Some(Waiting::Line(prompt))) if !prompt.echoes() => {
-                Done::Hidden(redact(line))
+                RecordedInput::Hidden(redact(line))
             }
-            (Input::Line(line), _) => Done::Line(redact(line)),
-            (Input::Show(line), _) => Done::Show(redact(line)),
-            (Input::Hint, _) => Done::Hint,
-            (Input::Check, _) => Done::Check,
-            (Input::Interrupt, _) => Done::Interrupt,
-            (Input::EndOfInput, _) => Done::EndOfInput,
-            (Input::Tick, Some(Waiting::Job(_))) if self.run_job.is_some() => Done::Job,
-            (Input::Tick, _) => Done::Tick,
-            (Input::Job(job, _), Some(Waiting::Job(awaited))) if job == awaited => Done::Job,
+            (Input::Line(line), _) => RecordedInput::Line(redact(line)),
+            (Input::Show(line), _) => RecordedInput::Show(redact(line)),
+            (Input::Hint, _) => RecordedInput::Hint,
+            (Input::Check, _) => RecordedInput::Check,
+            (Input::Interrupt, _) => RecordedInput::Interrupt,
+            (Input::EndOfInput, _) => RecordedInput::EndOfInput,
+            (Input::Tick, Some(Waiting::Job(_))) if self.run_job.is_some() => RecordedInput::Job,
+            (Input::Tick, _) => RecordedInput::Tick,
+            (Input::Job(job, _), Some(Waiting::Job(awaited))) if job == awaited => {
+                RecordedInput::Job
+            }
             (Input::Job(..), _) => NO_OP,
-            (Input::WaitUntil(time), _) => Done::WaitUntil(*time),
-            (Input::Connect, _) => Done::Connect,
-            (Input::Skip(step), _) => Done::Skip(step.clone()),
+            (Input::WaitUntil(time), _) => RecordedInput::WaitUntil(*time),
+            (Input::Connect, _) => RecordedInput::Connect,
+            (Input::Skip(step), _) => RecordedInput::Skip(step.clone()),
             (
                 Input::PutFile {
                     machine,
@@ -359,13 +365,15 @@ impl Lab {
                     text,
                 },
                 _,
-            ) => Done::PutFile(*machine, path.clone(), text.clone()),
-            (Input::File(file), _) => Done::File(file.clone().ok().map(Bytes)),
-            (Input::Fault { address, change }, _) => Done::Fault(address.clone(), change.clone()),
-            (Input::AddHsm, _) => Done::AddHsm,
-            (Input::Undo, _) => undo_or_redo(self.history.next_undo(), Done::Undo),
-            (Input::Redo, _) => undo_or_redo(self.history.next_redo(), Done::Redo),
-            (Input::Reset, _) => Done::Leave,
+            ) => RecordedInput::PutFile(*machine, path.clone(), text.clone()),
+            (Input::File(file), _) => RecordedInput::File(file.clone().ok().map(Bytes)),
+            (Input::Fault { address, change }, _) => {
+                RecordedInput::Fault(address.clone(), change.clone())
+            }
+            (Input::AddHsm, _) => RecordedInput::AddHsm,
+            (Input::Undo, _) => undo_or_redo(self.history.next_undo(), RecordedInput::Undo),
+            (Input::Redo, _) => undo_or_redo(self.history.next_redo(), RecordedInput::Redo),
+            (Input::Reset, _) => RecordedInput::Leave,
             // A terminal is recorded when it actually opens or closes. Drafts and replaced worlds
             // aren't replayed.
             (
@@ -382,18 +390,18 @@ impl Lab {
     }
 
     /// Records an input that doesn't advance the clock.
-    pub(super) fn record(&mut self, terminal: TerminalId, input: Done) {
+    pub(super) fn record(&mut self, terminal: TerminalId, input: RecordedInput) {
         self.record_with_delay(0, terminal, input);
     }
 
-    fn record_with_delay(&mut self, delay_micros: u64, terminal: TerminalId, input: Done) {
+    fn record_with_delay(&mut self, delay_micros: u64, terminal: TerminalId, input: RecordedInput) {
         if let Some(attempt) = self.attempts.last_mut() {
-            Rc::make_mut(attempt).push(Recorded {
-                after: delay_micros,
+            Rc::make_mut(attempt).push(RecordingEntry {
+                delay_micros,
                 terminal,
                 input,
-                again: 0,
-                early: self.certificates.is_none(),
+                repeats: 0,
+                before_certificates: self.certificates.is_none(),
             });
         }
     }
@@ -414,49 +422,49 @@ impl Lab {
         }
     }
 
-    /// Replays a recorded input once, regardless of its repeat count. For [`Done::Job`], the caller
+    /// Replays a recorded input once, regardless of its repeat count. For [`RecordedInput::Job`], the caller
     /// runs the [awaited job](Lab::awaited_job) and passes it with its output in `job`.
     pub fn replay(
         &mut self,
-        recorded: &Recorded,
+        recorded: &RecordingEntry,
         job: Option<(Job, JobOutput)>,
         certificates: &Rc<Certificates>,
     ) {
-        let at = self.world().clock.plus_micros(recorded.after);
+        let at = self.world().clock.plus_micros(recorded.delay_micros);
         let terminal = recorded.terminal;
-        self.certificates = (!recorded.early).then(|| Rc::clone(certificates));
+        self.certificates = (!recorded.before_certificates).then(|| Rc::clone(certificates));
         self.run_job = None;
-        self.state.world.salt.takes_stand_ins = true;
+        self.state.world.salt.accepts_stand_ins = true;
 
         let input = match recorded.input.clone() {
-            Done::Line(line) | Done::Hidden(line) => Input::Line(line),
-            Done::Show(line) => Input::Show(line),
-            Done::Hint => Input::Hint,
-            Done::Check => Input::Check,
-            Done::Interrupt => Input::Interrupt,
-            Done::EndOfInput => Input::EndOfInput,
-            Done::Tick => Input::Tick,
-            Done::Job => job.map_or(Input::Tick, |(job, output)| Input::Job(job, output)),
-            Done::WaitUntil(time) => Input::WaitUntil(time),
-            Done::Connect => Input::Connect,
-            Done::Skip(step) => Input::Skip(step),
-            Done::PutFile(machine, path, text) => Input::PutFile {
+            RecordedInput::Line(line) | RecordedInput::Hidden(line) => Input::Line(line),
+            RecordedInput::Show(line) => Input::Show(line),
+            RecordedInput::Hint => Input::Hint,
+            RecordedInput::Check => Input::Check,
+            RecordedInput::Interrupt => Input::Interrupt,
+            RecordedInput::EndOfInput => Input::EndOfInput,
+            RecordedInput::Tick => Input::Tick,
+            RecordedInput::Job => job.map_or(Input::Tick, |(job, output)| Input::Job(job, output)),
+            RecordedInput::WaitUntil(time) => Input::WaitUntil(time),
+            RecordedInput::Connect => Input::Connect,
+            RecordedInput::Skip(step) => Input::Skip(step),
+            RecordedInput::PutFile(machine, path, text) => Input::PutFile {
                 machine,
                 path,
                 text,
             },
-            Done::File(file) => Input::File(file.map(|bytes| bytes.0).ok_or(FileFailure)),
-            Done::Fault(address, change) => Input::Fault { address, change },
-            Done::AddHsm => Input::AddHsm,
-            Done::Undo => Input::Undo,
-            Done::Redo => Input::Redo,
-            Done::Open(machine) => {
+            RecordedInput::File(file) => Input::File(file.map(|bytes| bytes.0).ok_or(FileFailure)),
+            RecordedInput::Fault(address, change) => Input::Fault { address, change },
+            RecordedInput::AddHsm => Input::AddHsm,
+            RecordedInput::Undo => Input::Undo,
+            RecordedInput::Redo => Input::Redo,
+            RecordedInput::Open(machine) => {
                 let session = Session::shell(Client(terminal), machine, self.world());
                 self.state.sessions.entry(terminal).or_insert(session);
                 return;
             }
-            Done::Close => return self.close_shell(terminal),
-            Done::Leave | Done::Gap => return self.set_clock(at),
+            RecordedInput::Close => return self.close_shell(terminal),
+            RecordedInput::Leave | RecordedInput::Gap => return self.set_clock(at),
         };
         self.apply(at, terminal, input);
     }

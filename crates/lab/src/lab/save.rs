@@ -10,13 +10,13 @@ use dojo_cluster::hsm::Client;
 use serde::{Deserialize, Serialize, de::DeserializeOwned};
 
 use super::{
-    Lab, Own, Start, chunked,
+    CustomLesson, Lab, Start, chunked,
     state::State,
     undo::{Snapshot, UndoHistory},
 };
 use crate::{
     course::{Exercise, Lesson, Tally},
-    handed::PROGRAM,
+    exchange_file::PROGRAM,
     host::World,
 };
 
@@ -41,7 +41,7 @@ struct Saved<S, T> {
     tally: Tally,
     /// The lesson itself, if it isn't in the catalog.
     #[serde(rename = "own", default, skip_serializing_if = "Option::is_none")]
-    custom_lesson: Option<Rc<Own>>,
+    custom_lesson: Option<Rc<CustomLesson>>,
 }
 
 /// The fields that identify a saved file, which are the same in every format version.
@@ -64,23 +64,23 @@ pub enum LoadError {
     /// The text is too large, too deeply nested, or not JSON.
     Unreadable(saved::Error),
     /// The text is valid JSON, but it isn't an HSM Dojo lab.
-    Foreign,
+    NotALab,
     /// The text is only the head of a chunked lab, and its chunks are stored elsewhere.
-    InParts,
+    MissingChunks,
     /// The lab was saved by a newer release, in this format version.
-    Newer(u32),
+    NewerFormat(u32),
     /// The lab is corrupted. The string describes the problem.
-    Damaged(String),
+    Corrupted(String),
 }
 
 impl LoadError {
     /// Returns the error for loading a lab of this format version without its chunks, or `None` if
     /// the format is self-contained.
-    pub fn of_format(format: u64) -> Option<Self> {
+    pub fn for_format(format: u64) -> Option<Self> {
         match u32::try_from(format).unwrap_or(u32::MAX) {
             0..=SAVE_FORMAT => None,
-            CHUNKED_FORMAT | BACKUPS_FORMAT => Some(Self::InParts),
-            newer => Some(Self::Newer(newer)),
+            CHUNKED_FORMAT | BACKUPS_FORMAT => Some(Self::MissingChunks),
+            newer => Some(Self::NewerFormat(newer)),
         }
     }
 }
@@ -95,16 +95,16 @@ impl fmt::Display for LoadError {
                 )
             }
             Self::Unreadable(error) => write!(f, "this isn't an HSM Dojo lab: {error}"),
-            Self::Foreign => write!(f, "this isn't an HSM Dojo lab"),
-            Self::InParts => f.write_str(MISSING_CHUNKS),
-            Self::Newer(format) => {
+            Self::NotALab => write!(f, "this isn't an HSM Dojo lab"),
+            Self::MissingChunks => f.write_str(MISSING_CHUNKS),
+            Self::NewerFormat(format) => {
                 write!(
                     f,
                     "this lab was saved by a newer version of HSM Dojo (it uses format {format}, \
                      and this version reads up to format {BACKUPS_FORMAT})"
                 )
             }
-            Self::Damaged(problem) => write!(f, "this lab is corrupted ({problem})"),
+            Self::Corrupted(problem) => write!(f, "this lab is corrupted ({problem})"),
         }
     }
 }
@@ -112,7 +112,7 @@ impl fmt::Display for LoadError {
 impl std::error::Error for LoadError {}
 
 fn corrupted(problem: &str) -> LoadError {
-    LoadError::Damaged(problem.to_owned())
+    LoadError::Corrupted(problem.to_owned())
 }
 
 /// A saved lab that has been parsed and validated, but not opened. You can inspect it, save it
@@ -122,7 +122,7 @@ pub struct SavedLab {
     pub(super) start: Start,
     pub(super) state: State,
     pub(super) tally: Tally,
-    pub(super) custom_lesson: Option<Rc<Own>>,
+    pub(super) custom_lesson: Option<Rc<CustomLesson>>,
 }
 
 impl SavedLab {
@@ -151,10 +151,10 @@ impl SavedLab {
         start: Start,
         mut state: State,
         tally: Tally,
-        custom_lesson: Option<Rc<Own>>,
+        custom_lesson: Option<Rc<CustomLesson>>,
     ) -> Result<Self, LoadError> {
         if let Some(custom) = &custom_lesson {
-            if !custom.has_start(&start) {
+            if !custom.matches_start(&start) {
                 return Err(corrupted("the embedded lesson doesn't match the lab"));
             }
         } else if let Some(id) = &start.lesson
@@ -190,12 +190,12 @@ impl SavedLab {
     }
 
     /// Returns the embedded custom lesson or task, or `None` for a built-in lesson or the sandbox.
-    pub fn own(&self) -> Option<&Rc<Own>> {
+    pub fn custom_lesson(&self) -> Option<&Rc<CustomLesson>> {
         self.custom_lesson.as_ref()
     }
 
     /// Returns `true` if `client` is the process of one of the lab's terminals.
-    pub fn has_terminal_of(&self, client: Client) -> bool {
+    pub fn has_client(&self, client: Client) -> bool {
         self.state
             .sessions
             .values()
@@ -348,7 +348,7 @@ fn write_lab(
     start: &Start,
     state: &State,
     tally: &Tally,
-    custom_lesson: Option<Rc<Own>>,
+    custom_lesson: Option<Rc<CustomLesson>>,
 ) -> String {
     if chunked::needs_bundle(&state.world) {
         chunked::write_bundle(start, state, tally, custom_lesson)
@@ -361,7 +361,7 @@ fn write(
     start: &Start,
     state: &impl Serialize,
     tally: &Tally,
-    custom_lesson: Option<Rc<Own>>,
+    custom_lesson: Option<Rc<CustomLesson>>,
 ) -> String {
     let saved = Saved {
         program: PROGRAM.to_owned(),
@@ -375,12 +375,12 @@ fn write(
 }
 
 fn read<T: DeserializeOwned>(tree: &saved::Value) -> Result<Saved<Start, T>, LoadError> {
-    let header: SavedHeader = saved::read_tree(tree).map_err(|_| LoadError::Foreign)?;
+    let header: SavedHeader = saved::from_value(tree).map_err(|_| LoadError::NotALab)?;
     if header.program != PROGRAM || header.kind.is_some() {
-        return Err(LoadError::Foreign);
+        return Err(LoadError::NotALab);
     }
-    if let Some(error) = LoadError::of_format(header.format.into()) {
+    if let Some(error) = LoadError::for_format(header.format.into()) {
         return Err(error);
     }
-    saved::read_tree(tree).map_err(|error| LoadError::Damaged(error.to_string()))
+    saved::from_value(tree).map_err(|error| LoadError::Corrupted(error.to_string()))
 }

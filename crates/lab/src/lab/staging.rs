@@ -9,14 +9,14 @@ use dojo_base::{clock::LabTime, console::Console};
 use dojo_cluster::{
     assets,
     cloud::Fault,
-    hsm::{Client, Hsm, HsmError, PublicKey, UserType, VALIDITY},
-    hsm_text::{parse_user_type, user_type_word},
+    hsm::{Client, Hsm, HsmError, PublicKey, TOKEN_LIFETIME_SECONDS, UserType},
+    hsm_text::{parse_user_type, user_type_name},
     secret::{Salt, Secret},
 };
 use dojo_lesson::{CertificateProblem, Stage};
 
 use crate::{
-    course::{Change, Condition, Lesson, WorldChange},
+    course::{Change, Lesson, UserState, WorldChange},
     host::{ClientFiles, MachineId, Session, World, account, keys},
 };
 
@@ -58,10 +58,10 @@ pub(super) fn clear_step_faults(
 ) {
     for change in &lesson.changes {
         if change.until.as_deref().is_some_and(&is_completed)
-            && let WorldChange::HasFault(fault) = &change.what
+            && let WorldChange::SetFault(fault) = &change.action
             && let Some(server) = &change.server
         {
-            world.cluster.end_fault(server, fault);
+            world.cluster.clear_fault(server, fault);
         }
     }
 }
@@ -110,7 +110,7 @@ impl fmt::Display for StagingError {
                 f,
                 "the {} user \"{name}\" doesn't exist; create the user with an earlier change that \
                  sets a password",
-                user_type_word(*user_type)
+                user_type_name(*user_type)
             ),
             Self::LoginRejected(name) => {
                 write!(
@@ -147,15 +147,15 @@ impl std::error::Error for StagingError {}
 /// Returns the first error that occurs. A change that targets several HSMs is still applied to the
 /// ones where it succeeds.
 pub fn apply(change: &Change, world: &mut World) -> Result<(), StagingError> {
-    match &change.what {
-        WorldChange::WasTyped(lines) => run_script(lines, world),
-        WorldChange::Lists(addresses) => {
+    match &change.action {
+        WorldChange::RunLines(lines) => run_script(lines, world),
+        WorldChange::SetConfiguredHsms(addresses) => {
             let addresses: Vec<&str> = addresses.iter().map(String::as_str).collect();
             for (path, text) in world.instance.configurations_for(&addresses) {
                 put_file(path, text, world)?;
             }
         }
-        WorldChange::HasCertificate(problem) => {
+        WorldChange::BreakCertificate(problem) => {
             let name = if *problem == CertificateProblem::ToInstall {
                 NEW_CUSTOMER_CA
             } else {
@@ -163,21 +163,21 @@ pub fn apply(change: &Change, world: &mut World) -> Result<(), StagingError> {
             };
             world
                 .instance
-                .spoil_issuing_certificate(*problem == CertificateProblem::Foreign, name);
+                .break_issuing_certificate(*problem == CertificateProblem::Foreign, name);
         }
-        WorldChange::Road(stages) => {
+        WorldChange::CompleteSetup(stages) => {
             for stage in stages {
                 account::complete_stage(world, *stage).ok_or(StagingError::Stage(*stage))?;
             }
         }
-        WorldChange::HasFile { name, text } => put_file(name, text.clone(), world)?,
-        WorldChange::HasKey(description) => {
+        WorldChange::WriteFile { name, text } => put_file(name, text.clone(), world)?,
+        WorldChange::CreateKey(description) => {
             let keys = keys::from_description(description, world)
                 .ok_or_else(|| StagingError::InvalidKey(description.clone()))?;
             on_each_hsm(change, world, |address, world| {
                 let is_added = world
                     .cluster
-                    .change_device(address, |hsm| keys.iter().all(|key| hsm.put_key(key)));
+                    .update_hsm(address, |hsm| keys.iter().all(|key| hsm.put_key(key)));
                 if is_added == Some(true) {
                     Ok(())
                 } else {
@@ -185,9 +185,9 @@ pub fn apply(change: &Change, world: &mut World) -> Result<(), StagingError> {
                 }
             })?;
         }
-        WorldChange::HasFault(text) => {
+        WorldChange::SetFault(text) => {
             let faults =
-                Fault::find_all(text).ok_or_else(|| StagingError::InvalidFault(text.clone()))?;
+                Fault::parse_list(text).ok_or_else(|| StagingError::InvalidFault(text.clone()))?;
             on_each_hsm(change, world, |address, world| {
                 let is_set = faults
                     .iter()
@@ -199,25 +199,25 @@ pub fn apply(change: &Change, world: &mut World) -> Result<(), StagingError> {
                 }
             })?;
         }
-        WorldChange::HasUser {
+        WorldChange::SetUser {
             user_type,
             name,
-            with,
+            state,
         } => {
             let user_type = parse_user_type(user_type)
                 .ok_or_else(|| StagingError::InvalidUserType(user_type.clone()))?;
             on_each_hsm(change, world, |address, world| {
-                let result = world.cluster.change_device(address, |hsm| {
-                    change_user(hsm, user_type, name, with, &world.salt, world.clock)
+                let result = world.cluster.update_hsm(address, |hsm| {
+                    change_user(hsm, user_type, name, state, &world.salt, world.clock)
                 });
                 result.unwrap_or_else(|| Err(StagingError::NoHsmAt(address.to_owned())))
             })?;
         }
-        WorldChange::TokensExpired => on_each_hsm(change, world, |address, world| {
-            let later = world.clock.plus_micros(VALIDITY * 1_000_000);
+        WorldChange::ExpireTokens => on_each_hsm(change, world, |address, world| {
+            let later = world.clock.plus_micros(TOKEN_LIFETIME_SECONDS * 1_000_000);
             world
                 .cluster
-                .change_device(address, |hsm| hsm.purge_tokens(later));
+                .update_hsm(address, |hsm| hsm.purge_tokens(later));
             Ok(())
         })?,
     }
@@ -261,18 +261,18 @@ fn change_user(
     hsm: &mut Hsm,
     user_type: UserType,
     name: &str,
-    condition: &Condition,
+    condition: &UserState,
     salt: &Salt,
     now: LabTime,
 ) -> Result<(), StagingError> {
     let exists = match condition {
-        Condition::Password(password) => {
+        UserState::Password(password) => {
             hsm.set_user_password(user_type, name, Secret::new(salt, password))
         }
-        Condition::FailedLogins(failures) => hsm.set_login_failures(user_type, name, *failures),
-        Condition::Absent => hsm.remove_user(user_type, name),
-        Condition::QuorumKey(key) => hsm.register_quorum_key(user_type, name, PublicKey::new(key)),
-        Condition::Elsewhere => match hsm.log_in_elsewhere(now, user_type, name) {
+        UserState::FailedLogins(failures) => hsm.set_login_failures(user_type, name, *failures),
+        UserState::Absent => hsm.remove_user(user_type, name),
+        UserState::QuorumKey(key) => hsm.register_quorum_key(user_type, name, PublicKey::new(key)),
+        UserState::LoggedInElsewhere => match hsm.log_in_elsewhere(now, user_type, name) {
             Ok(()) => true,
             Err(HsmError::NoSuchUser) => false,
             Err(_) => return Err(StagingError::LoginRejected(name.to_owned())),
@@ -296,7 +296,9 @@ fn run_script(lines: &[String], world: &mut World) {
         world.clock = world.clock.plus_micros(TYPING_MICROS);
         session.line(line, world, &mut Console::default());
         for tick in 0..=TICKS_MAX {
-            let Some(due) = session.due(world) else { break };
+            let Some(due) = session.wake_time(world) else {
+                break;
+            };
             world.clock = due;
             if tick == TICKS_MAX {
                 session.interrupt(world, &mut Console::default());
@@ -330,7 +332,7 @@ mod tests {
             );
 
             let faults = world.cluster.faults("10.0.1.12").unwrap();
-            assert_eq!(faults.has_planned(fault), !retry_completed);
+            assert_eq!(faults.contains_any(fault), !retry_completed);
         }
     }
 }

@@ -68,10 +68,11 @@ impl Start {
     /// Sets the initial lab time to the real date `today`, in Unix seconds. This only applies to
     /// [`Preset::EmptyAccount`] without a fixed clock. Any other lab starts at its default time.
     #[must_use]
-    pub fn on(self, today: u64) -> Self {
-        let uses_real_date = self.preset.empty_in() == Some(Era::Y2026) && !self.fixed_clock;
+    pub fn with_real_date(self, today: u64) -> Self {
+        let uses_real_date =
+            self.preset.empty_account_era() == Some(Era::Y2026) && !self.fixed_clock;
         let begins =
-            uses_real_date.then(|| LabTime::from_unix_seconds(today).max(Era::Y2026.beginning()));
+            uses_real_date.then(|| LabTime::from_unix_seconds(today).max(Era::Y2026.start_time()));
         Self { begins, ..self }
     }
 
@@ -92,7 +93,7 @@ impl Start {
             .unwrap_or_default();
         let mut world = self.preset.world_with(software, self.flavour, self.seed);
         if let Some(time) = self.begins {
-            world.begin_at(time);
+            world.set_start_time(time);
         }
         if let Some(lesson) = lesson {
             staging::apply_due(lesson, |after| after.is_none(), |_| false, &mut world);
@@ -108,7 +109,7 @@ impl Start {
             world: &world,
             session: Some(&session),
         };
-        let progress = self.lesson.is_some().then(|| Progress::begin(&scene));
+        let progress = self.lesson.is_some().then(|| Progress::start(&scene));
         let sessions = BTreeMap::from([(FIRST_TERMINAL, session)]);
         State {
             sessions,
@@ -168,7 +169,7 @@ impl State {
             Waiting::Editor(_) => self
                 .sessions
                 .get(&id)?
-                .editing(&self.world)
+                .edit_request(&self.world)
                 .map(Effect::Edit),
             Waiting::Keyboard(_) | Waiting::Input | Waiting::Turn => None,
         }

@@ -1,7 +1,7 @@
 //! Opening and closing a lab's terminals, and passing input to the programs that run in them.
 
 use dojo_base::{
-    console::{Console, Editing, Effect, Prompt, PromptKind},
+    console::{Console, EditRequest, Effect, Prompt, PromptKind},
     event::ToolEvent,
     program::{InputKind, Waiting},
     text::{self, Meaning, Text},
@@ -9,10 +9,11 @@ use dojo_base::{
 use dojo_cluster::{cloudhsm_cli::Environment, hsm::Client};
 
 use super::{
-    Done, FIRST_TERMINAL, Input, Lab, TerminalId, state::State, typing_mistakes::typing_mistakes,
+    FIRST_TERMINAL, Input, Lab, RecordedInput, TerminalId, state::State,
+    typing_mistakes::typing_mistakes,
 };
 use crate::{
-    course::Cause,
+    course::InputSource,
     host::{MachineId, Session, Tool, World},
 };
 
@@ -36,12 +37,12 @@ impl Lab {
     }
 
     /// Returns the file that a program in this terminal has opened in the front end's editor.
-    pub fn editing(&self, terminal: TerminalId) -> Option<Editing> {
-        self.session(terminal)?.editing(&self.state.world)
+    pub fn editing(&self, terminal: TerminalId) -> Option<EditRequest> {
+        self.session(terminal)?.edit_request(&self.state.world)
     }
 
     /// Stores the editor's unsaved text in the lab. Shorthand for [`Input::Draft`].
-    pub fn keep_draft(&mut self, terminal: TerminalId, text: String) {
+    pub fn store_draft(&mut self, terminal: TerminalId, text: String) {
         self.apply(self.world().clock, terminal, Input::Draft(text));
     }
 
@@ -77,7 +78,7 @@ impl Lab {
         environment: Environment,
     ) -> Vec<Effect> {
         let mut console = Console::default();
-        let session = Session::alone(
+        let session = Session::standalone(
             tool,
             client,
             args,
@@ -86,12 +87,12 @@ impl Lab {
             &mut console,
         );
         self.state.sessions.insert(terminal, session);
-        self.finish_input(terminal, console, Cause::Other)
+        self.finish_input(terminal, console, InputSource::Other)
     }
 
     /// Opens a terminal with a shell on the client instance. `client` identifies the process that
     /// owns its HSM sessions.
-    pub fn open_shell_of(&mut self, terminal: TerminalId, client: Client) {
+    pub fn open_shell_as(&mut self, terminal: TerminalId, client: Client) {
         let session = Session::shell(client, MachineId::Instance, &self.state.world);
         self.state.sessions.insert(terminal, session);
     }
@@ -123,7 +124,7 @@ impl Lab {
         self.state
             .sessions
             .insert(id, Session::shell(Client(id), machine, &self.state.world));
-        self.record(id, Done::Open(machine));
+        self.record(id, RecordedInput::Open(machine));
     }
 
     /// Chooses the terminal for a line of a lesson's solution, and strips the line's prefix.
@@ -134,7 +135,7 @@ impl Lab {
     /// necessary. A line without a prefix always goes to `terminal`.
     ///
     /// Returns `None` for an answer that no program is waiting for.
-    pub fn place_line<'a>(
+    pub fn route_line<'a>(
         &mut self,
         terminal: TerminalId,
         line: &'a str,
@@ -178,7 +179,7 @@ impl Lab {
         }
         if let Some(closed) = self.state.sessions.remove(&terminal) {
             self.drop_lost_clients(|client| client != closed.client());
-            self.record(terminal, Done::Close);
+            self.record(terminal, RecordedInput::Close);
         }
     }
 
@@ -211,7 +212,7 @@ impl Lab {
             Input::Line(line) | Input::Show(line) => {
                 let line = first_line(&line);
                 let newline = prompt.is_some_and(|prompt| prompt.echoes());
-                console.ask(Effect::Typed {
+                console.emit(Effect::Typed {
                     text: visible(session.echo(line, world)),
                     newline,
                 });
@@ -223,14 +224,14 @@ impl Lab {
                 session.line(line, world, console);
             }
             Input::Interrupt => {
-                console.ask(Effect::Typed {
+                console.emit(Effect::Typed {
                     text: Text::of(Meaning::Typed, "^C"),
                     newline: true,
                 });
                 session.interrupt(world, console);
             }
             Input::EndOfInput if prompt.is_some() => {
-                console.ask(Effect::Typed {
+                console.emit(Effect::Typed {
                     text: Text::default(),
                     newline: false,
                 });
@@ -238,11 +239,11 @@ impl Lab {
             }
             Input::Tick => match (self.run_job, session.waiting(world)) {
                 (Some(run), Some(Waiting::Job(job))) => {
-                    session.job(&job, run(&job), world, console);
+                    session.deliver_job_output(&job, run(&job), world, console);
                 }
                 _ => session.tick(world, console),
             },
-            Input::Job(job, output) => session.job(&job, output, world, console),
+            Input::Job(job, output) => session.deliver_job_output(&job, output, world, console),
             Input::Connect => session.connect(world, console),
             Input::File(file)
                 if matches!(
@@ -250,7 +251,7 @@ impl Lab {
                     Some(Waiting::File(_) | Waiting::Editor(_))
                 ) =>
             {
-                session.file(file, world, console);
+                session.deliver_file(file, world, console);
             }
             _ => {}
         }
@@ -277,7 +278,7 @@ impl Lab {
     /// Takes an undo snapshot if this input starts a command or interrupts a program. Answers to a
     /// command's prompts don't get their own snapshots, so the command is undone as a whole.
     fn snapshot_before_command(&mut self, id: TerminalId, input: &Input) {
-        let Some(session) = self.session(id).filter(|session| !session.has_no_shell()) else {
+        let Some(session) = self.session(id).filter(|session| !session.is_standalone()) else {
             return;
         };
         let in_shell = session.is_at_shell();
@@ -329,7 +330,7 @@ pub(super) fn first_line(line: &str) -> &str {
 fn visible(text: Text) -> Text {
     let mut escaped = Text::default();
     for span in text.0 {
-        escaped = escaped.with(span.meaning, text::visible(&span.text));
+        escaped = escaped.with(span.meaning, text::escape_control(&span.text));
     }
     escaped
 }

@@ -1,6 +1,6 @@
 //! Detects mistakes that programs don't report, such as typing a password where it's echoed.
 
-use dojo_base::{event::ToolEvent, program::InputKind, text::placeholder};
+use dojo_base::{event::ToolEvent, program::InputKind, text::find_placeholder};
 use dojo_cluster::{cloudhsm_cli, cmu};
 
 use crate::host::{Session, World};
@@ -50,7 +50,7 @@ pub(super) fn typing_mistakes(line: &str, session: &Session, world: &World) -> V
 /// Returns `true` if a line contains a placeholder such as `<cluster ID>`. A space just inside
 /// either bracket means that the brackets are redirections instead.
 fn has_placeholder(line: &str) -> bool {
-    let inside = placeholder(line).map(|range| &line[range.start + 1..range.end - 1]);
+    let inside = find_placeholder(line).map(|range| &line[range.start + 1..range.end - 1]);
     inside.is_some_and(|text| !text.is_empty() && text.trim() == text)
 }
 

@@ -69,7 +69,7 @@ impl UndoHistory {
     fn enforce_memory_limit(&mut self) {
         let mut bytes = 0;
         let newest_to_drop = self.undo.windows(2).rposition(|pair| {
-            bytes += pair[0].state.world.bytes_apart(&pair[1].state.world);
+            bytes += pair[0].state.world.unshared_bytes(&pair[1].state.world);
             bytes > BYTES_MAX
         });
         if let Some(index) = newest_to_drop {
@@ -150,12 +150,12 @@ impl Lab {
 
     /// Returns the number of the snapshot that the next undo restores. A snapshot keeps its number
     /// when it moves between the undo and redo stacks.
-    pub fn last_snapshot(&self) -> Option<u64> {
+    pub fn next_undo_snapshot(&self) -> Option<u64> {
         self.history.next_undo().map(|snapshot| snapshot.number)
     }
 
     /// Returns the number of the snapshot that the next redo restores.
-    pub fn next_snapshot(&self) -> Option<u64> {
+    pub fn next_redo_snapshot(&self) -> Option<u64> {
         self.history.next_redo().map(|snapshot| snapshot.number)
     }
 
@@ -168,7 +168,7 @@ impl Lab {
 
     /// Clears the undo and redo stacks. Call this after another process changes the world, because
     /// restoring a snapshot would also undo that process's changes.
-    pub fn forget_history(&mut self) {
+    pub fn clear_undo_history(&mut self) {
         let last_number = self.history.last_number;
         self.history = UndoHistory {
             last_number,
@@ -192,10 +192,10 @@ impl Lab {
 
         let replaced = self.restore(snapshot, terminal);
         if replaced.is_same_attempt() {
-            self.count(Counter::TakenBack, 1);
+            self.count(Counter::Undone, 1);
         }
         self.history.redo.push(replaced);
-        console.ask(Effect::Progress);
+        console.emit(Effect::Progress);
     }
 
     pub(super) fn redo(&mut self, terminal: TerminalId, console: &mut Console) {
@@ -207,7 +207,7 @@ impl Lab {
 
         let replaced = self.restore(snapshot, terminal);
         self.history.undo.push(replaced);
-        console.ask(Effect::Progress);
+        console.emit(Effect::Progress);
     }
 
     /// Restores a snapshot and returns the state that it replaced, with the same label and number.
@@ -246,7 +246,7 @@ impl Lab {
         self.switch_attempt(terminal, true);
 
         console.notice("The lab was reset to its starting state. You can undo this.");
-        console.ask(Effect::Clear);
-        console.ask(Effect::Progress);
+        console.emit(Effect::Clear);
+        console.emit(Effect::Progress);
     }
 }

@@ -61,9 +61,9 @@ pub struct LaunchData {
     session: String,
     mastery: Value,
     /// Whether the learner's work counts for credit, which is true only in `Normal` launch mode.
-    pub counts: bool,
+    pub for_credit: bool,
     /// Where to send the learner when they exit, if the platform provided an HTTP or HTTPS URL.
-    pub return_to: Option<String>,
+    pub return_url: Option<String>,
 }
 
 impl LaunchData {
@@ -85,8 +85,8 @@ impl LaunchData {
                 .as_str()?
                 .to_owned(),
             mastery: tree["masteryScore"].clone(),
-            counts: tree["launchMode"] == "Normal",
-            return_to: return_url.map(str::to_owned),
+            for_credit: tree["launchMode"] == "Normal",
+            return_url: return_url.map(str::to_owned),
         })
     }
 
@@ -99,11 +99,11 @@ impl LaunchData {
     /// empty until the lesson is complete.
     ///
     /// `failed` is never sent after `passed`, and it's repeated only if the learner finishes again.
-    pub fn verbs(&self, report: &Report) -> Vec<Verb> {
+    pub fn pending_verbs(&self, report: &Report) -> Vec<Verb> {
         let Some(passed) = report.has_passed(self.mastery()) else {
             return Vec::new();
         };
-        let was_sent = |key: &str| report.told.contains(key);
+        let was_sent = |key: &str| report.sent.contains(key);
 
         let mut verbs = Vec::new();
         if !was_sent(Verb::Completed.name()) {
@@ -112,7 +112,7 @@ impl LaunchData {
         if !was_sent(Verb::Passed.name()) {
             if passed {
                 verbs.push(Verb::Passed);
-            } else if !was_sent(&report.failure) {
+            } else if !was_sent(&report.failure_key) {
                 verbs.push(Verb::Failed);
             }
         }
@@ -151,7 +151,7 @@ impl Verb {
     }
 
     /// Returns `true` if the verb can be sent only once per enrollment.
-    pub const fn is_final(self) -> bool {
+    pub const fn is_once_per_enrollment(self) -> bool {
         matches!(self, Self::Completed | Self::Passed)
     }
 }
@@ -177,7 +177,7 @@ impl Statement {
         seconds: u64,
         timestamp: &str,
     ) -> Self {
-        let scope = if verb.is_final() {
+        let scope = if verb.is_once_per_enrollment() {
             &launch.registration
         } else {
             &data.session
@@ -208,7 +208,7 @@ impl Statement {
             "{} {} {}",
             launch.registration,
             launch.activity,
-            interaction.name()
+            interaction.key()
         ));
         let activity_uuid = derive_uuid(&format!("hsm-dojo {}", interaction.id));
 
@@ -224,7 +224,7 @@ impl Statement {
             },
         });
         statement["result"] = json!({
-            "success": interaction.is_right,
+            "success": interaction.is_correct,
             "response": interaction.response,
         });
         Self {
@@ -286,7 +286,7 @@ const MAX_CLOSING_BYTES: usize = 65_536;
 
 /// Returns the most complete version of the record that can be sent along with `statements` while
 /// the page closes, or `None` if even the one without the lab is too large.
-pub fn last_record<'a>(report: &'a Report, statements: &[Statement]) -> Option<&'a str> {
+pub fn closing_record<'a>(report: &'a Report, statements: &[Statement]) -> Option<&'a str> {
     let (singles, batch) = closing_batch(statements);
     let singles_bytes: usize = singles.iter().map(|statement| statement.text.len()).sum();
     let statement_bytes = batch.len() + singles_bytes;

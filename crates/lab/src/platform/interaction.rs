@@ -23,20 +23,20 @@ pub struct Interaction {
     /// SCORM 1.2 has no description field.
     pub response: String,
     /// `true` only for a drill that the learner completed without **Show me**.
-    pub is_right: bool,
+    pub is_correct: bool,
 }
 
 impl Interaction {
     /// Lists the mistakes in the lab's current attempt, followed by its drill if that's complete.
-    pub fn of(lab: &Lab) -> Vec<Self> {
+    pub fn from_lab(lab: &Lab) -> Vec<Self> {
         let Some(lesson) = lab.lesson() else {
             return Vec::new();
         };
 
         let mut interactions = Vec::new();
         for note in &lesson.coach {
-            if let Some(takeaway) = &note.teaches
-                && lab.tally().of(Counter::Note(&note.id)) > 0
+            if let Some(takeaway) = &note.takeaway
+                && lab.tally().get(Counter::Note(&note.id)) > 0
             {
                 interactions.push(Self::mistake(&note.id, takeaway));
             }
@@ -53,12 +53,12 @@ impl Interaction {
             id: format!("mistake-{note_id}"),
             response: description.clone(),
             description,
-            is_right: false,
+            is_correct: false,
         }
     }
 
     fn drill(lesson: &Lesson, lab: &Lab) -> Self {
-        let claim = Claim::of(lesson, &lab.outcome());
+        let claim = Claim::new(lesson, &lab.outcome());
         let findings: Vec<_> = lesson
             .findings
             .iter()
@@ -67,15 +67,15 @@ impl Interaction {
         Self {
             id: lesson.id.clone(),
             description: truncate(&findings.join(" ")),
-            response: format!("{}: {}", claim.words(), claim.counts()),
-            is_right: claim.shown.is_empty(),
+            response: format!("{}: {}", claim.status(), claim.stats()),
+            is_correct: claim.shown.is_empty(),
         }
     }
 
     /// Returns the key that marks this interaction as sent. A drill has a different key when it's
     /// completed without **Show me**, so that a later unassisted attempt is also reported.
-    pub fn name(&self) -> String {
-        if self.is_right {
+    pub fn key(&self) -> String {
+        if self.is_correct {
             format!("{} alone", self.id)
         } else {
             self.id.clone()

@@ -17,7 +17,10 @@ mod scorm;
 mod standard;
 
 pub use interaction::Interaction;
-pub use record::{Newer, Record, read, write};
+pub use record::{Record, ResumeFrom, read, write};
 pub use report::Report;
 pub use scorm::Element;
 pub use standard::{Edition, Standard};
+
+#[doc(hidden)]
+pub use crate::deprecated::platform::*;

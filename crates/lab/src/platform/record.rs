@@ -18,7 +18,7 @@ const FORMAT: u32 = 1;
 /// A learner's best progress in a lesson across all attempts. Undoing or starting over never
 /// reduces it.
 ///
-/// The browser and the platform each keep a copy, and [`Record::join`] reconciles the two.
+/// The browser and the platform each keep a copy, and [`Record::reconcile`] reconciles the two.
 #[derive(Clone, Debug, Default, PartialEq, Eq, Serialize, Deserialize)]
 pub struct Record {
     format: u32,
@@ -58,7 +58,7 @@ impl Record {
     }
 
     /// Records that the learner did something, which makes this copy newer than the others.
-    pub fn revise(&mut self) {
+    pub fn bump_revision(&mut self) {
         self.revision += 1;
     }
 
@@ -69,7 +69,7 @@ impl Record {
 
         for (step, state) in lab.steps() {
             if state == StepState::Done {
-                let unassisted = lab.tally().of(Counter::Shown(&step.id)) == 0;
+                let unassisted = lab.tally().get(Counter::ShowMeLines(&step.id)) == 0;
                 *self.steps.entry(step.id.clone()).or_default() |= unassisted;
             }
         }
@@ -110,48 +110,54 @@ impl Record {
 
     /// Returns the key that marks a failing result as sent. It changes each time that the learner
     /// finishes the lesson, so that each failure is reported once.
-    pub fn failure(&self) -> String {
+    pub fn failure_key(&self) -> String {
         format!("failed-{}", self.finishes)
     }
 
     /// Returns the keys of the statements and interactions that the platform has already accepted.
-    pub fn told(&self) -> &BTreeSet<String> {
+    pub fn sent(&self) -> &BTreeSet<String> {
         &self.sent
     }
 
     /// Records that the platform accepted a statement or interaction, so that it isn't sent again.
-    pub fn note_told(&mut self, key: &str) {
+    pub fn mark_sent(&mut self, key: &str) {
         self.sent.insert(key.to_owned());
     }
 
     /// Records that the platform stored this record. If the platform later has no copy,
-    /// [`Record::join`] assumes that the learner was reset.
-    pub fn note_known(&mut self) {
+    /// [`Record::reconcile`] assumes that the learner was reset.
+    pub fn mark_stored(&mut self) {
         self.is_stored = true;
     }
 
     /// Reconciles the browser's record with the platform's, and decides which saved lab to resume.
     /// `enrollment` is used only if a new record has to be created.
-    pub fn join(browser: Option<Self>, platform: Option<Self>, enrollment: u64) -> (Self, Newer) {
+    pub fn reconcile(
+        browser: Option<Self>,
+        platform: Option<Self>,
+        enrollment: u64,
+    ) -> (Self, ResumeFrom) {
         match (browser, platform) {
-            (None, None) => (Self::new(enrollment), Newer::Browser),
+            (None, None) => (Self::new(enrollment), ResumeFrom::Browser),
             // The platform discarded its copy, which means that it reset the learner's progress.
-            (Some(browser), None) if browser.is_stored => (Self::new(enrollment), Newer::Neither),
-            (Some(browser), None) => (browser, Newer::Browser),
+            (Some(browser), None) if browser.is_stored => {
+                (Self::new(enrollment), ResumeFrom::Neither)
+            }
+            (Some(browser), None) => (browser, ResumeFrom::Browser),
             (Some(browser), Some(platform))
                 if browser.enrollment == platform.enrollment || !browser.is_stored =>
             {
                 browser.merge_with(platform)
             }
-            (_, Some(platform)) => (platform, Newer::Platform),
+            (_, Some(platform)) => (platform, ResumeFrom::Platform),
         }
     }
 
-    fn merge_with(mut self, platform: Self) -> (Self, Newer) {
+    fn merge_with(mut self, platform: Self) -> (Self, ResumeFrom) {
         let newer = if platform.revision > self.revision {
-            Newer::Platform
+            ResumeFrom::Platform
         } else {
-            Newer::Browser
+            ResumeFrom::Browser
         };
 
         for (step, unassisted) in platform.steps {
@@ -162,7 +168,7 @@ impl Record {
         self.revision = self.revision.max(platform.revision);
         self.score = self.score.max(platform.score);
         self.finishes = self.finishes.max(platform.finishes);
-        if newer == Newer::Platform {
+        if newer == ResumeFrom::Platform {
             self.is_finished = platform.is_finished;
         }
         self.is_stored = true;
@@ -184,7 +190,7 @@ fn percent_of_required_steps(lab: &Lab, predicate: impl Fn(&str) -> bool) -> u8 
 
 /// Which saved lab to resume when the browser and the platform may each have one.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
-pub enum Newer {
+pub enum ResumeFrom {
     /// The browser's lab is at least as recent as the platform's.
     Browser,
     /// The platform's lab is more recent, or the browser's belongs to another enrollment.
@@ -232,7 +238,7 @@ pub fn read(encoded: &str) -> Result<(Record, Option<String>), String> {
         return Err("it was saved by a newer version of HSM Dojo".to_owned());
     }
 
-    let mut record: Record = saved::read_tree(&tree).map_err(|_| corrupted())?;
+    let mut record: Record = saved::from_value(&tree).map_err(|_| corrupted())?;
     record.is_stored = true;
     Ok((record, lab))
 }

@@ -19,14 +19,14 @@ pub struct Report {
     pub record: String,
     /// The encoded [`Record`] alone, as a fallback for when there's less room.
     pub record_without_lab: String,
-    /// The key that marks a failing result as sent. See [`Record::failure`].
-    pub failure: String,
+    /// The key that marks a failing result as sent. See [`Record::failure_key`].
+    pub failure_key: String,
     /// The mistakes and drills that haven't been sent yet.
     pub interactions: Vec<Interaction>,
     /// The time since the lesson was launched.
     pub seconds: u64,
     /// The keys of the statements and interactions that the platform has already accepted.
-    pub told: BTreeSet<String>,
+    pub sent: BTreeSet<String>,
 }
 
 impl Report {
@@ -36,15 +36,15 @@ impl Report {
             progress: record.progress(lab),
             score: record.score(),
             step: lab.current_step().map_or("end", |step| &step.id).to_owned(),
-            record: write(record, &lab.save(), standard.record_max()),
+            record: write(record, &lab.save(), standard.max_record_len()),
             record_without_lab: write(record, "", 0),
-            failure: record.failure(),
-            interactions: Interaction::of(lab)
+            failure_key: record.failure_key(),
+            interactions: Interaction::from_lab(lab)
                 .into_iter()
-                .filter(|interaction| !record.told().contains(&interaction.name()))
+                .filter(|interaction| !record.sent().contains(&interaction.key()))
                 .collect(),
             seconds,
-            told: record.told().clone(),
+            sent: record.sent().clone(),
         }
     }
 

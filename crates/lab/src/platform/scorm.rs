@@ -14,7 +14,7 @@ pub enum Element {
     Record,
     /// The launch mode: `normal`, `browse`, or `review`. Only `normal` counts for credit.
     Mode,
-    /// The passing score, which [`Edition::mastery`] parses.
+    /// The passing score, which [`Edition::parse_mastery`] parses.
     Mastery,
     /// The number of interactions that the platform has stored.
     Interactions,
@@ -54,7 +54,7 @@ impl Edition {
 
     /// Parses the platform's passing score as a fraction from 0 to 1. Returns `None` if `text`
     /// isn't a number, such as when no passing score is set.
-    pub fn mastery(self, text: &str) -> Option<f64> {
+    pub fn parse_mastery(self, text: &str) -> Option<f64> {
         let mastery: f64 = text.trim().parse().ok()?;
         Some(if self == Self::Scorm12 {
             mastery / 100.0
@@ -67,7 +67,11 @@ impl Edition {
     ///
     /// The attempt is normally suspended, so that the learner resumes it and the platform keeps the
     /// best score. A failing result ends the attempt, so that the next launch starts a new one.
-    pub fn told(self, report: &Report, mastery: Option<f64>) -> Vec<(&'static str, String)> {
+    pub fn report_elements(
+        self,
+        report: &Report,
+        mastery: Option<f64>,
+    ) -> Vec<(&'static str, String)> {
         let passed = report.has_passed(mastery);
         let status = passed.map(|passed| if passed { "passed" } else { "failed" });
         let failed = passed == Some(false);
@@ -127,8 +131,12 @@ impl Edition {
 
     /// Returns the names and values of the elements that store `interaction` at `index`. Set them
     /// in order, because SCORM requires the ID and type to come first.
-    pub fn interaction(self, index: usize, interaction: &Interaction) -> Vec<(String, String)> {
-        let result = if interaction.is_right {
+    pub fn interaction_elements(
+        self,
+        index: usize,
+        interaction: &Interaction,
+    ) -> Vec<(String, String)> {
+        let result = if interaction.is_correct {
             "correct"
         } else if self == Self::Scorm12 {
             "wrong"

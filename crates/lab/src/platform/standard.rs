@@ -20,7 +20,7 @@ pub enum Edition {
 
 impl Standard {
     /// Parses the name that a package's launch page uses: `scorm-1.2`, `scorm-2004`, or `cmi5`.
-    pub fn find(name: &str) -> Option<Self> {
+    pub fn from_name(name: &str) -> Option<Self> {
         Some(match name {
             "scorm-1.2" => Self::Scorm(Edition::Scorm12),
             "scorm-2004" => Self::Scorm(Edition::Scorm2004),
@@ -30,7 +30,7 @@ impl Standard {
     }
 
     /// Returns the maximum length of an encoded [`Record`](super::Record), in characters.
-    pub const fn record_max(self) -> usize {
+    pub const fn max_record_len(self) -> usize {
         match self {
             Self::Scorm(Edition::Scorm12) => 4_096,
             Self::Scorm(Edition::Scorm2004) => 64_000,

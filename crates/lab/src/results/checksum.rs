@@ -23,7 +23,7 @@ const SECTION_DIGITS: usize = 6;
 type Section = (String, String);
 
 /// Adds or replaces the checksum in a result's JSON, and returns the text of the file.
-pub fn sealed(mut tree: Value) -> String {
+pub fn with_checksum(mut tree: Value) -> String {
     let sections = sections(&tree);
     let overall = overall_digest(&sections);
     let section_digests: String = sections
@@ -35,7 +35,7 @@ pub fn sealed(mut tree: Value) -> String {
         let checksum = json!({ "all": overall, "places": section_digests });
         fields.insert(CHECKSUM_FIELD.to_owned(), checksum);
     }
-    saved::write_indented(&tree) + "\n"
+    saved::write_pretty(&tree) + "\n"
 }
 
 /// Names the first section that doesn't match the checksum, or returns `None` if the file is

@@ -67,20 +67,24 @@ pub struct Mistake {
 
 impl Claim {
     /// Summarizes the outcome of an attempt at `lesson`.
-    pub fn of(lesson: &Lesson, outcome: &Outcome) -> Self {
-        let Outcome { tally, done, .. } = outcome;
+    pub fn new(lesson: &Lesson, outcome: &Outcome) -> Self {
+        let Outcome {
+            tally,
+            completed_steps,
+            ..
+        } = outcome;
         let required: Vec<_> = lesson.steps.iter().filter(|step| !step.optional).collect();
 
         // An attempt stays complete even if the learner undoes steps afterward.
-        let was_completed = tally.of(Counter::Closed) > 0;
+        let was_completed = tally.get(Counter::Completed) > 0;
         let incomplete: Vec<_> = required
             .iter()
-            .filter(|step| !was_completed && !done.contains(&step.id))
+            .filter(|step| !was_completed && !completed_steps.contains(&step.id))
             .collect();
         let demonstrated: Vec<_> = lesson
             .steps
             .iter()
-            .filter(|step| tally.of(Counter::Shown(&step.id)) > 0)
+            .filter(|step| tally.get(Counter::ShowMeLines(&step.id)) > 0)
             .collect();
 
         let mistakes = view::mistakes(lesson, tally)
@@ -90,8 +94,8 @@ impl Claim {
         let mistake_ids = lesson
             .coach
             .iter()
-            .filter(|note| note.teaches.is_some())
-            .map(|note| (note.id.clone(), tally.of(Counter::Note(&note.id))))
+            .filter(|note| note.takeaway.is_some())
+            .map(|note| (note.id.clone(), tally.get(Counter::Note(&note.id))))
             .filter(|(_, times)| *times > 0)
             .collect();
 
@@ -100,12 +104,12 @@ impl Claim {
             reached: required.len() - incomplete.len(),
             steps: required.len(),
             stopped_at: incomplete.first().map(|step| step.title.clone()),
-            seconds: tally.of(Counter::Millis) / 1_000,
-            commands: tally.of(Counter::Commands),
-            hints: tally.of(Counter::Hints),
+            seconds: tally.get(Counter::Millis) / 1_000,
+            commands: tally.get(Counter::Commands),
+            hints: tally.get(Counter::Hints),
             shown: demonstrated.iter().map(|step| step.title.clone()).collect(),
-            undone: tally.of(Counter::TakenBack),
-            checked_early: tally.of(Counter::Checks),
+            undone: tally.get(Counter::Undone),
+            checked_early: tally.get(Counter::FailedChecks),
             mistakes,
             ids: Some(ClaimIds {
                 stopped_at: incomplete.first().map(|step| step.id.clone()),
@@ -146,7 +150,7 @@ impl Claim {
     }
 
     /// Returns a short status, such as `Complete` or `3 of 5 steps`.
-    pub fn words(&self) -> String {
+    pub fn status(&self) -> String {
         match (self.complete, self.steps) {
             (true, _) if !self.shown.is_empty() => "Complete (used \"Show me\")".to_owned(),
             (true, _) => "Complete".to_owned(),
@@ -163,11 +167,11 @@ impl Claim {
     }
 
     /// Formats the time and counts, as in `4:05 min, 12 commands, 1 hint, 0 mistakes`.
-    pub fn counts(&self) -> String {
+    pub fn stats(&self) -> String {
         let counts = [
-            view::counted(self.commands, "command"),
-            view::counted(self.hints, "hint"),
-            view::counted(self.mistake_count(), "mistake"),
+            view::pluralize(self.commands, "command"),
+            view::pluralize(self.hints, "hint"),
+            view::pluralize(self.mistake_count(), "mistake"),
         ]
         .join(", ");
         let undone = if self.undone > 0 {
@@ -175,6 +179,9 @@ impl Claim {
         } else {
             String::new()
         };
-        format!("{} min, {counts}{undone}", view::clock_words(self.seconds))
+        format!(
+            "{} min, {counts}{undone}",
+            view::format_stopwatch(self.seconds)
+        )
     }
 }

@@ -2,13 +2,13 @@
 
 use std::cmp::Reverse;
 
-use dojo_base::text::visible;
+use dojo_base::text::escape_control;
 
-use super::{Entry, ResultFile, Verdict, remarks};
+use super::{AttemptEntry, ResultFile, Verdict, remarks};
 
 /// A result file together with the outcome of verifying it.
 #[derive(Clone, Debug, PartialEq)]
-pub struct Checked {
+pub struct CheckedResult {
     /// The file's name, which identifies it in reports and remarks.
     pub file: String,
     /// The file's contents. Claims that were verified use the lesson's current wording.
@@ -19,22 +19,22 @@ pub struct Checked {
 
 /// An overview of a class's results, with a row per learner and a column per exercise.
 ///
-/// It refers to each result by its index in the slice that was passed to [`Class::of`].
+/// It refers to each result by its index in the slice that was passed to [`ClassReport::new`].
 #[derive(Clone, Debug, Default, PartialEq, Eq)]
-pub struct Class {
+pub struct ClassReport {
     /// The ID and title of the exercise in each column, sorted by title.
     pub exercises: Vec<(String, String)>,
     /// The learners, sorted by name. Learners who share a name can have separate rows.
-    pub rows: Vec<Row>,
+    pub rows: Vec<LearnerRow>,
     /// The class's mistakes, starting with the one that the most learners made.
-    pub mistakes: Vec<Common>,
+    pub mistakes: Vec<CommonMistake>,
     /// Messages for the instructor about the files, such as which duplicates were skipped.
     pub remarks: Vec<String>,
 }
 
 /// One learner's results in a class report.
 #[derive(Clone, Debug, PartialEq, Eq)]
-pub struct Row {
+pub struct LearnerRow {
     /// The name that the learner entered when saving the result.
     pub name: String,
     /// For each exercise in the report, the index of the learner's result if they submitted one.
@@ -43,36 +43,36 @@ pub struct Row {
 
 /// A mistake or unmet goal, aggregated across a class.
 #[derive(Clone, Debug, PartialEq, Eq)]
-pub struct Common {
+pub struct CommonMistake {
     /// The takeaway from the mistake, or a description of the unmet goal.
     pub text: String,
     /// The names of the learners that it applies to, without duplicates.
-    pub people: Vec<String>,
+    pub learners: Vec<String>,
     /// The total number of occurrences in all attempts.
     pub times: usize,
 }
 
-impl Checked {
+impl CheckedResult {
     /// Returns the graded attempt's status and a line of details, such as its time and counts. If
     /// the file was edited or failed verification, its claims are omitted.
-    pub fn words(&self) -> [String; 2] {
-        if self.verdict.is_wrong() {
+    pub fn status_and_details(&self) -> [String; 2] {
+        if self.verdict.is_invalid() {
             return ["Not accepted".to_owned(), String::new()];
         }
-        let Some(index) = self.result.counting() else {
+        let Some(index) = self.result.graded_index() else {
             return ["No attempt".to_owned(), String::new()];
         };
 
-        let Entry { claim, start, .. } = &self.result.attempts[index];
+        let AttemptEntry { claim, start, .. } = &self.result.attempts[index];
         let total = self.result.attempts.len();
-        let mut details = claim.counts();
+        let mut details = claim.stats();
         if let Some(minutes) = start.exam {
             details += &format!("; {minutes}-minute exam");
         }
         if total > 1 {
             details += &format!("; attempt {} of {total}", index + 1);
         }
-        [claim.words(), details]
+        [claim.status(), details]
     }
 
     /// Returns `true` if both results include an attempt from the same lab, which means that they
@@ -90,13 +90,13 @@ impl Checked {
     /// Only a verified result can supersede another. One that was edited or failed verification is
     /// never superseded, so that the instructor still sees it.
     fn supersedes(&self, other: &Self) -> bool {
-        let includes = |theirs: &Entry| {
+        let includes = |theirs: &AttemptEntry| {
             self.result.attempts.iter().any(|ours| {
                 ours.is_same_attempt(theirs) && ours.inputs.len() >= theirs.inputs.len()
             })
         };
-        matches!(self.verdict, Verdict::Follows(_))
-            && !other.verdict.is_wrong()
+        matches!(self.verdict, Verdict::Verified(_))
+            && !other.verdict.is_invalid()
             && self.is_from(&other.result.name)
             && other.result.attempts.iter().all(includes)
     }
@@ -106,12 +106,12 @@ impl Checked {
     }
 }
 
-impl Class {
+impl ClassReport {
     /// Builds the report. If a learner saved several results from one browser, an older file is
     /// skipped when a newer one contains all of its attempts.
-    pub fn of(results: &[Checked]) -> Self {
+    pub fn new(results: &[CheckedResult]) -> Self {
         let mut report = Self::default();
-        for Checked { result, .. } in results {
+        for CheckedResult { result, .. } in results {
             if !report
                 .exercises
                 .iter()
@@ -136,24 +136,24 @@ impl Class {
 
         report
             .mistakes
-            .sort_by_key(|mistake| Reverse((mistake.people.len(), mistake.times)));
+            .sort_by_key(|mistake| Reverse((mistake.learners.len(), mistake.times)));
         report
     }
 
     /// Returns the indexes of the results in the table, row by row. Skipped files aren't included.
-    pub fn standing(&self) -> impl Iterator<Item = usize> {
+    pub fn included_results(&self) -> impl Iterator<Item = usize> {
         self.rows
             .iter()
             .flat_map(|row| row.results.iter().flatten().copied())
     }
 
-    fn add(&mut self, results: &[Checked], index: usize) {
+    fn add(&mut self, results: &[CheckedResult], index: usize) {
         let checked = &results[index];
-        let Checked { result, file, .. } = checked;
+        let CheckedResult { result, file, .. } = checked;
         let name = &result.name;
 
         let same_browser: Vec<_> = self
-            .standing()
+            .included_results()
             .map(|other| &results[other])
             .filter(|other| other.shares_lab(checked))
             .collect();
@@ -185,7 +185,7 @@ impl Class {
             .iter()
             .position(|row| checked.is_from(&row.name) && row.results[column].is_none());
         let row = existing_row.unwrap_or_else(|| {
-            self.rows.push(Row {
+            self.rows.push(LearnerRow {
                 name: name.clone(),
                 results: vec![None; self.exercises.len()],
             });
@@ -193,16 +193,16 @@ impl Class {
         });
         self.rows[row].results[column] = Some(index);
 
-        if !checked.verdict.is_wrong() {
+        if !checked.verdict.is_invalid() {
             self.add_mistakes(checked);
         }
     }
 
     fn remark(&mut self, message: &str) {
-        self.remarks.push(visible(message).into_owned());
+        self.remarks.push(escape_control(message).into_owned());
     }
 
-    fn add_mistakes(&mut self, checked: &Checked) {
+    fn add_mistakes(&mut self, checked: &CheckedResult) {
         let result = &checked.result;
         for attempt in &result.attempts {
             for mistake in &attempt.claim.mistakes {
@@ -210,7 +210,7 @@ impl Class {
             }
         }
 
-        if let Verdict::Follows(unmet_goals) = &checked.verdict {
+        if let Verdict::Verified(unmet_goals) = &checked.verdict {
             for sentence in unmet_goals {
                 let text = format!("Didn't finish \"{}\". {sentence}", result.title);
                 self.add_mistake(&text, 1, checked);
@@ -218,15 +218,15 @@ impl Class {
         }
     }
 
-    fn add_mistake(&mut self, text: &str, times: usize, source: &Checked) {
+    fn add_mistake(&mut self, text: &str, times: usize, source: &CheckedResult) {
         let existing = self
             .mistakes
             .iter()
             .position(|mistake| mistake.text == text);
         let index = existing.unwrap_or_else(|| {
-            self.mistakes.push(Common {
+            self.mistakes.push(CommonMistake {
                 text: text.to_owned(),
-                people: Vec::new(),
+                learners: Vec::new(),
                 times: 0,
             });
             self.mistakes.len() - 1
@@ -234,8 +234,8 @@ impl Class {
 
         let mistake = &mut self.mistakes[index];
         mistake.times = mistake.times.saturating_add(times);
-        if !mistake.people.iter().any(|name| source.is_from(name)) {
-            mistake.people.push(source.result.name.clone());
+        if !mistake.learners.iter().any(|name| source.is_from(name)) {
+            mistake.learners.push(source.result.name.clone());
         }
     }
 }

@@ -2,14 +2,14 @@
 
 use std::rc::Rc;
 
-use dojo_base::{saved, text::visible};
+use dojo_base::{saved, text::escape_control};
 use serde::{Deserialize, Serialize};
 
 use super::{Claim, checksum};
 use crate::{
     course::Lesson,
-    handed::{self, PROGRAM},
-    lab::{Attempt, Done, Own, Recorded, Start},
+    exchange_file::{self, PROGRAM},
+    lab::{Attempt, CustomLesson, RecordedInput, RecordingEntry, Start},
 };
 
 /// Identifies this build by its release number and a digest of the simulator's source code. An
@@ -24,7 +24,7 @@ const FORMAT: u32 = 1;
 
 /// An attempt as a front end stores it, with the real-world times that the lab doesn't know.
 #[derive(Clone, Debug, PartialEq, Serialize, Deserialize)]
-pub struct Dated {
+pub struct DatedAttempt {
     /// When the attempt started, in ISO 8601 format and UTC.
     pub began: String,
     /// When the last input was received, in ISO 8601 format and UTC.
@@ -52,15 +52,15 @@ pub struct ResultFile {
     /// The exercise's title. Verification replaces it with the lesson's current title.
     pub title: String,
     /// The attempts, ordered by start time.
-    pub attempts: Vec<Entry>,
+    pub attempts: Vec<AttemptEntry>,
     /// A copy of the exercise if it isn't in the catalog, so that the attempts can be replayed.
-    #[serde(default, skip_serializing_if = "Option::is_none")]
-    pub own: Option<Rc<Own>>,
+    #[serde(rename = "own", default, skip_serializing_if = "Option::is_none")]
+    pub custom_lesson: Option<Rc<CustomLesson>>,
 }
 
 /// One attempt in a result file: its claimed outcome, and everything needed to replay it.
 #[derive(Clone, Debug, PartialEq, Serialize, Deserialize)]
-pub struct Entry {
+pub struct AttemptEntry {
     /// When the attempt started, in ISO 8601 format and UTC.
     pub began: String,
     /// When the last input was received, in ISO 8601 format and UTC.
@@ -75,16 +75,16 @@ pub struct Entry {
     /// The preset, seed, and other settings that a replay starts from.
     pub start: Start,
     /// Every input in order, with the simulated time between them.
-    pub inputs: Vec<Rc<Recorded>>,
+    pub inputs: Vec<Rc<RecordingEntry>>,
 }
 
 /// A result file that has been parsed and compared with its checksum, but not yet replayed.
 #[derive(Clone, Debug, PartialEq)]
-pub struct Opened {
+pub struct ParsedResult {
     /// The file's unverified contents.
     pub result: ResultFile,
     /// The location of the first edit, such as `attempt 1, input 7`, or `None` if there are none.
-    pub changed: Option<String>,
+    pub first_edit: Option<String>,
 }
 
 impl ResultFile {
@@ -94,12 +94,12 @@ impl ResultFile {
         name: &str,
         date: &str,
         lesson: &Lesson,
-        custom: Option<Rc<Own>>,
-        mut attempts: Vec<Dated>,
+        custom: Option<Rc<CustomLesson>>,
+        mut attempts: Vec<DatedAttempt>,
     ) -> Self {
-        attempts.retain(|Dated { attempt, .. }| {
-            let has_activity =
-                !attempt.outcome.tally.is_blank() || !attempt.outcome.done.is_empty();
+        attempts.retain(|DatedAttempt { attempt, .. }| {
+            let has_activity = !attempt.outcome.tally.has_no_activity()
+                || !attempt.outcome.completed_steps.is_empty();
             attempt.start.lesson.as_ref() == Some(&lesson.id)
                 && (has_activity || attempt.start.exam.is_some())
         });
@@ -120,28 +120,28 @@ impl ResultFile {
             kind: KIND.to_owned(),
             format: FORMAT,
             version: VERSION.to_owned(),
-            name: visible(name.trim()).chars().take(NAME_MAX).collect(),
+            name: escape_control(name.trim()).chars().take(NAME_MAX).collect(),
             date: date.to_owned(),
             exercise: lesson.id.clone(),
             title: lesson.title.clone(),
             attempts: attempts
                 .into_iter()
-                .map(|dated| Entry::new(dated, lesson))
+                .map(|dated| AttemptEntry::new(dated, lesson))
                 .collect(),
-            own: custom,
+            custom_lesson: custom,
         }
     }
 
     /// Serializes the result as indented JSON with a checksum.
     pub fn write(&self) -> String {
-        checksum::sealed(saved::write_tree(self))
+        checksum::with_checksum(saved::to_value(self))
     }
 
     /// Suggests a file name based on the learner's name and the exercise ID.
     pub fn file_name(&self) -> String {
         format!(
             "hsm-dojo-result-{}-{}.json",
-            handed::file_stem(&self.name),
+            exchange_file::file_stem(&self.name),
             self.exercise
         )
     }
@@ -150,25 +150,25 @@ impl ResultFile {
     ///
     /// # Errors
     /// Returns a message for the user if `text` isn't a result that this version can parse. A
-    /// checksum mismatch isn't an error, and is reported in [`Opened::changed`] instead.
-    pub fn read(text: &str) -> Result<Opened, String> {
-        let tree = handed::tree(text, KIND, FORMAT)?;
-        let changed = checksum::first_change(&tree);
-        let result = saved::read_tree(&tree).map_err(|error| match tree["version"].as_str() {
+    /// checksum mismatch isn't an error, and is reported in [`ParsedResult::first_edit`] instead.
+    pub fn read(text: &str) -> Result<ParsedResult, String> {
+        let tree = exchange_file::parse_json(text, KIND, FORMAT)?;
+        let first_edit = checksum::first_change(&tree);
+        let result = saved::from_value(&tree).map_err(|error| match tree["version"].as_str() {
             Some(version) if version != VERSION => format!(
                 "this version can't read a result saved by HSM Dojo {} ({error})",
-                visible(version)
+                escape_control(version)
             ),
             _ => format!("the result was edited or corrupted ({error})"),
         })?;
-        Ok(Opened { result, changed })
+        Ok(ParsedResult { result, first_edit })
     }
 
     /// Returns the index of the attempt that's graded, or `None` if there are no attempts.
     ///
     /// That's the first exam attempt if there is one, using its latest entry if it has several.
     /// Otherwise, it's the last complete attempt, or the last attempt if none is complete.
-    pub fn counting(&self) -> Option<usize> {
+    pub fn graded_index(&self) -> Option<usize> {
         let attempts = &self.attempts;
         if let Some(first_exam) = attempts.iter().find(|entry| entry.start.exam.is_some()) {
             return attempts
@@ -187,15 +187,15 @@ fn extends(later: &Attempt, earlier: &Attempt) -> bool {
     later.number == earlier.number && later.continues(earlier) && !earlier.continues(later)
 }
 
-impl Entry {
-    fn new(dated: Dated, lesson: &Lesson) -> Self {
+impl AttemptEntry {
+    fn new(dated: DatedAttempt, lesson: &Lesson) -> Self {
         let attempt = Rc::unwrap_or_clone(dated.attempt);
         Self {
             began: dated.began,
             ended: dated.ended,
             version: dated.version,
             number: attempt.number,
-            claim: Claim::of(lesson, &attempt.outcome),
+            claim: Claim::new(lesson, &attempt.outcome),
             start: attempt.start,
             inputs: attempt.inputs,
         }
@@ -213,7 +213,7 @@ impl Entry {
         let position = self
             .inputs
             .iter()
-            .position(|recorded| recorded.input == Done::Gap)?;
+            .position(|recorded| recorded.input == RecordedInput::Gap)?;
         Some(if position == 0 {
             "was resumed from a lab saved elsewhere or by an earlier version"
         } else {

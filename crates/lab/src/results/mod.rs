@@ -2,7 +2,7 @@
 //!
 //! A [`ResultFile`] contains one learner's attempts at an exercise. Each attempt has its recorded
 //! inputs and a [`Claim`] that reports the outcome. [`check`] validates the file's checksum,
-//! replays the inputs, and returns a [`Verdict`]. [`Class`] combines many checked results into a
+//! replays the inputs, and returns a [`Verdict`]. [`ClassReport`] combines many checked results into a
 //! report, which [`csv()`] exports.
 //!
 //! Verification doesn't involve a server or a secret. It shows that the inputs produce the claimed
@@ -17,13 +17,16 @@ mod spreadsheet;
 mod transcript;
 mod verify;
 
-pub use checksum::sealed;
+pub use checksum::with_checksum;
 pub use claim::{Claim, ClaimIds, Mistake};
-pub use class::{Checked, Class, Common, Row};
-pub use file::{Dated, Entry, NAME_MAX, Opened, ResultFile, VERSION};
+pub use class::{CheckedResult, ClassReport, CommonMistake, LearnerRow};
+pub use file::{AttemptEntry, DatedAttempt, NAME_MAX, ParsedResult, ResultFile, VERSION};
 pub use remarks::remarks;
 pub use spreadsheet::csv;
-pub use transcript::typed_lines;
-pub use verify::{LIMITS, Runner, Verdict, check, verify};
+pub use transcript::input_transcript;
+pub use verify::{ReplayRunner, VERIFICATION_DISCLAIMER, Verdict, check, verify};
 #[cfg(not(target_arch = "wasm32"))]
-pub use verify::{check_now, verify_now};
+pub use verify::{check_blocking, verify_blocking};
+
+#[doc(hidden)]
+pub use crate::deprecated::results::*;

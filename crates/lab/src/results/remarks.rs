@@ -1,9 +1,9 @@
 //! Notes for the instructor about anything unusual in a result, such as a retaken exam.
 
-use dojo_base::text::visible;
+use dojo_base::text::escape_control;
 use time::Date;
 
-use super::{Entry, ResultFile, VERSION};
+use super::{AttemptEntry, ResultFile, VERSION};
 
 /// How far past the time limit an exam's last input can be. The web app checks its clock only
 /// periodically.
@@ -18,7 +18,7 @@ pub fn remarks(result: &ResultFile) -> Vec<String> {
             result.version
         ));
     }
-    let Some(graded_index) = result.counting() else {
+    let Some(graded_index) = result.graded_index() else {
         return remarks;
     };
 
@@ -42,12 +42,16 @@ pub fn remarks(result: &ResultFile) -> Vec<String> {
 
     remarks
         .iter()
-        .map(|remark| visible(remark).into_owned())
+        .map(|remark| escape_control(remark).into_owned())
         .collect()
 }
 
 /// Describes what's notable about an ungraded attempt, as a phrase that follows "Attempt 2".
-fn ungraded_remark(result: &ResultFile, attempt: &Entry, graded: &Entry) -> Option<String> {
+fn ungraded_remark(
+    result: &ResultFile,
+    attempt: &AttemptEntry,
+    graded: &AttemptEntry,
+) -> Option<String> {
     if graded.start.exam.is_some()
         && let Some(remark) = relation_to_exam(attempt, graded)
     {
@@ -65,7 +69,7 @@ fn ungraded_remark(result: &ResultFile, attempt: &Entry, graded: &Entry) -> Opti
     None
 }
 
-fn relation_to_exam(attempt: &Entry, exam: &Entry) -> Option<&'static str> {
+fn relation_to_exam(attempt: &AttemptEntry, exam: &AttemptEntry) -> Option<&'static str> {
     // ISO 8601 timestamps in UTC sort chronologically as strings.
     let exam_period = &exam.began..=&exam.ended;
 
@@ -84,7 +88,7 @@ fn relation_to_exam(attempt: &Entry, exam: &Entry) -> Option<&'static str> {
 }
 
 /// Returns the real time from an attempt's start to its last input, or 0 if a timestamp is invalid.
-fn duration_seconds(attempt: &Entry) -> i64 {
+fn duration_seconds(attempt: &AttemptEntry) -> i64 {
     match (unix_seconds(&attempt.began), unix_seconds(&attempt.ended)) {
         (Some(start), Some(end)) => end - start,
         _ => 0,

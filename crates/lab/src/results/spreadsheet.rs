@@ -1,9 +1,9 @@
 //! Exports a class's results as CSV, with one row per attempt.
 
 use csv::{QuoteStyle, Terminator, WriterBuilder};
-use dojo_base::text::{undirected, visible};
+use dojo_base::text::{escape_bidi, escape_control};
 
-use super::{Checked, Class, Entry, remarks};
+use super::{AttemptEntry, CheckedResult, ClassReport, remarks};
 
 /// The column names. Instructors' scripts and spreadsheets depend on these.
 const HEADERS: [&str; 23] = [
@@ -37,7 +37,7 @@ const FORMULA_PREFIXES: [char; 8] = ['=', '+', '-', '@', '＝', '＋', '－', '�
 
 /// Formats results as CSV, starting with a byte order mark so that spreadsheets detect UTF-8. It
 /// skips the same duplicate files as the class report.
-pub fn csv(results: &[Checked]) -> String {
+pub fn csv(results: &[CheckedResult]) -> String {
     // Quote every field, so that a spreadsheet that expects semicolons doesn't split a cell at one.
     let mut writer = WriterBuilder::new()
         .quote_style(QuoteStyle::Always)
@@ -46,7 +46,10 @@ pub fn csv(results: &[Checked]) -> String {
 
     // Writing to a `Vec` can't fail, so it's safe to ignore errors.
     _ = writer.write_record(HEADERS);
-    for checked in Class::of(results).standing().map(|index| &results[index]) {
+    for checked in ClassReport::new(results)
+        .included_results()
+        .map(|index| &results[index])
+    {
         for (index, entry) in checked.result.attempts.iter().enumerate() {
             let cells = row(checked, index, entry).map(|cell| escape_cell(&cell));
             _ = writer.write_record(cells);
@@ -57,8 +60,8 @@ pub fn csv(results: &[Checked]) -> String {
     "\u{feff}".to_owned() + &String::from_utf8_lossy(&bytes)
 }
 
-fn row(checked: &Checked, index: usize, entry: &Entry) -> [String; HEADERS.len()] {
-    let Checked {
+fn row(checked: &CheckedResult, index: usize, entry: &AttemptEntry) -> [String; HEADERS.len()] {
+    let CheckedResult {
         file,
         result,
         verdict,
@@ -74,9 +77,9 @@ fn row(checked: &Checked, index: usize, entry: &Entry) -> [String; HEADERS.len()
         result.name.clone(),
         result.exercise.clone(),
         result.title.clone(),
-        verdict.word().to_owned(),
+        verdict.name().to_owned(),
         (index + 1).to_string(),
-        yes_or_no(result.counting() == Some(index)),
+        yes_or_no(result.graded_index() == Some(index)),
         entry
             .start
             .exam
@@ -85,7 +88,7 @@ fn row(checked: &Checked, index: usize, entry: &Entry) -> [String; HEADERS.len()
         entry.began.clone(),
         entry.ended.clone(),
         // Instructors may total this column without checking the verdict, so exclude forgeries.
-        yes_or_no(claim.complete && !verdict.is_wrong()),
+        yes_or_no(claim.complete && !verdict.is_invalid()),
         claim.reached.to_string(),
         claim.steps.to_string(),
         claim.stopped_at.clone().unwrap_or_default(),
@@ -112,7 +115,7 @@ fn yes_or_no(value: bool) -> String {
 /// quotes.
 fn escape_cell(cell: &str) -> String {
     let mut escaped = String::new();
-    for segment in undirected(&visible(cell)).split_inclusive(';') {
+    for segment in escape_bidi(&escape_control(cell)).split_inclusive(';') {
         let content = segment.trim_start_matches(|c: char| c.is_whitespace() || c == '"');
         if content.starts_with(FORMULA_PREFIXES) {
             escaped.push('\'');

@@ -4,19 +4,19 @@ use std::{fmt, rc::Rc};
 
 use dojo_base::{
     crypto::{Job, JobOutput},
-    text::visible,
+    text::escape_control,
 };
 use dojo_cluster::assets::Certificates;
 
-use super::{Checked, Claim, Entry, Opened, ResultFile, VERSION};
+use super::{AttemptEntry, CheckedResult, Claim, ParsedResult, ResultFile, VERSION};
 use crate::{
     course::{Exercise, Lesson},
-    lab::{Attempt, Done, FIRST_TERMINAL, Lab, Start},
+    lab::{Attempt, FIRST_TERMINAL, Lab, RecordedInput, Start},
     view,
 };
 
 /// Explains what verification does and doesn't prove, for display alongside results.
-pub const LIMITS: &str = "Verification confirms that the recorded commands produce this result and \
+pub const VERIFICATION_DISCLAIMER: &str = "Verification confirms that the recorded commands produce this result and \
     that the file wasn't edited by hand. It doesn't show who typed the commands, whether they had \
     help, or what they tried in another browser. Dates come from the learner's computer. Someone \
     with programming skills could forge a result that passes verification.";
@@ -33,7 +33,7 @@ const ATTEMPT_START_COST: usize = 50;
     async_fn_in_trait,
     reason = "replays run on one thread, so the futures needn't be `Send`"
 )]
-pub trait Runner {
+pub trait ReplayRunner {
     /// Returns the certificates that the simulated HSMs use.
     fn certificates(&self) -> &Rc<Certificates>;
 
@@ -51,11 +51,11 @@ pub trait Runner {
 pub enum Verdict {
     /// The replay confirms the graded attempt and doesn't disprove any other. If the graded attempt
     /// is incomplete, the list describes the unmet parts of its current step's goal.
-    Follows(Vec<String>),
+    Verified(Vec<String>),
     /// The file doesn't match its checksum. Contains the location of the first change.
     Edited(String),
     /// The replay contradicts a claim. Contains a description of the mismatch.
-    DoesNotFollow(String),
+    Failed(String),
     /// The replay doesn't match, but that could be because a different version recorded the result.
     /// Contains that version.
     OtherVersion(String),
@@ -67,41 +67,41 @@ impl Verdict {
     /// Returns a short label for display, such as `Verified`.
     pub const fn label(&self) -> &'static str {
         match self {
-            Self::Follows(_) => "Verified",
+            Self::Verified(_) => "Verified",
             Self::Edited(_) => "Edited",
-            Self::DoesNotFollow(_) => "Failed verification",
+            Self::Failed(_) => "Failed verification",
             Self::OtherVersion(_) => "Different version",
             Self::NotReplayed(_) => "Not replayed",
         }
     }
 
     /// Returns the value used in JSON and CSV. Scripts depend on these, so they never change.
-    pub const fn word(&self) -> &'static str {
+    pub const fn name(&self) -> &'static str {
         match self {
-            Self::Follows(_) => "follows",
+            Self::Verified(_) => "follows",
             Self::Edited(_) => "edited",
-            Self::DoesNotFollow(_) => "does not follow",
+            Self::Failed(_) => "does not follow",
             Self::OtherVersion(_) => "other version",
             Self::NotReplayed(_) => "not replayed",
         }
     }
 
     /// Returns `true` if the result was edited or its replay contradicts it.
-    pub const fn is_wrong(&self) -> bool {
-        matches!(self, Self::Edited(_) | Self::DoesNotFollow(_))
+    pub const fn is_invalid(&self) -> bool {
+        matches!(self, Self::Edited(_) | Self::Failed(_))
     }
 }
 
 impl fmt::Display for Verdict {
     fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
         let message = match self {
-            Self::Follows(_) => {
+            Self::Verified(_) => {
                 "Verified. Replaying the recorded commands produces this result.".to_owned()
             }
             Self::Edited(location) => format!(
                 "The file was edited after it was saved (location of the first change: {location})."
             ),
-            Self::DoesNotFollow(mismatch) => format!(
+            Self::Failed(mismatch) => format!(
                 "Failed verification. Replaying the recorded commands doesn't produce this result \
                  ({mismatch})."
             ),
@@ -114,7 +114,7 @@ impl fmt::Display for Verdict {
                  commands because {reason}."
             ),
         };
-        f.write_str(&visible(&message))
+        f.write_str(&escape_control(&message))
     }
 }
 
@@ -123,9 +123,9 @@ impl fmt::Display for Verdict {
 /// The verdict doesn't cover the titles and sentences in `parsed`. To display a result, use
 /// [`check`] instead.
 pub async fn verify(
-    parsed: &Opened,
+    parsed: &ParsedResult,
     lesson: Option<Rc<Lesson>>,
-    runner: &mut impl Runner,
+    runner: &mut impl ReplayRunner,
 ) -> Verdict {
     check(String::new(), parsed.clone(), lesson, runner)
         .await
@@ -139,16 +139,16 @@ pub async fn verify(
 /// after a lesson was reworded.
 pub async fn check(
     file: String,
-    parsed: Opened,
+    parsed: ParsedResult,
     lesson: Option<Rc<Lesson>>,
-    runner: &mut impl Runner,
-) -> Checked {
+    runner: &mut impl ReplayRunner,
+) -> CheckedResult {
     let mut result = parsed.result;
-    let verdict = match parsed.changed {
+    let verdict = match parsed.first_edit {
         Some(location) => Verdict::Edited(location),
         None => replay_attempts(&mut result, lesson, runner).await,
     };
-    Checked {
+    CheckedResult {
         file,
         result,
         verdict,
@@ -159,9 +159,9 @@ pub async fn check(
 async fn replay_attempts(
     result: &mut ResultFile,
     built_in: Option<Rc<Lesson>>,
-    runner: &mut impl Runner,
+    runner: &mut impl ReplayRunner,
 ) -> Verdict {
-    let lesson = match &result.own {
+    let lesson = match &result.custom_lesson {
         Some(custom) => Some(Rc::clone(custom.lesson())),
         None => built_in,
     };
@@ -169,7 +169,7 @@ async fn replay_attempts(
         if result.version != VERSION {
             return Verdict::OtherVersion(result.version.clone());
         }
-        return Verdict::DoesNotFollow(format!(
+        return Verdict::Failed(format!(
             "exercise: there's no exercise with the ID {}",
             result.exercise
         ));
@@ -182,11 +182,11 @@ async fn replay_attempts(
         ));
     }
 
-    let mut verdict = Verdict::Follows(Vec::new());
+    let mut verdict = Verdict::Verified(Vec::new());
     for index in 0..result.attempts.len() {
         let entry = &result.attempts[index];
         let number = index + 1;
-        let is_graded = result.counting() == Some(index);
+        let is_graded = result.graded_index() == Some(index);
 
         let replayed = match entry.gap_reason() {
             // A gap in an ungraded attempt only results in a remark.
@@ -197,7 +197,7 @@ async fn replay_attempts(
         match replayed {
             Ok((lab, claim)) => {
                 if is_graded && !claim.complete {
-                    verdict = Verdict::Follows(unmet_goals(&lab));
+                    verdict = Verdict::Verified(unmet_goals(&lab));
                 }
                 result.attempts[index].claim = claim;
             }
@@ -211,7 +211,7 @@ async fn replay_attempts(
                     return Verdict::OtherVersion(result.version.clone());
                 }
                 if entry.version == VERSION {
-                    return Verdict::DoesNotFollow(format!("attempt {number}, {mismatch}"));
+                    return Verdict::Failed(format!("attempt {number}, {mismatch}"));
                 }
                 if is_graded {
                     return Verdict::OtherVersion(entry.version.clone());
@@ -224,7 +224,7 @@ async fn replay_attempts(
 
 fn replay_cost(result: &ResultFile) -> usize {
     result.attempts.iter().fold(0_usize, |cost, entry| {
-        cost.saturating_add(Attempt::count(&entry.inputs))
+        cost.saturating_add(Attempt::count_inputs(&entry.inputs))
             .saturating_add(ATTEMPT_START_COST)
     })
 }
@@ -240,9 +240,9 @@ enum ReplayError {
 /// Replays an attempt, and returns the final lab and the claim that the replay supports.
 async fn replay(
     result: &ResultFile,
-    entry: &Entry,
+    entry: &AttemptEntry,
     lesson: &Rc<Lesson>,
-    runner: &mut impl Runner,
+    runner: &mut impl ReplayRunner,
 ) -> Result<(Lab, Claim), ReplayError> {
     let Some(mut lab) = start_lab(result, &entry.start, lesson) else {
         return Err(ReplayError::Mismatch(
@@ -251,17 +251,21 @@ async fn replay(
     };
 
     for (number, recorded) in (1..).zip(&entry.inputs) {
-        if matches!(recorded.input, Done::Fault(..) | Done::AddHsm) && !lab.offers_faults() {
+        if matches!(
+            recorded.input,
+            RecordedInput::Fault(..) | RecordedInput::AddHsm
+        ) && !lab.allows_faults()
+        {
             return Err(ReplayError::Mismatch(format!(
                 "input {number}: the Faults tab isn't available in this exercise"
             )));
         }
 
-        for _ in 0..=recorded.again {
+        for _ in 0..=recorded.repeats {
             // Recordings don't include the output of jobs, so each job has to run again.
             let mut finished_job = None;
             if let Some(job) = lab.awaited_job(recorded.terminal)
-                && recorded.input == Done::Job
+                && recorded.input == RecordedInput::Job
             {
                 let output = runner.run(&job).await.ok_or(ReplayError::NotReplayed(
                     "needs the cryptography module, which isn't available",
@@ -276,7 +280,7 @@ async fn replay(
         }
     }
 
-    let replayed = Claim::of(lesson, &lab.outcome());
+    let replayed = Claim::new(lesson, &lab.outcome());
     match entry.claim.contradiction(&replayed) {
         Some(mismatch) => Err(ReplayError::Mismatch(mismatch)),
         None => Ok((lab, replayed)),
@@ -286,10 +290,10 @@ async fn replay(
 /// Creates the lab that a replay begins with. Returns `None` if `start` isn't valid for the
 /// exercise, such as when it names a different preset.
 fn start_lab(result: &ResultFile, start: &Start, lesson: &Rc<Lesson>) -> Option<Lab> {
-    if let Some(custom) = &result.own {
+    if let Some(custom) = &result.custom_lesson {
         return custom
-            .has_start(start)
-            .then(|| Lab::of_own(start.clone(), Rc::clone(custom)));
+            .matches_start(start)
+            .then(|| Lab::from_custom_lesson(start.clone(), Rc::clone(custom)));
     }
 
     let expected = Start::lesson(Exercise::find(&lesson.id)?, start.seed)?;
@@ -301,7 +305,7 @@ fn start_lab(result: &ResultFile, start: &Start, lesson: &Rc<Lesson>) -> Option<
 
 /// Describes each unmet part of the current step's goal in a sentence.
 fn unmet_goals(lab: &Lab) -> Vec<String> {
-    lab.missing_parts(FIRST_TERMINAL, true)
+    lab.unmet_conditions(FIRST_TERMINAL, true)
         .iter()
         .map(|sentence| view::plain_sentence(sentence))
         .collect()
@@ -309,13 +313,17 @@ fn unmet_goals(lab: &Lab) -> Vec<String> {
 
 /// The blocking form of [`verify`]. `run` performs the cryptographic jobs.
 #[cfg(not(target_arch = "wasm32"))]
-pub fn verify_now(parsed: &Opened, run: fn(&Job) -> JobOutput) -> Verdict {
-    check_now(String::new(), parsed.clone(), run).verdict
+pub fn verify_blocking(parsed: &ParsedResult, run: fn(&Job) -> JobOutput) -> Verdict {
+    check_blocking(String::new(), parsed.clone(), run).verdict
 }
 
 /// The blocking form of [`check`]. `run` performs the cryptographic jobs.
 #[cfg(not(target_arch = "wasm32"))]
-pub fn check_now(file: String, parsed: Opened, run: fn(&Job) -> JobOutput) -> Checked {
+pub fn check_blocking(
+    file: String,
+    parsed: ParsedResult,
+    run: fn(&Job) -> JobOutput,
+) -> CheckedResult {
     use std::{
         pin::pin,
         task::{Context, Poll, Waker},
@@ -326,7 +334,7 @@ pub fn check_now(file: String, parsed: Opened, run: fn(&Job) -> JobOutput) -> Ch
         run_job: fn(&Job) -> JobOutput,
     }
 
-    impl Runner for BlockingRunner {
+    impl ReplayRunner for BlockingRunner {
         fn certificates(&self) -> &Rc<Certificates> {
             &self.certificates
         }

@@ -5,8 +5,8 @@ use dojo_cluster::{
     client::SDK_PORT,
     cloud::ClusterState,
     service::{
-        PendingChange, Phase,
-        network::{ACCOUNT, REGION, VPC_RANGE, ZONES},
+        HsmPhase, PendingChange,
+        network::{ACCOUNT, REGION, VPC_CIDR, ZONES},
     },
 };
 
@@ -32,9 +32,9 @@ pub struct AccountView {
     /// until the cluster has been created.
     pub ports_are_open: Option<bool>,
     /// The label of each milestone on the way to an active cluster, and whether it's been reached.
-    pub trust: [(&'static str, bool); 4],
+    pub milestones: [(&'static str, bool); 4],
     /// The ID and state of each of the account's other clusters, formatted for display.
-    pub others: Vec<String>,
+    pub other_clusters: Vec<String>,
     /// A description of the operation that's in progress, and the time when it will finish.
     pub pending: Option<(String, LabTime)>,
 }
@@ -67,7 +67,7 @@ pub fn account(world: &World) -> Option<AccountView> {
             .map(|_| "ready");
         let others = record
             .into_iter()
-            .flat_map(|record| &record.slots)
+            .flat_map(|record| &record.pending_hsms)
             .filter(|slot| slot.zone == *name)
             .map(|slot| phase_label(slot.phase));
         Zone {
@@ -84,32 +84,32 @@ pub fn account(world: &World) -> Option<AccountView> {
 
     Some(AccountView {
         title: format!("Account {ACCOUNT}, {REGION}"),
-        network: format!("VPC {VPC_RANGE}"),
+        network: format!("VPC {VPC_CIDR}"),
         cluster: record.map(|_| cluster.id().to_owned()),
         zones: ZONES[..ZONES_WITH_SUBNETS].iter().map(zone).collect(),
-        ports_are_open: is_created.then(|| cluster.admits(SDK_PORT)),
-        trust: [
+        ports_are_open: is_created.then(|| cluster.allows_port(SDK_PORT)),
+        milestones: [
             ("CSR", is_claimed || has_csr),
             ("Signed", is_claimed || is_signed(world)),
             ("Initialized", is_initialized),
             ("Active", state == ClusterState::Active),
         ],
-        others: account
+        other_clusters: account
             .other_records()
             .map(|other| format!("{}: {}", other.cluster.id(), other.cluster.state()))
             .collect(),
         pending: account
-            .pending()
+            .next_change()
             .map(|pending| (describe_pending(&pending, world.clock), pending.due)),
     })
 }
 
-fn phase_label(phase: Phase) -> &'static str {
+fn phase_label(phase: HsmPhase) -> &'static str {
     match phase {
-        Phase::Unclaimed => "ready",
-        Phase::Creating(_) => "creating",
-        Phase::Degraded => "failed",
-        Phase::Deleting(_) => "deleting",
+        HsmPhase::Uninitialized => "ready",
+        HsmPhase::Creating(_) => "creating",
+        HsmPhase::Degraded => "failed",
+        HsmPhase::Deleting(_) => "deleting",
     }
 }
 
@@ -118,6 +118,6 @@ fn describe_pending(pending: &PendingChange, now: LabTime) -> String {
     let minutes = remaining_micros.div_ceil(MICROS_PER_MINUTE).max(1);
     format!(
         "{} in about {minutes} min (simulated time).",
-        pending.result
+        pending.description
     )
 }

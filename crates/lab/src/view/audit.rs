@@ -2,7 +2,7 @@
 
 use dojo_cluster::{
     hsm::AuditEvent,
-    hsm_text::{RawRecord, response_text, user_type_word},
+    hsm_text::{RawRecord, response_text, user_type_name},
 };
 
 use crate::host::World;
@@ -13,7 +13,7 @@ pub struct AuditFilter<'a> {
     /// If set, matches only records from the HSM at this index in the cluster.
     pub hsm: Option<usize>,
     /// Text to search for in the opcode, response, username, and user type, ignoring case.
-    pub find: &'a str,
+    pub query: &'a str,
     /// If set, matches only operations that the HSM rejected.
     pub failed_only: bool,
 }
@@ -36,7 +36,7 @@ pub struct AuditColumns {
     pub sequence: String,
     /// The user or key that the operation affected, such as `app_user (AU)`. It's empty if the
     /// record names neither.
-    pub about: String,
+    pub subject: String,
     /// The response code and its name, such as `0 SUCCESS`.
     pub response: String,
 }
@@ -48,7 +48,7 @@ impl AuditRow<'_> {
             at,
             sequence,
             response,
-            about,
+            user,
             keys,
             ..
         } = self.event;
@@ -61,8 +61,8 @@ impl AuditRow<'_> {
         AuditColumns {
             time: at.format("%T"),
             sequence: format!("{sequence:#x}"),
-            about: match (about, keys) {
-                (Some((name, user_type)), _) => format!("{name} ({})", user_type_word(*user_type)),
+            subject: match (user, keys) {
+                (Some((name, user_type)), _) => format!("{name} ({})", user_type_name(*user_type)),
                 // A key handle of 0 means that there's no such key.
                 (_, Some((0, key) | (key, 0))) => format!("key {key}"),
                 (_, Some((private, public))) => format!("keys {public} and {private}"),
@@ -84,8 +84,8 @@ impl AuditFilter<'_> {
         query.is_empty()
             || contains_query(event.opcode.name())
             || contains_query(response_text(&event.response))
-            || event.about.as_ref().is_some_and(|(name, user_type)| {
-                contains_query(name) || contains_query(user_type_word(*user_type))
+            || event.user.as_ref().is_some_and(|(name, user_type)| {
+                contains_query(name) || contains_query(user_type_name(*user_type))
             })
     }
 }
@@ -98,7 +98,7 @@ pub fn audit<'a>(
     limit: usize,
 ) -> (Vec<AuditRow<'a>>, usize) {
     let nodes = world.cluster.nodes();
-    let query = filter.find.trim().to_ascii_lowercase();
+    let query = filter.query.trim().to_ascii_lowercase();
     let logs: Vec<_> = nodes.iter().map(|node| node.hsm().audit_log()).collect();
 
     // The number of records in each log that haven't been visited yet.
@@ -138,7 +138,7 @@ pub fn audit<'a>(
 
 /// Formats records as they appear in CloudWatch Logs, for copying or downloading. If the cluster
 /// has more than one HSM, each record is preceded by its HSM's ID.
-pub fn raw(world: &World, rows: &[AuditRow]) -> String {
+pub fn raw_audit_log(world: &World, rows: &[AuditRow]) -> String {
     let nodes = world.cluster.nodes();
     let mut text = String::new();
     for row in rows {

@@ -3,7 +3,7 @@
 use dojo_base::arguments::CommandSpec;
 use dojo_cluster::{
     cloudhsm_cli,
-    cloudhsm_cli::{OPTIONS_LATER, table},
+    cloudhsm_cli::{STARTUP_ONLY_OPTIONS, table},
     cmu, kmu,
 };
 
@@ -44,7 +44,7 @@ pub struct CommandRow {
     /// A usage line with the command's name and parameters.
     pub syntax: String,
     /// The short description from the tool's own help.
-    pub about: &'static str,
+    pub description: &'static str,
     /// The syntax and accepted values of each parameter that needs an explanation.
     pub params: Vec<(String, String)>,
 }
@@ -58,7 +58,7 @@ pub fn commands(program: &str, query: &str) -> Vec<CommandRow> {
         kmu::PROGRAM => rows.extend(kmu::table::COMMANDS.iter().map(|command| CommandRow {
             name: command.name.to_owned(),
             syntax: command.syntax(),
-            about: command.description,
+            description: command.description,
             params: Vec::new(),
         })),
         _ => rows.extend(cmu::COMMANDS.iter().map(|command| cmu_row(command))),
@@ -66,7 +66,7 @@ pub fn commands(program: &str, query: &str) -> Vec<CommandRow> {
 
     let query = query.trim().to_ascii_lowercase();
     rows.retain(|row| {
-        [&*row.syntax, row.about]
+        [&*row.syntax, row.description]
             .iter()
             .any(|text| text.to_ascii_lowercase().contains(&query))
     });
@@ -81,7 +81,7 @@ fn cmu_row(command: &cmu::CmuCommand) -> CommandRow {
     CommandRow {
         name: command.name.to_owned(),
         syntax: command.syntax(),
-        about: command.description,
+        description: command.description,
         params: params.collect(),
     }
 }
@@ -93,7 +93,7 @@ fn collect_cli_rows(path: &mut Vec<&'static CommandSpec>, rows: &mut Vec<Command
     if table::is_simulated(&path[1..]) {
         rows.push(cli_row(&path[1..]));
     }
-    for subcommand in command.all_commands() {
+    for subcommand in command.all_subcommands() {
         path.push(subcommand);
         collect_cli_rows(path, rows);
         path.pop();
@@ -111,7 +111,7 @@ fn cli_row(path: &[&'static CommandSpec]) -> CommandRow {
     let mut syntax = name.clone();
     let mut params = Vec::new();
     for option in command.options {
-        if OPTIONS_LATER.contains(&option.name) || option.name == "cluster-id" {
+        if STARTUP_ONLY_OPTIONS.contains(&option.name) || option.name == "cluster-id" {
             continue;
         }
         if option.required {
@@ -119,15 +119,15 @@ fn cli_row(path: &[&'static CommandSpec]) -> CommandRow {
         } else {
             syntax += &format!(" [{option}]");
         }
-        if !option.possible.is_empty() {
-            params.push((option.to_string(), option.possible.join(", ")));
+        if !option.possible_values.is_empty() {
+            params.push((option.to_string(), option.possible_values.join(", ")));
         }
     }
 
     CommandRow {
         name,
         syntax,
-        about: command.about,
+        description: command.about,
         params,
     }
 }

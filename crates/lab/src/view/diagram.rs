@@ -6,7 +6,7 @@
 use dojo_cluster::{
     cloud::Node,
     hsm::{Client, Hsm, User, UserType},
-    hsm_text::user_type_word,
+    hsm_text::user_type_name,
 };
 
 use crate::{
@@ -14,12 +14,11 @@ use crate::{
     lab::{FIRST_TERMINAL, Lab, TerminalId},
     view::{
         commands::tool_name,
-        counted,
         hsm::{
             important_users, is_highlighted, is_logged_in, login_origins, quorum_status,
             slow_or_unreachable,
         },
-        pulse,
+        pluralize, pulse,
     },
 };
 
@@ -87,25 +86,25 @@ pub struct Card {
     /// The text on the card, positioned relative to the whole diagram.
     pub labels: Vec<Label>,
     /// The HSM's icon, or `None` for a machine.
-    pub gate: Option<Gate>,
+    pub icon: Option<HsmIcon>,
     /// SVG path data for the line from the machine that connects to this card. It's empty for the
     /// laptop.
     pub link: String,
     /// Whether there's an open connection over the link.
-    pub linked: bool,
+    pub connected: bool,
 }
 
 /// An HSM's icon: a gate with a keyhole, whose appearance reflects the HSM's state.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
-pub struct Gate {
+pub struct HsmIcon {
     /// The position of the left edge.
     pub x: usize,
     /// The position of the top edge.
     pub y: usize,
     /// The icon's scale. At 100%, it's 32 units square.
-    pub percent: usize,
+    pub scale_percent: usize,
     /// Whether the HSM has been activated, which means that it no longer has a PRECO.
-    pub built: bool,
+    pub activated: bool,
     /// Whether any user is logged in.
     pub open: bool,
     /// Whether any user is locked out.
@@ -114,7 +113,7 @@ pub struct Gate {
 
 /// The laid-out cluster diagram, ready for a front end to render.
 #[derive(Clone, Debug, PartialEq, Eq)]
-pub struct Picture {
+pub struct Diagram {
     /// The overall width, which depends only on whether the layout is narrow or wide.
     pub width: usize,
     /// The overall height, which grows with the number of HSMs and the text on their cards.
@@ -207,7 +206,7 @@ fn user_lines_needed(nodes: &[Node]) -> usize {
 }
 
 /// Lays out the diagram of a lab's current cluster, for either a wide or a narrow pane.
-pub fn picture(lab: &Lab, wide: bool) -> Picture {
+pub fn diagram(lab: &Lab, wide: bool) -> Diagram {
     let cluster = &lab.world().cluster;
     let nodes = cluster.nodes();
     let width = if wide { WIDE_WIDTH } else { NARROW_WIDTH };
@@ -251,7 +250,7 @@ pub fn picture(lab: &Lab, wide: bool) -> Picture {
     let height = cards
         .last()
         .map_or(0, |last| last.area.y + last.area.height);
-    Picture {
+    Diagram {
         width,
         height,
         cards,
@@ -303,7 +302,7 @@ fn machine_card(lab: &Lab, id: MachineId, diagram_width: usize) -> Card {
             height: MACHINE_HEIGHT,
         },
         link,
-        linked: id == MachineId::Instance && !terminals.is_empty(),
+        connected: id == MachineId::Instance && !terminals.is_empty(),
         ..Card::default()
     };
 
@@ -356,16 +355,16 @@ fn hsm_card(node: &Node, area: Area, link: String, layout: &Layout) -> Card {
     Card {
         area,
         labels: Vec::new(),
-        gate: Some(Gate {
+        icon: Some(HsmIcon {
             x: layout.icon_x(area),
             y: area.y + 6,
-            percent: layout.icon_percent,
-            built: !has_preco,
+            scale_percent: layout.icon_percent,
+            activated: !has_preco,
             open: has_login(hsm),
             locked: has_lockout(hsm),
         }),
         link,
-        linked: node.faults().answers() && has_local_session,
+        connected: node.faults().is_reachable() && has_local_session,
     }
 }
 
@@ -419,7 +418,7 @@ fn add_detailed_labels(
     );
     // The user count can be dropped if it doesn't fit, because the Users tab also has it.
     let user_count = hsm.users().len();
-    let count_label = counted(user_count, "user");
+    let count_label = pluralize(user_count, "user");
     if node.eni_ip.len() + count_label.len() <= max_chars {
         card.add_label(right - PADDING, y, "count", count_label);
     }
@@ -465,7 +464,7 @@ fn add_detailed_labels(
 /// Returns the CSS class and text for a user's line, such as `admin CO logged in`.
 fn user_label(lab: &Lab, hsm: &Hsm, user: &User, max_chars: usize) -> (&'static str, String) {
     let name = user.name();
-    let user_type = user_type_word(user.user_type());
+    let user_type = user_type_name(user.user_type());
     let is_locked = hsm.is_locked(user);
     let origins = if is_locked {
         String::new()
@@ -558,7 +557,7 @@ fn summary(lab: &Lab) -> String {
     format!(
         "You're on {machine}. The cluster has {}. HSMs with an open session: {}. HSMs with a user \
          logged in: {}. HSMs with a user locked out: {}.{faults}",
-        counted(nodes.len(), "HSM"),
+        pluralize(nodes.len(), "HSM"),
         count_hsms(|hsm| hsm.sessions().next().is_some()),
         count_hsms(has_login),
         count_hsms(has_lockout),

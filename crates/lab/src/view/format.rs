@@ -1,17 +1,17 @@
 //! Formats counts and durations for display.
 
 /// Formats a count with a noun that's pluralized by adding `s`, such as `1 hint` or `2 hints`.
-pub fn counted(count: usize, noun: &str) -> String {
+pub fn pluralize(count: usize, noun: &str) -> String {
     format!("{count} {noun}{}", if count == 1 { "" } else { "s" })
 }
 
 /// Formats a duration as minutes and seconds, such as `4:05`.
-pub fn clock_words(seconds: usize) -> String {
+pub fn format_stopwatch(seconds: usize) -> String {
     format!("{}:{:02}", seconds / 60, seconds % 60)
 }
 
 /// Formats a duration in whole minutes, such as `4 minutes` or `less than a minute`.
-pub fn time_words(millis: usize) -> String {
+pub fn format_minutes(millis: usize) -> String {
     match millis / 60_000 {
         0 => "less than a minute".to_owned(),
         1 => "1 minute".to_owned(),

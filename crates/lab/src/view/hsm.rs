@@ -9,7 +9,7 @@ use dojo_cluster::{
 
 use crate::{
     lab::Lab,
-    view::{counted, pulse},
+    view::{pluralize, pulse},
 };
 
 /// The suffix for a login that doesn't come from one of the lab's terminals.
@@ -18,7 +18,7 @@ const ELSEWHERE: &str = " elsewhere";
 /// Describes an HSM in plain text, including its logins, lockouts, faults, and latest audit event.
 pub fn hsm_description(lab: &Lab, node: &Node) -> String {
     let hsm = node.hsm();
-    let users = counted(hsm.users().len(), "user");
+    let users = pluralize(hsm.users().len(), "user");
     let mut text = format!(
         "{} ({}, {}): {users}",
         node.eni_ip,
@@ -99,7 +99,7 @@ pub(super) fn quorum_status(hsm: &Hsm) -> Option<String> {
     if minimum > 1 {
         Some(format!("quorum: {minimum} of {keys}"))
     } else if keys > 0 {
-        Some(counted(keys, "quorum key"))
+        Some(pluralize(keys, "quorum key"))
     } else {
         None
     }
@@ -155,7 +155,7 @@ fn login_origins_in_full(lab: &Lab, hsm: &Hsm, user: &User) -> String {
 /// Returns the symbol and label for an HSM that's slow or unreachable, or `None` if it's neither.
 pub(super) fn slow_or_unreachable(node: &Node) -> Option<(&'static str, &'static str)> {
     let faults = node.faults();
-    if !faults.answers() {
+    if !faults.is_reachable() {
         Some(("✕", "unreachable"))
     } else if faults.is_slow() {
         Some(("…", "slow"))

@@ -4,12 +4,12 @@ use std::rc::Rc;
 
 use dojo_base::crypto::keys::Algorithm;
 use dojo_cluster::{
-    cloud::{Node, merged},
-    cloudhsm_cli::attributes::{reference, shown},
-    hsm::{Attribute, Class, DeviceKind, Flag, Key},
+    cloud::{Node, group_by_handle},
+    cloudhsm_cli::attributes::{attribute_json, format_key_reference},
+    hsm::{Attribute, Class, Flag, HsmType, Key},
 };
 
-use crate::host::{World, keys::may_leave};
+use crate::host::{World, keys::is_extractable};
 
 /// The usage attributes that the table shows, with their labels.
 const USAGES: [(Flag, &str); 7] = [
@@ -34,11 +34,11 @@ pub struct KeyRow<'a> {
     /// The operations that the key's attributes allow, such as `sign` and `wrap`.
     pub uses: Vec<&'static str>,
     /// Describes whether the key can be exported from the HSMs. It's empty for a public key.
-    pub leaves: &'static str,
+    pub extractability: &'static str,
     /// Describes which HSMs have the key, such as `on both HSMs`.
-    pub place: String,
+    pub location: String,
     /// Whether the copies differ, or it's a token key that's missing from an HSM.
-    pub is_odd: bool,
+    pub is_out_of_sync: bool,
 }
 
 /// Returns the first `limit` keys that match `query`, along with the total number of matches.
@@ -48,7 +48,7 @@ pub fn keys<'a>(world: &'a World, query: &str, limit: usize) -> (Vec<KeyRow<'a>>
     let nodes = world.cluster.nodes();
     let query = query.trim().to_ascii_lowercase();
 
-    let mut keys = merged(nodes.iter().flat_map(|node| node.hsm().keys()));
+    let mut keys = group_by_handle(nodes.iter().flat_map(|node| node.hsm().keys()));
     keys.retain(|copies| matches_query(copies[0], &query));
     let rows = keys
         .iter()
@@ -63,10 +63,10 @@ fn matches_query(key: &Key, query: &str) -> bool {
     query.is_empty()
         || contains_query(&key.label)
         || contains_query(&key.owner)
-        || key.shared.iter().any(contains_query)
+        || key.shared_with.iter().any(contains_query)
         || query == key.handle.to_string()
         || query == format!("{:#x}", key.handle)
-        || query == reference(key.handle)
+        || query == format_key_reference(key.handle)
 }
 
 fn row<'a>(copies: &[&'a Rc<Key>], nodes: &[Node]) -> KeyRow<'a> {
@@ -99,16 +99,16 @@ fn row<'a>(copies: &[&'a Rc<Key>], nodes: &[Node]) -> KeyRow<'a> {
             .filter(|(flag, _)| key.has(*flag))
             .map(|(_, label)| *label)
             .collect(),
-        leaves: describe_extractability(key),
-        place: location,
-        is_odd: copies_differ || (key.is_token() && addresses.len() < total),
+        extractability: describe_extractability(key),
+        location,
+        is_out_of_sync: copies_differ || (key.is_token() && addresses.len() < total),
     }
 }
 
 fn describe_extractability(key: &Key) -> &'static str {
     if key.class == Class::Public {
         ""
-    } else if !may_leave(key) {
+    } else if !is_extractable(key) {
         "not extractable"
     } else if key.has(Flag::WrapWithTrusted) {
         "extractable only with a trusted key"
@@ -119,7 +119,7 @@ fn describe_extractability(key: &Key) -> &'static str {
 
 fn describe_type(key: &Key) -> String {
     let attribute_text = |attribute| {
-        shown(key, attribute, DeviceKind::default())
+        attribute_json(key, attribute, HsmType::default())
             .and_then(|value| value.as_str().map(str::to_owned))
             .unwrap_or_default()
     };

@@ -6,20 +6,21 @@ use crate::{
 };
 
 /// The heading for a hint that explains the learner's situation.
-pub const SITUATION: &str = "Where things stand";
+pub const SITUATION_HEADING: &str = "Where things stand";
 
 /// The message that replaces information that the current step asks the learner to discover.
-pub const CONCEALED: &str =
+pub const CONCEALED_MESSAGE: &str =
     "This information is hidden for now so that you can work it out yourself.";
 
 /// The heading for the unmet parts of a step's goal.
-pub const MISSING: &str = "Still to do:";
+pub const MISSING_HEADING: &str = "Still to do:";
 
 /// The introduction to the instructions for a step that was completed early.
-pub const AHEAD: &str = "You completed this step early. Here are its instructions for reference:";
+pub const COMPLETED_EARLY_HEADING: &str =
+    "You completed this step early. Here are its instructions for reference:";
 
 /// The heading for the list of problems at the end of a drill.
-pub const FINDINGS: &str = "What was wrong";
+pub const FINDINGS_HEADING: &str = "What was wrong";
 
 /// Formats the current step's position, such as `Step 2 of 6`. Returns `None` if no steps remain.
 pub fn step_position(lab: &Lab) -> Option<String> {
@@ -35,7 +36,7 @@ pub fn plain_sentence(sentence: &[Inline]) -> String {
     sentence
         .iter()
         .map(|inline| match inline {
-            Inline::Words(text)
+            Inline::Text(text)
             | Inline::Code(text)
             | Inline::Strong(text)
             | Inline::Emphasis(text) => text.as_str(),

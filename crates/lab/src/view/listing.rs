@@ -20,17 +20,17 @@ pub fn listing<'a>(machine: &'a Machine, query: &str) -> Vec<(String, Vec<FileRo
     let query = query.trim().to_ascii_lowercase();
 
     let mut groups = Vec::new();
-    for folder in files.folders() {
+    for directory in files.directories() {
         let mut rows = Vec::new();
         // List as root, so that permissions don't hide anything.
-        for entry in files.list(&folder, "root").unwrap_or_default() {
-            let path = files.style().display(&folder.join(&entry.name));
-            if !entry.is_folder() && path.to_ascii_lowercase().contains(&query) {
+        for entry in files.list(&directory, "root").unwrap_or_default() {
+            let path = files.style().display(&directory.join(&entry.name));
+            if !entry.is_directory() && path.to_ascii_lowercase().contains(&query) {
                 rows.push(FileRow { path, entry });
             }
         }
         if !rows.is_empty() {
-            groups.push((files.style().display(&folder), rows));
+            groups.push((files.style().display(&directory), rows));
         }
     }
     groups
@@ -42,5 +42,5 @@ pub fn file<'a>(machine: &'a Machine, path: &str) -> Option<&'a Entry> {
     files
         .find(&files.style().path(path), "root")
         .ok()
-        .filter(|entry| !entry.is_folder())
+        .filter(|entry| !entry.is_directory())
 }

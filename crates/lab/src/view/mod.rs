@@ -2,7 +2,7 @@
 //!
 //! Nothing here depends on a browser or a terminal, so both front ends can share it and native
 //! tests can cover it. Most items are functions that derive a view from a [`Lab`](crate::lab::Lab)
-//! or its world, such as the cluster diagram ([`Picture`]) and the [`users()`], [`keys()`], and
+//! or its world, such as the cluster diagram ([`Diagram`]) and the [`users()`], [`keys()`], and
 //! [`audit()`] tables.
 //!
 //! A few types store front-end state that isn't part of the simulation: a terminal's [`Screen`] and
@@ -25,17 +25,23 @@ mod summary;
 mod users;
 
 pub use account::{AccountView, Zone, account};
-pub use audit::{AuditColumns, AuditFilter, AuditRow, audit, raw};
+pub use audit::{AuditColumns, AuditFilter, AuditRow, audit, raw_audit_log};
 pub use commands::{CommandRow, commands, installed_tools, tool_name};
-pub use diagram::{Area, Card, Gate, Label, Picture, picture};
-pub use format::{clock_words, counted, time_words};
+pub use diagram::{Area, Card, Diagram, HsmIcon, Label, diagram};
+pub use format::{format_minutes, format_stopwatch, pluralize};
 pub use history::History;
 pub use hsm::{hsm_description, important_users};
 pub use keys::{KeyRow, keys};
-pub use lesson::{AHEAD, CONCEALED, FINDINGS, MISSING, SITUATION, plain_sentence, step_position};
+pub use lesson::{
+    COMPLETED_EARLY_HEADING, CONCEALED_MESSAGE, FINDINGS_HEADING, MISSING_HEADING,
+    SITUATION_HEADING, plain_sentence, step_position,
+};
 pub use listing::{FileRow, file, listing};
 pub use pulse::{Pulse, Pulses};
 pub use screen::{Block, PAGE_BLOCKS, Page, SAVED_LINES, SCREEN_LINES, Screen};
 pub use settings::{SETTINGS, Setting, Settings, WIDTHS, percentage};
 pub use summary::{Summary, mistakes, summary};
 pub use users::{UserCell, UserRow, users};
+
+#[doc(hidden)]
+pub use crate::deprecated::view::*;

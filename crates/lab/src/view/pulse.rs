@@ -13,7 +13,7 @@ pub struct Pulse {
     /// `false` if the HSM rejected the operation or locked a user out.
     pub succeeded: bool,
     /// A short description of the event, such as `user created`.
-    pub words: &'static str,
+    pub label: &'static str,
 }
 
 /// The most recent batch of pulses.
@@ -33,13 +33,13 @@ impl Pulses {
     pub fn update(&mut self, before: &Cluster, after: &Cluster) {
         let mut pulses = Vec::new();
         for (index, (old, new)) in before.nodes().iter().zip(after.nodes()).enumerate() {
-            if !old.shares_device(new)
+            if !old.shares_hsm(new)
                 && let Some((succeeded, label)) = latest_event(old.hsm(), new.hsm())
             {
                 pulses.push(Pulse {
                     hsm: index,
                     succeeded,
-                    words: label,
+                    label,
                 });
             }
         }
@@ -101,7 +101,7 @@ pub fn last_event_label(hsm: &Hsm) -> &'static str {
 }
 
 fn event_label(event: &AuditEvent) -> &'static str {
-    let was_preco = matches!(event.about, Some((_, UserType::Preco)));
+    let was_preco = matches!(event.user, Some((_, UserType::Preco)));
     let (success, failure) = match event.opcode {
         Opcode::Login => ("login", "login failed"),
         Opcode::Logout => ("logout", DENIED),

@@ -8,7 +8,7 @@ use std::rc::Rc;
 
 use dojo_base::{
     console::{Effect, Prompt, PromptKind},
-    text::{Meaning, Span, Text, undirected},
+    text::{Meaning, Span, Text, escape_bidi},
 };
 use serde::{Deserialize, Serialize};
 
@@ -84,7 +84,7 @@ pub struct Block {
 
 impl Block {
     /// Returns the lines to render, which excludes an empty last line.
-    pub fn shown(&self) -> &[Text] {
+    pub fn visible_lines(&self) -> &[Text] {
         match self.lines.split_last() {
             Some((last, rest)) if last.is_empty() => rest,
             _ => &self.lines,
@@ -106,7 +106,7 @@ impl Block {
 
     fn push(&mut self, text: &Text) {
         for Span { meaning, text } in &text.0 {
-            let text = undirected(text);
+            let text = escape_bidi(text);
             let mut lines = text.split('\n');
             if let Some(first) = lines.next() {
                 self.current_line().push(*meaning, first);
@@ -150,7 +150,7 @@ impl Screen {
     }
 
     /// Returns `true` if older output was dropped to stay within a size limit.
-    pub fn is_cut(&self) -> bool {
+    pub fn is_truncated(&self) -> bool {
         self.truncated
     }
 
@@ -165,7 +165,7 @@ impl Screen {
     }
 
     /// Returns any output after the last line break. It appears on the same line as the prompt.
-    pub fn open_line(&self) -> Text {
+    pub fn partial_line(&self) -> Text {
         self.last()
             .and_then(|block| block.lines.last())
             .cloned()
@@ -182,7 +182,7 @@ impl Screen {
 
     /// Returns `true` if the block IDs are increasing and another one can be allocated. Check this
     /// after loading a screen from saved data.
-    pub fn is_sound(&self) -> bool {
+    pub fn is_valid(&self) -> bool {
         let ids_increase = self
             .blocks()
             .zip(self.blocks().skip(1))
@@ -327,7 +327,7 @@ impl Screen {
     }
 
     /// Inserts older blocks before the existing ones. Their IDs aren't checked.
-    pub fn put_front(&mut self, mut blocks: Vec<Rc<Block>>) {
+    pub fn prepend_blocks(&mut self, mut blocks: Vec<Rc<Block>>) {
         blocks.extend(self.take_blocks());
         self.pages = pages_of(&blocks);
     }
@@ -430,7 +430,7 @@ mod tests {
     use super::*;
 
     fn plain(screen: &Screen) -> Vec<Vec<String>> {
-        let lines = |block: &Rc<Block>| block.shown().iter().map(Text::plain).collect();
+        let lines = |block: &Rc<Block>| block.visible_lines().iter().map(Text::plain).collect();
         screen.blocks().map(lines).collect()
     }
 
@@ -559,29 +559,29 @@ mod tests {
             plain(&screen.up_to([usize::MAX, usize::MAX])),
             plain(&screen)
         );
-        assert!(screen.up_to(before_answer).is_sound());
+        assert!(screen.up_to(before_answer).is_valid());
         assert!(screen.up_to([0, 0]).is_empty());
     }
 
     #[test]
     fn out_of_order_block_ids_are_invalid() {
         let mut screen = Screen::default();
-        assert!(screen.is_sound());
+        assert!(screen.is_valid());
         screen.apply(&output("one\n"));
         run(&mut screen, "");
-        assert!(screen.is_sound());
-        assert!(screen.masked_tail(1).is_sound());
+        assert!(screen.is_valid());
+        assert!(screen.masked_tail(1).is_valid());
 
         let too_low = Screen {
             next_id: 1,
             ..screen.clone()
         };
-        assert!(!too_low.is_sound());
+        assert!(!too_low.is_valid());
 
         let mut blocks = screen.take_blocks();
         blocks.reverse();
-        screen.put_front(blocks);
-        assert!(!screen.is_sound());
+        screen.prepend_blocks(blocks);
+        assert!(!screen.is_valid());
     }
 
     #[test]
@@ -625,11 +625,11 @@ mod tests {
                 lines(&screen) <= SCREEN_LINES * 5 / 4 + LONG_BLOCK_LINES * PAGE_BLOCKS as usize
             );
             assert!(bytes <= MAX_BYTES * 2 + text.len(), "{bytes}");
-            assert!(screen.is_cut());
-            assert!(screen.is_sound());
+            assert!(screen.is_truncated());
+            assert!(screen.is_valid());
 
             screen.apply(&Effect::Clear);
-            assert!(!screen.is_cut());
+            assert!(!screen.is_truncated());
             assert!(screen.is_empty());
         }
     }

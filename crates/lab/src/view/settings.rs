@@ -157,7 +157,7 @@ struct SavedSettings {
 const FORMAT: u32 = 1;
 
 impl Settings {
-    /// Parses the output of [`Settings::text`]. Anything unknown or corrupted is ignored, which
+    /// Parses the output of [`Settings::to_json`]. Anything unknown or corrupted is ignored, which
     /// leaves the affected settings at their defaults.
     pub fn read(text: &str) -> Self {
         let pairs = match saved::read(text) {
@@ -170,11 +170,11 @@ impl Settings {
     }
 
     /// Serializes the settings as JSON, omitting any that have their default value.
-    pub fn text(self) -> String {
+    pub fn to_json(self) -> String {
         let mut chosen = Vec::new();
         for (setting, choice) in SETTINGS.iter().zip(self.choices) {
             if choice > 0 {
-                chosen.push((setting.id.to_owned(), self.word(setting.id).to_owned()));
+                chosen.push((setting.id.to_owned(), self.value(setting.id).to_owned()));
             }
         }
         for (id, percent) in WIDTHS.into_iter().zip(self.widths) {
@@ -190,7 +190,7 @@ impl Settings {
     }
 
     /// Returns a setting's current value, such as `dark`, or an empty string if `id` is unknown.
-    pub fn word(self, id: &str) -> &'static str {
+    pub fn value(self, id: &str) -> &'static str {
         let Some(index) = setting_index(id) else {
             return "";
         };
@@ -206,7 +206,7 @@ impl Settings {
 
     /// Returns `true` if the setting `id` currently has this value.
     pub fn is(self, id: &str, value: &str) -> bool {
-        self.word(id) == value
+        self.value(id) == value
     }
 
     /// Returns a copy with one setting changed, ignoring an unknown ID or invalid value. For an ID
@@ -255,10 +255,10 @@ mod tests {
             .with("assist", "off")
             .with("text", "100");
         assert_eq!(
-            settings.text(),
+            settings.to_json(),
             r#"{"format":1,"chosen":[["theme","dark"],["assist","off"]]}"#
         );
-        assert_eq!(Settings::read(&settings.text()), settings);
+        assert_eq!(Settings::read(&settings.to_json()), settings);
         assert_eq!(
             Settings::read("theme=dark assist=off"),
             settings,
@@ -276,7 +276,7 @@ mod tests {
         assert_eq!(settings.widths(), [0, 42]);
         assert_eq!(percentage(42), "42%");
         assert_eq!(percentage(0), "");
-        assert_eq!(Settings::read(&settings.text()), settings);
+        assert_eq!(Settings::read(&settings.to_json()), settings);
 
         for invalid in ["101", "-1", "wide", ""] {
             assert_eq!(
@@ -303,13 +303,16 @@ mod tests {
         ] {
             assert_eq!(Settings::read(text), Settings::default(), "{text:?}");
         }
-        assert_eq!(Settings::read("x=y theme=dark theme").word("theme"), "dark");
+        assert_eq!(
+            Settings::read("x=y theme=dark theme").value("theme"),
+            "dark"
+        );
         let newer = r#"{"format":2,"more":{},"chosen":[["x","y"],["theme","dark"],["text","7"]]}"#;
         assert_eq!(
             Settings::read(newer),
             Settings::default().with("theme", "dark")
         );
-        assert_eq!(Settings::default().word("future"), "");
+        assert_eq!(Settings::default().value("future"), "");
     }
 
     #[test]

@@ -1,6 +1,6 @@
 //! The summary of an attempt that's shown when a lesson is complete.
 
-use super::time_words;
+use super::format_minutes;
 use crate::{
     course::{Counter, Lesson, StepState, Tally},
     lab::Lab,
@@ -10,14 +10,14 @@ use crate::{
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub struct Summary {
     /// Labeled values, such as `("Commands", "7")`. Zero counts and empty lists are omitted.
-    pub facts: Vec<(&'static str, String)>,
+    pub stats: Vec<(&'static str, String)>,
     /// The takeaway from each mistake, and the number of times that the learner made it.
     pub mistakes: Vec<(String, usize)>,
 }
 
 impl Summary {
     /// Formats the takeaway from each mistake, adding a suffix such as `(2 times)` for repeats.
-    pub fn lessons(&self) -> impl Iterator<Item = String> {
+    pub fn takeaways(&self) -> impl Iterator<Item = String> {
         self.mistakes.iter().map(|(takeaway, times)| match times {
             1 => takeaway.clone(),
             _ => format!("{takeaway} ({times} times)"),
@@ -36,30 +36,30 @@ pub fn summary(lab: &Lab) -> Option<Summary> {
     let mut demonstrated = Vec::new();
     let mut skipped = Vec::new();
     for (step, state) in lab.steps() {
-        if state == StepState::Done && tally.of(Counter::Shown(&step.id)) > 0 {
+        if state == StepState::Done && tally.get(Counter::ShowMeLines(&step.id)) > 0 {
             demonstrated.push(step.title.as_str());
         } else if state == StepState::Skipped {
             skipped.push(step.title.as_str());
         }
     }
 
-    let nonzero = |counter| match tally.of(counter) {
+    let nonzero = |counter| match tally.get(counter) {
         0 => String::new(),
         count => count.to_string(),
     };
     let mut stats = vec![
-        ("Time", time_words(tally.of(Counter::Millis))),
+        ("Time", format_minutes(tally.get(Counter::Millis))),
         ("Commands", nonzero(Counter::Commands)),
         ("Hints", nonzero(Counter::Hints)),
-        ("Failed \"I'm done\" checks", nonzero(Counter::Checks)),
-        ("Undos", nonzero(Counter::TakenBack)),
+        ("Failed \"I'm done\" checks", nonzero(Counter::FailedChecks)),
+        ("Undos", nonzero(Counter::Undone)),
         ("Completed by \"Show me\"", demonstrated.join("; ")),
         ("Skipped", skipped.join("; ")),
     ];
     stats.retain(|(_, value)| !value.is_empty());
 
     Some(Summary {
-        facts: stats,
+        stats,
         mistakes: mistakes(lesson, tally),
     })
 }
@@ -69,10 +69,10 @@ pub fn summary(lab: &Lab) -> Option<Summary> {
 pub fn mistakes(lesson: &Lesson, tally: &Tally) -> Vec<(String, usize)> {
     let mut mistakes: Vec<(String, usize)> = Vec::new();
     for note in &lesson.coach {
-        let Some(takeaway) = &note.teaches else {
+        let Some(takeaway) = &note.takeaway else {
             continue;
         };
-        let times = tally.of(Counter::Note(&note.id));
+        let times = tally.get(Counter::Note(&note.id));
         if times == 0 {
             continue;
         }

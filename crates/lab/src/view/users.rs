@@ -18,7 +18,7 @@ pub struct UserCell {
     /// The number of failed logins since the last successful one.
     pub failures: u32,
     /// The number of consecutive failed logins that locks the user out.
-    pub failures_lock: u32,
+    pub lockout_threshold: u32,
     /// Whether too many failed logins have locked the user out of this HSM.
     pub locked: bool,
     /// Whether the user is logged in on any session, including one outside the lab's terminals.
@@ -110,7 +110,7 @@ impl UserRow<'_> {
 
     /// Returns `true` if `cell` is empty or differs from the first HSM that has the user. Logins
     /// and failure counts aren't compared.
-    pub fn is_odd(&self, cell: &Option<UserCell>) -> bool {
+    pub fn is_out_of_sync(&self, cell: &Option<UserCell>) -> bool {
         let Some(cell) = cell else {
             return true;
         };
@@ -188,7 +188,7 @@ fn cell(hsm: &Hsm, user: &User) -> UserCell {
         id: user.id(),
         user_type: user.user_type(),
         failures: user.login_failures(),
-        failures_lock: hsm.policy().login_failures_max.saturating_add(1),
+        lockout_threshold: hsm.policy().login_failures_max.saturating_add(1),
         locked: hsm.is_locked(user),
         logged_in: is_logged_in(hsm, user),
         quorum_key: user.has_quorum_key(),

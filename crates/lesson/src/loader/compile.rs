@@ -3,7 +3,7 @@
 use std::collections::BTreeSet;
 
 use super::{
-    Authored, LessonError, Lines, StepTests, digest, hosts, markdown,
+    LessonError, LineNumbers, LoadedLesson, StepTests, digest, hosts, markdown,
     raw::{
         RawAside, RawChange, RawGoal, RawKey, RawLesson, RawNote, RawShared, RawSituation, RawStep,
         Spanned,
@@ -11,7 +11,7 @@ use super::{
     source::Source,
 };
 use crate::{
-    Aside, Change, Document, Goal, Inline, Lesson, Note, Situation, Step, events::choices,
+    Change, ConditionalText, Document, Goal, Inline, Lesson, Note, Situation, Step, events::choices,
 };
 
 /// The valid values of a step's `conceals` field.
@@ -47,7 +47,7 @@ impl Source<'_> {
         &self,
         raw: &RawLesson,
         shared_file: &Source,
-    ) -> Result<Authored, LessonError> {
+    ) -> Result<LoadedLesson, LessonError> {
         self.build(raw, shared_file)
             .map_err(|error| match raw.shared.first() {
                 Some(first_id) if error.file != self.file => {
@@ -62,7 +62,7 @@ impl Source<'_> {
             })
     }
 
-    fn build(&self, raw: &RawLesson, shared_file: &Source) -> Result<Authored, LessonError> {
+    fn build(&self, raw: &RawLesson, shared_file: &Source) -> Result<LoadedLesson, LessonError> {
         self.check_top_level_fields(raw)?;
         let shared = self.load_shared(raw, shared_file)?;
         let step_ids: StepIds = raw
@@ -96,22 +96,22 @@ impl Source<'_> {
             near_misses: step.near_misses.clone(),
         });
         let Entries { situations, notes } = &entries;
-        Ok(Authored {
+        Ok(LoadedLesson {
             lesson,
-            trials: step_tests.collect(),
-            examples: notes
+            step_tests: step_tests.collect(),
+            note_examples: notes
                 .iter()
                 .map(|note| note.raw.example.get_ref().clone())
                 .collect(),
-            silences: notes.iter().map(|note| note.raw.never.clone()).collect(),
-            arrivals: situations
+            note_counterexamples: notes.iter().map(|note| note.raw.never.clone()).collect(),
+            situation_examples: situations
                 .iter()
                 .map(|situation| situation.raw.example.get_ref().clone())
                 .collect(),
             routes: without_spans(&raw.routes),
-            step_claims: assumptions.steps,
-            situation_claims: assumptions.situations,
-            note_claims: assumptions.notes,
+            step_assumptions: assumptions.steps,
+            situation_assumptions: assumptions.situations,
+            note_assumptions: assumptions.notes,
             lines: self.line_numbers(raw, &entries),
         })
     }
@@ -230,7 +230,7 @@ impl Source<'_> {
             .map(|step| (&step.id, step.goal.event_patterns()))
             .collect();
         Ok(Lesson {
-            goals: digest(&format!("{events:?}")),
+            goals_digest: digest(&format!("{events:?}")),
             id: self.required_text(&raw.id, "id")?,
             title: self.required_text(&raw.title, "title")?,
             summary: self.required_text(&raw.summary, "summary")?,
@@ -239,13 +239,13 @@ impl Source<'_> {
             host: self.required_text(&raw.host, "host")?,
             world: raw.world.get_ref().clone(),
             client: raw.client.get_ref().clone(),
-            chooses: raw
+            chosen_credentials: raw
                 .chooses
                 .as_ref()
                 .map(|choice| (choice.name.clone(), choice.password.clone())),
             changes,
             text: self.document(&raw.text, "text")?,
-            shows: raw.shows.as_ref().map(|view| view.get_ref().clone()),
+            featured_view: raw.shows.as_ref().map(|view| view.get_ref().clone()),
             findings: try_map(&raw.findings, |text| self.paragraph(text, "findings"))?,
             next: raw.next.as_ref().map(|id| id.get_ref().clone()),
             steps,
@@ -258,11 +258,11 @@ impl Source<'_> {
         })
     }
 
-    fn line_numbers(&self, raw: &RawLesson, entries: &Entries) -> Lines {
+    fn line_numbers(&self, raw: &RawLesson, entries: &Entries) -> LineNumbers {
         let line_unless_shared = |source: &Source, id: &Spanned<String>| {
             std::ptr::eq(source, self).then(|| self.line_number(id.span()))
         };
-        Lines {
+        LineNumbers {
             world: self.line_number(raw.world.span()),
             next: raw.next.as_ref().map(|id| self.line_number(id.span())),
             changes: raw
@@ -315,7 +315,7 @@ impl Source<'_> {
             after: change.after.clone(),
             until: change.until.clone(),
             server: change.server.clone(),
-            what: change.to_world_change(keys).map_err(error)?,
+            action: change.to_world_change(keys).map_err(error)?,
         })
     }
 
@@ -328,8 +328,8 @@ impl Source<'_> {
             irreversible: self.optional_text(raw.irreversible.as_ref(), "steps.irreversible")?,
             text: self.document(&raw.text, "steps.text")?,
             asides: try_map(&raw.asides, |aside| self.aside(aside, step_ids))?,
-            conceals: without_spans(&raw.conceals),
-            by_word: raw.by_word,
+            hidden_views: without_spans(&raw.conceals),
+            needs_confirmation: raw.by_word,
             hints: try_map(raw.hints.get_ref(), |text| self.hint(text))?,
             solution: raw.solution.get_ref().clone(),
             goal: self.goal(&raw.goal, step_ids, "goal", RawGoal::to_goal_with_messages)?,
@@ -370,15 +370,15 @@ impl Source<'_> {
         Ok(())
     }
 
-    fn aside(&self, raw: &RawAside, step_ids: &StepIds) -> Result<Aside, LessonError> {
-        Ok(Aside {
+    fn aside(&self, raw: &RawAside, step_ids: &StepIds) -> Result<ConditionalText, LessonError> {
+        Ok(ConditionalText {
             when: self.fact_only_goal(&raw.when, step_ids, "asides.when")?,
             text: self.document(&raw.text, "asides.text")?,
         })
     }
 
-    fn hint(&self, text: &Spanned<String>) -> Result<Aside, LessonError> {
-        Ok(Aside {
+    fn hint(&self, text: &Spanned<String>) -> Result<ConditionalText, LessonError> {
+        Ok(ConditionalText {
             // Hints in a lesson file are unconditional, and an empty list is always met.
             when: Goal::AllOf(Vec::new()),
             text: self.document(text, "hints")?,
@@ -414,7 +414,7 @@ impl Source<'_> {
             steps,
             when: self.fact_only_goal(&raw.when, step_ids, "situations.when")?,
             text: self.document(&raw.text, "situations.text")?,
-            way: raw.way.clone(),
+            recovery: raw.way.clone(),
         })
     }
 
@@ -427,7 +427,7 @@ impl Source<'_> {
             id: self.required_text(&raw.id, "coach.id")?,
             when: self.goal(&raw.when, step_ids, "coach.when", RawGoal::to_goal)?,
             text: self.document(&raw.text, "coach.text")?,
-            teaches: self.optional_text(raw.teaches.as_ref(), "coach.teaches")?,
+            takeaway: self.optional_text(raw.teaches.as_ref(), "coach.teaches")?,
             dead_end: raw.dead_end,
             overrides: raw.overrides,
         })

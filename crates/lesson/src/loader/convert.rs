@@ -9,7 +9,7 @@ use super::{
     raw::{RawChange, RawFile, RawGoal, RawKey, RawUser},
 };
 use crate::{
-    Condition, EventPattern, Fact, Goal, Stage, Stream, WorldChange, check_event,
+    EventPattern, Fact, Goal, Stage, Stream, UserState, WorldChange, check_event,
     events::{check_value, choices},
     parse_value,
 };
@@ -19,31 +19,31 @@ impl RawChange {
     pub(super) fn to_world_change(&self, keys: &[RawKey]) -> Result<WorldChange, String> {
         let mut changes = Vec::new();
         if let Some(fault) = &self.fault {
-            changes.push(Ok(WorldChange::HasFault(fault.clone())));
+            changes.push(Ok(WorldChange::SetFault(fault.clone())));
         }
         if let Some(user) = &self.user {
             changes.push(user.to_world_change(keys));
         }
         if let Some(addresses) = &self.lists {
-            changes.push(Ok(WorldChange::Lists(addresses.clone())));
+            changes.push(Ok(WorldChange::SetConfiguredHsms(addresses.clone())));
         }
         if let Some(problem) = &self.certificate {
-            changes.push(parse_value("certificate", problem).map(WorldChange::HasCertificate));
+            changes.push(parse_value("certificate", problem).map(WorldChange::BreakCertificate));
         }
         if let Some(file) = &self.file {
             changes.push(file.to_world_change(keys));
         }
         if self.tokens_expired {
-            changes.push(Ok(WorldChange::TokensExpired));
+            changes.push(Ok(WorldChange::ExpireTokens));
         }
         if let Some(lines) = &self.typed {
-            changes.push(Ok(WorldChange::WasTyped(lines.clone())));
+            changes.push(Ok(WorldChange::RunLines(lines.clone())));
         }
         if let Some(stages) = &self.road {
-            changes.push(parse_stages(stages).map(WorldChange::Road));
+            changes.push(parse_stages(stages).map(WorldChange::CompleteSetup));
         }
         if let Some(key) = &self.key {
-            changes.push(Ok(WorldChange::HasKey(key.clone())));
+            changes.push(Ok(WorldChange::CreateKey(key.clone())));
         }
 
         if changes.len() != 1 {
@@ -88,7 +88,7 @@ impl RawFile {
                 return Err(message.into());
             }
         };
-        Ok(WorldChange::HasFile {
+        Ok(WorldChange::WriteFile {
             name: self.name.clone(),
             text,
         })
@@ -104,12 +104,12 @@ impl RawUser {
             self.elsewhere,
             &self.key,
         ) {
-            (Some(password), None, false, false, None) => Condition::Password(password.clone()),
-            (None, Some(failures), false, false, None) => Condition::FailedLogins(failures),
-            (None, None, true, false, None) => Condition::Absent,
-            (None, None, false, true, None) => Condition::Elsewhere,
+            (Some(password), None, false, false, None) => UserState::Password(password.clone()),
+            (None, Some(failures), false, false, None) => UserState::FailedLogins(failures),
+            (None, None, true, false, None) => UserState::Absent,
+            (None, None, false, true, None) => UserState::LoggedInElsewhere,
             (None, None, false, false, Some(name)) => {
-                Condition::QuorumKey(find_key(keys, name)?.public.clone())
+                UserState::QuorumKey(find_key(keys, name)?.public.clone())
             }
             _ => {
                 let fields = choices(&["password", "failures", "absent", "elsewhere", "key"]);
@@ -118,10 +118,10 @@ impl RawUser {
                 ));
             }
         };
-        Ok(WorldChange::HasUser {
+        Ok(WorldChange::SetUser {
             user_type: self.user_type.clone(),
             name: self.name.clone(),
-            with: user_state,
+            state: user_state,
         })
     }
 }
@@ -132,7 +132,7 @@ impl RawGoal {
     pub(super) fn to_goal_with_messages(&self) -> Result<Goal, String> {
         if let Some(because) = &self.because {
             let message = markdown::parse_paragraph(because)?;
-            return Ok(Goal::Worded(Box::new(self.to_goal()?), message));
+            return Ok(Goal::WithMessage(Box::new(self.to_goal()?), message));
         }
 
         // Convert the whole goal first, so that structural errors are reported before missing
@@ -193,11 +193,11 @@ impl RawGoal {
     }
 
     fn fact_goal(&self, name: &str) -> Result<Goal, String> {
-        let fact = Fact::read(name, &self.string_fields())?;
+        let fact = Fact::parse(name, &self.string_fields())?;
         if self.after.is_some() {
             return Err("after: this field applies only to events, not to facts".into());
         }
-        Ok(Goal::Holds(fact))
+        Ok(Goal::Fact(fact))
     }
 
     fn event_goal(&self, stream: Stream, name: &str) -> Result<Goal, String> {
@@ -207,7 +207,7 @@ impl RawGoal {
             check_value(field, value)?;
         }
 
-        Ok(Goal::Happened(EventPattern {
+        Ok(Goal::Event(EventPattern {
             stream,
             name: name.to_owned(),
             after: self.after.clone(),
@@ -236,5 +236,5 @@ fn with_default_message(goal: Goal) -> Result<Goal, String> {
          missing",
     )?;
     let message = markdown::parse_paragraph(&message)?;
-    Ok(Goal::Worded(Box::new(goal), message))
+    Ok(Goal::WithMessage(Box::new(goal), message))
 }

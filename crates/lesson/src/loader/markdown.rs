@@ -52,13 +52,13 @@ impl DocumentBuilder {
             Event::Start(Tag::Paragraph) | Event::End(TagEnd::Paragraph | TagEnd::Item) => {}
             Event::Start(Tag::List(_)) if !self.in_list => {
                 self.in_list = true;
-                self.blocks.push(Block::Points(Vec::new()));
+                self.blocks.push(Block::List(Vec::new()));
             }
             Event::Start(Tag::Item) => self.start_list_item()?,
             Event::End(TagEnd::List(_)) => self.in_list = false,
             Event::Start(Tag::CodeBlock(_)) => {
                 self.in_code_block = true;
-                self.blocks.push(Block::Listing(String::new()));
+                self.blocks.push(Block::Code(String::new()));
             }
             Event::End(TagEnd::CodeBlock) => self.end_code_block(),
             Event::Start(Tag::Strong) => self.style = Style::Strong,
@@ -85,7 +85,7 @@ impl DocumentBuilder {
     }
 
     fn start_list_item(&mut self) -> Result<(), String> {
-        let Some(Block::Points(items)) = self.blocks.last_mut() else {
+        let Some(Block::List(items)) = self.blocks.last_mut() else {
             return Err("a list can't continue after a code block".into());
         };
         items.push(Vec::new());
@@ -93,14 +93,14 @@ impl DocumentBuilder {
     }
 
     fn add_code(&mut self, code: &str) {
-        if let Some(Block::Listing(block)) = self.blocks.last_mut() {
+        if let Some(Block::Code(block)) = self.blocks.last_mut() {
             block.push_str(code);
         }
     }
 
     fn end_code_block(&mut self) {
         self.in_code_block = false;
-        if let Some(Block::Listing(block)) = self.blocks.last_mut() {
+        if let Some(Block::Code(block)) = self.blocks.last_mut() {
             block.truncate(block.trim_end().len());
         }
     }
@@ -108,7 +108,7 @@ impl DocumentBuilder {
     fn add_text(&mut self, text: &str) -> Result<(), String> {
         let text = text.to_owned();
         let inline = match self.style {
-            Style::Plain => Inline::Words(text),
+            Style::Plain => Inline::Text(text),
             Style::Strong => Inline::Strong(text),
             Style::Emphasis => Inline::Emphasis(text),
         };
@@ -119,13 +119,13 @@ impl DocumentBuilder {
     fn add_inline(&mut self, inline: Inline) -> Result<(), String> {
         let inlines = match self.blocks.last_mut() {
             Some(Block::Paragraph(inlines)) => Some(inlines),
-            Some(Block::Points(items)) => items.last_mut(),
-            Some(Block::Listing(_)) | None => None,
+            Some(Block::List(items)) => items.last_mut(),
+            Some(Block::Code(_)) | None => None,
         };
         let inlines = inlines.ok_or("a list item can't have more text after a code block")?;
 
         match (inlines.last_mut(), &inline) {
-            (Some(Inline::Words(last)), Inline::Words(text))
+            (Some(Inline::Text(last)), Inline::Text(text))
             | (Some(Inline::Strong(last)), Inline::Strong(text))
             | (Some(Inline::Emphasis(last)), Inline::Emphasis(text)) => last.push_str(text),
             _ => inlines.push(inline),

@@ -11,13 +11,13 @@ use crate::{
 /// Returns the Markdown message for an unmet goal, or `None` if the author has to write one.
 pub(super) fn default_message(goal: &Goal) -> Option<String> {
     let message = match goal {
-        Goal::Holds(fact) => fact_is_false(fact)?,
-        Goal::Happened(pattern) => event_not_seen(pattern),
+        Goal::Fact(fact) => fact_is_false(fact)?,
+        Goal::Event(pattern) => event_not_seen(pattern),
         Goal::NoneOf(goals) => match goals.as_slice() {
-            [Goal::Holds(fact)] => fact_is_true(fact)?,
+            [Goal::Fact(fact)] => fact_is_true(fact)?,
             _ => return None,
         },
-        Goal::AllOf(_) | Goal::AnyOf(_) | Goal::Worded(..) => return None,
+        Goal::AllOf(_) | Goal::AnyOf(_) | Goal::WithMessage(..) => return None,
     };
     Some(add_name_placeholders(&message))
 }
@@ -43,7 +43,7 @@ fn add_name_placeholders(message: &str) -> String {
 fn fact_is_false(fact: &Fact) -> Option<String> {
     Some(match fact {
         Fact::ClusterState(state) => format!("The cluster isn't in the `{state}` state."),
-        Fact::UserIs {
+        Fact::UserExists {
             name,
             user_type,
             on,
@@ -56,29 +56,29 @@ fn fact_is_false(fact: &Fact) -> Option<String> {
                 negative_scope(on)
             ),
         },
-        Fact::Road(milestone) => milestone.missing().to_owned(),
+        Fact::Milestone(milestone) => milestone.unmet_message().to_owned(),
         Fact::KeyWith { .. } => return None,
         Fact::NoOtherUsers(_) => "At least one HSM has a user that shouldn't be there.".to_owned(),
         Fact::LockedOut { name, on } => format!("`{name}` isn't locked out{}.", negative_scope(on)),
-        Fact::Failures { name, least: 1, on } => format!(
+        Fact::Failures { name, min: 1, on } => format!(
             "`{name}` doesn't have a failed login attempt{}.",
             negative_scope(on)
         ),
-        Fact::Failures { name, least, on } => {
+        Fact::Failures { name, min, on } => {
             format!(
-                "`{name}` hasn't reached {least} consecutive failed login attempts{}.",
+                "`{name}` hasn't reached {min} consecutive failed login attempts{}.",
                 negative_scope(on)
             )
         }
-        Fact::Officers { least, on } => {
+        Fact::Officers { min, on } => {
             let place = match on {
                 Quantifier::Everywhere => "On at least one HSM".to_owned(),
                 Quantifier::Somewhere => "On every HSM".to_owned(),
                 Quantifier::At(address) => format!("On `{address}`"),
             };
-            match least {
+            match min {
                 1 => format!("{place}, no crypto officer can log in."),
-                least => format!("{place}, fewer than {least} crypto officers can log in."),
+                min => format!("{place}, fewer than {min} crypto officers can log in."),
             }
         }
         Fact::OfficerLoggedIn(Quantifier::Everywhere) => {
@@ -94,10 +94,10 @@ fn fact_is_false(fact: &Fact) -> Option<String> {
         Fact::PasswordIsPlaceholder { name } => {
             format!("The password for `{name}` isn't enclosed in angle brackets.")
         }
-        Fact::ServersAgree {
-            what,
+        Fact::HsmsInSync {
+            comparison,
             name: Some(name),
-        } => match what {
+        } => match comparison {
             Comparison::Ids => format!("`{name}` doesn't have the same user ID on every HSM."),
             Comparison::Passwords => {
                 format!("`{name}` doesn't have the same password on every HSM.")
@@ -109,7 +109,10 @@ fn fact_is_false(fact: &Fact) -> Option<String> {
                 )
             }
         },
-        Fact::ServersAgree { what, name: None } => match what {
+        Fact::HsmsInSync {
+            comparison,
+            name: None,
+        } => match comparison {
             Comparison::Ids => "The HSMs don't all have the same users and user IDs.".to_owned(),
             Comparison::Passwords => {
                 "The HSMs don't all have the same users and passwords.".to_owned()
@@ -124,18 +127,20 @@ fn fact_is_false(fact: &Fact) -> Option<String> {
              HSM in the cluster and the cluster's issuing certificate."
                 .to_owned()
         }
-        Fact::CertificateRight => {
+        Fact::CertificateInstalled => {
             "The client instance doesn't have this cluster's issuing certificate.".to_owned()
         }
         Fact::TrustAnchor(path) => format!("The cluster's issuing certificate isn't at `{path}`."),
-        Fact::Copied { path, folder } => format!("There's no copy of `{path}` in `{folder}`."),
-        Fact::KeyUnprotected => "Your SSH key file is readable only by you.".to_owned(),
+        Fact::Copied { path, directory } => {
+            format!("There's no copy of `{path}` in `{directory}`.")
+        }
+        Fact::SshKeyUnprotected => "Your SSH key file is readable only by you.".to_owned(),
         Fact::LinesSaved(text) => {
             format!("You haven't saved a file in which every line contains `{text}`.")
         }
         Fact::FileWith {
             name: Some(name),
-            newer: Some(other),
+            not_older_than: Some(other),
             ..
         } => {
             format!("The file `{name}` is missing or is older than `{other}`.")
@@ -198,10 +203,10 @@ fn fact_is_false(fact: &Fact) -> Option<String> {
         Fact::AllSimulated => {
             "You used a command or option that HSM Dojo doesn't simulate.".to_owned()
         }
-        Fact::EachHealthy => "At least one HSM isn't healthy.".to_owned(),
-        Fact::Planned { .. }
+        Fact::AllHealthy => "At least one HSM isn't healthy.".to_owned(),
+        Fact::FaultPlanned { .. }
         | Fact::ServerNumber { .. }
-        | Fact::Restorable
+        | Fact::CanRestoreUser
         | Fact::EnoughApprovers
         | Fact::PrivateKeyAsPublic => return None,
         Fact::Connected(on) => match on {
@@ -219,7 +224,7 @@ fn fact_is_false(fact: &Fact) -> Option<String> {
         }
         Fact::OnMachine(Place::Laptop) => "You aren't on your local computer.".to_owned(),
         Fact::OnMachine(Place::Instance) => "You aren't on the client instance.".to_owned(),
-        Fact::InFolder(folder) => format!("Your current directory isn't `{folder}`."),
+        Fact::InDirectory(directory) => format!("Your current directory isn't `{directory}`."),
         Fact::AtPrompt(PromptName::Command) => {
             "The terminal is still waiting for you to answer a prompt.".to_owned()
         }
@@ -227,7 +232,7 @@ fn fact_is_false(fact: &Fact) -> Option<String> {
         Fact::Mode(CmuMode::Limited) => return None,
         Fact::Mode(mode) => format!("CMU isn't in {mode} mode."),
         Fact::LoggedIn => "You aren't logged in on every HSM.".to_owned(),
-        Fact::OfficerHere(on) => format!(
+        Fact::LoggedInAsOfficer(on) => format!(
             "You aren't logged in as a crypto officer{}.",
             negative_scope(on)
         ),
@@ -250,7 +255,7 @@ fn fact_is_false(fact: &Fact) -> Option<String> {
 /// Returns the message for a fact that should be false but isn't.
 fn fact_is_true(fact: &Fact) -> Option<String> {
     Some(match fact {
-        Fact::UserIs {
+        Fact::UserExists {
             name,
             user_type,
             on,

@@ -2,7 +2,7 @@
 //!
 //! [`load`] and [`load_all`] parse the file, apply its per-host overrides, merge in the shared
 //! notes and situations that it includes, and validate the result. They return the lesson together
-//! with its tests (see [`Authored`]). Loading stops at the first problem, and the [`LessonError`]
+//! with its tests (see [`LoadedLesson`]). Loading stops at the first problem, and the [`LessonError`]
 //! identifies the file, line, and field. `docs/lesson-format.md` describes the format for authors.
 
 mod compile;
@@ -26,39 +26,42 @@ pub use self::schema::schema;
 use self::{raw::RawFormat, source::Source};
 use crate::{Goal, Lesson};
 
+#[doc(hidden)]
+pub use crate::deprecated::loader::*;
+
 /// The newest lesson format. It adds per-host overrides to format 1.
 const FORMAT: u32 = 2;
 
 /// A compiled lesson, along with the tests and line numbers that authoring tools need.
 #[derive(Clone, Debug)]
-pub struct Authored {
+pub struct LoadedLesson {
     /// The part that's needed to run the lesson.
     pub lesson: Lesson,
     /// The tests for each step, in the same order as the steps.
-    pub trials: Vec<StepTests>,
+    pub step_tests: Vec<StepTests>,
     /// For each coach note, input lines that trigger it when they're entered from the start of the
     /// lesson.
-    pub examples: Vec<Vec<String>>,
+    pub note_examples: Vec<Vec<String>>,
     /// For each coach note, any number of input sequences that must not trigger it on their last
     /// line.
-    pub silences: Vec<Vec<Vec<String>>>,
+    pub note_counterexamples: Vec<Vec<Vec<String>>>,
     /// For each situation, input lines that lead to it from the start of the lesson.
-    pub arrivals: Vec<Vec<String>>,
+    pub situation_examples: Vec<Vec<String>>,
     /// Tests that take other paths through the lesson and check which steps are completed.
     pub routes: Vec<Route>,
     /// The facts that each step's instructions assume, paired with the step's ID.
-    pub step_claims: Vec<(String, Goal)>,
+    pub step_assumptions: Vec<(String, Goal)>,
     /// The facts that each situation's text assumes, paired with the situation's ID.
-    pub situation_claims: Vec<(String, Goal)>,
+    pub situation_assumptions: Vec<(String, Goal)>,
     /// The facts that each coach note assumes, paired with the note's ID.
-    pub note_claims: Vec<(String, Goal)>,
+    pub note_assumptions: Vec<(String, Goal)>,
     /// Where each part of the lesson is in the file, for reporting problems.
-    pub lines: Lines,
+    pub lines: LineNumbers,
 }
 
 /// The 1-based line numbers of a lesson's parts. Each list is in the same order as the parts.
 #[derive(Clone, Debug)]
-pub struct Lines {
+pub struct LineNumbers {
     /// The line of the `world` field.
     pub world: usize,
     /// The line of the `next` field, if the lesson has one.
@@ -116,7 +119,7 @@ impl std::error::Error for LessonError {}
 ///
 /// # Errors
 /// Returns the first error in any host's version of the lesson.
-pub fn load(file: &str, text: &str, shared: (&str, &str)) -> Result<Authored, LessonError> {
+pub fn load(file: &str, text: &str, shared: (&str, &str)) -> Result<LoadedLesson, LessonError> {
     load_all(file, text, shared).map(|mut versions| versions.remove(0))
 }
 
@@ -134,7 +137,7 @@ pub fn load_all(
     file: &str,
     text: &str,
     shared: (&str, &str),
-) -> Result<Vec<Authored>, LessonError> {
+) -> Result<Vec<LoadedLesson>, LessonError> {
     let source = Source { file, text };
     let shared = Source {
         file: shared.0,

@@ -13,7 +13,7 @@ const STICKY: u16 = 0o1000;
 impl Files {
     /// Returns the approximate number of bytes that count toward [`QUOTA`]. The contents of
     /// programs and assets aren't included.
-    pub fn used(&self) -> usize {
+    pub fn used_bytes(&self) -> usize {
         let size = |entry: &Entry| match &entry.contents {
             Contents::Bytes(bytes) => ENTRY_OVERHEAD + bytes.len(),
             _ => ENTRY_OVERHEAD,
@@ -23,7 +23,7 @@ impl Files {
 
     /// Checks that `additional` more bytes fit within [`QUOTA`].
     pub(super) fn check_quota(&self, additional: usize) -> Result<(), FileError> {
-        if additional > 0 && self.used() + additional > QUOTA {
+        if additional > 0 && self.used_bytes() + additional > QUOTA {
             Err(FileError::Full)
         } else {
             Ok(())
@@ -35,7 +35,7 @@ impl Files {
     /// # Errors
     /// Fails if the path is the root or has an invalid name, if its parent isn't a directory that
     /// the user can write to, or if the parent's sticky bit protects the entry.
-    pub fn check_change(&self, path: &Path, user: &str) -> Result<(), FileError> {
+    pub fn check_can_modify(&self, path: &Path, user: &str) -> Result<(), FileError> {
         if self.is_root(path) || !self.has_valid_names(path) {
             return Err(FileError::Denied);
         }
@@ -48,8 +48,8 @@ impl Files {
         }
 
         let parent = self.find(&path.parent(), user)?;
-        if !parent.is_folder() {
-            return Err(FileError::NotAFolder);
+        if !parent.is_directory() {
+            return Err(FileError::NotADirectory);
         }
         if !parent.allows(user, WRITE | EXECUTE) {
             return Err(FileError::Denied);
@@ -65,24 +65,24 @@ impl Files {
     /// Creates a directory as `user`. The caller must make sure that nothing exists at `path`.
     ///
     /// # Errors
-    /// Fails if [`Files::check_change`] fails or the disk is full.
-    pub fn create_folder(
+    /// Fails if [`Files::check_can_modify`] fails or the disk is full.
+    pub fn create_directory(
         &mut self,
         path: &Path,
         mode: u16,
         user: &str,
         at: LabTime,
     ) -> Result<(), FileError> {
-        self.check_change(path, user)?;
+        self.check_can_modify(path, user)?;
         self.check_quota(ENTRY_OVERHEAD)?;
-        self.put_at(path, Contents::Folder, user, mode, at);
+        self.put_at(path, Contents::Directory, user, mode, at);
         Ok(())
     }
 
     /// Lists everything under a directory recursively, ignoring permissions. The paths are sorted,
     /// so a directory comes before its contents.
-    pub fn below(&self, folder: &Path) -> Vec<Path> {
-        let prefix = self.key_prefix(folder);
+    pub fn descendants(&self, directory: &Path) -> Vec<Path> {
+        let prefix = self.key_prefix(directory);
         self.entries
             .range(prefix.clone()..)
             .take_while(|(key, _)| key.starts_with(&prefix))
@@ -93,14 +93,14 @@ impl Files {
     /// Removes a file or an empty directory as `user`.
     ///
     /// # Errors
-    /// Returns [`FileError::IsAFolder`] if the directory isn't empty. Also fails if the entry can't
-    /// be found or [`Files::check_change`] fails.
+    /// Returns [`FileError::IsADirectory`] if the directory isn't empty. Also fails if the entry can't
+    /// be found or [`Files::check_can_modify`] fails.
     pub fn remove_as(&mut self, path: &Path, user: &str) -> Result<(), FileError> {
-        let is_folder = self.find(path, user)?.is_folder();
-        if is_folder && !self.below(path).is_empty() {
-            return Err(FileError::IsAFolder);
+        let is_directory = self.find(path, user)?.is_directory();
+        if is_directory && !self.descendants(path).is_empty() {
+            return Err(FileError::IsADirectory);
         }
-        self.check_change(path, user)?;
+        self.check_can_modify(path, user)?;
         Rc::make_mut(&mut self.entries).remove(&self.style.key(path));
         Ok(())
     }
@@ -112,8 +112,8 @@ impl Files {
     /// destination is a directory that isn't empty.
     pub fn rename(&mut self, from: &Path, to: &Path, user: &str) -> Result<(), FileError> {
         self.find(from, user)?;
-        self.check_change(from, user)?;
-        self.check_change(to, user)?;
+        self.check_can_modify(from, user)?;
+        self.check_can_modify(to, user)?;
         if from == to {
             return Ok(());
         }
@@ -124,7 +124,7 @@ impl Files {
             self.remove_as(to, user)?;
         }
 
-        for path in [from.clone()].into_iter().chain(self.below(from)) {
+        for path in [from.clone()].into_iter().chain(self.descendants(from)) {
             let target = Path([&to.0[..], &path.0[from.0.len()..]].concat());
             let entries = Rc::make_mut(&mut self.entries);
             if let Some(mut entry) = entries.remove(&self.style.key(&path)) {

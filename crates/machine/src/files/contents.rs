@@ -13,7 +13,8 @@ use serde::{Deserialize, Serialize, Serializer};
 #[serde(try_from = "Saved")]
 pub enum Contents {
     /// A directory. Its children are separate entries.
-    Folder,
+    #[serde(rename = "Folder")]
+    Directory,
     /// A regular file. Clones share the bytes.
     Bytes(Rc<[u8]>),
     /// An unmodified file that's built into the simulator, as its name and text. Only the name is
@@ -41,7 +42,7 @@ impl Contents {
     /// Returns the readable bytes, which are empty for a directory or an unknown asset.
     pub fn bytes(&self) -> &[u8] {
         match self {
-            Self::Folder => &[],
+            Self::Directory => &[],
             Self::Bytes(bytes) => bytes,
             Self::Asset(_, text) => text.as_bytes(),
             Self::Program { .. } => ELF_HEADER,
@@ -53,17 +54,21 @@ impl Contents {
 #[derive(Serialize, Deserialize)]
 #[serde(rename_all = "lowercase")]
 enum Saved<'a> {
-    Folder,
+    #[serde(rename = "folder")]
+    Directory,
     Text(Cow<'a, str>),
     Hex(String),
     Asset(Cow<'a, str>),
-    Program { name: Cow<'a, str>, size: u64 },
+    Program {
+        name: Cow<'a, str>,
+        size: u64,
+    },
 }
 
 impl Serialize for Contents {
     fn serialize<S: Serializer>(&self, serializer: S) -> Result<S::Ok, S::Error> {
         let saved = match self {
-            Self::Folder => Saved::Folder,
+            Self::Directory => Saved::Directory,
             Self::Bytes(bytes) => match std::str::from_utf8(bytes) {
                 Ok(text) => Saved::Text(text.into()),
                 Err(_) => Saved::Hex(to_hex(bytes)),
@@ -83,7 +88,7 @@ impl TryFrom<Saved<'_>> for Contents {
 
     fn try_from(saved: Saved<'_>) -> Result<Self, Self::Error> {
         Ok(match saved {
-            Saved::Folder => Self::Folder,
+            Saved::Directory => Self::Directory,
             Saved::Text(text) => Self::text(text),
             Saved::Hex(digits) => Self::Bytes(
                 from_hex(&digits)
@@ -108,7 +113,7 @@ mod tests {
     #[test]
     fn saved_format_round_trips() {
         for (contents, text) in [
-            (Contents::Folder, r#""folder""#),
+            (Contents::Directory, r#""folder""#),
             (Contents::text("a\n"), r#"{"text":"a\n"}"#),
             (
                 Contents::Bytes([0xff, 0, 0x1f].into()),

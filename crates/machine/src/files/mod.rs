@@ -54,15 +54,15 @@ impl Entry {
     /// Returns the size in bytes. A directory's size is one 4 KiB block.
     pub fn size(&self) -> u64 {
         match &self.contents {
-            Contents::Folder => 4096,
+            Contents::Directory => 4096,
             Contents::Program { size, .. } => *size,
             file => file.bytes().len() as u64,
         }
     }
 
     /// Returns `true` if the entry is a directory.
-    pub fn is_folder(&self) -> bool {
-        self.contents == Contents::Folder
+    pub fn is_directory(&self) -> bool {
+        self.contents == Contents::Directory
     }
 
     /// Returns `true` if `user` has every permission in `bits` (4 for read, 2 for write, and 1 for
@@ -83,9 +83,9 @@ pub enum FileError {
     /// The file or directory doesn't exist.
     Missing,
     /// A path component that must be a directory is a file.
-    NotAFolder,
+    NotADirectory,
     /// The operation needs a file, but the path is a directory.
-    IsAFolder,
+    IsADirectory,
     /// The user doesn't have permission, or the file name is invalid.
     Denied,
     /// The operation would exceed [`QUOTA`].
@@ -136,7 +136,7 @@ impl Files {
 
     /// Estimates how many bytes of memory this file system doesn't share with `other`, an earlier
     /// or later snapshot of it.
-    pub fn bytes_apart(&self, other: &Self) -> usize {
+    pub fn unshared_bytes(&self, other: &Self) -> usize {
         if Rc::ptr_eq(&self.entries, &other.entries) {
             return 0;
         }
@@ -184,7 +184,7 @@ impl Files {
                 .entry(self.style.key(&ancestor))
                 .or_insert_with(|| Entry {
                     name: ancestor.name().unwrap_or_default().to_owned(),
-                    contents: Contents::Folder,
+                    contents: Contents::Directory,
                     owner: owner.to_owned(),
                     mode: 0o755,
                     modified,
@@ -213,8 +213,8 @@ impl Files {
                 .entries
                 .get(&self.style.key(&Path(path.0[..depth].to_vec())))
                 .ok_or(FileError::Missing)?;
-            if !ancestor.is_folder() {
-                return Err(FileError::NotAFolder);
+            if !ancestor.is_directory() {
+                return Err(FileError::NotADirectory);
             }
             if !ancestor.allows(user, EXECUTE) {
                 return Err(FileError::Denied);
@@ -231,12 +231,12 @@ impl Files {
     /// Fails if the file can't be found, is a directory, or isn't readable by the user.
     pub fn read(&self, path: &Path, user: &str) -> Result<&[u8], FileError> {
         if self.is_root(path) {
-            return Err(FileError::IsAFolder);
+            return Err(FileError::IsADirectory);
         }
 
         let entry = self.find(path, user)?;
-        if entry.is_folder() {
-            return Err(FileError::IsAFolder);
+        if entry.is_directory() {
+            return Err(FileError::IsADirectory);
         }
         if !entry.allows(user, READ) {
             return Err(FileError::Denied);
@@ -258,7 +258,7 @@ impl Files {
         at: LabTime,
     ) -> Result<(), FileError> {
         if self.is_root(path) {
-            return Err(FileError::IsAFolder);
+            return Err(FileError::IsADirectory);
         }
         if !self.has_valid_names(path) {
             return Err(FileError::Denied);
@@ -266,7 +266,7 @@ impl Files {
 
         let (old_len, owner, mode) = match self.find(path, "root") {
             Ok(entry) => match &entry.contents {
-                Contents::Folder => return Err(FileError::IsAFolder),
+                Contents::Directory => return Err(FileError::IsADirectory),
                 Contents::Program { .. } => return Err(FileError::Denied),
                 contents => (contents.bytes().len(), entry.owner.clone(), entry.mode),
             },
@@ -292,11 +292,11 @@ impl Files {
         at: LabTime,
     ) -> Result<(), FileError> {
         match self.find(path, user) {
-            Ok(entry) if !entry.is_folder() && !entry.allows(user, WRITE) => {
+            Ok(entry) if !entry.is_directory() && !entry.allows(user, WRITE) => {
                 return Err(FileError::Denied);
             }
             Ok(_) => {}
-            Err(FileError::Missing) if !self.is_root(path) => self.check_change(path, user)?,
+            Err(FileError::Missing) if !self.is_root(path) => self.check_can_modify(path, user)?,
             Err(error) => return Err(error),
         }
         self.write(path, bytes, user, at)
@@ -350,7 +350,7 @@ impl Files {
         let contents = source.contents.clone();
         let mode = source.mode;
 
-        let to = if self.is_root(to) || self.find(to, user).is_ok_and(Entry::is_folder) {
+        let to = if self.is_root(to) || self.find(to, user).is_ok_and(Entry::is_directory) {
             to.join(&source.name)
         } else {
             to.clone()
@@ -375,14 +375,14 @@ impl Files {
         }
 
         let (owner, mode) = match existing {
-            Ok(entry) if entry.is_folder() => return Err(FileError::IsAFolder),
+            Ok(entry) if entry.is_directory() => return Err(FileError::IsADirectory),
             Ok(entry) if !entry.allows(user, WRITE) => return Err(FileError::Denied),
             Ok(entry) => (entry.owner.clone(), entry.mode),
             Err(FileError::Missing) => {
-                if self.enter(&path.parent(), user) == Err(FileError::Missing) {
+                if self.check_can_enter(&path.parent(), user) == Err(FileError::Missing) {
                     return Err(FileError::Missing);
                 }
-                if !self.has_valid_names(path) || !self.may_write(path, user) {
+                if !self.has_valid_names(path) || !self.can_write(path, user) {
                     return Err(FileError::Denied);
                 }
                 (user.to_owned(), mode)
@@ -394,7 +394,7 @@ impl Files {
     }
 
     /// Returns `true` if `user` has permission to overwrite or create a file at `path`.
-    pub fn may_write(&self, path: &Path, user: &str) -> bool {
+    pub fn can_write(&self, path: &Path, user: &str) -> bool {
         match self.find(path, user) {
             Ok(entry) => entry.allows(user, WRITE),
             // `/` has no entry, so treat it as owned by root with mode 755.
@@ -412,7 +412,7 @@ impl Files {
     /// Fails if the entry can't be found, or if it's a directory or a program.
     pub fn remove(&mut self, path: &Path) -> Result<(), FileError> {
         match self.find(path, "root")?.contents {
-            Contents::Folder => Err(FileError::IsAFolder),
+            Contents::Directory => Err(FileError::IsADirectory),
             Contents::Program { .. } => Err(FileError::Denied),
             _ => {
                 Rc::make_mut(&mut self.entries).remove(&self.style.key(path));
@@ -429,13 +429,13 @@ impl Files {
     }
 
     /// Returns the path of every directory in sorted order, starting with the root.
-    pub fn folders(&self) -> Vec<Path> {
+    pub fn directories(&self) -> Vec<Path> {
         let mut paths = Vec::new();
         if self.style == PathStyle::Linux {
             paths.push(Path(Vec::new()));
         }
         for (key, entry) in self.entries.iter() {
-            if entry.is_folder() {
+            if entry.is_directory() {
                 paths.push(self.path_from_key(key));
             }
         }
@@ -447,7 +447,7 @@ impl Files {
     /// # Errors
     /// Fails if the path isn't a directory that the user can both enter and read.
     pub fn list(&self, path: &Path, user: &str) -> Result<Vec<&Entry>, FileError> {
-        self.enter(path, user)?;
+        self.check_can_enter(path, user)?;
         if !self.is_root(path)
             && let Some(entry) = self.entries.get(&self.style.key(path))
             && !entry.allows(user, READ)
@@ -471,14 +471,14 @@ impl Files {
     /// # Errors
     /// Fails if the entry can't be found or isn't a directory, or if the user doesn't have execute
     /// permission for it.
-    pub fn enter(&self, path: &Path, user: &str) -> Result<(), FileError> {
+    pub fn check_can_enter(&self, path: &Path, user: &str) -> Result<(), FileError> {
         if self.is_root(path) {
             return Ok(());
         }
 
         let entry = self.find(path, user)?;
-        if !entry.is_folder() {
-            return Err(FileError::NotAFolder);
+        if !entry.is_directory() {
+            return Err(FileError::NotADirectory);
         }
         if !entry.allows(user, EXECUTE) {
             return Err(FileError::Denied);
@@ -489,7 +489,7 @@ impl Files {
     /// Returns `path` with each component in the case that the file system stores. Components that
     /// don't exist are left unchanged.
     #[must_use]
-    pub fn spelled(&self, path: &Path) -> Path {
+    pub fn with_stored_case(&self, path: &Path) -> Path {
         let stored_name = |depth: usize| {
             let entry = self
                 .entries
@@ -500,7 +500,7 @@ impl Files {
     }
 
     fn path_from_key(&self, key: &str) -> Path {
-        self.spelled(&Path(key.split('/').map(str::to_owned).collect()))
+        self.with_stored_case(&Path(key.split('/').map(str::to_owned).collect()))
     }
 
     /// Returns the prefix shared by the keys of everything under the directory at `path`.

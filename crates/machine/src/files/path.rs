@@ -21,7 +21,7 @@ pub struct Path(pub(super) Vec<String>);
 impl PathStyle {
     /// Resolves a relative or absolute path against a working directory, without checking that it
     /// exists.
-    pub fn resolve(self, folder: &Path, path: &str) -> Path {
+    pub fn resolve(self, directory: &Path, path: &str) -> Path {
         let components: Vec<&str> = match self {
             PathStyle::Linux => path.split('/').collect(),
             PathStyle::Windows => path.split(['\\', '/']).collect(),
@@ -31,8 +31,10 @@ impl PathStyle {
         let mut resolved = match self {
             PathStyle::Linux if starts_at_root => Vec::new(),
             PathStyle::Windows if is_drive(first) => vec![first.to_ascii_uppercase()],
-            PathStyle::Windows if starts_at_root => folder.0.first().cloned().into_iter().collect(),
-            _ => folder.0.clone(),
+            PathStyle::Windows if starts_at_root => {
+                directory.0.first().cloned().into_iter().collect()
+            }
+            _ => directory.0.clone(),
         };
 
         for component in components {
@@ -104,7 +106,7 @@ impl Path {
     }
 
     /// Returns the names along the path, starting from the root.
-    pub fn parts(&self) -> &[String] {
+    pub fn components(&self) -> &[String] {
         &self.0
     }
 }
@@ -135,7 +137,7 @@ mod tests {
     #[test]
     fn resolves_windows_paths_with_drives_and_either_separator() {
         let style = PathStyle::Windows;
-        let folder = style.path(r"C:\Program Files\Amazon\Example");
+        let directory = style.path(r"C:\Program Files\Amazon\Example");
         for (input, expected) in [
             (r"c:\ProgramData/Amazon", r"C:\ProgramData\Amazon"),
             (r"\Users", r"C:\Users"),
@@ -143,7 +145,7 @@ mod tests {
             ("bin", r"C:\Program Files\Amazon\Example\bin"),
         ] {
             assert_eq!(
-                style.display(&style.resolve(&folder, input)),
+                style.display(&style.resolve(&directory, input)),
                 expected,
                 "{input}"
             );

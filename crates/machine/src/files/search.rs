@@ -10,7 +10,10 @@ impl Files {
         self.entries
             .iter()
             .filter(|(_, entry)| has_mask(entry.contents.bytes()))
-            .map(|(key, _)| self.style.display(&self.spelled(&self.style.path(key))))
+            .map(|(key, _)| {
+                self.style
+                    .display(&self.with_stored_case(&self.style.path(key)))
+            })
             .collect()
     }
 
@@ -34,7 +37,7 @@ impl Files {
 
     /// Returns `true` if another file anywhere under the given directory has the same contents as
     /// the file at `path`. Empty files don't count as copies.
-    pub fn has_copy(&self, path: &str, folder: &str) -> bool {
+    pub fn has_copy(&self, path: &str, directory: &str) -> bool {
         let original_key = self.style.key(&self.style.path(path));
         let Some(original) = self.entries.get(&original_key) else {
             return false;
@@ -44,7 +47,7 @@ impl Files {
             return false;
         }
 
-        let prefix = self.style.key(&self.style.path(folder)) + "/";
+        let prefix = self.style.key(&self.style.path(directory)) + "/";
         self.entries.iter().any(|(key, entry)| {
             *key != original_key && key.starts_with(&prefix) && entry.contents.bytes() == bytes
         })

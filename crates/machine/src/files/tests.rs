@@ -22,7 +22,13 @@ fn linux() -> Files {
         0o600,
         LabTime::default(),
     );
-    files.put("/root", Contents::Folder, "root", 0o550, LabTime::default());
+    files.put(
+        "/root",
+        Contents::Directory,
+        "root",
+        0o550,
+        LabTime::default(),
+    );
     files
 }
 
@@ -39,7 +45,7 @@ fn paths_are_case_sensitive_only_on_linux() {
     let path = PathStyle::Windows.path(r"c:\PROGRAM FILES\A.TXT");
     assert_eq!(files.read(&path, "Administrator"), Ok(b"x".as_slice()));
     assert_eq!(
-        PathStyle::Windows.display(&files.spelled(&path)),
+        PathStyle::Windows.display(&files.with_stored_case(&path)),
         r"C:\Program Files\a.txt"
     );
 
@@ -55,11 +61,11 @@ fn write_and_remove_ignore_permissions_and_preserve_owner_and_mode() {
         |input: &str, text: &str| files.write(&path(input), text.into(), "learner", now);
     assert_eq!(write("/root/secret", "y"), Ok(()));
     assert_eq!(write("/home/learner/new/x", ""), Ok(()));
-    assert_eq!(write("/", "x"), Err(FileError::IsAFolder));
-    assert_eq!(write("/opt", "x"), Err(FileError::IsAFolder));
+    assert_eq!(write("/", "x"), Err(FileError::IsADirectory));
+    assert_eq!(write("/opt", "x"), Err(FileError::IsADirectory));
     assert_eq!(
         write("/opt/example/etc/a.cfg/x", "x"),
-        Err(FileError::NotAFolder)
+        Err(FileError::NotADirectory)
     );
     assert_eq!(write("/home/\u{7}", "x"), Err(FileError::Denied));
     assert_eq!(
@@ -81,7 +87,7 @@ fn write_and_remove_ignore_permissions_and_preserve_owner_and_mode() {
         files.remove(&path("/home/learner/new/x")),
         Err(FileError::Missing)
     );
-    assert_eq!(files.remove(&path("/opt")), Err(FileError::IsAFolder));
+    assert_eq!(files.remove(&path("/opt")), Err(FileError::IsADirectory));
 }
 
 #[test]
@@ -108,12 +114,12 @@ fn write_rejects_programs_and_invalid_windows_names() {
     };
     assert_eq!(write(r"C:\BIN\configure.EXE"), Err(FileError::Denied));
     assert_eq!(write(r"C:\bin\a?b"), Err(FileError::Denied));
-    assert_eq!(write(r"C:\"), Err(FileError::IsAFolder));
+    assert_eq!(write(r"C:\"), Err(FileError::IsADirectory));
     assert_eq!(write(r"C:\Bin\a b.txt"), Ok(()));
 
-    let folders = files.folders();
+    let directories = files.directories();
     assert_eq!(
-        folders
+        directories
             .iter()
             .map(|path| PathStyle::Windows.display(path))
             .collect::<Vec<_>>(),
@@ -149,8 +155,8 @@ fn only_root_can_write_to_the_root_directory() {
         assert_eq!(copy(to, "root"), Ok(()), "{to}");
     }
 
-    assert!(files.may_write(&path("/new"), "root"));
-    assert!(!files.may_write(&path("/new"), "learner"));
+    assert!(files.can_write(&path("/new"), "root"));
+    assert!(!files.can_write(&path("/new"), "learner"));
 }
 
 #[test]
@@ -192,10 +198,13 @@ fn read_and_list_check_permissions_and_entry_types() {
         files.list(&path("/root"), "ec2-user"),
         Err(FileError::Denied)
     );
-    assert_eq!(files.read(&path("/opt"), "root"), Err(FileError::IsAFolder));
+    assert_eq!(
+        files.read(&path("/opt"), "root"),
+        Err(FileError::IsADirectory)
+    );
     assert_eq!(
         files.list(&path("/opt/example/etc/a.cfg/x"), "root"),
-        Err(FileError::NotAFolder)
+        Err(FileError::NotADirectory)
     );
 
     let names: Vec<_> = files
@@ -214,7 +223,7 @@ fn append_extends_or_creates_a_file() {
         |input: &str, bytes: &[u8]| files.append(&path(input), bytes, "root", LabTime::default());
     assert_eq!(append("/root/secret", &[0xff, 0]), Ok(()));
     assert_eq!(append("/root/new", b"y"), Ok(()));
-    assert_eq!(append("/opt", b"y"), Err(FileError::IsAFolder));
+    assert_eq!(append("/opt", b"y"), Err(FileError::IsADirectory));
     assert_eq!(
         files.read(&path("/root/secret"), "root"),
         Ok([b'x', 0xff, 0].as_slice())

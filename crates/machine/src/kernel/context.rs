@@ -12,7 +12,7 @@ use dojo_base::{
 };
 
 use super::{
-    installed::{self, Installed},
+    installed::{self, InstalledProgram},
     launch::{self, STATUS_NOT_FOUND},
     program::Program,
     streams::{PIPE_MAX, PipeId, Pipes, Sink, Source, Streams},
@@ -35,13 +35,13 @@ const LEARNER_UID: u32 = 1000;
 /// handled the current event.
 pub enum Launch {
     /// Runs a pipeline of one or more child processes, which the requesting program waits for.
-    Programs(Vec<Stage>),
+    Programs(Vec<PipelineStage>),
     /// Replaces the requesting program with a login shell on the given machine.
     Login(MachineId),
 }
 
 /// One command in a pipeline, with everything needed to start its process.
-pub struct Stage {
+pub struct PipelineStage {
     pub program: Program,
     /// The arguments, not including the program name.
     pub arguments: Vec<String>,
@@ -70,7 +70,7 @@ pub struct ProgramContext<'a> {
     /// The user whose permissions apply to file access.
     pub user: String,
     /// The working directory, against which relative paths are resolved.
-    pub folder: Path,
+    pub directory: Path,
     /// The prefix of the enclosing shell's error messages, such as `-bash`.
     pub(crate) shell_prefix: String,
     pub(crate) streams: Streams,
@@ -117,7 +117,7 @@ impl ProgramContext<'_> {
     }
 
     /// Returns a user's UID, or `None` if there's no such user.
-    pub fn user_number(&self, user: &str) -> Option<u32> {
+    pub fn uid_of(&self, user: &str) -> Option<u32> {
         let account = ACCOUNTS
             .iter()
             .chain(self.world.extension().accounts)
@@ -135,7 +135,7 @@ impl ProgramContext<'_> {
 
     /// Resolves a relative or absolute path against the working directory.
     pub fn resolve(&self, path: &str) -> Path {
-        self.files().style().resolve(&self.folder, path)
+        self.files().style().resolve(&self.directory, path)
     }
 
     /// Reads a file as the program's user. The null device reads as an empty file.
@@ -154,7 +154,7 @@ impl ProgramContext<'_> {
     /// # Errors
     /// Fails for the same reasons as [`Files::read`].
     pub(crate) fn open_input(&mut self, path: &str) -> Result<Source, FileError> {
-        if self.is_random(path) {
+        if self.is_random_device(path) {
             return Ok(Source::Pipe(self.pipes.open_random()));
         }
         let bytes = self.read(path)?.to_vec();
@@ -163,12 +163,12 @@ impl ProgramContext<'_> {
 
     /// Returns `true` for `/dev/urandom` and `/dev/random`, which are endless and can only be read
     /// as streams.
-    pub(crate) fn is_random(&self, path: &str) -> bool {
+    pub(crate) fn is_random_device(&self, path: &str) -> bool {
         self.flavour() == Flavour::Linux && ["/dev/urandom", "/dev/random"].contains(&path)
     }
 
     /// Returns `true` if a front end started the program directly instead of through a shell.
-    pub fn has_no_shell(&self) -> bool {
+    pub fn is_standalone(&self) -> bool {
         self.streams.errors == Sink::Stderr
     }
 
@@ -189,7 +189,7 @@ impl ProgramContext<'_> {
     ///
     /// # Errors
     /// Fails for the same reasons as [`Files::write_as`].
-    pub(crate) fn open(&mut self, path: &str, append: bool) -> Result<Sink, FileError> {
+    pub(crate) fn open_output(&mut self, path: &str, append: bool) -> Result<Sink, FileError> {
         if self.is_null_device(path) {
             return Ok(Sink::Null);
         }
@@ -198,11 +198,11 @@ impl ProgramContext<'_> {
         let now = self.now();
         let user = self.user.clone();
         let files = self.files_mut();
-        files.enter(&path.parent(), &user)?;
+        files.check_can_enter(&path.parent(), &user)?;
 
         let is_writable_file = files
             .find(&path, &user)
-            .is_ok_and(|entry| !entry.is_folder() && entry.allows(&user, WRITE));
+            .is_ok_and(|entry| !entry.is_directory() && entry.allows(&user, WRITE));
         if !append || !is_writable_file {
             files.write_as(&path, Vec::new(), &user, now)?;
         }
@@ -211,9 +211,9 @@ impl ProgramContext<'_> {
 
     /// Returns the path that `which` reports for a Linux command, or `None` if there's no such
     /// program.
-    pub fn path_of(&self, name: &str) -> Option<String> {
+    pub fn program_path(&self, name: &str) -> Option<String> {
         let is_system_program = self.is_installed_on(self.machine, name)
-            || (installed::is_real(self.flavour(), name) && !self.is_built_in(name));
+            || (installed::is_unsupported(self.flavour(), name) && !self.is_built_in(name));
         if is_system_program {
             return Some(format!("/usr/bin/{name}"));
         }
@@ -221,7 +221,7 @@ impl ProgramContext<'_> {
         let search_path = self.variable("PATH").unwrap_or_default();
         search_path
             .split(':')
-            .map(|folder| format!("{folder}/{name}"))
+            .map(|directory| format!("{directory}/{name}"))
             .find(|path| launch::find(path, &self.user, self).is_ok())
     }
 
@@ -247,33 +247,33 @@ impl ProgramContext<'_> {
     }
 
     /// Writes text to standard output, followed by a newline.
-    pub fn line(&mut self, text: &str) {
+    pub fn print_line(&mut self, text: &str) {
         self.print(&format!("{text}\n"));
     }
 
     /// Writes text to standard error without adding a newline.
-    pub fn error(&mut self, text: &str) {
+    pub fn print_error(&mut self, text: &str) {
         let sink = std::mem::take(&mut self.streams.errors);
         self.write_to(&sink, text.as_bytes());
         self.streams.errors = sink;
     }
 
     /// Writes text to standard error, followed by a newline.
-    pub fn error_line(&mut self, text: &str) {
-        self.error(&format!("{text}\n"));
+    pub fn print_error_line(&mut self, text: &str) {
+        self.print_error(&format!("{text}\n"));
     }
 
     /// Writes an error message with the shell's prefix, such as `-bash: `. This is for commands
     /// that are built into the real Bash.
-    pub fn complain(&mut self, message: &str) {
-        self.error_line(&format!("{}: {message}", self.shell_prefix));
+    pub fn print_shell_error(&mut self, message: &str) {
+        self.print_error_line(&format!("{}: {message}", self.shell_prefix));
     }
 
     /// Writes bytes to `sink`. A failed write sets `broken_pipe` or `disk_is_full`.
     pub(crate) fn write_to(&mut self, sink: &Sink, bytes: &[u8]) {
         match sink {
             Sink::Terminal => self.console.print(&String::from_utf8_lossy(bytes)),
-            Sink::Stderr => self.console.error(&String::from_utf8_lossy(bytes)),
+            Sink::Stderr => self.console.print_error(&String::from_utf8_lossy(bytes)),
             Sink::Pipe(pipe) => {
                 if self.pipes.is_full(*pipe) && !self.broken_pipe {
                     let limit = PIPE_MAX >> 20;
@@ -298,7 +298,7 @@ impl ProgramContext<'_> {
 
     /// Forwards everything that a tool wrote to its own console. Output goes through the program's
     /// streams, and other effects and events are passed along unchanged.
-    pub fn pass_on(&mut self, console: Console) {
+    pub fn forward_output(&mut self, console: Console) {
         let (effects, events) = console.into_parts();
         for effect in effects {
             match effect {
@@ -306,10 +306,10 @@ impl ProgramContext<'_> {
                     self.print(&text.plain());
                 }
                 Effect::PrintError(text) if self.streams.errors == Sink::Terminal => {
-                    self.console.ask(Effect::Print(text));
+                    self.console.emit(Effect::Print(text));
                 }
-                Effect::PrintError(text) => self.error(&text.plain()),
-                other => self.console.ask(other),
+                Effect::PrintError(text) => self.print_error(&text.plain()),
+                other => self.console.emit(other),
             }
         }
         for event in events {
@@ -318,9 +318,9 @@ impl ProgramContext<'_> {
     }
 
     /// Reports a rejected shell command as an event that lessons can match. This prints nothing.
-    pub fn refuse(&mut self, command: &str, reason: &'static str) {
+    pub fn report_rejection(&mut self, command: &str, reason: &'static str) {
         self.console
-            .report(ToolEvent::refused("shell", command, reason));
+            .report(ToolEvent::rejected("shell", command, reason));
     }
 
     /// Returns `true` if the program is installed on the other machine but not on this one.
@@ -350,7 +350,7 @@ impl ProgramContext<'_> {
             "{SIMULATOR} doesn't simulate {subject}. Nothing was run. Available commands: \
              {available}. You can also run a program by entering its path."
         ));
-        self.refuse(name, "not-yet");
+        self.report_rejection(name, "not-yet");
         STATUS_NOT_FOUND
     }
 
@@ -375,7 +375,7 @@ impl ProgramContext<'_> {
             "In {SIMULATOR}, {name} is only available on your local computer, but you're \
              currently on the client instance. Nothing was run."
         ));
-        self.refuse(name, "not-yet");
+        self.report_rejection(name, "not-yet");
         STATUS_NOT_FOUND
     }
 
@@ -386,7 +386,7 @@ impl ProgramContext<'_> {
         arguments: Vec<String>,
         user: Option<String>,
     ) {
-        self.launch = Some(Launch::Programs(vec![Stage {
+        self.launch = Some(Launch::Programs(vec![PipelineStage {
             program: Program::Shell(shell),
             arguments,
             user,
@@ -399,7 +399,7 @@ impl ProgramContext<'_> {
     /// replaces the child's standard input.
     pub(crate) fn start_program(
         &mut self,
-        program: &'static Installed,
+        program: &'static InstalledProgram,
         arguments: Vec<String>,
         input: Option<Vec<u8>>,
     ) {
@@ -407,7 +407,7 @@ impl ProgramContext<'_> {
         if let Some(bytes) = input {
             streams.input = Source::Pipe(self.pipes.open(bytes));
         }
-        self.launch = Some(Launch::Programs(vec![Stage {
+        self.launch = Some(Launch::Programs(vec![PipelineStage {
             program: Program::new(program),
             arguments,
             user: None,
@@ -423,7 +423,7 @@ impl ProgramContext<'_> {
     pub fn page(&mut self, text: &str) {
         let use_pager = self.streams.output == Sink::Terminal
             && self.flavour() == Flavour::Linux
-            && !self.has_no_shell();
+            && !self.is_standalone();
         if use_pager {
             self.start_program(
                 registry::by_id("less"),

@@ -100,7 +100,7 @@ impl ProgramContext<'_> {
                 "PATH",
                 "/usr/local/bin:/usr/bin:/usr/local/sbin:/usr/sbin".to_owned(),
             ),
-            ("PWD", style.display(&self.folder)),
+            ("PWD", style.display(&self.directory)),
             ("SHELL", "/bin/bash".to_owned()),
             ("TERM", "xterm-256color".to_owned()),
             ("USER", user.clone()),

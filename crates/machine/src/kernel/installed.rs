@@ -22,9 +22,9 @@ enum Lookup {
 }
 
 /// A registry entry that describes how to find a program. It's available even when the program's
-/// [`Code`](crate::Code) hasn't loaded.
+/// [`ProgramCode`](crate::ProgramCode) hasn't loaded.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
-pub struct Installed {
+pub struct InstalledProgram {
     /// The stable ID that's used to save the program and look up its code.
     pub id: &'static str,
     lookup: Lookup,
@@ -33,7 +33,7 @@ pub struct Installed {
     tab_completes: bool,
 }
 
-impl Installed {
+impl InstalledProgram {
     const fn new(id: &'static str, lookup: Lookup) -> Self {
         Self {
             id,
@@ -92,7 +92,7 @@ impl Installed {
     }
 
     /// Excludes the program from tab completion.
-    pub const fn not_completed(mut self) -> Self {
+    pub const fn without_completion(mut self) -> Self {
         self.tab_completes = false;
         self
     }
@@ -209,7 +209,7 @@ pub fn find(
     flavour: Flavour,
     machine: MachineId,
     quoted: bool,
-) -> Option<&'static Installed> {
+) -> Option<&'static InstalledProgram> {
     extension.installed().find(|program| {
         let is_hidden = quoted && program.is_built_in();
         program.names(flavour).contains(&name)
@@ -219,7 +219,7 @@ pub fn find(
 }
 
 /// Finds the program that an executable file runs, given the program name stored in the file.
-pub fn find_file(extension: &Extension, name: &str) -> Option<&'static Installed> {
+pub fn find_file(extension: &Extension, name: &str) -> Option<&'static InstalledProgram> {
     extension
         .installed()
         .find(|program| matches!(program.lookup, Lookup::File(stored) if stored == name))
@@ -251,7 +251,7 @@ pub fn completions(extension: &Extension, flavour: Flavour, prefix: &str) -> Vec
 }
 
 /// Returns `true` if `name` is a command that a real machine has but that isn't simulated.
-pub fn is_real(flavour: Flavour, name: &str) -> bool {
+pub fn is_unsupported(flavour: Flavour, name: &str) -> bool {
     names(flavour)
         .missing
         .split(' ')

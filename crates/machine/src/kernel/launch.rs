@@ -1,7 +1,7 @@
 //! Resolves a Linux command to a program or script, and starts it.
 
 use super::{
-    context::{Launch, ProgramContext, Stage},
+    context::{Launch, PipelineStage, ProgramContext},
     installed,
     program::Program,
 };
@@ -19,34 +19,34 @@ pub(super) const STATUS_NOT_FOUND: i32 = 127;
 
 /// The reason that a command couldn't be started.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
-pub enum NotStarted {
+pub enum LaunchError {
     /// No program has this name.
-    Unknown,
+    NotFound,
     /// The path doesn't lead to a file that the user can execute.
     File(FileError),
     /// The file is neither a program nor a text script.
-    Foreign,
+    InvalidFormat,
     /// A real machine could run the command, but it isn't simulated.
     Unsupported,
     /// The program is available only on the laptop.
     OtherMachine,
 }
 
-impl NotStarted {
+impl LaunchError {
     /// Returns the exit status that a shell reports for this error (`docs/reference/host.md` 4).
     pub fn status(self) -> i32 {
         match self {
-            Self::File(FileError::Denied | FileError::IsAFolder | FileError::NotAFolder)
-            | Self::Foreign => STATUS_NOT_EXECUTABLE,
+            Self::File(FileError::Denied | FileError::IsADirectory | FileError::NotADirectory)
+            | Self::InvalidFormat => STATUS_NOT_EXECUTABLE,
             _ => STATUS_NOT_FOUND,
         }
     }
 
     /// Returns the `strerror` text that a program prints when it fails to start another one.
-    pub fn words(self) -> &'static str {
+    pub fn message(self) -> &'static str {
         match self {
-            Self::File(error) => wording::linux(error),
-            Self::Foreign => "Exec format error",
+            Self::File(error) => wording::linux_error(error),
+            Self::InvalidFormat => "Exec format error",
             _ => "No such file or directory",
         }
     }
@@ -54,9 +54,9 @@ impl NotStarted {
     /// Returns the reason code for the rejection event that lessons can match.
     pub fn reason(self) -> &'static str {
         match self {
-            Self::Unknown => "command-not-found",
-            Self::File(FileError::Denied) | Self::Foreign => "permission-denied",
-            Self::File(FileError::IsAFolder) => "is-a-folder",
+            Self::NotFound => "command-not-found",
+            Self::File(FileError::Denied) | Self::InvalidFormat => "permission-denied",
+            Self::File(FileError::IsADirectory) => "is-a-folder",
             Self::File(_) => "no-such-file",
             Self::Unsupported | Self::OtherMachine => "not-yet",
         }
@@ -73,7 +73,7 @@ pub fn start(
     user: Option<String>,
     variables: Vec<(String, String)>,
     context: &mut ProgramContext,
-    format_error: impl Fn(&str, NotStarted) -> String,
+    format_error: impl Fn(&str, LaunchError) -> String,
 ) -> i32 {
     let Some((name, arguments)) = command.split_first() else {
         return 0;
@@ -81,7 +81,7 @@ pub fn start(
 
     match find(name, user.as_ref().unwrap_or(&context.user), context) {
         Ok(program) => {
-            context.launch = Some(Launch::Programs(vec![Stage {
+            context.launch = Some(Launch::Programs(vec![PipelineStage {
                 program,
                 arguments: arguments.to_vec(),
                 user,
@@ -90,11 +90,11 @@ pub fn start(
             }]));
             0
         }
-        Err(NotStarted::Unsupported) => context.report_unsupported(name),
-        Err(NotStarted::OtherMachine) => context.report_other_machine(name),
+        Err(LaunchError::Unsupported) => context.report_unsupported(name),
+        Err(LaunchError::OtherMachine) => context.report_other_machine(name),
         Err(error) => {
-            context.error_line(&format_error(name, error));
-            context.refuse(name, error.reason());
+            context.print_error_line(&format_error(name, error));
+            context.report_rejection(name, error.reason());
             error.status()
         }
     }
@@ -102,11 +102,11 @@ pub fn start(
 
 /// Resolves a command name or path to a program that `user` can run. Installed programs take
 /// precedence over files in `PATH`.
-pub fn find(command: &str, user: &str, context: &ProgramContext) -> Result<Program, NotStarted> {
+pub fn find(command: &str, user: &str, context: &ProgramContext) -> Result<Program, LaunchError> {
     // System programs don't exist as files, so treat `/usr/bin/ls` as `ls`.
     let command = ["/bin/", "/usr/bin/", "/sbin/", "/usr/sbin/"]
         .iter()
-        .find_map(|folder| command.strip_prefix(folder))
+        .find_map(|directory| command.strip_prefix(directory))
         .unwrap_or(command);
     if command.contains('/') {
         return find_at_path(command, user, context);
@@ -119,50 +119,53 @@ pub fn find(command: &str, user: &str, context: &ProgramContext) -> Result<Progr
     }
 
     let search_path = context.variable("PATH").unwrap_or_default();
-    for folder in search_path.split(':').filter(|folder| !folder.is_empty()) {
-        if let Ok(program) = find_at_path(&format!("{folder}/{command}"), user, context) {
+    for directory in search_path
+        .split(':')
+        .filter(|directory| !directory.is_empty())
+    {
+        if let Ok(program) = find_at_path(&format!("{directory}/{command}"), user, context) {
             return Ok(program);
         }
     }
 
     if context.is_built_in(command) {
-        Err(NotStarted::Unknown)
-    } else if installed::is_real(flavour, command) {
-        Err(NotStarted::Unsupported)
+        Err(LaunchError::NotFound)
+    } else if installed::is_unsupported(flavour, command) {
+        Err(LaunchError::Unsupported)
     } else if context.is_on_other_machine(command) {
-        Err(NotStarted::OtherMachine)
+        Err(LaunchError::OtherMachine)
     } else {
-        Err(NotStarted::Unknown)
+        Err(LaunchError::NotFound)
     }
 }
 
-fn find_at_path(path: &str, user: &str, context: &ProgramContext) -> Result<Program, NotStarted> {
+fn find_at_path(path: &str, user: &str, context: &ProgramContext) -> Result<Program, LaunchError> {
     let files = context.files();
     let resolved = context.resolve(path);
-    if files.enter(&resolved, user).is_ok() {
-        return Err(NotStarted::File(FileError::IsAFolder));
+    if files.check_can_enter(&resolved, user).is_ok() {
+        return Err(LaunchError::File(FileError::IsADirectory));
     }
 
-    let entry = files.find(&resolved, user).map_err(NotStarted::File)?;
+    let entry = files.find(&resolved, user).map_err(LaunchError::File)?;
     if !entry.allows(user, EXECUTE) {
-        return Err(NotStarted::File(FileError::Denied));
+        return Err(LaunchError::File(FileError::Denied));
     }
 
     match &entry.contents {
         Contents::Program { name, .. } => installed::find_file(context.world.extension(), name)
             .map(Program::new)
-            .ok_or(NotStarted::Unsupported),
+            .ok_or(LaunchError::Unsupported),
         contents => load_script(path, contents.bytes(), context),
     }
 }
 
 /// Creates a shell that runs a script. Fails if the file is binary or its `#!` line names an
 /// interpreter that isn't a shell.
-fn load_script(path: &str, bytes: &[u8], context: &ProgramContext) -> Result<Program, NotStarted> {
-    let text = std::str::from_utf8(bytes).map_err(|_| NotStarted::Foreign)?;
+fn load_script(path: &str, bytes: &[u8], context: &ProgramContext) -> Result<Program, LaunchError> {
+    let text = std::str::from_utf8(bytes).map_err(|_| LaunchError::InvalidFormat)?;
     let interpreter = text.strip_prefix("#!").and_then(|rest| rest.lines().next());
     if interpreter.is_some_and(|interpreter| !interpreter.trim_end().ends_with("sh")) {
-        return Err(NotStarted::Unsupported);
+        return Err(LaunchError::Unsupported);
     }
     Ok(Program::Shell(Shell::for_script(path, text, context)))
 }

@@ -124,7 +124,7 @@ impl Processes {
 
     /// Returns `true` if any process may still write to `pipe`.
     pub fn has_writer(&self, pipe: PipeId) -> bool {
-        self.iter().any(|process| process.streams.write_to(pipe))
+        self.iter().any(|process| process.streams.writes_to(pipe))
             || self.shells().any(|shell| shell.will_write_to(pipe))
     }
 
@@ -132,7 +132,7 @@ impl Processes {
     pub fn has_reader(&self, pipe: PipeId) -> bool {
         self.iter()
             .any(|process| process.streams.input == Source::Pipe(pipe))
-            || self.shells().any(|shell| shell.reads(pipe))
+            || self.shells().any(|shell| shell.reads_from(pipe))
     }
 }
 

@@ -13,7 +13,7 @@ use serde::{
 
 use super::{
     context::ProgramContext,
-    installed::Installed,
+    installed::InstalledProgram,
     run::{INTERRUPTED, Interactive, Run, View},
 };
 use crate::{Extension, Flavour, shell::Shell};
@@ -33,7 +33,7 @@ impl<T: Run + Any + Clone + Serialize> State for T {
     }
 
     fn save(&self) -> Value {
-        saved::write_tree(self)
+        saved::to_value(self)
     }
 }
 
@@ -58,7 +58,7 @@ impl fmt::Debug for dyn State {
 /// The functions that create and restore a program.
 ///
 /// Nothing else refers to the program's type, so a front end can load its code on demand.
-pub struct Code {
+pub struct ProgramCode {
     id: &'static str,
     kind: CodeKind,
 }
@@ -74,14 +74,14 @@ enum CodeKind {
 
 type Interpreter = fn(&mut Shell, Event, &mut ProgramContext) -> Outcome;
 
-impl Code {
+impl ProgramCode {
     /// Registers `T` as the program with the given ID. Each run starts from `T::default()`.
     pub const fn of<T: Run + Any + Clone + Default + Serialize + DeserializeOwned>(
         id: &'static str,
     ) -> Self {
         let kind = CodeKind::Other {
             new: || Box::<T>::default(),
-            open: |tree| Ok(Box::new(saved::read_tree::<T>(tree)?)),
+            open: |tree| Ok(Box::new(saved::from_value::<T>(tree)?)),
         };
         Self { id, kind }
     }
@@ -111,12 +111,12 @@ pub enum Program {
     /// and streams.
     Shell(Shell),
     /// Any other program. The state is `None` until the program's code has loaded.
-    Other(&'static Installed, Option<Box<dyn State>>),
+    Other(&'static InstalledProgram, Option<Box<dyn State>>),
 }
 
 impl Program {
     /// Creates a program that has no state yet. Call [`Program::load`] before running it.
-    pub fn new(installed: &'static Installed) -> Self {
+    pub fn new(installed: &'static InstalledProgram) -> Self {
         Self::Other(installed, None)
     }
 
@@ -177,7 +177,7 @@ impl Program {
                 _ => Outcome::Running,
             },
             Self::Other(_, Some(state)) => state.handle(event, context),
-            Self::Other(_, None) if event == Event::Interrupt => Outcome::Ended(INTERRUPTED),
+            Self::Other(_, None) if event == Event::Interrupt => Outcome::Exited(INTERRUPTED),
             Self::Other(_, None) => Outcome::Running,
         }
     }

@@ -46,13 +46,13 @@ pub trait Interactive {
     }
 
     /// Returns the byte ranges of any passwords in `line`, which are masked in saved output.
-    fn passwords(&self, _line: &str, _view: View) -> Vec<Range<usize>> {
+    fn password_ranges(&self, _line: &str, _view: View) -> Vec<Range<usize>> {
         Vec::new()
     }
 
     /// Returns a replacement for `line` to store in a recording, such as one with placeholders for
     /// passwords. `None` means that the line is recorded as is.
-    fn recorded(&self, _line: &str, _view: View) -> Option<String> {
+    fn line_to_record(&self, _line: &str, _view: View) -> Option<String> {
         None
     }
 
@@ -86,9 +86,9 @@ impl<P: SimpleProgram> Interactive for P {}
 impl<P: SimpleProgram> Run for P {
     fn handle(&mut self, event: Event, context: &mut ProgramContext) -> Outcome {
         match event {
-            Event::Started(arguments) => Outcome::Ended(self.run(&arguments, context)),
-            Event::ProgramsEnded(status) => Outcome::Ended(status),
-            _ => Outcome::Ended(INTERRUPTED),
+            Event::Started(arguments) => Outcome::Exited(self.run(&arguments, context)),
+            Event::ChildrenExited(status) => Outcome::Exited(status),
+            _ => Outcome::Exited(INTERRUPTED),
         }
     }
 }

@@ -54,7 +54,7 @@ pub struct Streams {
 
 impl Streams {
     /// Returns `true` if standard output or standard error is connected to `pipe`.
-    pub fn write_to(&self, pipe: PipeId) -> bool {
+    pub fn writes_to(&self, pipe: PipeId) -> bool {
         self.output == Sink::Pipe(pipe) || self.errors == Sink::Pipe(pipe)
     }
 }

@@ -44,13 +44,13 @@ impl Filter for Base64 {
 
         let width = options.get('w').unwrap_or("76");
         let Ok(width) = width.parse() else {
-            context.error_line(&format!("base64: invalid wrap size: {width}"));
+            context.print_error_line(&format!("base64: invalid wrap size: {width}"));
             return Err(1);
         };
         self.width = width;
 
         if let Some(extra) = options.operands.get(1) {
-            context.error_line(&format!(
+            context.print_error_line(&format!(
                 "base64: extra operand ‘{extra}’\nTry 'base64 --help' for more information."
             ));
             return Err(1);
@@ -58,7 +58,7 @@ impl Filter for Base64 {
         Ok(options.operands)
     }
 
-    fn take(&mut self, bytes: &[u8], context: &mut ProgramContext) -> Wants {
+    fn process(&mut self, bytes: &[u8], context: &mut ProgramContext) -> Wants {
         let wants = self.buffer.add(bytes, Self::NAME, context);
 
         // The input may be endless, so encode it as it arrives. `3 * width` bytes always encode to
@@ -73,7 +73,7 @@ impl Filter for Base64 {
         wants
     }
 
-    fn end(&mut self, context: &mut ProgramContext) {
+    fn end_input(&mut self, context: &mut ProgramContext) {
         let input = std::mem::take(&mut self.buffer.bytes.0);
         if !self.decodes {
             context.write(&encode(&input, self.width));
@@ -83,7 +83,7 @@ impl Filter for Base64 {
         let (bytes, is_valid) = decode(&input, self.ignores_garbage);
         context.write(&bytes);
         if !is_valid {
-            context.error_line("base64: invalid input");
+            context.print_error_line("base64: invalid input");
             self.buffer.has_failed = true;
         }
     }
@@ -92,12 +92,12 @@ impl Filter for Base64 {
         i32::from(self.buffer.has_failed)
     }
 
-    fn complaint(&self, file: &str, error: FileError) -> (String, i32) {
-        let subject = if error == FileError::IsAFolder {
+    fn read_error(&self, file: &str, error: FileError) -> (String, i32) {
+        let subject = if error == FileError::IsADirectory {
             "read error"
         } else {
             file
         };
-        (format!("{subject}: {}", wording::linux(error)), 1)
+        (format!("{subject}: {}", wording::linux_error(error)), 1)
     }
 }

@@ -5,7 +5,7 @@ use serde::{Deserialize, Serialize};
 use crate::{
     kernel::{context::ProgramContext, run::SimpleProgram},
     support::{
-        each_file::missing_operand,
+        each_file::report_missing_operand,
         options::{flag, parse, value},
     },
 };
@@ -24,9 +24,9 @@ impl SimpleProgram for Basename {
         let mut names = &options.operands[..];
         let mut suffix = options.get('s').unwrap_or_default();
         // Without options, the syntax is `basename NAME [SUFFIX]`.
-        if options.given.is_empty() && names.len() > 1 {
+        if options.occurrences.is_empty() && names.len() > 1 {
             if let Some(extra) = names.get(2) {
-                context.error_line(&format!(
+                context.print_error_line(&format!(
                     "basename: extra operand ‘{extra}’\nTry 'basename --help' for more information."
                 ));
                 return 1;
@@ -35,7 +35,7 @@ impl SimpleProgram for Basename {
             names = &names[..1];
         }
         if names.is_empty() {
-            return missing_operand("basename", "operand", context);
+            return report_missing_operand("basename", "operand", context);
         }
 
         for name in names {
@@ -46,7 +46,7 @@ impl SimpleProgram for Basename {
                 trimmed.rsplit('/').next().unwrap_or_default()
             };
             let stem = base.strip_suffix(suffix).filter(|stem| !stem.is_empty());
-            context.line(stem.unwrap_or(base));
+            context.print_line(stem.unwrap_or(base));
         }
         0
     }
@@ -62,17 +62,17 @@ impl SimpleProgram for Dirname {
             Err(status) => return status,
         };
         if options.operands.is_empty() {
-            return missing_operand("dirname", "operand", context);
+            return report_missing_operand("dirname", "operand", context);
         }
 
         for path in &options.operands {
-            let folder = path
+            let directory = path
                 .trim_end_matches('/')
                 .rsplit_once('/')
-                .map(|(folder, _)| folder.trim_end_matches('/'));
-            context.line(match folder {
+                .map(|(directory, _)| directory.trim_end_matches('/'));
+            context.print_line(match directory {
                 Some("") => "/",
-                Some(folder) => folder,
+                Some(directory) => directory,
                 None if path.starts_with('/') => "/",
                 None => ".",
             });

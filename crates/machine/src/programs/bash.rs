@@ -10,7 +10,7 @@ use serde::{Deserialize, Serialize};
 use crate::{
     kernel::{
         context::ProgramContext,
-        launch::NotStarted,
+        launch::LaunchError,
         run::{INTERRUPTED, Interactive, Run},
         streams::Source,
     },
@@ -40,11 +40,11 @@ impl Run for Bash {
         match event {
             Event::Started(arguments) => match self.start(&arguments, context) {
                 Ok(()) => Outcome::Running,
-                Err(status) => Outcome::Ended(status),
+                Err(status) => Outcome::Exited(status),
             },
             Event::Bytes(bytes) if self.script.0.len() + bytes.len() > MAX_SCRIPT_BYTES => {
-                context.error_line("bash: xrealloc: cannot allocate memory");
-                Outcome::Ended(2)
+                context.print_error_line("bash: xrealloc: cannot allocate memory");
+                Outcome::Exited(2)
             }
             Event::Bytes(bytes) => {
                 self.script.0.extend(bytes);
@@ -56,8 +56,8 @@ impl Run for Bash {
                 context.start_shell(shell, self.arguments.clone(), None);
                 Outcome::Running
             }
-            Event::ProgramsEnded(status) => Outcome::Ended(status),
-            _ => Outcome::Ended(INTERRUPTED),
+            Event::ChildrenExited(status) => Outcome::Exited(status),
+            _ => Outcome::Exited(INTERRUPTED),
         }
     }
 }
@@ -83,7 +83,7 @@ impl Bash {
             set_options.extend(letters.chars().filter(|letter| *letter != 'c'));
             if letters.contains('c') {
                 let Some((command, rest)) = rest.split_first() else {
-                    context.error_line("bash: -c: option requires an argument");
+                    context.print_error_line("bash: -c: option requires an argument");
                     return Err(2);
                 };
                 // The first argument after the command becomes `$0`.
@@ -98,7 +98,7 @@ impl Bash {
                 "-n" | "-v" => return Err(context.report_unsupported(&format!("bash {argument}"))),
                 option if !letters.is_empty() || IGNORED_OPTIONS.contains(&option) => {}
                 option if option.starts_with(['-', '+']) => {
-                    context.error_line(&format!("bash: {option}: invalid option"));
+                    context.print_error_line(&format!("bash: {option}: invalid option"));
                     return Err(2);
                 }
                 _ if reads_stdin => break None,
@@ -113,15 +113,15 @@ impl Bash {
 
         let shell = match script_shell {
             Some(mut shell) => {
-                shell.switch_on(set_options);
+                shell.set_options(set_options);
                 shell
             }
             None if context.streams.input != Source::Terminal => {
                 self.arguments = arguments.to_vec();
                 return Ok(());
             }
-            None if is_login => Shell::for_user(context),
-            None => Shell::for_lines(context),
+            None if is_login => Shell::user_login(context),
+            None => Shell::interactive(context),
         };
         context.start_shell(shell, arguments.to_vec(), None);
         Ok(())
@@ -137,9 +137,12 @@ fn load_script(file: &str, context: &mut ProgramContext) -> Result<Shell, i32> {
             return Ok(Shell::for_script(file, text, context));
         }
         Ok(_) => ("cannot execute binary file", 126),
-        Err(error) => (wording::linux(error), NotStarted::File(error).status()),
+        Err(error) => (
+            wording::linux_error(error),
+            LaunchError::File(error).status(),
+        ),
     };
-    context.error_line(&format!("bash: {file}: {message}"));
-    context.refuse("bash", "no-such-file");
+    context.print_error_line(&format!("bash: {file}: {message}"));
+    context.report_rejection("bash", "no-such-file");
     Err(status)
 }

@@ -65,11 +65,11 @@ impl Filter for Cat {
         Ok(options.operands)
     }
 
-    fn take(&mut self, bytes: &[u8], context: &mut ProgramContext) -> Wants {
+    fn process(&mut self, bytes: &[u8], context: &mut ProgramContext) -> Wants {
         // Without options, the input is copied unchanged.
         if *self == Self::default() {
             context.write(bytes);
-            return Wants::More;
+            return Wants::MoreInput;
         }
 
         let mut output = Vec::with_capacity(bytes.len() * 2);
@@ -77,7 +77,7 @@ impl Filter for Cat {
             self.format_line(line, &mut output);
         }
         context.write(&output);
-        Wants::More
+        Wants::MoreInput
     }
 }
 

@@ -5,7 +5,7 @@ use serde::{Deserialize, Serialize};
 use crate::{
     kernel::context::ProgramContext,
     support::{
-        each_file::{FileWork, missing_operand, with_contents},
+        each_file::{FileOperation, report_missing_operand, with_descendants},
         options::{flag, parse},
         permissions, wording,
     },
@@ -20,7 +20,7 @@ pub struct Chmod {
     reports_changes: bool,
 }
 
-impl FileWork for Chmod {
+impl FileOperation for Chmod {
     const NAME: &'static str = "chmod";
 
     fn start(
@@ -47,19 +47,19 @@ impl FileWork for Chmod {
         let mode = match minus_modes.into_iter().next() {
             Some(mode) => mode,
             None if files.is_empty() => {
-                return Err(missing_operand(Self::NAME, "operand", context));
+                return Err(report_missing_operand(Self::NAME, "operand", context));
             }
             None => files.remove(0),
         };
         if files.is_empty() {
-            return Err(missing_operand(
+            return Err(report_missing_operand(
                 Self::NAME,
                 &format!("operand after ‘{mode}’"),
                 context,
             ));
         }
-        if permissions::changed(&mode, 0, false).is_none() {
-            context.error_line(&format!(
+        if permissions::apply_mode_change(&mode, 0, false).is_none() {
+            context.print_error_line(&format!(
                 "chmod: invalid mode: ‘{mode}’\nTry 'chmod --help' for more information."
             ));
             return Err(1);
@@ -67,19 +67,19 @@ impl FileWork for Chmod {
         self.mode = mode;
 
         Ok(if options.has('R') {
-            with_contents(files, context)
+            with_descendants(files, context)
         } else {
             files
         })
     }
 
-    fn work(&mut self, file: &str, context: &mut ProgramContext) -> Result<(), String> {
+    fn apply(&mut self, file: &str, context: &mut ProgramContext) -> Result<(), String> {
         let path = context.resolve(file);
         let user = context.user.clone();
         let entry = context
             .files()
             .find(&path, &user)
-            .map_err(|error| format!("cannot access ‘{file}’: {}", wording::linux(error)))?;
+            .map_err(|error| format!("cannot access ‘{file}’: {}", wording::linux_error(error)))?;
         if user != "root" && entry.owner != user {
             return Err(format!(
                 "changing permissions of ‘{file}’: Operation not permitted"
@@ -87,21 +87,21 @@ impl FileWork for Chmod {
         }
 
         let old_mode = entry.mode;
-        let new_mode =
-            permissions::changed(&self.mode, old_mode, entry.is_folder()).unwrap_or(old_mode);
+        let new_mode = permissions::apply_mode_change(&self.mode, old_mode, entry.is_directory())
+            .unwrap_or(old_mode);
         if let Some(entry) = context.files_mut().entry_mut(&path) {
             entry.mode = new_mode;
         }
 
-        let describe = |mode| format!("{mode:04o} ({})", permissions::shown(mode));
+        let describe = |mode| format!("{mode:04o} ({})", permissions::format_mode(mode));
         if old_mode != new_mode && self.reports_changes {
-            context.line(&format!(
+            context.print_line(&format!(
                 "mode of ‘{file}’ changed from {} to {}",
                 describe(old_mode),
                 describe(new_mode)
             ));
         } else if self.verbose {
-            context.line(&format!(
+            context.print_line(&format!(
                 "mode of ‘{file}’ retained as {}",
                 describe(old_mode)
             ));

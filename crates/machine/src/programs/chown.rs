@@ -7,7 +7,7 @@ use serde::{Deserialize, Serialize};
 use crate::{
     kernel::context::ProgramContext,
     support::{
-        each_file::{FileWork, missing_operand, with_contents},
+        each_file::{FileOperation, report_missing_operand, with_descendants},
         options::{flag, parse},
         wording,
     },
@@ -19,7 +19,7 @@ pub struct Chown {
     verbose: bool,
 }
 
-impl FileWork for Chown {
+impl FileOperation for Chown {
     const NAME: &'static str = "chown";
 
     fn start(
@@ -38,11 +38,11 @@ impl FileWork for Chown {
 
         let mut files = options.operands.clone();
         if files.is_empty() {
-            return Err(missing_operand(Self::NAME, "operand", context));
+            return Err(report_missing_operand(Self::NAME, "operand", context));
         }
         let spec = files.remove(0);
         if files.is_empty() {
-            return Err(missing_operand(
+            return Err(report_missing_operand(
                 Self::NAME,
                 &format!("operand after ‘{spec}’"),
                 context,
@@ -50,7 +50,7 @@ impl FileWork for Chown {
         }
 
         let (owner, group) = spec.split_once([':', '.']).unwrap_or((&spec, ""));
-        let is_unknown = |name: &str| !name.is_empty() && context.user_number(name).is_none();
+        let is_unknown = |name: &str| !name.is_empty() && context.uid_of(name).is_none();
         let invalid_part = if is_unknown(owner) {
             Some(if spec.ends_with(':') { "spec" } else { "user" })
         } else if is_unknown(group) {
@@ -59,7 +59,7 @@ impl FileWork for Chown {
             None
         };
         if let Some(part) = invalid_part {
-            context.error_line(&format!("chown: invalid {part}: ‘{spec}’"));
+            context.print_error_line(&format!("chown: invalid {part}: ‘{spec}’"));
             return Err(1);
         }
         if !group.is_empty() && group != owner {
@@ -68,19 +68,19 @@ impl FileWork for Chown {
         owner.clone_into(&mut self.owner);
 
         Ok(if options.has('R') {
-            with_contents(files, context)
+            with_descendants(files, context)
         } else {
             files
         })
     }
 
-    fn work(&mut self, file: &str, context: &mut ProgramContext) -> Result<(), String> {
+    fn apply(&mut self, file: &str, context: &mut ProgramContext) -> Result<(), String> {
         let path = context.resolve(file);
         let user = context.user.clone();
         let entry = context
             .files()
             .find(&path, &user)
-            .map_err(|error| format!("cannot access ‘{file}’: {}", wording::linux(error)))?;
+            .map_err(|error| format!("cannot access ‘{file}’: {}", wording::linux_error(error)))?;
         let old_owner = entry.owner.clone();
         if user != "root" && (old_owner != user || old_owner != self.owner) {
             return Err(format!(
@@ -92,7 +92,7 @@ impl FileWork for Chown {
             entry.owner.clone_from(&self.owner);
         }
         if self.verbose && old_owner != self.owner {
-            context.line(&format!(
+            context.print_line(&format!(
                 "changed ownership of ‘{file}’ from {old_owner} to {}",
                 self.owner
             ));

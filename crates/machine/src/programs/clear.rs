@@ -10,7 +10,7 @@ pub struct Clear;
 
 impl SimpleProgram for Clear {
     fn run(&self, _arguments: &[String], context: &mut ProgramContext) -> i32 {
-        context.console.ask(Effect::Clear);
+        context.console.emit(Effect::Clear);
         0
     }
 }

@@ -10,7 +10,7 @@ use crate::{
     support::{
         filter::{Filter, Wants},
         options::{flag, parse, value},
-        pair::Pair,
+        pair::InputPair,
         wording,
     },
 };
@@ -26,7 +26,7 @@ pub struct Cmp {
     lists_all: bool,
     /// The maximum number of bytes to compare (`-n`).
     limit: Option<usize>,
-    pair: Pair,
+    pair: InputPair,
 }
 
 impl Filter for Cmp {
@@ -52,8 +52,8 @@ impl Filter for Cmp {
         if options.operands.len() == 1 {
             options.operands.push("-".to_owned());
         }
-        if let Err(message) = Pair::files(Self::NAME, &options.operands, context) {
-            context.error_line(&format!(
+        if let Err(message) = InputPair::files(Self::NAME, &options.operands, context) {
+            context.print_error_line(&format!(
                 "cmp: {message}\ncmp: Try 'cmp --help' for more information."
             ));
             return Err(EXIT_ERROR);
@@ -61,16 +61,16 @@ impl Filter for Cmp {
         Ok(options.operands)
     }
 
-    fn begin(&mut self, file: Option<&str>, _context: &mut ProgramContext) {
-        self.pair.begin(file);
+    fn start_input(&mut self, file: Option<&str>, _context: &mut ProgramContext) {
+        self.pair.start_input(file);
     }
 
-    fn take(&mut self, bytes: &[u8], context: &mut ProgramContext) -> Wants {
-        self.pair.take(bytes, Self::NAME, context)
+    fn process(&mut self, bytes: &[u8], context: &mut ProgramContext) -> Wants {
+        self.pair.append(bytes, Self::NAME, context)
     }
 
     fn finish(&mut self, context: &mut ProgramContext) -> i32 {
-        let Some([(first_name, first), (second_name, second)]) = self.pair.both() else {
+        let Some([(first_name, first), (second_name, second)]) = self.pair.contents() else {
             return EXIT_ERROR;
         };
         let limit = self.limit.unwrap_or(usize::MAX);
@@ -106,23 +106,23 @@ impl Filter for Cmp {
             context.print(&differences.map(row).collect::<String>());
         } else if let Some(index) = differences.next() {
             let line = first[..index].iter().filter(|byte| **byte == b'\n').count() + 1;
-            context.line(&format!(
+            context.print_line(&format!(
                 "{first_name} {second_name} differ: byte {}, line {line}",
                 index + 1
             ));
             return 1;
         }
         if let Some(shorter) = shorter {
-            context.error_line(&format!("cmp: EOF on {shorter}"));
+            context.print_error_line(&format!("cmp: EOF on {shorter}"));
         }
         1
     }
 
-    fn complaint(&self, file: &str, error: FileError) -> (String, i32) {
+    fn read_error(&self, file: &str, error: FileError) -> (String, i32) {
         let message = if self.is_silent {
             String::new()
         } else {
-            format!("{file}: {}", wording::linux(error))
+            format!("{file}: {}", wording::linux_error(error))
         };
         (message, EXIT_ERROR)
     }

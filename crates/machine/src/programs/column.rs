@@ -49,7 +49,7 @@ impl Filter for Column {
         true
     }
 
-    fn take(&mut self, bytes: &[u8], context: &mut ProgramContext) -> Wants {
+    fn process(&mut self, bytes: &[u8], context: &mut ProgramContext) -> Wants {
         self.buffer.add(bytes, Self::NAME, context)
     }
 
@@ -83,7 +83,7 @@ impl Filter for Column {
                 .zip(&widths)
                 .map(|(cell, width)| format!("{cell:<width$}  "))
                 .collect();
-            context.line(&(padded + row[last]));
+            context.print_line(&(padded + row[last]));
         }
         i32::from(self.buffer.has_failed)
     }

@@ -6,7 +6,7 @@ use crate::{
     files::{CopyError, Entry, FileError, Path},
     kernel::context::ProgramContext,
     support::{
-        each_file::FileWork,
+        each_file::FileOperation,
         options::{flag, parse, value},
         target::Target,
         wording,
@@ -56,9 +56,9 @@ impl Location {
     }
 }
 
-impl FileWork for Cp {
+impl FileOperation for Cp {
     const NAME: &'static str = "cp";
-    const REFUSAL: &'static str = "not-copied";
+    const REJECTION_REASON: &'static str = "not-copied";
 
     fn start(
         &mut self,
@@ -90,26 +90,26 @@ impl FileWork for Cp {
         self.target.start(Self::NAME, options, context)
     }
 
-    fn question(
+    fn confirmation_prompt(
         &self,
         file: &str,
         _is_at_terminal: bool,
         context: &ProgramContext,
     ) -> Option<String> {
-        self.target.question(Self::NAME, file, context)
+        self.target.overwrite_prompt(Self::NAME, file, context)
     }
 
-    fn work(&mut self, file: &str, context: &mut ProgramContext) -> Result<(), String> {
+    fn apply(&mut self, file: &str, context: &mut ProgramContext) -> Result<(), String> {
         let from = Location::resolve(file.to_owned(), context);
-        let to = Location::resolve(self.target.of(file), context);
-        let is_folder = context.files().enter(&from.path, "root").is_ok();
-        if !is_folder {
+        let to = Location::resolve(self.target.path_for(file), context);
+        let is_directory = context.files().check_can_enter(&from.path, "root").is_ok();
+        if !is_directory {
             return self.copy_file(&from, &to, context);
         }
         if !self.recursive {
             return Err(format!("omitting directory ‘{file}’"));
         }
-        if to.path.parts().starts_with(from.path.parts()) {
+        if to.path.components().starts_with(from.path.components()) {
             return Err(format!(
                 "cannot copy a directory, ‘{file}’, into itself, ‘{}’",
                 to.name
@@ -128,15 +128,15 @@ impl Cp {
         to: &Location,
         context: &mut ProgramContext,
     ) -> Result<(), String> {
-        let descendants = context.files().below(&from.path);
+        let descendants = context.files().descendants(&from.path);
         let mut errors = Vec::new();
         for path in std::iter::once(from.path.clone()).chain(descendants) {
-            let relative = &path.parts()[from.path.parts().len()..];
+            let relative = &path.components()[from.path.components().len()..];
             let source = from.join(relative);
             let destination = to.join(relative);
             let entry = context.files().find(&path, &context.user);
-            let result = if entry.is_ok_and(Entry::is_folder) {
-                self.create_folder(&source, &destination, context)
+            let result = if entry.is_ok_and(Entry::is_directory) {
+                self.create_directory(&source, &destination, context)
             } else {
                 self.copy_file(&source, &destination, context)
             };
@@ -151,7 +151,7 @@ impl Cp {
     }
 
     /// Creates the directory `to` with the same mode as `from`, unless it already exists.
-    fn create_folder(
+    fn create_directory(
         &self,
         from: &Location,
         to: &Location,
@@ -164,7 +164,7 @@ impl Cp {
             .find(&from.path, "root")
             .map_or(0o755, |entry| entry.mode);
         if let Ok(existing) = context.files().find(&to.path, &user) {
-            if existing.is_folder() {
+            if existing.is_directory() {
                 return Ok(());
             }
             return Err(format!(
@@ -175,12 +175,12 @@ impl Cp {
 
         context
             .files_mut()
-            .create_folder(&to.path, mode, &user, now)
+            .create_directory(&to.path, mode, &user, now)
             .map_err(|error| {
                 format!(
                     "cannot create directory ‘{}’: {}",
                     to.name,
-                    wording::linux(error)
+                    wording::linux_error(error)
                 )
             })?;
         self.finish_copy(from, to, context);
@@ -202,7 +202,7 @@ impl Cp {
                 from.name, to.name
             ));
         }
-        if exists && self.target.keeps {
+        if exists && self.target.no_clobber {
             return Ok(());
         }
         if !exists && to.name.ends_with('/') && context.files().find(&from.path, &user).is_ok() {
@@ -241,7 +241,7 @@ impl Cp {
             }
         }
         if self.verbose {
-            context.line(&format!("‘{}’ -> ‘{}’", from.name, to.name));
+            context.print_line(&format!("‘{}’ -> ‘{}’", from.name, to.name));
         }
     }
 }
@@ -251,13 +251,15 @@ fn copy_error_message(error: CopyError, from: &str, to: &str) -> String {
         CopyError::Source(FileError::Denied) => {
             format!("cannot open ‘{from}’ for reading: Permission denied")
         }
-        CopyError::Source(error) => format!("cannot stat ‘{from}’: {}", wording::linux(error)),
+        CopyError::Source(error) => {
+            format!("cannot stat ‘{from}’: {}", wording::linux_error(error))
+        }
         CopyError::Target(_, FileError::Full) => {
             format!("error writing ‘{to}’: No space left on device")
         }
         CopyError::Target(_, error) => format!(
             "cannot create regular file ‘{to}’: {}",
-            wording::linux(error)
+            wording::linux_error(error)
         ),
     }
 }

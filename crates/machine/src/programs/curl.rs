@@ -8,7 +8,7 @@ use crate::{
     kernel::{context::ProgramContext, run::SimpleProgram},
     support::options::{flag, parse, value},
     system::{
-        internet::{Found, find, save, say_not_here},
+        internet::{Download, find, report_unsupported_url, save},
         machine::MachineId,
     },
 };
@@ -58,7 +58,9 @@ impl SimpleProgram for Curl {
             return EXIT_USAGE;
         };
         let Some(url) = options.operands.first() else {
-            context.error_line("curl: try 'curl --help' or 'curl --manual' for more information");
+            context.print_error_line(
+                "curl: try 'curl --help' or 'curl --manual' for more information",
+            );
             return EXIT_USAGE;
         };
 
@@ -71,14 +73,14 @@ impl SimpleProgram for Curl {
         }
 
         let package = match find(url, context) {
-            Found::Package(package) => package,
-            Found::Unsupported => return say_not_here(url, context),
-            Found::Refused if options.has('f') => {
-                context.error_line("curl: (22) The requested URL returned error: 403");
+            Download::Package(package) => package,
+            Download::Unsupported => return report_unsupported_url(url, context),
+            Download::Rejected if options.has('f') => {
+                context.print_error_line("curl: (22) The requested URL returned error: 403");
                 return EXIT_HTTP_ERROR;
             }
-            Found::Refused => {
-                context.line(ACCESS_DENIED_BODY);
+            Download::Rejected => {
+                context.print_line(ACCESS_DENIED_BODY);
                 return 0;
             }
         };
@@ -87,19 +89,19 @@ impl SimpleProgram for Curl {
             Some(name) => name,
             None if options.has('O') => url.rsplit('/').next().unwrap_or_default(),
             None => {
-                context.error_line(BINARY_OUTPUT_WARNING);
+                context.print_error_line(BINARY_OUTPUT_WARNING);
                 return EXIT_WRITE_ERROR;
             }
         };
         if let Err(reason) = save(name, package.file(), context) {
-            context.error_line(&format!(
+            context.print_error_line(&format!(
                 "Warning: Failed to create the file {name}: {reason}\n\
                  curl: (23) Failed writing body"
             ));
             return EXIT_WRITE_ERROR;
         }
         if !options.has('s') {
-            context.error_line(PROGRESS_METER);
+            context.print_error_line(PROGRESS_METER);
         }
         0
     }

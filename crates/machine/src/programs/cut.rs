@@ -41,12 +41,12 @@ impl Filter for Cut {
             value('d', "delimiter"),
             flag('n', ""),
             flag('s', "only-delimited"),
-            flag('C', "complement").only_named(),
-            value('O', "output-delimiter").only_named(),
+            flag('C', "complement").long_only(),
+            value('O', "output-delimiter").long_only(),
         ];
         let options = parse(Self::NAME, arguments, &supported, "z", context)?;
         if let Err(message) = self.configure(&options) {
-            context.error_line(&format!(
+            context.print_error_line(&format!(
                 "cut: {message}\nTry 'cut --help' for more information."
             ));
             return Err(1);
@@ -58,7 +58,7 @@ impl Filter for Cut {
         self.unit != 'b'
     }
 
-    fn take(&mut self, bytes: &[u8], context: &mut ProgramContext) -> Wants {
+    fn process(&mut self, bytes: &[u8], context: &mut ProgramContext) -> Wants {
         let mut output = Vec::with_capacity(bytes.len());
         for line in bytes.split_inclusive(|byte| *byte == b'\n') {
             let line = line.strip_suffix(b"\n").unwrap_or(line);
@@ -83,7 +83,7 @@ impl Filter for Cut {
             output.push(b'\n');
         }
         context.write(&output);
-        Wants::More
+        Wants::MoreInput
     }
 }
 
@@ -91,7 +91,7 @@ impl Cut {
     /// Applies the options, or returns an error message if they're invalid.
     fn configure(&mut self, options: &Options) -> Result<(), &'static str> {
         let lists: Vec<_> = options
-            .given
+            .occurrences
             .iter()
             .filter(|(letter, _)| matches!(letter, 'b' | 'c' | 'f'))
             .collect();

@@ -7,7 +7,7 @@ use time::{Duration, OffsetDateTime};
 
 use crate::{
     kernel::{context::ProgramContext, run::SimpleProgram},
-    support::options::{flag, parse, perhaps, value},
+    support::options::{flag, optional_value, parse, value},
 };
 
 /// The precisions that `-I` and `--rfc-3339` accept, each with the format for the time of day.
@@ -27,10 +27,10 @@ impl SimpleProgram for Date {
         let supported = [
             flag('u', "utc"),
             flag('R', "rfc-2822"),
-            perhaps('I', "iso-8601"),
+            optional_value('I', "iso-8601"),
             value('d', "date"),
             flag('u', "universal"),
-            value('3', "rfc-3339").only_named(),
+            value('3', "rfc-3339").long_only(),
         ];
         let options = match parse(
             "date",
@@ -64,7 +64,7 @@ impl SimpleProgram for Date {
         let format = match options.operands.first() {
             Some(format) if format.starts_with('+') => &format[1..],
             Some(_) => {
-                context.error_line("date: cannot set date: Operation not permitted");
+                context.print_error_line("date: cannot set date: Operation not permitted");
                 return 1;
             }
             None if time.is_empty() && (options.has('I') || options.has('3')) => "%F",
@@ -79,7 +79,7 @@ impl SimpleProgram for Date {
         } else {
             context.now().subsecond_micros()
         };
-        context.line(&format_date(format, date, micros));
+        context.print_line(&format_date(format, date, micros));
         0
     }
 }

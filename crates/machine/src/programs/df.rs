@@ -7,7 +7,7 @@ use crate::{
     kernel::{context::ProgramContext, run::SimpleProgram},
     support::{
         options::{flag, parse},
-        sizes::human,
+        sizes::human_readable,
         wording,
     },
 };
@@ -34,10 +34,10 @@ impl SimpleProgram for Df {
 
         for file in &options.operands {
             let path = context.resolve(file);
-            if !path.parts().is_empty()
+            if !path.components().is_empty()
                 && let Err(error) = context.files().find(&path, &context.user)
             {
-                context.error_line(&format!("df: ‘{file}’: {}", wording::linux(error)));
+                context.print_error_line(&format!("df: ‘{file}’: {}", wording::linux_error(error)));
                 return 1;
             }
         }
@@ -45,12 +45,12 @@ impl SimpleProgram for Df {
         let is_human = options.has('h') || options.has('H');
         let format_size = |bytes: usize| {
             if is_human {
-                human(bytes as u64)
+                human_readable(bytes as u64)
             } else {
                 bytes.div_ceil(1024).to_string()
             }
         };
-        let used_bytes = context.files().used().min(QUOTA);
+        let used_bytes = context.files().used_bytes().min(QUOTA);
         let size = format_size(QUOTA);
         let used = format_size(used_bytes);
         let free = format_size(QUOTA - used_bytes);
@@ -69,12 +69,12 @@ impl SimpleProgram for Df {
         let size_width = size_heading.len().max(5);
         let free_width = free_heading.len().max(5);
 
-        context.line(&format!(
+        context.print_line(&format!(
             "Filesystem    {type_heading} {size_heading:>size_width$} {:>5} \
              {free_heading:>free_width$} Use% Mounted on",
             "Used",
         ));
-        context.line(&format!(
+        context.print_line(&format!(
             "/dev/xvda1    {fs_type} {size:>size_width$} {used:>5} {free:>free_width$} \
              {percent:>3}% /"
         ));

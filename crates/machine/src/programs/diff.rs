@@ -10,8 +10,8 @@ use crate::{
     kernel::context::ProgramContext,
     support::{
         filter::{Filter, Wants},
-        options::{flag, parse, perhaps, value},
-        pair::Pair,
+        options::{flag, optional_value, parse, value},
+        pair::InputPair,
         wording,
     },
 };
@@ -41,7 +41,7 @@ pub struct Diff {
     ignores_all_space: bool,
     #[serde(rename = "joins_blanks")]
     ignores_space_change: bool,
-    pair: Pair,
+    pair: InputPair,
 }
 
 impl Filter for Diff {
@@ -62,7 +62,7 @@ impl Filter for Diff {
             flag('w', "ignore-all-space"),
             flag('b', "ignore-space-change"),
             flag('a', "text"),
-            perhaps('C', "color").only_named(),
+            optional_value('C', "color").long_only(),
         ];
         let options = parse(
             Self::NAME,
@@ -82,35 +82,36 @@ impl Filter for Diff {
         self.ignores_all_space = options.has('w');
         self.ignores_space_change = options.has('b');
 
-        let files = Pair::files(Self::NAME, &options.operands, context).map_err(|message| {
-            context.error_line(&format!(
-                "diff: {message}\ndiff: Try 'diff --help' for more information."
-            ));
-            EXIT_ERROR
-        })?;
-        let is_folder = |path: &String| {
+        let files =
+            InputPair::files(Self::NAME, &options.operands, context).map_err(|message| {
+                context.print_error_line(&format!(
+                    "diff: {message}\ndiff: Try 'diff --help' for more information."
+                ));
+                EXIT_ERROR
+            })?;
+        let is_directory = |path: &String| {
             context
                 .files()
-                .enter(&context.resolve(path), "root")
+                .check_can_enter(&context.resolve(path), "root")
                 .is_ok()
         };
-        if files.iter().all(is_folder) {
+        if files.iter().all(is_directory) {
             context.report_unsupported("comparing two directories with diff");
             return Err(EXIT_ERROR);
         }
         Ok(files)
     }
 
-    fn begin(&mut self, file: Option<&str>, _context: &mut ProgramContext) {
-        self.pair.begin(file);
+    fn start_input(&mut self, file: Option<&str>, _context: &mut ProgramContext) {
+        self.pair.start_input(file);
     }
 
-    fn take(&mut self, bytes: &[u8], context: &mut ProgramContext) -> Wants {
-        self.pair.take(bytes, Self::NAME, context)
+    fn process(&mut self, bytes: &[u8], context: &mut ProgramContext) -> Wants {
+        self.pair.append(bytes, Self::NAME, context)
     }
 
     fn finish(&mut self, context: &mut ProgramContext) -> i32 {
-        let Some([(old_name, old_bytes), (new_name, new_bytes)]) = self.pair.both() else {
+        let Some([(old_name, old_bytes), (new_name, new_bytes)]) = self.pair.contents() else {
             return EXIT_ERROR;
         };
         let old = split_lines(old_bytes);
@@ -121,16 +122,16 @@ impl Filter for Diff {
         if old_keys == new_keys {
             self.pair.report_equal(context);
             if self.reports_identical {
-                context.line(&format!("Files {old_name} and {new_name} are identical"));
+                context.print_line(&format!("Files {old_name} and {new_name} are identical"));
             }
             return 0;
         }
         if self.is_brief {
-            context.line(&format!("Files {old_name} and {new_name} differ"));
+            context.print_line(&format!("Files {old_name} and {new_name} differ"));
             return 1;
         }
         if old_bytes.contains(&0) || new_bytes.contains(&0) {
-            context.line(&format!("Binary files {old_name} and {new_name} differ"));
+            context.print_line(&format!("Binary files {old_name} and {new_name} differ"));
             return 1;
         }
 
@@ -151,8 +152,11 @@ impl Filter for Diff {
         1
     }
 
-    fn complaint(&self, file: &str, error: FileError) -> (String, i32) {
-        (format!("{file}: {}", wording::linux(error)), EXIT_ERROR)
+    fn read_error(&self, file: &str, error: FileError) -> (String, i32) {
+        (
+            format!("{file}: {}", wording::linux_error(error)),
+            EXIT_ERROR,
+        )
     }
 }
 

@@ -14,7 +14,7 @@ use crate::{
         run::{Interactive, Run, View},
     },
     support::options::{flag, parse},
-    system::packages::{Package, of_system},
+    system::packages::{Package, preinstalled_packages},
 };
 
 /// Real options that aren't simulated, in the format that [`parse`] expects.
@@ -41,20 +41,20 @@ impl Run for Dnf {
         match event {
             Event::Started(arguments) => match self.start(&arguments, context) {
                 Ok(()) => Outcome::Running,
-                Err(status) => Outcome::Ended(status),
+                Err(status) => Outcome::Exited(status),
             },
             Event::Line(answer) if is_yes(&answer) => {
                 self.run_transaction(context);
-                Outcome::Ended(0)
+                Outcome::Exited(0)
             }
-            _ => Outcome::Ended(fail("Operation aborted.", context)),
+            _ => Outcome::Exited(fail("Operation aborted.", context)),
         }
     }
 }
 
 /// Prints an error message and returns the exit status for a failure.
 fn fail(message: &str, context: &mut ProgramContext) -> i32 {
-    context.error_line(message);
+    context.print_error_line(message);
     1
 }
 
@@ -74,7 +74,7 @@ impl Dnf {
             _ => return Err(context.report_unsupported(format!("dnf {command}").trim_end())),
         }
         if context.user != "root" {
-            context.refuse("dnf", "permission-denied");
+            context.report_rejection("dnf", "permission-denied");
             let message = "Error: This command has to be run with superuser privileges (under the \
                            root user on most systems).";
             return Err(fail(message, context));
@@ -86,11 +86,11 @@ impl Dnf {
             .collect::<Result<Vec<_>, _>>()?;
         // The simulator offers only one package for this operating system.
         let Some(package) = packages.into_iter().flatten().next() else {
-            context.line(NOTHING_TO_DO);
+            context.print_line(NOTHING_TO_DO);
             return Err(0);
         };
 
-        context.line(&self.format_plan(package));
+        context.print_line(&self.format_plan(package));
         package.name.clone_into(&mut self.package);
         if options.has('y') {
             self.run_transaction(context);
@@ -139,9 +139,11 @@ impl Dnf {
         context: &mut ProgramContext,
     ) -> Result<Option<Package>, i32> {
         if self.removes {
-            let package = context.packages().find(|package| package.name == name);
+            let package = context
+                .installed_packages()
+                .find(|package| package.name == name);
             if package.is_none() {
-                context.line(&format!(
+                context.print_line(&format!(
                     "No match for argument: {name}\nNo packages marked for removal."
                 ));
             }
@@ -155,36 +157,40 @@ impl Dnf {
         }
 
         let entry = context.files().find(&context.resolve(name), "root").ok();
-        let package =
-            Package::at(name, context).or_else(|| Package::in_file(&entry?.contents, context));
-        let preinstalled = of_system(context)
+        let package = Package::find_by_url(name, context)
+            .or_else(|| Package::find_in_file(&entry?.contents, context));
+        let preinstalled = preinstalled_packages(context)
             .iter()
             .find(|(package, _)| *package == name);
         let full_name = match (package, preinstalled) {
-            (Some(package), _) if context.packages().all(|installed| installed != package) => {
+            (Some(package), _)
+                if context
+                    .installed_packages()
+                    .all(|installed| installed != package) =>
+            {
                 return Ok(Some(package));
             }
             (Some(package), _) => package.full_name(),
             (None, Some((_, version))) => format!("{name}-{version}.x86_64"),
             (None, None) if name.ends_with(".rpm") => {
-                context.refuse("dnf", "no-such-file");
+                context.report_rejection("dnf", "no-such-file");
                 let message = format!("Can not load RPM file: {name}.\nCould not open: {name}");
                 return Err(fail(&message, context));
             }
             (None, None) => {
-                context.refuse("dnf", "no-such-package");
+                context.report_rejection("dnf", "no-such-package");
                 let message =
                     format!("No match for argument: {name}\nError: Unable to find a match: {name}");
                 return Err(fail(&message, context));
             }
         };
-        context.line(&format!("Package {full_name} is already installed."));
+        context.print_line(&format!("Package {full_name} is already installed."));
         Ok(None)
     }
 
     /// Installs or removes the package and prints the progress messages.
     fn run_transaction(&self, context: &mut ProgramContext) {
-        let Some(package) = Package::named(&self.package, context) else {
+        let Some(package) = Package::find_by_name(&self.package, context) else {
             return;
         };
         let full_name = package.full_name();
@@ -204,7 +210,7 @@ impl Dnf {
             .iter()
             .map(|(step, name)| format!("  {step:<17}: {name:<55}1/1 \n"))
             .collect();
-        context.line(&format!(
+        context.print_line(&format!(
             "{download}Running transaction check\n\
              Transaction check succeeded.\n\
              Running transaction test\n\

@@ -4,7 +4,7 @@ use serde::{Deserialize, Serialize};
 
 use crate::{
     kernel::{context::ProgramContext, run::SimpleProgram},
-    support::escapes::{Reader, unescape},
+    support::escapes::{EscapeDialect, unescape},
 };
 
 #[derive(Clone, Debug, Default, PartialEq, Serialize, Deserialize)]
@@ -22,7 +22,7 @@ impl SimpleProgram for Echo {
         // Whichever of `-e` and `-E` comes last wins. A `\c` escape ends the output early.
         let expands_escapes = letters.rfind('e') > letters.rfind('E');
         let (output, continues) = if expands_escapes {
-            unescape(&text, Reader::Echo)
+            unescape(&text, EscapeDialect::Echo)
         } else {
             (text.into_bytes(), true)
         };

@@ -57,8 +57,8 @@ impl<const KIND: char> Run for Editor<KIND> {
                 Outcome::Running
             }
             Event::File(Ok(text)) => self.save(text, context),
-            Event::File(Err(_)) => Outcome::Ended(0),
-            Event::Interrupt => Outcome::Ended(INTERRUPTED),
+            Event::File(Err(_)) => Outcome::Exited(0),
+            Event::Interrupt => Outcome::Exited(INTERRUPTED),
             _ => Outcome::Running,
         }
     }
@@ -80,7 +80,7 @@ impl<const KIND: char> Editor<KIND> {
                 "The {SIMULATOR} editor needs a file name. Run the command again with the name of \
                  the file to edit."
             ));
-            return Outcome::Ended(1);
+            return Outcome::Exited(1);
         };
         let path = context.resolve(file);
         self.path = context.files().style().display(&path);
@@ -89,13 +89,13 @@ impl<const KIND: char> Editor<KIND> {
             Ok(bytes) if is_text(bytes) => return Outcome::Running,
             Err(FileError::Missing) => return Outcome::Running,
             Ok(_) => "The editor can only open text files.".to_owned(),
-            Err(error) => format!("{}.", wording::linux(error)),
+            Err(error) => format!("{}.", wording::linux_error(error)),
         };
         context
             .console
             .notice(format!("Couldn't open {}. {problem}", &self.path));
-        context.refuse(Self::NAME, "no-permission");
-        Outcome::Ended(1)
+        context.report_rejection(Self::NAME, "no-permission");
+        Outcome::Exited(1)
     }
 
     fn save(&self, mut text: Vec<u8>, context: &mut ProgramContext) -> Outcome {
@@ -108,18 +108,22 @@ impl<const KIND: char> Editor<KIND> {
         let user = context.user.clone();
         let now = context.now();
         let Err(error) = context.files_mut().write_as(&path, text, &user, now) else {
-            return Outcome::Ended(0);
+            return Outcome::Exited(0);
         };
 
         let message = match KIND {
             VIM => format!("\"{}\" E212: Can't open file for writing", self.path),
-            NANO => format!("[ Error writing {}: {} ]", self.path, wording::linux(error)),
-            _ => format!("{}\n{}", self.path, wording::DENIED),
+            NANO => format!(
+                "[ Error writing {}: {} ]",
+                self.path,
+                wording::linux_error(error)
+            ),
+            _ => format!("{}\n{}", self.path, wording::ACCESS_DENIED),
         };
         context.console.notice(format!(
             "{message}\nYour changes weren't saved. The editor is still open."
         ));
-        context.refuse(Self::NAME, "no-permission");
+        context.report_rejection(Self::NAME, "no-permission");
         Outcome::Running
     }
 }

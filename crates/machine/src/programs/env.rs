@@ -28,7 +28,7 @@ impl SimpleProgram for Env {
             context.all_variables()
         };
         // Only `-u` has a value, which is the name of a variable to unset.
-        for (_, name) in &options.given {
+        for (_, name) in &options.occurrences {
             variables.remove(name);
         }
 
@@ -41,20 +41,20 @@ impl SimpleProgram for Env {
         }
         if command.is_empty() {
             for (name, value) in &variables {
-                context.line(&format!("{name}={value}"));
+                context.print_line(&format!("{name}={value}"));
             }
             return 0;
         }
 
         // Keep the system's default variables from replacing the ones that were just removed.
-        context.clear_env |= !options.given.is_empty();
+        context.clear_env |= !options.occurrences.is_empty();
         let user = Some(context.user.clone());
         launch::start(
             command,
             user,
             variables.into_iter().collect(),
             context,
-            |name, error| format!("env: {name}: {}", error.words()),
+            |name, error| format!("env: {name}: {}", error.message()),
         )
     }
 }

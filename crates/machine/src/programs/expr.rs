@@ -31,17 +31,18 @@ pub struct Expr;
 impl SimpleProgram for Expr {
     fn run(&self, arguments: &[String], context: &mut ProgramContext) -> i32 {
         if arguments.is_empty() {
-            context.error_line("expr: missing operand\nTry 'expr --help' for more information.");
+            context
+                .print_error_line("expr: missing operand\nTry 'expr --help' for more information.");
             return EXIT_INVALID;
         }
 
         match evaluate(arguments) {
             Ok(value) => {
-                context.line(&value);
+                context.print_line(&value);
                 i32::from(is_null_or_zero(&value))
             }
             Err(message) => {
-                context.error_line(&format!("expr: {message}"));
+                context.print_error_line(&format!("expr: {message}"));
                 EXIT_INVALID
             }
         }

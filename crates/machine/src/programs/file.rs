@@ -46,7 +46,7 @@ impl SimpleProgram for File {
             Err(status) => return status,
         };
         if options.operands.is_empty() {
-            context.error_line(USAGE);
+            context.print_error_line(USAGE);
             return 1;
         }
 
@@ -58,8 +58,8 @@ impl SimpleProgram for File {
             .unwrap_or(0);
         for file in &options.operands {
             let description = match context.files().find(&context.resolve(file), &context.user) {
-                Err(error) => format!("cannot open ({})", wording::linux(error)),
-                Ok(entry) if entry.is_folder() => "directory".to_owned(),
+                Err(error) => format!("cannot open ({})", wording::linux_error(error)),
+                Ok(entry) if entry.is_directory() => "directory".to_owned(),
                 Ok(entry) if matches!(entry.contents, Contents::Program { .. }) => {
                     return context.report_unsupported("running the file command on an executable");
                 }
@@ -69,10 +69,10 @@ impl SimpleProgram for File {
                 },
             };
             if options.has('b') {
-                context.line(&description);
+                context.print_line(&description);
             } else {
                 let label = format!("{file}:");
-                context.line(&format!("{label:<width$} {description}"));
+                context.print_line(&format!("{label:<width$} {description}"));
             }
         }
         0

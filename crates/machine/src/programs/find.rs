@@ -14,11 +14,11 @@ use crate::{
     kernel::{
         context::ProgramContext,
         launch,
-        launch::NotStarted,
+        launch::LaunchError,
         run::{INTERRUPTED, Interactive, Run},
     },
     shell::Pattern,
-    support::{walk::below, wording},
+    support::{walk::walk_tree, wording},
 };
 
 #[derive(Clone, Debug, Default, PartialEq, Serialize, Deserialize)]
@@ -97,13 +97,13 @@ impl Run for Find {
         match event {
             Event::Started(arguments) => {
                 if let Err(status) = self.start(&arguments, context) {
-                    return Outcome::Ended(status);
+                    return Outcome::Exited(status);
                 }
             }
-            Event::ProgramsEnded(INTERRUPTED) | Event::Interrupt => {
-                return Outcome::Ended(INTERRUPTED);
+            Event::ChildrenExited(INTERRUPTED) | Event::Interrupt => {
+                return Outcome::Exited(INTERRUPTED);
             }
-            Event::ProgramsEnded(status) => self.action_results.push(status == 0),
+            Event::ChildrenExited(status) => self.action_results.push(status == 0),
             _ => return Outcome::Running,
         }
         self.proceed(context)
@@ -129,8 +129,8 @@ impl Find {
                 return Err(context.report_unsupported(&feature));
             }
             Err(ParseError::Invalid(message)) => {
-                context.error_line(&format!("find: {message}"));
-                context.refuse("find", "usage");
+                context.print_error_line(&format!("find: {message}"));
+                context.report_rejection("find", "usage");
                 return Err(1);
             }
         }
@@ -142,15 +142,17 @@ impl Find {
             roots
         };
         for root in roots {
-            for found in below(root, parser.max_depth, context) {
-                let path = context.resolve(&found.written);
-                let exists =
-                    path.parts().is_empty() || context.files().find(&path, &context.user).is_ok();
+            for found in walk_tree(root, parser.max_depth, context) {
+                let path = context.resolve(&found.path);
+                let exists = path.components().is_empty()
+                    || context.files().find(&path, &context.user).is_ok();
                 self.pending.push_back(File {
-                    path: found.written,
+                    path: found.path,
                     depth: found.depth,
                     is_missing: !exists,
-                    error: found.failure.map(|error| wording::linux(error).to_owned()),
+                    error: found
+                        .error
+                        .map(|error| wording::linux_error(error).to_owned()),
                 });
             }
         }
@@ -160,7 +162,7 @@ impl Find {
     /// Processes files until there's a command to wait for or nothing is left to do.
     fn proceed(&mut self, context: &mut ProgramContext) -> Outcome {
         let Ok(predicate) = Parser::new(&self.expression).parse() else {
-            return Outcome::Ended(1);
+            return Outcome::Exited(1);
         };
 
         while let Some(file) = self.pending.front().cloned() {
@@ -168,7 +170,7 @@ impl Find {
                 return Outcome::Running;
             }
             if let Some(message) = file.error {
-                context.error_line(&format!("find: ‘{}’: {message}", file.path));
+                context.print_error_line(&format!("find: ‘{}’: {message}", file.path));
                 self.status = 1;
             }
             self.pending.pop_front();
@@ -180,7 +182,7 @@ impl Find {
                 return Outcome::Running;
             }
         }
-        Outcome::Ended(self.status)
+        Outcome::Exited(self.status)
     }
 
     /// Builds the next `-exec ... {} +` command line from the paths that were collected for it.
@@ -214,7 +216,7 @@ impl Find {
     ) -> Option<bool> {
         let path = context.resolve(&file.path);
         let entry = context.files().find(&path, &context.user).ok();
-        let is_folder = entry.is_none_or(Entry::is_folder);
+        let is_directory = entry.is_none_or(Entry::is_directory);
 
         let is_match = match predicate {
             Predicate::Always => true,
@@ -234,14 +236,14 @@ impl Find {
                     pattern.matches(name)
                 }
             }
-            Predicate::Type(letter) => *letter == if is_folder { 'd' } else { 'f' },
+            Predicate::Type(letter) => *letter == if is_directory { 'd' } else { 'f' },
             Predicate::User(user) => entry.map_or("root", |entry| &entry.owner) == user,
-            Predicate::Empty if is_folder => context
+            Predicate::Empty if is_directory => context
                 .files()
                 .list(&path, &context.user)
                 .is_ok_and(|entries| entries.is_empty()),
             Predicate::Empty => entry.is_some_and(|entry| {
-                entry.size() == 0 && !matches!(entry.contents, Contents::Folder)
+                entry.size() == 0 && !matches!(entry.contents, Contents::Directory)
             }),
             Predicate::MinDepth(min_depth) => file.depth >= *min_depth,
             Predicate::Not(inner) => !self.evaluate(inner, file, action_count, context)?,
@@ -309,8 +311,8 @@ fn base_name(path: &str) -> &str {
 
 /// Launches `command`, or prints an error and returns `false` if it can't be started.
 fn launch_command(command: &[String], context: &mut ProgramContext) -> bool {
-    let describe_failure = |name: &str, reason: NotStarted| match reason {
-        NotStarted::File(error) => format!("find: ‘{name}’: {}", wording::linux(error)),
+    let describe_failure = |name: &str, reason: LaunchError| match reason {
+        LaunchError::File(error) => format!("find: ‘{name}’: {}", wording::linux_error(error)),
         _ => format!("find: ‘{name}’: No such file or directory"),
     };
     launch::start(command, None, Vec::new(), context, describe_failure);

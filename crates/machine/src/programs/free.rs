@@ -31,7 +31,7 @@ impl SimpleProgram for Free {
             Err(status) => return status,
         };
 
-        let format_size = |kilobytes: u64| match options.given.last() {
+        let format_size = |kilobytes: u64| match options.occurrences.last() {
             Some(('b', _)) => (kilobytes * 1024).to_string(),
             Some(('m', _)) => (kilobytes / 1024).to_string(),
             Some(('g', _)) => (kilobytes / 1_048_576).to_string(),
@@ -48,13 +48,13 @@ impl SimpleProgram for Free {
             format!("{label:<7}{}", cells.strip_prefix(' ').unwrap_or(&cells))
         };
 
-        context.line(
+        context.print_line(
             "              total        used        free      shared  buff/cache   available",
         );
-        context.line(&row("Mem:", &MEMORY));
-        context.line(&row("Swap:", &[0; 3]));
+        context.print_line(&row("Mem:", &MEMORY));
+        context.print_line(&row("Swap:", &[0; 3]));
         if options.has('t') {
-            context.line(&row("Total:", &MEMORY[..3]));
+            context.print_line(&row("Total:", &MEMORY[..3]));
         }
         0
     }

@@ -14,10 +14,10 @@ use crate::{
     kernel::{context::ProgramContext, launch, run::SimpleProgram},
     shell::Pattern,
     support::{
-        expression::{Syntax, Wrong, any_of, compile, translate},
+        expression::{PatternError, Syntax, any_of, compile, translate},
         filter::{Filter, Wants},
-        options::{Options, flag, parse, perhaps, usage, value},
-        walk::{Found, below},
+        options::{Options, flag, optional_value, parse, usage, value},
+        walk::{WalkEntry, walk_tree},
         wording,
     },
 };
@@ -118,7 +118,8 @@ impl Filter for Grep {
         if patterns.is_empty() {
             if operands.is_empty() {
                 let usage = usage(Self::NAME);
-                context.error_line(&format!("{usage}Try 'grep --help' for more information."));
+                context
+                    .print_error_line(&format!("{usage}Try 'grep --help' for more information."));
                 return Err(EXIT_ERROR);
             }
             patterns.push(operands.remove(0));
@@ -129,8 +130,8 @@ impl Filter for Grep {
         }
         self.regex_source = match build_regex_source(&patterns.join("\n"), &options) {
             Ok(source) => source,
-            Err(Wrong::Invalid(message)) => return Err(report_error(message, context)),
-            Err(Wrong::Unsupported) => {
+            Err(PatternError::Invalid(message)) => return Err(report_error(message, context)),
+            Err(PatternError::Unsupported) => {
                 return Err(context.report_unsupported(r"grep backreferences such as \1"));
             }
         };
@@ -159,14 +160,14 @@ impl Filter for Grep {
         Ok(files)
     }
 
-    fn begin(&mut self, file: Option<&str>, _context: &mut ProgramContext) {
+    fn start_input(&mut self, file: Option<&str>, _context: &mut ProgramContext) {
         self.file = FileState {
             name: file.unwrap_or("(standard input)").into(),
             ..FileState::default()
         };
     }
 
-    fn take(&mut self, bytes: &[u8], context: &mut ProgramContext) -> Wants {
+    fn process(&mut self, bytes: &[u8], context: &mut ProgramContext) -> Wants {
         // `start` validated the patterns, so compiling fails only if the saved state is corrupt.
         let Ok(regex) = compile(&self.regex_source, self.ignores_case) else {
             return Wants::Nothing;
@@ -174,11 +175,11 @@ impl Filter for Grep {
 
         let is_binary = !self.treats_binary_as_text && bytes.contains(&0);
         let mut output = Vec::new();
-        let mut wants = Wants::More;
+        let mut wants = Wants::MoreInput;
         for line in bytes.split_inclusive(|byte| *byte == b'\n') {
             let line = line.strip_suffix(b"\n").unwrap_or(line);
             wants = self.process_line(line, &regex, is_binary, &mut output);
-            if wants != Wants::More {
+            if wants != Wants::MoreInput {
                 break;
             }
         }
@@ -186,7 +187,7 @@ impl Filter for Grep {
         wants
     }
 
-    fn end(&mut self, context: &mut ProgramContext) {
+    fn end_input(&mut self, context: &mut ProgramContext) {
         let FileState {
             name,
             selected_count,
@@ -194,10 +195,10 @@ impl Filter for Grep {
         } = &self.file;
         match self.output_mode {
             OutputMode::Count if self.prints_file_names => {
-                context.line(&format!("{name}:{selected_count}"));
+                context.print_line(&format!("{name}:{selected_count}"));
             }
-            OutputMode::Count => context.line(&selected_count.to_string()),
-            OutputMode::FilesWithoutMatch if *selected_count == 0 => context.line(name),
+            OutputMode::Count => context.print_line(&selected_count.to_string()),
+            OutputMode::FilesWithoutMatch if *selected_count == 0 => context.print_line(name),
             _ => {}
         }
     }
@@ -206,11 +207,11 @@ impl Filter for Grep {
         i32::from(!self.has_selected)
     }
 
-    fn complaint(&self, file: &str, error: FileError) -> (String, i32) {
+    fn read_error(&self, file: &str, error: FileError) -> (String, i32) {
         let message = if self.is_silent {
             String::new()
         } else {
-            format!("{file}: {}", wording::linux(error))
+            format!("{file}: {}", wording::linux_error(error))
         };
         (message, EXIT_ERROR)
     }
@@ -250,22 +251,22 @@ impl Grep {
             return self.skip_line(line, output);
         }
         if self.max_count == Some(self.file.selected_count) {
-            return Wants::Next;
+            return Wants::NextInput;
         }
 
         self.has_selected = true;
         self.file.selected_count += 1;
         match self.output_mode {
             OutputMode::Quiet => return Wants::Nothing,
-            OutputMode::FilesWithoutMatch => return Wants::Next,
+            OutputMode::FilesWithoutMatch => return Wants::NextInput,
             OutputMode::FilesWithMatches => {
                 output.extend(format!("{}\n", self.file.name).bytes());
-                return Wants::Next;
+                return Wants::NextInput;
             }
             OutputMode::Count => {}
             OutputMode::Lines | OutputMode::Matches if is_binary => {
                 output.extend(format!("Binary file {} matches\n", self.file.name).bytes());
-                return Wants::Next;
+                return Wants::NextInput;
             }
             OutputMode::Lines => {
                 let leading = std::mem::take(&mut self.file.leading_context);
@@ -307,7 +308,7 @@ impl Grep {
         if self.file.leading_context.len() > self.context.0 {
             self.file.leading_context.pop_front();
         }
-        Wants::More
+        Wants::MoreInput
     }
 
     fn wants_more(&self) -> Wants {
@@ -315,7 +316,11 @@ impl Grep {
             .max_count
             .is_some_and(|limit| self.file.selected_count >= limit)
             && self.file.trailing_remaining == 0;
-        if is_done { Wants::Next } else { Wants::More }
+        if is_done {
+            Wants::NextInput
+        } else {
+            Wants::MoreInput
+        }
     }
 
     /// Appends `text` to `output`, prefixed with the file name and line number if they're enabled.
@@ -342,7 +347,7 @@ impl Grep {
 
 /// Prints an error message and returns the exit status.
 fn report_error(message: &str, context: &mut ProgramContext) -> i32 {
-    context.error_line(&format!("grep: {message}"));
+    context.print_error_line(&format!("grep: {message}"));
     EXIT_ERROR
 }
 
@@ -379,11 +384,11 @@ fn parse_options(arguments: &[String], context: &mut ProgramContext) -> Result<O
         // The file system has no symbolic links, so `-R` is the same as `-r`.
         flag('R', "dereference-recursive"),
         // Accepted but ignored, because the terminal doesn't show programs' colors.
-        perhaps('#', "color"),
-        perhaps('#', "colour"),
-        value(INCLUDE, "include").only_named(),
-        value(EXCLUDE, "exclude").only_named(),
-        value(EXCLUDE_DIR, "exclude-dir").only_named(),
+        optional_value('#', "color"),
+        optional_value('#', "colour"),
+        value(INCLUDE, "include").long_only(),
+        value(EXCLUDE, "exclude").long_only(),
+        value(EXCLUDE_DIR, "exclude-dir").long_only(),
     ];
     parse(Grep::NAME, arguments, &supported, UNSUPPORTED, context)
         .map_err(|status| if status == 1 { EXIT_ERROR } else { status })
@@ -423,32 +428,33 @@ fn files_to_search(
     let mut files = Vec::new();
     for found in roots
         .iter()
-        .flat_map(|root| below(root, usize::MAX, context))
+        .flat_map(|root| walk_tree(root, usize::MAX, context))
     {
-        let is_folder = context
+        let is_directory = context
             .files()
-            .enter(&context.resolve(&found.written), "root")
+            .check_can_enter(&context.resolve(&found.path), "root")
             .is_ok();
-        if found.failure.is_none() && (is_folder || is_excluded(&found, is_default_root, options)) {
+        if found.error.is_none() && (is_directory || is_excluded(&found, is_default_root, options))
+        {
             continue;
         }
 
         files.push(if is_default_root {
-            found.written.replacen("./", "", 1)
+            found.path.replacen("./", "", 1)
         } else {
-            found.written
+            found.path
         });
     }
     files
 }
 
 /// Returns `true` if `--include`, `--exclude`, or `--exclude-dir` rules out a file.
-fn is_excluded(found: &Found, is_default_root: bool, options: &Options) -> bool {
+fn is_excluded(found: &WalkEntry, is_default_root: bool, options: &Options) -> bool {
     let matches_option = |option, name: &str| {
         option_values(options, option).any(|glob| Pattern::new(glob).matches(name))
     };
 
-    let mut parents: Vec<&str> = found.written.split('/').collect();
+    let mut parents: Vec<&str> = found.path.split('/').collect();
     let name = parents.pop().unwrap_or_default();
 
     // `--exclude-dir` applies to the root of the search and everything below it, but not to the
@@ -470,7 +476,7 @@ fn is_excluded(found: &Found, is_default_root: bool, options: &Options) -> bool 
 /// Returns every value of a repeatable option, in command-line order.
 fn option_values(options: &Options, option: char) -> impl Iterator<Item = &str> {
     options
-        .given
+        .occurrences
         .iter()
         .filter(move |(letter, _)| *letter == option)
         .map(|(_, value)| value.as_str())
@@ -479,7 +485,7 @@ fn option_values(options: &Options, option: char) -> impl Iterator<Item = &str> 
 /// Returns whichever of the conflicting options in `letters` comes last on the command line.
 fn last_of(options: &Options, letters: &str) -> Option<char> {
     options
-        .given
+        .occurrences
         .iter()
         .map(|(letter, _)| *letter)
         .rfind(|letter| letters.contains(*letter))
@@ -487,14 +493,14 @@ fn last_of(options: &Options, letters: &str) -> Option<char> {
 
 /// Translates newline-separated `patterns` into one `regex-lite` expression, and checks that it
 /// compiles.
-fn build_regex_source(patterns: &str, options: &Options) -> Result<String, Wrong> {
+fn build_regex_source(patterns: &str, options: &Options) -> Result<String, PatternError> {
     let syntax = match last_of(options, "EFG") {
         Some('E') => Syntax::Extended,
         Some('F') => Syntax::Fixed,
         _ => Syntax::Basic,
     };
     if syntax != Syntax::Fixed && has_bare_character_class(patterns) {
-        return Err(Wrong::Invalid(
+        return Err(PatternError::Invalid(
             "character class syntax is [[:space:]], not [:space:]",
         ));
     }
@@ -538,9 +544,9 @@ fn has_bare_character_class(pattern: &str) -> bool {
 
 /// An alias that runs `grep` with an extra option: `egrep` adds `-E`, and `fgrep` adds `-F`.
 #[derive(Clone, Debug, Default, PartialEq, Serialize, Deserialize)]
-pub struct With<const OPTION: char>;
+pub struct GrepAlias<const OPTION: char>;
 
-impl<const OPTION: char> SimpleProgram for With<OPTION> {
+impl<const OPTION: char> SimpleProgram for GrepAlias<OPTION> {
     fn run(&self, arguments: &[String], context: &mut ProgramContext) -> i32 {
         let mut command = vec!["grep".to_owned(), format!("-{OPTION}")];
         command.extend_from_slice(arguments);

@@ -28,29 +28,29 @@ impl Filter for Head {
     const NAME: &'static str = "head";
     // An endless input might never contain a newline, so don't wait for complete lines.
     const BY_LINES: bool = false;
-    const OPENS_FOLDERS: bool = true;
+    const OPENS_DIRECTORIES: bool = true;
 
     fn start(
         &mut self,
         arguments: &[String],
         context: &mut ProgramContext,
     ) -> Result<Vec<String>, i32> {
-        let (range, options) = HeadTailRange::read(Self::NAME, arguments, &[], "z", context)?;
+        let (range, options) = HeadTailRange::parse(Self::NAME, arguments, &[], "z", context)?;
         self.range = range;
         Ok(options.operands)
     }
 
-    fn begin(&mut self, file: Option<&str>, context: &mut ProgramContext) {
-        self.range.begin(file, context);
+    fn start_input(&mut self, file: Option<&str>, context: &mut ProgramContext) {
+        self.range.print_header(file, context);
         self.remaining = self.range.count;
     }
 
-    fn take(&mut self, bytes: &[u8], context: &mut ProgramContext) -> Wants {
+    fn process(&mut self, bytes: &[u8], context: &mut ProgramContext) -> Wants {
         if self.range.sign == Some('-') {
             return self.buffer.add(bytes, Self::NAME, context);
         }
 
-        let part = &bytes[..self.range.first(self.remaining, bytes)];
+        let part = &bytes[..self.range.head_end(self.remaining, bytes)];
         context.write(part);
         self.remaining -= if self.range.is_bytes {
             part.len()
@@ -58,22 +58,22 @@ impl Filter for Head {
             part.iter().filter(|byte| **byte == b'\n').count()
         };
         if self.remaining == 0 {
-            Wants::Next
+            Wants::NextInput
         } else {
-            Wants::More
+            Wants::MoreInput
         }
     }
 
-    fn end(&mut self, context: &mut ProgramContext) {
+    fn end_input(&mut self, context: &mut ProgramContext) {
         let input = std::mem::take(&mut self.buffer).bytes.0;
-        context.write(&input[..self.range.last(&input)]);
+        context.write(&input[..self.range.tail_start(&input)]);
     }
 
     fn finish(&mut self, _context: &mut ProgramContext) -> i32 {
         i32::from(self.buffer.has_failed)
     }
 
-    fn complaint(&self, file: &str, error: FileError) -> (String, i32) {
-        (wording::unreadable(file, error), 1)
+    fn read_error(&self, file: &str, error: FileError) -> (String, i32) {
+        (wording::read_error(file, error), 1)
     }
 }

@@ -26,7 +26,7 @@ impl SimpleProgram for Hostname {
             if context.user == "root" {
                 return context.report_unsupported("changing the hostname");
             }
-            context.error_line("hostname: you must be root to change the host name");
+            context.print_error_line("hostname: you must be root to change the host name");
             return 1;
         }
 
@@ -40,7 +40,7 @@ impl SimpleProgram for Hostname {
         } else {
             machine.full_host_name()
         };
-        context.line(&line);
+        context.print_line(&line);
         0
     }
 }

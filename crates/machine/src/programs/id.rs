@@ -30,8 +30,8 @@ impl SimpleProgram for Id {
         };
 
         let user = options.operands.first().unwrap_or(&context.user).clone();
-        let Some(uid) = context.user_number(&user) else {
-            context.error_line(&format!("id: {user}: no such user"));
+        let Some(uid) = context.uid_of(&user) else {
+            context.print_error_line(&format!("id: {user}: no such user"));
             return 1;
         };
         let mut groups = vec![(user.as_str(), uid)];
@@ -55,7 +55,7 @@ impl SimpleProgram for Id {
         } else if options.has('u') || options.has('g') {
             name_or_id((&user, uid))
         } else if options.has('n') {
-            context.error_line("id: cannot print only names or real IDs in default format");
+            context.print_error_line("id: cannot print only names or real IDs in default format");
             return 1;
         } else {
             let groups: Vec<String> = groups
@@ -67,7 +67,7 @@ impl SimpleProgram for Id {
                 groups.join(",")
             )
         };
-        context.line(&line);
+        context.print_line(&line);
         0
     }
 }

@@ -31,11 +31,11 @@ impl Run for Journalctl {
         match event {
             Event::Started(arguments) => match print_log(&arguments, context) {
                 Ok(true) => Outcome::Running,
-                Ok(false) => Outcome::Ended(0),
-                Err(status) => Outcome::Ended(status),
+                Ok(false) => Outcome::Exited(0),
+                Err(status) => Outcome::Exited(status),
             },
-            Event::Interrupt => Outcome::Ended(INTERRUPTED),
-            Event::EndOfInput => Outcome::Ended(0),
+            Event::Interrupt => Outcome::Exited(INTERRUPTED),
+            Event::EndOfInput => Outcome::Exited(0),
             _ => Outcome::Running,
         }
     }
@@ -69,7 +69,7 @@ fn print_log(arguments: &[String], context: &mut ProgramContext) -> Result<bool,
         if unit.is_some_and(|unit| service.name != unit) {
             continue;
         }
-        let Some(since) = machine.runs_since(service) else {
+        let Some(since) = machine.running_since(service) else {
             continue;
         };
         lines.push((since, format!("systemd[1]: Started {}.", service.title)));
@@ -91,14 +91,14 @@ fn print_log(arguments: &[String], context: &mut ProgramContext) -> Result<bool,
     }
 
     let host = machine.host_name.clone();
-    let first = machine.began.format(HEADER_TIME_FORMAT);
+    let first = machine.start_time.format(HEADER_TIME_FORMAT);
     let last = context.now().format(HEADER_TIME_FORMAT);
-    context.line(&format!("-- Logs begin at {first}, end at {last}. --"));
+    context.print_line(&format!("-- Logs begin at {first}, end at {last}. --"));
     if lines.is_empty() {
-        context.line("-- No entries --");
+        context.print_line("-- No entries --");
     }
     for (at, line) in lines {
-        context.line(&format!("{} {host} {line}", at.format("%b %d %T")));
+        context.print_line(&format!("{} {host} {line}", at.format("%b %d %T")));
     }
     Ok(options.has('f'))
 }

@@ -20,14 +20,14 @@ impl SimpleProgram for Kill {
             .filter(|argument| !argument.starts_with('-'))
             .collect();
         if pids.is_empty() {
-            context.error_line(USAGE);
+            context.print_error_line(USAGE);
             return 2;
         }
 
         let mut status = 0;
         for pid in pids {
             if let Err(message) = kill_process(pid, context) {
-                context.complain(&format!("kill: {message}"));
+                context.print_shell_error(&format!("kill: {message}"));
                 status = 1;
             }
         }
@@ -39,8 +39,8 @@ fn kill_process(argument: &str, context: &mut ProgramContext) -> Result<(), Stri
     let Ok(pid) = argument.parse::<u32>() else {
         return Err(format!("{argument}: arguments must be process or job IDs"));
     };
-    let processes = running::rows(context);
-    let Some(process) = processes.iter().find(|process| process.number == pid) else {
+    let processes = running::process_table(context);
+    let Some(process) = processes.iter().find(|process| process.pid == pid) else {
         return Err(format!("({argument}) - No such process"));
     };
     if context.user != "root" && context.user != process.user {
@@ -51,7 +51,7 @@ fn kill_process(argument: &str, context: &mut ProgramContext) -> Result<(), Stri
         .services()
         .find(|service| service.daemon.is_some_and(|daemon| daemon.pid == pid));
     if let Some(service) = service {
-        context.set_service(service, false);
+        context.set_service_running(service, false);
     }
     Ok(())
 }

@@ -12,7 +12,7 @@ use crate::{
         collation,
         options::{Options, flag, parse, value},
         permissions,
-        sizes::human,
+        sizes::human_readable,
         wording,
     },
 };
@@ -78,7 +78,7 @@ impl SimpleProgram for Ls {
         listing.list_operands(operands);
 
         let Listing { output, errors, .. } = listing;
-        context.error(&errors);
+        context.print_error(&errors);
         context.print(&output);
         if errors.is_empty() { 0 } else { EXIT_ERROR }
     }
@@ -96,10 +96,10 @@ impl Listing<'_, '_> {
     /// Lists the operands that are files, followed by the contents of those that are directories.
     fn list_operands(&mut self, operands: Vec<String>) {
         let mut files = Vec::new();
-        let mut folders = Vec::new();
+        let mut directories = Vec::new();
         for name in operands {
             let path = self.context.resolve(&name);
-            let entry = if path.parts().is_empty() {
+            let entry = if path.components().is_empty() {
                 Ok(self.entry_named(&name, &path))
             } else {
                 self.context
@@ -108,24 +108,27 @@ impl Listing<'_, '_> {
                     .cloned()
             };
             match entry {
-                Ok(entry) if entry.is_folder() && !self.options.has('d') => {
-                    folders.push((name, path));
+                Ok(entry) if entry.is_directory() && !self.options.has('d') => {
+                    directories.push((name, path));
                 }
                 Ok(entry) => files.push(Entry { name, ..entry }),
                 Err(error) => {
-                    self.add_error(&format!("cannot access {name}: {}", wording::linux(error)));
+                    self.add_error(&format!(
+                        "cannot access {name}: {}",
+                        wording::linux_error(error)
+                    ));
                 }
             }
         }
         let has_headings =
-            files.len() + folders.len() > 1 || self.options.has('R') || !self.errors.is_empty();
+            files.len() + directories.len() > 1 || self.options.has('R') || !self.errors.is_empty();
 
         self.sort(&mut files);
-        self.output = self.format_entries(&files, &self.context.folder);
+        self.output = self.format_entries(&files, &self.context.directory);
 
         // The directories form a stack, so they're pushed in reverse order.
-        folders.sort_by_cached_key(|(name, _)| Reverse(collation::place(name)));
-        while let Some((name, path)) = folders.pop() {
+        directories.sort_by_cached_key(|(name, _)| Reverse(collation::collation_key(name)));
+        while let Some((name, path)) = directories.pop() {
             let Some(entries) = self.read_entries(&name, &path) else {
                 continue;
             };
@@ -147,8 +150,9 @@ impl Listing<'_, '_> {
             if self.options.has('R') {
                 let parent = name.trim_end_matches('/');
                 for entry in entries.iter().rev() {
-                    if entry.is_folder() && !matches!(&*entry.name, "." | "..") {
-                        folders.push((format!("{parent}/{}", entry.name), path.join(&entry.name)));
+                    if entry.is_directory() && !matches!(&*entry.name, "." | "..") {
+                        directories
+                            .push((format!("{parent}/{}", entry.name), path.join(&entry.name)));
                     }
                 }
             }
@@ -165,7 +169,10 @@ impl Listing<'_, '_> {
                 return None;
             }
             Err(error) => {
-                self.add_error(&format!("cannot access {name}: {}", wording::linux(error)));
+                self.add_error(&format!(
+                    "cannot access {name}: {}",
+                    wording::linux_error(error)
+                ));
                 return None;
             }
         };
@@ -186,7 +193,7 @@ impl Listing<'_, '_> {
 
     /// Sorts by modification time (`-t`), size (`-S`), or name. Ties are broken by name.
     fn sort(&self, entries: &mut [Entry]) {
-        entries.sort_by_cached_key(|entry| collation::place(&entry.name));
+        entries.sort_by_cached_key(|entry| collation::collation_key(&entry.name));
         if self.options.has('t') {
             entries.sort_by_key(|entry| Reverse(entry.modified));
         } else if self.options.has('S') {
@@ -203,7 +210,7 @@ impl Listing<'_, '_> {
         let entry = self.context.files().find(path, "root").ok().cloned();
         let root = Entry {
             name: String::new(),
-            contents: Contents::Folder,
+            contents: Contents::Directory,
             owner: "root".to_owned(),
             mode: 0o755,
             modified: LabTime::default(),
@@ -220,7 +227,7 @@ impl Listing<'_, '_> {
         let files = self.context.files();
         let path = files.style().resolve(parent, &entry.name);
         let children = files.list(&path, "root").unwrap_or_default();
-        2 + children.iter().filter(|entry| entry.is_folder()).count()
+        2 + children.iter().filter(|entry| entry.is_directory()).count()
     }
 
     /// Formats entries in the layout that the options select. The default is columns on a terminal,
@@ -246,7 +253,7 @@ impl Listing<'_, '_> {
     fn format_name(&self, entry: &Entry) -> String {
         let indicator = if !self.options.has('F') {
             ""
-        } else if entry.is_folder() {
+        } else if entry.is_directory() {
             "/"
         } else if entry.mode & 0o111 != 0 {
             "*"
@@ -271,12 +278,12 @@ impl Listing<'_, '_> {
 
         let mut output = String::new();
         for entry in entries {
-            let (kind, links) = if entry.is_folder() {
+            let (kind, links) = if entry.is_directory() {
                 ('d', self.link_count(entry, parent))
             } else {
                 ('-', 1)
             };
-            let mode = permissions::shown(entry.mode);
+            let mode = permissions::format_mode(entry.mode);
             let owner = &entry.owner;
             let size = self.format_size(entry);
             let time = self.format_time(entry.modified);
@@ -292,7 +299,7 @@ impl Listing<'_, '_> {
 
     fn format_size(&self, entry: &Entry) -> String {
         if self.options.has('h') {
-            human(entry.size())
+            human_readable(entry.size())
         } else {
             entry.size().to_string()
         }

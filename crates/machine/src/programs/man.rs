@@ -13,11 +13,11 @@ pub struct Man;
 impl SimpleProgram for Man {
     fn run(&self, arguments: &[String], context: &mut ProgramContext) -> i32 {
         let Some(name) = arguments.last() else {
-            context.error_line("What manual page do you want?");
+            context.print_error_line("What manual page do you want?");
             return 1;
         };
-        if context.path_of(name).is_none() && !context.is_built_in(name) {
-            context.error_line(&format!("No manual entry for {name}"));
+        if context.program_path(name).is_none() && !context.is_built_in(name) {
+            context.print_error_line(&format!("No manual entry for {name}"));
             return EXIT_NOT_FOUND;
         }
 

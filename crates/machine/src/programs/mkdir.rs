@@ -5,7 +5,7 @@ use serde::{Deserialize, Serialize};
 use crate::{
     kernel::context::ProgramContext,
     support::{
-        each_file::{FileWork, missing_operand},
+        each_file::{FileOperation, report_missing_operand},
         options::{flag, parse, value},
         permissions, wording,
     },
@@ -21,7 +21,7 @@ pub struct Mkdir {
     verbose: bool,
 }
 
-impl FileWork for Mkdir {
+impl FileOperation for Mkdir {
     const NAME: &'static str = "mkdir";
 
     fn start(
@@ -38,19 +38,19 @@ impl FileWork for Mkdir {
         self.with_parents = options.has('p');
         self.verbose = options.has('v');
         if let Some(mode) = options.get('m') {
-            self.mode = permissions::changed(mode, 0o777, true);
+            self.mode = permissions::apply_mode_change(mode, 0o777, true);
             if self.mode.is_none() {
-                context.error_line(&format!("mkdir: invalid mode ‘{mode}’"));
+                context.print_error_line(&format!("mkdir: invalid mode ‘{mode}’"));
                 return Err(1);
             }
         }
         if options.operands.is_empty() {
-            return Err(missing_operand(Self::NAME, "operand", context));
+            return Err(report_missing_operand(Self::NAME, "operand", context));
         }
         Ok(options.operands)
     }
 
-    fn work(&mut self, file: &str, context: &mut ProgramContext) -> Result<(), String> {
+    fn apply(&mut self, file: &str, context: &mut ProgramContext) -> Result<(), String> {
         if self.with_parents {
             for (end, _) in file.match_indices('/') {
                 if end > 0 {
@@ -70,18 +70,18 @@ impl Mkdir {
         let fail = |reason| Err(format!("cannot create directory ‘{name}’: {reason}"));
 
         let files = context.files_mut();
-        if files.enter(&path, &user).is_ok() && self.with_parents {
+        if files.check_can_enter(&path, &user).is_ok() && self.with_parents {
             return Ok(());
         }
-        if files.find(&path, &user).is_ok() || path.parts().is_empty() {
+        if files.find(&path, &user).is_ok() || path.components().is_empty() {
             return fail("File exists");
         }
-        if let Err(error) = files.create_folder(&path, mode, &user, now) {
-            return fail(wording::linux(error));
+        if let Err(error) = files.create_directory(&path, mode, &user, now) {
+            return fail(wording::linux_error(error));
         }
 
         if self.verbose {
-            context.line(&format!("mkdir: created directory ‘{name}’"));
+            context.print_line(&format!("mkdir: created directory ‘{name}’"));
         }
         Ok(())
     }

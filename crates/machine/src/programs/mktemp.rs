@@ -5,7 +5,7 @@ use serde::{Deserialize, Serialize};
 use crate::{
     kernel::{context::ProgramContext, run::SimpleProgram},
     support::{
-        options::{Options, flag, parse, perhaps, value},
+        options::{Options, flag, optional_value, parse, value},
         wording,
     },
 };
@@ -21,8 +21,8 @@ impl SimpleProgram for Mktemp {
             flag('q', "quiet"),
             flag('t', ""),
             value('p', ""),
-            perhaps('p', "tmpdir"),
-            value('S', "suffix").only_named(),
+            optional_value('p', "tmpdir"),
+            value('S', "suffix").long_only(),
         ];
         let options = match parse("mktemp", arguments, &supported, "V", context) {
             Ok(options) => options,
@@ -37,7 +37,7 @@ impl SimpleProgram for Mktemp {
         let end = template.rfind('X').map_or(0, |last| last + 1);
         let start = template[..end].trim_end_matches('X').len();
         if end - start < 3 {
-            context.error_line(&format!("mktemp: too few X's in template ‘{template}’"));
+            context.print_error_line(&format!("mktemp: too few X's in template ‘{template}’"));
             return 1;
         }
         let prefix = path_prefix(&options, context);
@@ -63,7 +63,7 @@ impl SimpleProgram for Mktemp {
         let result = if options.has('u') {
             Ok(())
         } else if options.has('d') {
-            files.create_folder(&path, 0o700, &user, now)
+            files.create_directory(&path, 0o700, &user, now)
         } else {
             files.write_as(&path, Vec::new(), &user, now)
         };
@@ -74,17 +74,17 @@ impl SimpleProgram for Mktemp {
                 "file"
             };
             let template = format!("{prefix}{template}{suffix}");
-            let reason = wording::linux(error);
-            context.error_line(&format!(
+            let reason = wording::linux_error(error);
+            context.print_error_line(&format!(
                 "mktemp: failed to create {kind} via template ‘{template}’: {reason}"
             ));
             return 1;
         }
-        if let Some(entry) = files.entry_mut(&path).filter(|entry| !entry.is_folder()) {
+        if let Some(entry) = files.entry_mut(&path).filter(|entry| !entry.is_directory()) {
             entry.mode = 0o600;
         }
 
-        context.line(&name);
+        context.print_line(&name);
         0
     }
 }

@@ -22,7 +22,7 @@ impl Run for Mstsc {
     /// the dialog that the real program would show.
     fn handle(&mut self, event: Event, context: &mut ProgramContext) -> Outcome {
         let Event::Started(arguments) = event else {
-            return Outcome::Ended(INTERRUPTED);
+            return Outcome::Exited(INTERRUPTED);
         };
 
         let message = match arguments
@@ -43,8 +43,8 @@ impl Run for Mstsc {
         // Connection events use the name `ssh` on both operating systems.
         context
             .console
-            .report(ToolEvent::refused("ssh", "ssh", "no-such-host"));
-        Outcome::Ended(1)
+            .report(ToolEvent::rejected("ssh", "ssh", "no-such-host"));
+        Outcome::Exited(1)
     }
 }
 

@@ -6,7 +6,7 @@ use crate::{
     files::FileError,
     kernel::context::ProgramContext,
     support::{
-        each_file::FileWork,
+        each_file::FileOperation,
         options::{flag, parse, value},
         permissions,
         target::Target,
@@ -27,7 +27,7 @@ pub struct Mv {
     verbose: bool,
 }
 
-impl FileWork for Mv {
+impl FileOperation for Mv {
     const NAME: &'static str = "mv";
 
     fn start(
@@ -54,17 +54,17 @@ impl FileWork for Mv {
         self.target.start(Self::NAME, options, context)
     }
 
-    fn question(
+    fn confirmation_prompt(
         &self,
         file: &str,
         is_at_terminal: bool,
         context: &ProgramContext,
     ) -> Option<String> {
-        if let Some(question) = self.target.question(Self::NAME, file, context) {
+        if let Some(question) = self.target.overwrite_prompt(Self::NAME, file, context) {
             return Some(question);
         }
 
-        let to = self.target.of(file);
+        let to = self.target.path_for(file);
         let entry = context
             .files()
             .find(&context.resolve(&to), &context.user)
@@ -75,48 +75,48 @@ impl FileWork for Mv {
         is_protected.then(|| {
             format!(
                 "mv: try to overwrite ‘{to}’, overriding mode {mode:04o} ({})? ",
-                permissions::shown(mode)
+                permissions::format_mode(mode)
             )
         })
     }
 
-    fn work(&mut self, file: &str, context: &mut ProgramContext) -> Result<(), String> {
-        let to = self.target.of(file);
+    fn apply(&mut self, file: &str, context: &mut ProgramContext) -> Result<(), String> {
+        let to = self.target.path_for(file);
         let from_path = context.resolve(file);
         let to_path = context.resolve(&to);
         let user = context.user.clone();
         let files = context.files();
         let from = files
             .find(&from_path, &user)
-            .map_err(|error| format!("cannot stat ‘{file}’: {}", wording::linux(error)))?;
-        let source_is_folder = from.is_folder();
-        let target_is_folder = files.enter(&to_path, "root").is_ok();
+            .map_err(|error| format!("cannot stat ‘{file}’: {}", wording::linux_error(error)))?;
+        let source_is_directory = from.is_directory();
+        let target_is_directory = files.check_can_enter(&to_path, "root").is_ok();
         let target_exists = files.find(&to_path, &user).is_ok();
 
         if from_path == to_path {
             return Err(format!("‘{file}’ and ‘{to}’ are the same file"));
         }
         if target_exists {
-            if self.target.keeps {
+            if self.target.no_clobber {
                 return Ok(());
             }
-            if source_is_folder && !target_is_folder {
+            if source_is_directory && !target_is_directory {
                 return Err(format!(
                     "cannot overwrite non-directory ‘{to}’ with directory ‘{file}’"
                 ));
             }
-            if target_is_folder && !source_is_folder {
+            if target_is_directory && !source_is_directory {
                 return Err(format!(
                     "cannot overwrite directory ‘{to}’ with non-directory"
                 ));
             }
         }
-        if to_path.parts().starts_with(from_path.parts()) {
+        if to_path.components().starts_with(from_path.components()) {
             return Err(format!(
                 "cannot move ‘{file}’ to a subdirectory of itself, ‘{to}’"
             ));
         }
-        if !target_exists && to.ends_with('/') && !source_is_folder {
+        if !target_exists && to.ends_with('/') && !source_is_directory {
             return Err(format!("cannot move ‘{file}’ to ‘{to}’: Not a directory"));
         }
 
@@ -124,15 +124,15 @@ impl FileWork for Mv {
             .files_mut()
             .rename(&from_path, &to_path, &user)
             .map_err(|error| {
-                let reason = if error == FileError::IsAFolder {
+                let reason = if error == FileError::IsADirectory {
                     "Directory not empty"
                 } else {
-                    wording::linux(error)
+                    wording::linux_error(error)
                 };
                 format!("cannot move ‘{file}’ to ‘{to}’: {reason}")
             })?;
         if self.verbose {
-            context.line(&format!("‘{file}’ -> ‘{to}’"));
+            context.print_line(&format!("‘{file}’ -> ‘{to}’"));
         }
         Ok(())
     }

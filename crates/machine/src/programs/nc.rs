@@ -14,7 +14,7 @@ use crate::{
         run::{INTERRUPTED, Interactive, Run, View},
     },
     support::{
-        duration::{in_micros, seconds},
+        duration::{parse_seconds, seconds_to_micros},
         options::{flag, parse, value},
     },
 };
@@ -47,11 +47,11 @@ impl Run for Nc {
         match event {
             Event::Started(arguments) => self
                 .start(&arguments, context)
-                .unwrap_or_else(Outcome::Ended),
-            Event::Interrupt => Outcome::Ended(INTERRUPTED),
+                .unwrap_or_else(Outcome::Exited),
+            Event::Interrupt => Outcome::Exited(INTERRUPTED),
             Event::Time if context.now() >= self.deadline => {
                 self.log_verbose("Connection timed out.", context);
-                Outcome::Ended(1)
+                Outcome::Exited(1)
             }
             _ => Outcome::Running,
         }
@@ -83,9 +83,9 @@ impl Nc {
         let Ok(port) = port.parse::<u16>() else {
             return Err(quit(&format!("Invalid port number \"{port}\"."), context));
         };
-        let timeout_micros = match options.get('w').map(seconds) {
+        let timeout_micros = match options.get('w').map(parse_seconds) {
             None => DEFAULT_TIMEOUT_MICROS,
-            Some(Some(timeout)) if timeout > 0 => in_micros(timeout),
+            Some(Some(timeout)) if timeout > 0 => seconds_to_micros(timeout),
             Some(_) => {
                 return Err(quit(
                     "Invalid -w timeout (must be greater than 0).",
@@ -117,11 +117,11 @@ impl Nc {
             Port::Open => {
                 self.log_verbose(&format!("Connected to {host}:{port}."), context);
                 self.log_verbose("0 bytes sent, 0 bytes received in 0.01 seconds.", context);
-                Ok(Outcome::Ended(0))
+                Ok(Outcome::Exited(0))
             }
             Port::Closed => {
                 self.log_verbose("Connection refused.", context);
-                Ok(Outcome::Ended(1))
+                Ok(Outcome::Exited(1))
             }
             Port::Silent => {
                 self.deadline = context.now().plus_micros(timeout_micros);
@@ -132,13 +132,13 @@ impl Nc {
 
     fn log_verbose(&self, message: &str, context: &mut ProgramContext) {
         if self.is_verbose {
-            context.error_line(&format!("Ncat: {message}"));
+            context.print_error_line(&format!("Ncat: {message}"));
         }
     }
 }
 
 /// Prints a fatal error and returns the exit status.
 fn quit(message: &str, context: &mut ProgramContext) -> i32 {
-    context.error_line(&format!("Ncat: {message} QUITTING."));
+    context.print_error_line(&format!("Ncat: {message} QUITTING."));
     2
 }

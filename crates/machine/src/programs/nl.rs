@@ -62,7 +62,7 @@ impl Filter for Nl {
         }
 
         if let Err(message) = self.configure(&options, width) {
-            context.error_line(&format!(
+            context.print_error_line(&format!(
                 "nl: {message}\nTry 'nl --help' for more information."
             ));
             return Err(1);
@@ -70,7 +70,7 @@ impl Filter for Nl {
         Ok(options.operands)
     }
 
-    fn take(&mut self, bytes: &[u8], context: &mut ProgramContext) -> Wants {
+    fn process(&mut self, bytes: &[u8], context: &mut ProgramContext) -> Wants {
         let mut output = Vec::with_capacity(bytes.len() * 2);
         for line in bytes.split_inclusive(|byte| *byte == b'\n') {
             let line = line.strip_suffix(b"\n").unwrap_or(line);
@@ -91,7 +91,7 @@ impl Filter for Nl {
             output.push(b'\n');
         }
         context.write(&output);
-        Wants::More
+        Wants::MoreInput
     }
 }
 

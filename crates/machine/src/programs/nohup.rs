@@ -18,25 +18,28 @@ pub struct Nohup;
 impl SimpleProgram for Nohup {
     fn run(&self, arguments: &[String], context: &mut ProgramContext) -> i32 {
         if arguments.is_empty() {
-            context.error_line("nohup: missing operand\nTry 'nohup --help' for more information.");
+            context.print_error_line(
+                "nohup: missing operand\nTry 'nohup --help' for more information.",
+            );
             return EXIT_ERROR;
         }
 
         let ignores_input = context.streams.input == Source::Terminal;
         let redirects_output = context.streams.output == Sink::Terminal;
         if redirects_output {
-            let Ok(sink) = context.open("nohup.out", true) else {
-                context.error_line("nohup: failed to open ‘nohup.out’: Permission denied");
+            let Ok(sink) = context.open_output("nohup.out", true) else {
+                context.print_error_line("nohup: failed to open ‘nohup.out’: Permission denied");
                 return EXIT_ERROR;
             };
             context.streams.output = sink;
         }
         match (ignores_input, redirects_output) {
             (true, true) => {
-                context.error_line("nohup: ignoring input and appending output to ‘nohup.out’");
+                context
+                    .print_error_line("nohup: ignoring input and appending output to ‘nohup.out’");
             }
-            (true, false) => context.error_line("nohup: ignoring input"),
-            (false, true) => context.error_line("nohup: appending output to ‘nohup.out’"),
+            (true, false) => context.print_error_line("nohup: ignoring input"),
+            (false, true) => context.print_error_line("nohup: appending output to ‘nohup.out’"),
             (false, false) => {}
         }
         if ignores_input {
@@ -44,7 +47,7 @@ impl SimpleProgram for Nohup {
         }
 
         launch::start(arguments, None, Vec::new(), context, |name, error| {
-            format!("nohup: failed to run command ‘{name}’: {}", error.words())
+            format!("nohup: failed to run command ‘{name}’: {}", error.message())
         })
     }
 }

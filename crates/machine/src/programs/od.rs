@@ -51,7 +51,7 @@ struct OutputType {
 impl Filter for Od {
     const NAME: &'static str = "od";
     const BY_LINES: bool = false;
-    const OPENS_FOLDERS: bool = true;
+    const OPENS_DIRECTORIES: bool = true;
 
     fn start(
         &mut self,
@@ -86,7 +86,7 @@ impl Filter for Od {
         self.skip = number('j').unwrap_or(0);
         self.length = number('N');
 
-        for (letter, argument) in &options.given {
+        for (letter, argument) in &options.occurrences {
             let spec = match letter {
                 't' => argument.as_str(),
                 'b' => "o1",
@@ -116,11 +116,11 @@ impl Filter for Od {
         Ok(options.operands)
     }
 
-    fn begin(&mut self, _file: Option<&str>, _context: &mut ProgramContext) {
+    fn start_input(&mut self, _file: Option<&str>, _context: &mut ProgramContext) {
         self.has_input = true;
     }
 
-    fn take(&mut self, bytes: &[u8], context: &mut ProgramContext) -> Wants {
+    fn process(&mut self, bytes: &[u8], context: &mut ProgramContext) -> Wants {
         self.buffer
             .add_up_to((self.skip, self.length), bytes, Self::NAME, context)
     }

@@ -79,18 +79,18 @@ impl<const IS_MORE: bool> Run for Pager<IS_MORE> {
         if self.reader.filter.prompt.is_some() {
             return match event {
                 Event::Line(keys) => self.reader.filter.handle_keys(&keys, context),
-                Event::Interrupt => Outcome::Ended(INTERRUPTED),
-                Event::EndOfInput => Outcome::Ended(0),
+                Event::Interrupt => Outcome::Exited(INTERRUPTED),
+                Event::EndOfInput => Outcome::Exited(0),
                 _ => Outcome::Running,
             };
         }
 
         match self.reader.handle(event, context) {
-            Outcome::Ended(status) if context.streams.output != Sink::Terminal || status != 0 => {
+            Outcome::Exited(status) if context.streams.output != Sink::Terminal || status != 0 => {
                 context.write(&self.reader.filter.buffer.bytes.0);
-                Outcome::Ended(status)
+                Outcome::Exited(status)
             }
-            Outcome::Ended(_) => self.reader.filter.advance(PAGE_ROWS, context),
+            Outcome::Exited(_) => self.reader.filter.advance(PAGE_ROWS, context),
             Outcome::Running => Outcome::Running,
         }
     }
@@ -121,7 +121,7 @@ impl<const IS_MORE: bool> Filter for Pages<IS_MORE> {
         self.shows_line_numbers = options.has('N');
         self.quits_if_one_screen = IS_MORE || options.has('F');
         if options.operands.is_empty() && context.streams.input == Source::Terminal {
-            context.error_line(if IS_MORE {
+            context.print_error_line(if IS_MORE {
                 "more: bad usage\nTry 'more --help' for more information."
             } else {
                 "Missing filename (\"less --help\" for help)"
@@ -140,7 +140,7 @@ impl<const IS_MORE: bool> Filter for Pages<IS_MORE> {
         }
     }
 
-    fn begin(&mut self, file: Option<&str>, _context: &mut ProgramContext) {
+    fn start_input(&mut self, file: Option<&str>, _context: &mut ProgramContext) {
         if IS_MORE
             && self.files.len() > 1
             && let Some(file) = file
@@ -151,7 +151,7 @@ impl<const IS_MORE: bool> Filter for Pages<IS_MORE> {
         }
     }
 
-    fn take(&mut self, bytes: &[u8], context: &mut ProgramContext) -> Wants {
+    fn process(&mut self, bytes: &[u8], context: &mut ProgramContext) -> Wants {
         self.buffer.add(bytes, Self::NAME, context)
     }
 
@@ -167,12 +167,15 @@ impl<const IS_MORE: bool> Pages<IS_MORE> {
             return true;
         };
         let message = match error {
-            FileError::IsAFolder if IS_MORE => format!("\n*** {file}: directory ***\n"),
-            FileError::IsAFolder => format!("{file} is a directory"),
-            _ if IS_MORE => format!("more: stat of {file} failed: {}", wording::linux(error)),
-            _ => format!("{file}: {}", wording::linux(error)),
+            FileError::IsADirectory if IS_MORE => format!("\n*** {file}: directory ***\n"),
+            FileError::IsADirectory => format!("{file} is a directory"),
+            _ if IS_MORE => format!(
+                "more: stat of {file} failed: {}",
+                wording::linux_error(error)
+            ),
+            _ => format!("{file}: {}", wording::linux_error(error)),
         };
-        context.error_line(&message);
+        context.print_error_line(&message);
         self.has_failed = true;
         false
     }
@@ -208,7 +211,7 @@ impl<const IS_MORE: bool> Pages<IS_MORE> {
 
         let is_at_end = lines.peek().is_none();
         if is_at_end && (IS_MORE || (is_first_page && self.quits_if_one_screen)) {
-            return Outcome::Ended(0);
+            return Outcome::Exited(0);
         }
         self.prompt = Some(self.next_prompt(&text, is_first_page, is_at_end));
         Outcome::Running
@@ -242,7 +245,7 @@ impl<const IS_MORE: bool> Pages<IS_MORE> {
             "" | "j" | "e" => self.advance(1, context),
             " " | "f" | "z" => self.advance(PAGE_ROWS, context),
             "d" => self.advance(PAGE_ROWS / 2, context),
-            "q" | "Q" | ":q" | "ZZ" => Outcome::Ended(0),
+            "q" | "Q" | ":q" | "ZZ" => Outcome::Exited(0),
             "b" => self.jump_to(self.next_line.saturating_sub(2 * PAGE_ROWS), context),
             "k" | "y" => self.jump_to(self.next_line.saturating_sub(PAGE_ROWS + 1), context),
             "g" | "<" if !IS_MORE => self.jump_to(0, context),
@@ -292,7 +295,7 @@ impl<const IS_MORE: bool> Pages<IS_MORE> {
             return self.jump_to(start + offset, context);
         }
 
-        context.line(if IS_MORE {
+        context.print_line(if IS_MORE {
             "\nPattern not found"
         } else {
             "Pattern not found  (press RETURN)"

@@ -7,7 +7,7 @@ use serde::{Deserialize, Serialize};
 use crate::{
     kernel::context::ProgramContext,
     support::{
-        escapes::{Reader, unescape},
+        escapes::{EscapeDialect, unescape},
         filter::{BufferedInput, Filter, Wants},
         options::{flag, parse, value},
     },
@@ -41,7 +41,7 @@ impl Filter for Paste {
             "z zero-terminated",
             context,
         )?;
-        let (delimiters, _) = unescape(options.get('d').unwrap_or("\t"), Reader::Code);
+        let (delimiters, _) = unescape(options.get('d').unwrap_or("\t"), EscapeDialect::Format);
         self.delimiters = String::from_utf8_lossy(&delimiters).into_owned();
         self.is_serial = options.has('s');
 
@@ -62,7 +62,7 @@ impl Filter for Paste {
         Ok(files)
     }
 
-    fn begin(&mut self, _file: Option<&str>, _context: &mut ProgramContext) {
+    fn start_input(&mut self, _file: Option<&str>, _context: &mut ProgramContext) {
         self.inputs.push(BufferedInput::default());
     }
 
@@ -70,10 +70,10 @@ impl Filter for Paste {
         true
     }
 
-    fn take(&mut self, bytes: &[u8], context: &mut ProgramContext) -> Wants {
-        self.inputs
-            .last_mut()
-            .map_or(Wants::More, |input| input.add(bytes, Self::NAME, context))
+    fn process(&mut self, bytes: &[u8], context: &mut ProgramContext) -> Wants {
+        self.inputs.last_mut().map_or(Wants::MoreInput, |input| {
+            input.add(bytes, Self::NAME, context)
+        })
     }
 
     fn finish(&mut self, context: &mut ProgramContext) -> i32 {

@@ -12,7 +12,7 @@ impl SimpleProgram for Printenv {
         let variables = context.all_variables();
         if arguments.is_empty() {
             for (name, value) in &variables {
-                context.line(&format!("{name}={value}"));
+                context.print_line(&format!("{name}={value}"));
             }
             return 0;
         }
@@ -20,7 +20,7 @@ impl SimpleProgram for Printenv {
         let mut status = 0;
         for name in arguments {
             match variables.get(name) {
-                Some(value) => context.line(value),
+                Some(value) => context.print_line(value),
                 None => status = 1,
             }
         }

@@ -8,7 +8,7 @@ use crate::{
     support::{
         conversion::{Conversion, TOO_WIDE},
         decimal,
-        escapes::{Reader, unescape},
+        escapes::{EscapeDialect, unescape},
     },
 };
 
@@ -23,16 +23,16 @@ impl SimpleProgram for Printf {
             [dashes, format, rest @ ..] if dashes == "--" => (format, rest),
             [option, ..] if option == "-v" => return context.report_unsupported("printf -v"),
             [option, ..] if option.len() > 1 && option.starts_with('-') && option != "--" => {
-                context.complain(&format!(
+                context.print_shell_error(&format!(
                     "printf: {}: invalid option",
                     option.chars().take(2).collect::<String>()
                 ));
-                context.error_line(USAGE);
+                context.print_error_line(USAGE);
                 return 2;
             }
             [format, rest @ ..] if format != "--" => (format, rest),
             _ => {
-                context.error_line(USAGE);
+                context.print_error_line(USAGE);
                 return 2;
             }
         };
@@ -48,7 +48,7 @@ impl SimpleProgram for Printf {
             output, messages, ..
         } = printer;
         for message in &messages {
-            context.complain(&format!("printf: {message}"));
+            context.print_shell_error(&format!("printf: {message}"));
         }
         context.write(&output);
         match result {
@@ -106,7 +106,8 @@ impl Printer<'_> {
     fn print_once(&mut self, format: &str) -> Result<(), Stop> {
         let mut rest = format;
         while let Some(start) = rest.find('%') {
-            self.output.extend(unescape(&rest[..start], Reader::Code).0);
+            self.output
+                .extend(unescape(&rest[..start], EscapeDialect::Format).0);
             let directive = &rest[start..];
             if let Some(after) = directive.strip_prefix("%%") {
                 self.output.push(b'%');
@@ -114,24 +115,28 @@ impl Printer<'_> {
                 continue;
             }
 
-            let (conversion, after) = Conversion::read(&directive[1..], || self.next_integer());
+            let (conversion, after) = Conversion::parse(&directive[1..], || self.next_integer());
             if conversion.is_too_wide() {
                 return Err(Stop::TooWide);
             }
             rest = after;
 
-            let formatted = match conversion.letter {
-                's' => conversion.text(self.next_argument().unwrap_or_default()),
+            let formatted = match conversion.specifier {
+                's' => conversion.format_str(self.next_argument().unwrap_or_default()),
                 'c' => {
                     let argument = self.next_argument().unwrap_or_default();
-                    conversion.text(&argument.chars().take(1).collect::<String>())
+                    conversion.format_str(&argument.chars().take(1).collect::<String>())
                 }
-                'q' => conversion.text(&shell_quote(self.next_argument().unwrap_or_default())),
-                'd' | 'i' | 'u' | 'x' | 'X' | 'o' => conversion.integer(self.next_integer()),
-                'f' | 'F' => conversion.decimal(self.next_decimal()),
+                'q' => {
+                    conversion.format_str(&shell_quote(self.next_argument().unwrap_or_default()))
+                }
+                'd' | 'i' | 'u' | 'x' | 'X' | 'o' => conversion.format_integer(self.next_integer()),
+                'f' | 'F' => conversion.format_decimal(self.next_decimal()),
                 'b' => {
-                    let (bytes, continues) =
-                        unescape(self.next_argument().unwrap_or_default(), Reader::Argument);
+                    let (bytes, continues) = unescape(
+                        self.next_argument().unwrap_or_default(),
+                        EscapeDialect::Argument,
+                    );
                     self.output.extend(bytes);
                     if continues {
                         continue;
@@ -154,7 +159,7 @@ impl Printer<'_> {
             };
             self.output.extend(formatted.bytes());
         }
-        self.output.extend(unescape(rest, Reader::Code).0);
+        self.output.extend(unescape(rest, EscapeDialect::Format).0);
         Ok(())
     }
 
@@ -203,7 +208,7 @@ impl Printer<'_> {
 
     fn next_decimal(&mut self) -> decimal::Decimal {
         let argument = self.next_argument().unwrap_or("0").to_owned();
-        let (number, rest) = decimal::read(argument.as_bytes());
+        let (number, rest) = decimal::parse_prefix(argument.as_bytes());
         if !rest.is_empty() || !argument.bytes().any(|byte| byte.is_ascii_digit()) {
             self.messages.push(format!("{argument}: invalid number"));
         }

@@ -4,7 +4,7 @@ use serde::{Deserialize, Serialize};
 
 use crate::{
     kernel::{context::ProgramContext, run::SimpleProgram},
-    system::running::{self, Row},
+    system::running::{self, ProcessEntry},
 };
 
 const PS_PID: u32 = 3241;
@@ -25,11 +25,11 @@ impl SimpleProgram for Ps {
         }
         let letters = arguments.concat();
 
-        let mut processes = running::rows(context);
-        processes.push(Row {
+        let mut processes = running::process_table(context);
+        processes.push(ProcessEntry {
             user: context.user.clone(),
-            number: PS_PID,
-            parent: SHELL_PID,
+            pid: PS_PID,
+            parent_pid: SHELL_PID,
             terminal: "pts/0",
             command: [&["ps".to_owned()], arguments].concat().join(" "),
         });
@@ -46,9 +46,9 @@ impl SimpleProgram for Ps {
             Layout::Short
         };
         let start_time = context.now().format("%R");
-        context.line(layout.header());
+        context.print_line(layout.header());
         for process in &processes {
-            context.line(&layout.format_row(process, &start_time));
+            context.print_line(&layout.format_row(process, &start_time));
         }
         0
     }
@@ -75,10 +75,10 @@ impl Layout {
         }
     }
 
-    fn format_row(self, process: &Row, start_time: &str) -> String {
+    fn format_row(self, process: &ProcessEntry, start_time: &str) -> String {
         let user = &process.user;
-        let pid = process.number;
-        let ppid = process.parent;
+        let pid = process.pid;
+        let ppid = process.parent_pid;
         let tty = process.terminal;
         let command = &process.command;
         match self {

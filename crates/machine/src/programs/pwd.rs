@@ -9,8 +9,8 @@ pub struct Pwd;
 
 impl SimpleProgram for Pwd {
     fn run(&self, _arguments: &[String], context: &mut ProgramContext) -> i32 {
-        let folder = context.files().style().display(&context.folder);
-        context.line(&folder);
+        let directory = context.files().style().display(&context.directory);
+        context.print_line(&directory);
         0
     }
 }

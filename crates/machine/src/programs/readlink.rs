@@ -7,7 +7,7 @@ use crate::{
     files::FileError,
     kernel::{context::ProgramContext, run::SimpleProgram},
     support::{
-        each_file::missing_operand,
+        each_file::report_missing_operand,
         options::{flag, parse},
         wording,
     },
@@ -37,18 +37,20 @@ impl<const IS_REALPATH: bool> SimpleProgram for Readlink<IS_REALPATH> {
             Err(status) => return status,
         };
         if options.operands.is_empty() {
-            return missing_operand(name, "operand", context);
+            return report_missing_operand(name, "operand", context);
         }
 
         let mut status = 0;
         for file in &options.operands {
             let path = context.resolve(file);
-            let result = if options.has('m') || path.parts().is_empty() {
+            let result = if options.has('m') || path.components().is_empty() {
                 Ok(())
             } else if options.has('e') {
                 context.files().find(&path, &context.user).map(drop)
             } else if IS_REALPATH || options.has('f') {
-                context.files().enter(&path.parent(), &context.user)
+                context
+                    .files()
+                    .check_can_enter(&path.parent(), &context.user)
             } else {
                 // Plain `readlink` succeeds only for a symbolic link.
                 Err(FileError::Missing)
@@ -65,7 +67,10 @@ impl<const IS_REALPATH: bool> SimpleProgram for Readlink<IS_REALPATH> {
                 Err(error) => {
                     status = 1;
                     if IS_REALPATH && !options.has('q') {
-                        context.error_line(&format!("realpath: {file}: {}", wording::linux(error)));
+                        context.print_error_line(&format!(
+                            "realpath: {file}: {}",
+                            wording::linux_error(error)
+                        ));
                     }
                 }
             }

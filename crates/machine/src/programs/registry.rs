@@ -1,12 +1,12 @@
 //! The table of all this crate's programs.
 //!
-//! Each row has the program's ID, its type, and the [`Installed`] constructor that determines how a
+//! Each row has the program's ID, its type, and the [`InstalledProgram`] constructor that determines how a
 //! shell finds it. IDs appear in saved sessions, so they must not change. The code is divided into
 //! three lists so that a front end can load each one separately.
 
 use super::*;
 use crate::{
-    Code, Installed,
+    InstalledProgram, ProgramCode,
     shell::{BASH, CMD},
     support::{each_file::EachFile, filter::FilterProgram},
 };
@@ -16,11 +16,11 @@ macro_rules! registry {
         $($id:literal => $type:ty, $constructor:ident($names:expr)$(.$modifier:ident())*;)+
     })+) => {
         /// Every program in this crate, whether or not its code has loaded.
-        pub static INSTALLED: &[Installed] = &[
-            $($(Installed::$constructor($id, $names)$(.$modifier())*,)+)+
+        pub static INSTALLED: &[InstalledProgram] = &[
+            $($(InstalledProgram::$constructor($id, $names)$(.$modifier())*,)+)+
         ];
 
-        $($(#[$doc])* pub static $list: &[Code] = &[$($shell,)? $(Code::of::<$type>($id)),+];)+
+        $($(#[$doc])* pub static $list: &[ProgramCode] = &[$($shell,)? $(ProgramCode::of::<$type>($id)),+];)+
     };
 }
 
@@ -61,11 +61,11 @@ registry! {
         "diff" => FilterProgram<diff::Diff>, linux(&["diff"]);
         "dirname" => basename::Dirname, linux(&["dirname"]);
         "dnf" => dnf::Dnf, file("dnf");
-        "egrep" => grep::With<'E'>, linux(&["egrep"]).not_completed();
+        "egrep" => grep::GrepAlias<'E'>, linux(&["egrep"]).without_completion();
         "env" => env::Env, linux(&["env"]);
         "expr" => expr::Expr, linux(&["expr"]);
         "false" => r#true::False, linux(&["false"]);
-        "fgrep" => grep::With<'F'>, linux(&["fgrep"]).not_completed();
+        "fgrep" => grep::GrepAlias<'F'>, linux(&["fgrep"]).without_completion();
         "file" => file::File, linux(&["file"]);
         "find" => find::Find, linux(&["find"]);
         "free" => free::Free, linux(&["free"]);
@@ -134,14 +134,14 @@ registry! {
         // Windows commands
         "certutil" => windows::certutil::Certutil, windows(&["certutil"]);
         "cmdlet" => windows::cmdlets::Cmdlet, file("cmdlet");
-        "copy" => EachFile<windows::copy::Copy>, cmd(&["copy"]).not_completed();
+        "copy" => EachFile<windows::copy::Copy>, cmd(&["copy"]).without_completion();
         "windows-curl" => curl::Curl, windows(&["curl"]);
         "windows-date" => windows::clock::Date, cmd(&["date"]);
         "del" => EachFile<windows::del::Del>, cmd(&["del", "erase"]);
         "fc" => windows::fc::Fc, windows(&["fc"]);
         "windows-find" => FilterProgram<windows::find::Find>, windows(&["find"]);
         "findstr" => FilterProgram<windows::findstr::Findstr>, windows(&["findstr"]);
-        "windows-hostname" => windows::names::Hostname, windows(&["hostname"]);
+        "windows-hostname" => windows::identity::Hostname, windows(&["hostname"]);
         "md" => windows::md::Md, cmd(&["md", "mkdir"]);
         "windows-more" => FilterProgram<windows::more::More>, windows(&["more"]);
         "move" => EachFile<windows::r#move::Move>, cmd(&["move"]);
@@ -155,10 +155,10 @@ registry! {
         "windows-sort" => FilterProgram<windows::sort::Sort>, windows(&["sort"]);
         "tasklist" => windows::tasklist::Tasklist, windows(&["tasklist"]);
         "windows-time" => windows::clock::Time, cmd(&["time"]);
-        "ver" => windows::names::Ver, cmd(&["ver"]);
-        "vol" => windows::names::Vol, cmd(&["vol"]);
+        "ver" => windows::identity::Ver, cmd(&["ver"]);
+        "vol" => windows::identity::Vol, cmd(&["vol"]);
         "where" => windows::r#where::Where, windows(&["where"]);
-        "windows-whoami" => windows::names::Whoami, windows(&["whoami"]);
+        "windows-whoami" => windows::identity::Whoami, windows(&["whoami"]);
     }
 }
 
@@ -166,7 +166,7 @@ registry! {
 ///
 /// # Panics
 /// Panics if the ID isn't in the registry.
-pub fn by_id(id: &str) -> &'static Installed {
+pub fn by_id(id: &str) -> &'static InstalledProgram {
     INSTALLED
         .iter()
         .find(|installed| installed.id == id)

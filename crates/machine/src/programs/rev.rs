@@ -30,17 +30,20 @@ impl Filter for Rev {
         true
     }
 
-    fn take(&mut self, bytes: &[u8], context: &mut ProgramContext) -> Wants {
+    fn process(&mut self, bytes: &[u8], context: &mut ProgramContext) -> Wants {
         for line in String::from_utf8_lossy(bytes).split_inclusive('\n') {
             let (text, end) = line
                 .strip_suffix('\n')
                 .map_or((line, ""), |text| (text, "\n"));
             context.print(&(text.chars().rev().collect::<String>() + end));
         }
-        Wants::More
+        Wants::MoreInput
     }
 
-    fn complaint(&self, file: &str, error: FileError) -> (String, i32) {
-        (format!("cannot open {file}: {}", wording::linux(error)), 1)
+    fn read_error(&self, file: &str, error: FileError) -> (String, i32) {
+        (
+            format!("cannot open {file}: {}", wording::linux_error(error)),
+            1,
+        )
     }
 }

@@ -6,7 +6,7 @@ use crate::{
     files::{Entry, FileError},
     kernel::context::ProgramContext,
     support::{
-        each_file::{FileWork, missing_operand},
+        each_file::{FileOperation, report_missing_operand},
         options::{flag, parse},
         wording,
     },
@@ -22,14 +22,15 @@ pub struct Rm {
     interactive: bool,
     verbose: bool,
     /// Whether empty directories can be removed without `-r` (`-d`).
-    empty_folders: bool,
+    #[serde(rename = "empty_folders")]
+    empty_directories: bool,
     /// The paths that couldn't be removed. Their parent directories are skipped without another
     /// error message.
     #[serde(rename = "kept")]
     failed: Vec<String>,
 }
 
-impl FileWork for Rm {
+impl FileOperation for Rm {
     const NAME: &'static str = "rm";
 
     fn start(
@@ -48,11 +49,11 @@ impl FileWork for Rm {
         let options = parse(Self::NAME, arguments, &supported, "I", context)?;
         self.recursive = options.has('r') || options.has('R');
         self.verbose = options.has('v');
-        self.empty_folders = options.has('d');
+        self.empty_directories = options.has('d');
 
         // Whichever of `-f` and `-i` comes last wins.
         let last = options
-            .given
+            .occurrences
             .iter()
             .rfind(|(letter, _)| "fi".contains(*letter))
             .map(|(letter, _)| *letter);
@@ -60,7 +61,7 @@ impl FileWork for Rm {
         self.interactive = last == Some('i');
 
         if options.operands.is_empty() && !options.has('f') {
-            return Err(missing_operand(Self::NAME, "operand", context));
+            return Err(report_missing_operand(Self::NAME, "operand", context));
         }
         Ok(options
             .operands
@@ -69,7 +70,7 @@ impl FileWork for Rm {
             .collect())
     }
 
-    fn question(
+    fn confirmation_prompt(
         &self,
         file: &str,
         is_at_terminal: bool,
@@ -79,7 +80,7 @@ impl FileWork for Rm {
             .files()
             .find(&context.resolve(file), &context.user)
             .ok()?;
-        if self.force || (entry.is_folder() && !self.removes_folders()) {
+        if self.force || (entry.is_directory() && !self.removes_directories()) {
             return None;
         }
 
@@ -89,7 +90,7 @@ impl FileWork for Rm {
             .then(|| format!("rm: remove {protected}{} ‘{file}’? ", file_type(entry)))
     }
 
-    fn work(&mut self, file: &str, context: &mut ProgramContext) -> Result<(), String> {
+    fn apply(&mut self, file: &str, context: &mut ProgramContext) -> Result<(), String> {
         let path = context.resolve(file);
         let user = context.user.clone();
         let prefix = format!("{file}/");
@@ -101,54 +102,54 @@ impl FileWork for Rm {
                 "refusing to remove ‘.’ or ‘..’ directory: skipping ‘{file}’"
             ));
         }
-        if path.parts().is_empty() {
+        if path.components().is_empty() {
             return Err("it is dangerous to operate recursively on ‘/’\n\
                         rm: use --no-preserve-root to override this failsafe"
                 .to_owned());
         }
 
         let entry = context.files().find(&path, &user).cloned();
-        let is_folder = entry.as_ref().is_ok_and(Entry::is_folder);
+        let is_directory = entry.as_ref().is_ok_and(Entry::is_directory);
         let result = match entry {
-            Ok(_) if is_folder && !self.removes_folders() => Err(FileError::IsAFolder),
+            Ok(_) if is_directory && !self.removes_directories() => Err(FileError::IsADirectory),
             Ok(_) => context.files_mut().remove_as(&path, &user),
             Err(error) => Err(error),
         };
         if let Err(error) = result {
             let reason = match error {
-                FileError::Missing | FileError::NotAFolder if self.force => return Ok(()),
-                FileError::IsAFolder if self.removes_folders() => "Directory not empty",
-                _ => wording::linux(error),
+                FileError::Missing | FileError::NotADirectory if self.force => return Ok(()),
+                FileError::IsADirectory if self.removes_directories() => "Directory not empty",
+                _ => wording::linux_error(error),
             };
             self.failed.push(file.into());
             return Err(format!("cannot remove ‘{file}’: {reason}"));
         }
 
-        if self.verbose && is_folder {
-            context.line(&format!("removed directory: ‘{file}’"));
+        if self.verbose && is_directory {
+            context.print_line(&format!("removed directory: ‘{file}’"));
         } else if self.verbose {
-            context.line(&format!("removed ‘{file}’"));
+            context.print_line(&format!("removed ‘{file}’"));
         }
         Ok(())
     }
 }
 
 impl Rm {
-    fn removes_folders(&self) -> bool {
-        self.recursive || self.empty_folders
+    fn removes_directories(&self) -> bool {
+        self.recursive || self.empty_directories
     }
 
     /// Returns the paths to remove for one operand, with each directory after its contents.
     fn expand_operand(&self, file: &str, context: &ProgramContext) -> Vec<String> {
         let path = context.resolve(file);
-        if !self.recursive || path.parts().is_empty() || is_dot_or_dot_dot(file) {
+        if !self.recursive || path.components().is_empty() || is_dot_or_dot_dot(file) {
             return vec![file.to_owned()];
         }
 
         let parent = file.trim_end_matches('/');
         let mut paths = Vec::new();
-        for descendant in context.files().below(&path).iter().rev() {
-            let relative = descendant.parts()[path.parts().len()..].join("/");
+        for descendant in context.files().descendants(&path).iter().rev() {
+            let relative = descendant.components()[path.components().len()..].join("/");
             paths.push(format!("{parent}/{relative}"));
         }
         paths.push(file.to_owned());
@@ -166,7 +167,7 @@ fn is_dot_or_dot_dot(path: &str) -> bool {
 
 /// Describes an entry for the confirmation prompt.
 fn file_type(entry: &Entry) -> &'static str {
-    if entry.is_folder() {
+    if entry.is_directory() {
         "directory"
     } else if entry.size() == 0 {
         "regular empty file"

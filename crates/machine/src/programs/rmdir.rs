@@ -6,7 +6,7 @@ use crate::{
     files::FileError,
     kernel::context::ProgramContext,
     support::{
-        each_file::{FileWork, missing_operand},
+        each_file::{FileOperation, report_missing_operand},
         options::{flag, parse},
         wording,
     },
@@ -18,7 +18,7 @@ pub struct Rmdir {
     verbose: bool,
 }
 
-impl FileWork for Rmdir {
+impl FileOperation for Rmdir {
     const NAME: &'static str = "rmdir";
 
     fn start(
@@ -31,31 +31,31 @@ impl FileWork for Rmdir {
         self.with_parents = options.has('p');
         self.verbose = options.has('v');
         if options.operands.is_empty() {
-            return Err(missing_operand(Self::NAME, "operand", context));
+            return Err(report_missing_operand(Self::NAME, "operand", context));
         }
         Ok(options.operands)
     }
 
-    fn work(&mut self, file: &str, context: &mut ProgramContext) -> Result<(), String> {
+    fn apply(&mut self, file: &str, context: &mut ProgramContext) -> Result<(), String> {
         let mut name = file.trim_end_matches('/');
         loop {
             if self.verbose {
-                context.line(&format!("rmdir: removing directory, ‘{name}’"));
+                context.print_line(&format!("rmdir: removing directory, ‘{name}’"));
             }
 
             let path = context.resolve(name);
             let user = context.user.clone();
             let files = context.files_mut();
             let result = match files.find(&path, &user) {
-                Ok(entry) if !entry.is_folder() => Err(FileError::NotAFolder),
+                Ok(entry) if !entry.is_directory() => Err(FileError::NotADirectory),
                 Ok(_) => files.remove_as(&path, &user),
                 Err(error) => Err(error),
             };
             if let Err(error) = result {
-                let reason = if error == FileError::IsAFolder {
+                let reason = if error == FileError::IsADirectory {
                     "Directory not empty"
                 } else {
-                    wording::linux(error)
+                    wording::linux_error(error)
                 };
                 return Err(format!("failed to remove ‘{name}’: {reason}"));
             }

@@ -5,7 +5,7 @@ use serde::{Deserialize, Serialize};
 use crate::{
     kernel::{context::ProgramContext, run::SimpleProgram},
     support::options::{flag, parse},
-    system::packages::{Package, of_system},
+    system::packages::{Package, preinstalled_packages},
 };
 
 #[derive(Clone, Debug, Default, PartialEq, Serialize, Deserialize)]
@@ -22,12 +22,12 @@ impl SimpleProgram for Rpm {
             return context.report_unsupported("rpm without -q");
         }
 
-        let packages: Vec<Package> = context.packages().collect();
+        let packages: Vec<Package> = context.installed_packages().collect();
         let mut installed: Vec<(&str, String)> = packages
             .iter()
             .map(|package| (package.name, package.full_name()))
             .collect();
-        for (name, version) in of_system(context) {
+        for (name, version) in preinstalled_packages(context) {
             installed.push((name, format!("{name}-{version}.x86_64")));
         }
 
@@ -35,13 +35,13 @@ impl SimpleProgram for Rpm {
             for (name, full_name) in &installed {
                 let matches = |pattern: &String| name.contains(pattern.trim_matches('*'));
                 if options.operands.is_empty() || options.operands.iter().any(matches) {
-                    context.line(full_name);
+                    context.print_line(full_name);
                 }
             }
             return 0;
         }
         if options.operands.is_empty() {
-            context.error_line("rpm: no arguments given for query");
+            context.print_error_line("rpm: no arguments given for query");
             return 1;
         }
 
@@ -52,7 +52,7 @@ impl SimpleProgram for Rpm {
                 .iter()
                 .find(|(name, full_name)| name == query || full_name == query)
             else {
-                context.line(&format!("package {query} is not installed"));
+                context.print_line(&format!("package {query} is not installed"));
                 missing_count += 1;
                 continue;
             };
@@ -61,10 +61,10 @@ impl SimpleProgram for Rpm {
             {
                 for path in package.paths() {
                     let path = context.files().style().display(&path);
-                    context.line(&path);
+                    context.print_line(&path);
                 }
             } else {
-                context.line(full_name);
+                context.print_line(full_name);
             }
         }
         missing_count

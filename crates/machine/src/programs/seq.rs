@@ -47,10 +47,10 @@ impl Run for Seq {
         match event {
             Event::Started(arguments) => {
                 if let Err(status) = self.start(&arguments, context) {
-                    return Outcome::Ended(status);
+                    return Outcome::Exited(status);
                 }
             }
-            Event::Interrupt => return Outcome::Ended(INTERRUPTED),
+            Event::Interrupt => return Outcome::Exited(INTERRUPTED),
             _ => {}
         }
         self.print_batch(context)
@@ -84,7 +84,7 @@ impl Seq {
             .collect();
 
         if let Err(message) = self.configure(&options, &numbers) {
-            context.error_line(&format!("seq: {message}"));
+            context.print_error_line(&format!("seq: {message}"));
             return Err(1);
         }
         Ok(())
@@ -137,11 +137,11 @@ impl Seq {
         let Some((prefix, rest)) = format.split_once('%') else {
             return Err(format!("format ‘{format}’ has no % directive"));
         };
-        let (conversion, suffix) = Conversion::read(rest, || 0);
+        let (conversion, suffix) = Conversion::parse(rest, || 0);
         if conversion.is_too_wide() {
             return Err(format!("{TOO_WIDE} are not supported"));
         }
-        match conversion.letter {
+        match conversion.specifier {
             'f' | 'g' => {}
             '\0' => return Err(format!("format ‘{format}’ ends in %")),
             letter => return Err(format!("format ‘{format}’ has unknown %{letter} directive")),
@@ -164,11 +164,11 @@ impl Seq {
     }
 
     fn format_number(&self, number: i64, spec: &str) -> String {
-        let (mut conversion, _) = Conversion::read(spec, || 0);
-        if conversion.precision.is_none() || conversion.letter == 'g' {
+        let (mut conversion, _) = Conversion::parse(spec, || 0);
+        if conversion.precision.is_none() || conversion.specifier == 'g' {
             conversion.precision = Some(self.decimal_places);
         }
-        conversion.decimal(Decimal::from(number) * self.unit())
+        conversion.format_decimal(Decimal::from(number) * self.unit())
     }
 
     fn print_batch(&mut self, context: &mut ProgramContext) -> Outcome {
@@ -184,7 +184,7 @@ impl Seq {
                     output.push('\n');
                 }
                 context.print(&output);
-                return Outcome::Ended(0);
+                return Outcome::Exited(0);
             }
 
             if self.has_printed {

@@ -14,15 +14,15 @@ pub struct Service;
 impl SimpleProgram for Service {
     fn run(&self, arguments: &[String], context: &mut ProgramContext) -> i32 {
         let [name, command, ..] = arguments else {
-            context.error_line(USAGE);
+            context.print_error_line(USAGE);
             return 1;
         };
 
         let unit = format!("{name}.service");
-        context.error_line(&format!("Redirecting to /bin/systemctl {command} {unit}"));
+        context.print_error_line(&format!("Redirecting to /bin/systemctl {command} {unit}"));
         let command_line = ["systemctl".to_owned(), command.clone(), unit];
         launch::start(&command_line, None, Vec::new(), context, |name, error| {
-            format!("service: {name}: {}", error.words())
+            format!("service: {name}: {}", error.message())
         })
     }
 }

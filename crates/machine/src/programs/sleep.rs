@@ -13,7 +13,7 @@ use crate::{
     },
     support::{
         decimal::Decimal,
-        duration::{in_micros, seconds},
+        duration::{parse_seconds, seconds_to_micros},
         options::parse,
     },
 };
@@ -33,15 +33,15 @@ impl Run for Sleep {
     fn handle(&mut self, event: Event, context: &mut ProgramContext) -> Outcome {
         match event {
             Event::Started(arguments) => match total_micros(&arguments, context) {
-                Ok(0) => Outcome::Ended(0),
+                Ok(0) => Outcome::Exited(0),
                 Ok(micros) => {
                     self.until = context.now().plus_micros(micros);
                     Outcome::Running
                 }
-                Err(status) => Outcome::Ended(status),
+                Err(status) => Outcome::Exited(status),
             },
-            Event::Interrupt => Outcome::Ended(INTERRUPTED),
-            Event::Time if context.now() >= self.until => Outcome::Ended(0),
+            Event::Interrupt => Outcome::Exited(INTERRUPTED),
+            Event::Time if context.now() >= self.until => Outcome::Exited(0),
             _ => Outcome::Running,
         }
     }
@@ -57,7 +57,7 @@ fn total_micros(arguments: &[String], context: &mut ProgramContext) -> Result<u6
 
     let mut total: Decimal = 0;
     for duration in &durations {
-        let Some(length) = seconds(duration).filter(|length| *length >= 0) else {
+        let Some(length) = parse_seconds(duration).filter(|length| *length >= 0) else {
             return Err(usage_error(
                 &format!("invalid time interval ‘{duration}’"),
                 context,
@@ -65,11 +65,11 @@ fn total_micros(arguments: &[String], context: &mut ProgramContext) -> Result<u6
         };
         total = total.saturating_add(length);
     }
-    Ok(in_micros(total))
+    Ok(seconds_to_micros(total))
 }
 
 fn usage_error(message: &str, context: &mut ProgramContext) -> i32 {
-    context.error_line(&format!(
+    context.print_error_line(&format!(
         "sleep: {message}\nTry 'sleep --help' for more information."
     ));
     1

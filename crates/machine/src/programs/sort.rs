@@ -113,22 +113,22 @@ impl Filter for Sort {
         let options = parse(Self::NAME, arguments, OPTIONS, UNSUPPORTED_OPTIONS, context)
             .map_err(|_| EXIT_ERROR)?;
         if let Err(message) = self.configure(&options) {
-            context.error_line(&format!("sort: {message}"));
+            context.print_error_line(&format!("sort: {message}"));
             return Err(EXIT_ERROR);
         }
-        self.by_bytes = collation::is_by_bytes(context);
+        self.by_bytes = collation::uses_byte_order(context);
 
         // The real `sort` checks that every file is readable before it starts.
         for file in options.operands.iter().filter(|file| *file != "-") {
             if let Err(error) = context.read(file) {
-                let problem = if error == FileError::IsAFolder {
+                let problem = if error == FileError::IsADirectory {
                     "read failed"
                 } else {
                     "cannot read"
                 };
-                context.error_line(&format!(
+                context.print_error_line(&format!(
                     "sort: {problem}: {file}: {}",
-                    wording::linux(error)
+                    wording::linux_error(error)
                 ));
                 return Err(EXIT_ERROR);
             }
@@ -136,15 +136,15 @@ impl Filter for Sort {
         Ok(options.operands)
     }
 
-    fn begin(&mut self, file: Option<&str>, _context: &mut ProgramContext) {
+    fn start_input(&mut self, file: Option<&str>, _context: &mut ProgramContext) {
         self.file = file.unwrap_or("-").to_owned();
     }
 
-    fn take(&mut self, bytes: &[u8], context: &mut ProgramContext) -> Wants {
+    fn process(&mut self, bytes: &[u8], context: &mut ProgramContext) -> Wants {
         self.buffer.add(bytes, Self::NAME, context)
     }
 
-    fn end(&mut self, _context: &mut ProgramContext) {
+    fn end_input(&mut self, _context: &mut ProgramContext) {
         // Keep an unterminated last line from running into the next file's first line.
         let bytes = &mut self.buffer.bytes.0;
         if bytes.last().is_some_and(|last| *last != b'\n') {
@@ -177,12 +177,12 @@ impl Filter for Sort {
         let sorted: Vec<u8> = lines.iter().flat_map(|line| line.text).copied().collect();
         match &self.output_file {
             None => context.write(&sorted),
-            Some(file) => match context.open(file, false) {
+            Some(file) => match context.open_output(file, false) {
                 Ok(sink) => context.write_to(&sink, &sorted),
                 Err(error) => {
-                    context.error_line(&format!(
+                    context.print_error_line(&format!(
                         "sort: open failed: {file}: {}",
-                        wording::linux(error)
+                        wording::linux_error(error)
                     ));
                     return EXIT_ERROR;
                 }
@@ -218,12 +218,16 @@ impl Sort {
 
         // The global ordering options apply to every key that has none of its own.
         let order: String = options
-            .given
+            .occurrences
             .iter()
             .map(|(letter, _)| *letter)
             .filter(|letter| is_ordering_option(*letter))
             .collect();
-        for (_, spec) in options.given.iter().filter(|(letter, _)| *letter == 'k') {
+        for (_, spec) in options
+            .occurrences
+            .iter()
+            .filter(|(letter, _)| *letter == 'k')
+        {
             let mut key = Key::parse(spec)?;
             if key.order.is_empty() {
                 key.order.clone_from(&order);
@@ -289,7 +293,7 @@ impl Sort {
 
         if reports_disorder {
             let line = String::from_utf8_lossy(lines[index + 1].text);
-            context.error(&format!(
+            context.print_error(&format!(
                 "sort: {}:{}: disorder: {line}",
                 self.file,
                 index + 2
@@ -368,7 +372,7 @@ impl Key {
     fn rank(&self, text: &[u8], by_bytes: bool) -> Rank {
         let has = |letter| self.order.contains(letter);
         if has('n') || has('h') {
-            let (number, rest) = decimal::read(text);
+            let (number, rest) = decimal::parse_prefix(text);
             let magnitude = if has('h') && number != 0 {
                 suffix_magnitude(rest)
             } else {
@@ -390,7 +394,7 @@ impl Key {
         if by_bytes {
             Rank::Bytes(text)
         } else {
-            Rank::Text(collation::place(&String::from_utf8_lossy(&text)))
+            Rank::Text(collation::collation_key(&String::from_utf8_lossy(&text)))
         }
     }
 }

@@ -134,10 +134,10 @@ impl Run for Ssh {
                 context.print("\n");
                 reject_host_key(context)
             }
-            Event::Interrupt => Outcome::Ended(INTERRUPTED),
+            Event::Interrupt => Outcome::Exited(INTERRUPTED),
             Event::Bytes(_)
             | Event::Time
-            | Event::ProgramsEnded(_)
+            | Event::ChildrenExited(_)
             | Event::File(_)
             | Event::Job(_) => Outcome::Running,
         }
@@ -162,13 +162,13 @@ impl Interactive for Ssh {
 impl Ssh {
     fn start(&mut self, arguments: &[String], context: &mut ProgramContext) -> Outcome {
         let Some(options) = Options::parse(arguments) else {
-            context.error_line(USAGE);
+            context.print_error_line(USAGE);
             return fail(context, "usage");
         };
         if let Some(key) = options.key
             && context.read(key).is_err()
         {
-            context.error_line(&format!(
+            context.print_error_line(&format!(
                 "Warning: Identity file {key} not accessible: No such file or directory."
             ));
         }
@@ -188,13 +188,13 @@ impl Ssh {
         if laptop.files.read(&known_hosts, &laptop.user).is_ok() {
             return self.connect(context);
         }
-        context.error_line(&format!(
+        context.print_error_line(&format!(
             "The authenticity of host '{host} ({host})' can't be established."
         ));
-        context.error_line(&format!(
+        context.print_error_line(&format!(
             "ED25519 key fingerprint is {HOST_KEY_FINGERPRINT}."
         ));
-        context.error_line("This key is not known by any other names");
+        context.print_error_line("This key is not known by any other names");
         Outcome::Running
     }
 
@@ -215,7 +215,7 @@ impl Ssh {
 
     /// Saves the host key in `known_hosts` and continues connecting.
     fn accept_host_key(&self, context: &mut ProgramContext) -> Outcome {
-        context.error_line(&format!(
+        context.print_error_line(&format!(
             "Warning: Permanently added '{LINUX_ADDRESS}' (ED25519) to the list of known hosts."
         ));
         let line = format!("{LINUX_ADDRESS} {HOST_KEY}\n");
@@ -236,14 +236,14 @@ impl Ssh {
 
         if let Some((key, mode)) = &self.unprotected_key {
             let rule = "@".repeat(59);
-            context.error_line(&format!(
+            context.print_error_line(&format!(
                 "{rule}\n@         WARNING: UNPROTECTED PRIVATE KEY FILE!          @\n{rule}\n\
                  Permissions 0{mode:03o} for '{key}' are too open.\n\
                  It is required that your private key files are NOT accessible by others.\n\
                  This private key will be ignored.\nLoad key \"{key}\": bad permissions"
             ));
         }
-        context.error_line("Permission denied (publickey,gssapi-keyex,gssapi-with-mic).");
+        context.print_error_line("Permission denied (publickey,gssapi-keyex,gssapi-with-mic).");
         let reason = if self.unprotected_key.is_some() {
             "unprotected-key"
         } else {
@@ -274,18 +274,18 @@ fn has_valid_credentials(options: &Options, context: &ProgramContext) -> bool {
 }
 
 fn reject_host_key(context: &mut ProgramContext) -> Outcome {
-    context.error_line("Host key verification failed.");
+    context.print_error_line("Host key verification failed.");
     fail(context, "host-key")
 }
 
 fn report_unreachable(host: &str, context: &mut ProgramContext) -> Outcome {
     if host.parse::<std::net::Ipv4Addr>().is_ok() {
-        context.error_line(&format!(
+        context.print_error_line(&format!(
             "ssh: connect to host {host} port 22: Connection timed out"
         ));
         fail(context, "timed-out")
     } else {
-        context.error_line(&format!(
+        context.print_error_line(&format!(
             "ssh: Could not resolve hostname {host}: Name or service not known"
         ));
         fail(context, "no-such-host")
@@ -296,6 +296,6 @@ fn report_unreachable(host: &str, context: &mut ProgramContext) -> Outcome {
 fn fail(context: &mut ProgramContext, reason: &'static str) -> Outcome {
     context
         .console
-        .report(ToolEvent::refused("ssh", "ssh", reason));
-    Outcome::Ended(EXIT_ERROR)
+        .report(ToolEvent::rejected("ssh", "ssh", reason));
+    Outcome::Exited(EXIT_ERROR)
 }

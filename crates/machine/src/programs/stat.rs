@@ -7,8 +7,8 @@ use crate::{
     files::Entry,
     kernel::{context::ProgramContext, run::SimpleProgram},
     support::{
-        each_file::missing_operand,
-        escapes::{Reader, unescape},
+        each_file::report_missing_operand,
+        escapes::{EscapeDialect, unescape},
         options::{parse, value},
         permissions, wording,
     },
@@ -22,19 +22,19 @@ pub struct Stat;
 
 impl SimpleProgram for Stat {
     fn run(&self, arguments: &[String], context: &mut ProgramContext) -> i32 {
-        let supported = [value('c', "format"), value('p', "printf").only_named()];
+        let supported = [value('c', "format"), value('p', "printf").long_only()];
         let options = match parse("stat", arguments, &supported, UNSUPPORTED_OPTIONS, context) {
             Ok(options) => options,
             Err(status) => return status,
         };
         if options.operands.is_empty() {
-            return missing_operand("stat", "operand", context);
+            return report_missing_operand("stat", "operand", context);
         }
-        let Some((letter, format)) = options.given.last() else {
+        let Some((letter, format)) = options.occurrences.last() else {
             return context.report_unsupported("stat without a format option (try -c '%a %n')");
         };
         let format = match letter {
-            'p' => String::from_utf8_lossy(&unescape(format, Reader::Code).0).into_owned(),
+            'p' => String::from_utf8_lossy(&unescape(format, EscapeDialect::Format).0).into_owned(),
             _ => format!("{format}\n"),
         };
 
@@ -49,9 +49,9 @@ impl SimpleProgram for Stat {
                     }
                 },
                 Err(error) => {
-                    context.error_line(&format!(
+                    context.print_error_line(&format!(
                         "stat: cannot stat ‘{file}’: {}",
-                        wording::linux(error)
+                        wording::linux_error(error)
                     ));
                     status = 1;
                 }
@@ -80,20 +80,17 @@ fn format_entry(
             'a' => format!("{:o}", entry.mode),
             'A' => format!(
                 "{}{}",
-                if entry.is_folder() { 'd' } else { '-' },
-                permissions::shown(entry.mode)
+                if entry.is_directory() { 'd' } else { '-' },
+                permissions::format_mode(entry.mode)
             ),
-            'F' if entry.is_folder() => "directory".to_owned(),
+            'F' if entry.is_directory() => "directory".to_owned(),
             'F' if entry.size() == 0 => "regular empty file".to_owned(),
             'F' => "regular file".to_owned(),
             'n' => file.to_owned(),
             'N' => format!("‘{file}’"),
             's' => entry.size().to_string(),
             'U' | 'G' => entry.owner.clone(),
-            'u' | 'g' => context
-                .user_number(&entry.owner)
-                .unwrap_or_default()
-                .to_string(),
+            'u' | 'g' => context.uid_of(&entry.owner).unwrap_or_default().to_string(),
             'Y' => entry.modified.format("%s"),
             'y' => entry.modified.format("%F %T.000000000 +0000"),
             other => return Err(other),

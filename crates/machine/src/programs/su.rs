@@ -32,13 +32,13 @@ impl Run for Su {
     fn handle(&mut self, event: Event, context: &mut ProgramContext) -> Outcome {
         match event {
             Event::Started(arguments) => start(&arguments, context),
-            Event::ProgramsEnded(status) => Outcome::Ended(status),
+            Event::ChildrenExited(status) => Outcome::Exited(status),
             Event::Line(_) | Event::EndOfInput => {
-                context.error_line("\nsu: Authentication failure");
-                context.refuse("su", "permission-denied");
-                Outcome::Ended(1)
+                context.print_error_line("\nsu: Authentication failure");
+                context.report_rejection("su", "permission-denied");
+                Outcome::Exited(1)
             }
-            _ => Outcome::Ended(INTERRUPTED),
+            _ => Outcome::Exited(INTERRUPTED),
         }
     }
 }
@@ -52,7 +52,7 @@ fn start(arguments: &[String], context: &mut ProgramContext) -> Outcome {
     ];
     let options = match parse("su", arguments, &supported, "fgGs", context) {
         Ok(options) => options,
-        Err(status) => return Outcome::Ended(status),
+        Err(status) => return Outcome::Exited(status),
     };
 
     // A lone `-` means the same as `-l`.
@@ -60,9 +60,9 @@ fn start(arguments: &[String], context: &mut ProgramContext) -> Outcome {
         options.operands.iter().partition(|operand| *operand == "-");
     let is_login = options.has('l') || !dashes.is_empty();
     let user = names.first().map_or("root", |name| name).to_owned();
-    if context.user_number(&user).is_none() {
-        context.error_line(&format!("su: user {user} does not exist"));
-        return Outcome::Ended(1);
+    if context.uid_of(&user).is_none() {
+        context.print_error_line(&format!("su: user {user} does not exist"));
+        return Outcome::Exited(1);
     }
     if context.user != "root" {
         // Wait at the password prompt.
@@ -73,12 +73,12 @@ fn start(arguments: &[String], context: &mut ProgramContext) -> Outcome {
         context.variables.clear();
         context.derived = Value::default();
         context.clear_env = false;
-        context.folder = context.machine().home_of(&user);
+        context.directory = context.machine().home_of(&user);
     }
     let shell = match options.get('c') {
         Some(command) => Shell::for_script("bash", command, context),
-        None if is_login => Shell::for_user(context),
-        None => Shell::for_lines(context),
+        None if is_login => Shell::user_login(context),
+        None => Shell::interactive(context),
     };
     context.start_shell(shell, Vec::new(), Some(user));
     Outcome::Running

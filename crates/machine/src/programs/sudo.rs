@@ -51,8 +51,8 @@ impl SimpleProgram for Sudo {
             };
         let mut variables = take_assignments(&mut options.operands);
         let user = options.get('u').unwrap_or("root").to_owned();
-        if context.user_number(&user).is_none() {
-            context.error_line(&format!(
+        if context.uid_of(&user).is_none() {
+            context.print_error_line(&format!(
                 "sudo: unknown user: {user}\nsudo: unable to initialize policy plugin"
             ));
             return 1;
@@ -77,8 +77,8 @@ impl SimpleProgram for Sudo {
             if options.has('k') || options.has('v') {
                 return 0;
             }
-            context.error_line(USAGE);
-            context.refuse("sudo", "usage");
+            context.print_error_line(USAGE);
+            context.report_rejection("sudo", "usage");
             return 1;
         }
 
@@ -119,11 +119,11 @@ fn start_shell(
     context.variables = variables;
     let is_login = options.has('i');
     if is_login {
-        context.folder = context.machine().home_of(&user);
+        context.directory = context.machine().home_of(&user);
     }
     let shell = match &options.operands[..] {
-        [] if is_login => Shell::for_user(context),
-        [] => Shell::for_lines(context),
+        [] if is_login => Shell::user_login(context),
+        [] => Shell::interactive(context),
         command => Shell::for_script("bash", &command.join(" "), context),
     };
     context.start_shell(shell, Vec::new(), Some(user));

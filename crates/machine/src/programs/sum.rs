@@ -16,7 +16,7 @@ use crate::{
 
 const MD5_BITS: usize = 128;
 
-/// `md5sum` if `BITS` is 128, and `sha256sum` if it's 256.
+/// `md5sum` if `BITS_RANGE` is 128, and `sha256sum` if it's 256.
 #[derive(Clone, Debug, Default, PartialEq, Serialize, Deserialize)]
 pub struct Sum<const BITS: usize> {
     /// Whether the input is a list of checksums to verify (`-c`).
@@ -52,8 +52,8 @@ impl<const BITS: usize> Filter for Sum<BITS> {
             flag('b', "binary"),
             flag('c', "check"),
             flag('t', "text"),
-            flag('q', "quiet").only_named(),
-            flag('s', "status").only_named(),
+            flag('q', "quiet").long_only(),
+            flag('s', "status").long_only(),
         ];
         let options = parse(Self::NAME, arguments, &supported, "w strict warn", context)?;
         self.checks = options.has('c');
@@ -63,21 +63,21 @@ impl<const BITS: usize> Filter for Sum<BITS> {
         Ok(options.operands)
     }
 
-    fn begin(&mut self, file: Option<&str>, _context: &mut ProgramContext) {
+    fn start_input(&mut self, file: Option<&str>, _context: &mut ProgramContext) {
         self.file = file.unwrap_or("-").to_owned();
     }
 
-    fn take(&mut self, bytes: &[u8], context: &mut ProgramContext) -> Wants {
+    fn process(&mut self, bytes: &[u8], context: &mut ProgramContext) -> Wants {
         self.buffer.add(bytes, Self::NAME, context)
     }
 
-    fn end(&mut self, context: &mut ProgramContext) {
+    fn end_input(&mut self, context: &mut ProgramContext) {
         let input = std::mem::take(&mut self.buffer.bytes.0);
         if self.checks {
             self.check(&String::from_utf8_lossy(&input), context);
         } else {
             let digest = Self::hex_digest(&input);
-            context.line(&format!("{digest} {}{}", self.mode_indicator, self.file));
+            context.print_line(&format!("{digest} {}{}", self.mode_indicator, self.file));
         }
     }
 
@@ -120,14 +120,17 @@ impl<const BITS: usize> Sum<BITS> {
                     "FAILED"
                 }
                 Err(error) => {
-                    context.error_line(&format!("{name}: {file}: {}", wording::linux(error)));
+                    context.print_error_line(&format!(
+                        "{name}: {file}: {}",
+                        wording::linux_error(error)
+                    ));
                     unreadable += 1;
                     "FAILED open or read"
                 }
             };
             let is_suppressed = self.is_silent || (self.is_quiet && verdict == "OK");
             if !is_suppressed {
-                context.line(&format!("{file}: {verdict}"));
+                context.print_line(&format!("{file}: {verdict}"));
             }
         }
         self.has_failed |= listed == 0 || mismatched + unreadable > 0;
@@ -139,7 +142,7 @@ impl<const BITS: usize> Sum<BITS> {
             } else {
                 &self.file
             };
-            context.error_line(&format!(
+            context.print_error_line(&format!(
                 "{name}: {file}: no properly formatted {algorithm} checksum lines found"
             ));
         }
@@ -149,7 +152,7 @@ impl<const BITS: usize> Sum<BITS> {
             } else {
                 "listed files"
             };
-            context.error_line(&format!(
+            context.print_error_line(&format!(
                 "{name}: WARNING: {unreadable} {files} could not be read"
             ));
         }
@@ -159,7 +162,7 @@ impl<const BITS: usize> Sum<BITS> {
             } else {
                 "computed checksums"
             };
-            context.error_line(&format!(
+            context.print_error_line(&format!(
                 "{name}: WARNING: {mismatched} {checksums} did NOT match"
             ));
         }

@@ -119,13 +119,13 @@ fn report_missing_service_name(command: &str, context: &mut ProgramContext) -> i
     if !SERVICE_COMMANDS.contains(&command) {
         return report_unknown_command(command, context);
     }
-    context.error_line("Too few arguments.");
-    context.refuse(command, "usage");
+    context.print_error_line("Too few arguments.");
+    context.report_rejection(command, "usage");
     1
 }
 
 fn report_unknown_command(command: &str, context: &mut ProgramContext) -> i32 {
-    context.error_line(&format!("Unknown operation '{command}'."));
+    context.print_error_line(&format!("Unknown operation '{command}'."));
     1
 }
 
@@ -134,7 +134,7 @@ fn list_units(shows_all: bool, context: &mut ProgramContext) {
     let width = if shows_all { 8 } else { 6 };
     let mut rows = Vec::new();
     for service in context.services() {
-        let (active, sub_state) = if context.machine().runs_since(service).is_some() {
+        let (active, sub_state) = if context.machine().running_since(service).is_some() {
             ("active", "running")
         } else if shows_all {
             ("inactive", "dead")
@@ -152,7 +152,7 @@ fn list_units(shows_all: bool, context: &mut ProgramContext) {
         "{:<24} LOAD   {:<width$} SUB     DESCRIPTION",
         "UNIT", "ACTIVE"
     );
-    context.line(&format!("{header}\n{}\n", rows.join("\n")));
+    context.print_line(&format!("{header}\n{}\n", rows.join("\n")));
 
     let count = rows.len();
     let hint = if shows_all {
@@ -160,7 +160,7 @@ fn list_units(shows_all: bool, context: &mut ProgramContext) {
     } else {
         " Pass --all to see loaded but inactive units, too."
     };
-    context.line(&format!(
+    context.print_line(&format!(
         "LOAD   = Reflects whether the unit definition was properly loaded.\n\
          ACTIVE = The high-level unit activation state, i.e. generalization of SUB.\n\
          SUB    = The low-level unit activation state, values depend on unit type.\n\n\
@@ -178,19 +178,19 @@ fn list_unit_files(context: &mut ProgramContext) {
     }
 
     let header = format!("{:<24} STATE   ", "UNIT FILE");
-    context.line(&format!("{header}\n{}\n", rows.join("\n")));
-    context.line(&format!("{} unit files listed.", rows.len()));
+    context.print_line(&format!("{header}\n{}\n", rows.join("\n")));
+    context.print_line(&format!("{} unit files listed.", rows.len()));
 }
 
 /// Runs `command` on one service and returns the exit status. `applies_now` is the `--now` option.
 fn run_command(command: &str, name: &str, applies_now: bool, context: &mut ProgramContext) -> i32 {
     let service = context.service(name);
-    let started_at = service.and_then(|service| context.machine().runs_since(service));
+    let started_at = service.and_then(|service| context.machine().running_since(service));
     match command {
         "start" | "stop" | "restart" | "enable" | "disable" => {}
         "status" => return print_status(name, service, started_at, context),
         "is-active" => {
-            context.line(match (service, started_at) {
+            context.print_line(match (service, started_at) {
                 (Some(_), Some(_)) => "active",
                 (Some(_), None) => "inactive",
                 (None, _) => "unknown",
@@ -203,13 +203,13 @@ fn run_command(command: &str, name: &str, applies_now: bool, context: &mut Progr
         }
         "is-enabled" => {
             let Some(service) = service else {
-                context.error_line(&format!(
+                context.print_error_line(&format!(
                     "Failed to get unit file state for {name}.service: No such file or directory"
                 ));
                 return 1;
             };
             let enabled = is_enabled(service, context);
-            context.line(enabled_label(enabled));
+            context.print_line(enabled_label(enabled));
             return i32::from(!enabled);
         }
         _ if UNSUPPORTED_COMMANDS.contains(&command) => {
@@ -219,22 +219,22 @@ fn run_command(command: &str, name: &str, applies_now: bool, context: &mut Progr
     }
 
     let Some(service) = service else {
-        context.error_line(&match command {
+        context.print_error_line(&match command {
             "stop" => format!("Failed to stop {name}.service: Unit {name}.service not loaded."),
             "enable" | "disable" => {
                 "Failed to execute operation: No such file or directory".to_owned()
             }
             _ => format!("Failed to {command} {name}.service: Unit not found."),
         });
-        context.refuse("systemctl", "no-such-service");
+        context.report_rejection("systemctl", "no-such-service");
         return EXIT_NOT_INSTALLED;
     };
     if context.user != "root" {
-        context.error_line(&format!(
+        context.print_error_line(&format!(
             "Failed to {command} {name}.service: Interactive authentication required.\n\
              See system logs and 'systemctl status {name}.service' for details."
         ));
-        context.refuse("systemctl", "permission-denied");
+        context.report_rejection("systemctl", "permission-denied");
         return EXIT_NO_PERMISSION;
     }
 
@@ -247,7 +247,7 @@ fn run_command(command: &str, name: &str, applies_now: bool, context: &mut Progr
     let should_run = command != "stop" && command != "disable";
     // Starting a service that's already running has no effect.
     if started_at.is_none() || !should_run || command == "restart" {
-        context.set_service(service, should_run);
+        context.set_service_running(service, should_run);
     }
     0
 }
@@ -262,7 +262,7 @@ fn symlink_path(service: &Service) -> String {
 }
 
 fn is_enabled(service: &Service, context: &ProgramContext) -> bool {
-    service.is_of_system()
+    service.is_system_service()
         || context
             .files()
             .find(&PathStyle::Linux.path(&symlink_path(service)), "root")
@@ -275,7 +275,7 @@ fn enabled_label(enabled: bool) -> &'static str {
 
 /// Creates or removes a service's symlink. The operating system's own services are always enabled.
 fn set_enabled(service: &Service, enabled: bool, context: &mut ProgramContext) {
-    if is_enabled(service, context) == enabled || service.is_of_system() {
+    if is_enabled(service, context) == enabled || service.is_system_service() {
         return;
     }
 
@@ -285,11 +285,11 @@ fn set_enabled(service: &Service, enabled: bool, context: &mut ProgramContext) {
         let contents = Contents::text(format!("[Unit]\nDescription={}\n", service.title));
         context.files_mut().put(&link, contents, "root", 0o644, now);
         let unit_path = format!("/usr/lib/systemd/system/{}.service", service.name);
-        context.error_line(&format!("Created symlink from {link} to {unit_path}."));
+        context.print_error_line(&format!("Created symlink from {link} to {unit_path}."));
     } else {
         // The service is enabled, so the link must exist.
         let _ = context.files_mut().remove(&PathStyle::Linux.path(&link));
-        context.error_line(&format!("Removed symlink {link}."));
+        context.print_error_line(&format!("Removed symlink {link}."));
     }
 }
 
@@ -300,25 +300,25 @@ fn print_status(
     context: &mut ProgramContext,
 ) -> i32 {
     let Some(service) = service else {
-        context.error_line(&format!("Unit {name}.service could not be found."));
+        context.print_error_line(&format!("Unit {name}.service could not be found."));
         return EXIT_STATUS_UNKNOWN;
     };
 
     let state = enabled_label(is_enabled(service, context));
-    let preset = enabled_label(service.is_of_system());
-    context.line(&format!("● {name}.service - {}", service.title));
-    context.line(&format!(
+    let preset = enabled_label(service.is_system_service());
+    context.print_line(&format!("● {name}.service - {}", service.title));
+    context.print_line(&format!(
         "   Loaded: loaded (/usr/lib/systemd/system/{name}.service; {state}; \
          vendor preset: {preset})"
     ));
 
     let Some(started_at) = started_at else {
-        context.line("   Active: inactive (dead)");
+        context.print_line("   Active: inactive (dead)");
         return EXIT_NOT_RUNNING;
     };
     let time = started_at.format("%a %F %T");
     let elapsed = format_elapsed((context.now().micros() - started_at.micros()) / 1_000_000);
-    context.line(&format!(
+    context.print_line(&format!(
         "   Active: active (running) since {time} UTC; {elapsed} ago"
     ));
 
@@ -329,7 +329,7 @@ fn print_status(
         ..
     }) = service.daemon
     {
-        context.line(&format!(
+        context.print_line(&format!(
             " Main PID: {pid} ({program})
    CGroup: /system.slice/{name}.service
            └─{pid} {command}"

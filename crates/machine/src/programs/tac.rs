@@ -33,11 +33,11 @@ impl Filter for Tac {
         Ok(options.operands)
     }
 
-    fn take(&mut self, bytes: &[u8], context: &mut ProgramContext) -> Wants {
+    fn process(&mut self, bytes: &[u8], context: &mut ProgramContext) -> Wants {
         self.buffer.add(bytes, Self::NAME, context)
     }
 
-    fn end(&mut self, context: &mut ProgramContext) {
+    fn end_input(&mut self, context: &mut ProgramContext) {
         let input = std::mem::take(&mut self.buffer).bytes.0;
         let lines: Vec<&[u8]> = input.split_inclusive(|byte| *byte == b'\n').rev().collect();
         context.write(&lines.concat());
@@ -47,12 +47,12 @@ impl Filter for Tac {
         i32::from(self.buffer.has_failed)
     }
 
-    fn complaint(&self, file: &str, error: FileError) -> (String, i32) {
+    fn read_error(&self, file: &str, error: FileError) -> (String, i32) {
         let message = match error {
-            FileError::IsAFolder => format!("{file}: read error: Invalid argument"),
+            FileError::IsADirectory => format!("{file}: read error: Invalid argument"),
             _ => format!(
                 "failed to open ‘{file}’ for reading: {}",
-                wording::linux(error)
+                wording::linux_error(error)
             ),
         };
         (message, 1)

@@ -69,7 +69,7 @@ impl Run for Tail {
             return outcome;
         }
         if filter.files.is_empty() {
-            context.error_line("tail: no files remaining");
+            context.print_error_line("tail: no files remaining");
             return outcome;
         }
         self.is_following = true;
@@ -79,7 +79,7 @@ impl Run for Tail {
 
 impl Filter for TailFilter {
     const NAME: &'static str = "tail";
-    const OPENS_FOLDERS: bool = true;
+    const OPENS_DIRECTORIES: bool = true;
 
     fn start(
         &mut self,
@@ -89,32 +89,33 @@ impl Filter for TailFilter {
         let extra_options = [
             flag('f', "follow"),
             flag('F', ""),
-            flag('r', "retry").only_named(),
+            flag('r', "retry").long_only(),
             value('s', "sleep-interval"),
         ];
         let (range, options) =
-            HeadTailRange::read(Self::NAME, arguments, &extra_options, "z", context)?;
+            HeadTailRange::parse(Self::NAME, arguments, &extra_options, "z", context)?;
         self.range = range;
         self.should_follow = (options.has('f') || options.has('F')) && !options.operands.is_empty();
         Ok(options.operands)
     }
 
-    fn begin(&mut self, file: Option<&str>, context: &mut ProgramContext) {
-        self.range.begin(file, context);
+    fn start_input(&mut self, file: Option<&str>, context: &mut ProgramContext) {
+        self.range.print_header(file, context);
         self.files.extend(file.map(|file| (file.to_owned(), 0)));
     }
 
-    fn take(&mut self, bytes: &[u8], context: &mut ProgramContext) -> Wants {
+    fn process(&mut self, bytes: &[u8], context: &mut ProgramContext) -> Wants {
         self.buffer.add(bytes, Self::NAME, context)
     }
 
-    fn end(&mut self, context: &mut ProgramContext) {
+    fn end_input(&mut self, context: &mut ProgramContext) {
         let input = std::mem::take(&mut self.buffer).bytes.0;
         let start = if self.range.sign == Some('+') {
             // `+N` starts at line or byte N, counting from 1.
-            self.range.first(self.range.count.saturating_sub(1), &input)
+            self.range
+                .head_end(self.range.count.saturating_sub(1), &input)
         } else {
-            self.range.last(&input)
+            self.range.tail_start(&input)
         };
         context.write(&input[start..]);
         if let Some((_, offset)) = self.files.last_mut() {
@@ -126,8 +127,8 @@ impl Filter for TailFilter {
         i32::from(self.buffer.has_failed)
     }
 
-    fn complaint(&self, file: &str, error: FileError) -> (String, i32) {
-        (wording::unreadable(file, error), 1)
+    fn read_error(&self, file: &str, error: FileError) -> (String, i32) {
+        (wording::read_error(file, error), 1)
     }
 }
 
@@ -138,7 +139,7 @@ impl TailFilter {
             let contents = context.read(file).unwrap_or_default();
             let appended = contents.get(*offset..).unwrap_or_default().to_vec();
             if !appended.is_empty() {
-                self.range.begin(Some(file), context);
+                self.range.print_header(Some(file), context);
                 context.write(&appended);
                 *offset += appended.len();
             }

@@ -30,10 +30,11 @@ impl Filter for Tee {
         let supported = [flag('a', "append"), flag('i', "ignore-interrupts")];
         let options = parse(Self::NAME, arguments, &supported, "p", context)?;
         for file in &options.operands {
-            match context.open(file, options.has('a')) {
+            match context.open_output(file, options.has('a')) {
                 Ok(sink) => self.sinks.push(sink),
                 Err(error) => {
-                    context.error_line(&format!("tee: {file}: {}", wording::linux(error)));
+                    context
+                        .print_error_line(&format!("tee: {file}: {}", wording::linux_error(error)));
                     self.has_failed = true;
                 }
             }
@@ -41,12 +42,12 @@ impl Filter for Tee {
         Ok(Vec::new())
     }
 
-    fn take(&mut self, bytes: &[u8], context: &mut ProgramContext) -> Wants {
+    fn process(&mut self, bytes: &[u8], context: &mut ProgramContext) -> Wants {
         context.write(bytes);
         for sink in &self.sinks {
             context.write_to(sink, bytes);
         }
-        Wants::More
+        Wants::MoreInput
     }
 
     fn finish(&mut self, _context: &mut ProgramContext) -> i32 {

@@ -34,7 +34,7 @@ pub struct Test;
 
 impl SimpleProgram for Test {
     fn run(&self, arguments: &[String], context: &mut ProgramContext) -> i32 {
-        status("test", arguments, context)
+        evaluate_condition("test", arguments, context)
     }
 }
 
@@ -45,9 +45,9 @@ pub struct Bracket;
 impl SimpleProgram for Bracket {
     fn run(&self, arguments: &[String], context: &mut ProgramContext) -> i32 {
         match arguments.split_last() {
-            Some((last, condition)) if last == "]" => status("[", condition, context),
+            Some((last, condition)) if last == "]" => evaluate_condition("[", condition, context),
             _ => {
-                context.complain("[: missing `]'");
+                context.print_shell_error("[: missing `]'");
                 EXIT_INVALID
             }
         }
@@ -56,7 +56,7 @@ impl SimpleProgram for Bracket {
 
 /// Evaluates a condition and returns the exit status: 0 if it's true, 1 if it's false, or 2 if it's
 /// invalid. `name` is the command to blame in error messages.
-pub fn status(name: &str, arguments: &[String], context: &mut ProgramContext) -> i32 {
+pub fn evaluate_condition(name: &str, arguments: &[String], context: &mut ProgramContext) -> i32 {
     let tree = if arguments.len() > MAX_ARGUMENTS {
         None
     } else {
@@ -69,7 +69,7 @@ pub fn status(name: &str, arguments: &[String], context: &mut ProgramContext) ->
     match result {
         Ok(is_true) => i32::from(!is_true),
         Err(TestError::Invalid(message)) => {
-            context.complain(&format!("{name}: {message}"));
+            context.print_shell_error(&format!("{name}: {message}"));
             EXIT_INVALID
         }
         Err(TestError::Unsupported(operator)) => {
@@ -124,9 +124,9 @@ fn unary_test(
         Unary::StringHasNonZeroLength => !operand.is_empty(),
         Unary::FileExists => exists(operand, context),
         Unary::FileExistsAndIsDir => {
-            is_root(operand, context) || entry_is(|entry, _| entry.is_folder())
+            is_root(operand, context) || entry_is(|entry, _| entry.is_directory())
         }
-        Unary::FileExistsAndIsRegularFile => entry_is(|entry, _| !entry.is_folder()),
+        Unary::FileExistsAndIsRegularFile => entry_is(|entry, _| !entry.is_directory()),
         Unary::FileExistsAndIsReadable => {
             entry_is(|entry, user| entry.allows(user, READ_PERMISSION))
         }
@@ -216,7 +216,7 @@ fn find_entry<'a>(path: &str, context: &'a ProgramContext) -> Option<&'a Entry> 
 fn exists(path: &str, context: &ProgramContext) -> bool {
     find_entry(path, context).is_some()
         || path == "/dev/null"
-        || context.is_random(path)
+        || context.is_random_device(path)
         || is_root(path, context)
 }
 

@@ -40,10 +40,10 @@ impl Interactive for Timeout {
 impl Run for Timeout {
     fn handle(&mut self, event: Event, context: &mut ProgramContext) -> Outcome {
         match event {
-            Event::Started(arguments) => Outcome::Ended(self.start(&arguments, context)),
-            Event::ProgramsEnded(status) => Outcome::Ended(status),
-            Event::Time if context.now() >= self.until => Outcome::Ended(EXIT_TIMED_OUT),
-            Event::Interrupt => Outcome::Ended(INTERRUPTED),
+            Event::Started(arguments) => Outcome::Exited(self.start(&arguments, context)),
+            Event::ChildrenExited(status) => Outcome::Exited(status),
+            Event::Time if context.now() >= self.until => Outcome::Exited(EXIT_TIMED_OUT),
+            Event::Interrupt => Outcome::Exited(INTERRUPTED),
             _ => Outcome::Running,
         }
     }
@@ -64,13 +64,13 @@ impl Timeout {
             return EXIT_ERROR;
         };
         if options.operands.len() < 2 {
-            context.error_line("Try 'timeout --help' for more information.");
+            context.print_error_line("Try 'timeout --help' for more information.");
             return EXIT_ERROR;
         }
 
         let time = &options.operands[0];
-        let Some(micros) = duration::micros_of(time) else {
-            context.error_line(&format!(
+        let Some(micros) = duration::parse_micros(time) else {
+            context.print_error_line(&format!(
                 "timeout: invalid time interval ‘{time}’\n\
                  Try 'timeout --help' for more information."
             ));
@@ -82,7 +82,10 @@ impl Timeout {
 
         let command = &options.operands[1..];
         launch::start(command, None, Vec::new(), context, |name, error| {
-            format!("timeout: failed to run command ‘{name}’: {}", error.words())
+            format!(
+                "timeout: failed to run command ‘{name}’: {}",
+                error.message()
+            )
         })
     }
 }

@@ -6,7 +6,7 @@ use crate::{
     files::FileError,
     kernel::context::ProgramContext,
     support::{
-        each_file::{FileWork, missing_operand},
+        each_file::{FileOperation, report_missing_operand},
         options::{flag, parse},
         wording,
     },
@@ -23,7 +23,7 @@ pub struct Touch {
     no_create: bool,
 }
 
-impl FileWork for Touch {
+impl FileOperation for Touch {
     const NAME: &'static str = "touch";
 
     fn start(
@@ -41,12 +41,12 @@ impl FileWork for Touch {
         )?;
         self.no_create = options.has('c');
         if options.operands.is_empty() {
-            return Err(missing_operand(Self::NAME, "file operand", context));
+            return Err(report_missing_operand(Self::NAME, "file operand", context));
         }
         Ok(options.operands)
     }
 
-    fn work(&mut self, file: &str, context: &mut ProgramContext) -> Result<(), String> {
+    fn apply(&mut self, file: &str, context: &mut ProgramContext) -> Result<(), String> {
         let path = context.resolve(file);
         let user = context.user.clone();
         let now = context.now();
@@ -64,6 +64,6 @@ impl FileWork for Touch {
             Err(FileError::Missing) => files.write_as(&path, Vec::new(), &user, now),
             Err(error) => Err(error),
         };
-        result.map_err(|error| format!("cannot touch ‘{file}’: {}", wording::linux(error)))
+        result.map_err(|error| format!("cannot touch ‘{file}’: {}", wording::linux_error(error)))
     }
 }

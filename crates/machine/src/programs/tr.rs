@@ -45,13 +45,13 @@ impl Filter for Tr {
         ];
         let options = parse(Self::NAME, arguments, &supported, "", context)?;
         if let Err(message) = self.configure(&options) {
-            context.error_line(&format!("tr: {message}"));
+            context.print_error_line(&format!("tr: {message}"));
             return Err(1);
         }
         Ok(Vec::new())
     }
 
-    fn take(&mut self, bytes: &[u8], context: &mut ProgramContext) -> Wants {
+    fn process(&mut self, bytes: &[u8], context: &mut ProgramContext) -> Wants {
         let mut output = Vec::with_capacity(bytes.len());
         for byte in bytes.iter().filter(|byte| !self.deleted.0.contains(byte)) {
             let translated = *self.table.0.get(usize::from(*byte)).unwrap_or(byte);
@@ -61,7 +61,7 @@ impl Filter for Tr {
             self.last = Some(translated);
         }
         context.write(&output);
-        Wants::More
+        Wants::MoreInput
     }
 }
 

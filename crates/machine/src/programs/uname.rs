@@ -52,14 +52,16 @@ impl SimpleProgram for Uname {
         ];
 
         let is_selected = |letter| {
-            options.has('a') || options.has(letter) || (options.given.is_empty() && letter == 's')
+            options.has('a')
+                || options.has(letter)
+                || (options.occurrences.is_empty() && letter == 's')
         };
         let selected: Vec<&str> = fields
             .iter()
             .filter(|(letter, _)| is_selected(*letter))
             .map(|(_, field)| *field)
             .collect();
-        context.line(&selected.join(" "));
+        context.print_line(&selected.join(" "));
         0
     }
 }

@@ -62,15 +62,18 @@ impl Filter for Uniq {
             context,
         )?;
         if let Err(message) = self.configure(&options) {
-            context.error_line(&format!("uniq: {message}"));
+            context.print_error_line(&format!("uniq: {message}"));
             return Err(1);
         }
 
         if let Some(file) = options.operands.get(1) {
-            match context.open(file, false) {
+            match context.open_output(file, false) {
                 Ok(sink) => self.output = Some(sink),
                 Err(error) => {
-                    context.error_line(&format!("uniq: {file}: {}", wording::linux(error)));
+                    context.print_error_line(&format!(
+                        "uniq: {file}: {}",
+                        wording::linux_error(error)
+                    ));
                     return Err(1);
                 }
             }
@@ -78,7 +81,7 @@ impl Filter for Uniq {
         Ok(options.operands.into_iter().take(1).collect())
     }
 
-    fn take(&mut self, bytes: &[u8], context: &mut ProgramContext) -> Wants {
+    fn process(&mut self, bytes: &[u8], context: &mut ProgramContext) -> Wants {
         let mut output = Vec::new();
         for line in bytes.split_inclusive(|byte| *byte == b'\n') {
             let line = line.strip_suffix(b"\n").unwrap_or(line);
@@ -90,7 +93,7 @@ impl Filter for Uniq {
             self.count += 1;
         }
         self.write(&output, context);
-        Wants::More
+        Wants::MoreInput
     }
 
     fn finish(&mut self, context: &mut ProgramContext) -> i32 {
@@ -100,10 +103,10 @@ impl Filter for Uniq {
         0
     }
 
-    fn complaint(&self, file: &str, error: FileError) -> (String, i32) {
+    fn read_error(&self, file: &str, error: FileError) -> (String, i32) {
         let message = match error {
-            FileError::IsAFolder => format!("error reading ‘{file}’"),
-            _ => format!("{file}: {}", wording::linux(error)),
+            FileError::IsADirectory => format!("error reading ‘{file}’"),
+            _ => format!("{file}: {}", wording::linux_error(error)),
         };
         (message, 1)
     }

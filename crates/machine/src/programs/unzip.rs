@@ -34,10 +34,10 @@ impl SimpleProgram for Unzip {
             .into_iter()
             .find(|file| context.read(file).is_ok())
         else {
-            context.error_line(&format!(
+            context.print_error_line(&format!(
                 "unzip:  cannot find or open {operand}, {operand}.zip or {operand}.ZIP."
             ));
-            context.refuse("unzip", "no-such-file");
+            context.report_rejection("unzip", "no-such-file");
             return EXIT_NOT_FOUND;
         };
         let Some((name, text)) = archive::member(&file, context) else {
@@ -45,7 +45,7 @@ impl SimpleProgram for Unzip {
         };
 
         let path = match options.get('d') {
-            Some(folder) => format!("{}/{name}", folder.trim_end_matches('/')),
+            Some(directory) => format!("{}/{name}", directory.trim_end_matches('/')),
             None => name,
         };
         if !options.has('o') && context.read(&path).is_ok() {
@@ -59,12 +59,12 @@ impl SimpleProgram for Unzip {
                 EXIT_WRITE_ERROR,
                 format!(
                     "error:  cannot create {path}\n        {}",
-                    wording::linux(error)
+                    wording::linux_error(error)
                 ),
             ),
         };
         if !options.has('q') {
-            context.line(&format!("Archive:  {file}\n{line}"));
+            context.print_line(&format!("Archive:  {file}\n{line}"));
         }
         status
     }

@@ -18,7 +18,7 @@ impl SimpleProgram for Uptime {
         let now = context.now();
         let elapsed_micros = now
             .micros()
-            .saturating_sub(context.machine().began.micros());
+            .saturating_sub(context.machine().start_time.micros());
         let total_minutes = INITIAL_UPTIME_MINUTES + elapsed_micros / MICROS_PER_MINUTE;
         let hours = total_minutes / 60 % 24;
         let minutes = total_minutes % 60;
@@ -34,7 +34,7 @@ impl SimpleProgram for Uptime {
             format!("{hours:>2}:{minutes:02}")
         };
         let clock = now.format("%T");
-        context.line(&format!(
+        context.print_line(&format!(
             " {clock} up {days}{time},  1 user,  load average: 0.00, 0.01, 0.00"
         ));
         0

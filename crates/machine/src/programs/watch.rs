@@ -14,7 +14,7 @@ use crate::{
         run::{Interactive, Run, View},
     },
     support::{
-        duration::micros_of,
+        duration::parse_micros,
         options::{flag, parse_before_command, value},
     },
 };
@@ -46,14 +46,14 @@ impl Run for Watch {
         match event {
             Event::Started(arguments) => match self.configure(&arguments, context) {
                 Ok(()) => self.refresh(context),
-                Err(status) => return Outcome::Ended(status),
+                Err(status) => return Outcome::Exited(status),
             },
             Event::Time if context.now() >= self.next_run => self.refresh(context),
-            Event::ProgramsEnded(_) => {
+            Event::ChildrenExited(_) => {
                 let delay = self.interval_micros.max(MIN_INTERVAL_MICROS);
                 self.next_run = context.now().plus_micros(delay);
             }
-            Event::Interrupt => return Outcome::Ended(0),
+            Event::Interrupt => return Outcome::Exited(0),
             _ => {}
         }
         Outcome::Running
@@ -66,12 +66,12 @@ impl Watch {
         let options =
             parse_before_command("watch", arguments, &supported, UNSUPPORTED_OPTIONS, context)?;
         let interval = options.get('n').unwrap_or("2");
-        let Some(micros) = micros_of(interval) else {
-            context.error_line(&format!("watch: failed to parse argument: '{interval}'"));
+        let Some(micros) = parse_micros(interval) else {
+            context.print_error_line(&format!("watch: failed to parse argument: '{interval}'"));
             return Err(1);
         };
         if options.operands.is_empty() {
-            context.error_line("\nUsage:\n watch [options] command");
+            context.print_error_line("\nUsage:\n watch [options] command");
             return Err(1);
         }
 
@@ -84,8 +84,8 @@ impl Watch {
     fn refresh(&self, context: &mut ProgramContext) {
         let tenths = self.interval_micros / MICROS_PER_TENTH_SECOND;
         let title = format!("Every {}.{}s: {}", tenths / 10, tenths % 10, self.command);
-        context.console.ask(Effect::Clear);
-        context.line(&format!(
+        context.console.emit(Effect::Clear);
+        context.print_line(&format!(
             "{title:<54.54}  {}\n",
             context.now().format("%a %b %e %T %Y")
         ));
@@ -97,7 +97,7 @@ impl Watch {
             format!("{{ {}\n}} </dev/null | cat", self.command),
         ];
         launch::start(&command, None, Vec::new(), context, |name, error| {
-            format!("watch: {name}: {}", error.words())
+            format!("watch: {name}: {}", error.message())
         });
     }
 }

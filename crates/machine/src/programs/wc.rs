@@ -38,7 +38,7 @@ pub struct Wc {
 
 impl Filter for Wc {
     const NAME: &'static str = "wc";
-    const OPENS_FOLDERS: bool = true;
+    const OPENS_DIRECTORIES: bool = true;
 
     fn start(
         &mut self,
@@ -68,14 +68,14 @@ impl Filter for Wc {
         Ok(options.operands)
     }
 
-    fn begin(&mut self, file: Option<&str>, _context: &mut ProgramContext) {
+    fn start_input(&mut self, file: Option<&str>, _context: &mut ProgramContext) {
         self.file = file
             .map(str::to_owned)
             .or_else(|| (self.operand_count > 0).then(|| "-".to_owned()));
         self.counts = [0; 5];
     }
 
-    fn take(&mut self, bytes: &[u8], _context: &mut ProgramContext) -> Wants {
+    fn process(&mut self, bytes: &[u8], _context: &mut ProgramContext) -> Wants {
         let text = String::from_utf8_lossy(bytes);
         let counts = [
             bytes.iter().filter(|byte| **byte == b'\n').count(),
@@ -85,10 +85,10 @@ impl Filter for Wc {
             text.lines().map(display_width).max().unwrap_or(0),
         ];
         accumulate(&mut self.counts, counts);
-        Wants::More
+        Wants::MoreInput
     }
 
-    fn end(&mut self, context: &mut ProgramContext) {
+    fn end_input(&mut self, context: &mut ProgramContext) {
         let file = self.file.take();
         self.print(self.counts, file.as_deref(), context);
         accumulate(&mut self.total, self.counts);
@@ -112,7 +112,7 @@ impl Wc {
             }
         }
         cells.extend(name.map(str::to_owned));
-        context.line(&cells.join(" "));
+        context.print_line(&cells.join(" "));
     }
 }
 
@@ -134,7 +134,7 @@ fn column_width(files: &[String], context: &ProgramContext) -> usize {
             return None;
         }
         match context.files().find(&context.resolve(file), &context.user) {
-            Ok(entry) if entry.is_folder() => None,
+            Ok(entry) if entry.is_directory() => None,
             Ok(entry) => Some(entry.size()),
             Err(_) => Some(0),
         }

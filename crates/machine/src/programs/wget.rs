@@ -7,7 +7,7 @@ use crate::{
     kernel::{context::ProgramContext, run::SimpleProgram},
     support::options::{flag, parse, value},
     system::{
-        internet::{Found, find, save, say_not_here},
+        internet::{Download, find, report_unsupported_url, save},
         packages::FILE_SIZE,
     },
 };
@@ -37,7 +37,7 @@ impl SimpleProgram for Wget {
             return EXIT_USAGE;
         };
         let Some(url) = options.operands.first() else {
-            context.error_line(
+            context.print_error_line(
                 "wget: missing URL\n\
                  Usage: wget [OPTION]... [URL]...\n\n\
                  Try `wget --help' for more options.",
@@ -45,15 +45,15 @@ impl SimpleProgram for Wget {
             return 1;
         };
         let response = find(url, context);
-        if matches!(response, Found::Unsupported) {
-            return say_not_here(url, context);
+        if matches!(response, Download::Unsupported) {
+            return report_unsupported_url(url, context);
         }
 
         let time = context.now().format("%F %T");
         let is_quiet = options.has('q') || options.has('\0');
         let log = |text: &str, context: &mut ProgramContext| {
             if !is_quiet {
-                context.error(text);
+                context.print_error(text);
             }
         };
         log(
@@ -66,12 +66,12 @@ impl SimpleProgram for Wget {
             ),
             context,
         );
-        let Found::Package(package) = response else {
+        let Download::Package(package) = response else {
             log(
                 &format!("403 Forbidden\n{time} ERROR 403: Forbidden.\n\n"),
                 context,
             );
-            context.refuse("wget", "no-such-file");
+            context.report_rejection("wget", "no-such-file");
             return EXIT_SERVER_ERROR;
         };
 
@@ -84,7 +84,7 @@ impl SimpleProgram for Wget {
                 &format!("200 OK\nLength: {FILE_SIZE} (1.9M) [binary/octet-stream]\n"),
                 context,
             );
-            context.error_line(&format!(
+            context.print_error_line(&format!(
                 "{name}: {reason}\n\nCannot write to ‘{name}’ ({reason})."
             ));
             return EXIT_IO_ERROR;
@@ -106,10 +106,10 @@ impl SimpleProgram for Wget {
 
 /// Names a download after the last segment of its URL, adding `.1`, `.2`, and so on if that name is
 /// taken.
-fn unused_file_name(folder: Option<&str>, url: &str, context: &ProgramContext) -> String {
+fn unused_file_name(directory: Option<&str>, url: &str, context: &ProgramContext) -> String {
     let file_name = url.rsplit('/').next().unwrap_or_default();
-    let base = match folder {
-        Some(folder) => format!("{}/{file_name}", folder.trim_end_matches('/')),
+    let base = match directory {
+        Some(directory) => format!("{}/{file_name}", directory.trim_end_matches('/')),
         None => file_name.to_owned(),
     };
 

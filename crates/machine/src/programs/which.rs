@@ -14,11 +14,11 @@ impl SimpleProgram for Which {
             .iter()
             .filter(|argument| !argument.starts_with('-'))
         {
-            if let Some(path) = context.path_of(name) {
-                context.line(&path);
+            if let Some(path) = context.program_path(name) {
+                context.print_line(&path);
             } else {
                 let search_path = context.variable("PATH").unwrap_or_default();
-                context.error_line(&format!("/usr/bin/which: no {name} in ({search_path})"));
+                context.print_error_line(&format!("/usr/bin/which: no {name} in ({search_path})"));
                 status = 1;
             }
         }

@@ -18,7 +18,7 @@ impl SimpleProgram for Who {
             "{:<8} pts/0        {time} ({LEARNER_ADDRESS})",
             machine.user
         );
-        context.line(&line);
+        context.print_line(&line);
         0
     }
 }

@@ -10,14 +10,14 @@ pub struct Whoami;
 impl SimpleProgram for Whoami {
     fn run(&self, arguments: &[String], context: &mut ProgramContext) -> i32 {
         if let Some(extra) = arguments.first() {
-            context.error_line(&format!(
+            context.print_error_line(&format!(
                 "whoami: extra operand ‘{extra}’\nTry 'whoami --help' for more information."
             ));
             return 1;
         }
 
         let user = context.user.clone();
-        context.line(&user);
+        context.print_line(&user);
         0
     }
 }

@@ -12,13 +12,13 @@ use crate::{
     kernel::{
         context::ProgramContext,
         launch,
-        launch::NotStarted,
+        launch::LaunchError,
         run::{INTERRUPTED, Interactive, Run},
         streams::Source,
     },
     support::{
         filter::{BufferedInput, Wants},
-        options::{flag, parse_before_command, perhaps, value},
+        options::{flag, optional_value, parse_before_command, value},
         wording,
     },
 };
@@ -65,29 +65,29 @@ impl Run for Xargs {
         match event {
             Event::Started(arguments) => match self.start(&arguments, context) {
                 Ok(()) => Outcome::Running,
-                Err(status) => Outcome::Ended(status),
+                Err(status) => Outcome::Exited(status),
             },
             Event::Bytes(bytes) => match self.input.add(&bytes, "xargs", context) {
-                Wants::Nothing => Outcome::Ended(1),
+                Wants::Nothing => Outcome::Exited(1),
                 _ => Outcome::Running,
             },
             Event::Line(line) => self.handle(Event::Bytes((line + "\n").into_bytes()), context),
             Event::EndOfInput => {
                 context.report_invalid_utf_8("xargs", &self.input.bytes.0);
                 if let Err(kind) = self.build_batches() {
-                    context.error_line(&format!(
+                    context.print_error_line(&format!(
                         "xargs: unmatched {kind} quote; by default quotes are special to xargs \
                          unless you use the -0 option"
                     ));
-                    return Outcome::Ended(1);
+                    return Outcome::Exited(1);
                 }
 
                 // Give the commands an empty standard input.
                 context.streams.input = Source::Pipe(context.pipes.open(Vec::new()));
                 self.run_next(context)
             }
-            Event::ProgramsEnded(INTERRUPTED) | Event::Interrupt => Outcome::Ended(INTERRUPTED),
-            Event::ProgramsEnded(status) => {
+            Event::ChildrenExited(INTERRUPTED) | Event::Interrupt => Outcome::Exited(INTERRUPTED),
+            Event::ChildrenExited(status) => {
                 if status != 0 {
                     self.status = EXIT_COMMAND_FAILED;
                 }
@@ -104,7 +104,7 @@ impl Xargs {
             flag('0', "null"),
             value('d', "delimiter"),
             value('I', ""),
-            perhaps('i', "replace"),
+            optional_value('i', "replace"),
             value('L', "max-lines"),
             value('n', "max-args"),
             flag('r', "no-run-if-empty"),
@@ -148,7 +148,7 @@ impl Xargs {
         if let Some(argument) = options.get('n') {
             self.max_arguments = argument.parse().ok().filter(|count| *count > 0);
             if self.max_arguments.is_none() {
-                context.error_line(&format!(
+                context.print_error_line(&format!(
                     "xargs: invalid number \"{argument}\" for -n option\n\
                      Try 'xargs --help' for more information."
                 ));
@@ -200,7 +200,7 @@ impl Xargs {
     /// Launches the command with the next batch, or exits if there are none left.
     fn run_next(&mut self, context: &mut ProgramContext) -> Outcome {
         let Some(batch) = self.batches.pop_front() else {
-            return Outcome::Ended(self.status);
+            return Outcome::Exited(self.status);
         };
 
         let command: Vec<String> = match &self.placeholder {
@@ -214,18 +214,18 @@ impl Xargs {
             None => self.command.iter().chain(&batch).cloned().collect(),
         };
         if self.is_verbose {
-            context.error_line(&command.join(" "));
+            context.print_error_line(&command.join(" "));
         }
 
-        let describe_failure = |name: &str, reason: NotStarted| match reason {
-            NotStarted::File(error) => format!("xargs: {name}: {}", wording::linux(error)),
+        let describe_failure = |name: &str, reason: LaunchError| match reason {
+            LaunchError::File(error) => format!("xargs: {name}: {}", wording::linux_error(error)),
             _ => format!("xargs: {name}: No such file or directory"),
         };
         let status = launch::start(&command, None, Vec::new(), context, describe_failure);
         if context.launch.is_some() {
             Outcome::Running
         } else {
-            Outcome::Ended(status)
+            Outcome::Exited(status)
         }
     }
 }

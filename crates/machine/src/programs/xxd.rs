@@ -82,7 +82,7 @@ impl Filter for Xxd {
             && !self.reverts
             && self.columns.is_some_and(|columns| columns > MAX_COLUMNS)
         {
-            context.error_line(&format!(
+            context.print_error_line(&format!(
                 "xxd: invalid number of columns (max. {MAX_COLUMNS})."
             ));
             return Err(1);
@@ -92,13 +92,13 @@ impl Filter for Xxd {
         Ok(files)
     }
 
-    fn take(&mut self, bytes: &[u8], context: &mut ProgramContext) -> Wants {
+    fn process(&mut self, bytes: &[u8], context: &mut ProgramContext) -> Wants {
         let limit = if self.reverts { None } else { self.length };
         self.buffer
             .add_up_to((self.start, limit), bytes, Self::NAME, context)
     }
 
-    fn end(&mut self, context: &mut ProgramContext) {
+    fn end_input(&mut self, context: &mut ProgramContext) {
         let input = std::mem::take(&mut self.buffer.bytes.0);
         let output = if self.reverts {
             self.revert(&String::from_utf8_lossy(&input))
@@ -112,10 +112,10 @@ impl Filter for Xxd {
             context.write(&output);
             return;
         };
-        match context.open(file, false) {
+        match context.open_output(file, false) {
             Ok(sink) => context.write_to(&sink, &output),
             Err(error) => {
-                context.error_line(&format!("xxd: {file}: {}", wording::linux(error)));
+                context.print_error_line(&format!("xxd: {file}: {}", wording::linux_error(error)));
                 self.buffer.has_failed = true;
             }
         }
@@ -129,11 +129,11 @@ impl Filter for Xxd {
         }
     }
 
-    fn complaint(&self, file: &str, error: FileError) -> (String, i32) {
+    fn read_error(&self, file: &str, error: FileError) -> (String, i32) {
         match error {
-            FileError::IsAFolder => (wording::linux(error).to_owned(), EXIT_INPUT_ERROR),
+            FileError::IsADirectory => (wording::linux_error(error).to_owned(), EXIT_INPUT_ERROR),
             _ => (
-                format!("{file}: {}", wording::linux(error)),
+                format!("{file}: {}", wording::linux_error(error)),
                 EXIT_INPUT_ERROR,
             ),
         }

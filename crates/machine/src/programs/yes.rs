@@ -27,7 +27,7 @@ impl Run for Yes {
         match event {
             Event::Started(arguments) if arguments.is_empty() => self.line = "y\n".into(),
             Event::Started(arguments) => self.line = arguments.join(" ") + "\n",
-            Event::Interrupt => return Outcome::Ended(INTERRUPTED),
+            Event::Interrupt => return Outcome::Exited(INTERRUPTED),
             _ => context.print(&self.line.repeat(BYTES_PER_TURN.div_ceil(self.line.len()))),
         }
         Outcome::Running

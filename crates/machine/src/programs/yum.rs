@@ -17,7 +17,7 @@ use crate::{
         run::{INTERRUPTED, Interactive, Run, View},
     },
     support::options::{flag, parse},
-    system::packages::{OF_SYSTEM, Package},
+    system::packages::{PREINSTALLED_AL2, Package},
 };
 
 /// Real options that aren't simulated, in the format that [`parse`] expects.
@@ -75,26 +75,26 @@ impl Run for Yum {
                 context.start_program(registry::by_id("dnf"), arguments, None);
                 Outcome::Running
             }
-            Event::ProgramsEnded(status) => Outcome::Ended(status),
+            Event::ChildrenExited(status) => Outcome::Exited(status),
             Event::Started(arguments) => match self.start(&arguments, context) {
                 Ok(()) => Outcome::Running,
-                Err(status) => Outcome::Ended(status),
+                Err(status) => Outcome::Exited(status),
             },
             Event::Line(answer) if is_yes(&answer) => {
                 self.run_transaction(context);
-                Outcome::Ended(0)
+                Outcome::Exited(0)
             }
             Event::Line(_) | Event::EndOfInput => {
-                context.line(
+                context.print_line(
                     "Exiting on user command\n\
                      Your transaction was saved, rerun it with:\n \
                      yum load-transaction /tmp/yum_save_tx.2023-05-12.14-02.yumtx",
                 );
-                Outcome::Ended(1)
+                Outcome::Exited(1)
             }
             _ => {
-                context.error_line("\n\nExiting on user cancel");
-                Outcome::Ended(INTERRUPTED)
+                context.print_error_line("\n\nExiting on user cancel");
+                Outcome::Exited(INTERRUPTED)
             }
         }
     }
@@ -107,14 +107,14 @@ impl Yum {
         let supported = [flag('y', "assumeyes"), flag('q', "quiet")];
         let options = parse("yum", arguments, &supported, UNSUPPORTED_OPTIONS, context)?;
         let Some((command, names)) = options.operands.split_first() else {
-            context.error_line(&format!("{PLUGINS}\nYou need to give some command"));
+            context.print_error_line(&format!("{PLUGINS}\nYou need to give some command"));
             return Err(1);
         };
         match command.as_str() {
             "install" | "localinstall" => {}
             "remove" | "erase" => self.removes = true,
             "update" | "upgrade" if names.is_empty() && context.user == "root" => {
-                context.line(&format!("{PLUGINS}\nNo packages marked for update"));
+                context.print_line(&format!("{PLUGINS}\nNo packages marked for update"));
                 return Err(0);
             }
             "update" | "upgrade" => {}
@@ -123,21 +123,21 @@ impl Yum {
                 return Err(context.report_unsupported(&format!("yum {command}")));
             }
             other => {
-                context.error_line(&format!(
+                context.print_error_line(&format!(
                     "{PLUGINS}\nNo such command: {other}. Please use /usr/bin/yum --help"
                 ));
                 return Err(1);
             }
         }
 
-        context.line(PLUGINS);
+        context.print_line(PLUGINS);
         if context.user != "root" {
-            context.error_line("You need to be root to perform this command.");
-            context.refuse("yum", "permission-denied");
+            context.print_error_line("You need to be root to perform this command.");
+            context.report_rejection("yum", "permission-denied");
             return Err(1);
         }
         if names.is_empty() {
-            context.error_line(&format!("Error: Need to pass a list of pkgs to {command}"));
+            context.print_error_line(&format!("Error: Need to pass a list of pkgs to {command}"));
             return Err(1);
         }
 
@@ -182,15 +182,16 @@ impl Yum {
 
     /// Prints the message for an empty transaction and returns the exit status.
     fn report_nothing_to_do(&self, names: &[String], context: &mut ProgramContext) -> i32 {
-        let is_preinstalled = |name: &String| OF_SYSTEM.iter().any(|(package, _)| package == name);
+        let is_preinstalled =
+            |name: &String| PREINSTALLED_AL2.iter().any(|(package, _)| package == name);
         if self.removes {
-            context.line("No Packages marked for removal");
+            context.print_line("No Packages marked for removal");
             0
         } else if names.iter().all(is_preinstalled) {
-            context.line("Nothing to do");
+            context.print_line("Nothing to do");
             0
         } else {
-            context.line("Error: Nothing to do");
+            context.print_line("Error: Nothing to do");
             1
         }
     }
@@ -274,7 +275,7 @@ impl Yum {
         let packages: Vec<Package> = self
             .packages
             .iter()
-            .filter_map(|name| Package::named(name, context))
+            .filter_map(|name| Package::find_by_name(name, context))
             .collect();
         let (action, result) = if self.removes {
             ("Erasing", "Removed")
@@ -323,10 +324,10 @@ pub(super) fn is_yes(answer: &str) -> bool {
 /// Finds an installed package by its short or full name. Prints a message if there's no match.
 fn package_to_remove(name: &str, context: &mut ProgramContext) -> Option<Package> {
     let package = context
-        .packages()
+        .installed_packages()
         .find(|package| package.name == name || package.full_name() == name);
     if package.is_none() {
-        context.line(&format!("No Match for argument: {name}"));
+        context.print_line(&format!("No Match for argument: {name}"));
     }
     package
 }
@@ -342,29 +343,34 @@ fn package_to_install(name: &str, context: &mut ProgramContext) -> Option<Packag
         return None;
     }
     if !name.ends_with(".rpm") {
-        context.line(
-            &match OF_SYSTEM.iter().find(|(package, _)| *package == name) {
-                Some((_, version)) => {
-                    format!("Package {name}-{version}.x86_64 already installed and latest version")
-                }
-                None => format!("No package {name} available."),
-            },
-        );
+        context.print_line(&match PREINSTALLED_AL2
+            .iter()
+            .find(|(package, _)| *package == name)
+        {
+            Some((_, version)) => {
+                format!("Package {name}-{version}.x86_64 already installed and latest version")
+            }
+            None => format!("No package {name} available."),
+        });
         return None;
     }
 
-    let from_url = Package::at(name, context);
+    let from_url = Package::find_by_url(name, context);
     let entry = context.files().find(&context.resolve(name), "root").ok();
-    let Some(package) = from_url.or_else(|| Package::in_file(&entry?.contents, context)) else {
-        context.line(&format!("Cannot open: {name}. Skipping."));
+    let Some(package) = from_url.or_else(|| Package::find_in_file(&entry?.contents, context))
+    else {
+        context.print_line(&format!("Cannot open: {name}. Skipping."));
         return None;
     };
 
-    context.line(&format!("Examining {name}: {}", package.full_name()));
-    if context.packages().any(|installed| installed == package) {
-        context.line(&format!("{name}: does not update installed package."));
+    context.print_line(&format!("Examining {name}: {}", package.full_name()));
+    if context
+        .installed_packages()
+        .any(|installed| installed == package)
+    {
+        context.print_line(&format!("{name}: does not update installed package."));
         return None;
     }
-    context.line(&format!("Marking {name} to be installed"));
+    context.print_line(&format!("Marking {name} to be installed"));
     Some(package)
 }

@@ -10,7 +10,7 @@ use crate::{
 /// Returns the possible replacements for the last word of `line`.
 pub(super) fn complete(
     line: &str,
-    folder: &Path,
+    directory: &Path,
     machine: &Machine,
     extension: &Extension,
 ) -> Vec<String> {
@@ -28,7 +28,7 @@ pub(super) fn complete(
     let mut completions = Vec::new();
     // Unlike cmd, Bash doesn't look for commands in the working directory.
     if !is_command || machine.flavour == Flavour::Windows {
-        completions.extend(complete_path(parent, prefix, folder, machine));
+        completions.extend(complete_path(parent, prefix, directory, machine));
     }
     if is_command {
         let commands = installed::completions(extension, machine.flavour, word);
@@ -45,11 +45,11 @@ fn expects_command(text: &str) -> bool {
 
 /// Returns the paths in `parent` whose file names start with `prefix`. `parent` is the directory as
 /// the user typed it, so it's either empty or ends with a separator.
-fn complete_path(parent: &str, prefix: &str, folder: &Path, machine: &Machine) -> Vec<String> {
+fn complete_path(parent: &str, prefix: &str, directory: &Path, machine: &Machine) -> Vec<String> {
     let style = machine.files.style();
     let entries = machine
         .files
-        .list(&style.resolve(folder, parent), &machine.user)
+        .list(&style.resolve(directory, parent), &machine.user)
         .unwrap_or_default();
     let separator = match style {
         PathStyle::Linux => '/',
@@ -68,7 +68,7 @@ fn complete_path(parent: &str, prefix: &str, folder: &Path, machine: &Machine) -
         .filter(has_prefix)
         .filter(|entry| !entry.name.starts_with('.') || prefix.starts_with('.'))
         .map(|entry| match &entry.contents {
-            Contents::Folder => format!("{parent}{}{separator}", entry.name),
+            Contents::Directory => format!("{parent}{}{separator}", entry.name),
             _ => format!("{parent}{}", entry.name),
         })
         .collect()

@@ -26,11 +26,11 @@ use serde::{Deserialize, Serialize};
 pub use self::pattern::Pattern;
 use self::{bash::Bash, cmd::Cmd};
 use crate::{
-    Code, World,
+    ProgramCode, World,
     files::{FileError, Path},
     kernel::{
         context::{ProgramContext, Variables},
-        installed::is_real,
+        installed::is_unsupported,
         run::{Interactive, View},
         streams::{PipeId, Source, Streams},
     },
@@ -46,9 +46,11 @@ pub struct Shell {
     #[serde(rename = "place")]
     machine: MachineId,
     flavour: Flavour,
-    folder: Path,
+    #[serde(rename = "folder")]
+    directory: Path,
     /// The previous working directory, which `cd -` returns to.
-    last_folder: Option<Path>,
+    #[serde(rename = "last_folder")]
+    last_directory: Option<Path>,
     /// Exit status of the last command.
     status: i32,
     /// The user that the shell's child process runs as. Only older saves have this field.
@@ -72,10 +74,10 @@ pub struct Shell {
 }
 
 /// The entry point of the Bash interpreter.
-pub const BASH: Code = Code::shell(Flavour::Linux, bash::handle);
+pub const BASH: ProgramCode = ProgramCode::shell(Flavour::Linux, bash::handle);
 
 /// The entry point of the cmd interpreter, which also runs PowerShell.
-pub const CMD: Code = Code::shell(Flavour::Windows, cmd::handle);
+pub const CMD: ProgramCode = ProgramCode::shell(Flavour::Windows, cmd::handle);
 
 impl Interactive for Shell {
     fn waiting(&self, view: View) -> Waiting {
@@ -83,14 +85,14 @@ impl Interactive for Shell {
         match self.flavour {
             Flavour::Windows => self
                 .cmd
-                .waiting(&machine.files.style().display(&self.folder)),
-            Flavour::Linux => self.bash.waiting(&self.folder, view.user, machine),
+                .waiting(&machine.files.style().display(&self.directory)),
+            Flavour::Linux => self.bash.waiting(&self.directory, view.user, machine),
         }
     }
 
     fn input_kind(&self) -> Option<InputKind> {
         if self.bash.has_pending_input() {
-            Some(InputKind::Rest)
+            Some(InputKind::Continuation)
         } else {
             Some(InputKind::Command)
         }
@@ -99,7 +101,7 @@ impl Interactive for Shell {
     fn complete(&self, line: &str, view: View) -> Vec<String> {
         completion::complete(
             line,
-            &self.folder,
+            &self.directory,
             view.world.machine(self.machine),
             view.world.extension(),
         )
@@ -112,8 +114,8 @@ impl Shell {
         Self {
             machine: machine.id,
             flavour: machine.flavour,
-            folder: machine.start.clone(),
-            last_folder: None,
+            directory: machine.initial_directory.clone(),
+            last_directory: None,
             status: 0,
             program_user: None,
             newline_pending: false,
@@ -126,7 +128,7 @@ impl Shell {
     /// Creates a shell that inherits the running program's working directory and environment.
     fn child_of(context: &ProgramContext) -> Self {
         let mut shell = Self {
-            folder: context.folder.clone(),
+            directory: context.directory.clone(),
             derived: context.derived.clone(),
             ..Self::new(context.machine())
         };
@@ -142,19 +144,19 @@ impl Shell {
     }
 
     /// Replaces Bash's `set` options with one option per letter, such as `"ex"` for `bash -ex`.
-    pub fn switch_on(&mut self, letters: String) {
+    pub fn set_options(&mut self, letters: String) {
         self.bash.options = letters;
     }
 
     /// Creates an interactive Bash shell that isn't a login shell.
-    pub fn for_lines(context: &ProgramContext) -> Self {
+    pub fn interactive(context: &ProgramContext) -> Self {
         let mut shell = Self::child_of(context);
         shell.bash.become_interactive();
         shell
     }
 
     /// Creates a login shell for a user who's already on the machine, as `su -` does.
-    pub fn for_user(context: &ProgramContext) -> Self {
+    pub fn user_login(context: &ProgramContext) -> Self {
         let mut shell = Self::child_of(context);
         shell.bash.become_user_login();
         shell
@@ -194,8 +196,8 @@ impl Shell {
     }
 
     /// Returns the working directory.
-    pub fn folder(&self) -> &Path {
-        &self.folder
+    pub fn directory(&self) -> &Path {
+        &self.directory
     }
 
     /// Returns `true` if this is the shell that was started by logging in to the client instance.
@@ -228,7 +230,7 @@ impl Shell {
 
     /// Returns `true` if the shell is capturing output through `pipe`, or will read from it again
     /// once a redirection ends.
-    pub fn reads(&self, pipe: PipeId) -> bool {
+    pub fn reads_from(&self, pipe: PipeId) -> bool {
         self.bash.captures(pipe)
             || self.cmd.captures(pipe)
             || self
@@ -238,7 +240,7 @@ impl Shell {
 
     /// Returns `true` if the shell's output will go to `pipe` again once a redirection ends.
     pub fn will_write_to(&self, pipe: PipeId) -> bool {
-        self.saved_streams().any(|streams| streams.write_to(pipe))
+        self.saved_streams().any(|streams| streams.writes_to(pipe))
     }
 
     /// Returns the streams that the shell will restore as its active redirections end.
@@ -264,10 +266,17 @@ impl Shell {
     }
 
     /// Changes the working directory and remembers the previous one.
-    fn change_folder(&mut self, folder: &Path, context: &ProgramContext) -> Result<(), FileError> {
+    fn change_directory(
+        &mut self,
+        directory: &Path,
+        context: &ProgramContext,
+    ) -> Result<(), FileError> {
         let files = context.files();
-        files.enter(folder, &context.user)?;
-        self.last_folder = Some(std::mem::replace(&mut self.folder, files.spelled(folder)));
+        files.check_can_enter(directory, &context.user)?;
+        self.last_directory = Some(std::mem::replace(
+            &mut self.directory,
+            files.with_stored_case(directory),
+        ));
         Ok(())
     }
 
@@ -280,7 +289,7 @@ impl Shell {
         context: &mut ProgramContext,
     ) {
         self.status = status;
-        context.refuse(command, reason);
+        context.report_rejection(command, reason);
     }
 
     /// Shows a notice that `name` isn't simulated, and sets the exit status.
@@ -295,6 +304,6 @@ impl Shell {
 
     /// Returns `true` if `name` is a command that a real machine has but the simulator doesn't.
     fn is_unsimulated(&self, name: &str) -> bool {
-        is_real(self.flavour, name)
+        is_unsupported(self.flavour, name)
     }
 }

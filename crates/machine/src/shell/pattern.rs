@@ -3,7 +3,7 @@
 use brush_parser::pattern::pattern_to_regex_str;
 use regex_lite::{NoExpand, Regex};
 
-use crate::{kernel::context::ProgramContext, support::collation::place};
+use crate::{kernel::context::ProgramContext, support::collation::collation_key};
 
 /// A glob pattern, in which a backslash escapes the next character. An invalid pattern matches
 /// nothing.
@@ -86,12 +86,16 @@ impl Pattern {
 
         if relative.ends_with('/') {
             let files = context.files();
-            paths.retain(|path| files.enter(&context.resolve(path), "root").is_ok());
+            paths.retain(|path| {
+                files
+                    .check_can_enter(&context.resolve(path), "root")
+                    .is_ok()
+            });
             for path in &mut paths {
                 path.push('/');
             }
         }
-        paths.sort_by_cached_key(|path| place(path));
+        paths.sort_by_cached_key(|path| collation_key(path));
         paths
     }
 }

@@ -16,7 +16,7 @@ pub struct CollationKey {
 }
 
 /// Returns the key for sorting `text` in an English locale.
-pub fn place(text: &str) -> CollationKey {
+pub fn collation_key(text: &str) -> CollationKey {
     let significant = text
         .chars()
         .filter(|c| c.is_ascii_alphanumeric() || !c.is_ascii());
@@ -31,7 +31,7 @@ pub fn place(text: &str) -> CollationKey {
 }
 
 /// Returns `true` if the environment selects the C or POSIX locale, which sorts by byte value.
-pub fn is_by_bytes(context: &ProgramContext) -> bool {
+pub fn uses_byte_order(context: &ProgramContext) -> bool {
     ["LC_ALL", "LC_COLLATE", "LANG"]
         .iter()
         .filter_map(|name| context.variable(name))
@@ -41,12 +41,12 @@ pub fn is_by_bytes(context: &ProgramContext) -> bool {
 
 #[cfg(test)]
 mod tests {
-    use super::place;
+    use super::collation_key;
 
     #[test]
     fn sorts_by_letters_then_case_then_punctuation() {
         let mut texts = ["b", "A", "a-c", "a", "ab", "Ab", "a b", "_a", "1", "é"];
-        texts.sort_by_key(|text| place(text));
+        texts.sort_by_key(|text| collation_key(text));
         assert_eq!(
             texts,
             ["1", "_a", "a", "A", "a b", "ab", "Ab", "a-c", "b", "é"]

@@ -21,13 +21,13 @@ pub struct Conversion {
     /// The number after the `.`, or `None` if it's omitted or negative.
     pub precision: Option<usize>,
     /// The conversion character, such as `s` or `d`. It's `\0` if the format ends before one.
-    pub letter: char,
+    pub specifier: char,
 }
 
 impl Conversion {
     /// Parses the text that follows a `%`, and returns the conversion and the remaining text.
     /// `next_argument` supplies any width or precision that's written as `*`.
-    pub fn read(text: &str, mut next_argument: impl FnMut() -> i64) -> (Self, &str) {
+    pub fn parse(text: &str, mut next_argument: impl FnMut() -> i64) -> (Self, &str) {
         let flags_end = text.find(|c| !"-+ 0#'".contains(c)).unwrap_or(text.len());
         let mut flags = text[..flags_end].to_owned();
         let mut rest = &text[flags_end..];
@@ -54,7 +54,7 @@ impl Conversion {
             flags,
             width: clamp_width(width),
             precision,
-            letter: chars.next().unwrap_or_default(),
+            specifier: chars.next().unwrap_or_default(),
         };
         (conversion, chars.as_str())
     }
@@ -66,7 +66,7 @@ impl Conversion {
     }
 
     /// Formats a string as `%s` does.
-    pub fn text(&self, text: &str) -> String {
+    pub fn format_str(&self, text: &str) -> String {
         let end = self
             .precision
             .and_then(|precision| text.char_indices().nth(precision))
@@ -75,10 +75,10 @@ impl Conversion {
     }
 
     /// Formats an integer as `%d`, `%i`, `%u`, `%x`, `%X`, or `%o` does.
-    pub fn integer(&self, number: i64) -> String {
+    pub fn format_integer(&self, number: i64) -> String {
         // Unsigned conversions show a negative number in two's complement.
         let bits = number as u64;
-        let digits = match self.letter {
+        let digits = match self.specifier {
             'd' | 'i' => number.unsigned_abs().to_string(),
             'x' => format!("{bits:x}"),
             'X' => format!("{bits:X}"),
@@ -87,7 +87,7 @@ impl Conversion {
         };
 
         let is_alternate = self.flags.contains('#');
-        let prefix = match self.letter {
+        let prefix = match self.specifier {
             'd' | 'i' => self.sign(number < 0),
             'x' if is_alternate && bits != 0 => "0x",
             'X' if is_alternate && bits != 0 => "0X",
@@ -100,7 +100,7 @@ impl Conversion {
     }
 
     /// Formats a number as `%f` does.
-    pub fn decimal(&self, number: Decimal) -> String {
+    pub fn format_decimal(&self, number: Decimal) -> String {
         let text = decimal::format(number, self.precision.unwrap_or(DEFAULT_PRECISION));
         self.pad(self.sign(number < 0), text.trim_start_matches('-'), true)
     }

@@ -13,7 +13,7 @@ pub const ONE: Decimal = 10_i128.pow(PLACES as u32);
 
 /// Parses the number at the start of `text`, after any whitespace, and returns it with the
 /// remaining text. The number is 0 if there are no digits, and it saturates on overflow.
-pub fn read(text: &[u8]) -> (Decimal, &[u8]) {
+pub fn parse_prefix(text: &[u8]) -> (Decimal, &[u8]) {
     let text = text.trim_ascii_start();
     let is_negative = text.starts_with(b"-");
     let unsigned = text.strip_prefix(b"-").unwrap_or(text);
@@ -45,7 +45,7 @@ fn split_digits(text: &[u8]) -> (&[u8], &[u8]) {
 /// Parses all of `text` as a number, or returns `None` if it isn't one.
 pub fn parse(text: &str) -> Option<Decimal> {
     let text = text.strip_prefix('+').unwrap_or(text);
-    let (number, rest) = read(text.as_bytes());
+    let (number, rest) = parse_prefix(text.as_bytes());
     let has_digits = text.bytes().any(|byte| byte.is_ascii_digit());
     let is_valid = rest.is_empty() && has_digits && !text.starts_with(' ');
     is_valid.then_some(number)
@@ -75,11 +75,11 @@ pub fn format(number: Decimal, places: usize) -> String {
 
 #[cfg(test)]
 mod tests {
-    use super::{ONE, format, parse, read};
+    use super::{ONE, format, parse, parse_prefix};
 
     #[test]
     fn parses_and_formats_numbers() {
-        assert_eq!(read(b" -1.5x"), (-ONE * 3 / 2, &b"x"[..]));
+        assert_eq!(parse_prefix(b" -1.5x"), (-ONE * 3 / 2, &b"x"[..]));
         assert_eq!(parse("+3"), Some(3 * ONE));
         assert_eq!(parse(".5"), Some(ONE / 2));
         assert_eq!(parse("x"), None);

@@ -16,12 +16,12 @@ use crate::kernel::{
 };
 
 /// An operation that a program applies to each of its files. Register it as [`EachFile<Self>`].
-pub trait FileWork {
+pub trait FileOperation {
     /// The program name that prefixes error messages.
     const NAME: &'static str;
 
     /// The reason code for the rejection event that's reported when a file fails.
-    const REFUSAL: &'static str = "not-done";
+    const REJECTION_REASON: &'static str = "not-done";
 
     /// Parses the arguments and returns the files to process, in order.
     ///
@@ -35,7 +35,7 @@ pub trait FileWork {
 
     /// Returns the confirmation prompt for `file`, or `None` to process it without prompting.
     /// `is_at_terminal` is `true` if standard input is the terminal.
-    fn question(
+    fn confirmation_prompt(
         &self,
         _file: &str,
         _is_at_terminal: bool,
@@ -45,7 +45,7 @@ pub trait FileWork {
     }
 
     /// Returns `true` if the user's answer to the confirmation prompt means yes.
-    fn may_work(&mut self, answer: &str) -> bool {
+    fn is_confirmed(&mut self, answer: &str) -> bool {
         answer.trim_start().starts_with(['y', 'Y'])
     }
 
@@ -54,13 +54,13 @@ pub trait FileWork {
     /// # Errors
     /// Returns the message to print after the program name, or an empty string if the failure has
     /// already been reported.
-    fn work(&mut self, file: &str, context: &mut ProgramContext) -> Result<(), String>;
+    fn apply(&mut self, file: &str, context: &mut ProgramContext) -> Result<(), String>;
 
     /// Called after the last file, unless the program was interrupted.
     fn finish(&mut self, _context: &mut ProgramContext) {}
 }
 
-/// A program that applies a [`FileWork`] to each of its files in turn.
+/// A program that applies a [`FileOperation`] to each of its files in turn.
 #[derive(Clone, Debug, Default, PartialEq, Serialize, Deserialize)]
 pub struct EachFile<W> {
     #[serde(rename = "work")]
@@ -78,24 +78,27 @@ impl<W> Interactive for EachFile<W> {
     }
 }
 
-impl<W: FileWork> Run for EachFile<W> {
+impl<W: FileOperation> Run for EachFile<W> {
     fn handle(&mut self, event: Event, context: &mut ProgramContext) -> Outcome {
         match event {
             Event::Started(arguments) => match self.operation.start(&arguments, context) {
                 Ok(files) => self.files = files.into(),
-                Err(status) => return Outcome::Ended(status),
+                Err(status) => return Outcome::Exited(status),
             },
             Event::Line(answer) => {
-                let confirmed = self.operation.may_work(&answer);
+                let confirmed = self.operation.is_confirmed(&answer);
                 self.process_next(confirmed, context);
             }
             Event::EndOfInput => self.process_next(false, context),
-            _ => return Outcome::Ended(INTERRUPTED),
+            _ => return Outcome::Exited(INTERRUPTED),
         }
 
         while let Some(file) = self.files.front() {
             let is_at_terminal = context.streams.input == Source::Terminal;
-            if let Some(question) = self.operation.question(file, is_at_terminal, context) {
+            if let Some(question) =
+                self.operation
+                    .confirmation_prompt(file, is_at_terminal, context)
+            {
                 self.question = question;
                 return Outcome::Running;
             }
@@ -103,11 +106,11 @@ impl<W: FileWork> Run for EachFile<W> {
         }
 
         self.operation.finish(context);
-        Outcome::Ended(self.status)
+        Outcome::Exited(self.status)
     }
 }
 
-impl<W: FileWork> EachFile<W> {
+impl<W: FileOperation> EachFile<W> {
     /// Removes the next file from the queue, and applies the operation to it if `confirmed` is set.
     fn process_next(&mut self, confirmed: bool, context: &mut ProgramContext) {
         let Some(file) = self.files.pop_front() else {
@@ -117,10 +120,10 @@ impl<W: FileWork> EachFile<W> {
             return;
         }
 
-        if let Err(message) = self.operation.work(&file, context) {
+        if let Err(message) = self.operation.apply(&file, context) {
             if !message.is_empty() {
-                context.error_line(&format!("{}: {message}", W::NAME));
-                context.refuse(W::NAME, W::REFUSAL);
+                context.print_error_line(&format!("{}: {message}", W::NAME));
+                context.report_rejection(W::NAME, W::REJECTION_REASON);
             }
             self.status = 1;
         }
@@ -129,8 +132,8 @@ impl<W: FileWork> EachFile<W> {
 
 /// Prints GNU's "missing operand" error and returns the exit status. `operand` describes what's
 /// missing, such as `file operand`.
-pub fn missing_operand(program: &str, operand: &str, context: &mut ProgramContext) -> i32 {
-    context.error_line(&format!(
+pub fn report_missing_operand(program: &str, operand: &str, context: &mut ProgramContext) -> i32 {
+    context.print_error_line(&format!(
         "{program}: missing {operand}\nTry '{program} --help' for more information."
     ));
     1
@@ -138,15 +141,15 @@ pub fn missing_operand(program: &str, operand: &str, context: &mut ProgramContex
 
 /// Expands operands for a recursive operation, so that each directory is followed by everything
 /// under it. The added paths start with the operand as it was typed.
-pub fn with_contents(files: Vec<String>, context: &ProgramContext) -> Vec<String> {
+pub fn with_descendants(files: Vec<String>, context: &ProgramContext) -> Vec<String> {
     let mut expanded = Vec::new();
     for file in files {
         let path = context.resolve(&file);
         let prefix = file.trim_end_matches('/').to_owned();
         expanded.push(file);
 
-        for descendant in context.files().below(&path) {
-            let relative = descendant.parts()[path.parts().len()..].join("/");
+        for descendant in context.files().descendants(&path) {
+            let relative = descendant.components()[path.components().len()..].join("/");
             expanded.push(format!("{prefix}/{relative}"));
         }
     }

@@ -6,7 +6,7 @@
 const UTF_16_BOM: &[u8] = &[0xff, 0xfe];
 
 /// The byte order mark that starts some UTF-8 files on Windows.
-pub const UTF_8: &[u8] = &[0xef, 0xbb, 0xbf];
+pub const UTF_8_BOM: &[u8] = &[0xef, 0xbb, 0xbf];
 
 /// Decodes a file as UTF-16 if it has that BOM, and as UTF-8 otherwise. Invalid data becomes
 /// U+FFFD.
@@ -19,12 +19,14 @@ pub fn decode(bytes: &[u8]) -> String {
                 .collect();
             String::from_utf16_lossy(&units)
         }
-        None => String::from_utf8_lossy(bytes.strip_prefix(UTF_8).unwrap_or(bytes)).into_owned(),
+        None => {
+            String::from_utf8_lossy(bytes.strip_prefix(UTF_8_BOM).unwrap_or(bytes)).into_owned()
+        }
     }
 }
 
 /// Encodes `text` as little-endian UTF-16. Set `with_bom` for text that starts a file.
-pub fn utf_16(text: &str, with_bom: bool) -> Vec<u8> {
+pub fn encode_utf_16(text: &str, with_bom: bool) -> Vec<u8> {
     let bom = if with_bom { UTF_16_BOM } else { &[] };
     bom.iter()
         .copied()
@@ -34,11 +36,11 @@ pub fn utf_16(text: &str, with_bom: bool) -> Vec<u8> {
 
 #[cfg(test)]
 mod tests {
-    use super::{decode, utf_16};
+    use super::{decode, encode_utf_16};
 
     #[test]
     fn decodes_according_to_the_byte_order_mark() {
-        assert_eq!(decode(&utf_16("é\n", true)), "é\n");
+        assert_eq!(decode(&encode_utf_16("é\n", true)), "é\n");
         assert_eq!(decode(b"\xef\xbb\xbfa"), "a");
         assert_eq!(decode(b"\xff\xfea"), "");
     }

@@ -2,18 +2,18 @@
 
 /// A set of escape rules. The sets differ in how they treat `\101`, `\c`, and `\"`.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
-pub enum Reader {
+pub enum EscapeDialect {
     /// The rules for `echo -e`, where an octal escape must start with `\0`.
     Echo,
     /// The rules for an argument to `printf %b`, where an octal escape's leading zero is optional.
     Argument,
     /// The rules for a `printf` format or `$'…'`, where quotes can be escaped and `\c` has no
     /// special meaning.
-    Code,
+    Format,
 }
 
 /// Expands the escapes in `text`. Also returns `false` if `\c` stopped the output early.
-pub fn unescape(text: &str, dialect: Reader) -> (Vec<u8>, bool) {
+pub fn unescape(text: &str, dialect: EscapeDialect) -> (Vec<u8>, bool) {
     let mut output = Vec::with_capacity(text.len());
     let mut rest = text;
     while let Some((literal, escape)) = rest.split_once('\\') {
@@ -26,7 +26,7 @@ pub fn unescape(text: &str, dialect: Reader) -> (Vec<u8>, bool) {
         };
         rest = chars.as_str();
 
-        if kind == 'c' && dialect != Reader::Code {
+        if kind == 'c' && dialect != EscapeDialect::Format {
             return (output, false);
         }
         if let Some(byte) = simple_escape(kind, dialect) {
@@ -38,8 +38,8 @@ pub fn unescape(text: &str, dialect: Reader) -> (Vec<u8>, bool) {
             'x' => parse_digits(rest, 16, 2),
             'u' => parse_digits(rest, 16, 4),
             'U' => parse_digits(rest, 16, 8),
-            '0' if dialect != Reader::Code => parse_digits(rest, 8, 3).or(Some((0, rest))),
-            '0'..='7' if dialect != Reader::Echo => parse_digits(escape, 8, 3),
+            '0' if dialect != EscapeDialect::Format => parse_digits(rest, 8, 3).or(Some((0, rest))),
+            '0'..='7' if dialect != EscapeDialect::Echo => parse_digits(escape, 8, 3),
             _ => None,
         };
         let Some((value, after_digits)) = numeric else {
@@ -62,7 +62,7 @@ pub fn unescape(text: &str, dialect: Reader) -> (Vec<u8>, bool) {
 }
 
 /// Returns the byte for a single-character escape such as `\n`.
-fn simple_escape(kind: char, dialect: Reader) -> Option<u8> {
+fn simple_escape(kind: char, dialect: EscapeDialect) -> Option<u8> {
     let byte = match kind {
         'a' => b'\x07',
         'b' => b'\x08',
@@ -73,7 +73,7 @@ fn simple_escape(kind: char, dialect: Reader) -> Option<u8> {
         't' => b'\t',
         'v' => b'\x0b',
         '\\' => b'\\',
-        '\'' | '"' if dialect == Reader::Code => kind as u8,
+        '\'' | '"' if dialect == EscapeDialect::Format => kind as u8,
         _ => return None,
     };
     Some(byte)
@@ -94,19 +94,19 @@ fn parse_digits(text: &str, radix: u32, max_digits: usize) -> Option<(u32, &str)
 
 #[cfg(test)]
 mod tests {
-    use super::{Reader, unescape};
+    use super::{EscapeDialect, unescape};
 
     #[test]
     fn expands_escapes_according_to_the_dialect() {
         for (dialect, input, expected) in [
-            (Reader::Echo, r"a\tb\n", "a\tb\n"),
-            (Reader::Echo, r"\x41\x4g\xg", "A\u{4}g\\xg"),
-            (Reader::Echo, r"\0101\0\101", "A\0\\101"),
-            (Reader::Echo, r"\u00e9", "é"),
-            (Reader::Echo, r#"\q\\\""#, r#"\q\\""#),
-            (Reader::Echo, "end\\", "end\\"),
-            (Reader::Argument, r"\0101\101", "AA"),
-            (Reader::Code, r#"\0101\101\"\c"#, "\u{8}1A\"\\c"),
+            (EscapeDialect::Echo, r"a\tb\n", "a\tb\n"),
+            (EscapeDialect::Echo, r"\x41\x4g\xg", "A\u{4}g\\xg"),
+            (EscapeDialect::Echo, r"\0101\0\101", "A\0\\101"),
+            (EscapeDialect::Echo, r"\u00e9", "é"),
+            (EscapeDialect::Echo, r#"\q\\\""#, r#"\q\\""#),
+            (EscapeDialect::Echo, "end\\", "end\\"),
+            (EscapeDialect::Argument, r"\0101\101", "AA"),
+            (EscapeDialect::Format, r#"\0101\101\"\c"#, "\u{8}1A\"\\c"),
         ] {
             assert_eq!(
                 unescape(input, dialect),
@@ -114,7 +114,10 @@ mod tests {
                 "{input}"
             );
         }
-        assert_eq!(unescape(r"a\cb", Reader::Echo), (b"a".to_vec(), false));
-        assert_eq!(unescape(r"\xff", Reader::Echo), (vec![0xff], true));
+        assert_eq!(
+            unescape(r"a\cb", EscapeDialect::Echo),
+            (b"a".to_vec(), false)
+        );
+        assert_eq!(unescape(r"\xff", EscapeDialect::Echo), (vec![0xff], true));
     }
 }

@@ -24,7 +24,7 @@ pub enum Syntax {
 
 /// The reason that a pattern can't be translated or compiled.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
-pub enum Wrong {
+pub enum PatternError {
     /// The pattern is malformed or too large. The message matches GNU's.
     Invalid(&'static str),
     /// The pattern uses a backreference, which `regex-lite` doesn't support.
@@ -35,7 +35,7 @@ pub enum Wrong {
 ///
 /// # Errors
 /// Fails if the pattern is malformed or uses a backreference.
-pub fn translate(pattern: &str, syntax: Syntax) -> Result<String, Wrong> {
+pub fn translate(pattern: &str, syntax: Syntax) -> Result<String, PatternError> {
     if syntax == Syntax::Fixed {
         return Ok(escape(pattern));
     }
@@ -52,7 +52,7 @@ pub fn translate(pattern: &str, syntax: Syntax) -> Result<String, Wrong> {
 
     match translator.groups.pop() {
         Some(alternatives) if translator.groups.is_empty() => Ok(any_of(alternatives)),
-        _ => Err(Wrong::Invalid(r"Unmatched ( or \(")),
+        _ => Err(PatternError::Invalid(r"Unmatched ( or \(")),
     }
 }
 
@@ -72,12 +72,12 @@ pub fn any_of(mut alternatives: Vec<String>) -> String {
 ///
 /// # Errors
 /// Fails if the pattern is too large.
-pub fn compile(pattern: &str, ignore_case: bool) -> Result<Regex, Wrong> {
+pub fn compile(pattern: &str, ignore_case: bool) -> Result<Regex, PatternError> {
     RegexBuilder::new(pattern)
         .case_insensitive(ignore_case)
         .size_limit(SIZE_MAX)
         .build()
-        .map_err(|_| Wrong::Invalid("Regular expression too big"))
+        .map_err(|_| PatternError::Invalid("Regular expression too big"))
 }
 
 struct Translator<'a> {
@@ -104,12 +104,12 @@ impl Translator<'_> {
     }
 
     /// Translates the token that starts with `first`, consuming any other characters in it.
-    fn translate_token(&mut self, first: char) -> Result<(), Wrong> {
+    fn translate_token(&mut self, first: char) -> Result<(), PatternError> {
         let is_escaped = first == '\\';
         let character = if is_escaped {
             self.rest
                 .next()
-                .ok_or(Wrong::Invalid("Trailing backslash"))?
+                .ok_or(PatternError::Invalid("Trailing backslash"))?
         } else {
             first
         };
@@ -132,7 +132,7 @@ impl Translator<'_> {
         }
     }
 
-    fn literal(&mut self, character: char) -> Result<(), Wrong> {
+    fn literal(&mut self, character: char) -> Result<(), PatternError> {
         *self.output() += &escape(character.encode_utf8(&mut [0; 4]));
         Ok(())
     }
@@ -144,9 +144,9 @@ impl Translator<'_> {
         ["", r"\)", r"\|"].contains(&&*rest)
     }
 
-    fn escaped(&mut self, character: char) -> Result<(), Wrong> {
+    fn escaped(&mut self, character: char) -> Result<(), PatternError> {
         match character {
-            '1'..='9' => return Err(Wrong::Unsupported),
+            '1'..='9' => return Err(PatternError::Unsupported),
             'w' | 'W' | 's' | 'S' | 'b' | 'B' | '<' | '>' => {
                 self.output().extend(['\\', character]);
             }
@@ -157,7 +157,7 @@ impl Translator<'_> {
         Ok(())
     }
 
-    fn operator(&mut self, operator: char) -> Result<(), Wrong> {
+    fn operator(&mut self, operator: char) -> Result<(), PatternError> {
         let is_at_start = matches!(self.output().as_str(), "" | "^");
         match operator {
             '(' => {
@@ -169,7 +169,7 @@ impl Translator<'_> {
                 *self.output() += &format!("({group})");
             }
             ')' if self.extended => return self.literal(')'),
-            ')' => return Err(Wrong::Invalid(r"Unmatched ) or \)")),
+            ')' => return Err(PatternError::Invalid(r"Unmatched ) or \)")),
             '|' => self.start_alternative(),
             // A repetition operator with nothing to repeat is a literal, except that extended
             // syntax ignores `*`, `+`, and `?`.
@@ -187,7 +187,7 @@ impl Translator<'_> {
     }
 
     /// Translates an interval such as `{2}`, `{2,}`, `{,3}`, or `{2,3}`, starting after the `{`.
-    fn interval(&mut self) -> Result<(), Wrong> {
+    fn interval(&mut self) -> Result<(), PatternError> {
         let terminator = if self.extended { "}" } else { r"\}" };
         let rest: String = self.rest.clone().collect();
         let Some((bounds, _)) = rest.split_once(terminator) else {
@@ -210,10 +210,10 @@ impl Translator<'_> {
         let min = parse_bound(min_digits, 0);
         let max = parse_bound(max_digits, REPEAT_MAX);
         if min > max {
-            return Err(Wrong::Invalid(r"Invalid content of \{\}"));
+            return Err(PatternError::Invalid(r"Invalid content of \{\}"));
         }
         if max > REPEAT_MAX {
-            return Err(Wrong::Invalid("Regular expression too big"));
+            return Err(PatternError::Invalid("Regular expression too big"));
         }
 
         let upper_bound = if max_digits.is_empty() {
@@ -228,17 +228,17 @@ impl Translator<'_> {
 
     /// Handles a `{` that doesn't start a valid interval. It's a literal in extended syntax and an
     /// error in basic syntax.
-    fn malformed_interval(&mut self, message: &'static str) -> Result<(), Wrong> {
+    fn malformed_interval(&mut self, message: &'static str) -> Result<(), PatternError> {
         if self.extended {
             self.literal('{')
         } else {
-            Err(Wrong::Invalid(message))
+            Err(PatternError::Invalid(message))
         }
     }
 
     /// Translates a bracket expression, starting after the `[`.
-    fn bracket(&mut self) -> Result<(), Wrong> {
-        const UNMATCHED: Wrong = Wrong::Invalid("Unmatched [ or [^");
+    fn bracket(&mut self) -> Result<(), PatternError> {
+        const UNMATCHED: PatternError = PatternError::Invalid("Unmatched [ or [^");
 
         let mut set = String::from("[");
         if self.rest.next_if_eq(&'^').is_some() {
@@ -255,7 +255,7 @@ impl Translator<'_> {
             if first == '[' && self.rest.next_if_eq(&':').is_some() {
                 set += &self
                     .class()
-                    .ok_or(Wrong::Invalid("Invalid character class name"))?;
+                    .ok_or(PatternError::Invalid("Invalid character class name"))?;
                 continue;
             }
             set += &escape(first.encode_utf8(&mut [0; 4]));
@@ -267,7 +267,7 @@ impl Translator<'_> {
             }
             let last = self.rest.nth(1).ok_or(UNMATCHED)?;
             if last < first {
-                return Err(Wrong::Invalid("Invalid range end"));
+                return Err(PatternError::Invalid("Invalid range end"));
             }
             set.push('-');
             set += &escape(last.encode_utf8(&mut [0; 4]));
@@ -340,20 +340,20 @@ mod tests {
         ] {
             assert_eq!(
                 translate(pattern, syntax),
-                Err(Wrong::Invalid(message)),
+                Err(PatternError::Invalid(message)),
                 "{pattern}"
             );
         }
-        assert_eq!(translate(r"\(a\)\1", Basic), Err(Wrong::Unsupported));
+        assert_eq!(translate(r"\(a\)\1", Basic), Err(PatternError::Unsupported));
 
         let unclosed = translate(&"(".repeat(1000), Extended);
-        assert_eq!(unclosed, Err(Wrong::Invalid(r"Unmatched ( or \(")));
+        assert_eq!(unclosed, Err(PatternError::Invalid(r"Unmatched ( or \(")));
 
         let nested = format!("{}{}", "(".repeat(1000), ")".repeat(1000));
         let translated = translate(&nested, Extended).unwrap();
         assert_eq!(
             compile(&translated, false).err(),
-            Some(Wrong::Invalid("Regular expression too big"))
+            Some(PatternError::Invalid("Regular expression too big"))
         );
     }
 }

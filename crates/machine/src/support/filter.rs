@@ -23,9 +23,9 @@ use crate::{
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub enum Wants {
     /// Keep reading the current input.
-    More,
+    MoreInput,
     /// Skip the rest of the current input and go to the next one.
-    Next,
+    NextInput,
     /// Stop reading and finish.
     Nothing,
 }
@@ -47,7 +47,7 @@ impl BufferedInput {
     /// [`Wants::Nothing`].
     pub fn add(&mut self, bytes: &[u8], program: &str, context: &mut ProgramContext) -> Wants {
         if self.bytes.0.len() + bytes.len() > BUFFER_MAX {
-            context.error_line(&format!("{program}: memory exhausted"));
+            context.print_error_line(&format!("{program}: memory exhausted"));
             *self = Self {
                 has_failed: true,
                 ..Self::default()
@@ -55,10 +55,10 @@ impl BufferedInput {
             return Wants::Nothing;
         }
         self.bytes.0.extend_from_slice(bytes);
-        Wants::More
+        Wants::MoreInput
     }
 
-    /// Appends `bytes` like [`BufferedInput::add`], but returns [`Wants::Next`] once the buffer has
+    /// Appends `bytes` like [`BufferedInput::add`], but returns [`Wants::NextInput`] once the buffer has
     /// `length` bytes after the first `offset`. A `length` of `None` means there's no limit.
     pub fn add_up_to(
         &mut self,
@@ -70,8 +70,8 @@ impl BufferedInput {
         let wants = self.add(bytes, program, context);
         let has_enough =
             length.is_some_and(|length| self.bytes.0.len() >= offset.saturating_add(length));
-        if wants == Wants::More && has_enough {
-            Wants::Next
+        if wants == Wants::MoreInput && has_enough {
+            Wants::NextInput
         } else {
             wants
         }
@@ -80,8 +80,8 @@ impl BufferedInput {
 
 /// A program that processes its input incrementally. Register it as [`FilterProgram<Self>`].
 ///
-/// [`Filter::start`] is called first. Each input then gets a call to [`Filter::begin`], any number
-/// of calls to [`Filter::take`], and a call to [`Filter::end`]. [`Filter::finish`] is called last.
+/// [`Filter::start`] is called first. Each input then gets a call to [`Filter::start_input`], any number
+/// of calls to [`Filter::process`], and a call to [`Filter::end_input`]. [`Filter::finish`] is called last.
 pub trait Filter {
     /// The program name that prefixes error messages.
     const NAME: &'static str;
@@ -89,9 +89,9 @@ pub trait Filter {
     /// Whether input is delivered in whole lines. If not, bytes are delivered as they arrive.
     const BY_LINES: bool = true;
 
-    /// Whether [`Filter::begin`] and [`Filter::end`] are called for a directory operand, as if it
+    /// Whether [`Filter::start_input`] and [`Filter::end_input`] are called for a directory operand, as if it
     /// were opened successfully and only reading it failed.
-    const OPENS_FOLDERS: bool = false;
+    const OPENS_DIRECTORIES: bool = false;
 
     /// Parses the arguments and returns the files to read, in order. Both `-` and an empty list
     /// mean standard input.
@@ -111,20 +111,20 @@ pub trait Filter {
     }
 
     /// Called at the start of each input. `file` is `None` for standard input.
-    fn begin(&mut self, _file: Option<&str>, _context: &mut ProgramContext) {}
+    fn start_input(&mut self, _file: Option<&str>, _context: &mut ProgramContext) {}
 
     /// Handles an operand that isn't a file name, such as awk's `name=value`, when its turn comes.
     /// Returns `false` if the operand should be read as a file.
-    fn takes_operand(&mut self, _operand: &str) -> bool {
+    fn handle_operand(&mut self, _operand: &str) -> bool {
         false
     }
 
     /// Processes more of the current input. If [`Filter::BY_LINES`] is set, `bytes` consists of
     /// whole lines, although an input's last line may not have a newline.
-    fn take(&mut self, bytes: &[u8], context: &mut ProgramContext) -> Wants;
+    fn process(&mut self, bytes: &[u8], context: &mut ProgramContext) -> Wants;
 
     /// Called at the end of each input.
-    fn end(&mut self, _context: &mut ProgramContext) {}
+    fn end_input(&mut self, _context: &mut ProgramContext) {}
 
     /// Called after all input has been processed. Returns the exit status, which is overridden if a
     /// file couldn't be read.
@@ -134,8 +134,8 @@ pub trait Filter {
 
     /// Returns the error message and exit status for a file that can't be read. The message is
     /// printed after the program name, unless it's empty.
-    fn complaint(&self, file: &str, error: FileError) -> (String, i32) {
-        (format!("{file}: {}", wording::linux(error)), 1)
+    fn read_error(&self, file: &str, error: FileError) -> (String, i32) {
+        (format!("{file}: {}", wording::linux_error(error)), 1)
     }
 }
 
@@ -164,11 +164,11 @@ impl<F: Filter> Run for FilterProgram<F> {
             Event::Started(arguments) => match self.filter.start(&arguments, context) {
                 Ok(files) if files.is_empty() => self.files.push_back("-".to_owned()),
                 Ok(files) => self.files = files.into(),
-                Err(status) => return Outcome::Ended(status),
+                Err(status) => return Outcome::Exited(status),
             },
             Event::Bytes(bytes) => {
                 if self.partial_line.add(&bytes, F::NAME, context) == Wants::Nothing {
-                    return Outcome::Ended(1);
+                    return Outcome::Exited(1);
                 }
                 let ready = self.take_ready_input();
                 if ready.is_empty() {
@@ -176,8 +176,8 @@ impl<F: Filter> Run for FilterProgram<F> {
                 }
 
                 match self.feed(&ready, context) {
-                    Wants::More => return Outcome::Running,
-                    Wants::Next => self.filter.end(context),
+                    Wants::MoreInput => return Outcome::Running,
+                    Wants::NextInput => self.filter.end_input(context),
                     Wants::Nothing => return self.finish(context),
                 }
                 self.partial_line = BufferedInput::default();
@@ -187,12 +187,12 @@ impl<F: Filter> Run for FilterProgram<F> {
                 if !last_line.is_empty() && self.feed(&last_line, context) == Wants::Nothing {
                     return self.finish(context);
                 }
-                self.filter.end(context);
+                self.filter.end_input(context);
             }
-            Event::Interrupt => return Outcome::Ended(INTERRUPTED),
+            Event::Interrupt => return Outcome::Exited(INTERRUPTED),
             Event::Line(_)
             | Event::Time
-            | Event::ProgramsEnded(_)
+            | Event::ChildrenExited(_)
             | Event::File(_)
             | Event::Job(_) => {
                 return Outcome::Running;
@@ -220,7 +220,7 @@ impl<F: Filter> FilterProgram<F> {
         if self.filter.decodes_input() && !self.has_reported_encoding {
             self.has_reported_encoding = context.report_invalid_utf_8(F::NAME, bytes);
         }
-        self.filter.take(bytes, context)
+        self.filter.process(bytes, context)
     }
 
     /// Processes the remaining operands until one has to be read as a stream, such as standard
@@ -228,15 +228,15 @@ impl<F: Filter> FilterProgram<F> {
     fn read_files(&mut self, context: &mut ProgramContext) -> Outcome {
         while let Some(file) = self.files.pop_front() {
             if file == "-" {
-                self.filter.begin(None, context);
+                self.filter.start_input(None, context);
                 return Outcome::Running;
             }
-            if self.filter.takes_operand(&file) {
+            if self.filter.handle_operand(&file) {
                 continue;
             }
-            if context.is_random(&file) {
+            if context.is_random_device(&file) {
                 context.streams.input = Source::Pipe(context.pipes.open_random());
-                self.filter.begin(Some(&file), context);
+                self.filter.start_input(Some(&file), context);
                 return Outcome::Running;
             }
 
@@ -247,38 +247,38 @@ impl<F: Filter> FilterProgram<F> {
                     continue;
                 }
             };
-            self.filter.begin(Some(&file), context);
+            self.filter.start_input(Some(&file), context);
             if !bytes.is_empty() && self.feed(&bytes, context) == Wants::Nothing {
                 return self.finish(context);
             }
-            self.filter.end(context);
+            self.filter.end_input(context);
         }
         self.finish(context)
     }
 
     fn report_read_error(&mut self, file: &str, error: FileError, context: &mut ProgramContext) {
-        let was_opened = F::OPENS_FOLDERS && error == FileError::IsAFolder;
+        let was_opened = F::OPENS_DIRECTORIES && error == FileError::IsADirectory;
         if was_opened {
-            self.filter.begin(Some(file), context);
+            self.filter.start_input(Some(file), context);
         }
 
-        let (message, status) = self.filter.complaint(file, error);
+        let (message, status) = self.filter.read_error(file, error);
         if !message.is_empty() {
-            context.error_line(&format!("{}: {message}", F::NAME));
+            context.print_error_line(&format!("{}: {message}", F::NAME));
         }
         self.error_status = status;
 
         if was_opened {
-            self.filter.end(context);
+            self.filter.end_input(context);
         }
     }
 
     fn finish(&mut self, context: &mut ProgramContext) -> Outcome {
         let status = self.filter.finish(context);
         if self.error_status == 0 {
-            Outcome::Ended(status)
+            Outcome::Exited(status)
         } else {
-            Outcome::Ended(self.error_status)
+            Outcome::Exited(self.error_status)
         }
     }
 }

@@ -26,7 +26,7 @@ impl HeadTailRange {
     ///
     /// # Errors
     /// Prints a message and returns the exit status if the arguments are invalid.
-    pub fn read(
+    pub fn parse(
         program: &str,
         arguments: &[String],
         extra: &[Opt],
@@ -60,7 +60,7 @@ impl HeadTailRange {
         };
         let Some(count) = parse_count(digits) else {
             let unit = if is_bytes { "bytes" } else { "lines" };
-            context.error_line(&format!("{program}: {digits}: invalid number of {unit}"));
+            context.print_error_line(&format!("{program}: {digits}: invalid number of {unit}"));
             return Err(1);
         };
 
@@ -80,18 +80,18 @@ impl HeadTailRange {
 
     /// Prints an input's `==> file <==` header if headers are enabled. `file` is `None` for
     /// standard input.
-    pub fn begin(&mut self, file: Option<&str>, context: &mut ProgramContext) {
+    pub fn print_header(&mut self, file: Option<&str>, context: &mut ProgramContext) {
         if !self.prints_headers {
             return;
         }
         let separator = if self.has_printed_header { "\n" } else { "" };
         let name = file.unwrap_or("standard input");
-        context.line(&format!("{separator}==> {name} <=="));
+        context.print_line(&format!("{separator}==> {name} <=="));
         self.has_printed_header = true;
     }
 
     /// Returns the offset at which the last `self.count` lines or bytes start.
-    pub fn last(&self, bytes: &[u8]) -> usize {
+    pub fn tail_start(&self, bytes: &[u8]) -> usize {
         if self.is_bytes {
             return bytes.len().saturating_sub(self.count);
         }
@@ -105,7 +105,7 @@ impl HeadTailRange {
     }
 
     /// Returns the offset at which the first `count` lines or bytes end.
-    pub fn first(&self, count: usize, bytes: &[u8]) -> usize {
+    pub fn head_end(&self, count: usize, bytes: &[u8]) -> usize {
         if self.is_bytes {
             return bytes.len().min(count);
         }

@@ -30,7 +30,7 @@ impl Opt {
     }
 
     /// Disables the short form. The letter still identifies the option in [`Options`].
-    pub const fn only_named(mut self) -> Self {
+    pub const fn long_only(mut self) -> Self {
         self.is_long_only = true;
         self
     }
@@ -57,7 +57,7 @@ pub const fn value(letter: char, name: &'static str) -> Opt {
 }
 
 /// Defines an option that can have an attached value, as in `-i.old` or `--color=auto`.
-pub const fn perhaps(letter: char, name: &'static str) -> Opt {
+pub const fn optional_value(letter: char, name: &'static str) -> Opt {
     Opt::new(letter, name, Arity::OptionalValue)
 }
 
@@ -66,7 +66,7 @@ pub const fn perhaps(letter: char, name: &'static str) -> Opt {
 pub struct Options {
     /// Each option's letter and value, in command-line order. An option without a value has an
     /// empty string.
-    pub given: Vec<(char, String)>,
+    pub occurrences: Vec<(char, String)>,
     /// The arguments that aren't options, such as file names.
     pub operands: Vec<String>,
 }
@@ -79,7 +79,7 @@ impl Options {
 
     /// Returns an option's value. If the option is repeated, the last value wins.
     pub fn get(&self, letter: char) -> Option<&str> {
-        self.given
+        self.occurrences
             .iter()
             .rfind(|(option, _)| *option == letter)
             .map(|(_, value)| value.as_str())
@@ -88,7 +88,7 @@ impl Options {
     /// Returns whichever option in `letters` appears last, along with its value. This is for
     /// options that override each other.
     pub fn last_of(&self, letters: &str) -> Option<(char, &str)> {
-        self.given
+        self.occurrences
             .iter()
             .rfind(|(letter, _)| letters.contains(*letter))
             .map(|(letter, value)| (*letter, value.as_str()))
@@ -170,10 +170,10 @@ impl OptionError {
             Self::Unsupported(option) => context.report_unsupported(&format!("{program} {option}")),
             Self::Usage(message) => {
                 let usage = usage(program);
-                context.error_line(&format!(
+                context.print_error_line(&format!(
                     "{program}: {message}\n{usage}Try '{program} --help' for more information."
                 ));
-                context.refuse(program, "usage");
+                context.report_rejection(program, "usage");
                 1
             }
         }
@@ -203,7 +203,7 @@ impl Options {
             };
 
             if option.arity == Arity::Flag {
-                self.given.push((letter, String::new()));
+                self.occurrences.push((letter, String::new()));
                 continue;
             }
 
@@ -216,7 +216,7 @@ impl Options {
             } else {
                 attached.to_owned()
             };
-            self.given.push((letter, value));
+            self.occurrences.push((letter, value));
             break;
         }
         Ok(())
@@ -248,7 +248,7 @@ impl Options {
             })?,
             _ => attached.unwrap_or_default().to_owned(),
         };
-        self.given.push((option.letter, value));
+        self.occurrences.push((option.letter, value));
         Ok(())
     }
 }

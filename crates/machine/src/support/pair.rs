@@ -8,11 +8,11 @@ use crate::kernel::context::ProgramContext;
 
 /// Buffers the two inputs of a comparison, along with their names as they were typed.
 #[derive(Clone, Debug, Default, PartialEq, Serialize, Deserialize)]
-pub struct Pair {
+pub struct InputPair {
     inputs: Vec<(String, BufferedInput)>,
 }
 
-impl Pair {
+impl InputPair {
     /// Returns the two files to compare. If only one operand is a directory, it stands for the file
     /// in that directory with the same name as the other operand.
     ///
@@ -32,17 +32,17 @@ impl Pair {
             }
         };
 
-        let is_folder = |path: &str| {
+        let is_directory = |path: &str| {
             context
                 .files()
-                .enter(&context.resolve(path), "root")
+                .check_can_enter(&context.resolve(path), "root")
                 .is_ok()
         };
-        let join_name = |folder: &str, file: &str| {
+        let join_name = |directory: &str, file: &str| {
             let name = file.rsplit('/').next().unwrap_or_default();
-            format!("{}/{name}", folder.trim_end_matches('/'))
+            format!("{}/{name}", directory.trim_end_matches('/'))
         };
-        Ok(match (is_folder(left), is_folder(right)) {
+        Ok(match (is_directory(left), is_directory(right)) {
             (true, false) if right != "-" => vec![join_name(left, right), right.clone()],
             (false, true) if left != "-" => vec![left.clone(), join_name(right, left)],
             _ => vec![left.clone(), right.clone()],
@@ -50,23 +50,23 @@ impl Pair {
     }
 
     /// Starts buffering the next input. `file` is `None` for standard input.
-    pub fn begin(&mut self, file: Option<&str>) {
+    pub fn start_input(&mut self, file: Option<&str>) {
         self.inputs
             .push((file.unwrap_or("-").to_owned(), BufferedInput::default()));
     }
 
     /// Appends `bytes` to the current input.
-    pub fn take(&mut self, bytes: &[u8], program: &str, context: &mut ProgramContext) -> Wants {
+    pub fn append(&mut self, bytes: &[u8], program: &str, context: &mut ProgramContext) -> Wants {
         match self.inputs.last_mut() {
             Some((_, buffer)) => buffer.add(bytes, program, context),
-            None => Wants::More,
+            None => Wants::MoreInput,
         }
     }
 
     /// Reports [`ToolEvent::PublicKeysEqual`] if the inputs are public keys with different file
     /// names. Call this only after finding that their contents are identical.
     pub fn report_equal(&self, context: &mut ProgramContext) {
-        if let Some([(left_name, bytes), (right_name, _)]) = self.both()
+        if let Some([(left_name, bytes), (right_name, _)]) = self.contents()
             && left_name != right_name
             && bytes.starts_with(b"-----BEGIN PUBLIC KEY")
         {
@@ -75,7 +75,7 @@ impl Pair {
     }
 
     /// Returns the name and contents of each input, or `None` if either one couldn't be read.
-    pub fn both(&self) -> Option<[(&str, &[u8]); 2]> {
+    pub fn contents(&self) -> Option<[(&str, &[u8]); 2]> {
         let [(left_name, left), (right_name, right)] = &self.inputs[..] else {
             return None;
         };

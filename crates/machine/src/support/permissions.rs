@@ -14,7 +14,7 @@ const ALL_BITS: u16 = 0o7777;
 const OPERATORS: [char; 3] = ['+', '-', '='];
 
 /// Formats a mode as `ls -l` does, such as `rwxr-xr-x`.
-pub fn shown(mode: u16) -> String {
+pub fn format_mode(mode: u16) -> String {
     let mut symbols = Vec::new();
     for (index, symbol) in "rwxrwxrwx".chars().enumerate() {
         let is_set = mode & (0o400 >> index) != 0;
@@ -36,19 +36,19 @@ pub fn shown(mode: u16) -> String {
 
 /// Applies a `chmod` mode argument such as `600` or `u+x,go-w` to `mode`. Returns `None` if the
 /// argument is invalid.
-pub fn changed(argument: &str, mode: u16, is_folder: bool) -> Option<u16> {
+pub fn apply_mode_change(argument: &str, mode: u16, is_directory: bool) -> Option<u16> {
     if argument.starts_with(|c: char| c.is_ascii_digit()) {
         return u16::from_str_radix(argument, 8)
             .ok()
             .filter(|mode| *mode <= ALL_BITS);
     }
-    argument
-        .split(',')
-        .try_fold(mode, |mode, clause| apply_clause(clause, mode, is_folder))
+    argument.split(',').try_fold(mode, |mode, clause| {
+        apply_clause(clause, mode, is_directory)
+    })
 }
 
 /// Applies one clause of a symbolic mode, such as `go-w` or `u=rw`.
-fn apply_clause(clause: &str, mut mode: u16, is_folder: bool) -> Option<u16> {
+fn apply_clause(clause: &str, mut mode: u16, is_directory: bool) -> Option<u16> {
     let (who, mut actions) = clause.split_at(clause.find(OPERATORS)?);
     let mask = affected_bits(who)?;
 
@@ -63,7 +63,7 @@ fn apply_clause(clause: &str, mut mode: u16, is_folder: bool) -> Option<u16> {
                 'r' => 0o444,
                 'w' => 0o222,
                 'x' => 0o111,
-                'X' if is_folder || mode & 0o111 != 0 => 0o111,
+                'X' if is_directory || mode & 0o111 != 0 => 0o111,
                 'X' => 0,
                 's' => SETUID | SETGID,
                 't' => STICKY,

@@ -6,7 +6,7 @@ const MIB: u64 = 1 << 20;
 /// Formats a size in bytes as `ls -h` does: rounded up, with one decimal place for values below 10.
 ///
 /// This uses only integers because the code that formats floats is large.
-pub fn human(size: u64) -> String {
+pub fn human_readable(size: u64) -> String {
     if size < KIB {
         return size.to_string();
     }
@@ -26,7 +26,7 @@ pub fn human(size: u64) -> String {
 
 #[cfg(test)]
 mod tests {
-    use super::human;
+    use super::human_readable;
 
     #[test]
     fn formats_sizes_like_ls() {
@@ -42,7 +42,7 @@ mod tests {
             (1_047_553, "1.0M"),
             (12_000_000, "12M"),
         ] {
-            assert_eq!(human(size), expected, "{size}");
+            assert_eq!(human_readable(size), expected, "{size}");
         }
     }
 }

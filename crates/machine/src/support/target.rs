@@ -2,7 +2,7 @@
 
 use serde::{Deserialize, Serialize};
 
-use super::{each_file::missing_operand, options::Options};
+use super::{each_file::report_missing_operand, options::Options};
 use crate::kernel::context::ProgramContext;
 
 /// The destination of `cp` or `mv`, and what to do if a file already exists there.
@@ -11,12 +11,14 @@ pub struct Target {
     /// The destination path as it was typed.
     #[serde(rename = "written")]
     path: String,
-    is_folder: bool,
+    #[serde(rename = "is_folder")]
+    is_directory: bool,
     /// Whether to prompt before overwriting a file (`-i`).
     #[serde(rename = "asks")]
     interactive: bool,
     /// Whether to leave existing files alone (`-n`).
-    pub keeps: bool,
+    #[serde(rename = "keeps")]
+    pub no_clobber: bool,
 }
 
 impl Target {
@@ -33,13 +35,13 @@ impl Target {
     ) -> Result<Vec<String>, i32> {
         let overwrite_option = options.last_of("fin").map(|(letter, _)| letter);
         self.interactive = overwrite_option == Some('i');
-        self.keeps = overwrite_option == Some('n');
+        self.no_clobber = overwrite_option == Some('n');
 
         let target_option = options.get('t').map(str::to_owned);
         let has_target_option = target_option.is_some();
         let mut sources = options.operands;
         let Some(path) = target_option.or_else(|| sources.pop()) else {
-            return Err(missing_operand(program, "file operand", context));
+            return Err(report_missing_operand(program, "file operand", context));
         };
         if sources.is_empty() {
             let operand = if has_target_option {
@@ -47,15 +49,15 @@ impl Target {
             } else {
                 format!("destination file operand after ‘{path}’")
             };
-            return Err(missing_operand(program, &operand, context));
+            return Err(report_missing_operand(program, &operand, context));
         }
 
-        self.is_folder = context
+        self.is_directory = context
             .files()
-            .enter(&context.resolve(&path), "root")
+            .check_can_enter(&context.resolve(&path), "root")
             .is_ok();
-        if !self.is_folder && (sources.len() > 1 || has_target_option) {
-            context.error_line(&format!("{program}: target ‘{path}’ is not a directory"));
+        if !self.is_directory && (sources.len() > 1 || has_target_option) {
+            context.print_error_line(&format!("{program}: target ‘{path}’ is not a directory"));
             return Err(1);
         }
 
@@ -64,13 +66,13 @@ impl Target {
     }
 
     /// Returns the destination path for `source`, as it appears in messages.
-    pub fn of(&self, source: &str) -> String {
+    pub fn path_for(&self, source: &str) -> String {
         let name = source
             .trim_end_matches('/')
             .rsplit('/')
             .next()
             .unwrap_or_default();
-        if !self.is_folder || name.is_empty() || name == "." {
+        if !self.is_directory || name.is_empty() || name == "." {
             self.path.clone()
         } else if self.path.ends_with('/') {
             format!("{}{name}", self.path)
@@ -80,18 +82,18 @@ impl Target {
     }
 
     /// Returns the overwrite prompt if `-i` is in effect and `source` would replace a file.
-    pub fn question(
+    pub fn overwrite_prompt(
         &self,
         program: &str,
         source: &str,
         context: &ProgramContext,
     ) -> Option<String> {
-        let destination = self.of(source);
+        let destination = self.path_for(source);
         let existing = context
             .files()
             .find(&context.resolve(&destination), &context.user)
             .ok()?;
-        let needs_prompt = self.interactive && !existing.is_folder();
+        let needs_prompt = self.interactive && !existing.is_directory();
         needs_prompt.then(|| format!("{program}: overwrite ‘{destination}’? "))
     }
 }

@@ -3,18 +3,18 @@
 use crate::{files::FileError, kernel::context::ProgramContext};
 
 /// A file or directory that a traversal visited.
-pub struct Found {
+pub struct WalkEntry {
     /// The entry's path, which begins with the starting path as it was typed.
-    pub written: String,
+    pub path: String,
     /// The number of levels below the starting path, which has depth 0.
     pub depth: usize,
     /// The error if this is a directory that can't be listed or a starting path that doesn't exist.
-    pub failure: Option<FileError>,
+    pub error: Option<FileError>,
 }
 
 /// Visits `start` and everything under it that the user can see, down to `max_depth`. Each
 /// directory comes before its contents.
-pub fn below(start: &str, max_depth: usize, context: &ProgramContext) -> Vec<Found> {
+pub fn walk_tree(start: &str, max_depth: usize, context: &ProgramContext) -> Vec<WalkEntry> {
     let files = context.files();
     let user = &context.user;
 
@@ -30,7 +30,7 @@ pub fn below(start: &str, max_depth: usize, context: &ProgramContext) -> Vec<Fou
         let failure = match &listing {
             Ok(_) => None,
             // A regular file can't be listed, but that isn't an error.
-            Err(FileError::NotAFolder) => files.find(&path, user).err(),
+            Err(FileError::NotADirectory) => files.find(&path, user).err(),
             Err(error) => Some(*error),
         };
 
@@ -45,10 +45,10 @@ pub fn below(start: &str, max_depth: usize, context: &ProgramContext) -> Vec<Fou
             }
         }
 
-        visited.push(Found {
-            written: display_path,
+        visited.push(WalkEntry {
+            path: display_path,
             depth,
-            failure,
+            error: failure,
         });
     }
     visited

@@ -8,11 +8,11 @@ impl ProgramContext<'_> {
     ///
     /// Each path keeps the pattern's directory as it was typed. A pattern without wildcards is
     /// returned unchanged if the file exists.
-    pub fn matching(&self, pattern: &str) -> Vec<String> {
+    pub fn files_matching(&self, pattern: &str) -> Vec<String> {
         let (parent, name) = split_file_name(pattern);
         if !name.contains(['*', '?']) {
             let entry = self.files().find(&self.resolve(pattern), &self.user);
-            return if entry.is_ok_and(|entry| !entry.is_folder()) {
+            return if entry.is_ok_and(|entry| !entry.is_directory()) {
                 vec![pattern.to_owned()]
             } else {
                 Vec::new()
@@ -21,7 +21,7 @@ impl ProgramContext<'_> {
 
         self.entries_matching(pattern)
             .iter()
-            .filter(|entry| !entry.is_folder())
+            .filter(|entry| !entry.is_directory())
             .map(|entry| format!("{parent}{}", entry.name))
             .collect()
     }

@@ -5,53 +5,53 @@ use dojo_base::clock::LabTime;
 use crate::files::FileError;
 
 /// The Windows message for a missing file.
-pub const NO_FILE: &str = "The system cannot find the file specified.";
+pub const FILE_NOT_FOUND: &str = "The system cannot find the file specified.";
 
 /// The Windows message for a missing folder.
-pub const NO_PATH: &str = "The system cannot find the path specified.";
+pub const PATH_NOT_FOUND: &str = "The system cannot find the path specified.";
 
 /// The Windows message for insufficient permissions.
-pub const DENIED: &str = "Access is denied.";
+pub const ACCESS_DENIED: &str = "Access is denied.";
 
 /// The message that cmd prints when a command's arguments are invalid.
-pub const SYNTAX: &str = "The syntax of the command is incorrect.";
+pub const INCORRECT_SYNTAX: &str = "The syntax of the command is incorrect.";
 
 /// Returns the Linux `strerror` text for a file error.
-pub fn linux(error: FileError) -> &'static str {
+pub fn linux_error(error: FileError) -> &'static str {
     match error {
         FileError::Missing => "No such file or directory",
-        FileError::NotAFolder => "Not a directory",
-        FileError::IsAFolder => "Is a directory",
+        FileError::NotADirectory => "Not a directory",
+        FileError::IsADirectory => "Is a directory",
         FileError::Denied => "Permission denied",
         FileError::Full => "No space left on device",
     }
 }
 
 /// Returns the message that programs such as `head` and `tail` print for an unreadable file.
-pub fn unreadable(file: &str, error: FileError) -> String {
+pub fn read_error(file: &str, error: FileError) -> String {
     match error {
-        FileError::IsAFolder => format!("error reading ‘{file}’: {}", linux(error)),
-        _ => format!("cannot open ‘{file}’ for reading: {}", linux(error)),
+        FileError::IsADirectory => format!("error reading ‘{file}’: {}", linux_error(error)),
+        _ => format!("cannot open ‘{file}’ for reading: {}", linux_error(error)),
     }
 }
 
 /// Returns the Windows message for a file error.
-pub fn windows(error: FileError) -> &'static str {
+pub fn windows_error(error: FileError) -> &'static str {
     match error {
-        FileError::Missing => NO_FILE,
-        FileError::NotAFolder => NO_PATH,
-        FileError::IsAFolder | FileError::Denied => DENIED,
+        FileError::Missing => FILE_NOT_FOUND,
+        FileError::NotADirectory => PATH_NOT_FOUND,
+        FileError::IsADirectory | FileError::Denied => ACCESS_DENIED,
         FileError::Full => "There is not enough space on the disk.",
     }
 }
 
 /// Formats a date as Windows directory listings do, such as `05/12/2023`.
-pub fn windows_day(at: LabTime) -> String {
+pub fn windows_listing_date(at: LabTime) -> String {
     at.format("%m/%d/%Y")
 }
 
 /// Formats a time as Windows directory listings do, such as `02:02 PM`.
-pub fn windows_minute(at: LabTime) -> String {
+pub fn windows_listing_time(at: LabTime) -> String {
     at.format("%I:%M %p")
 }
 

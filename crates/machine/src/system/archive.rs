@@ -43,10 +43,10 @@ pub(crate) fn unpack(
     let user = context.user.clone();
     let now = context.now();
 
-    if context.files().enter(&path.parent(), &user) == Err(FileError::Missing) {
+    if context.files().check_can_enter(&path.parent(), &user) == Err(FileError::Missing) {
         context
             .files_mut()
-            .create_folder(&path.parent(), 0o755, &user, now)?;
+            .create_directory(&path.parent(), 0o755, &user, now)?;
     }
     context.files_mut().write_as(&path, text.into(), &user, now)
 }

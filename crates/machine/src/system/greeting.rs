@@ -25,7 +25,7 @@ pub fn print_login_banner(machine: &mut Machine, now: LabTime, console: &mut Con
 
 fn print_last_login(last_login: Option<LabTime>, console: &mut Console) {
     if let Some(time) = last_login {
-        console.line(&format!(
+        console.print_line(&format!(
             "Last login: {} from {LEARNER_ADDRESS}",
             time.format("%a %b %e %T %Y")
         ));
@@ -35,7 +35,7 @@ fn print_last_login(last_login: Option<LabTime>, console: &mut Console) {
 /// Prints the message that `ssh` shows when the connection closes. Windows has no equivalent.
 pub fn print_logout_message(machine: &Machine, console: &mut Console) {
     if machine.flavour == Flavour::Linux {
-        console.line(&format!("Connection to {} closed.", machine.address));
+        console.print_line(&format!("Connection to {} closed.", machine.address));
     }
 }
 

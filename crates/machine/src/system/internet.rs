@@ -10,31 +10,31 @@ use crate::{files::Contents, kernel::context::ProgramContext, support::wording};
 const NETWORK_FAILURE: i32 = 4;
 
 /// The result of requesting a URL.
-pub enum Found {
+pub enum Download {
     /// The URL serves this package's file.
     Package(Package),
     /// The real server would reject the request.
-    Refused,
+    Rejected,
     /// The URL isn't simulated.
     Unsupported,
 }
 
 /// Determines what downloading `url` would return.
-pub fn find(url: &str, context: &ProgramContext) -> Found {
-    if let Some(package) = Package::at(url, context) {
-        Found::Package(package)
+pub fn find(url: &str, context: &ProgramContext) -> Download {
+    if let Some(package) = Package::find_by_url(url, context) {
+        Download::Package(package)
     } else if (context.world.extension().refuses_download)(url) {
-        Found::Refused
+        Download::Rejected
     } else {
-        Found::Unsupported
+        Download::Unsupported
     }
 }
 
 /// Shows a notice that `url` isn't simulated, listing the URLs that are. Returns the exit status.
-pub fn say_not_here(url: &str, context: &mut ProgramContext) -> i32 {
+pub fn report_unsupported_url(url: &str, context: &mut ProgramContext) -> i32 {
     let sources: Vec<_> = context
         .available_packages()
-        .map(|package| package.source)
+        .map(|package| package.url)
         .collect();
     let hint = if sources.is_empty() {
         String::new()
@@ -45,7 +45,7 @@ pub fn say_not_here(url: &str, context: &mut ProgramContext) -> i32 {
     context.console.not_simulated(format!(
         "{SIMULATOR} isn't connected to the internet, so it can't download {url}.{hint}"
     ));
-    context.refuse("wget", "not-yet");
+    context.report_rejection("wget", "not-yet");
     NETWORK_FAILURE
 }
 
@@ -66,7 +66,7 @@ pub fn save(
     let files = context.files_mut();
     files
         .write_as(&path, Vec::new(), &user, now)
-        .map_err(wording::linux)?;
+        .map_err(wording::linux_error)?;
     if let Some(entry) = files.entry_mut(&path) {
         entry.contents = contents;
     }

@@ -53,10 +53,10 @@ pub fn laptop() -> Machine {
         user,
         home,
     );
-    put_system_folders(&mut machine.files);
+    put_system_directories(&mut machine.files);
     machine
         .files
-        .put(home, Contents::Folder, user, 0o755, LabTime::default());
+        .put(home, Contents::Directory, user, 0o755, LabTime::default());
     machine
 }
 
@@ -74,9 +74,9 @@ pub fn instance() -> Machine {
 
     let files = &mut machine.files;
     let start = LabTime::default();
-    put_system_folders(files);
-    files.put(home, Contents::Folder, "ec2-user", 0o700, start);
-    files.put("/root", Contents::Folder, "root", 0o550, start);
+    put_system_directories(files);
+    files.put(home, Contents::Directory, "ec2-user", 0o700, start);
+    files.put("/root", Contents::Directory, "root", 0o550, start);
     for (path, text) in SYSTEM_FILES {
         files.put(path, Contents::text(text), "root", 0o644, start);
     }
@@ -121,7 +121,19 @@ PRETTY_NAME="Amazon Linux 2023"
 }
 
 /// Creates the standard directories that both Linux machines have.
-fn put_system_folders(files: &mut Files) {
-    files.put("/home", Contents::Folder, "root", 0o755, LabTime::default());
-    files.put("/tmp", Contents::Folder, "root", 0o1777, LabTime::default());
+fn put_system_directories(files: &mut Files) {
+    files.put(
+        "/home",
+        Contents::Directory,
+        "root",
+        0o755,
+        LabTime::default(),
+    );
+    files.put(
+        "/tmp",
+        Contents::Directory,
+        "root",
+        0o1777,
+        LabTime::default(),
+    );
 }

@@ -39,7 +39,8 @@ pub struct Machine {
     /// The home directory of the learner's account.
     pub home: Path,
     /// The working directory of a new shell.
-    pub start: Path,
+    #[serde(rename = "start")]
+    pub initial_directory: Path,
     /// The file system, which also determines what's installed.
     pub files: Files,
     /// The time of the most recent remote login, which the Linux login banner shows.
@@ -51,8 +52,8 @@ pub struct Machine {
     #[serde(default, skip_serializing_if = "is_default")]
     pub era: Era,
     /// The time that the lab started. System services have been running since then.
-    #[serde(default, skip_serializing_if = "is_default")]
-    pub began: LabTime,
+    #[serde(rename = "began", default, skip_serializing_if = "is_default")]
+    pub start_time: LabTime,
 }
 
 /// The IP address of the Linux client instance (`docs/reference/host.md` 2).
@@ -82,7 +83,7 @@ impl Machine {
     /// Sets the machine's era, upgrading the Linux instance to Amazon Linux 2023 if the era uses
     /// it.
     #[must_use]
-    pub fn of_era(mut self, era: Era) -> Self {
+    pub fn with_era(mut self, era: Era) -> Self {
         self.era = era;
         if era.versions().linux >= AmazonLinux::V2023
             && self.flavour == Flavour::Linux
@@ -94,8 +95,8 @@ impl Machine {
     }
 
     /// Sets a new machine's start time, which also becomes the modification time of all its files.
-    pub fn begin_at(&mut self, time: LabTime) {
-        self.began = time;
+    pub fn set_start_time(&mut self, time: LabTime) {
+        self.start_time = time;
         self.files.set_all_modified(time);
     }
 
@@ -116,12 +117,12 @@ impl Machine {
             host_name: host_name.into(),
             user: user.into(),
             home: style.path(home),
-            start: style.path(home),
+            initial_directory: style.path(home),
             files: Files::new(style),
             last_login: None,
             services: Services::default(),
             era: Era::default(),
-            began: LabTime::default(),
+            start_time: LabTime::default(),
         }
     }
 
@@ -146,7 +147,7 @@ impl Machine {
 
     /// Reads the file at an absolute path, ignoring permissions. Returns `None` if there's no such
     /// file.
-    pub fn bytes(&self, path: &str) -> Option<&[u8]> {
+    pub fn read_file(&self, path: &str) -> Option<&[u8]> {
         self.files
             .read(&self.flavour.style().path(path), "root")
             .ok()
@@ -156,7 +157,7 @@ impl Machine {
     pub(crate) fn serve(
         &mut self,
         request: FileRequest,
-        folder: &Path,
+        directory: &Path,
         user: &str,
         now: LabTime,
     ) -> Result<Vec<u8>, FileFailure> {
@@ -164,13 +165,13 @@ impl Machine {
         let style = files.style();
         let result = match request {
             FileRequest::Read { path } => files
-                .read(&style.resolve(folder, &path), user)
+                .read(&style.resolve(directory, &path), user)
                 .map(<[u8]>::to_vec),
             FileRequest::Digest { path, hash } => files
-                .read(&style.resolve(folder, &path), user)
+                .read(&style.resolve(directory, &path), user)
                 .map(|bytes| hash.digest(bytes)),
             FileRequest::Write { path, bytes } => files
-                .write_as(&style.resolve(folder, &path), bytes, user, now)
+                .write_as(&style.resolve(directory, &path), bytes, user, now)
                 .map(|()| Vec::new()),
         };
         result.map_err(|_| FileFailure)

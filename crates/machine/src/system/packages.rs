@@ -29,15 +29,15 @@ pub struct Package {
     /// The operating system and era in which the package is available.
     pub system: (Flavour, Era),
     /// The URL that the package is downloaded from.
-    pub source: &'static str,
+    pub url: &'static str,
     /// The directory that the programs are installed in.
-    pub folder: &'static str,
+    pub directory: &'static str,
     /// The name and size in bytes of each program. The package counts as installed if the first one
     /// exists.
     pub programs: &'static [(&'static str, u64)],
     /// A larger package that includes the same programs. While that one is installed, this one
     /// isn't listed as installed.
-    pub part_of: Option<&'static Package>,
+    pub included_in: Option<&'static Package>,
     /// Installs everything other than the programs, such as configuration files.
     pub set_up: fn(&mut Machine, LabTime),
 }
@@ -50,14 +50,14 @@ impl PartialEq for Package {
 
 impl Package {
     /// Finds the available package that's downloaded from `url`.
-    pub(crate) fn at(url: &str, context: &ProgramContext) -> Option<Self> {
+    pub(crate) fn find_by_url(url: &str, context: &ProgramContext) -> Option<Self> {
         context
             .available_packages()
-            .find(|package| package.source == url)
+            .find(|package| package.url == url)
     }
 
     /// Finds an available package by name, whether or not it's installed.
-    pub(crate) fn named(name: &str, context: &ProgramContext) -> Option<Self> {
+    pub(crate) fn find_by_name(name: &str, context: &ProgramContext) -> Option<Self> {
         context
             .available_packages()
             .find(|package| package.name == name)
@@ -72,11 +72,11 @@ impl Package {
     }
 
     /// Finds the package that a downloaded file contains.
-    pub(crate) fn in_file(contents: &Contents, context: &ProgramContext) -> Option<Self> {
+    pub(crate) fn find_in_file(contents: &Contents, context: &ProgramContext) -> Option<Self> {
         let Contents::Program { name, .. } = contents else {
             return None;
         };
-        Self::named(name.strip_prefix(NAME_PREFIX)?, context)
+        Self::find_by_name(name.strip_prefix(NAME_PREFIX)?, context)
     }
 
     /// Returns the name in RPM's `name-version-release.arch` format.
@@ -88,7 +88,7 @@ impl Package {
     pub(crate) fn paths(self) -> impl Iterator<Item = Path> {
         self.programs
             .iter()
-            .map(move |(name, _)| PathStyle::Linux.path(self.folder).join(name))
+            .map(move |(name, _)| PathStyle::Linux.path(self.directory).join(name))
     }
 }
 
@@ -105,15 +105,16 @@ impl ProgramContext<'_> {
     }
 
     /// Returns the simulator's packages that are installed on this machine.
-    pub(crate) fn packages(&self) -> impl Iterator<Item = Package> {
+    pub(crate) fn installed_packages(&self) -> impl Iterator<Item = Package> {
         let is_present = |package: &Package| {
             package
                 .paths()
                 .next()
                 .is_some_and(|path| self.files().find(&path, "root").is_ok())
         };
-        self.available_packages()
-            .filter(move |package| is_present(package) && !package.part_of.is_some_and(is_present))
+        self.available_packages().filter(move |package| {
+            is_present(package) && !package.included_in.is_some_and(is_present)
+        })
     }
 }
 
@@ -126,7 +127,7 @@ impl Machine {
                 size: *size,
             };
             self.files.put(
-                &format!("{}/{name}", package.folder),
+                &format!("{}/{name}", package.directory),
                 program,
                 "root",
                 0o755,
@@ -147,7 +148,7 @@ impl Machine {
 
 /// The names and versions of the preinstalled Amazon Linux 2 packages that a guide might tell the
 /// learner to install.
-pub const OF_SYSTEM: &[(&str, &str)] = &[
+pub const PREINSTALLED_AL2: &[(&str, &str)] = &[
     ("bash", "4.2.46-34.amzn2"),
     ("curl", "7.88.1-1.amzn2.0.1"),
     ("jq", "1.5-1.amzn2.0.2"),
@@ -173,9 +174,9 @@ const PREINSTALLED_AL2023: &[(&str, &str)] = &[
 ];
 
 /// Returns the names and versions of the preinstalled packages for the machine's era.
-pub fn of_system(context: &ProgramContext) -> &'static [(&'static str, &'static str)] {
+pub fn preinstalled_packages(context: &ProgramContext) -> &'static [(&'static str, &'static str)] {
     match context.machine().era.versions().linux {
-        AmazonLinux::V2 => OF_SYSTEM,
+        AmazonLinux::V2 => PREINSTALLED_AL2,
         AmazonLinux::V2023 => PREINSTALLED_AL2023,
     }
 }

@@ -3,10 +3,10 @@
 use crate::kernel::context::ProgramContext;
 
 /// One entry in the process table.
-pub struct Row {
+pub struct ProcessEntry {
     pub user: String,
-    pub number: u32,
-    pub parent: u32,
+    pub pid: u32,
+    pub parent_pid: u32,
     /// The controlling terminal, or `?` if there is none.
     pub terminal: &'static str,
     pub command: String,
@@ -14,11 +14,11 @@ pub struct Row {
 
 /// Returns a few system processes, any running daemons, and the learner's login session. The
 /// programs that are actually running in a terminal aren't included.
-pub fn rows(context: &ProgramContext) -> Vec<Row> {
-    let row = |user: &str, pid, parent, terminal, command: &str| Row {
+pub fn process_table(context: &ProgramContext) -> Vec<ProcessEntry> {
+    let row = |user: &str, pid, parent_pid, terminal, command: &str| ProcessEntry {
         user: user.to_owned(),
-        number: pid,
-        parent,
+        pid,
+        parent_pid,
         terminal,
         command: command.to_owned(),
     };

@@ -61,7 +61,7 @@ const WINDOWS: &[Service] = &[
 
 impl Service {
     /// Returns `true` if the service is part of the operating system and starts at boot.
-    pub fn is_of_system(&self) -> bool {
+    pub fn is_system_service(&self) -> bool {
         self.daemon.is_none()
     }
 }
@@ -84,10 +84,10 @@ impl Services {
 
 impl Machine {
     /// Returns the time that a service started, or `None` if it isn't running.
-    pub fn runs_since(&self, service: &Service) -> Option<LabTime> {
+    pub fn running_since(&self, service: &Service) -> Option<LabTime> {
         match self.services.changed.get(service.name) {
             Some(start_time) => *start_time,
-            None => service.is_of_system().then_some(self.began),
+            None => service.is_system_service().then_some(self.start_time),
         }
     }
 }
@@ -129,17 +129,17 @@ impl ProgramContext<'_> {
     /// Returns the daemons of the services that are running.
     pub(crate) fn daemons(&self) -> impl Iterator<Item = Daemon> {
         self.services()
-            .filter(|service| self.machine().runs_since(service).is_some())
+            .filter(|service| self.machine().running_since(service).is_some())
             .filter_map(|service| service.daemon)
     }
 
     /// Starts or stops a service, and notifies the simulator if one of its own services starts.
-    pub(crate) fn set_service(&mut self, service: &Service, running: bool) {
+    pub(crate) fn set_service_running(&mut self, service: &Service, running: bool) {
         let start_time = running.then(|| self.now());
         let services = &mut self.world.machine_mut(self.machine).services;
         services.changed.insert(service.name.to_owned(), start_time);
 
-        if running && !service.is_of_system() {
+        if running && !service.is_system_service() {
             self.world.service_started(self.machine, service);
         }
     }

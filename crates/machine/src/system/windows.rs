@@ -23,7 +23,7 @@ pub fn laptop() -> Machine {
     );
     machine
         .files
-        .put(home, Contents::Folder, user, 0o755, LabTime::default());
+        .put(home, Contents::Directory, user, 0o755, LabTime::default());
     machine
 }
 
@@ -41,7 +41,7 @@ pub fn instance() -> Machine {
     );
     machine.files.put(
         &format!(r"{home}\Downloads"),
-        Contents::Folder,
+        Contents::Directory,
         user,
         0o755,
         LabTime::default(),

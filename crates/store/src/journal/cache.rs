@@ -140,7 +140,7 @@ impl ChunkCache {
 
     /// Gives `writer` the pages parsed so far, so that it can skip serializing the unchanged ones.
     pub fn share_pages(&self, writer: &mut ChunkWriter) {
-        writer.learn_pages(&self.reader.borrow());
+        writer.cache_pages(&self.reader.borrow());
     }
 }
 

@@ -60,7 +60,7 @@ impl LastSave {
                 return Err(Error::Corrupted);
             }
             // Insert placeholders for older chunks that were dropped from the file.
-            chunks.resize(chunk, AuditChunk::absent());
+            chunks.resize(chunk, AuditChunk::placeholder());
             chunks.push(AuditChunk::new(events).ok_or(Error::Corrupted)?);
         }
 
@@ -77,7 +77,7 @@ impl LastSave {
 
     /// Puts the log chunks back into the world that was parsed from `world_line`.
     pub fn attach(&self, world: &mut World) -> Result<(), Error> {
-        let hsms: Vec<_> = world.cluster.devices_mut().collect();
+        let hsms: Vec<_> = world.cluster.hsms_mut().collect();
         if hsms.len() != self.footer.sealed.len() {
             return Err(Error::Corrupted);
         }

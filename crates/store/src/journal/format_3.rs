@@ -67,7 +67,7 @@ impl LastSave {
 
         let mut logs = ChunkWriter::default();
         for line in chunk_lines(&read_span(file, (0, start))?, 0) {
-            logs.learn(&line.key, line.text)?;
+            logs.cache_log_chunk(&line.key, line.text)?;
         }
 
         let user_pages = read_pages(file, &footer.user_pages, start)?;
@@ -89,7 +89,7 @@ impl LastSave {
             keys,
             ..
         } = &self.footer;
-        let hsms: Vec<_> = world.devices_mut().collect();
+        let hsms: Vec<_> = world.hsms_mut().collect();
         if sealed.len() != hsms.len()
             || users.len() != hsms.len()
             || (!keys.is_empty() && keys.len() != hsms.len())

@@ -61,8 +61,8 @@ use dojo_lab::{
     lab::{
         LoadError,
         chunks::{
-            AccountChunks, ChunkKey, ChunkSource, ChunkWriter, DeviceChunks, is_log_chunk,
-            reachable, references,
+            AccountChunks, ChunkKey, ChunkSource, ChunkWriter, HsmChunks, is_log_chunk, reachable,
+            references,
         },
     },
 };
@@ -95,7 +95,7 @@ pub(super) struct Scope {
 #[derive(Debug, Serialize, Deserialize)]
 struct Footer {
     #[serde(rename = "devices")]
-    hsms: Vec<DeviceChunks>,
+    hsms: Vec<HsmChunks>,
     account: AccountChunks,
     /// The locations of the chunks that every process reads: the backup list, and the users and
     /// keys outside of backups.
@@ -108,20 +108,17 @@ struct Footer {
 
 /// A world that has been split up for saving.
 struct SplitWorld {
-    hsms: Vec<DeviceChunks>,
+    hsms: Vec<HsmChunks>,
     account: AccountChunks,
     /// The line with everything that isn't in a chunk.
     world_line: String,
 }
 
 /// Returns the user pages and key indexes of all HSMs, including pending ones.
-fn users_and_keys<'a>(
-    hsms: &'a [DeviceChunks],
-    account: &'a AccountChunks,
-) -> BTreeSet<&'a ChunkKey> {
+fn users_and_keys<'a>(hsms: &'a [HsmChunks], account: &'a AccountChunks) -> BTreeSet<&'a ChunkKey> {
     hsms.iter()
         .chain(&account.pending)
-        .flat_map(DeviceChunks::users_and_keys)
+        .flat_map(HsmChunks::users_and_keys)
         .collect()
 }
 
@@ -238,7 +235,7 @@ impl Journal {
         for line in chunk_lines(bytes, offset) {
             let is_log = is_log_chunk(line.text);
             if is_log && scope.old_records {
-                self.writer.learn(&line.key, line.text)?;
+                self.writer.cache_log_chunk(&line.key, line.text)?;
             } else if !is_log && scope.backup_contents {
                 self.cache.insert(&line.key, line.span, line.text);
             } else {
@@ -263,7 +260,7 @@ impl Journal {
         }
 
         let mut source = LazySource::new(&self.cache, &mut self.writer, corruption);
-        source.attach_devices(world.devices_mut(), hsms)?;
+        source.attach_hsms(world.hsms_mut(), hsms)?;
         source.attach_account(world.cluster.account_mut(), account)?;
         Ok(())
     }
@@ -335,7 +332,7 @@ impl Journal {
             .account()
             .is_some_and(|account| account.has_bulky_backups())
             || world
-                .devices_mut()
+                .hsms_mut()
                 .any(|hsm| hsm.exceeds_one_page() || !hsm.audit_log().sealed().is_empty());
         if !is_large {
             return Ok(None);
@@ -361,8 +358,8 @@ impl Journal {
         }
 
         let hsms = world
-            .devices_mut()
-            .map(|hsm| self.writer.detach_device(hsm))
+            .hsms_mut()
+            .map(|hsm| self.writer.detach_hsm(hsm))
             .collect();
         let account = world
             .cluster
@@ -408,7 +405,7 @@ impl Journal {
         let roots = split
             .hsms
             .iter()
-            .flat_map(DeviceChunks::users_and_keys)
+            .flat_map(HsmChunks::users_and_keys)
             .chain(split.account.roots());
         reachable::<Error>(roots, |key| {
             if skip(key) {

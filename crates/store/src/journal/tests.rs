@@ -14,17 +14,17 @@ use crate::{FileError, SharedWorld, State, StateError, state_file::StateFile};
 const IPS: [&str; 3] = ["10.0.2.9", "10.0.3.11", "10.0.1.12"];
 
 /// A temporary directory with one state file. Each call to `file` acts like a separate process.
-struct Folder {
-    _folder: TempDir,
+struct Directory {
+    _directory: TempDir,
     path: PathBuf,
 }
 
-impl Folder {
+impl Directory {
     fn new() -> Self {
-        let folder = tempfile::tempdir().unwrap();
+        let directory = tempfile::tempdir().unwrap();
         Self {
-            path: folder.path().join("world"),
-            _folder: folder,
+            path: directory.path().join("world"),
+            _directory: directory,
         }
     }
 
@@ -66,7 +66,7 @@ fn add_records(world: &mut World, ip: &str, records: usize) {
     for _ in 0..records / 2 {
         world.clock = world.clock.plus_micros(1);
         let at = world.clock;
-        world.cluster.change_device(ip, |hsm| {
+        world.cluster.update_hsm(ip, |hsm| {
             hsm.log_in_elsewhere(at, UserType::Co, "admin").unwrap();
             hsm.log_out_elsewhere(at);
         });
@@ -84,9 +84,9 @@ fn log_lengths(world: &World) -> Vec<usize> {
 
 #[test]
 fn world_becomes_journal_once_log_is_long_and_round_trips() {
-    let folder = Folder::new();
+    let directory = Directory::new();
     let mut world = new_world();
-    let file = folder.file();
+    let file = directory.file();
     for (records, is_journal) in [
         (0, false),
         (20, false),
@@ -99,21 +99,21 @@ fn world_becomes_journal_once_log_is_long_and_round_trips() {
             add_records(&mut world, ip, records);
         }
         save(&file, &world);
-        assert_eq!(folder.is_journal(), is_journal);
+        assert_eq!(directory.is_journal(), is_journal);
         assert!(read(&file) == world);
-        assert!(folder.read() == world);
+        assert!(directory.read() == world);
     }
 
     save(&file, &new_world());
-    assert!(!folder.is_journal());
-    assert!(folder.read() == new_world());
+    assert!(!directory.is_journal());
+    assert!(directory.read() == new_world());
 }
 
 #[test]
 fn save_size_does_not_grow_with_log() {
-    let folder = Folder::new();
+    let directory = Directory::new();
     let mut world = new_world();
-    let file = folder.file();
+    let file = directory.file();
     let mut appended = Vec::new();
     let mut compactions = 0;
     for round in 0..600 {
@@ -123,9 +123,9 @@ fn save_size_does_not_grow_with_log() {
             save(&file, &world);
             continue;
         }
-        let before = folder.size();
+        let before = directory.size();
         save(&file, &world);
-        match folder.size().checked_sub(before) {
+        match directory.size().checked_sub(before) {
             Some(bytes) => appended.push(bytes),
             None => compactions += 1,
         }
@@ -143,52 +143,52 @@ fn save_size_does_not_grow_with_log() {
         "the file should be compacted occasionally, but was compacted {compactions} times"
     );
 
-    let text = fs::read_to_string(&folder.path).unwrap();
+    let text = fs::read_to_string(&directory.path).unwrap();
     let log_bytes = text
         .lines()
         .filter(|line| line.starts_with("{\"key\":"))
         .map(str::len)
         .sum::<usize>() as u64;
     assert!(
-        folder.size() < 2 * log_bytes.max(GROWTH_BYTES_MIN) + (1 << 16),
+        directory.size() < 2 * log_bytes.max(GROWTH_BYTES_MIN) + (1 << 16),
         "the file has {} bytes for {log_bytes} bytes of log",
-        folder.size()
+        directory.size()
     );
-    assert_eq!(folder.read(), world);
+    assert_eq!(directory.read(), world);
 }
 
 #[test]
 fn truncated_save_falls_back_to_previous_save() {
-    let folder = Folder::new();
+    let directory = Directory::new();
     let mut before = new_world();
     add_records(&mut before, IPS[0], 100);
-    save(&folder.file(), &before);
-    let size = folder.size();
+    save(&directory.file(), &before);
+    let size = directory.size();
     let mut after = before.clone();
     add_records(&mut after, IPS[0], 64);
 
     // Like a real command, change the world that was read from the file.
-    let file = folder.file();
+    let file = directory.file();
     let mut world = read(&file);
     add_records(&mut world, IPS[0], 64);
     save(&file, &world);
     assert!(world == after);
-    let bytes = fs::read(&folder.path).unwrap();
+    let bytes = fs::read(&directory.path).unwrap();
     assert!(bytes.len() as u64 > size, "the save should be appended");
 
     for end in (size..bytes.len() as u64)
         .step_by(997)
         .chain([size, bytes.len() as u64 - 1])
     {
-        fs::write(&folder.path, &bytes[..usize::try_from(end).unwrap()]).unwrap();
-        let file = folder.file();
+        fs::write(&directory.path, &bytes[..usize::try_from(end).unwrap()]).unwrap();
+        let file = directory.file();
         let mut world = read(&file);
         assert_eq!(world, before, "truncated at {end}");
 
         add_records(&mut world, IPS[0], 64);
         save(&file, &world);
         assert_eq!(
-            folder.read(),
+            directory.read(),
             after,
             "the next save should replace the partial one"
         );
@@ -197,17 +197,17 @@ fn truncated_save_falls_back_to_previous_save() {
 
 #[test]
 fn alternating_processes_lose_no_records() {
-    let folder = Folder::new();
+    let directory = Directory::new();
     let mut expected = new_world();
-    save(&folder.file(), &expected);
+    save(&directory.file(), &expected);
     let processes = [
-        folder.file(),
-        folder.file().recent_records_only(),
-        folder.file().recent_records_only(),
+        directory.file(),
+        directory.file().recent_records_only(),
+        directory.file().recent_records_only(),
     ];
     for round in 0..120 {
         let file = if round % 7 == 0 {
-            &folder.file().recent_records_only()
+            &directory.file().recent_records_only()
         } else {
             &processes[round % 3]
         };
@@ -218,20 +218,20 @@ fn alternating_processes_lose_no_records() {
         }
         save(file, &world);
     }
-    assert_eq!(folder.read(), expected);
+    assert_eq!(directory.read(), expected);
     assert_eq!(read(&processes[0]), expected);
 
-    let recent = read(&folder.file().recent_records_only());
-    let log = recent.cluster.at(IPS[0]).unwrap().audit_log();
+    let recent = read(&directory.file().recent_records_only());
+    let log = recent.cluster.hsm_at(IPS[0]).unwrap().audit_log();
     assert!(log.get(0).is_none(), "old records shouldn't be in memory");
     assert!(log.len() > 600);
 }
 
 #[test]
 fn rewound_and_diverged_logs_round_trip() {
-    let folder = Folder::new();
+    let directory = Directory::new();
     let mut world = new_world();
-    let file = folder.file();
+    let file = directory.file();
     let mut states = Vec::new();
     for _ in 0..6 {
         states.push(world.clone());
@@ -242,22 +242,22 @@ fn rewound_and_diverged_logs_round_trip() {
     for index in [5, 2, 4, 1, 5, 0, 3] {
         save(&file, &states[index]);
         assert_eq!(read(&file), states[index], "{index}");
-        assert_eq!(folder.read(), states[index], "{index}");
+        assert_eq!(directory.read(), states[index], "{index}");
 
         let mut diverged = states[index].clone();
         add_records(&mut diverged, IPS[1], 150);
         add_records(&mut diverged, IPS[2], 80);
         save(&file, &diverged);
         assert_eq!(read(&file), diverged, "{index}");
-        assert_eq!(folder.read(), diverged, "{index}");
+        assert_eq!(directory.read(), diverged, "{index}");
     }
 }
 
 #[test]
 fn replacement_hsm_gets_its_own_log() {
-    let folder = Folder::new();
+    let directory = Directory::new();
     let mut world = new_world();
-    let file = folder.file();
+    let file = directory.file();
     for ip in IPS {
         add_records(&mut world, ip, 150);
     }
@@ -276,24 +276,24 @@ fn replacement_hsm_gets_its_own_log() {
         save(&file, &current);
         world = current;
     }
-    assert_eq!(folder.read(), world);
+    assert_eq!(directory.read(), world);
 }
 
 #[test]
 fn file_overwritten_with_older_copy_is_reread() {
-    let folder = Folder::new();
+    let directory = Directory::new();
     let mut world = new_world();
-    let file = folder.file();
+    let file = directory.file();
     add_records(&mut world, IPS[0], 100);
     save(&file, &world);
-    let copy = fs::read(&folder.path).unwrap();
+    let copy = fs::read(&directory.path).unwrap();
 
     let original = read(&file);
     let mut changed = original.clone();
     add_records(&mut changed, IPS[0], 100);
     save(&file, &changed);
 
-    fs::write(&folder.path, copy).unwrap();
+    fs::write(&directory.path, copy).unwrap();
     let mut restored = read(&file);
     assert_eq!(restored, original);
 
@@ -301,22 +301,22 @@ fn file_overwritten_with_older_copy_is_reread() {
     add_records(&mut restored, IPS[0], 100);
     save(&file, &restored);
     assert_eq!(read(&file), restored);
-    assert_eq!(folder.read(), restored);
+    assert_eq!(directory.read(), restored);
 }
 
 #[test]
 fn compaction_keeps_newest_records_of_very_long_log() {
-    let folder = Folder::new();
+    let directory = Directory::new();
     let mut world = new_world();
-    let file = folder.file();
+    let file = directory.file();
     let records_kept = LOG_CHUNKS_KEPT * 64;
     add_records(&mut world, IPS[0], records_kept + 10_000);
     save(&file, &world);
-    let chunk_count = || chunk_lines(&fs::read(&folder.path).unwrap(), 0).count();
+    let chunk_count = || chunk_lines(&fs::read(&directory.path).unwrap(), 0).count();
     assert_eq!(chunk_count(), LOG_CHUNKS_KEPT);
 
     // A process that hasn't read the old records can compact the file too.
-    let recent_only = folder.file().recent_records_only();
+    let recent_only = directory.file().recent_records_only();
     let mut peak = 0;
     while chunk_count() > peak {
         peak = chunk_count();
@@ -334,14 +334,14 @@ fn compaction_keeps_newest_records_of_very_long_log() {
     assert!(peak > LOG_CHUNKS_KEPT, "{peak}");
     assert!(chunk_count() <= LOG_CHUNKS_KEPT + 1, "{}", chunk_count());
 
-    let reopened = folder.read();
-    let log = reopened.cluster.at(IPS[0]).unwrap().audit_log();
+    let reopened = directory.read();
+    let log = reopened.cluster.hsm_at(IPS[0]).unwrap().audit_log();
     assert_eq!(log_lengths(&reopened), log_lengths(&world));
     assert!(log.iter().count() >= records_kept);
     assert!(log.iter().count() < records_kept + 128);
     assert_eq!(
         log.last(),
-        world.cluster.at(IPS[0]).unwrap().audit_log().last()
+        world.cluster.hsm_at(IPS[0]).unwrap().audit_log().last()
     );
 
     let (rows, _) = dojo_lab::view::audit(
@@ -357,15 +357,15 @@ fn compaction_keeps_newest_records_of_very_long_log() {
 
 #[test]
 fn changing_one_of_many_users_appends_one_page() {
-    let folder = Folder::new();
+    let directory = Directory::new();
     let mut world = Preset::Big.world(Flavour::Linux, 1);
-    let file = folder.file();
+    let file = directory.file();
     save(&file, &world);
     let json_bytes = saved::write(&world).len() as u64;
     assert!(
-        folder.size() < json_bytes / 15,
+        directory.size() < json_bytes / 15,
         "identical pages should be written once: {} of {json_bytes} bytes",
-        folder.size()
+        directory.size()
     );
 
     let addresses: Vec<_> = world
@@ -375,17 +375,17 @@ fn changing_one_of_many_users_appends_one_page() {
         .map(|node| node.eni_ip.clone())
         .collect();
     let page_count = || {
-        fs::read_to_string(&folder.path)
+        fs::read_to_string(&directory.path)
             .unwrap()
             .matches(r#""chunk":{"users":"#)
             .count()
     };
-    let other_process = folder.file();
+    let other_process = directory.file();
     for (round, targets) in [&addresses[..], &addresses[3..5]].into_iter().enumerate() {
         let before = page_count();
         let password = Secret::new(&world.salt, &format!("password{round}"));
         for ip in targets {
-            world.cluster.change_device(ip, |hsm| {
+            world.cluster.update_hsm(ip, |hsm| {
                 hsm.set_user_password(UserType::Cu, "user_700", password.clone())
             });
         }
@@ -398,10 +398,10 @@ fn changing_one_of_many_users_appends_one_page() {
 
 /// Checks that a state file containing any of `texts` is reported as corrupted and left unchanged.
 #[track_caller]
-fn assert_corrupted(folder: &Folder, texts: &[String]) {
+fn assert_corrupted(directory: &Directory, texts: &[String]) {
     for text in texts {
-        fs::write(&folder.path, text).unwrap();
-        let result = folder.file().read();
+        fs::write(&directory.path, text).unwrap();
+        let result = directory.file().read();
         let is_corrupted = matches!(
             &result,
             Err(FileError {
@@ -410,7 +410,7 @@ fn assert_corrupted(folder: &Folder, texts: &[String]) {
             })
         );
         assert!(is_corrupted, "{}", &text[text.len().saturating_sub(300)..]);
-        assert!(fs::read_to_string(&folder.path).unwrap() == *text);
+        assert!(fs::read_to_string(&directory.path).unwrap() == *text);
     }
 }
 
@@ -428,16 +428,16 @@ fn with_missing_lines(text: &str) -> [String; 2] {
 
 #[test]
 fn rejects_corrupted_journal() {
-    let folder = Folder::new();
+    let directory = Directory::new();
     let mut world = new_world();
     add_records(&mut world, IPS[0], 200);
     let password = Secret::new(&world.salt, "password1");
-    world.cluster.change_device(IPS[1], |hsm| {
+    world.cluster.update_hsm(IPS[1], |hsm| {
         *hsm = hsm.clone().with_crypto_users(100, &password);
     });
-    save(&folder.file(), &world);
+    save(&directory.file(), &world);
 
-    let text = fs::read_to_string(&folder.path).unwrap();
+    let text = fs::read_to_string(&directory.path).unwrap();
     let changes = [
         ("\"log_chunks\":4", "\"log_chunks\":99999999999"),
         (",{}],\"account", "],\"account"),
@@ -453,13 +453,16 @@ fn rejects_corrupted_journal() {
         ("\"name\":\"user_70\"", "\"name\":\"user_07\""),
         ("\"sequence\":70,", "\"sequence\":71,"),
     ];
-    assert_corrupted(&folder, &changes.map(|(from, to)| text.replace(from, to)));
-    assert_corrupted(&folder, &[HEADER.to_owned()]);
-    assert_corrupted(&folder, &with_missing_lines(&text));
+    assert_corrupted(
+        &directory,
+        &changes.map(|(from, to)| text.replace(from, to)),
+    );
+    assert_corrupted(&directory, &[HEADER.to_owned()]);
+    assert_corrupted(&directory, &with_missing_lines(&text));
 
     let newer = text.replacen("\"format\":4", "\"format\":5", 1);
-    fs::write(&folder.path, newer).unwrap();
-    let result = StateFile::open(&folder.path);
+    fs::write(&directory.path, newer).unwrap();
+    let result = StateFile::open(&directory.path);
     assert!(
         matches!(
             result,
@@ -474,20 +477,20 @@ fn rejects_corrupted_journal() {
 
 #[test]
 fn corrupted_footer_does_not_fall_back_to_previous_save() {
-    let folder = Folder::new();
-    let file = folder.file();
+    let directory = Directory::new();
+    let file = directory.file();
     let mut world = new_world();
     for _ in 0..2 {
         add_records(&mut world, IPS[0], 100);
         save(&file, &world);
     }
-    let text = fs::read_to_string(&folder.path).unwrap();
-    assert_corrupted(&folder, &[format!("{}?\n", text.trim_end())]);
+    let text = fs::read_to_string(&directory.path).unwrap();
+    assert_corrupted(&directory, &[format!("{}?\n", text.trim_end())]);
 }
 
 #[test]
 fn rejects_corrupted_format_3_journal() {
-    let folder = Folder::new();
+    let directory = Directory::new();
     let text = include_str!("../../../../tests/samples/backups_3.txt");
     let changes = [
         ("\",2],[", "\",99999999999],["),
@@ -497,13 +500,16 @@ fn rejects_corrupted_format_3_journal() {
         ("\"users\":[[],[]]", "\"users\":[[]]"),
         ("\"sequence\":70,", "\"sequence\":71,"),
     ];
-    assert_corrupted(&folder, &changes.map(|(from, to)| text.replace(from, to)));
-    assert_corrupted(&folder, &[format_3::HEADER.to_owned()]);
+    assert_corrupted(
+        &directory,
+        &changes.map(|(from, to)| text.replace(from, to)),
+    );
+    assert_corrupted(&directory, &[format_3::HEADER.to_owned()]);
 }
 
 #[test]
 fn rejects_corrupted_format_2_journal() {
-    let folder = Folder::new();
+    let directory = Directory::new();
     let text = include_str!("../../../../tests/samples/long_log.txt");
     let changes = [
         ("\"sealed\":[[0,1]", "\"sealed\":[[0,99999999999]"),
@@ -512,6 +518,9 @@ fn rejects_corrupted_format_2_journal() {
         ("\"chunk\":0,", "\"chunk\":\"0\","),
         ("\"sequence\":7,", ""),
     ];
-    assert_corrupted(&folder, &changes.map(|(from, to)| text.replace(from, to)));
-    assert_corrupted(&folder, &[format_2::HEADER.to_owned()]);
+    assert_corrupted(
+        &directory,
+        &changes.map(|(from, to)| text.replace(from, to)),
+    );
+    assert_corrupted(&directory, &[format_2::HEADER.to_owned()]);
 }

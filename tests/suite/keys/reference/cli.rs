@@ -13,7 +13,7 @@ use crate::{
     keys::reference::{blocks, reference},
     support::{
         aws_shell::Shell,
-        key_tools::{CLI, CONFIGURE, login},
+        key_tools::{CLI, CONFIGURE, login_command},
     },
     tools::mutual_tls,
 };
@@ -141,7 +141,7 @@ fn with_example_users(preset: Preset, user: &str) -> Shell {
             "user create --username {name} --role crypto-user --password password1"
         ));
     }
-    shell.become_(user);
+    shell.switch_user(user);
     shell
 }
 
@@ -265,7 +265,7 @@ fn replay_keys(examples: &mut PendingExamples) {
         );
     }
 
-    shell.become_("admin");
+    shell.switch_user("admin");
     examples.replay(
         shell,
         "key set-attribute",
@@ -300,7 +300,7 @@ fn replay_signatures(examples: &mut PendingExamples) {
 
 fn replay_quorum(examples: &mut PendingExamples) {
     let shell = &mut with_example_users(Preset::ActiveCluster, "crypto_user1");
-    shell.register("crypto_user1");
+    shell.register_quorum_key("crypto_user1");
     examples.replay(
         shell,
         "user change-quorum",
@@ -333,7 +333,7 @@ fn replay_quorum(examples: &mut PendingExamples) {
     let mask_token = |text: &str| {
         masked(&token_value.replace_all(text, |found: &Captures| found[2].len().to_string()))
     };
-    let file = String::from_utf8(shell.file("crypto_user1.token")).unwrap();
+    let file = String::from_utf8(shell.read_file("crypto_user1.token")).unwrap();
     assert_eq!(mask_token(&file), mask_token(block("{\n  \"version\"")));
     // This Base64 prefix encodes the number 2, service 5, token 2, and key handle 6.
     assert!(file.contains("\"AAIABQAAAAIAAAAAAAAAB"), "{file}");
@@ -341,7 +341,7 @@ fn replay_quorum(examples: &mut PendingExamples) {
 
 fn replay_mutual_tls(examples: &mut PendingExamples) {
     let shell = &mut Shell::cli(Preset::ActiveCluster, "admin");
-    shell.beside(&mutual_tls::CERTIFICATES);
+    shell.run_in_second_terminal(&mutual_tls::CREATE_CERTIFICATES);
     examples.replay(
         shell,
         "cluster mtls register",
@@ -353,7 +353,7 @@ fn replay_mutual_tls(examples: &mut PendingExamples) {
 
     shell.data("cluster mtls register-trust-anchor --path ca.crt");
     shell.run("quit");
-    shell.ok(&format!("{CONFIGURE} {}", mutual_tls::CLIENT));
+    shell.ok(&format!("{CONFIGURE} {}", mutual_tls::CLIENT_TLS_OPTIONS));
     shell.start_cli("admin");
     examples.replay(shell, "cluster mtls set", &[]);
 }
@@ -369,7 +369,7 @@ fn replay_replication(examples: &mut PendingExamples) {
     for user in ["admin", "alice"] {
         for id in [&second, &first] {
             shell.run(&format!("logout --cluster-id {id}"));
-            shell.data(&format!("{} --cluster-id {id}", login(user)));
+            shell.data(&format!("{} --cluster-id {id}", login_command(user)));
         }
         assert_eq!(shell.0.prompt(), format!("{user}@{first} > "));
         if user == "admin" {

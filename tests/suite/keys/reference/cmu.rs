@@ -6,7 +6,7 @@ use regex_lite::{Captures, Regex};
 
 use crate::{
     keys::reference::published_output,
-    support::{aws_shell::Shell, key_tools::HSMS},
+    support::{aws_shell::Shell, key_tools::HSM_ADDRESSES},
 };
 
 /// Returns the published output of `command`, adapted to the lab's two HSMs by dropping any third
@@ -16,7 +16,7 @@ fn expected_output(command: &str) -> String {
     let server = Regex::new(r"server ([01])\([0-9.]+\)").unwrap();
     let with_lab_address = |found: &Captures| {
         let index: usize = found[1].parse().unwrap();
-        format!("server {index}({})", HSMS[index])
+        format!("server {index}({})", HSM_ADDRESSES[index])
     };
 
     let published = published_output("cmu", command);
@@ -94,7 +94,7 @@ fn key_commands_match_the_reference() {
 #[test]
 fn sync_key_copies_a_key_to_the_hsm_that_lacks_it() {
     let mut shell = Shell::kmu("alice");
-    shell.fault(HSMS[1], "fails syncKey 1 max-keys");
+    shell.inject_faults(HSM_ADDRESSES[1], "fails syncKey 1 max-keys");
     let printed = shell.run("genSymKey -t 31 -s 16 -l half");
     assert!(
         printed.contains("Node id 0 and err state 0x000000f3"),

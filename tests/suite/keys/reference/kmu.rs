@@ -7,7 +7,7 @@ use crate::{
     keys::reference::{blocks, published_output, reference},
     support::{
         aws_shell::Shell,
-        key_tools::{HSMS, KMU},
+        key_tools::{HSM_ADDRESSES, KMU},
     },
 };
 
@@ -23,7 +23,7 @@ fn startup_help_and_login_match_the_reference() {
         .into_iter()
         .find(|block| block.contains("Cfm3Initialize"))
         .unwrap();
-    assert_eq!(shell.answer(KMU), (no_daemon, 255));
+    assert_eq!(shell.run_with_status(KMU), (no_daemon, 255));
 
     shell.start_cmu("admin");
     shell.0.play(&[
@@ -125,7 +125,7 @@ fn key_commands_match_the_reference() {
     }
     assert!(
         shell
-            .file("a")
+            .read_file("a")
             .starts_with(b"OBJ_ATTR_CLASS\n0x03\nOBJ_ATTR_KEY_TYPE\n0x00\nOBJ_ATTR_TOKEN\n0x01\n")
     );
     assert!(shell.run("findKey -m a").contains("0::1\n8, 9\n"));
@@ -243,7 +243,7 @@ fn errors_match_the_reference() {
     assert_eq!(shell.keys(), before);
 
     shell.run("loginHSM -u CU -s alice -p password1");
-    shell.fault(HSMS[1], "unreachable");
+    shell.inject_faults(HSM_ADDRESSES[1], "unreachable");
     let printed = shell.run("genSymKey -t 31 -s 32 -l a -min_srv 2");
     assert!(
         printed.contains("Couldn't verify key sync on 2 servers"),
@@ -251,7 +251,7 @@ fn errors_match_the_reference() {
     );
     assert_eq!(shell.keys(), before);
 
-    shell.fault(HSMS[1], "healthy");
+    shell.inject_faults(HSM_ADDRESSES[1], "healthy");
     let printed = shell.run("genSymKey -t 31 -s 32 -l a -min_srv 3");
     assert!(
         printed.contains(" Key generation succesful in all servers 2 present"),
@@ -265,7 +265,7 @@ fn errors_match_the_reference() {
         );
     }
 
-    shell.beside(&["sudo service cloudhsm-client stop"]);
+    shell.run_in_second_terminal(&["sudo service cloudhsm-client stop"]);
     let printed = shell.run("findKey");
     assert!(
         printed.contains("LIQUIDSECURITY: Invalid Operation"),

@@ -4,7 +4,7 @@ use std::ops::Range;
 
 use hsm_dojo::{
     hsm::{HsmError, UserType},
-    hsm_text::{error_text, parse_user_type, user_type_word},
+    hsm_text::{error_text, parse_user_type, user_type_name},
 };
 use proptest::{prelude::*, sample::select};
 
@@ -234,7 +234,7 @@ impl Model {
         let server = self.targets(client).start;
         let users = &self.hsms[server].users;
         let existing = &users[roll % users.len()];
-        let user = (user_type_word(existing.user_type), existing.name);
+        let user = (user_type_name(existing.user_type), existing.name);
         let is_officer = self
             .targets(client)
             .all(|server| self.hsms[server].require_officer(client).is_ok());
@@ -253,7 +253,7 @@ impl Model {
                 if logs_in_first =>
             {
                 let admin = &users[0];
-                Command::admin_login(user_type_word(admin.user_type), admin.password.unwrap_or(0))
+                Command::admin_login(user_type_name(admin.user_type), admin.password.unwrap_or(0))
             }
             Command::ChangePassword(credentials) => Command::ChangePassword(Credentials {
                 user,

@@ -58,7 +58,7 @@ impl FaultModel {
             FaultKind::Drops { completes: true } => format!("drops done{target}"),
             FaultKind::Fails { times, error } => format!("fails{target} {times} {}", error.id()),
         };
-        Fault::find(&spec).unwrap()
+        Fault::parse(&spec).unwrap()
     }
 }
 

@@ -15,7 +15,7 @@ mod invariants;
 use hsm_dojo::{
     host::{Flavour, World},
     hsm::{Client, Hsm, UserType},
-    hsm_text::user_type_word,
+    hsm_text::user_type_name,
     saved,
     secret::Secret,
 };
@@ -29,8 +29,8 @@ use self::{
     invariants::assert_invariants,
 };
 use crate::support::{
-    Utility, effort,
-    world_builder::{Account, WorldBuilder},
+    StandaloneTool, effort,
+    world_builder::{TestUser, WorldBuilder},
 };
 
 const ADDRESSES: [&str; 3] = ["10.0.2.9", "10.0.3.11", "10.0.1.12"];
@@ -122,8 +122,8 @@ fn any_admin_type() -> impl Strategy<Value = UserType> {
 
 /// Builds a world whose HSMs have the same users as the models.
 fn build_world(hsms: &[HsmModel]) -> World {
-    let account = |user: &User| Account {
-        user_type: user_type_word(user.user_type),
+    let account = |user: &User| TestUser {
+        user_type: user_type_name(user.user_type),
         name: user.name,
         password: user.password.map(|password| PASSWORDS[password]),
         quorum_key: false,
@@ -140,12 +140,12 @@ fn client_id(client: usize) -> Client {
 }
 
 /// Exits a tool with `quit` or an interrupt, and returns the opcode that the HSMs should log.
-fn exit_tool(tool: &mut Utility, world: &mut World, quit: bool) -> &'static str {
+fn exit_tool(tool: &mut StandaloneTool, world: &mut World, quit: bool) -> &'static str {
     if quit {
         tool.enter(world, "quit");
         "CN_CLOSE_SESSION"
     } else {
-        tool.act(world, |session, world, console| {
+        tool.with_session(world, |session, world, console| {
             session.interrupt(world, console);
         });
         "CN_APP_FINALIZE"
@@ -158,8 +158,8 @@ struct Harness {
     world: World,
     /// The digest of each entry in `PASSWORDS`.
     secrets: [Secret; PASSWORDS.len()],
-    cmus: [Utility; CMU_COUNT],
-    cli: Utility,
+    cmus: [StandaloneTool; CMU_COUNT],
+    cli: StandaloneTool,
 }
 
 impl Harness {
@@ -167,8 +167,8 @@ impl Harness {
         let mut model = Model::new(hsm_count, admin_type);
         let mut world = build_world(&model.hsms);
         let secrets = PASSWORDS.map(|password| Secret::new(&world.salt, password));
-        let cmus = [0, 1].map(|client| Utility::start(client_id(client), &mut world));
-        let cli = Utility::start_cli(client_id(CLI_CLIENT), &mut world);
+        let cmus = [0, 1].map(|client| StandaloneTool::start_cmu(client_id(client), &mut world));
+        let cli = StandaloneTool::start_cli(client_id(CLI_CLIENT), &mut world);
         model.start_cli();
         Self {
             model,
@@ -218,7 +218,7 @@ impl Harness {
                 model.hsms[index].faults.set(fault);
             }
             Step::Cli(_) | Step::ExitCli { .. } if !model.is_cli_running => {
-                *cli = Utility::start_cli(client_id(CLI_CLIENT), world);
+                *cli = StandaloneTool::start_cli(client_id(CLI_CLIENT), world);
                 model.start_cli();
             }
             Step::Cli(command) => {
@@ -235,7 +235,7 @@ impl Harness {
             Step::Cmu { client, .. } | Step::ExitCmu { client, .. }
                 if matches!(model.cmu_states[client], CmuState::Exited) =>
             {
-                cmus[client] = Utility::start(client_id(client), world);
+                cmus[client] = StandaloneTool::start_cmu(client_id(client), world);
                 model.start_cmu(client);
             }
             Step::ExitCmu { client, quit } => {
@@ -352,7 +352,7 @@ fn assert_hsm_matches(hsm: &Hsm, expected: &HsmModel, secrets: &[Secret]) {
 }
 
 proptest! {
-    #![proptest_config(effort::long_property(400, 3_000))]
+    #![proptest_config(effort::slow_proptest_config(400, 3_000))]
 
     #[test]
     fn concurrent_clients_match_the_model(
@@ -364,7 +364,7 @@ proptest! {
         let mut harness = Harness::new(hsm_count, admin_type);
         let logins = (0..logged_in_count).map(|client| Step::Cmu {
             client,
-            command: Command::admin_login(user_type_word(admin_type), 0),
+            command: Command::admin_login(user_type_name(admin_type), 0),
             answer: "",
             roll: 0,
         });
@@ -376,7 +376,7 @@ proptest! {
 }
 
 /// Enters the lines in CMU, then confirms the command and ignores any failures.
-fn run_to_completion(cmu: &mut Utility, world: &mut World, lines: &[String]) {
+fn run_to_completion(cmu: &mut StandaloneTool, world: &mut World, lines: &[String]) {
     for line in lines {
         cmu.enter(world, line);
     }
@@ -393,7 +393,7 @@ fn run_to_completion(cmu: &mut Utility, world: &mut World, lines: &[String]) {
 }
 
 proptest! {
-    #![proptest_config(effort::property(300))]
+    #![proptest_config(effort::proptest_config(300))]
 
     /// A command in global mode has the same effect as running it in server mode on each server in
     /// turn (`docs/reference/hsm-model.md` 13.1).
@@ -408,7 +408,7 @@ proptest! {
         }),
     ) {
         let mut world = build_world(&Model::new(3, UserType::Co).hsms);
-        let mut cmu = Utility::start(client_id(0), &mut world);
+        let mut cmu = StandaloneTool::start_cmu(client_id(0), &mut world);
         run_to_completion(&mut cmu, &mut world, &Command::admin_login("CO", 0).lines());
         for (server, command, fault) in setup {
             run_to_completion(&mut cmu, &mut world, &[format!("server {server}")]);

@@ -51,12 +51,12 @@ fn launch_data(extra_fields: &str) -> Option<LaunchData> {
 fn statements(terminal: &Terminal, data: &LaunchData, sent_verbs: &[&str]) -> Vec<Value> {
     let mut record = record_for(terminal);
     for verb in sent_verbs {
-        record.note_told(verb);
+        record.mark_sent(verb);
     }
     let report = report(Standard::Cmi5, &record, terminal);
 
     let mut statements = Vec::new();
-    for verb in data.verbs(&report) {
+    for verb in data.pending_verbs(&report) {
         let statement = Statement::new(
             verb,
             (&launch(), data),
@@ -182,16 +182,16 @@ fn verbs_are_sent_once_and_failed_never_follows_passed() {
 fn failed_is_resent_only_after_the_learner_finishes_again() {
     let failing = complete_lesson(Some("log-in"));
     let data = launch_data(r#","launchMode":"Normal","masteryScore":0.9"#).unwrap();
-    let verbs = |record: &Record| data.verbs(&report(Standard::Cmi5, record, &failing));
+    let verbs = |record: &Record| data.pending_verbs(&report(Standard::Cmi5, record, &failing));
 
     let mut record = record_for(&failing);
-    record.note_told("completed");
+    record.mark_sent("completed");
     assert_eq!(verbs(&record), [Verb::Failed]);
-    record.note_told(&record.failure());
+    record.mark_sent(&record.failure_key());
 
     // On another computer, the learner opens the finished lab and then starts over.
     let (stored, _) = platform::read(&report(Standard::Cmi5, &record, &failing).record).unwrap();
-    let (mut record, _) = Record::join(None, Some(stored), 9);
+    let (mut record, _) = Record::reconcile(None, Some(stored), 9);
     for lab in [
         &failing.lab,
         &failing.lab,
@@ -215,13 +215,13 @@ fn mistakes_and_drills_are_reported_once_as_interactions() {
         panic!("{interactions:?}")
     };
     assert_eq!(mistake.id, "mistake-shell-in-tool");
-    assert!(!mistake.is_right);
+    assert!(!mistake.is_correct);
     assert_eq!(drill.id, "drill-easy-4711");
-    assert!(drill.is_right);
+    assert!(drill.is_correct);
 
     let elements = |edition: Edition| {
         edition
-            .interaction(3, mistake)
+            .interaction_elements(3, mistake)
             .into_iter()
             .map(|(name, value)| format!("{name}={value}"))
             .collect::<Vec<_>>()
@@ -244,7 +244,7 @@ fn mistakes_and_drills_are_reported_once_as_interactions() {
     assert!(statement["context"]["contextActivities"]["category"].is_null());
     assert_eq!(statement["context"]["extensions"][SESSION], "s1");
 
-    record.note_told(&mistake.name());
+    record.mark_sent(&mistake.key());
     assert_eq!(
         report(SCORM_2004, &record, &terminal).interactions,
         interactions[1..]
@@ -263,7 +263,7 @@ fn closing_record_shrinks_to_fit_alongside_the_statements() {
             id: String::new(),
             text: "x".repeat(statement_len),
         };
-        let text = platform::cmi5::last_record(&report, &[statement])?;
+        let text = platform::cmi5::closing_record(&report, &[statement])?;
         let (_, lab) = platform::read(text).unwrap();
         Some(lab.is_some())
     };
@@ -356,7 +356,7 @@ fn launch_data_is_validated() {
 
     let return_url = |url: &str| {
         let data = launch_data(&format!(r#","returnURL":"{url}""#)).unwrap();
-        data.return_to
+        data.return_url
     };
     assert_eq!(return_url("javascript:alert(1)"), None);
     assert_eq!(
@@ -364,5 +364,5 @@ fn launch_data_is_validated() {
         Some("https://lms.example/course")
     );
 
-    assert!(!launch_data(r#","launchMode":"Review""#).unwrap().counts);
+    assert!(!launch_data(r#","launchMode":"Review""#).unwrap().for_credit);
 }

@@ -3,7 +3,7 @@
 
 use hsm_dojo::{
     course,
-    platform::{self, Newer, Record, Standard},
+    platform::{self, Record, ResumeFrom, Standard},
     saved,
 };
 
@@ -85,7 +85,7 @@ fn record_always_keeps_progress_and_includes_the_lab_if_it_fits() {
         for standard in [SCORM_12, SCORM_2004, Standard::Cmi5] {
             let text = report(standard, &record, &terminal).record;
             assert!(
-                text.len() <= standard.record_max(),
+                text.len() <= standard.max_record_len(),
                 "{}: {}",
                 lesson.id,
                 text.len()
@@ -102,7 +102,7 @@ fn record_always_keeps_progress_and_includes_the_lab_if_it_fits() {
                 assert_eq!(standard, SCORM_12, "the lab for {} should fit", lesson.id);
                 continue;
             };
-            let restored = support::load(&saved_lab).unwrap();
+            let restored = support::load_lab(&saved_lab).unwrap();
             assert_eq!(restored.save(), terminal.lab.save(), "{}", lesson.id);
             if standard == SCORM_12 {
                 fit_in_scorm_12 += 1;
@@ -147,7 +147,7 @@ fn rejects_corrupted_or_newer_records() {
 #[test]
 fn merge_resumes_the_newer_lab_and_keeps_all_progress() {
     let merge = |browser: &Record, platform: &Record| {
-        Record::join(Some(browser.clone()), Some(round_trip(platform)), 9)
+        Record::reconcile(Some(browser.clone()), Some(round_trip(platform)), 9)
     };
 
     let terminal = complete_lesson(Some("log-in"));
@@ -156,15 +156,16 @@ fn merge_resumes_the_newer_lab_and_keeps_all_progress() {
     let (_, source) = merge(&old, &new);
     assert_eq!(
         source,
-        Newer::Browser,
+        ResumeFrom::Browser,
         "nothing has happened on another computer"
     );
 
-    new.revise();
+    new.bump_revision();
     new.observe(&terminal.lab);
-    for (browser, platform, expected) in
-        [(&old, &new, Newer::Platform), (&new, &old, Newer::Browser)]
-    {
+    for (browser, platform, expected) in [
+        (&old, &new, ResumeFrom::Platform),
+        (&new, &old, ResumeFrom::Browser),
+    ] {
         let (merged, source) = merge(browser, platform);
         assert_eq!(merged.score(), Some(80));
         assert_eq!(source, expected);
@@ -173,7 +174,7 @@ fn merge_resumes_the_newer_lab_and_keeps_all_progress() {
     let (_, source) = merge(&new, &new);
     assert_eq!(
         source,
-        Newer::Browser,
+        ResumeFrom::Browser,
         "the browser wins a tie because it also has the screens"
     );
 
@@ -195,23 +196,23 @@ fn merge_resumes_the_newer_lab_and_keeps_all_progress() {
 fn new_enrollment_discards_earlier_progress() {
     let mut local = record_for(&complete_lesson(None));
     assert_eq!(
-        Record::join(Some(local.clone()), None, 9),
-        (local.clone(), Newer::Browser),
+        Record::reconcile(Some(local.clone()), None, 9),
+        (local.clone(), ResumeFrom::Browser),
         "progress that never reached the platform should be kept"
     );
 
     // If the platform stored the record and no longer has it, the learner was enrolled again.
-    local.note_known();
+    local.mark_stored();
     assert_eq!(
-        Record::join(Some(local.clone()), None, 9),
-        (Record::new(9), Newer::Neither)
+        Record::reconcile(Some(local.clone()), None, 9),
+        (Record::new(9), ResumeFrom::Neither)
     );
 
     // The learner has already started the new enrollment on another computer.
     let remote = round_trip(&Record::new(9));
     assert_eq!(
-        Record::join(Some(local), Some(remote.clone()), 10),
-        (remote, Newer::Platform)
+        Record::reconcile(Some(local), Some(remote.clone()), 10),
+        (remote, ResumeFrom::Platform)
     );
 }
 

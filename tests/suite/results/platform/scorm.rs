@@ -10,7 +10,7 @@ use crate::support::Terminal;
 fn reported_elements(edition: Edition, terminal: &Terminal, mastery: &str) -> String {
     let report = report(Standard::Scorm(edition), &record_for(terminal), terminal);
     let pairs: Vec<_> = edition
-        .told(&report, edition.mastery(mastery))
+        .report_elements(&report, edition.parse_mastery(mastery))
         .into_iter()
         .filter(|(name, _)| *name != "cmi.suspend_data")
         .map(|(name, value)| format!("{name}={value}"))
@@ -70,7 +70,7 @@ fn failing_score_ends_the_attempt_instead_of_suspending_it() {
     for (edition, exit_on_failure) in [(Edition::Scorm12, ""), (Edition::Scorm2004, "normal")] {
         for (mastery, expected) in [(0.8, "suspend"), (0.9, exit_on_failure)] {
             let report = report(Standard::Scorm(edition), &record_for(&terminal), &terminal);
-            let elements = edition.told(&report, Some(mastery));
+            let elements = edition.report_elements(&report, Some(mastery));
             let (_, exit) = elements
                 .iter()
                 .find(|(name, _)| name.ends_with(".exit"))

@@ -17,21 +17,24 @@ use crate::support::{Terminal, real_programs};
 /// A lab for the emulated OpenSSL and a temporary directory for the real one.
 struct Interop {
     terminal: Terminal,
-    folder: TempDir,
+    directory: TempDir,
 }
 
 impl Interop {
     fn new() -> Self {
         Self {
             terminal: Terminal::sandbox(Preset::Activation),
-            folder: tempfile::tempdir().unwrap(),
+            directory: tempfile::tempdir().unwrap(),
         }
     }
 
     /// Runs the real OpenSSL with space-separated `args`. Returns `true` if it succeeds.
     fn run_real(&self, args: &str) -> bool {
         let run = |args: &str| {
-            real_programs::openssl(self.folder.path(), &args.split(' ').collect::<Vec<&str>>())
+            real_programs::openssl(
+                self.directory.path(),
+                &args.split(' ').collect::<Vec<&str>>(),
+            )
         };
         // OpenSSL 1.1.1 always writes the traditional format and doesn't have this option.
         let output =
@@ -50,7 +53,7 @@ impl Interop {
     }
 
     fn read_real_file(&self, name: &str) -> Vec<u8> {
-        fs::read(self.folder.path().join(name)).unwrap()
+        fs::read(self.directory.path().join(name)).unwrap()
     }
 
     fn copy_from_lab(&self, names: &[&str]) {
@@ -60,7 +63,7 @@ impl Interop {
                 .files
                 .read(&machine.home.join(name), "root")
                 .unwrap();
-            fs::write(self.folder.path().join(name), bytes).unwrap();
+            fs::write(self.directory.path().join(name), bytes).unwrap();
         }
     }
 
@@ -153,7 +156,11 @@ fn real_openssl_accepts_emulated_keys_and_signatures() {
 #[test]
 fn emulated_openssl_accepts_real_keys_and_signatures_unless_altered() {
     let mut interop = Interop::new();
-    fs::write(interop.folder.path().join("data"), "token to be signed\n").unwrap();
+    fs::write(
+        interop.directory.path().join("data"),
+        "token to be signed\n",
+    )
+    .unwrap();
     // Each step uses files that the earlier steps created.
     check_private_key_formats(&mut interop);
     check_signatures(&mut interop);
@@ -213,9 +220,9 @@ fn check_signatures(interop: &mut Interop) {
     }
 
     let mut signature = interop.read_real_file("sig");
-    fs::write(interop.folder.path().join("short"), &signature[..255]).unwrap();
+    fs::write(interop.directory.path().join("short"), &signature[..255]).unwrap();
     signature[100] ^= 1;
-    fs::write(interop.folder.path().join("altered"), &signature).unwrap();
+    fs::write(interop.directory.path().join("altered"), &signature).unwrap();
     interop.copy_to_lab(&[
         "data", "key.der", "key.pub", "pub.der", "ec.key", "ec.pub", "sig", "ec.sig", "digest",
         "short", "altered",

@@ -4,7 +4,7 @@
 
 use hsm_dojo::{
     bytes::Bytes,
-    crypto::{Job, JobOutput, Search},
+    crypto::{Job, JobOutput, RsaKeySearch},
 };
 use rsa::{BoxedUint, pkcs8::DecodePrivateKey, traits::PrivateKeyParts};
 use serde_json::{Value, json};
@@ -18,14 +18,16 @@ enum Step {
 }
 
 fn new_search(seed: u8) -> Value {
-    serde_json::to_value(Search::new(1_024, [seed; 32])).unwrap()
+    serde_json::to_value(RsaKeySearch::new(1_024, [seed; 32])).unwrap()
 }
 
 fn run_step(search: &Value) -> Step {
     let job = Job::Search(serde_json::from_value(search.clone()).unwrap());
     match dojo_jobs::run(&job) {
-        JobOutput::Searched { next, .. } => Step::Continue(serde_json::to_value(next).unwrap()),
-        JobOutput::Found {
+        JobOutput::SearchProgress { next, .. } => {
+            Step::Continue(serde_json::to_value(next).unwrap())
+        }
+        JobOutput::KeyFound {
             key: Bytes(key), ..
         } => {
             let key = rsa::PrivateKey::from_pkcs8_der(&key).unwrap();

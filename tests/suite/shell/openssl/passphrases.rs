@@ -7,7 +7,7 @@ use hsm_dojo::{
 };
 
 use super::{exit_status, transcript};
-use crate::support::{Terminal, load};
+use crate::support::{Terminal, load_lab};
 
 const PROMPT: &str = "Enter pass phrase for a.key:\n";
 const VERIFY: &str = "Verifying - Enter pass phrase for a.key:\n";
@@ -154,9 +154,9 @@ fn pem_passphrase_is_limited_to_1024_characters() {
 fn passphrase_is_saved_only_while_its_command_runs() {
     let mut terminal = Terminal::sandbox(Preset::Activation);
     terminal.play(&["openssl genrsa -aes256 -out a.key 1024", "Kiyomizu7"]);
-    let at_hidden_prompt = Goal::Holds(Fact::AtPrompt(PromptName::Hidden));
+    let at_hidden_prompt = Goal::Fact(Fact::AtPrompt(PromptName::Hidden));
     assert!(
-        at_hidden_prompt.is_reached(&terminal.scene(), &|_| false),
+        at_hidden_prompt.is_met(&terminal.scene(), &|_| false),
         "lessons should see a hidden prompt"
     );
     assert_eq!(
@@ -164,7 +164,7 @@ fn passphrase_is_saved_only_while_its_command_runs() {
         "Verifying - Enter pass phrase for a.key:"
     );
 
-    let mut reloaded = Terminal::of(load(&terminal.lab.save()).unwrap());
+    let mut reloaded = Terminal::from_lab(load_lab(&terminal.lab.save()).unwrap());
     assert_eq!(reloaded.screen, "Verifying - Enter pass phrase for a.key:");
     reloaded.play(&["Kiyomizu7"]);
     let saved = reloaded.lab.save() + &reloaded.lab.save_undo_history(usize::MAX);

@@ -10,7 +10,7 @@ use hsm_dojo::host::{Flavour, Preset};
 
 use crate::support::{
     aws_shell::Shell,
-    native::{Native, Run, run},
+    native::{NativeEnv, RunOutput, run},
 };
 
 const MIB: usize = 1 << 20;
@@ -19,19 +19,19 @@ const SIGNING_ATTRIBUTES: &str = "--public-attributes verify=true --private-attr
 
 /// Sets up a FIPS cluster with its tools installed, plus a file named `large` that's one byte over
 /// the limit for files that are read into memory.
-fn cluster_with_large_file() -> Native {
-    let native = Native::installed("--preset active-cluster");
-    native.put("large", vec![b'x'; MIB + 1]);
+fn cluster_with_large_file() -> NativeEnv {
+    let native = NativeEnv::installed("--preset active-cluster");
+    native.write_file("large", vec![b'x'; MIB + 1]);
     native
 }
 
-fn run_cli(native: &Native, arguments: &str) -> Run {
+fn run_cli(native: &NativeEnv, arguments: &str) -> RunOutput {
     native.bash(&format!("{LOGIN}; cloudhsm-cli {arguments}"))
 }
 
 /// Generates a key pair labeled `private` and `public`, and exports the public key to `public.pem`.
-fn generate_key_pair(native: &Native, algorithm: &str) {
-    native.ok(&format!(
+fn generate_key_pair(native: &NativeEnv, algorithm: &str) {
+    native.bash_ok(&format!(
         "{LOGIN}
         cloudhsm-cli key generate-asymmetric-pair {algorithm} --public-label public \
             --private-label private {SIGNING_ATTRIBUTES}
@@ -41,7 +41,7 @@ fn generate_key_pair(native: &Native, algorithm: &str) {
 
 /// Builds a command that runs CloudHSM CLI without a shell, so the test controls its standard
 /// input.
-fn cli_command(native: &Native, arguments: &str) -> Command {
+fn cli_command(native: &NativeEnv, arguments: &str) -> Command {
     let mut command = native.command(
         native.path("bin/cloudhsm-cli"),
         &arguments.split(' ').collect::<Vec<_>>(),
@@ -70,7 +70,7 @@ fn signature_covers_the_whole_file() {
         let verify = format!(
             "crypto verify {mechanism} --key-filter attr.label=public --signature-path signature"
         );
-        native.ok(&format!(
+        native.bash_ok(&format!(
             "{LOGIN}
             cat large | cloudhsm-cli crypto sign {mechanism} --key-filter attr.label=private \
                 --data-path /dev/stdin |
@@ -82,9 +82,9 @@ fn signature_covers_the_whole_file() {
         let changed = run_cli(&native, &format!("{verify} --data-path large"));
         assert_eq!(changed.status, Some(1));
         assert!(
-            changed.out.contains("Signature verification failed"),
+            changed.stdout.contains("Signature verification failed"),
             "{}",
-            changed.out
+            changed.stdout
         );
     }
 }
@@ -105,7 +105,7 @@ fn sigterm_stops_signing_an_endless_stream() {
     // This is more than a pipe holds, so the tool is hashing by the time the write returns.
     let data = vec![0; 2 * MIB];
     input.write_all(&data).unwrap();
-    native.ok(&format!("kill -TERM {}", child.id()));
+    native.bash_ok(&format!("kill -TERM {}", child.id()));
     let is_closed = (0..1_000).any(|_| input.write_all(&data).is_err());
     drop(input);
     let output = child.wait_with_output().unwrap();
@@ -145,12 +145,16 @@ fn oversized_file_error_names_the_file_and_limit() {
         ("hsm-dojo init other.json --trust-anchor large", "large", 2),
     ] {
         let rejected = native.bash(&format!("{LOGIN}; {line}"));
-        assert_eq!(rejected.status, Some(status), "{line}: {}", rejected.words);
-        assert!(rejected.words.contains(path), "{line}: {}", rejected.words);
+        assert_eq!(rejected.status, Some(status), "{line}: {}", rejected.stderr);
         assert!(
-            rejected.words.contains("limit of 1 MiB"),
+            rejected.stderr.contains(path),
             "{line}: {}",
-            rejected.words
+            rejected.stderr
+        );
+        assert!(
+            rejected.stderr.contains("limit of 1 MiB"),
+            "{line}: {}",
+            rejected.stderr
         );
     }
 }
@@ -162,10 +166,10 @@ fn oversized_config_is_not_overwritten() {
     assert_eq!(rejected.status, Some(1));
     assert!(
         rejected
-            .words
+            .stderr
             .contains("cloudhsm-cli.cfg: this file is larger than the limit of 64 KiB")
     );
-    native.ok("cmp large etc/cloudhsm-cli.cfg");
+    native.bash_ok("cmp large etc/cloudhsm-cli.cfg");
 }
 
 #[test]
@@ -195,28 +199,28 @@ fn script_stops_at_an_overlong_or_binary_line() {
         .concat();
         let stopped = run(cli_command(&native, "interactive"), script);
         assert_eq!(stopped.status, Some(1), "{cause}");
-        assert!(stopped.words.contains(cause), "{}", stopped.words);
+        assert!(stopped.stderr.contains(cause), "{}", stopped.stderr);
     }
 
     let endless = native.bash("hsm-dojo </dev/zero");
     assert_eq!(endless.status, Some(1));
     assert!(
-        endless.words.contains("limit of 4095 characters"),
+        endless.stderr.contains("limit of 4095 characters"),
         "{}",
-        endless.words
+        endless.stderr
     );
 
     let argument = run_cli(&native, &format!("{generate}$'\\xe9'"));
     assert_eq!(argument.status, Some(2));
     assert!(
-        argument.words.contains("isn't valid UTF-8"),
+        argument.stderr.contains("isn't valid UTF-8"),
         "{}",
-        argument.words
+        argument.stderr
     );
 
     assert!(
         run_cli(&native, "key list")
-            .out
+            .stdout
             .contains("\"total_key_count\": 0")
     );
 }
@@ -228,7 +232,7 @@ fn ed25519_reports_its_message_size_limit() {
         "key generate-asymmetric-pair ec --curve ed25519 --public-label p \
          --private-label s {SIGNING_ATTRIBUTES}"
     ));
-    shell.put_text("message", &"x".repeat(16_001));
+    shell.upload_file("message", &"x".repeat(16_001));
     shell.error("crypto sign ed25519 --key-filter attr.label=s --data-path message");
     let notice = shell.0.notices.last().unwrap();
     assert!(
@@ -252,7 +256,7 @@ fn shell_programs_fail_instead_of_truncating_output() {
         "echo x | nl -w 2000",
         "echo x | xxd -c 300",
     ] {
-        let (printed, status) = shell.answer(line);
+        let (printed, status) = shell.run_with_status(line);
         assert_ne!(status, 0, "{line}");
         assert!(printed.len() < 200, "{line}");
     }
@@ -265,7 +269,7 @@ fn shell_programs_fail_instead_of_truncating_output() {
 fn full_pipe_is_reported() {
     let mut shell = Shell::new(Preset::Single, Flavour::Linux);
     shell.ok("printf %4000s >f; for i in 1 2 3 4 5 6 7; do cat f f >g; mv g f; done");
-    let (_, status) = shell.answer("x=$(for i in {1..20}; do cat f; done)");
+    let (_, status) = shell.run_with_status("x=$(for i in {1..20}; do cat f; done)");
     assert_ne!(status, 0);
     assert!(
         shell

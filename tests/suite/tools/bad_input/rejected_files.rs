@@ -5,10 +5,10 @@ use hsm_dojo::host::{Flavour, Preset};
 
 use crate::{
     support::{
-        START_COMMANDS,
+        CMU_START_COMMANDS,
         aws_shell::Shell,
-        file,
         key_tools::{CLI, KMU},
+        read_instance_file,
     },
     tools::{
         helpers::{HOME, write_file},
@@ -81,7 +81,7 @@ fn bad_public_keys() -> [(Vec<u8>, &'static str); 4] {
 fn cloudhsm_cli_explains_rejected_public_keys() {
     let mut shell = Shell::cli(Preset::ActiveCluster, "alice");
     let import = "key import pem --path key --label imported --key-type-class";
-    shell.register("alice");
+    shell.register_quorum_key("alice");
     for (bytes, notice) in bad_public_keys() {
         write_home_file(&mut shell, "key", &bytes);
         let error = shell.error(&format!("{import} rsa-public"));
@@ -122,8 +122,8 @@ fn cloudhsm_cli_explains_rejected_public_keys() {
 #[test]
 fn cloudhsm_cli_explains_rejected_token_files() {
     let mut shell = Shell::cli(Preset::Keys, "alice");
-    shell.register("alice");
-    let signed = shell.file("signed");
+    shell.register_quorum_key("alice");
+    let signed = shell.read_file("signed");
     let with_comma = String::from_utf8(signed.clone())
         .unwrap()
         .replace("\"2.0\",", "\"2.0\",,");
@@ -160,7 +160,7 @@ fn cloudhsm_cli_explains_rejected_token_files() {
 fn every_tool_explains_a_rejected_trust_anchor() {
     let mut clean = Shell::new(Preset::Keys, Flavour::Linux);
     clean.ok("sudo service cloudhsm-client start");
-    let certificate = file(clean.0.lab.world(), TRUST_ANCHOR).unwrap();
+    let certificate = read_instance_file(clean.0.lab.world(), TRUST_ANCHOR).unwrap();
     let mut admin = Shell::cli(Preset::ActiveCluster, "admin");
     for (bytes, cause) in [
         (with_bom(&certificate), "begins with a byte-order mark."),
@@ -174,7 +174,7 @@ fn every_tool_explains_a_rejected_trust_anchor() {
         let configure = "sudo /opt/cloudhsm/bin/configure --cmu 10.0.1.10";
         for line in [
             &format!("{CLI} user list"),
-            START_COMMANDS[0],
+            CMU_START_COMMANDS[0],
             KMU,
             configure,
         ] {
@@ -235,7 +235,7 @@ fn cmu_explains_a_rejected_two_factor_file() {
     let mut shell = Shell::cmu("admin");
     shell.run("createUser CO kim password1 -2fa authdata");
     shell.run("y");
-    let authdata = with_bom(&shell.file("authdata"));
+    let authdata = with_bom(&shell.read_file("authdata"));
     write_home_file(&mut shell, "authdata", &authdata);
     assert!(shell.run("").contains("createUser failed"));
     assert_notice(&mut shell, "authdata begins with a byte-order mark.");

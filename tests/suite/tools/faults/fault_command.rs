@@ -4,19 +4,21 @@
 use std::{fs, os::unix::fs::PermissionsExt};
 
 use super::SECOND;
-use crate::support::native::{CONFIG, Native, PROMPT, Run, Talk, run};
+use crate::support::native::{
+    CMU_CONFIG_PATH, CMU_PROMPT, NativeEnv, PipedProcess, RunOutput, run,
+};
 
 /// Creates a directory with a three-HSM state file named `world`.
-fn three_hsm_state_file() -> Native {
-    let native = Native::new();
-    let mut command = native.shared();
+fn three_hsm_state_file() -> NativeEnv {
+    let native = NativeEnv::new();
+    let mut command = native.cmu_with_state_file();
     command.env("HSM_DOJO_PRESET", "three-hsms");
     assert_eq!(run(command, "quit\n").status, Some(0));
     native
 }
 
 /// Runs `hsm-dojo fault` with `args`.
-fn run_fault(native: &Native, args: &[&str]) -> Run {
+fn run_fault(native: &NativeEnv, args: &[&str]) -> RunOutput {
     run(native.dojo(&[&["fault"], args].concat()), "")
 }
 
@@ -25,10 +27,10 @@ fn faults_in_a_state_file_affect_later_runs() {
     let native = three_hsm_state_file();
     let result = run_fault(&native, &["world", SECOND, "unreachable"]);
     assert_eq!(result.status, Some(0));
-    assert_eq!(result.out.as_str(), "");
-    assert_eq!(result.words, "hsm-dojo: 10.0.3.11 is unreachable.\n");
+    assert_eq!(result.stdout.as_str(), "");
+    assert_eq!(result.stderr, "hsm-dojo: 10.0.3.11 is unreachable.\n");
     assert_eq!(
-        run(native.shared(), "listUsers\n").status,
+        run(native.cmu_with_state_file(), "listUsers\n").status,
         Some(1),
         "CMU fails to start"
     );
@@ -37,26 +39,29 @@ fn faults_in_a_state_file_affect_later_runs() {
     run_fault(&native, &["world", "10.0.1.12", "login", "CO", "admin"]);
     run_fault(&native, &["world", "add"]);
     assert_eq!(
-        run_fault(&native, &["world"]).out,
+        run_fault(&native, &["world"]).stdout,
         "10.0.2.9   healthy\n10.0.3.11  slow\n10.0.1.12  healthy, CO admin logged in elsewhere\n\
          10.0.1.11  healthy\n"
     );
 
-    let run = run(native.shared(), "loginHSM CO admin co12345\nquit\n");
+    let run = run(
+        native.cmu_with_state_file(),
+        "loginHSM CO admin co12345\nquit\n",
+    );
     assert_eq!(run.status, Some(0));
-    assert_eq!(run.out.matches("loginHSM success").count(), 3);
+    assert_eq!(run.stdout.matches("loginHSM success").count(), 3);
     assert!(
         run_fault(&native, &["world"])
-            .out
+            .stdout
             .contains("logged in elsewhere"),
         "the other session outlives the CMU process"
     );
 
     run_fault(&native, &["world", "10.0.1.12", "logout"]);
-    assert!(!run_fault(&native, &["world"]).out.contains("elsewhere"));
+    assert!(!run_fault(&native, &["world"]).stdout.contains("elsewhere"));
     assert!(
         run_fault(&native, &["world", SECOND, "remove"])
-            .words
+            .stderr
             .contains("was removed from the cluster")
     );
     assert_eq!(native.world().cluster.nodes().len(), 3);
@@ -77,8 +82,8 @@ fn repeating_a_fault_leaves_the_file_unchanged() {
         let before = fs::read(native.path("world")).unwrap();
         let again = run_fault(&native, &args);
         assert_eq!(again.status, Some(0), "{args:?}");
-        assert_eq!(&again.words, &first.words, "{args:?}");
-        assert_eq!(again.out.as_str(), "", "{args:?}");
+        assert_eq!(&again.stderr, &first.stderr, "{args:?}");
+        assert_eq!(again.stdout.as_str(), "", "{args:?}");
         assert_eq!(fs::read(native.path("world")).unwrap(), before, "{args:?}");
     }
 }
@@ -92,12 +97,12 @@ fn success_is_reported_only_after_the_file_is_written() {
 
     // The write succeeds anyway for root, so check that the status and message match the outcome.
     let is_slow = native.world().cluster.faults(SECOND).unwrap().is_slow();
-    assert_eq!(result.status == Some(0), is_slow, "{}", result.words);
+    assert_eq!(result.status == Some(0), is_slow, "{}", result.stderr);
     assert_eq!(
-        result.words.contains("is slow"),
+        result.stderr.contains("is slow"),
         is_slow,
         "{}",
-        result.words
+        result.stderr
     );
 }
 
@@ -106,7 +111,7 @@ fn faults_can_target_specific_commands_and_users() {
     let native = three_hsm_state_file();
     let faults = "slow; fails createUser BOB 1 RET_MXN_AUTH_FAILED; fails listUsers 1 168; drops \
                   done changePswd";
-    let notice = run_fault(&native, &["world", SECOND, faults]).words;
+    let notice = run_fault(&native, &["world", SECOND, faults]).stderr;
     assert_eq!(
         notice,
         "hsm-dojo: 10.0.3.11 is slow, will reject its next createUser operation for bob \
@@ -118,34 +123,34 @@ fn faults_can_target_specific_commands_and_users() {
                  createUser CU eve password1\n\
                  y\ncreateUser CU bob password1\ny\nR\nlistUsers\nchangePswd CU bob password2\ny\n\
                  I\nquit\n";
-    let run = run(native.shared(), lines);
+    let run = run(native.cmu_with_state_file(), lines);
     assert_eq!(
-        run.out.matches("createUser failed").count(),
+        run.stdout.matches("createUser failed").count(),
         1,
         "{}",
-        run.out
+        run.stdout
     );
-    assert!(run.out.contains(
+    assert!(run.stdout.contains(
         "createUser failed: RET_MXN_AUTH_FAILED\n\
          creating user on server 1(10.0.3.11) failed\n\nRetry/Ignore/Abort?(R/I/A):"
     ));
     let error = "listUsers failed: HSM Error: Invalid object handle is passed to this operation\n";
-    assert!(run.out.contains(error), "{}", run.out);
+    assert!(run.stdout.contains(error), "{}", run.stdout);
     assert!(
-        run.out
+        run.stdout
             .contains("changePswd failed: connection to the server is lost\n"),
         "{}",
-        run.out
+        run.stdout
     );
 
     assert_eq!(
-        run_fault(&native, &["world"]).out,
+        run_fault(&native, &["world"]).stdout,
         "10.0.2.9   healthy\n10.0.3.11  slow\n10.0.1.12  healthy\n"
     );
     let responses: Vec<u16> = native
         .world()
         .cluster
-        .at(SECOND)
+        .hsm_at(SECOND)
         .unwrap()
         .audit_log()
         .iter()
@@ -164,7 +169,7 @@ fn listing_faults_needs_no_lock_and_no_write_permission() {
     let lock = fs::File::create(native.path("lab.lock")).unwrap();
     lock.lock().unwrap();
     assert_eq!(
-        run_fault(&native, &["lab"]).out,
+        run_fault(&native, &["lab"]).stdout,
         "10.0.2.9  healthy\n",
         "listing works while another process holds the lock"
     );
@@ -177,8 +182,8 @@ fn listing_faults_needs_no_lock_and_no_write_permission() {
             assert_eq!(run(native.dojo(args), "").status, Some(0), "{args:?}");
         }
         let result = run_fault(&native, &[file, "10.0.2.9", "slow"]);
-        assert!(result.status == Some(1), "{}", result.words);
-        assert!(result.words.contains("read-only"), "{}", result.words);
+        assert!(result.status == Some(1), "{}", result.stderr);
+        assert!(result.stderr.contains("read-only"), "{}", result.stderr);
         assert!(!native.path(&format!("{file}.lock")).exists());
     }
 }
@@ -186,26 +191,28 @@ fn listing_faults_needs_no_lock_and_no_write_permission() {
 #[test]
 fn fault_can_be_cleared_while_cmu_waits_at_a_prompt() {
     let native = three_hsm_state_file();
-    let mut talk = Talk::start(native.shared());
-    talk.ask("loginHSM CO admin co12345", PROMPT);
+    let mut talk = PipedProcess::start(native.cmu_with_state_file());
+    talk.send("loginHSM CO admin co12345", CMU_PROMPT);
     run_fault(&native, &["world", SECOND, "fails", "9", "invalid-input"]);
-    talk.ask("changePswd CO admin new12345", "(y/n)?");
-    let failed = talk.ask("y", "(R/I/A):");
+    talk.send("changePswd CO admin new12345", "(y/n)?");
+    let failed = talk.send("y", "(R/I/A):");
     assert!(failed.contains(
         "changePswd success on server 0(10.0.2.9)\nchangePswd failed: HSM Error: Invalid input"
     ));
-    assert!(talk.ask("R", "(R/I/A):").contains("changePswd failed"));
+    assert!(talk.send("R", "(R/I/A):").contains("changePswd failed"));
 
     assert_eq!(
         run_fault(&native, &["world"])
-            .out
+            .stdout
             .matches("reject its next 7 operations (invalid-input)")
             .count(),
         1
     );
     run_fault(&native, &["world", SECOND, "healthy"]);
     assert_eq!(
-        talk.ask("R", PROMPT).matches("changePswd success").count(),
+        talk.send("R", CMU_PROMPT)
+            .matches("changePswd success")
+            .count(),
         2
     );
     talk.quit();
@@ -213,7 +220,7 @@ fn fault_can_be_cleared_while_cmu_waits_at_a_prompt() {
 
 #[test]
 fn fault_takes_the_same_arguments_on_the_command_line_and_in_the_shell() {
-    let native = Native::new();
+    let native = NativeEnv::new();
     let shell = || native.dojo(&["--sandbox", "three-hsms", "--state", "lab"]);
     let first = run(
         shell(),
@@ -228,37 +235,37 @@ fn fault_takes_the_same_arguments_on_the_command_line_and_in_the_shell() {
                     hsm-dojo: 10.0.3.11  healthy\n\
                     hsm-dojo: 10.0.1.12  healthy\n\
                     hsm-dojo: unrecognized fault \"10.0.3.11 lame\". Specify either 'add' or";
-    assert!(first.words.contains(expected), "{}", first.words);
+    assert!(first.stderr.contains(expected), "{}", first.stderr);
     assert!(
-        first.out.contains(":faulty: command not found"),
+        first.stdout.contains(":faulty: command not found"),
         "{}",
-        first.out
+        first.stdout
     );
 
     assert_eq!(
         run_fault(&native, &["lab", SECOND, "fails", "1", "163"]).status,
         Some(0)
     );
-    let start = format!("/opt/cloudhsm/bin/cloudhsm_mgmt_util {CONFIG}");
+    let start = format!("/opt/cloudhsm/bin/cloudhsm_mgmt_util {CMU_CONFIG_PATH}");
     let second = run(
         shell(),
         format!("{start}\nloginHSM CO admin co12345\n:fault\nquit\nexit\n"),
     );
-    assert!(second.out.contains(
+    assert!(second.stdout.contains(
         "loginHSM failed: HSM Error: RET_USER_LOGIN_FAILURE\nloginHSM failed on server 1"
     ));
     assert!(
-        second.words.contains("10.0.3.11  healthy"),
+        second.stderr.contains("10.0.3.11  healthy"),
         ":fault also works at CMU's prompt: {}",
-        second.words
+        second.stderr
     );
 }
 
 #[test]
 fn invalid_arguments_are_explained_and_leave_the_file_unchanged() {
     let native = three_hsm_state_file();
-    native.put("foreign", "{}");
-    native.put("empty", "");
+    native.write_file("foreign", "{}");
+    native.write_file("empty", "");
     let before = fs::read(native.path("world")).unwrap();
     for (args, status, message) in [
         (&[][..], 2, "hsm-dojo fault FILE"),
@@ -301,9 +308,9 @@ fn invalid_arguments_are_explained_and_leave_the_file_unchanged() {
         (&["empty"], 1, "this file doesn't exist or is empty"),
     ] {
         let run = run_fault(&native, args);
-        assert!(run.words.contains(message), "{args:?}: {}", run.words);
+        assert!(run.stderr.contains(message), "{args:?}: {}", run.stderr);
         assert_eq!(run.status, Some(status), "{args:?}");
-        assert_eq!(run.out.as_str(), "", "{args:?}");
+        assert_eq!(run.stdout.as_str(), "", "{args:?}");
     }
 
     assert_eq!(fs::read(native.path("world")).unwrap(), before);

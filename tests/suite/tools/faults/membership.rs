@@ -8,8 +8,8 @@ use hsm_dojo::{
     lab::{Input, NodeChange},
 };
 
-use super::{SECOND, change_hsm, play_in};
-use crate::support::{Terminal, load, native::CONFIG};
+use super::{SECOND, change_hsm, enter_in_terminal};
+use crate::support::{Terminal, load_lab, native::CMU_CONFIG_PATH};
 
 /// Adds an HSM and returns the resulting notice.
 fn add_hsm(terminal: &mut Terminal) -> String {
@@ -39,8 +39,8 @@ fn added_hsm_is_an_unconfigured_copy_of_the_first() {
     );
 
     let cluster = &terminal.lab.world().cluster;
-    let first = cluster.at("10.0.2.9").unwrap();
-    let added = cluster.at("10.0.1.11").unwrap();
+    let first = cluster.hsm_at("10.0.2.9").unwrap();
+    let added = cluster.hsm_at("10.0.1.11").unwrap();
     assert_eq!(first.users(), added.users());
     assert_eq!(first.policy(), added.policy());
     assert_eq!(
@@ -105,12 +105,12 @@ fn old_session_is_invalid_on_a_new_hsm_at_the_same_address() {
     // Log in to the new HSM from another terminal. The first terminal must not inherit that login.
     let other = terminal.lab.open_shell();
     for line in [
-        &format!("/opt/cloudhsm/bin/cloudhsm_mgmt_util {CONFIG}"),
+        &format!("/opt/cloudhsm/bin/cloudhsm_mgmt_util {CMU_CONFIG_PATH}"),
         "loginHSM CO admin co12345",
     ] {
-        play_in(&mut terminal.lab, other, line);
+        enter_in_terminal(&mut terminal.lab, other, line);
     }
-    let hsm = terminal.lab.world().cluster.at(FOURTH).unwrap();
+    let hsm = terminal.lab.world().cluster.hsm_at(FOURTH).unwrap();
     assert_eq!(hsm.logged_in_users().count(), 1);
 
     terminal.play(&["createUser CU bob bob1234", "y"]);
@@ -119,7 +119,7 @@ fn old_session_is_invalid_on_a_new_hsm_at_the_same_address() {
         "{}",
         terminal.screen
     );
-    let hsm = terminal.lab.world().cluster.at(FOURTH).unwrap();
+    let hsm = terminal.lab.world().cluster.hsm_at(FOURTH).unwrap();
     assert_eq!(hsm.users().len(), 2);
     assert_eq!(hsm.logged_in_users().count(), 1);
 }
@@ -133,7 +133,7 @@ fn restored_hsm_does_not_reuse_session_handles() {
     let before = next_handle(&terminal);
 
     change_hsm(&mut terminal, "10.0.2.9", NodeChange::Remove);
-    terminal.lab = load(&terminal.lab.save()).unwrap();
+    terminal.lab = load_lab(&terminal.lab.save()).unwrap();
     add_hsm(&mut terminal);
     assert_eq!(next_handle(&terminal), before);
 }
@@ -164,7 +164,7 @@ fn empty_cluster_is_restored_from_its_backup() {
         );
     }
     assert!(hsm_addresses(&terminal).is_empty());
-    assert_eq!(terminal.state(), "ACTIVE");
+    assert_eq!(terminal.cluster_state(), "ACTIVE");
 
     let notice = change_hsm(&mut terminal, SECOND, NodeChange::Remove);
     assert_eq!(notice, "Nothing was changed: there is no HSM at 10.0.3.11.");
@@ -175,10 +175,10 @@ fn empty_cluster_is_restored_from_its_backup() {
         terminal.screen
     );
 
-    terminal.lab = load(&terminal.lab.save()).unwrap();
+    terminal.lab = load_lab(&terminal.lab.save()).unwrap();
     add_hsm(&mut terminal);
     assert_eq!(hsm_addresses(&terminal), vec!["10.0.1.10"]);
-    assert_eq!(terminal.state(), "ACTIVE");
+    assert_eq!(terminal.cluster_state(), "ACTIVE");
     assert_eq!(
         terminal.lab.world().cluster.nodes()[0].hsm().users().len(),
         2
@@ -195,7 +195,7 @@ fn unactivated_cluster_is_limited_to_one_hsm() {
 
     change_hsm(&mut terminal, "10.0.1.12", NodeChange::Remove);
     add_hsm(&mut terminal);
-    assert_eq!(terminal.state(), "INITIALIZED");
+    assert_eq!(terminal.cluster_state(), "INITIALIZED");
     let officer = &terminal.lab.world().cluster.nodes()[0].hsm().users()[0];
     assert_eq!(officer.user_type(), UserType::Preco);
 }

@@ -12,7 +12,7 @@ use super::{
     with_token, write_home_file,
 };
 use crate::{
-    support::{Terminal, Utility, file},
+    support::{StandaloneTool, Terminal, read_instance_file},
     tools::{
         helpers::{cli_error, write_file},
         signing::public_key,
@@ -318,7 +318,7 @@ fn admin_can_deregister_a_quorum_key() {
 #[test]
 fn quorum_commands_report_events_to_lessons() {
     let mut world = with_token().lab.world().clone();
-    let mut tool = Utility::start_cli(Client(7), &mut world);
+    let mut tool = StandaloneTool::start_cli(Client(7), &mut world);
     tool.enter(
         &mut world,
         "login --username officer1 --role admin --password password1",
@@ -329,7 +329,8 @@ fn quorum_commands_report_events_to_lessons() {
         tool.events.iter().map(ToolEvent::name).collect::<Vec<_>>()
     };
     let edit_token_file = |world: &mut World, edit: &dyn Fn(&mut Value)| {
-        let mut contents = serde_json::from_slice(&file(world, "t").unwrap()).unwrap();
+        let mut contents =
+            serde_json::from_slice(&read_instance_file(world, "t").unwrap()).unwrap();
         edit(&mut contents);
         write_file(world, "/t", contents.to_string().as_bytes());
     };

@@ -12,7 +12,7 @@ use super::{
     with_keys_on_one_hsm, write_home_file,
 };
 use crate::{
-    support::{Terminal, Utility},
+    support::{StandaloneTool, Terminal},
     tools::{
         helpers::{cli_error, rejection_reasons},
         signing::public_key,
@@ -203,7 +203,7 @@ fn admin_can_deregister_mfa() {
 #[test]
 fn login_rejection_reason_is_reported_to_lessons() {
     let mut terminal = cli_with_mfa();
-    let not_permitted = Fault::find("fails 1 not-permitted").unwrap();
+    let not_permitted = Fault::parse("fails 1 not-permitted").unwrap();
     for (fault, password, reason) in [
         (None, "password1", "2fa-required"),
         (None, "wrong-one", "login-failure"),
@@ -219,7 +219,10 @@ fn login_rejection_reason_is_reported_to_lessons() {
             "login --username admin --role admin --password",
             "loginHSM CO admin",
         ];
-        for (start, line) in [Utility::start_cli, Utility::start].into_iter().zip(lines) {
+        for (start, line) in [StandaloneTool::start_cli, StandaloneTool::start_cmu]
+            .into_iter()
+            .zip(lines)
+        {
             let mut world = terminal.lab.world().clone();
             let mut tool = start(Client(7), &mut world);
             tool.enter(&mut world, &format!("{line} {password}"));
@@ -231,7 +234,7 @@ fn login_rejection_reason_is_reported_to_lessons() {
 #[test]
 fn attempt_that_causes_lockout_still_reports_the_missing_factor() {
     let mut world = cli_with_mfa().lab.world().clone();
-    let mut tool = Utility::start_cli(Client(7), &mut world);
+    let mut tool = StandaloneTool::start_cli(Client(7), &mut world);
     let is_locked = |world: &World| {
         let hsm = world.cluster.nodes()[0].hsm();
         hsm.users().iter().any(|user| hsm.is_locked(user))

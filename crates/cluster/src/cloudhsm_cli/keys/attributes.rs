@@ -8,7 +8,7 @@ use dojo_base::{
 };
 
 use crate::{
-    hsm::{Attribute, AttributeValue, Change, Class, DeviceKind, Flag, Key},
+    hsm::{Attribute, AttributeValue, Change, Class, Flag, HsmType, Key},
     inferred::{self, fill},
 };
 
@@ -86,19 +86,19 @@ fn name_of<T: PartialEq>(table: &[(&'static str, T)], value: &T) -> &'static str
 }
 
 /// Formats a key handle as a `key-reference`: `0x` followed by 16 hex digits.
-pub fn reference(handle: u32) -> String {
+pub fn format_key_reference(handle: u32) -> String {
     format!("{handle:#018x}")
 }
 
 /// Returns the JSON value that the tool prints for an attribute, or `None` if the key doesn't have
 /// that attribute. The HSM type affects only `ec-point`.
-pub fn shown(key: &Key, attribute: Attribute, hsm_type: DeviceKind) -> Option<Value> {
+pub fn attribute_json(key: &Key, attribute: Attribute, hsm_type: HsmType) -> Option<Value> {
     Some(match (key.attribute(attribute)?, attribute) {
-        (AttributeValue::Truth(value), _) => value.into(),
+        (AttributeValue::Bool(value), _) => value.into(),
         (AttributeValue::Number(number), _) => number.into(),
         (AttributeValue::Text(text), _) => text.into(),
         // The newer HSM type wraps the point in a DER octet string.
-        (AttributeValue::Bytes(point), Attribute::Point) if hsm_type != DeviceKind::Hsm1 => {
+        (AttributeValue::Bytes(point), Attribute::Point) if hsm_type != HsmType::Hsm1 => {
             let long_form = if point.len() > 127 { "81" } else { "" };
             format!("0x04{long_form}{:02x}{}", point.len(), to_hex(point)).into()
         }
@@ -143,7 +143,8 @@ pub(in crate::cloudhsm_cli) fn parse_reference(text: &str) -> Result<u64, String
 }
 
 pub(super) fn parse_attribute(name: &str) -> Result<Attribute, String> {
-    lookup(&ATTRIBUTES, name).ok_or_else(|| fill(inferred::CLI_NO_ATTRIBUTE, &[("name", name)]))
+    lookup(&ATTRIBUTES, name)
+        .ok_or_else(|| fill(inferred::CLI_UNKNOWN_ATTRIBUTE, &[("name", name)]))
 }
 
 /// An attribute and a value for it, such as `extractable=false`. The value is normalized to the
@@ -158,8 +159,8 @@ impl Setting {
     ///
     /// Returns the tool's error message if there's no `=`, the attribute is unknown, or the value
     /// isn't valid for it.
-    pub fn read(text: &str) -> Result<Self, String> {
-        let (name, value) = text.split_once('=').ok_or(inferred::CLI_NO_SETTING)?;
+    pub fn parse(text: &str) -> Result<Self, String> {
+        let (name, value) = text.split_once('=').ok_or(inferred::CLI_MISSING_VALUE)?;
         Self::new(name, value)
     }
 
@@ -186,12 +187,12 @@ impl Setting {
     }
 
     /// Returns `true` if `key` has this value for the attribute.
-    pub fn holds(&self, key: &Key, hsm_type: DeviceKind) -> bool {
+    pub fn matches(&self, key: &Key, hsm_type: HsmType) -> bool {
         let Self(attribute, value) = self;
-        shown(key, *attribute, hsm_type).as_ref() == Some(value)
+        attribute_json(key, *attribute, hsm_type).as_ref() == Some(value)
     }
 
-    /// Returns the change that applies this setting to a key, or [`Change::Impossible`] if no key
+    /// Returns the change that applies this setting to a key, or [`Change::ReadOnly`] if no key
     /// can be changed that way.
     pub fn change(&self) -> Change {
         match self {
@@ -201,7 +202,7 @@ impl Setting {
             Self(Attribute::Id, Value::String(id)) => {
                 Change::Id(Bytes(parse_hex(id).unwrap_or_default()))
             }
-            _ => Change::Impossible,
+            _ => Change::ReadOnly,
         }
     }
 
@@ -228,16 +229,16 @@ impl Criterion {
         if let Some(reference) = text.strip_prefix("key-reference=") {
             parse_reference(reference).map(Self::Reference)
         } else if let Some(setting) = text.strip_prefix("attr.") {
-            Setting::read(setting).map(Self::Attribute)
+            Setting::parse(setting).map(Self::Attribute)
         } else {
-            Err(inferred::CLI_NO_FILTER.to_owned())
+            Err(inferred::CLI_BAD_FILTER.to_owned())
         }
     }
 
-    pub fn matches(&self, key: &Key, hsm_type: DeviceKind) -> bool {
+    pub fn matches(&self, key: &Key, hsm_type: HsmType) -> bool {
         match self {
             Self::Reference(reference) => u64::from(key.handle) == *reference,
-            Self::Attribute(setting) => setting.holds(key, hsm_type),
+            Self::Attribute(setting) => setting.matches(key, hsm_type),
         }
     }
 }

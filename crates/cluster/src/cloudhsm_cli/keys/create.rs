@@ -3,7 +3,7 @@
 
 use dojo_base::{
     bytes::Bytes,
-    crypto::keys::{Algorithm, Answer, Material, Reading, Task},
+    crypto::keys::{Algorithm, ImportFormat, KeyMaterial, Task, TaskOutput},
     diagnosis::{self, Expected},
     saved::Value,
 };
@@ -14,7 +14,7 @@ use super::{
     random_seed, run_task,
 };
 use crate::{
-    client::KeyOrder,
+    client::KeySpec,
     cloudhsm_cli::{
         CloudhsmCli, Context,
         client_errors::convert_stop,
@@ -84,7 +84,7 @@ impl Template {
         let changes = request
             .list(&format!("{prefix}attributes"))
             .iter()
-            .filter_map(|text| Setting::read(text).ok())
+            .filter_map(|text| Setting::parse(text).ok())
             .map(|setting| initial_change(&setting, class))
             .collect::<Result<_, _>>()?;
         let shared = if class == Class::Public {
@@ -94,7 +94,7 @@ impl Template {
         };
         let quorum = key_quorum(request, prefix, shared.len() + 1)?;
         let lifetime = if request.option("session").is_some() {
-            Lifetime::Session(SessionHandle::THIS)
+            Lifetime::Session(SessionHandle::CURRENT)
         } else {
             Lifetime::Token
         };
@@ -109,7 +109,7 @@ impl Template {
         })
     }
 
-    pub fn into_key(self, material: Material) -> Key {
+    pub fn into_key(self, material: KeyMaterial) -> Key {
         let Self {
             class,
             label,
@@ -119,7 +119,7 @@ impl Template {
             lifetime,
         } = self;
         let mut key = Key {
-            shared,
+            shared_with: shared,
             quorum,
             lifetime,
             ..Key::new(class, material, &label)
@@ -193,7 +193,7 @@ fn initial_change(setting: &Setting, class: Class) -> Result<Change, CommandErro
 }
 
 /// Reads the algorithm, size, and public exponent of the key to generate.
-fn key_parameters(request: &Request) -> Result<KeyOrder, HsmError> {
+fn key_parameters(request: &Request) -> Result<KeySpec, HsmError> {
     let value = |option| request.option(option).unwrap_or_default();
     let size = request
         .number("key-length-bytes")
@@ -212,7 +212,7 @@ fn key_parameters(request: &Request) -> Result<KeyOrder, HsmError> {
     };
     let exponent = value("public-exponent").parse().unwrap_or_default();
 
-    Ok(KeyOrder {
+    Ok(KeySpec {
         algorithm: algorithm.ok_or(HsmError::InvalidInput)?,
         size,
         exponent,
@@ -271,14 +271,14 @@ impl CloudhsmCli {
         let path = request.option("path").unwrap_or_default();
         let file = replay::read_file(replay, path)?;
         let reading = if request.option("key-type-class") == Some("ec-public") {
-            Reading::EcPublic
+            ImportFormat::EcPublic
         } else {
-            Reading::RsaPublic
+            ImportFormat::RsaPublic
         };
         let task = Task::Read(reading, Bytes(file.to_vec()));
-        let Answer::Key(material) = run_task(&task, replay)? else {
+        let TaskOutput::Key(material) = run_task(&task, replay)? else {
             let notice = diagnosis::explain(path, file, Expected::PublicKey).unwrap_or_else(|| {
-                let algorithm = if reading == Reading::EcPublic {
+                let algorithm = if reading == ImportFormat::EcPublic {
                     "EC"
                 } else {
                     "RSA"

@@ -4,7 +4,7 @@
 use dojo_base::{event::ToolEvent, saved::Value};
 use serde_json::{Map, json};
 
-use super::attributes::{ATTRIBUTES, reference, shown};
+use super::attributes::{ATTRIBUTES, attribute_json, format_key_reference};
 use crate::{
     client::FoundKey,
     cloudhsm_cli::{
@@ -13,7 +13,7 @@ use crate::{
         reply::{INCONSISTENT, coverage, success},
         request::Request,
     },
-    hsm::{Attribute, DeviceKind, Key},
+    hsm::{Attribute, HsmType, Key},
 };
 
 /// The page size for `key list` when there's no `--max-items` option.
@@ -39,7 +39,7 @@ impl CloudhsmCli {
         let max_items = request.number("max-items").unwrap_or(DEFAULT_MAX_ITEMS);
         let end = start.saturating_add(max_items).min(keys.len());
 
-        let hsm_type = self.connections.device_kind(context.network.cluster);
+        let hsm_type = self.connections.hsm_type(context.network.cluster);
         let page: Vec<_> = keys[start..end]
             .iter()
             .map(|found| {
@@ -69,7 +69,7 @@ impl CloudhsmCli {
     /// Describes a key in full, including its users, quorum values, coverage, and attributes.
     pub(super) fn key_json(&self, found: &FoundKey, context: &Context) -> Value {
         let key = found.key();
-        let hsm_type = self.connections.device_kind(context.network.cluster);
+        let hsm_type = self.connections.hsm_type(context.network.cluster);
         // A session key lives on only one HSM, so one copy is full coverage.
         let expected_copies = if key.is_token() {
             self.connections.connected().len()
@@ -85,7 +85,7 @@ impl CloudhsmCli {
             })
         };
         let mut shared_with: Vec<&String> = Vec::new();
-        for name in found.copies().flat_map(|copy| &copy.shared) {
+        for name in found.copies().flat_map(|copy| &copy.shared_with) {
             if !shared_with
                 .iter()
                 .any(|seen| seen.eq_ignore_ascii_case(name))
@@ -106,7 +106,7 @@ impl CloudhsmCli {
         }
 
         json!({
-            "key-reference": reference(key.handle),
+            "key-reference": format_key_reference(key.handle),
             "key-info": {
                 "key-owners": [user_json(&key.owner, Key::is_owned_by)],
                 "shared-users": shared_users,
@@ -122,22 +122,22 @@ impl CloudhsmCli {
 }
 
 /// Describes a key the way `key list` does without `--verbose`.
-fn key_summary_json(found: &FoundKey, hsm_type: DeviceKind) -> Value {
+fn key_summary_json(found: &FoundKey, hsm_type: HsmType) -> Value {
     json!({
-        "key-reference": reference(found.key().handle),
+        "key-reference": format_key_reference(found.key().handle),
         "attributes": { "label": merged_attribute(found, Attribute::Label, hsm_type) },
     })
 }
 
 /// Returns an attribute's value, or [`INCONSISTENT`] if the key's copies disagree. Returns `None`
 /// if the key doesn't have the attribute.
-fn merged_attribute(found: &FoundKey, attribute: Attribute, hsm_type: DeviceKind) -> Option<Value> {
+fn merged_attribute(found: &FoundKey, attribute: Attribute, hsm_type: HsmType) -> Option<Value> {
     let first = found.key().attribute(attribute)?;
     if found
         .copies()
         .all(|copy| copy.attribute(attribute) == Some(first))
     {
-        shown(found.key(), attribute, hsm_type)
+        attribute_json(found.key(), attribute, hsm_type)
     } else {
         Some(INCONSISTENT.into())
     }

@@ -2,20 +2,20 @@
 //! `generate-file` (`docs/reference/cloudhsm-cli-keys.md` 4.7 to 4.10).
 
 use dojo_base::{
-    crypto::keys::{Algorithm, Answer, KeyFile, Task},
+    crypto::keys::{Algorithm, KeyFile, Task, TaskOutput},
     event::HsmChange,
 };
 
 use super::{attributes::Setting, run_task};
 use crate::{
-    client::{ClientError, event_about},
+    client::{ClientError, key_change_event},
     cloudhsm_cli::{
         Action, CloudhsmCli, Context, Role,
         replay::{self, Replay, Stop},
         reply::{CommandError, message},
         request::Request,
     },
-    hsm::{Change, Class, DeviceKind, Flag, HsmError},
+    hsm::{Change, Class, Flag, HsmError, HsmType},
     inferred,
 };
 
@@ -73,10 +73,10 @@ impl CloudhsmCli {
         let mut change = setting.change();
         // This restriction is documented only for CloudHSM CLI
         // (`docs/reference/cloudhsm-cli-keys.md` 9).
-        let is_hsm1_rsa = self.connections.device_kind(context.network.cluster) == DeviceKind::Hsm1
+        let is_hsm1_rsa = self.connections.hsm_type(context.network.cluster) == HsmType::Hsm1
             && key.material.algorithm == Algorithm::Rsa;
         if matches!(change, Change::Flag(Flag::Derive, _)) && is_hsm1_rsa {
-            change = Change::Impossible;
+            change = Change::ReadOnly;
         }
         self.client(context).check_change(&found, &change)?;
 
@@ -102,15 +102,17 @@ impl CloudhsmCli {
         let key = found.key();
 
         let wrong_encoding =
-            || CommandError::new("other-encoding", inferred::CLI_OTHER_ENCODING).into();
+            || CommandError::new("other-encoding", inferred::CLI_WRONG_ENCODING).into();
         let form = match (request.option("encoding"), key.class) {
             (Some("pem"), Class::Public) => KeyFile::Public,
             (Some("reference-pem"), Class::Private) => KeyFile::Reference(key.handle),
-            (Some("cloudhsm-reference-pem"), Class::Private) => KeyFile::OwnReference(key.handle),
+            (Some("cloudhsm-reference-pem"), Class::Private) => {
+                KeyFile::CloudHsmReference(key.handle)
+            }
             _ => return Err(wrong_encoding()),
         };
-        let task = Task::Write(key.material.public_half(), form);
-        let Answer::Made(file) = run_task(&task, replay)? else {
+        let task = Task::Write(key.material.to_public(), form);
+        let TaskOutput::Data(file) = run_task(&task, replay)? else {
             return Err(wrong_encoding());
         };
 
@@ -129,7 +131,7 @@ impl CloudhsmCli {
         let origin = self.client(context).origin(found.servers()[0]);
         context
             .console
-            .report(event_about(HsmChange::KeySaved, key, &origin));
+            .report(key_change_event(HsmChange::KeySaved, key, &origin));
         Ok(message("Successfully generated key file"))
     }
 }

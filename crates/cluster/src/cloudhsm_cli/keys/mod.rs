@@ -18,7 +18,7 @@ use attributes::Criterion;
 use base64::{Engine, prelude::BASE64_STANDARD};
 use dojo_base::{
     bytes::{Bytes, from_hex, to_hex},
-    crypto::keys::{Answer, Hash, Task},
+    crypto::keys::{Hash, Task, TaskOutput},
 };
 
 use super::{
@@ -46,7 +46,7 @@ impl CloudhsmCli {
             .iter()
             .filter_map(|text| Criterion::parse(text).ok())
             .collect();
-        let hsm_type = self.connections.device_kind(context.network.cluster);
+        let hsm_type = self.connections.hsm_type(context.network.cluster);
         let is_match = |key: &Key| {
             criteria
                 .iter()
@@ -127,14 +127,14 @@ impl CloudhsmCli {
 fn random_seed(replay: &mut Replay, context: &Context) -> Result<[u8; 32], Stop> {
     let cluster = &*context.network.cluster;
     let now = context.network.clock.micros();
-    let label = format!("key {} {} {now}", cluster.id(), cluster.next_key());
-    let hex = replay::once(replay, || Ok(to_hex(&context.salt.chance(&label))))?;
+    let label = format!("key {} {} {now}", cluster.id(), cluster.next_key_handle());
+    let hex = replay::once(replay, || Ok(to_hex(&context.salt.random_bytes(&label))))?;
     Ok(from_hex(&hex)
         .and_then(|seed| seed.try_into().ok())
         .unwrap_or_default())
 }
 
-fn run_task(task: &Task, replay: &mut Replay) -> Result<Answer, Stop> {
+fn run_task(task: &Task, replay: &mut Replay) -> Result<TaskOutput, Stop> {
     Ok(replay.job(task.into())?.into())
 }
 
@@ -157,7 +157,7 @@ fn hash_function(request: &Request) -> Result<Hash, CommandError> {
         .option("mgf")
         .is_some_and(|mgf| mgf.strip_prefix("mgf1-") != Some(name))
     {
-        return Err(CommandError::new("other-mgf", inferred::CLI_OTHER_MGF));
+        return Err(CommandError::new("other-mgf", inferred::CLI_MGF_MISMATCH));
     }
 
     Ok(match name {

@@ -54,7 +54,7 @@ impl CloudhsmCli {
                     && other.class == key.class
                     && other.created == key.created
             });
-        let handle = earlier_copy.map_or(cluster.next_key(), |copy| copy.handle);
+        let handle = earlier_copy.map_or(cluster.next_key_handle(), |copy| copy.handle);
         let masked = masked.with_handle(handle);
 
         let servers = self.connections.connected();
@@ -67,7 +67,7 @@ impl CloudhsmCli {
                 continue;
             };
             let has_shared_users = key
-                .shared
+                .shared_with
                 .iter()
                 .all(|name| hsm.user(UserType::Cu, name).is_some());
             if !is_clone || !has_shared_users {

@@ -4,7 +4,7 @@ use base64::{Engine, prelude::BASE64_STANDARD};
 use dojo_base::crypto::keys::{Message, Scheme};
 use serde_json::json;
 
-use super::{attributes::reference, hash_function, input_bytes, random_seed};
+use super::{attributes::format_key_reference, hash_function, input_bytes, random_seed};
 use crate::{
     cloudhsm_cli::{
         CloudhsmCli, Context,
@@ -81,7 +81,7 @@ impl CloudhsmCli {
         let approvals = self.key_approvals(request, "approval", replay, context)?;
         self.client(context).authorize(&prepared, &[approvals])?;
         Ok(success(&json!({
-            "key-reference": reference(found.key().handle),
+            "key-reference": format_key_reference(found.key().handle),
             "signature": BASE64_STANDARD.encode(prepared.output),
         })))
     }

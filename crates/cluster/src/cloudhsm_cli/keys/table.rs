@@ -1,7 +1,7 @@
 //! The definitions of the `key` and `crypto` commands, with descriptions copied from their
 //! published help (`docs/reference/cloudhsm-cli-keys.md` 4 and 5).
 
-use dojo_base::arguments::{CommandSpec, Opt, Page, Value};
+use dojo_base::arguments::{CommandSpec, HelpLayout, Opt, Value};
 
 use super::attributes::{Criterion, Setting, TEMPLATES, parse_attribute, parse_hex};
 use crate::{
@@ -20,9 +20,9 @@ use crate::{
 macro_rules! filter {
     ($name:literal, $value:literal, $target:literal) => {
         Opt {
-            value: Value::Any($value),
+            value: Value::ZeroOrMore($value),
             required: true,
-            check: Some(|text| Criterion::parse(text).map(drop)),
+            validator: Some(|text| Criterion::parse(text).map(drop)),
             ..with_help(
                 flag($name),
                 concat!(
@@ -58,7 +58,7 @@ macro_rules! attributes {
 macro_rules! share_with {
     ($key:literal) => {
         Opt {
-            value: Value::Any("SHARE_CRYPTO_USERS"),
+            value: Value::ZeroOrMore("SHARE_CRYPTO_USERS"),
             ..with_help(
                 flag("share-crypto-users"),
                 concat!(
@@ -164,7 +164,7 @@ macro_rules! unwrap {
             ),
             $($extra,)*
             Opt {
-                possible: &["aes", "des3", "ec-private", "generic-secret", "rsa-private"],
+                possible_values: &["aes", "des3", "ec-private", "generic-secret", "rsa-private"],
                 ..with_help(
                     required("key-type-class", "KEY_TYPE_CLASS"),
                     "Key type and class of wrapped key",
@@ -179,10 +179,10 @@ macro_rules! unwrap {
 }
 
 pub const KEY: CommandSpec = CommandSpec {
-    commands: &[
+    subcommands: &[
         LIST,
         CommandSpec {
-            commands: &[
+            subcommands: &[
                 generate_symmetric!("aes", "Generate an AES key", "AES"),
                 generate_symmetric!(
                     "generic-secret",
@@ -193,7 +193,7 @@ pub const KEY: CommandSpec = CommandSpec {
             ..plain("generate-symmetric", inferred::ABOUT_GENERATE_SYMMETRIC)
         },
         CommandSpec {
-            commands: &GENERATE_PAIR,
+            subcommands: &GENERATE_PAIR,
             ..plain("generate-asymmetric-pair", inferred::ABOUT_GENERATE_PAIR)
         },
         subcommand(
@@ -211,15 +211,15 @@ pub const KEY: CommandSpec = CommandSpec {
         SET_ATTRIBUTE,
         GENERATE_FILE,
         CommandSpec {
-            commands: &[IMPORT_PEM],
+            subcommands: &[IMPORT_PEM],
             ..plain("import", inferred::ABOUT_IMPORT)
         },
         CommandSpec {
-            commands: &WRAP,
+            subcommands: &WRAP,
             ..plain("wrap", inferred::ABOUT_WRAP)
         },
         CommandSpec {
-            commands: &UNWRAP,
+            subcommands: &UNWRAP,
             ..plain("unwrap", inferred::ABOUT_UNWRAP)
         },
         REPLICATE,
@@ -281,7 +281,7 @@ const GENERATE_PAIR: [CommandSpec; 3] = [
         "EC",
         "EC private",
         Opt {
-            possible: &[
+            possible_values: &[
                 "prime256v1",
                 "secp256r1",
                 "secp224r1",
@@ -302,7 +302,7 @@ const GENERATE_PAIR: [CommandSpec; 3] = [
         "ML-DSA",
         "ML-DSA",
         Opt {
-            possible: &["ML-DSA-44", "ML-DSA-65", "ML-DSA-87"],
+            possible_values: &["ML-DSA-44", "ML-DSA-65", "ML-DSA-87"],
             ..with_help(
                 required("mldsa-algorithm", "MLDSA_ALGORITHM"),
                 "ML-DSA algorithm"
@@ -357,7 +357,7 @@ const SET_ATTRIBUTE: CommandSpec = with_usage(
             CLUSTER_ID,
             filter!("filter", "FILTER", "a matching key to modify"),
             Opt {
-                check: Some(|name| {
+                validator: Some(|name| {
                     if TEMPLATES.contains(&name) {
                         Ok(())
                     } else {
@@ -370,7 +370,7 @@ const SET_ATTRIBUTE: CommandSpec = with_usage(
                 )
             },
             Opt {
-                value: Value::Several("KEY_ATTRIBUTE_VALUE"),
+                value: Value::OneOrMore("KEY_ATTRIBUTE_VALUE"),
                 ..with_help(required("value", ""), "Attribute value to be set")
             },
             APPROVAL,
@@ -387,7 +387,7 @@ const GENERATE_FILE: CommandSpec = with_usage(
         &[
             CLUSTER_ID,
             Opt {
-                possible: &["reference-pem", "pem", "cloudhsm-reference-pem"],
+                possible_values: &["reference-pem", "pem", "cloudhsm-reference-pem"],
                 ..with_help(
                     required("encoding", "ENCODING"),
                     "Encoding format for the key file\n\nPossible values:\n\
@@ -408,8 +408,8 @@ const GENERATE_FILE: CommandSpec = with_usage(
 );
 
 const IMPORT_PEM: CommandSpec = CommandSpec {
-    page: Some(Page {
-        is_tight: true,
+    layout: Some(HelpLayout {
+        omit_blank_line: true,
         ..HELP_PAGE
     }),
     ..subcommand(
@@ -423,7 +423,7 @@ const IMPORT_PEM: CommandSpec = CommandSpec {
             ),
             with_help(required("label", "LABEL"), "Label for the imported key"),
             Opt {
-                possible: &["ec-public", "rsa-public"],
+                possible_values: &["ec-public", "rsa-public"],
                 ..with_help(
                     required("key-type-class", "KEY_TYPE_CLASS"),
                     "Key type and class of the imported key",
@@ -473,13 +473,13 @@ const REPLICATE: CommandSpec = subcommand(
 );
 
 pub const CRYPTO: CommandSpec = CommandSpec {
-    commands: &[
+    subcommands: &[
         CommandSpec {
-            commands: &SIGN,
+            subcommands: &SIGN,
             ..plain("sign", inferred::ABOUT_SIGN)
         },
         CommandSpec {
-            commands: &VERIFY,
+            subcommands: &VERIFY,
             ..plain("verify", inferred::ABOUT_VERIFY)
         },
     ],
@@ -678,11 +678,11 @@ const TAG_LENGTH: Opt = number(with_help(
     "Aes GCM tag length in bits",
 ));
 const HASH: Opt = Opt {
-    possible: &["sha1", "sha224", "sha256", "sha384", "sha512"],
+    possible_values: &["sha1", "sha224", "sha256", "sha384", "sha512"],
     ..required("hash-function", "HASH_FUNCTION")
 };
 const MGF: Opt = Opt {
-    possible: &[
+    possible_values: &[
         "mgf1-sha1",
         "mgf1-sha224",
         "mgf1-sha256",
@@ -695,11 +695,11 @@ const WRAPPING_HASH: Opt = with_help(HASH, "Hash algorithm");
 const WRAPPING_MGF: Opt = with_help(MGF, "Mask Generation Function algorithm");
 const PSS_MGF: Opt = with_help(MGF, "The mask generation function");
 const ED25519PH_HASH: Opt = Opt {
-    possible: &["sha512"],
+    possible_values: &["sha512"],
     ..with_help(HASH, "Hash function")
 };
 const ML_DSA_HASH: Opt = Opt {
-    possible: &["shake256"],
+    possible_values: &["shake256"],
     ..with_help(HASH, "The hash function to use with ML-DSA.")
 };
 const SALT_LENGTH: Opt = number(with_help(
@@ -708,11 +708,11 @@ const SALT_LENGTH: Opt = number(with_help(
 ));
 const KEY_FILTER: Opt = filter!("key-filter", "KEY_FILTER", "a matching key");
 const DATA_PATH: Opt = Opt {
-    either: Some("data"),
+    exclusive_group: Some("data"),
     ..option("data-path", "DATA_PATH")
 };
 const DATA: Opt = Opt {
-    either: Some("data"),
+    exclusive_group: Some("data"),
     ..option("data", "DATA")
 };
 const SIGN_DATA_PATH: Opt = with_help(
@@ -726,21 +726,21 @@ const VERIFY_DATA_PATH: Opt = with_help(
 );
 const VERIFY_DATA: Opt = with_help(DATA, "Base64 encoded data to be verified");
 const SIGNATURE_PATH: Opt = Opt {
-    either: Some("signature"),
+    exclusive_group: Some("signature"),
     ..with_help(
         option("signature-path", "SIGNATURE_PATH"),
         "The path to where the signature is located",
     )
 };
 const SIGNATURE: Opt = Opt {
-    either: Some("signature"),
+    exclusive_group: Some("signature"),
     ..with_help(
         option("signature", "SIGNATURE"),
         "Base64 encoded signature to be verified",
     )
 };
 const DATA_TYPE: Opt = Opt {
-    possible: &["raw", "digest"],
+    possible_values: &["raw", "digest"],
     ..with_help(
         option("data-type", "DATA_TYPE"),
         "The type of data passed in, either raw or digest",
@@ -751,7 +751,7 @@ const REQUIRED_DATA_TYPE: Opt = Opt {
     ..DATA_TYPE
 };
 const ML_DSA_DATA_TYPE: Opt = Opt {
-    possible: &["raw", "external-mu"],
+    possible_values: &["raw", "external-mu"],
     ..with_help(
         REQUIRED_DATA_TYPE,
         "Specifies if the data is raw or has been processed using external mu.",
@@ -760,8 +760,8 @@ const ML_DSA_DATA_TYPE: Opt = Opt {
 
 const fn attributes(name: &'static str, value: &'static str, help: &'static str) -> Opt {
     Opt {
-        value: Value::Any(value),
-        check: Some(|text| Setting::read(text).map(drop)),
+        value: Value::ZeroOrMore(value),
+        validator: Some(|text| Setting::parse(text).map(drop)),
         ..with_help(flag(name), help)
     }
 }
@@ -769,7 +769,7 @@ const fn attributes(name: &'static str, value: &'static str, help: &'static str)
 /// Defines a key quorum option, which can only be used together with its `counterpart`.
 const fn quorum(name: &'static str, value: &'static str, counterpart: &'static str) -> Opt {
     Opt {
-        needs: Some(counterpart),
+        requires: Some(counterpart),
         ..number(option(name, value))
     }
 }
@@ -777,7 +777,7 @@ const fn quorum(name: &'static str, value: &'static str, counterpart: &'static s
 /// Restricts an option's value to hex-encoded bytes.
 const fn hex(option: Opt) -> Opt {
     Opt {
-        check: Some(|text| parse_hex(text).map(drop)),
+        validator: Some(|text| parse_hex(text).map(drop)),
         ..option
     }
 }
@@ -789,8 +789,8 @@ const fn mechanism(
     options: &'static [Opt],
 ) -> CommandSpec {
     CommandSpec {
-        page: Some(Page {
-            is_bare: true,
+        layout: Some(HelpLayout {
+            omit_about: true,
             ..HELP_PAGE
         }),
         ..subcommand(name, about, options)
@@ -799,12 +799,12 @@ const fn mechanism(
 
 /// Makes a command's help put each option's description below its name instead of beside it.
 const fn next_line_help(command: CommandSpec) -> CommandSpec {
-    let Some(page) = command.page else {
+    let Some(page) = command.layout else {
         return command;
     };
     CommandSpec {
-        page: Some(Page {
-            in_lines: true,
+        layout: Some(HelpLayout {
+            next_line_help: true,
             ..page
         }),
         ..command

@@ -3,12 +3,12 @@
 use base64::{Engine, prelude::BASE64_STANDARD};
 use dojo_base::{
     bytes::{Bytes, to_hex},
-    crypto::keys::{Algorithm, Reading, Wrapping},
+    crypto::keys::{Algorithm, ImportFormat, Wrapping},
 };
 use serde_json::json;
 
 use super::{
-    attributes::{parse_hex, reference},
+    attributes::{format_key_reference, parse_hex},
     create::Template,
     hash_function, input_bytes, random_seed,
 };
@@ -48,7 +48,7 @@ fn wrapping_mechanism(request: &Request, iv: &[u8]) -> Result<Wrapping, CommandE
             Wrapping::Gcm {
                 iv: Bytes(iv.to_vec()),
                 aad: Bytes(hex_option(request, "aad")),
-                tag: tag_bits / 8,
+                tag_len: tag_bits / 8,
             }
         }
     })
@@ -92,8 +92,8 @@ impl CloudhsmCli {
 
         let mut wrapped = prepared.output;
         let mut data = json!({
-            "payload_key_reference": reference(payload.key().handle),
-            "wrapping_key_reference": reference(wrapping_key.key().handle),
+            "payload_key_reference": format_key_reference(payload.key().handle),
+            "wrapping_key_reference": format_key_reference(wrapping_key.key().handle),
         });
         match request.mechanism.as_str() {
             "aes-gcm" => data["iv"] = format!("0x{}", to_hex(iv)).into(),
@@ -116,11 +116,14 @@ impl CloudhsmCli {
         self.client(context)
             .check_new_key(request.option("session").is_none())?;
         let (reading, class) = match request.option("key-type-class") {
-            Some("aes") => (Reading::Secret(Algorithm::Aes), Class::Secret),
-            Some("des3") => (Reading::Secret(Algorithm::Des3), Class::Secret),
-            Some("ec-private") => (Reading::EcPrivate, Class::Private),
-            Some("rsa-private") => (Reading::RsaPrivate, Class::Private),
-            _ => (Reading::Secret(Algorithm::GenericSecret), Class::Secret),
+            Some("aes") => (ImportFormat::Secret(Algorithm::Aes), Class::Secret),
+            Some("des3") => (ImportFormat::Secret(Algorithm::Des3), Class::Secret),
+            Some("ec-private") => (ImportFormat::EcPrivate, Class::Private),
+            Some("rsa-private") => (ImportFormat::RsaPrivate, Class::Private),
+            _ => (
+                ImportFormat::Secret(Algorithm::GenericSecret),
+                Class::Secret,
+            ),
         };
         let template = Template::new(request, class, "")?;
         let found = self.select_available_key(request, "filter", replay, context)?;

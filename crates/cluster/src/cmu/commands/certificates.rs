@@ -53,7 +53,7 @@ fn get_cert(target: &mut Target, task: &mut Task, context: &mut Context) -> Resu
             .certificate(kind)
             .ok_or(HsmError::NoCertificate)?;
 
-        let custom_trust_anchor = context.network.cluster.own_trust_anchor();
+        let custom_trust_anchor = context.network.cluster.custom_trust_anchor();
         let custom_certificate = match kind {
             CertificateKind::CustomerRoot => custom_trust_anchor,
             CertificateKind::Cluster => context.network.cluster.certificate(),
@@ -86,7 +86,7 @@ fn get_cert(target: &mut Target, task: &mut Task, context: &mut Context) -> Resu
     if !replay.write(path, bytes)? {
         return Ok(reject(request, &file_error("file-write", path), context));
     }
-    context.console.line(wording::GET_CERT_SUCCESS);
+    context.console.print_line(wording::GET_CERT_SUCCESS);
     context.console.report(ToolEvent::CertificateSaved {
         kind: number.unwrap_or_default(),
     });

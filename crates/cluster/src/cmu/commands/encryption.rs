@@ -89,7 +89,7 @@ pub fn encrypt(
 /// unencrypted (`docs/reference/cmu.md` 3.4).
 pub fn report_outcome(request: &Request, failed: bool, context: &mut Context) {
     if failed {
-        context.console.line(wording::ENABLING_FAILED);
+        context.console.print_line(wording::ENABLING_FAILED);
         report_rejected_request(request, "certificate", context);
     } else {
         context.console.report(ToolEvent::E2eEnabled);

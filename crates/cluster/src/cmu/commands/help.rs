@@ -34,7 +34,7 @@ fn help(cmu: &mut Cmu, task: &mut Task, context: &mut Context) -> Result<Next, S
 fn list(context: &mut Context) {
     for command in COMMANDS {
         if command.availability != Availability::UnknownInGlobalMode {
-            context.console.line(command.name);
+            context.console.print_line(command.name);
         }
     }
 }
@@ -52,7 +52,7 @@ fn help_on(word: &str, server_mode: bool, context: &mut Context) {
 }
 
 fn describe(command: &CmuCommand, context: &mut Context) {
-    context.console.line(&command.syntax());
+    context.console.print_line(&command.syntax());
 
     let arguments: Vec<&str> = command
         .params
@@ -60,12 +60,12 @@ fn describe(command: &CmuCommand, context: &mut Context) {
         .filter_map(|param| param.help)
         .collect();
     if !arguments.is_empty() {
-        context.console.line(inferred::HELP_ARGUMENTS);
+        context.console.print_line(inferred::HELP_ARGUMENTS);
         for line in arguments {
-            context.console.line(line);
+            context.console.print_line(line);
         }
     }
 
-    context.console.line(inferred::HELP_DESCRIPTION);
-    context.console.line(command.description);
+    context.console.print_line(inferred::HELP_DESCRIPTION);
+    context.console.print_line(command.description);
 }

@@ -5,7 +5,7 @@ use dojo_base::event::{HsmChange, ToolEvent};
 
 use super::{SERVER_PARAM, param, sync, write_file};
 use crate::{
-    client::{event_about, key_event},
+    client::{key_change_event, key_event},
     cmu::{
         Cmu, CmuCommand, Context, PROGRAM, Param, ParamKind, Request, line,
         table::{Availability, Run, ServerStages},
@@ -122,7 +122,7 @@ pub static SET_ATTRIBUTE: CmuCommand = CmuCommand {
         param(ParamKind::Word, "<value>", inferred::HELP_ARG_VALUE),
     ],
     description: inferred::HELP_SET_ATTRIBUTE,
-    before_caution: Some(""),
+    caution_prefix: Some(""),
     run: Run::Servers(ServerStages {
         before: synchronize,
         each: set_attribute,
@@ -144,7 +144,7 @@ pub static SHARE_KEY: CmuCommand = CmuCommand {
         ),
     ],
     description: inferred::HELP_SHARE_KEY,
-    before_caution: Some(""),
+    caution_prefix: Some(""),
     run: Run::Servers(ServerStages {
         before: synchronize,
         each: share_key,
@@ -306,14 +306,14 @@ fn format_key_list(
 
 fn key_info(target: &mut Target, task: &mut Task, context: &mut Context) -> Result<Next, Stop> {
     let (hsm, session) = read(target, task, context)?;
-    let key = hsm.users_key(session, number(&task.request, 1))?;
+    let key = hsm.readable_key(session, number(&task.request, 1))?;
 
     let lifetime = if key.is_token() {
         "Token/Flash Key,"
     } else {
         inferred::SESSION_KEY
     };
-    let users = key_text::users_of(key, hsm);
+    let users = key_text::key_info_lines(key, hsm);
     let gap = if users.lines().count() == 1 && !is_last(target) {
         "\n"
     } else {
@@ -336,10 +336,10 @@ fn get_attribute(
     let (hsm, session) = read(target, task, context)?;
     let key = hsm.usable_key(session, number(&task.request, 0))?;
     let attribute = number(&task.request, 1);
-    let values = if attribute == key_text::ALL {
-        key_text::values(key, &key_text::ORDER)
+    let values = if attribute == key_text::ALL_ATTRIBUTES {
+        key_text::attribute_values(key, &key_text::ATTRIBUTE_ORDER)
     } else {
-        key_text::values(key, &[attribute])
+        key_text::attribute_values(key, &[attribute])
     };
     if values.is_empty() {
         return Err(HsmError::BadAttribute.into());
@@ -371,7 +371,7 @@ fn perform_and_report(
     target: &mut Target,
     context: &mut Context,
 ) -> Result<Next, HsmError> {
-    let hsm = context.network.cluster.at(&target.server().hostname);
+    let hsm = context.network.cluster.hsm_at(&target.server().hostname);
     let event = hsm.and_then(|hsm| key_event(operation, hsm, &target.origin(context)));
     target.perform(&Operation::Key(operation), context)?;
     if let Some(event) = event {
@@ -392,12 +392,12 @@ fn set_attribute(
         Some(Attribute::Flag(flag)) if flag != Flag::Extractable && ["0", "1"].contains(&value) => {
             Change::Flag(flag, value == "1")
         }
-        Some(Attribute::Flag(Flag::Extractable)) => Change::Impossible,
+        Some(Attribute::Flag(Flag::Extractable)) => Change::ReadOnly,
         None | Some(Attribute::Flag(_)) => {
             target.require_login(false, context)?;
             return Err(HsmError::BadAttribute.into());
         }
-        Some(_) => Change::Impossible,
+        Some(_) => Change::ReadOnly,
     };
 
     let operation = KeyOperation::Change(number(request, 0), &change);
@@ -409,7 +409,7 @@ fn share_key(target: &mut Target, task: &mut Task, context: &mut Context) -> Res
     let username = context
         .network
         .cluster
-        .at(&target.server().hostname)
+        .hsm_at(&target.server().hostname)
         .and_then(|hsm| hsm.user_by_id(number(request, 1)))
         .filter(|user| user.user_type() == UserType::Cu)
         .map_or("", |user| user.name())
@@ -418,7 +418,7 @@ fn share_key(target: &mut Target, task: &mut Task, context: &mut Context) -> Res
     let operation = KeyOperation::Share {
         key: number(request, 0),
         user: &username,
-        begins: request.word(2) == "1",
+        is_shared: request.word(2) == "1",
     };
     match perform_and_report(operation, target, context) {
         Err(HsmError::NoSuchUser) => Err(HsmError::InvalidInput.into()),
@@ -441,12 +441,12 @@ fn sync_key(cmu: &mut Cmu, task: &mut Task, context: &mut Context) -> Result<Nex
     let target = cmu.target(to);
     let cluster = &*context.network.cluster;
     let key = cluster
-        .at(&target.server().hostname)
+        .hsm_at(&target.server().hostname)
         .and_then(|hsm| hsm.key(handle));
-    let event = key.map(|key| event_about(HsmChange::KeySynced, key, &target.origin(context)));
+    let event = key.map(|key| key_change_event(HsmChange::KeySynced, key, &target.origin(context)));
     context
         .console
-        .line(&wording::success(request.command.name, &target));
+        .print_line(&wording::success(request.command.name, &target));
     if let Some(event) = event {
         context.console.report(event);
     }

@@ -134,7 +134,7 @@ fn enter_mode(cmu: &mut Cmu, server: Option<usize>, context: &mut Context) -> Re
 
 fn quit(cmu: &mut Cmu, _: &mut Task, context: &mut Context) -> Result<Next, Stop> {
     match cmu.quit(context) {
-        Outcome::Ended(status) => Ok(Next::Exit(status)),
+        Outcome::Exited(status) => Ok(Next::Exit(status)),
         Outcome::Running => Ok(Next::Done),
     }
 }
@@ -175,7 +175,7 @@ fn login(target: &mut Target, task: &mut Task, context: &mut Context) -> Result<
     let has_second_factor = request.authdata_path().is_some();
     let address = target.server().hostname.clone();
     let is_locked = |context: &Context| {
-        let hsm = context.network.cluster.at(&address);
+        let hsm = context.network.cluster.hsm_at(&address);
         hsm.is_some_and(|hsm| {
             hsm.user(user_type, name)
                 .is_some_and(|user| hsm.is_locked(user))

@@ -16,7 +16,7 @@ mod two_factor;
 pub(super) mod users;
 
 use dojo_base::{
-    console::{Effect, output_hiding},
+    console::{Effect, output_with_secrets},
     event::{Rejection, ToolEvent},
     replay::Replay,
 };
@@ -78,7 +78,7 @@ pub(super) fn print_unknown(word: &str, context: &mut Context) {
     let message = fill(inferred::UNKNOWN_COMMAND, &[("word", word)]) + "\n";
     context
         .console
-        .ask(Effect::Print(output_hiding(&message, passwords)));
+        .emit(Effect::Print(output_with_secrets(&message, passwords)));
 
     let (command, reason) = match table::find_name_ignoring_case(word) {
         Some(name) if name == word => (name, "unknown-command"),
@@ -97,9 +97,9 @@ pub(super) fn report_startup_error(reason: &'static str, context: &mut Context) 
 pub(super) fn print_ambiguous(word: &str, candidates: &[&str], context: &mut Context) {
     context
         .console
-        .line(&fill(inferred::AMBIGUOUS_COMMAND, &[("word", word)]));
+        .print_line(&fill(inferred::AMBIGUOUS_COMMAND, &[("word", word)]));
     for name in candidates {
-        context.console.line(name);
+        context.console.print_line(name);
     }
     report_rejection("", "ambiguous-command", None, context);
 }
@@ -108,13 +108,13 @@ pub(super) fn print_ambiguous(word: &str, candidates: &[&str], context: &mut Con
 pub(super) fn print_usage(command: &CmuCommand, context: &mut Context) {
     context
         .console
-        .line(&fill(inferred::USAGE, &[("syntax", &command.syntax())]));
+        .print_line(&fill(inferred::USAGE, &[("syntax", &command.syntax())]));
     report_rejection(command.name, "usage", None, context);
 }
 
 /// Prints and reports an error that stops the whole command, rather than failing it on one server.
 pub(super) fn reject(request: &Request, error: &CommandError, context: &mut Context) -> Next {
-    context.console.line(&error.reason);
+    context.console.print_line(&error.reason);
     report_rejected_request(request, error.id, context);
     Next::Stop
 }
@@ -158,17 +158,19 @@ fn report_rejection(
     request: Option<&Request>,
     context: &mut Context,
 ) {
-    context.console.report(ToolEvent::CommandRefused(Rejection {
-        program: PROGRAM,
-        command: command.to_owned(),
-        reason,
-        user_type: request.and_then(|request| request.words.first().cloned()),
-        user: request.and_then(|request| request.words.get(1).cloned()),
-        placeholder: request
-            .and_then(|request| request.secret.as_ref())
-            .is_some_and(Secret::is_placeholder),
-        right_password: request.is_some_and(|request| has_correct_password(request, context)),
-    }));
+    context
+        .console
+        .report(ToolEvent::CommandRejected(Rejection {
+            program: PROGRAM,
+            command: command.to_owned(),
+            reason,
+            user_type: request.and_then(|request| request.words.first().cloned()),
+            user: request.and_then(|request| request.words.get(1).cloned()),
+            placeholder: request
+                .and_then(|request| request.secret.as_ref())
+                .is_some_and(Secret::is_placeholder),
+            right_password: request.is_some_and(|request| has_correct_password(request, context)),
+        }));
 }
 
 /// Returns `true` if the request's password is correct for its user on at least one HSM.
@@ -225,7 +227,7 @@ mod tests {
     pub static COLLECT: CmuCommand = CmuCommand {
         name: "collect",
         prepare,
-        before_caution: Some(""),
+        caution_prefix: Some(""),
         run: Run::Servers(ServerStages {
             header: |_, nodes, _| format!("Collecting on {nodes} nodes\n"),
             before: gather,
@@ -303,7 +305,7 @@ mod tests {
             .write("all", parts.flatten().copied().collect())?;
         context
             .console
-            .line(if is_written { "written" } else { "not written" });
+            .print_line(if is_written { "written" } else { "not written" });
         Ok(Next::Done)
     }
 
@@ -561,7 +563,7 @@ mod tests {
         assert_eq!(fixture.cmu.input_kind(), Some(InputKind::Command));
         assert!(matches!(
             fixture.last_event(),
-            ToolEvent::CommandRefused(Rejection {
+            ToolEvent::CommandRejected(Rejection {
                 reason: "stopped",
                 ..
             })

@@ -51,7 +51,7 @@ pub static REGISTER: CmuCommand = CmuCommand {
     ],
     description: inferred::HELP_REGISTER,
     prepare: read_registration,
-    before_caution: Some("\n"),
+    caution_prefix: Some("\n"),
     run: Run::Servers(ServerStages {
         each: register,
         prints_success: true,
@@ -138,7 +138,7 @@ pub static SET_M_VALUE: CmuCommand = CmuCommand {
         param(ParamKind::Number, "<m>", inferred::HELP_ARG_M),
     ],
     description: inferred::HELP_SET_M_VALUE,
-    before_caution: Some(""),
+    caution_prefix: Some(""),
     run: Run::Servers(ServerStages {
         header: set_m_value_header,
         each: set_m_value,
@@ -222,7 +222,7 @@ fn register(target: &mut Target, task: &mut Task, context: &mut Context) -> Resu
 
 fn parse_service(word: &str) -> Result<Service, CommandError> {
     line::number(word)
-        .and_then(Service::find)
+        .and_then(Service::from_number)
         .ok_or_else(|| HsmError::BadService.into())
 }
 
@@ -243,8 +243,8 @@ fn get_token(target: &mut Target, task: &mut Task, context: &mut Context) -> Res
     };
     context
         .console
-        .line(&wording::success(request.command.name, target));
-    if let Some(hsm) = context.network.cluster.at(&target.server().hostname) {
+        .print_line(&wording::success(request.command.name, target));
+    if let Some(hsm) = context.network.cluster.hsm_at(&target.server().hostname) {
         context.console.print(&wording::token_details(&token, hsm));
     }
     let origin = target.origin(context);
@@ -409,7 +409,7 @@ fn get_m_value(target: &mut Target, task: &mut Task, context: &mut Context) -> R
 
     context
         .console
-        .line(&wording::m_value(service, target.index, value));
+        .print_line(&wording::m_value(service, target.index, value));
     context.console.report(ToolEvent::MValueShown {
         service: service.number(),
         address: target.server().hostname.clone(),

@@ -45,7 +45,7 @@ fn sync_user(cmu: &mut Cmu, task: &mut Task, context: &mut Context) -> Result<Ne
         Ok(user) => {
             context
                 .console
-                .line(&wording::success(request.command.name, &cmu.target(to)));
+                .print_line(&wording::success(request.command.name, &cmu.target(to)));
             let origin = cmu.target(to).origin(context);
             context.console.report(ToolEvent::Changed(
                 HsmChange::UserSynced { id, user },
@@ -54,7 +54,7 @@ fn sync_user(cmu: &mut Cmu, task: &mut Task, context: &mut Context) -> Result<Ne
             Ok(Next::Done)
         }
         Err((_, HsmError::UserExists)) => {
-            context.console.line(wording::NOT_INSERTED);
+            context.console.print_line(wording::NOT_INSERTED);
             let reason = inferred::NOT_SYNCED.to_owned();
             Err(CommandError {
                 id: "user-exists-on-destination",
@@ -105,7 +105,10 @@ fn copy_user(
         }
     }
 
-    let source = context.network.cluster.at(&cmu.servers()[from].hostname);
+    let source = context
+        .network
+        .cluster
+        .hsm_at(&cmu.servers()[from].hostname);
     let name = source
         .and_then(|hsm| hsm.user_by_id(id))
         .map_or_else(String::new, |user| user.name().to_owned());
@@ -115,10 +118,10 @@ fn copy_user(
     let Reply::MaskedUser(user) = reply else {
         return Err((from, HsmError::NoSuchUser));
     };
-    context.console.line(wording::EXTRACTED);
+    context.console.print_line(wording::EXTRACTED);
 
     perform(cmu, to, &Operation::InsertUser(&user), context)?;
-    context.console.line(wording::INSERTED);
+    context.console.print_line(wording::INSERTED);
     Ok(name)
 }
 

@@ -128,7 +128,7 @@ pub fn proof(target: &Target, task: &Task, key: Option<&str>) -> Result<Proof, S
         .data
         .iter()
         .find(|entry| entry.digest == encoded_digest);
-    let signature = Proof::decoded(entry.map_or("", |entry| &entry.signature));
+    let signature = Proof::decode_base64(entry.map_or("", |entry| &entry.signature));
 
     let output = task
         .replay()

@@ -35,7 +35,7 @@ pub static CREATE_USER: CmuCommand = CmuCommand {
     ],
     description: inferred::HELP_CREATE_USER,
     hidden_prompts: &[wording::ENTER_PASSWORD, inferred::REENTER_PASSWORD],
-    before_caution: Some("\n"),
+    caution_prefix: Some("\n"),
     run: Run::Servers(ServerStages {
         header: create_user_header,
         before: collect_new_second_factor,
@@ -75,7 +75,7 @@ pub static CHANGE_PASSWORD: CmuCommand = CmuCommand {
         param(
             ParamKind::UserType,
             "<user-type>",
-            inferred::HELP_ARG_PRESENT_TYPE,
+            inferred::HELP_ARG_CURRENT_TYPE,
         ),
         param(ParamKind::User, "<user-name>", inferred::HELP_ARG_NAME),
         password_param(inferred::HELP_ARG_NEW_PASSWORD),
@@ -83,7 +83,7 @@ pub static CHANGE_PASSWORD: CmuCommand = CmuCommand {
     ],
     description: inferred::HELP_CHANGE_PSWD,
     hidden_prompts: &[wording::ENTER_NEW_PASSWORD, wording::REENTER_NEW_PASSWORD],
-    before_caution: Some("\n"),
+    caution_prefix: Some("\n"),
     run: Run::Servers(ServerStages {
         header: change_password_header,
         before: collect_new_second_factor,

@@ -122,7 +122,7 @@ pub enum Attribute {
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub enum AttributeValue<'a> {
     /// The value of a [`Flag`] or of [`Attribute::Token`].
-    Truth(bool),
+    Bool(bool),
     /// A size, such as the key length or modulus size.
     Number(usize),
     /// The value of [`Attribute::Label`].
@@ -147,7 +147,7 @@ pub enum Change {
     /// Converts a session key to a token key.
     Persist,
     /// Represents any change to a read-only attribute. The HSM always rejects it.
-    Impossible,
+    ReadOnly,
 }
 
 impl Key {
@@ -158,7 +158,7 @@ impl Key {
             Change::Label(label) => self.label.clone_from(label),
             Change::Id(id) => self.id.clone_from(id),
             Change::Persist => self.lifetime = Lifetime::Token,
-            Change::Impossible => {}
+            Change::ReadOnly => {}
         }
     }
 
@@ -166,17 +166,17 @@ impl Key {
     pub fn attribute(&self, attribute: Attribute) -> Option<AttributeValue<'_>> {
         let material = &*self.material;
         Some(match (attribute, material.algorithm) {
-            (Attribute::Flag(flag), _) => AttributeValue::Truth(self.has(flag)),
-            (Attribute::Token, _) => AttributeValue::Truth(self.is_token()),
+            (Attribute::Flag(flag), _) => AttributeValue::Bool(self.has(flag)),
+            (Attribute::Token, _) => AttributeValue::Bool(self.is_token()),
             (Attribute::Class, _) => AttributeValue::Class(self.class),
             (Attribute::Label, _) => AttributeValue::Text(&self.label),
             (Attribute::Id, _) => AttributeValue::Bytes(&self.id.0),
             (Attribute::Length, _) => AttributeValue::Number(self.length()),
-            (Attribute::CheckValue, _) if !material.check.0.is_empty() => {
-                AttributeValue::Bytes(&material.check.0)
+            (Attribute::CheckValue, _) if !material.check_value.0.is_empty() => {
+                AttributeValue::Bytes(&material.check_value.0)
             }
             (Attribute::Modulus, Algorithm::Rsa) | (Attribute::Point, Algorithm::Ec(_)) => {
-                AttributeValue::Bytes(&material.number.0)
+                AttributeValue::Bytes(&material.public_value.0)
             }
             (Attribute::ModulusBits, Algorithm::Rsa) => AttributeValue::Number(self.modulus_bits()),
             (Attribute::Exponent, Algorithm::Rsa) => AttributeValue::Bytes(&material.exponent.0),

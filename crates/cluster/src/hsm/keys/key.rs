@@ -5,7 +5,7 @@ use std::rc::Rc;
 use dojo_base::{
     bytes::Bytes,
     clock::LabTime,
-    crypto::keys::{Algorithm, Material},
+    crypto::keys::{Algorithm, KeyMaterial},
     saved,
 };
 use serde::{Deserialize, Serialize};
@@ -76,8 +76,8 @@ pub struct Key {
     /// The name of the crypto user who created the key.
     pub owner: String,
     /// The names of the crypto users that the key is shared with, in the order they were added.
-    #[serde(default, skip_serializing_if = "Vec::is_empty")]
-    pub shared: Vec<String>,
+    #[serde(rename = "shared", default, skip_serializing_if = "Vec::is_empty")]
+    pub shared_with: Vec<String>,
     /// How many of the key's users must approve using or managing it.
     #[serde(default, skip_serializing_if = "saved::is_default")]
     pub quorum: KeyQuorum,
@@ -87,7 +87,7 @@ pub struct Key {
     /// The simulated creation time, which determines when the key is due for synchronization.
     pub created: LabTime,
     /// The algorithm and key bytes. A public key's material has no private part.
-    pub material: Rc<Material>,
+    pub material: Rc<KeyMaterial>,
 }
 
 impl Key {
@@ -95,7 +95,7 @@ impl Key {
     /// (`docs/reference/cloudhsm-cli-keys.md` 9).
     ///
     /// The HSM fills in the owner, creation time, and origin attributes when it stores the key.
-    pub fn new(class: Class, material: Material, label: &str) -> Self {
+    pub fn new(class: Class, material: KeyMaterial, label: &str) -> Self {
         let mut flags = Flags::of(&[
             Flag::Destroyable,
             Flag::Extractable,
@@ -107,7 +107,7 @@ impl Key {
         flags.set(Flag::Verify, class == Class::Secret);
 
         let material = if class == Class::Public {
-            material.public_half()
+            material.to_public()
         } else {
             material
         };
@@ -118,7 +118,7 @@ impl Key {
             id: Bytes::default(),
             flags,
             owner: String::new(),
-            shared: Vec::new(),
+            shared_with: Vec::new(),
             quorum: KeyQuorum::default(),
             lifetime: Lifetime::Token,
             created: LabTime::default(),
@@ -155,18 +155,19 @@ impl Key {
 
     /// Returns `true` if the key is shared with `name`, ignoring case. The owner doesn't count.
     pub fn is_shared_with(&self, name: &str) -> bool {
-        self.shared
+        self.shared_with
             .iter()
             .any(|user| user.eq_ignore_ascii_case(name))
     }
 
     pub(super) fn unshare(&mut self, name: &str) {
-        self.shared.retain(|user| !user.eq_ignore_ascii_case(name));
+        self.shared_with
+            .retain(|user| !user.eq_ignore_ascii_case(name));
     }
 
     /// Returns `true` if `user` is a crypto user who owns or shares the key. Every crypto user can
     /// use a public key.
-    pub fn serves(&self, user: &User) -> bool {
+    pub fn is_usable_by(&self, user: &User) -> bool {
         user.user_type() == UserType::Cu
             && (self.class == Class::Public
                 || self.is_owned_by(user.name())
@@ -177,10 +178,10 @@ impl Key {
     ///
     /// For a key pair, this isn't the nominal key size (`docs/reference/cloudhsm-cli-keys.md` 9).
     pub fn length(&self) -> usize {
-        let Material {
+        let KeyMaterial {
             algorithm,
             secret,
-            number,
+            public_value,
             ..
         } = &*self.material;
         match (*algorithm, self.class) {
@@ -190,15 +191,15 @@ impl Key {
             (Algorithm::MlDsa(65), _) => 4_032,
             (Algorithm::MlDsa(_), Class::Public) => 2_592,
             (Algorithm::MlDsa(_), _) => 4_896,
-            (Algorithm::Rsa, Class::Public) => 2 * number.0.len(),
-            (_, Class::Public) => number.0.len(),
+            (Algorithm::Rsa, Class::Public) => 2 * public_value.0.len(),
+            (_, Class::Public) => public_value.0.len(),
             _ => secret.0.len(),
         }
     }
 
     /// Returns the modulus size in bits. The result is only meaningful for an RSA key.
     pub fn modulus_bits(&self) -> usize {
-        let modulus = &self.material.number.0;
+        let modulus = &self.material.public_value.0;
         modulus.first().map_or(0, |first| {
             8 * modulus.len() - first.leading_zeros() as usize
         })

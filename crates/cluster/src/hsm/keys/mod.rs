@@ -60,7 +60,7 @@ impl Hsm {
     }
 
     /// Returns a handle above every handle that this HSM has used, including for deleted keys.
-    pub fn next_key(&self) -> u32 {
+    pub fn next_key_handle(&self) -> u32 {
         self.last_key.saturating_add(1).max(FIRST_KEY)
     }
 
@@ -70,25 +70,24 @@ impl Hsm {
     ///
     /// # Errors
     /// Returns an error if no one is logged in.
-    pub fn keys_found(
+    pub fn visible_keys(
         &self,
         session: SessionHandle,
     ) -> Result<impl Iterator<Item = &Rc<Key>>, HsmError> {
         let user = self.actor(session)?;
         let is_officer = user.user_type().is_officer();
-        Ok(self
-            .keys()
-            .iter()
-            .filter(move |key| is_visible_in(key, session) && (is_officer || key.serves(user))))
+        Ok(self.keys().iter().filter(move |key| {
+            is_visible_in(key, session) && (is_officer || key.is_usable_by(user))
+        }))
     }
 
     /// Returns a key for the session's crypto user to use.
     ///
     /// # Errors
-    /// Fails for the same reasons as [`Hsm::users_key`], or if the key is a session key that
+    /// Fails for the same reasons as [`Hsm::readable_key`], or if the key is a session key that
     /// belongs to a different session.
     pub fn usable_key(&self, session: SessionHandle, handle: u32) -> Result<&Rc<Key>, HsmError> {
-        let key = self.users_key(session, handle)?;
+        let key = self.readable_key(session, handle)?;
         if is_visible_in(key, session) {
             Ok(key)
         } else {
@@ -102,10 +101,10 @@ impl Hsm {
     /// # Errors
     /// Fails if no crypto user is logged in, the key doesn't exist, or the user has no access to
     /// it.
-    pub fn users_key(&self, session: SessionHandle, handle: u32) -> Result<&Rc<Key>, HsmError> {
+    pub fn readable_key(&self, session: SessionHandle, handle: u32) -> Result<&Rc<Key>, HsmError> {
         let user = self.crypto_user(session)?;
         let key = self.key(handle).ok_or(HsmError::BadObjectHandle)?;
-        if key.serves(user) {
+        if key.is_usable_by(user) {
             Ok(key)
         } else {
             Err(HsmError::KeyAccessDenied)
@@ -133,7 +132,7 @@ impl Hsm {
     /// Returns the IDs of the users that `key` is shared with, in ascending order.
     pub fn shared_ids(&self, key: &Key) -> Vec<u32> {
         let mut ids: Vec<_> = key
-            .shared
+            .shared_with
             .iter()
             .filter_map(|name| Some(self.user(UserType::Cu, name)?.id()))
             .collect();
@@ -169,7 +168,7 @@ impl Hsm {
     }
 
     /// Returns `true` if the key's handle is free, its owner exists here, and the HSM has room.
-    pub fn takes(&self, key: &Key) -> bool {
+    pub fn can_import_key(&self, key: &Key) -> bool {
         self.check_import_key(key).is_ok()
     }
 
@@ -178,7 +177,7 @@ impl Hsm {
     /// Shared users that don't exist on this HSM are dropped from its copy of the key. Returns
     /// `false` if the owner doesn't exist here, the handle is taken, or the HSM is full.
     pub fn put_key(&mut self, key: &Rc<Key>) -> bool {
-        if !self.takes(key) {
+        if !self.can_import_key(key) {
             return false;
         }
         let Err(index) = self.key_index(key.handle) else {
@@ -187,8 +186,8 @@ impl Hsm {
 
         let mut key = Rc::clone(key);
         let user_exists = |name: &String| self.user(UserType::Cu, name).is_some();
-        if !key.shared.iter().all(user_exists) {
-            Rc::make_mut(&mut key).shared.retain(user_exists);
+        if !key.shared_with.iter().all(user_exists) {
+            Rc::make_mut(&mut key).shared_with.retain(user_exists);
         }
 
         self.last_key = self.last_key.max(key.handle);

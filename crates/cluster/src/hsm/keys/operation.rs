@@ -25,7 +25,7 @@ pub enum KeyOperation<'a> {
         /// The name of the crypto user who gains or loses access.
         user: &'a str,
         /// `true` to share the key, or `false` to unshare it.
-        begins: bool,
+        is_shared: bool,
     },
     /// Changes one attribute. Only an officer can change `trusted`, and only the owner can change
     /// the others.
@@ -37,7 +37,7 @@ pub enum KeyOperation<'a> {
         /// The key to export, which must be extractable.
         payload: u32,
         /// The key that encrypts the payload.
-        with: u32,
+        wrapping_key: u32,
     },
     /// Requests a quorum token for using or managing a key.
     GetToken(u32, Service),

@@ -80,11 +80,15 @@ impl Hsm {
                 self.remove_keys(|key| key.handle == handle);
                 self.tokens.retain(|token| token.key() != Some(handle));
             }
-            KeyOperation::Share { key, user, begins } => {
+            KeyOperation::Share {
+                key,
+                user,
+                is_shared,
+            } => {
                 self.spend_key_token(session, key, Service::KeyManagement);
                 let name = self.canonical_name(user);
-                if begins {
-                    self.change_key(key, |key| key.shared.push(name));
+                if is_shared {
+                    self.change_key(key, |key| key.shared_with.push(name));
                 } else {
                     self.change_key(key, |key| key.unshare(&name));
                 }
@@ -97,9 +101,12 @@ impl Hsm {
             }
             KeyOperation::Use(key, _) => self.spend_key_token(session, key, Service::KeyUsage),
             KeyOperation::SpendToken(key, service) => self.spend_key_token(session, key, service),
-            KeyOperation::Wrap { payload, with } => {
+            KeyOperation::Wrap {
+                payload,
+                wrapping_key,
+            } => {
                 self.spend_key_token(session, payload, Service::KeyManagement);
-                self.spend_key_token(session, with, Service::KeyManagement);
+                self.spend_key_token(session, wrapping_key, Service::KeyManagement);
             }
             KeyOperation::GetToken(key, service) => {
                 return self
@@ -120,8 +127,8 @@ impl Hsm {
     ) -> Result<Key, HsmError> {
         let mut key = Key {
             owner: self.actor(session)?.name().to_owned(),
-            shared: key
-                .shared
+            shared_with: key
+                .shared_with
                 .iter()
                 .map(|name| self.canonical_name(name))
                 .collect(),

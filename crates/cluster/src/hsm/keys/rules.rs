@@ -9,7 +9,7 @@ use dojo_base::{
 };
 
 use super::{Change, Class, Flag, Key, KeyOperation, Lifetime, MaskedKey, Source};
-use crate::hsm::{DeviceKind, Hsm, HsmError, Service, SessionHandle, UserType};
+use crate::hsm::{Hsm, HsmError, HsmType, Service, SessionHandle, UserType};
 
 /// The maximum length of a key's label or ID, in bytes (`docs/reference/cloudhsm-cli-keys.md` 4.2).
 pub const LABEL_MAX: usize = 127;
@@ -36,8 +36,8 @@ impl Hsm {
     /// # Errors
     /// Returns [`HsmError::InvalidInput`] for an unsupported size, or
     /// [`HsmError::PolicyViolation`] if this type of HSM doesn't support the algorithm.
-    pub fn offers(&self, algorithm: Algorithm, size: usize) -> Result<(), HsmError> {
-        let kind = self.policy.kind;
+    pub fn check_algorithm(&self, algorithm: Algorithm, size: usize) -> Result<(), HsmError> {
+        let kind = self.policy.hsm_type;
         match algorithm {
             Algorithm::Aes => require([16, 24, 32].contains(&size), HsmError::InvalidInput),
             Algorithm::Des3 => require(size == 24, HsmError::InvalidInput),
@@ -49,10 +49,10 @@ impl Hsm {
                 HsmError::InvalidInput,
             ),
             Algorithm::Ec(Curve::Ed25519) => {
-                require(kind == DeviceKind::Hsm2mNonFips, HsmError::PolicyViolation)
+                require(kind == HsmType::Hsm2mNonFips, HsmError::PolicyViolation)
             }
             Algorithm::Ec(_) => Ok(()),
-            Algorithm::MlDsa(_) => require(kind != DeviceKind::Hsm1, HsmError::PolicyViolation),
+            Algorithm::MlDsa(_) => require(kind != HsmType::Hsm1, HsmError::PolicyViolation),
         }
     }
 
@@ -60,7 +60,11 @@ impl Hsm {
     ///
     /// # Errors
     /// Returns [`HsmError::PolicyViolation`] if FIPS mode no longer allows the mechanism.
-    pub fn offers_wrapping(&self, at: LabTime, mechanism: &Wrapping) -> Result<(), HsmError> {
+    pub fn check_wrapping_mechanism(
+        &self,
+        at: LabTime,
+        mechanism: &Wrapping,
+    ) -> Result<(), HsmError> {
         require(
             *mechanism != Wrapping::RsaPkcs || self.allows_deprecated(at),
             HsmError::PolicyViolation,
@@ -69,7 +73,7 @@ impl Hsm {
 
     /// Returns `true` if the mechanisms that NIST disallowed after 2023 are available at time `at`.
     pub fn allows_deprecated(&self, at: LabTime) -> bool {
-        self.policy.kind == DeviceKind::Hsm2mNonFips || at < FIPS_DEPRECATION
+        self.policy.hsm_type == HsmType::Hsm2mNonFips || at < FIPS_DEPRECATION
     }
 
     pub(in crate::hsm) fn authorize_key(
@@ -96,9 +100,11 @@ impl Hsm {
                 require(key.has(Flag::Destroyable), HsmError::KeyUseDenied)
             }
             KeyOperation::Discard(handle) => self.owned_key(session, handle).map(|_| ()),
-            KeyOperation::Share { key, user, begins } => {
-                self.check_share(session, key, user, begins)
-            }
+            KeyOperation::Share {
+                key,
+                user,
+                is_shared,
+            } => self.check_share(session, key, user, is_shared),
             KeyOperation::Change(handle, Change::Flag(Flag::Trusted, _)) => {
                 self.check_officer(session)?;
                 let key = self.managed_key(session, handle)?;
@@ -112,11 +118,17 @@ impl Hsm {
             KeyOperation::Use(handle, flag) => {
                 self.check_use(session, handle, flag, Service::KeyUsage)
             }
-            KeyOperation::Wrap { payload, with } => self.check_wrap(session, payload, with),
+            KeyOperation::Wrap {
+                payload,
+                wrapping_key,
+            } => self.check_wrap(session, payload, wrapping_key),
             KeyOperation::SpendToken(..) => self.actor(session).map(|_| ()),
             KeyOperation::GetToken(handle, service) => {
                 let key = self.usable_key(session, handle)?;
-                require(key.approvals(service) > 1, HsmError::QuorumNotEnabled)?;
+                require(
+                    key.required_approvals(service) > 1,
+                    HsmError::QuorumNotEnabled,
+                )?;
                 self.check_room_for_token(at)
             }
         }
@@ -167,7 +179,7 @@ impl Hsm {
         self.user(UserType::Cu, user).ok_or(HsmError::NoSuchUser)?;
 
         let is_shareable = key.class != Class::Public && key.is_token();
-        let has_room = !is_shared || key.shared.len() < SHARES_MAX;
+        let has_room = !is_shared || key.shared_with.len() < SHARES_MAX;
         let changes_access = key.is_shared_with(user) != is_shared && !key.is_owned_by(user);
         require(
             is_shareable && has_room && changes_access,
@@ -209,7 +221,7 @@ impl Hsm {
 
     fn check_room_for_keys(&self, count: usize) -> Result<(), HsmError> {
         require(
-            self.keys.len() + count <= self.policy.kind.keys_max(),
+            self.keys.len() + count <= self.policy.hsm_type.keys_max(),
             HsmError::TooManyKeys,
         )
     }
@@ -221,7 +233,7 @@ impl Hsm {
         } else {
             key.length()
         };
-        self.offers(algorithm, size)?;
+        self.check_algorithm(algorithm, size)?;
         require(self.key(key.handle).is_none(), HsmError::ObjectExists)?;
         require(key.label.len() <= LABEL_MAX, HsmError::InvalidInput)?;
         require(key.id.0.len() <= LABEL_MAX, HsmError::InvalidInput)?;
@@ -233,9 +245,9 @@ impl Hsm {
         }
         require(!key.has(Flag::Trusted), HsmError::BadAttribute)?;
 
-        for (index, name) in key.shared.iter().enumerate() {
+        for (index, name) in key.shared_with.iter().enumerate() {
             self.user(UserType::Cu, name).ok_or(HsmError::NoSuchUser)?;
-            let is_duplicate = key.shared[..index]
+            let is_duplicate = key.shared_with[..index]
                 .iter()
                 .any(|earlier| earlier.eq_ignore_ascii_case(name));
             require(!is_duplicate, HsmError::InvalidInput)?;
@@ -247,16 +259,19 @@ impl Hsm {
         } else {
             SHARES_MAX
         };
-        require(key.shared.len() <= max_shares, HsmError::InvalidInput)?;
+        require(key.shared_with.len() <= max_shares, HsmError::InvalidInput)?;
 
         // Only the owner and the shared users can approve, so the quorum can't exceed their number.
         let approvals = key.quorum.management.max(key.quorum.usage) as usize;
-        require(approvals <= key.shared.len() + 1, HsmError::InvalidInput)
+        require(
+            approvals <= key.shared_with.len() + 1,
+            HsmError::InvalidInput,
+        )
     }
 
     /// Checks that a key's owner can make this change (`docs/reference/cloudhsm-cli-keys.md` 9).
     fn check_attribute(&self, key: &Key, change: &Change) -> Result<(), HsmError> {
-        let is_hsm2m = self.policy.kind != DeviceKind::Hsm1;
+        let is_hsm2m = self.policy.hsm_type != HsmType::Hsm1;
         let is_allowed = match *change {
             Change::Label(ref label) if label.len() > LABEL_MAX => {
                 return Err(HsmError::InvalidInput);
@@ -274,7 +289,7 @@ impl Hsm {
             Change::Flag(Flag::Extractable, is_on) => is_hsm2m && !is_on,
             Change::Flag(Flag::Modifiable, is_on) => !is_on,
             Change::Flag(Flag::WrapWithTrusted, is_on) => is_on,
-            Change::Flag(..) | Change::Impossible => false,
+            Change::Flag(..) | Change::ReadOnly => false,
         };
         require(
             is_allowed && key.has(Flag::Modifiable),

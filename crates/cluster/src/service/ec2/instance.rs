@@ -43,7 +43,7 @@ pub(super) fn describe(call: &Call) -> Value {
     without_nulls(json!({
         "InstanceId": INSTANCE,
         "InstanceType": "t2.micro",
-        "LaunchTime": timestamp(account.era.beginning()),
+        "LaunchTime": timestamp(account.era.start_time()),
         "Placement": without_nulls(json!({
             "AvailabilityZone": subnet.zone,
             "AvailabilityZoneId": call.since_2024(zone_id(subnet.zone)),

@@ -15,7 +15,7 @@ use super::{
     call::{ApiResult, Stop, not_simulated, quota_message, strings},
     describe::without_nulls,
     network::{
-        ACCOUNT, HSM_PORTS, INSTANCE, REGION, Rule, SUBNETS, SecurityGroup, VPC, VPC_RANGE, ZONES,
+        ACCOUNT, HSM_PORTS, INSTANCE, REGION, Rule, SUBNETS, SecurityGroup, VPC, VPC_CIDR, ZONES,
     },
 };
 use crate::{inferred, inferred::fill};
@@ -23,9 +23,9 @@ use crate::{inferred, inferred::fill};
 /// The most security groups that an instance can have.
 const GROUPS_MAX: usize = 5;
 
-fn error(class: &'static str, message: String) -> Stop {
+fn error(code: &'static str, message: String) -> Stop {
     Stop::Ended(ApiError {
-        class,
+        code,
         message,
         reason: "ec2",
         notice: None,
@@ -68,7 +68,7 @@ fn invalid_value(value: &str) -> Stop {
 /// Returns an `InvalidParameterValue` error, with a notice that gives the cause.
 fn invalid_value_with_notice(message: String, cause: impl Into<String>) -> Stop {
     Stop::Ended(ApiError {
-        class: "InvalidParameterValue",
+        code: "InvalidParameterValue",
         message,
         reason: "ec2",
         notice: Some(cause.into()),
@@ -180,14 +180,14 @@ pub(super) fn describe_subnets(call: &mut Call) -> ApiResult {
 
 pub(super) fn describe_vpcs(call: &mut Call) -> ApiResult {
     let vpc = json!({
-        "CidrBlock": VPC_RANGE,
+        "CidrBlock": VPC_CIDR,
         "State": "available",
         "VpcId": VPC,
         "OwnerId": ACCOUNT,
         "InstanceTenancy": "default",
         "CidrBlockAssociationSet": [{
             "AssociationId": derived_id("vpc-cidr-assoc", VPC, call.salt),
-            "CidrBlock": VPC_RANGE,
+            "CidrBlock": VPC_CIDR,
             "CidrBlockState": { "State": "associated" },
         }],
         "IsDefault": false,

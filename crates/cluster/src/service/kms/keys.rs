@@ -97,7 +97,7 @@ impl KmsKey {
 impl KeyStore {
     /// Derives the random bytes that the key with this number uses for `purpose`.
     fn random_bytes(&self, purpose: &str, number: u32, salt: &Salt) -> Vec<u8> {
-        salt.chance(&format!("{purpose} {number} of {}", self.id))
+        salt.random_bytes(&format!("{purpose} {number} of {}", self.id))
             .to_vec()
     }
 
@@ -150,7 +150,7 @@ impl KeyStore {
             return;
         }
         let Some(cluster) = cluster else { return };
-        for hsm in cluster.devices_mut().filter(|hsm| is_logged_in(hsm)) {
+        for hsm in cluster.hsms_mut().filter(|hsm| is_logged_in(hsm)) {
             let handles: Vec<u32> = hsm
                 .keys()
                 .iter()
@@ -278,7 +278,7 @@ pub fn create(call: &mut Call) -> ApiResult {
 
     let task = Task::Generate(Algorithm::Aes, KEY_BYTES, seed);
     let output = (call.job)((&task).into())?;
-    let keys::Answer::Key(material) = (&output).into() else {
+    let keys::TaskOutput::Key(material) = (&output).into() else {
         return Err(wrong_state);
     };
     let Some(cluster) = call.cluster_of(index) else {
@@ -301,7 +301,7 @@ pub fn create(call: &mut Call) -> ApiResult {
 /// Creates the key on one HSM as `kmsuser` and copies it to the others. Returns `None` if that HSM
 /// rejects it.
 fn store_backing_key(cluster: &mut Cluster, mut key: Key, now: LabTime) -> Option<()> {
-    key.handle = cluster.next_key();
+    key.handle = cluster.next_key_handle();
     for flag in [Flag::Encrypt, Flag::Decrypt, Flag::Wrap, Flag::Unwrap] {
         key.flags.set(flag, true);
     }
@@ -309,11 +309,11 @@ fn store_backing_key(cluster: &mut Cluster, mut key: Key, now: LabTime) -> Optio
         key.flags.set(flag, false);
     }
 
-    let first = cluster.devices_mut().find(|hsm| is_logged_in(hsm))?;
+    let first = cluster.hsms_mut().find(|hsm| is_logged_in(hsm))?;
     let create = KeyOperation::Create(std::slice::from_ref(&key), Source::Generated);
     first.perform_elsewhere(now, &Operation::Key(create)).ok()?;
     let stored = Rc::clone(first.key(key.handle)?);
-    for hsm in cluster.devices_mut() {
+    for hsm in cluster.hsms_mut() {
         hsm.put_key(&stored);
     }
     Some(())

@@ -118,9 +118,9 @@ fn lineage(cluster: &Cluster) -> String {
 }
 
 /// Returns a KMS error. `id` replaces `{id}` in `text`.
-fn error(class: &'static str, reason: &'static str, text: &str, id: &str) -> Stop {
+fn error(code: &'static str, reason: &'static str, text: &str, id: &str) -> Stop {
     Stop::Ended(ApiError {
-        class,
+        code,
         message: fill(text, &[("id", id)]),
         reason,
         notice: None,

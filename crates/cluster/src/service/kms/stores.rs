@@ -168,7 +168,7 @@ fn try_connection(cluster: &Cluster, password: &Secret) -> ConnectionState {
 /// Returns the reason that KMS can't log in to one HSM, or `None` if it can.
 fn login_failure(node: &Node, password: &Secret) -> Option<ConnectionState> {
     let hsm = node.hsm();
-    if !node.faults().answers() || hsm.mutual_tls().is_enforced {
+    if !node.faults().is_reachable() || hsm.mutual_tls().is_enforced {
         return Some(ConnectionState::NetworkErrors);
     }
     let Some(user) = hsm.user(UserType::Cu, KMS_USER) else {
@@ -200,7 +200,7 @@ pub fn connect(call: &mut Call) -> ApiResult {
 
     let now = *call.clock;
     let password = store.password.clone();
-    let random_bytes = call.salt.chance(&format!("kmsuser {}", now.micros()));
+    let random_bytes = call.salt.random_bytes(&format!("kmsuser {}", now.micros()));
     let rotated = Secret::new(call.salt, &to_hex(&random_bytes[..16]));
     let state = match call.cluster_of(index) {
         Some(cluster) => try_connection(cluster, &password),
@@ -216,7 +216,7 @@ pub fn connect(call: &mut Call) -> ApiResult {
             password: &rotated,
             keys: KeyChange::Keep,
         };
-        for hsm in cluster.devices_mut() {
+        for hsm in cluster.hsms_mut() {
             // `try_connection` has ruled out every reason for these to fail.
             _ = hsm
                 .log_in_elsewhere(now, UserType::Cu, KMS_USER)
@@ -237,7 +237,7 @@ impl Account {
             .iter()
             .any(|store| store.is_connected() && store.cluster == cluster.id())
         {
-            for hsm in cluster.devices_mut().filter(|hsm| !is_logged_in(hsm)) {
+            for hsm in cluster.hsms_mut().filter(|hsm| !is_logged_in(hsm)) {
                 _ = hsm.log_in_elsewhere(now, UserType::Cu, KMS_USER);
             }
         }
@@ -255,7 +255,7 @@ pub fn disconnect(call: &mut Call) -> ApiResult {
     let was_connected = store.is_connected();
     store.state = ConnectionState::Disconnected;
     if was_connected && let Some(cluster) = call.cluster_of(index) {
-        for hsm in cluster.devices_mut().filter(|hsm| is_logged_in(hsm)) {
+        for hsm in cluster.hsms_mut().filter(|hsm| is_logged_in(hsm)) {
             _ = hsm.log_out_elsewhere(now);
         }
     }

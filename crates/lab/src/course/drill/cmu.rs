@@ -4,8 +4,8 @@
 use std::mem;
 
 use dojo_lesson::{
-    Aside, Block, CertificateProblem, Change, Comparison, Condition, Fact, Goal, Quantifier,
-    UserKind, WorldChange,
+    Block, CertificateProblem, Change, Comparison, ConditionalText, Fact, Goal, Quantifier,
+    UserKind, UserState, WorldChange,
 };
 
 use super::{
@@ -222,10 +222,10 @@ impl CmuDrill {
 
     /// Returns the change that causes `problem`.
     fn change(&self, problem: Problem) -> Change {
-        let unknown_password = Condition::Password("Nobody-knows-1".to_owned());
+        let unknown_password = UserState::Password("Nobody-knows-1".to_owned());
         match problem {
             Problem::Missing { server, user } => {
-                user_change(Some(server), &self.users[user], Condition::Absent)
+                user_change(Some(server), &self.users[user], UserState::Absent)
             }
             Problem::WrongPassword { server, user } => {
                 user_change(Some(server), &self.users[user], unknown_password)
@@ -243,9 +243,9 @@ impl CmuDrill {
                     .filter(|address| *address != SERVERS[server])
                     .map(str::to_owned)
                     .collect();
-                initial_change(WorldChange::Lists(configured))
+                initial_change(WorldChange::SetConfiguredHsms(configured))
             }
-            Problem::Certificate(problem) => initial_change(WorldChange::HasCertificate(problem)),
+            Problem::Certificate(problem) => initial_change(WorldChange::BreakCertificate(problem)),
         }
     }
 
@@ -254,7 +254,7 @@ impl CmuDrill {
         let at = |server: usize| Quantifier::At(SERVERS[server].to_owned());
         let wrong_password = |user: &User, server: usize| {
             Goal::AllOf(vec![
-                Goal::Holds(user.exists(at(server))),
+                Goal::Fact(user.exists(at(server))),
                 not(user.has_password(at(server))),
             ])
         };
@@ -263,13 +263,13 @@ impl CmuDrill {
             Problem::WrongPassword { server, user } => wrong_password(&self.users[user], server),
             Problem::WrongAdminPassword { server } => wrong_password(&self.admin, server),
             Problem::LockedOut { server, user } => {
-                Goal::Holds(self.users[user].locked_out(at(server)))
+                Goal::Fact(self.users[user].locked_out(at(server)))
             }
             Problem::Leftover { server, name } => {
-                Goal::Holds(User::leftover(name).exists(at(server)))
+                Goal::Fact(User::leftover(name).exists(at(server)))
             }
             Problem::NotConfigured { .. } => not(Fact::Configured),
-            Problem::Certificate(_) => not(Fact::CertificateRight),
+            Problem::Certificate(_) => not(Fact::CertificateInstalled),
         }
     }
 
@@ -313,12 +313,12 @@ impl CmuDrill {
     }
 
     /// Returns the last hints for `problem`, which give the commands that fix it.
-    fn fix_hints(&self, problem: Problem) -> Vec<Aside> {
+    fn fix_hints(&self, problem: Problem) -> Vec<ConditionalText> {
         let unresolved = self.unresolved(problem);
         if let Some(command) = problem.shell_command() {
             let blocks = vec![
                 paragraph("In the shell on the client instance, run:"),
-                Block::Listing(command.to_owned()),
+                Block::Code(command.to_owned()),
                 paragraph(
                     "Then restart CMU, because it reads its configuration and certificate files \
                      only at startup.",
@@ -336,13 +336,13 @@ impl CmuDrill {
             )],
         );
         let commands = hint(
-            Goal::AllOf(vec![unresolved, Goal::Holds(connected)]),
+            Goal::AllOf(vec![unresolved, Goal::Fact(connected)]),
             vec![
                 paragraph(&format!(
                     "At the `aws-cloudhsm>` prompt, log in with `{}`, then run:",
                     self.login_command()
                 )),
-                Block::Listing(self.cmu_commands(problem).join("\n")),
+                Block::Code(self.cmu_commands(problem).join("\n")),
             ],
         );
         vec![connect_first, commands]
@@ -461,10 +461,10 @@ impl Drill for CmuDrill {
     fn sheet(&self) -> Block {
         let mut lines = vec![format!("HSMs  {}", SERVERS.join(", "))];
         lines.extend(self.sheet_users().map(User::sheet_line));
-        Block::Listing(lines.join("\n"))
+        Block::Code(lines.join("\n"))
     }
 
-    fn hints(&self) -> Vec<Aside> {
+    fn hints(&self) -> Vec<ConditionalText> {
         let mut hints = Vec::new();
         for problem in self.problems_in_repair_order() {
             for text in [problem.where_to_look(), &self.diagnosis(problem)] {
@@ -503,25 +503,25 @@ impl Drill for CmuDrill {
         Goal::AllOf(vec![
             with_message(
                 "The HSMs in CMU's configuration file don't match the handoff sheet.",
-                Goal::Holds(Fact::Configured),
+                Goal::Fact(Fact::Configured),
             ),
             with_message(
                 "The issuing certificate on the client instance is missing or doesn't belong to \
                  this cluster.",
-                Goal::Holds(Fact::CertificateRight),
+                Goal::Fact(Fact::CertificateInstalled),
             ),
             with_message(
                 "A user listed on the handoff sheet is missing from at least one HSM.",
-                self.for_every_user(|user| Goal::Holds(user.exists(Quantifier::Everywhere))),
+                self.for_every_user(|user| Goal::Fact(user.exists(Quantifier::Everywhere))),
             ),
             with_message(
                 "At least one HSM has a user that isn't listed on the handoff sheet.",
-                Goal::Holds(Fact::NoOtherUsers(names)),
+                Goal::Fact(Fact::NoOtherUsers(names)),
             ),
             with_message(
                 "The HSMs don't all have the same users.",
-                Goal::Holds(Fact::ServersAgree {
-                    what: Comparison::Users,
+                Goal::Fact(Fact::HsmsInSync {
+                    comparison: Comparison::Users,
                     name: None,
                 }),
             ),
@@ -552,7 +552,7 @@ fn password_matches_where_present(user: &User) -> Goal {
         let on = Quantifier::At(address.to_owned());
         Goal::AnyOf(vec![
             not(user.exists(on.clone())),
-            Goal::Holds(user.has_password(on)),
+            Goal::Fact(user.has_password(on)),
         ])
     });
     Goal::AllOf(per_server.into())

@@ -2,7 +2,7 @@
 //! are now out of sync. The learner diagnoses and repairs them with CloudHSM CLI
 //! (`docs/reference/cloudhsm-cli.md` 14).
 
-use dojo_lesson::{Aside, Block, Change, Condition, Fact, Goal, Lesson, Quantifier};
+use dojo_lesson::{Block, Change, ConditionalText, Fact, Goal, Lesson, Quantifier, UserState};
 
 use super::{
     DrillId, SERVERS,
@@ -73,7 +73,7 @@ impl CoverageDrill {
     }
 
     /// Returns the three hints for `problem`: where to look, what's wrong, and how to fix it.
-    fn hints_for(&self, problem: Problem) -> [Aside; 3] {
+    fn hints_for(&self, problem: Problem) -> [ConditionalText; 3] {
         let where_to_look = match problem {
             Problem::LockedOut { .. } => "Run `user list` and check each user's `locked` field.",
             Problem::Missing { .. } | Problem::Leftover { .. } => {
@@ -100,7 +100,7 @@ impl CoverageDrill {
         };
         let fix = vec![
             paragraph("While logged in as `admin`, run:"),
-            Block::Listing(self.fix_command(problem)),
+            Block::Code(self.fix_command(problem)),
         ];
 
         [
@@ -116,10 +116,10 @@ impl CoverageDrill {
         match problem {
             Problem::Missing { user } => not(self.users[user].exists(Quantifier::Everywhere)),
             Problem::LockedOut { user, .. } => {
-                Goal::Holds(self.users[user].locked_out(Quantifier::Somewhere))
+                Goal::Fact(self.users[user].locked_out(Quantifier::Somewhere))
             }
             Problem::Leftover { name } => {
-                Goal::Holds(User::leftover(name).exists(Quantifier::Somewhere))
+                Goal::Fact(User::leftover(name).exists(Quantifier::Somewhere))
             }
         }
     }
@@ -140,7 +140,7 @@ impl Drill for CoverageDrill {
         let new_hsm = Some(self.new_hsm);
         let users = self.users.iter().map(|user| create_user(None, user));
         let problems = self.problems.iter().map(|problem| match *problem {
-            Problem::Missing { user } => user_change(new_hsm, &self.users[user], Condition::Absent),
+            Problem::Missing { user } => user_change(new_hsm, &self.users[user], UserState::Absent),
             Problem::LockedOut { user, server } => {
                 user_change(Some(server), &self.users[user], LOCKED_OUT)
             }
@@ -155,10 +155,10 @@ impl Drill for CoverageDrill {
         for User { name, password, .. } in &self.users {
             sheet.push_str(&format!("\ncrypto-user  {name:<10}{password}"));
         }
-        Block::Listing(sheet)
+        Block::Code(sheet)
     }
 
-    fn hints(&self) -> Vec<Aside> {
+    fn hints(&self) -> Vec<ConditionalText> {
         self.problems
             .iter()
             .flat_map(|problem| self.hints_for(*problem))
@@ -183,16 +183,16 @@ impl Drill for CoverageDrill {
         let admin = User::admin();
         let mut names = vec![admin.name.to_owned()];
         names.extend(self.users.iter().map(|user| user.name.to_owned()));
-        let has_password = |user: &User| Goal::Holds(user.has_password(Quantifier::Everywhere));
+        let has_password = |user: &User| Goal::Fact(user.has_password(Quantifier::Everywhere));
 
         Goal::AllOf(vec![
             with_message(
                 "A user listed on the worksheet is missing from at least one HSM.",
-                self.for_every_user(|user| Goal::Holds(user.exists(Quantifier::Everywhere))),
+                self.for_every_user(|user| Goal::Fact(user.exists(Quantifier::Everywhere))),
             ),
             with_message(
                 "At least one HSM has a user that isn't listed on the worksheet.",
-                Goal::Holds(Fact::NoOtherUsers(names)),
+                Goal::Fact(Fact::NoOtherUsers(names)),
             ),
             with_message(
                 "On at least one HSM, a user's password doesn't match the worksheet.",
@@ -239,9 +239,9 @@ fn user_command(subcommand: &str, user: &User) -> String {
 
 /// Builds the hint for a learner who created `user` with the wrong password, a mistake that
 /// `user list` doesn't reveal.
-fn wrong_password_hint(user: &User) -> Aside {
+fn wrong_password_hint(user: &User) -> ConditionalText {
     let when = Goal::AllOf(vec![
-        Goal::Holds(user.exists(Quantifier::Everywhere)),
+        Goal::Fact(user.exists(Quantifier::Everywhere)),
         not(user.has_password(Quantifier::Everywhere)),
     ]);
     let diagnosis = format!(
@@ -250,5 +250,5 @@ fn wrong_password_hint(user: &User) -> Aside {
         user.name
     );
     let command = user_command("change-password", user);
-    hint(when, vec![paragraph(&diagnosis), Block::Listing(command)])
+    hint(when, vec![paragraph(&diagnosis), Block::Code(command)])
 }

@@ -34,7 +34,7 @@ impl Level {
     ];
 
     /// Returns the level as it's spelled in a drill ID, such as `easy`.
-    pub const fn word(self) -> &'static str {
+    pub const fn name(self) -> &'static str {
         match self {
             Self::Easy => "easy",
             Self::Medium => "medium",
@@ -45,8 +45,8 @@ impl Level {
     }
 
     /// Looks up a level by its spelling in a drill ID. The match is case-sensitive.
-    pub fn find(name: &str) -> Option<Self> {
-        Self::ALL.into_iter().find(|level| level.word() == name)
+    pub fn from_name(name: &str) -> Option<Self> {
+        Self::ALL.into_iter().find(|level| level.name() == name)
     }
 }
 
@@ -62,10 +62,10 @@ pub struct DrillId {
 
 impl DrillId {
     /// Parses a lesson ID such as `drill-easy-4711`. Returns `None` if it doesn't name a drill.
-    pub fn find(id: &str) -> Option<Self> {
+    pub fn parse(id: &str) -> Option<Self> {
         let rest = id.strip_prefix(TEMPLATE)?.strip_prefix('-')?;
         let (level, digits) = match rest.split_once('-') {
-            Some((level, digits)) => (Some(Level::find(level)?), digits),
+            Some((level, digits)) => (Some(Level::from_name(level)?), digits),
             None => (None, rest),
         };
 
@@ -99,7 +99,7 @@ impl DrillId {
         if let Some(level) = self.level
             && self.template() == TEMPLATE
         {
-            title += &format!(" ({})", level.word());
+            title += &format!(" ({})", level.name());
         }
         title
     }
@@ -115,7 +115,7 @@ impl DrillId {
 impl fmt::Display for DrillId {
     fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
         match self.level {
-            Some(level) => write!(f, "{TEMPLATE}-{}-{}", level.word(), self.number),
+            Some(level) => write!(f, "{TEMPLATE}-{}-{}", level.name(), self.number),
             None => write!(f, "{TEMPLATE}-{}", self.number),
         }
     }

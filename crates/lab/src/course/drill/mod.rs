@@ -53,12 +53,12 @@ pub(super) fn generate(template: Lesson, id: DrillId) -> Lesson {
 }
 
 /// Parses a sentence in which backticks mark inline code. No other markup is recognized.
-pub fn words(text: &str) -> Vec<Inline> {
+pub fn parse_inline(text: &str) -> Vec<Inline> {
     text.split('`')
         .enumerate()
         .map(|(index, segment)| {
             if index.is_multiple_of(2) {
-                Inline::Words(segment.to_owned())
+                Inline::Text(segment.to_owned())
             } else {
                 Inline::Code(segment.to_owned())
             }

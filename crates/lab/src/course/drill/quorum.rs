@@ -1,7 +1,9 @@
 //! Quorum drills, in which a colleague has prepared the approval to create a user, but the HSMs
 //! reject it (`docs/reference/hsm-model.md` 7).
 
-use dojo_lesson::{Aside, Block, Change, Fact, Goal, Lesson, Quantifier, UserKind, WorldChange};
+use dojo_lesson::{
+    Block, Change, ConditionalText, Fact, Goal, Lesson, Quantifier, UserKind, WorldChange,
+};
 
 use super::{
     DrillId,
@@ -93,7 +95,7 @@ impl QuorumDrill {
     }
 
     /// Returns the three hints for `problem`: where to look, what's wrong, and how to fix it.
-    fn hints_for(&self, problem: Problem) -> [Aside; 3] {
+    fn hints_for(&self, problem: Problem) -> [ConditionalText; 3] {
         let (where_to_look, diagnosis) = match problem {
             Problem::ApproverLeft => (
                 "Check the approver names in `approval.txt`. Do all of those crypto officers exist \
@@ -111,11 +113,8 @@ impl QuorumDrill {
             ),
         };
         let fix = match self.shell_command(problem) {
-            Some(command) => vec![paragraph("In the shell, run:"), Block::Listing(command)],
-            None => vec![
-                paragraph("In CMU, run:"),
-                Block::Listing(GET_TOKEN.to_owned()),
-            ],
+            Some(command) => vec![paragraph("In the shell, run:"), Block::Code(command)],
+            None => vec![paragraph("In CMU, run:"), Block::Code(GET_TOKEN.to_owned())],
         };
 
         [
@@ -166,17 +165,17 @@ impl Drill for QuorumDrill {
                 after: Some(TOKEN_STEP.to_owned()),
                 until: None,
                 server: None,
-                what: WorldChange::TokensExpired,
+                action: WorldChange::ExpireTokens,
             });
         }
         changes
     }
 
     fn sheet(&self) -> Block {
-        Block::Listing(self.user.sheet_line())
+        Block::Code(self.user.sheet_line())
     }
 
-    fn hints(&self) -> Vec<Aside> {
+    fn hints(&self) -> Vec<ConditionalText> {
         self.problems
             .iter()
             .flat_map(|problem| self.hints_for(*problem))
@@ -203,11 +202,11 @@ impl Drill for QuorumDrill {
         Goal::AllOf(vec![
             with_message(
                 "The new crypto user doesn't exist on every HSM yet.",
-                Goal::Holds(self.user.exists(Quantifier::Everywhere)),
+                Goal::Fact(self.user.exists(Quantifier::Everywhere)),
             ),
             with_message(
                 "The new crypto user doesn't have the required password on every HSM.",
-                Goal::Holds(self.user.has_password(Quantifier::Everywhere)),
+                Goal::Fact(self.user.has_password(Quantifier::Everywhere)),
             ),
             at_command_prompt(),
         ])
@@ -246,16 +245,16 @@ fn unresolved(problem: Problem) -> Goal {
 }
 
 fn create_file(name: &str, text: String) -> Change {
-    initial_change(WorldChange::HasFile {
+    initial_change(WorldChange::WriteFile {
         name: name.to_owned(),
         text,
     })
 }
 
 fn file_contains(name: &str, text: &str) -> Goal {
-    Goal::Holds(Fact::FileWith {
+    Goal::Fact(Fact::FileWith {
         name: Some(name.to_owned()),
         text: text.to_owned(),
-        newer: None,
+        not_older_than: None,
     })
 }

@@ -1,10 +1,11 @@
 //! Turns a template into a drill, and provides the building blocks that every kind of drill uses.
 
 use dojo_lesson::{
-    Aside, Block, Change, Condition, Document, Fact, Goal, Lesson, PromptName, WorldChange,
+    Block, Change, ConditionalText, Document, Fact, Goal, Lesson, PromptName, UserState,
+    WorldChange,
 };
 
-use super::{DrillId, SERVERS, users::User, words};
+use super::{DrillId, SERVERS, parse_inline, users::User};
 
 /// The ID of the template step in which the learner repairs the cluster.
 const REPAIR_STEP: &str = "repair";
@@ -22,7 +23,7 @@ pub(super) trait Drill {
 
     /// Returns increasingly specific hints for each problem: where to look, what's wrong, and how
     /// to fix it. A hint applies only until its problem is fixed.
-    fn hints(&self) -> Vec<Aside>;
+    fn hints(&self) -> Vec<ConditionalText>;
 
     /// Returns the input lines that fix every problem.
     fn solution(&self) -> Vec<String>;
@@ -47,7 +48,7 @@ pub(super) fn fill(mut template: Lesson, id: DrillId, drill: &dyn Drill) -> Less
     template.findings = drill
         .findings()
         .iter()
-        .map(|finding| words(finding))
+        .map(|finding| parse_inline(finding))
         .collect();
     template.next = Some(next.to_string());
     set_sheet(&mut template.text, drill.sheet());
@@ -75,7 +76,7 @@ fn set_sheet(text: &mut Document, sheet: Block) {
     let blocks = &mut text.0;
     match blocks
         .iter_mut()
-        .find(|block| matches!(block, Block::Listing(_)))
+        .find(|block| matches!(block, Block::Code(_)))
     {
         Some(listing) => *listing = sheet,
         None => blocks.push(sheet),
@@ -83,24 +84,24 @@ fn set_sheet(text: &mut Document, sheet: Block) {
 }
 
 /// Builds a change that's applied at the start of the drill and isn't limited to one HSM.
-pub(super) fn initial_change(what: WorldChange) -> Change {
+pub(super) fn initial_change(action: WorldChange) -> Change {
     Change {
         after: None,
         until: None,
         server: None,
-        what,
+        action,
     }
 }
 
 /// Builds an initial change that puts `user` in the given state. `server` is an index into
 /// [`SERVERS`], or `None` for every HSM.
-pub(super) fn user_change(server: Option<usize>, user: &User, state: Condition) -> Change {
+pub(super) fn user_change(server: Option<usize>, user: &User, state: UserState) -> Change {
     Change {
         server: server.map(|index| SERVERS[index].to_owned()),
-        ..initial_change(WorldChange::HasUser {
+        ..initial_change(WorldChange::SetUser {
             user_type: user.user_type.to_string(),
             name: user.name.to_owned(),
-            with: state,
+            state,
         })
     }
 }
@@ -108,33 +109,33 @@ pub(super) fn user_change(server: Option<usize>, user: &User, state: Condition) 
 /// Builds an initial change that creates `user` on one HSM, or on all of them if `server` is
 /// `None`.
 pub(super) fn create_user(server: Option<usize>, user: &User) -> Change {
-    user_change(server, user, Condition::Password(user.password.clone()))
+    user_change(server, user, UserState::Password(user.password.clone()))
 }
 
 pub(super) fn not(fact: Fact) -> Goal {
-    Goal::NoneOf(vec![Goal::Holds(fact)])
+    Goal::NoneOf(vec![Goal::Fact(fact)])
 }
 
 /// Attaches the message that the learner sees while `goal` isn't met.
 pub(super) fn with_message(message: &str, goal: Goal) -> Goal {
-    Goal::Worded(Box::new(goal), words(message))
+    Goal::WithMessage(Box::new(goal), parse_inline(message))
 }
 
 /// Builds a goal that's met once the terminal is back at a command prompt.
 pub(super) fn at_command_prompt() -> Goal {
     with_message(
         "The terminal is still waiting for you to answer a prompt.",
-        Goal::Holds(Fact::AtPrompt(PromptName::Command)),
+        Goal::Fact(Fact::AtPrompt(PromptName::Command)),
     )
 }
 
 pub(super) fn paragraph(text: &str) -> Block {
-    Block::Paragraph(words(text))
+    Block::Paragraph(parse_inline(text))
 }
 
 /// Builds a hint that's offered only while the condition `when` is met.
-pub(super) fn hint(when: Goal, blocks: Vec<Block>) -> Aside {
-    Aside {
+pub(super) fn hint(when: Goal, blocks: Vec<Block>) -> ConditionalText {
+    ConditionalText {
         when,
         text: Document(blocks),
     }

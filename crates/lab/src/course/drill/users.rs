@@ -1,6 +1,6 @@
 //! The HSM users that appear in drills, and the facts that goals check about them.
 
-use dojo_lesson::{Condition, Fact, Quantifier, UserKind};
+use dojo_lesson::{Fact, Quantifier, UserKind, UserState};
 
 use super::prng::Prng;
 
@@ -12,7 +12,7 @@ pub(super) const CRYPTO_USER_NAMES: [&str; 6] = [
 pub(super) const LEFTOVER_NAMES: [&str; 4] = ["intern", "test", "old_app", "tmp_user"];
 
 /// Enough failed logins to lock a user out.
-pub(super) const LOCKED_OUT: Condition = Condition::FailedLogins(6);
+pub(super) const LOCKED_OUT: UserState = UserState::FailedLogins(6);
 
 /// An HSM user's type and credentials, as a handoff sheet lists them.
 #[derive(Clone)]
@@ -58,7 +58,7 @@ impl User {
     }
 
     pub fn exists(&self, on: Quantifier) -> Fact {
-        Fact::UserIs {
+        Fact::UserExists {
             name: self.name.to_owned(),
             user_type: self.user_type,
             on,

@@ -1,7 +1,7 @@
 //! Matches tool events and audit log events against the event patterns in a goal.
 
 use dojo_base::event::ToolEvent;
-use dojo_cluster::{hsm::AuditEvent, hsm_text::user_type_word};
+use dojo_cluster::{hsm::AuditEvent, hsm_text::user_type_name};
 use dojo_lesson::{EventPattern, Stream};
 
 use super::Scene;
@@ -36,9 +36,9 @@ impl MatchableEvent {
             ("response".to_owned(), event.response.code.to_string()),
             ("address".to_owned(), address.to_owned()),
         ];
-        if let Some((name, user_type)) = &event.about {
+        if let Some((name, user_type)) = &event.user {
             fields.push(("user".to_owned(), name.clone()));
-            fields.push(("type".to_owned(), user_type_word(*user_type).to_owned()));
+            fields.push(("type".to_owned(), user_type_name(*user_type).to_owned()));
         }
         Self {
             stream: Stream::AuditLog,
@@ -52,7 +52,7 @@ impl MatchableEvent {
     pub fn matches(&self, pattern: &EventPattern, scene: &Scene) -> bool {
         let has_field = |(field, expected): &(String, String)| {
             self.fields.iter().any(|(name, actual)| {
-                name == field && field_matches(field, actual, scene.name(expected))
+                name == field && field_matches(field, actual, scene.resolve_username(expected))
             })
         };
         pattern.stream == self.stream

@@ -31,16 +31,16 @@ pub struct Scene<'a> {
     pub session: Option<&'a Session>,
 }
 
-impl dojo_lesson::Scene for Scene<'_> {
+impl dojo_lesson::FactSource for Scene<'_> {
     #[expect(clippy::too_many_lines, reason = "a flat match with one arm per fact")]
-    fn holds(&self, fact: &Fact) -> bool {
+    fn is_true(&self, fact: &Fact) -> bool {
         let world = self.world;
         let cluster = &world.cluster;
         let files = &world.instance.files;
 
         match fact {
             Fact::ClusterState(state) => cluster.state().word() == state,
-            Fact::UserIs {
+            Fact::UserExists {
                 name,
                 user_type,
                 on,
@@ -52,11 +52,11 @@ impl dojo_lesson::Scene for Scene<'_> {
                 })
             }),
             Fact::LockedOut { name, on } => self.check_user(on, name, &Hsm::is_locked),
-            Fact::Failures { name, least, on } => {
-                self.check_user(on, name, &|_, user| user.login_failures() >= *least)
+            Fact::Failures { name, min, on } => {
+                self.check_user(on, name, &|_, user| user.login_failures() >= *min)
             }
-            Fact::Officers { least, on } => {
-                self.check_hsms(on, &|hsm| unlocked_officers(hsm) >= *least as usize)
+            Fact::Officers { min, on } => {
+                self.check_hsms(on, &|hsm| unlocked_officers(hsm) >= *min as usize)
             }
             Fact::OfficerLoggedIn(on) => self.check_hsms(on, &|hsm| {
                 hsm.logged_in_users()
@@ -68,24 +68,27 @@ impl dojo_lesson::Scene for Scene<'_> {
             }
             Fact::PasswordIsPlaceholder { name } => {
                 self.check_user(&Quantifier::Somewhere, name, &|_, user| {
-                    user.has_placeholder()
+                    user.has_placeholder_password()
                 })
             }
-            Fact::ServersAgree { what, name } => cluster
-                .nodes()
-                .windows(2)
-                .all(|pair| users_agree(pair[0].hsm(), pair[1].hsm(), *what, name.as_deref())),
-            Fact::Road(milestone) => account::has_reached(world, *milestone),
+            Fact::HsmsInSync { comparison, name } => cluster.nodes().windows(2).all(|pair| {
+                users_agree(pair[0].hsm(), pair[1].hsm(), *comparison, name.as_deref())
+            }),
+            Fact::Milestone(milestone) => account::has_reached(world, *milestone),
             // Without an initialized cluster, these two would be vacuously true.
-            Fact::Configured | Fact::EachHealthy if !cluster.state().is_claimed() => false,
-            Fact::Configured => world.is_configured(),
+            Fact::Configured | Fact::AllHealthy if !cluster.state().is_claimed() => false,
+            Fact::Configured => world.is_cmu_configured(),
             Fact::CliConfigured => world.is_cli_configured(),
-            Fact::CertificateRight => world.has_right_certificate(),
+            Fact::CertificateInstalled => world.has_correct_certificate(),
             Fact::TrustAnchor(path) => world.has_trust_anchor(path),
-            Fact::Copied { path, folder } => files.has_copy(path, folder),
+            Fact::Copied { path, directory } => files.has_copy(path, directory),
             Fact::LinesSaved(text) => files.has_lines_with(text),
-            Fact::FileWith { name, text, newer } => match name {
-                Some(name) => world.has_file(name, text, newer.as_deref()),
+            Fact::FileWith {
+                name,
+                text,
+                not_older_than,
+            } => match name {
+                Some(name) => world.has_file(name, text, not_older_than.as_deref()),
                 None => files.has_text("", text),
             },
             Fact::KeyRegistered {
@@ -96,9 +99,11 @@ impl dojo_lesson::Scene for Scene<'_> {
             } => self.check_user(on, name, &|_, user| {
                 self.has_registered_key(user, *purpose, file.as_deref())
             }),
-            Fact::KeyWith { words, on } => self.check_hsms(on, &|hsm| keys::has_key(hsm, words)),
+            Fact::KeyWith { attributes, on } => {
+                self.check_hsms(on, &|hsm| keys::has_key(hsm, attributes))
+            }
             Fact::MValue { service, value, on } => {
-                let service = Service::find(u32::from(*service));
+                let service = Service::from_number(u32::from(*service));
                 self.check_hsms(on, &|hsm| {
                     service.is_some_and(|service| hsm.m_value(service) == *value)
                 })
@@ -108,7 +113,7 @@ impl dojo_lesson::Scene for Scene<'_> {
             }
             Fact::AllSimulated => world.unsupported.is_empty(),
             Fact::PrivateKeyAsPublic => files.has_text(".pub", "PRIVATE KEY"),
-            Fact::KeyUnprotected => self.is_ssh_key_unprotected(),
+            Fact::SshKeyUnprotected => self.is_ssh_key_unprotected(),
             Fact::HasToken { service, approvals } => self.check_session(|session| {
                 self.check_hsms(&Quantifier::Everywhere, &|hsm| {
                     hsm.tokens_of(session.client()).any(|token| {
@@ -117,18 +122,18 @@ impl dojo_lesson::Scene for Scene<'_> {
                     })
                 })
             }),
-            Fact::Planned { fault, at } => cluster
-                .faults(at)
-                .is_some_and(|faults| faults.has_planned(fault)),
-            Fact::EachHealthy => cluster
+            Fact::FaultPlanned { fault, address } => cluster
+                .faults(address)
+                .is_some_and(|faults| faults.contains_any(fault)),
+            Fact::AllHealthy => cluster
                 .nodes()
                 .iter()
                 .all(|node| node.faults().is_healthy()),
             Fact::Connected(on) => self.check_session(|session| self.is_connected(session, on)),
-            Fact::ServerNumber { at, number } => self
-                .server_number(at)
+            Fact::ServerNumber { address, number } => self
+                .server_number(address)
                 .is_some_and(|actual| actual.to_string() == *number),
-            Fact::Restorable => self.check_session(Session::can_restore),
+            Fact::CanRestoreUser => self.check_session(Session::can_restore),
             Fact::Mode(mode) => {
                 self.check_session(|session| session.mode(world) == mode.to_string())
             }
@@ -139,23 +144,26 @@ impl dojo_lesson::Scene for Scene<'_> {
             Fact::OnMachine(place) => {
                 self.check_session(|session| session.is_connected() == (*place == Place::Instance))
             }
-            Fact::InFolder(folder) => self.check_session(|session| {
+            Fact::InDirectory(directory) => self.check_session(|session| {
                 session
-                    .folder(world)
-                    .is_some_and(|current| current == *folder)
+                    .directory(world)
+                    .is_some_and(|current| current == *directory)
             }),
             Fact::AtPrompt(prompt) => {
                 self.check_session(|session| is_at_prompt(*prompt, session, world))
             }
             Fact::LoggedIn => self.check_logins(&Quantifier::Everywhere, &|_| true),
-            Fact::OfficerHere(on) => self.check_logins(on, &|user| user.user_type().is_officer()),
+            Fact::LoggedInAsOfficer(on) => {
+                self.check_logins(on, &|user| user.user_type().is_officer())
+            }
             Fact::LoggedInElsewhere {
                 name,
                 user_type,
                 on,
             } => {
-                let is_match =
-                    |user: &User| has_name(user, self.name(name)) && has_type(user, *user_type);
+                let is_match = |user: &User| {
+                    has_name(user, self.resolve_username(name)) && has_type(user, *user_type)
+                };
                 let this_client = self.session.map(Session::client);
                 self.check_hsms(on, &|hsm| {
                     hsm.sessions().any(|(client, user)| {
@@ -168,7 +176,7 @@ impl dojo_lesson::Scene for Scene<'_> {
                 user_type,
                 on,
             } => self.check_logins(on, &|user| {
-                has_name(user, self.name(name)) && has_type(user, *user_type)
+                has_name(user, self.resolve_username(name)) && has_type(user, *user_type)
             }),
         }
     }
@@ -181,7 +189,7 @@ impl Scene<'_> {
     /// whatever the learner named it. It resolves to `deputy` if that officer exists or if `admin`
     /// is the only officer, and to the last other officer otherwise. Other names are returned
     /// unchanged.
-    pub fn name<'a>(&'a self, name: &'a str) -> &'a str {
+    pub fn resolve_username<'a>(&'a self, name: &'a str) -> &'a str {
         let Some(suggested) = name.strip_prefix('@') else {
             return name;
         };
@@ -239,7 +247,7 @@ impl Scene<'_> {
         name: &str,
         predicate: &dyn Fn(&Hsm, &User) -> bool,
     ) -> bool {
-        let name = self.name(name);
+        let name = self.resolve_username(name);
         self.check_hsms(on, &|hsm| {
             hsm.users()
                 .iter()
@@ -344,7 +352,7 @@ fn is_at_prompt(prompt: PromptName, session: &Session, world: &World) -> bool {
         PromptName::Rollback => InputKind::Rollback,
         PromptName::Answer => InputKind::Answer,
         PromptName::HostKey => InputKind::HostKey,
-        PromptName::Rest => InputKind::Rest,
+        PromptName::Continuation => InputKind::Continuation,
     };
     session.input_kind() == Some(kind)
 }

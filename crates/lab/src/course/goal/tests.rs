@@ -39,7 +39,7 @@ fn facts_reflect_the_world_and_terminal() {
         session: Some(&session),
     };
     let admin = || "admin".to_owned();
-    let user = |user_type: &str, on| Fact::UserIs {
+    let user = |user_type: &str, on| Fact::UserExists {
         name: admin(),
         user_type: user_type.parse().unwrap(),
         on,
@@ -65,7 +65,7 @@ fn facts_reflect_the_world_and_terminal() {
         (Fact::TopProgram("shell".to_owned()), true),
         (Fact::OnMachine(Place::Laptop), true),
         (Fact::OnMachine(Place::Instance), false),
-        (Fact::InFolder("/home/learner".to_owned()), true),
+        (Fact::InDirectory("/home/learner".to_owned()), true),
         (Fact::AtPrompt(PromptName::Command), true),
         (Fact::AtPrompt(PromptName::Confirm), false),
         (Fact::LoggedIn, false),
@@ -75,20 +75,20 @@ fn facts_reflect_the_world_and_terminal() {
         (
             Fact::Failures {
                 name: admin(),
-                least: 1,
+                min: 1,
                 on: Quantifier::Somewhere,
             },
             false,
         ),
         (
             Fact::Officers {
-                least: 1,
+                min: 1,
                 on: Quantifier::Somewhere,
             },
             false,
         ),
         (Fact::Configured, true),
-        (Fact::CertificateRight, true),
+        (Fact::CertificateInstalled, true),
         (Fact::Mode(CmuMode::Global), false),
         (
             Fact::LoggedInAs {
@@ -101,14 +101,14 @@ fn facts_reflect_the_world_and_terminal() {
         (Fact::PasswordIsPlaceholder { name: admin() }, false),
     ] {
         assert_eq!(
-            Goal::Holds(fact.clone()).is_reached(&scene, &|_| false),
+            Goal::Fact(fact.clone()).is_met(&scene, &|_| false),
             expected,
             "{fact:?}"
         );
     }
 
-    let not_in_shell = Goal::NoneOf(vec![Goal::Holds(Fact::TopProgram("shell".to_owned()))]);
-    assert!(!not_in_shell.is_reached(&scene, &|_| false));
+    let not_in_shell = Goal::NoneOf(vec![Goal::Fact(Fact::TopProgram("shell".to_owned()))]);
+    assert!(!not_in_shell.is_met(&scene, &|_| false));
 }
 
 /// Builds a world whose cluster consists of `hsms`, at IP addresses starting from 10.0.0.0.
@@ -156,7 +156,7 @@ fn login(password: &Secret) -> Operation<'_> {
 }
 
 fn is_true(fact: &Fact, world: &World) -> bool {
-    fact.holds(&Scene {
+    fact.is_true(&Scene {
         world,
         session: None,
     })
@@ -165,7 +165,7 @@ fn is_true(fact: &Fact, world: &World) -> bool {
 #[test]
 fn quantifier_selects_all_any_or_one_hsm() {
     let world = world_with([hsm_with("co12345", 1), hsm_with("other12", 0)]);
-    let user = |on| Fact::UserIs {
+    let user = |on| Fact::UserExists {
         name: "user_3".to_owned(),
         user_type: UserKind::Cu,
         on,
@@ -205,13 +205,20 @@ fn counts_login_failures_and_excludes_locked_officers() {
 
     let failures = |least, on| {
         let name = "admin".to_owned();
-        is_true(&Fact::Failures { name, least, on }, &world)
+        is_true(
+            &Fact::Failures {
+                name,
+                min: least,
+                on,
+            },
+            &world,
+        )
     };
     assert!(failures(5, Quantifier::Everywhere));
     assert!(failures(6, Quantifier::Somewhere));
     assert!(!failures(6, Quantifier::Everywhere));
 
-    let officers = |least, on| is_true(&Fact::Officers { least, on }, &world);
+    let officers = |least, on| is_true(&Fact::Officers { min: least, on }, &world);
     assert!(officers(1, Quantifier::At("10.0.0.0".to_owned())));
     assert!(!officers(1, Quantifier::At("10.0.0.1".to_owned())));
     assert!(!officers(2, Quantifier::Somewhere));
@@ -255,16 +262,13 @@ fn checks_files_registered_keys_and_quorum_minimums() {
     put("a.pub", "public\n");
     let register =
         |hsm: &mut Hsm| hsm.register_quorum_key(UserType::Co, "officer1", PublicKey::new("public"));
-    assert_eq!(
-        world.cluster.change_device("10.0.1.4", register),
-        Some(true)
-    );
+    assert_eq!(world.cluster.update_hsm("10.0.1.4", register), Some(true));
 
     let has_file = |name: Option<&str>, text: &str, newer: Option<&str>| {
         let fact = Fact::FileWith {
             name: name.map(str::to_owned),
             text: text.to_owned(),
-            newer: newer.map(str::to_owned),
+            not_older_than: newer.map(str::to_owned),
         };
         is_true(&fact, &world)
     };
@@ -305,16 +309,16 @@ fn checks_files_registered_keys_and_quorum_minimums() {
 #[test]
 fn a_cluster_with_one_fault_is_not_healthy() {
     let mut world = Preset::ThreeHsms.world(Flavour::Linux, 1);
-    assert!(is_true(&Fact::EachHealthy, &world));
+    assert!(is_true(&Fact::AllHealthy, &world));
     assert!(world.cluster.set_fault("10.0.3.11", Fault::Slow));
-    assert!(!is_true(&Fact::EachHealthy, &world));
+    assert!(!is_true(&Fact::AllHealthy, &world));
 }
 
 #[test]
 fn compares_users_ids_and_passwords_across_hsms() {
     let agree = |left, right, what: &str| {
-        let fact = Fact::ServersAgree {
-            what: what.parse().unwrap(),
+        let fact = Fact::HsmsInSync {
+            comparison: what.parse().unwrap(),
             name: None,
         };
         is_true(&fact, &world_with([left, right]))
@@ -355,8 +359,8 @@ fn compares_users_ids_and_passwords_across_hsms() {
 #[test]
 fn comparison_can_be_limited_to_one_username() {
     let agree = |what: &str, name: &str| {
-        let fact = Fact::ServersAgree {
-            what: what.parse().unwrap(),
+        let fact = Fact::HsmsInSync {
+            comparison: what.parse().unwrap(),
             name: Some(name.to_owned()),
         };
         is_true(
@@ -377,14 +381,14 @@ fn planned_fault_matches_regardless_of_its_count() {
     let mut world = Preset::ThreeHsms.world(Flavour::Linux, 1);
     let faults = "slow; fails createUser payments 1 invalid-input; \
                   fails deleteUser payments 1 invalid-input";
-    for fault in Fault::find_all(faults).unwrap() {
+    for fault in Fault::parse_list(faults).unwrap() {
         assert!(world.cluster.set_fault("10.0.3.11", fault));
     }
 
     let planned = |world: &World, fault: &str, at: &str| {
-        let fact = Fact::Planned {
+        let fact = Fact::FaultPlanned {
             fault: fault.to_owned(),
-            at: at.to_owned(),
+            address: at.to_owned(),
         };
         is_true(&fact, world)
     };
@@ -395,21 +399,21 @@ fn planned_fault_matches_regardless_of_its_count() {
     assert!(!planned(&world, create_fault, "10.0.2.9"));
     assert!(!planned(&world, "drops", "10.0.3.11"));
 
-    world.cluster.end_fault("10.0.3.11", create_fault);
+    world.cluster.clear_fault("10.0.3.11", create_fault);
     assert!(!planned(&world, create_fault, "10.0.3.11"));
     assert!(planned(&world, delete_fault, "10.0.3.11"));
 
-    world.cluster.end_fault("10.0.3.11", "unreachable");
+    world.cluster.clear_fault("10.0.3.11", "unreachable");
     assert!(
         planned(&world, "slow", "10.0.3.11"),
         "clearing one fault shouldn't clear a different one"
     );
 
-    world.cluster.end_fault(
+    world.cluster.clear_fault(
         "10.0.3.11",
         "slow; fails deleteUser payments 1 invalid-input",
     );
-    assert!(is_true(&Fact::EachHealthy, &world));
+    assert!(is_true(&Fact::AllHealthy, &world));
 }
 
 fn configuration(world: &World) -> String {
@@ -423,7 +427,7 @@ fn configuration_must_list_exactly_the_cluster_hsms() {
     let mut world = Preset::ThreeHsms.world(Flavour::Linux, 1);
     let path = world.instance.cmu_config();
     let text = configuration(&world);
-    assert!(world.is_configured());
+    assert!(world.is_cmu_configured());
 
     for (from, to) in [
         ("10.0.1.12", "10.0.1.13"),
@@ -436,12 +440,12 @@ fn configuration_must_list_exactly_the_cluster_hsms() {
             .put_file(MachineId::Instance, path, Some(text.replacen(from, to, 2)))
             .unwrap();
         assert_ne!(configuration(&world), text, "{from}");
-        assert!(!world.is_configured(), "{from}");
+        assert!(!world.is_cmu_configured(), "{from}");
     }
     world.put_file(MachineId::Instance, path, None).unwrap();
-    assert!(!world.is_configured());
+    assert!(!world.is_cmu_configured());
 
-    assert!(world.has_right_certificate());
+    assert!(world.has_correct_certificate());
     world
         .put_file(
             MachineId::Instance,
@@ -449,7 +453,7 @@ fn configuration_must_list_exactly_the_cluster_hsms() {
             Some("other".into()),
         )
         .unwrap();
-    assert!(!world.has_right_certificate());
+    assert!(!world.has_correct_certificate());
 }
 
 #[test]
@@ -459,7 +463,7 @@ fn terminal_facts_track_mode_and_logins_per_server() {
     let mut session = Session::shell(Client(1), MachineId::Instance, &world);
     let start = "/opt/cloudhsm/bin/cloudhsm_mgmt_util /opt/cloudhsm/etc/cloudhsm_mgmt_util.cfg";
     session.line(start, &mut world, &mut console);
-    while let Some(due) = session.due(&world) {
+    while let Some(due) = session.wake_time(&world) {
         world.clock = due;
         session.tick(&mut world, &mut console);
     }
@@ -482,20 +486,20 @@ fn terminal_facts_track_mode_and_logins_per_server() {
             world,
             session: Some(session),
         };
-        quantifiers().map(|on| Fact::Connected(on).holds(&scene))
+        quantifiers().map(|on| Fact::Connected(on).is_true(&scene))
     };
     assert_eq!(connected(&world, &session), [true; 4]);
 
     let number = |number: &str| Fact::ServerNumber {
-        at: "10.0.3.11".to_owned(),
+        address: "10.0.3.11".to_owned(),
         number: number.to_owned(),
     };
     let scene = Scene {
         world: &world,
         session: Some(&session),
     };
-    assert!(number("1").holds(&scene));
-    assert!(!number("0").holds(&scene));
+    assert!(number("1").is_true(&scene));
+    assert!(!number("0").is_true(&scene));
 
     let laptop_shell = Session::shell(Client(1), MachineId::Laptop, &world);
     assert_eq!(connected(&world, &laptop_shell), [false; 4]);
@@ -517,20 +521,20 @@ fn terminal_facts_track_mode_and_logins_per_server() {
             world: &world,
             session: Some(&session),
         };
-        assert!(Fact::Mode(mode.parse().unwrap()).holds(&scene), "{line}");
-        assert_eq!(Fact::LoggedIn.holds(&scene), everywhere, "{line}");
+        assert!(Fact::Mode(mode.parse().unwrap()).is_true(&scene), "{line}");
+        assert_eq!(Fact::LoggedIn.is_true(&scene), everywhere, "{line}");
         assert_eq!(
-            quantifiers().map(|on| user("Admin", on).holds(&scene)),
+            quantifiers().map(|on| user("Admin", on).is_true(&scene)),
             logged_in,
             "{line}"
         );
         assert_eq!(
-            quantifiers().map(|on| user("alice", on).holds(&scene)),
+            quantifiers().map(|on| user("alice", on).is_true(&scene)),
             [false; 4],
             "{line}"
         );
         assert_eq!(
-            quantifiers().map(|on| Fact::OfficerHere(on).holds(&scene)),
+            quantifiers().map(|on| Fact::LoggedInAsOfficer(on).is_true(&scene)),
             logged_in,
             "{line}"
         );
@@ -547,21 +551,21 @@ fn terminal_facts_track_mode_and_logins_per_server() {
             world: &world,
             session: Some(session),
         };
-        assert_eq!(elsewhere.holds(&scene), expected);
+        assert_eq!(elsewhere.is_true(&scene), expected);
     }
 }
 
 #[test]
 fn event_indexes_account_for_nested_goals() {
-    let event = || Goal::Happened(pattern("a", &[]));
+    let event = || Goal::Event(pattern("a", &[]));
     let either = Goal::AnyOf(vec![Goal::AllOf(vec![event(), event()]), event()]);
     let world = &Preset::Activation.world(Flavour::Linux, 1);
     let scene = Scene {
         world,
         session: None,
     };
-    assert!(either.is_reached(&scene, &|index| index == 2));
-    assert!(!either.is_reached(&scene, &|index| index == 1));
+    assert!(either.is_met(&scene, &|index| index == 2));
+    assert!(!either.is_met(&scene, &|index| index == 1));
 }
 
 #[test]
@@ -570,7 +574,7 @@ fn event_matches_only_if_every_specified_field_does() {
         world: &Preset::Single.world(Flavour::Linux, 1),
         session: None,
     };
-    let rejection = ToolEvent::CommandRefused(Rejection {
+    let rejection = ToolEvent::CommandRejected(Rejection {
         user: None,
         program: "cloudhsm_mgmt_util",
         command: "loginHSM".to_owned(),

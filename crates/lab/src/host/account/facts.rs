@@ -5,7 +5,7 @@ use dojo_cluster::{
     client::SDK_PORT,
     cloud::ClusterState,
     hsm::first_certificate,
-    service::{KeyStore, Phase, Record, identity::Identity},
+    service::{ClusterRecord, HsmPhase, KeyStore, identity::Identity},
 };
 use dojo_lesson::Milestone;
 use dojo_machine::files::Entry;
@@ -16,12 +16,13 @@ use crate::host::{ClientPaths, World};
 pub(crate) fn has_reached(world: &World, milestone: Milestone) -> bool {
     let cluster = &world.cluster;
     let record = world.cluster_record();
-    let identity = record.and_then(Record::identity);
+    let identity = record.and_then(ClusterRecord::identity);
     let key_store = world.newest_key_store();
 
-    let slots = record.map_or(&[][..], |record| &record.slots);
-    let any_slot = |test: fn(Phase) -> bool| slots.iter().any(|slot| test(slot.phase));
-    let has_ready_hsm = !cluster.nodes().is_empty() || any_slot(|phase| phase == Phase::Unclaimed);
+    let slots = record.map_or(&[][..], |record| &record.pending_hsms);
+    let any_slot = |test: fn(HsmPhase) -> bool| slots.iter().any(|slot| test(slot.phase));
+    let has_ready_hsm =
+        !cluster.nodes().is_empty() || any_slot(|phase| phase == HsmPhase::Uninitialized);
 
     let is_saved = |text: &str| home_files(world).any(|file| contains_text(file, text));
     let cluster_file = |suffix: &str| home_file(world, &format!("{}_{suffix}", cluster.id()));
@@ -33,20 +34,20 @@ pub(crate) fn has_reached(world: &World, milestone: Milestone) -> bool {
             cluster.state(),
             ClusterState::Deleted | ClusterState::DeleteInProgress
         ),
-        Milestone::Waiting => record.is_some_and(|record| record.pending().is_some()),
+        Milestone::Waiting => record.is_some_and(|record| record.next_change().is_some()),
         Milestone::HsmOrdered => {
-            has_ready_hsm || any_slot(|phase| matches!(phase, Phase::Creating(_)))
+            has_ready_hsm || any_slot(|phase| matches!(phase, HsmPhase::Creating(_)))
         }
         Milestone::HsmReady => has_ready_hsm,
-        Milestone::HsmDegraded => any_slot(|phase| phase == Phase::Degraded),
+        Milestone::HsmDegraded => any_slot(|phase| phase == HsmPhase::Degraded),
         Milestone::TwoZones => cluster
             .nodes()
             .windows(2)
             .any(|pair| pair[0].availability_zone != pair[1].availability_zone),
-        Milestone::RequestSaved => identity.is_some_and(|identity| is_saved(identity.request)),
+        Milestone::RequestSaved => identity.is_some_and(|identity| is_saved(identity.csr)),
         Milestone::RequestInPlace => identity
             .zip(cluster_file("ClusterCsr.csr"))
-            .is_some_and(|(identity, file)| contains_text(file, identity.request)),
+            .is_some_and(|(identity, file)| contains_text(file, identity.csr)),
         Milestone::IdentitySaved => identity.is_some_and(|identity| {
             is_saved(identity.hsm)
                 && is_saved(identity.aws_hardware)
@@ -69,11 +70,11 @@ pub(crate) fn has_reached(world: &World, milestone: Milestone) -> bool {
                 && is_up_to_date(signed, ca_certificate)
         }
         Milestone::Claimed => cluster.state().is_claimed(),
-        Milestone::AnchorInPlace => ca_certificate
-            .and_then(certificate_der)
-            .is_some_and(|der| cluster.own_trust_anchor().and_then(first_certificate) == Some(der)),
+        Milestone::AnchorInPlace => ca_certificate.and_then(certificate_der).is_some_and(|der| {
+            cluster.custom_trust_anchor().and_then(first_certificate) == Some(der)
+        }),
         Milestone::ClientInstalled => world.instance.files.has_program("cloudhsm-cli"),
-        Milestone::PortsOpen => record.is_some() && cluster.admits(SDK_PORT),
+        Milestone::PortsOpen => record.is_some() && cluster.allows_port(SDK_PORT),
         Milestone::AvailabilityChecked => read_cli_config(world).is_none_or(|config| {
             config["clusters"][0]["cluster"]["options"]["disable_key_availability_check"] != true
         }),
@@ -88,20 +89,22 @@ pub(crate) fn has_reached(world: &World, milestone: Milestone) -> bool {
 pub fn is_signed(world: &World) -> bool {
     world
         .cluster_record()
-        .and_then(Record::identity)
+        .and_then(ClusterRecord::identity)
         .is_some_and(|identity| home_files(world).any(|file| certifies_hsm_key(file, identity)))
 }
 
 /// Parses CloudHSM CLI's configuration file. Returns `None` if it's missing or isn't JSON.
 fn read_cli_config(world: &World) -> Option<Value> {
-    let bytes = world.instance.bytes(world.instance.flavour.cli_config())?;
+    let bytes = world
+        .instance
+        .read_file(world.instance.flavour.cli_config())?;
     saved::parse(str::from_utf8(bytes).ok()?).ok()
 }
 
 /// Iterates over everything under the learner's home directory on the client instance.
 fn home_files(world: &World) -> impl Iterator<Item = &Entry> {
     let machine = &world.instance;
-    let paths = machine.files.below(&machine.home).into_iter();
+    let paths = machine.files.descendants(&machine.home).into_iter();
     paths.filter_map(|path| machine.files.find(&path, "root").ok())
 }
 

@@ -9,11 +9,13 @@ use dojo_base::clock::Era;
 use dojo_cluster::{
     cloud::Cluster,
     hsm::{Client, Hsm},
-    service::{Account, KeyStore, Record, identity},
+    service::{Account, ClusterRecord, KeyStore, identity},
 };
 
 pub use self::facts::is_signed;
-pub(crate) use self::{facts::has_reached, placeholders::fill, staging::complete_stage};
+pub(crate) use self::{
+    facts::has_reached, placeholders::placeholder_value, staging::complete_stage,
+};
 use super::World;
 
 /// The root certificates that AWS's guide tells users to download. Each entry pairs a file name,
@@ -29,7 +31,7 @@ pub(super) fn root_certificate(file: &str) -> Option<&'static str> {
     let (_, name) = ROOTS
         .iter()
         .find(|(stem, _)| file.strip_suffix(".crt") == Some(stem))?;
-    Some(identity::text(name))
+    Some(identity::pem(name))
 }
 
 impl World {
@@ -45,7 +47,7 @@ impl World {
     }
 
     /// Returns the AWS service's record of the current cluster, if there's an account.
-    fn cluster_record(&self) -> Option<&Record> {
+    fn cluster_record(&self) -> Option<&ClusterRecord> {
         self.account()?.selected_record()
     }
 
@@ -74,7 +76,7 @@ impl World {
 
     /// Iterates over the HSMs of all clusters, so that saving and loading can detach and attach
     /// their chunks.
-    pub fn devices_mut(&mut self) -> impl Iterator<Item = &mut Hsm> {
-        self.cluster.all_mut().flat_map(Cluster::devices_mut)
+    pub fn hsms_mut(&mut self) -> impl Iterator<Item = &mut Hsm> {
+        self.cluster.all_mut().flat_map(Cluster::hsms_mut)
     }
 }

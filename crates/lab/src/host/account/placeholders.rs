@@ -11,7 +11,7 @@ use crate::host::{World, keys};
 /// - `spare:CONDITIONS`: the check value of an unwanted duplicate key
 ///
 /// If the resource doesn't exist yet, the value is a generic label such as `<cluster ID>`.
-pub(crate) fn fill(world: &World, name: &str) -> Option<String> {
+pub(crate) fn placeholder_value(world: &World, name: &str) -> Option<String> {
     if let Some(conditions) = name.strip_prefix("spare:") {
         let check_value = world
             .cluster
@@ -24,7 +24,7 @@ pub(crate) fn fill(world: &World, name: &str) -> Option<String> {
     let record = world.cluster_record();
     let value = match name {
         "cluster" => record.map_or("<cluster ID>", |_| world.cluster.id()),
-        "group" => record.map_or("<group ID>", |record| &record.group),
+        "group" => record.map_or("<group ID>", |record| &record.security_group),
         "store" => world
             .newest_key_store()
             .map_or("<key store ID>", |store| &store.id),
@@ -38,6 +38,6 @@ pub(crate) fn fill(world: &World, name: &str) -> Option<String> {
 fn first_hsm_address(world: &World) -> Option<&str> {
     match world.cluster.nodes().first() {
         Some(node) => Some(&node.eni_ip),
-        None => Some(&world.cluster_record()?.slots.first()?.address),
+        None => Some(&world.cluster_record()?.pending_hsms.first()?.address),
     }
 }

@@ -2,7 +2,7 @@
 
 use dojo_base::{replay::Need, saved::Value};
 use dojo_cluster::service::{
-    self, Call, Phase, Record, Service, identity,
+    self, Call, ClusterRecord, HsmPhase, Service, identity,
     network::{DEFAULT_GROUP, INSTANCE, REGION, SUBNETS, ZONES},
 };
 use dojo_lesson::Stage;
@@ -27,11 +27,13 @@ pub(crate) fn complete_stage(world: &mut World, stage: Stage) -> Option<()> {
         Stage::Hsm => create_hsm(world),
         Stage::FailedHsm => {
             create_hsm(world)?;
-            cluster_record_mut(world)?.fail_hsm()
+            cluster_record_mut(world)?.degrade_first_hsm()
         }
         Stage::ReplacedHsm => {
-            let slots = &world.cluster_record()?.slots;
-            let unclaimed = slots.iter().find(|slot| slot.phase == Phase::Unclaimed)?;
+            let slots = &world.cluster_record()?.pending_hsms;
+            let unclaimed = slots
+                .iter()
+                .find(|slot| slot.phase == HsmPhase::Uninitialized)?;
             let address = unclaimed.address.clone();
             delete_hsm(world, &address)?;
             create_hsm(world)
@@ -39,25 +41,25 @@ pub(crate) fn complete_stage(world: &mut World, stage: Stage) -> Option<()> {
         Stage::Request => {
             // Until the first HSM is ready, the command in AWS's guide writes an empty file.
             let csr = match world.cluster_record()?.identity() {
-                Some(identity) => format!("{}\n", identity.request),
+                Some(identity) => format!("{}\n", identity.csr),
                 None => String::new(),
             };
             write_file(world, &format!("{id}_ClusterCsr.csr"), &csr)
         }
         Stage::Ca => {
-            let key = write_file(world, "customerCA.key", identity::text("customer key"));
-            let certificate = write_file(world, "customerCA.crt", identity::text("customer"));
+            let key = write_file(world, "customerCA.key", identity::pem("customer key"));
+            let certificate = write_file(world, "customerCA.crt", identity::pem("customer"));
             key.and(certificate)
         }
         Stage::Signed => {
             let path = format!("{id}_CustomerHsmCertificate.crt");
-            write_file(world, &path, identity::text("signed"))
+            write_file(world, &path, identity::pem("signed"))
         }
         Stage::Initialized => {
             let now = world.clock;
-            let signed = identity::text("signed");
-            let anchor = identity::text("customer");
-            cluster_record_mut(world)?.claim(signed, anchor, now);
+            let signed = identity::pem("signed");
+            let anchor = identity::pem("customer");
+            cluster_record_mut(world)?.start_initialization(signed, anchor, now);
             wait_for_pending(world)
         }
         Stage::Client => {
@@ -66,11 +68,11 @@ pub(crate) fn complete_stage(world: &mut World, stage: Stage) -> Option<()> {
         }
         Stage::Certificate => {
             let path = world.instance.flavour.customer_ca();
-            write_file(world, path, identity::text("customer"))
+            write_file(world, path, identity::pem("customer"))
         }
         Stage::Configured => configure_client(world),
         Stage::Ports => {
-            let group = &world.cluster_record()?.group;
+            let group = &world.cluster_record()?.security_group;
             let request = json!({ "InstanceId": INSTANCE, "Groups": [DEFAULT_GROUP, group] });
             call(world, Service::Ec2, "ModifyInstanceAttribute", &request)
         }
@@ -96,7 +98,7 @@ pub(crate) fn complete_stage(world: &mut World, stage: Stage) -> Option<()> {
     }
 }
 
-fn cluster_record_mut(world: &mut World) -> Option<&mut Record> {
+fn cluster_record_mut(world: &mut World) -> Option<&mut ClusterRecord> {
     world.cluster.account_mut()?.selected_record_mut()
 }
 
@@ -144,7 +146,7 @@ fn call(world: &mut World, service: Service, name: &str, request: &Value) -> Opt
 
 /// Advances the clock until the account has no pending operations.
 fn wait_for_pending(world: &mut World) -> Option<()> {
-    while let Some(pending) = world.account()?.pending() {
+    while let Some(pending) = world.account()?.next_change() {
         world.clock = world.clock.max(pending.due);
         world.settle();
     }

@@ -2,7 +2,7 @@
 //! (`docs/reference/host.md` 3).
 
 use dojo_base::saved;
-use dojo_cluster::cloudhsm_cli::{Config, NO_ADDRESS};
+use dojo_cluster::cloudhsm_cli::{ADDRESS_PLACEHOLDER, Config};
 use dojo_machine::Flavour;
 
 use super::ClientPaths;
@@ -15,7 +15,7 @@ pub fn cli(flavour: Flavour, addresses: &[&str]) -> Config {
 /// Returns the configuration file that ships with CloudHSM CLI, which has a placeholder instead of
 /// an IP address (`docs/reference/cloudhsm-cli.md` 2.4).
 pub fn cli_as_installed(flavour: Flavour) -> String {
-    cli(flavour, &[NO_ADDRESS]).text()
+    cli(flavour, &[ADDRESS_PLACEHOLDER]).to_json()
 }
 
 /// Formats `text` as a quoted JSON string.

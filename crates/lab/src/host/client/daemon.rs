@@ -5,7 +5,7 @@ use dojo_base::saved;
 use dojo_cluster::{
     client::{SDK_PORT, Server},
     cloud::Cluster,
-    kmu::Daemon as State,
+    kmu::DaemonState,
 };
 use dojo_machine::{Daemon, Flavour, Machine, MachineId, Service, files::Contents};
 
@@ -67,7 +67,7 @@ pub fn write_cluster_info(world: &mut World, id: MachineId) {
     } else {
         machine.flavour.owner()
     };
-    let path = machine.cluster_info("1");
+    let path = machine.cluster_info_path("1");
     machine
         .files
         .put(&path, Contents::text(hosts), owner, 0o644, now);
@@ -82,11 +82,11 @@ pub fn log_line(world: &World, id: MachineId) -> Option<&'static str> {
 /// Selects the cluster that a running KMU already has `servers` in, or else the one that the daemon
 /// is configured for, and returns the daemon's state. With `assume_running`, the daemon counts as
 /// running even if its service was never started.
-pub fn select_cluster(world: &mut World, assume_running: bool, servers: &[Server]) -> State {
+pub fn select_cluster(world: &mut World, assume_running: bool, servers: &[Server]) -> DaemonState {
     let machine = &world.instance;
     let is_running = assume_running
         || SERVICES.iter().any(|(flavour, service)| {
-            *flavour == machine.flavour && machine.runs_since(service).is_some()
+            *flavour == machine.flavour && machine.running_since(service).is_some()
         });
 
     let hosts: Vec<_> = servers
@@ -99,18 +99,18 @@ pub fn select_cluster(world: &mut World, assume_running: bool, servers: &[Server
         .select_by_address(hosts.iter().map(String::as_str));
 
     if !is_running {
-        State::Stopped
+        DaemonState::Stopped
     } else if connected_cluster(world, MachineId::Instance).is_some() {
-        State::Connected
+        DaemonState::Connected
     } else {
-        State::Lost
+        DaemonState::Disconnected
     }
 }
 
 /// Returns the HSM address in the daemon's configuration, or an empty string if there isn't one.
 fn configured_host(machine: &Machine) -> String {
     let config = machine
-        .bytes(machine.client_config())
+        .read_file(machine.daemon_config())
         .and_then(|bytes| std::str::from_utf8(bytes).ok())
         .and_then(|text| saved::read::<saved::Value>(text).ok())
         .unwrap_or_default();
@@ -125,8 +125,10 @@ fn configured_host(machine: &Machine) -> String {
 fn connected_cluster(world: &World, id: MachineId) -> Option<&Cluster> {
     let host = &configured_host(world.machine(id));
     let cluster = world.cluster.with_hsm_at(host)?;
-    let anchor = world.instance.bytes(world.instance.flavour.customer_ca())?;
-    (cluster.is_reached(host, SDK_PORT) && cluster.is_owned_by(anchor)).then_some(cluster)
+    let anchor = world
+        .instance
+        .read_file(world.instance.flavour.customer_ca())?;
+    (cluster.can_connect(host, SDK_PORT) && cluster.is_owned_by(anchor)).then_some(cluster)
 }
 
 #[cfg(test)]

@@ -4,7 +4,7 @@ use dojo_base::clock::LabTime;
 use dojo_cluster::{
     assets,
     client::Server,
-    cloudhsm_cli::{Config, NO_ADDRESS},
+    cloudhsm_cli::{ADDRESS_PLACEHOLDER, Config},
     cmu::configured_hosts,
 };
 use dojo_machine::{Flavour, Machine};
@@ -22,14 +22,14 @@ pub trait ClientFiles {
     fn cli_configuration(&self) -> Option<(Vec<Server>, String)>;
 
     /// Returns the path of the daemon's configuration file, `cloudhsm_client.cfg`.
-    fn client_config(&self) -> &'static str;
+    fn daemon_config(&self) -> &'static str;
 
     /// Returns the path of the `cluster.info` file, where a daemon lists the HSMs that it has
     /// discovered (`docs/reference/host.md` 3.4). Daemon IDs start at 1.
-    fn cluster_info(&self, daemon: &str) -> String;
+    fn cluster_info_path(&self, daemon: &str) -> String;
 
     /// Generates the daemon's configuration file for the HSM at this IP address.
-    fn client_for(&self, address: &str) -> String;
+    fn daemon_config_for(&self, address: &str) -> String;
 
     /// Returns the path of CMU's configuration file, `cloudhsm_mgmt_util.cfg`.
     fn cmu_config(&self) -> &'static str;
@@ -37,7 +37,7 @@ pub trait ClientFiles {
     /// Breaks the installed issuing certificate so that a learner can repair it. The file is
     /// replaced with an unrelated certificate if `replace` is `true`, and deleted otherwise. The
     /// correct certificate is left in the home directory as `name`.
-    fn spoil_issuing_certificate(&mut self, replace: bool, name: &str);
+    fn break_issuing_certificate(&mut self, replace: bool, name: &str);
 
     /// Generates the path and contents of a configuration file for each of CMU and CloudHSM CLI
     /// that already has one. If `addresses` is empty, CloudHSM CLI's file gets the placeholder that
@@ -45,29 +45,29 @@ pub trait ClientFiles {
     fn configurations_for(&self, addresses: &[&str]) -> Vec<(&'static str, String)>;
 
     /// Generates CMU's configuration file as `configure` would write it for these IP addresses.
-    fn configured_for(&self, addresses: &[&str]) -> String;
+    fn cmu_config_for(&self, addresses: &[&str]) -> String;
 }
 
 impl ClientFiles for Machine {
     fn configured_hosts(&self) -> Vec<String> {
         let text = self
-            .bytes(self.cmu_config())
+            .read_file(self.cmu_config())
             .and_then(|bytes| std::str::from_utf8(bytes).ok());
         text.map_or_else(Vec::new, configured_hosts)
     }
 
     fn cli_configuration(&self) -> Option<(Vec<Server>, String)> {
         let text = self
-            .bytes(self.flavour.cli_config())
+            .read_file(self.flavour.cli_config())
             .and_then(|bytes| std::str::from_utf8(bytes).ok());
-        Config::read(text?).ok()?.servers().ok()
+        Config::parse(text?).ok()?.servers().ok()
     }
 
-    fn client_config(&self) -> &'static str {
-        self.flavour.client_config()
+    fn daemon_config(&self) -> &'static str {
+        self.flavour.daemon_config()
     }
 
-    fn cluster_info(&self, daemon: &str) -> String {
+    fn cluster_info_path(&self, daemon: &str) -> String {
         match self.flavour {
             Flavour::Linux => format!("/opt/cloudhsm/daemon/{daemon}/cluster.info"),
             Flavour::Windows => {
@@ -76,7 +76,7 @@ impl ClientFiles for Machine {
         }
     }
 
-    fn client_for(&self, address: &str) -> String {
+    fn daemon_config_for(&self, address: &str) -> String {
         config::daemon(self.flavour, &[(address.to_owned(), address.to_owned())])
     }
 
@@ -84,7 +84,7 @@ impl ClientFiles for Machine {
         self.flavour.cmu_config()
     }
 
-    fn spoil_issuing_certificate(&mut self, replace: bool, name: &str) {
+    fn break_issuing_certificate(&mut self, replace: bool, name: &str) {
         let path = self.flavour.customer_ca();
         let style = self.flavour.style();
         let home_copy = style.display(&self.home.join(name));
@@ -112,24 +112,24 @@ impl ClientFiles for Machine {
 
     fn configurations_for(&self, addresses: &[&str]) -> Vec<(&'static str, String)> {
         let cli_addresses = if addresses.is_empty() {
-            &[NO_ADDRESS]
+            &[ADDRESS_PLACEHOLDER]
         } else {
             addresses
         };
         let files = [
-            (self.flavour.cmu_config(), self.configured_for(addresses)),
+            (self.flavour.cmu_config(), self.cmu_config_for(addresses)),
             (
                 self.flavour.cli_config(),
-                config::cli(self.flavour, cli_addresses).text(),
+                config::cli(self.flavour, cli_addresses).to_json(),
             ),
         ];
         files
             .into_iter()
-            .filter(|(path, _)| self.bytes(path).is_some())
+            .filter(|(path, _)| self.read_file(path).is_some())
             .collect()
     }
 
-    fn configured_for(&self, addresses: &[&str]) -> String {
+    fn cmu_config_for(&self, addresses: &[&str]) -> String {
         let servers: Vec<_> = addresses
             .iter()
             .map(|ip| ((*ip).to_owned(), (*ip).to_owned()))

@@ -38,10 +38,10 @@ const CLIENT: Package = Package {
         ("pkpspeed", 1_204_608),
     ],
     system: (Flavour::Linux, Era::Y2023),
-    source: "https://s3.amazonaws.com/cloudhsmv2-software/CloudHsmClient/EL7/\
+    url: "https://s3.amazonaws.com/cloudhsmv2-software/CloudHsmClient/EL7/\
              cloudhsm-client-latest.el7.x86_64.rpm",
-    folder: "/opt/cloudhsm/bin",
-    part_of: None,
+    directory: "/opt/cloudhsm/bin",
+    included_in: None,
     set_up: set_up_sdk_3,
 };
 
@@ -50,7 +50,7 @@ const CLI: Package = Package {
     name: "cloudhsm-cli",
     version: "5.9.0-1.el7",
     programs: &[("cloudhsm-cli", 24_318_536), ("configure-cli", 11_406_728)],
-    source: "https://s3.amazonaws.com/cloudhsmv2-software/CloudHsmClient/EL7/\
+    url: "https://s3.amazonaws.com/cloudhsmv2-software/CloudHsmClient/EL7/\
              cloudhsm-cli-latest.el7.x86_64.rpm",
     set_up: set_up_sdk_5,
     ..CLIENT
@@ -61,9 +61,9 @@ const CMU: Package = Package {
     name: "cloudhsm-mgmt-util",
     version: "3.4.4-1.el7",
     programs: &[("cloudhsm_mgmt_util", 1_941_640), ("configure", 6_812_872)],
-    source: "https://s3.amazonaws.com/cloudhsmv2-software/CloudHsmClient/EL7/\
+    url: "https://s3.amazonaws.com/cloudhsmv2-software/CloudHsmClient/EL7/\
              cloudhsm-mgmt-util-latest.el7.x86_64.rpm",
-    part_of: Some(&CLIENT),
+    included_in: Some(&CLIENT),
     ..CLIENT
 };
 
@@ -71,7 +71,7 @@ const CMU: Package = Package {
 const CLI_2026: Package = Package {
     version: "5.17.2-1.amzn2023",
     system: (Flavour::Linux, Era::Y2026),
-    source: "https://s3.amazonaws.com/cloudhsmv2-software/CloudHsmClient/Amzn2023/\
+    url: "https://s3.amazonaws.com/cloudhsmv2-software/CloudHsmClient/Amzn2023/\
              cloudhsm-cli-latest.amzn2023.x86_64.rpm",
     ..CLI
 };
@@ -80,7 +80,7 @@ const CLI_2026: Package = Package {
 /// version, which no emulated Windows program displays.
 const CLI_ON_WINDOWS: Package = Package {
     system: (Flavour::Windows, Era::Y2026),
-    source: "https://s3.amazonaws.com/cloudhsmv2-software/CloudHsmClient/Windows/\
+    url: "https://s3.amazonaws.com/cloudhsmv2-software/CloudHsmClient/Windows/\
              AWSCloudHSMCLI-latest.msi",
     programs: &[],
     set_up: set_up_on_windows,
@@ -104,7 +104,7 @@ fn set_up_on_windows(machine: &mut Machine, at: LabTime) {
 
     let flavour = Flavour::Windows;
     let path = flavour.cli_config();
-    if machine.bytes(path).is_none() {
+    if machine.read_file(path).is_none() {
         machine.files.put(
             path,
             Contents::text(config::cli_as_installed(flavour)),
@@ -119,13 +119,13 @@ fn set_up_on_windows(machine: &mut Machine, at: LabTime) {
 /// contains the root certificates that AWS's guide tells users to download.
 pub fn unconfigured_instance(flavour: Flavour, era: Era, software: Software) -> Machine {
     let start = LabTime::default();
-    let mut machine = Machine::new(MachineId::Instance, flavour).of_era(era);
+    let mut machine = Machine::new(MachineId::Instance, flavour).with_era(era);
     if software != Software::None {
         match era.versions().client_sdk {
             ClientSdk::V5_17 => install_cli_2026(&mut machine, start),
             ClientSdk::V5_8 => {
                 machine = Machine {
-                    start: machine.start,
+                    initial_directory: machine.initial_directory,
                     ..configured_instance(flavour, &[], software)
                 };
                 unconfigure(&mut machine);
@@ -182,7 +182,7 @@ fn sdk_3_as_installed(flavour: Flavour) -> [(&'static str, String); 2] {
     let servers = [("server1".to_owned(), String::new())];
     [
         (flavour.cmu_config(), config::cmu(flavour, &servers)),
-        (flavour.client_config(), config::daemon(flavour, &servers)),
+        (flavour.daemon_config(), config::daemon(flavour, &servers)),
     ]
 }
 
@@ -211,7 +211,7 @@ fn set_up_sdk_5(machine: &mut Machine, at: LabTime) {
 /// are kept, and new ones list no HSMs (`docs/reference/host.md` 3.3).
 fn set_up_on_linux(machine: &mut Machine, configurations: &[(&str, String)], at: LabTime) {
     let files = &mut machine.files;
-    for (folder, owner) in [
+    for (directory, owner) in [
         ("daemon", "root"),
         ("data", "root"),
         ("etc/certs", "root"),
@@ -219,9 +219,12 @@ fn set_up_on_linux(machine: &mut Machine, configurations: &[(&str, String)], at:
         ("daemon/1", DAEMON_USER),
         ("run", DAEMON_USER),
     ] {
-        let path = format!("/opt/cloudhsm/{folder}");
-        if files.enter(&PathStyle::Linux.path(&path), "root").is_err() {
-            files.put(&path, Contents::Folder, owner, 0o755, at);
+        let path = format!("/opt/cloudhsm/{directory}");
+        if files
+            .check_can_enter(&PathStyle::Linux.path(&path), "root")
+            .is_err()
+        {
+            files.put(&path, Contents::Directory, owner, 0o755, at);
         }
     }
     files.put(
@@ -238,7 +241,7 @@ fn set_up_on_linux(machine: &mut Machine, configurations: &[(&str, String)], at:
         .iter()
         .map(|(path, text)| ((*path).to_owned(), Contents::text(text)));
     for (path, contents) in keys.into_iter().chain(configurations) {
-        if machine.bytes(&path).is_none() {
+        if machine.read_file(&path).is_none() {
             machine.files.put(&path, contents, "root", 0o644, at);
         }
     }
@@ -278,7 +281,7 @@ pub fn configured_instance(
 
 fn install_on_linux(machine: &mut Machine, software: Software) {
     let start = LabTime::default();
-    let existing = String::from_utf8_lossy(machine.bytes("/etc/passwd").unwrap_or_default());
+    let existing = String::from_utf8_lossy(machine.read_file("/etc/passwd").unwrap_or_default());
     let accounts = format!(
         "{existing}{DAEMON_USER}:x:{DAEMON_UID}:{DAEMON_UID}::/home/{DAEMON_USER}:/sbin/nologin\n"
     );
@@ -299,7 +302,7 @@ const WINDOWS_INSTALL_DIR: &str = r"C:\Program Files\Amazon\CloudHSM";
 
 fn install_on_windows(machine: &mut Machine, software: Software) {
     machine.host_name = "EC2AMAZ-HSMDOJO".to_owned();
-    machine.start = PathStyle::Windows.path(WINDOWS_INSTALL_DIR);
+    machine.initial_directory = PathStyle::Windows.path(WINDOWS_INSTALL_DIR);
     put_windows_programs(machine, software, LabTime::default());
 }
 
@@ -346,11 +349,11 @@ fn configure(
     let addresses: Vec<&str> = servers.iter().map(|(_, address)| &**address).collect();
     let sdk_3 = [
         (flavour.cmu_config(), config::cmu(flavour, servers)),
-        (flavour.client_config(), config::daemon(flavour, servers)),
+        (flavour.daemon_config(), config::daemon(flavour, servers)),
     ];
     let sdk_5 = [(
         flavour.cli_config(),
-        config::cli(flavour, &addresses).text(),
+        config::cli(flavour, &addresses).to_json(),
     )];
     for (path, text) in software.select(&sdk_3, &sdk_5) {
         put(path, Contents::text(text));

@@ -9,7 +9,7 @@ pub trait ClientPaths {
     fn cmu_config(self) -> &'static str;
 
     /// Returns the path of the daemon's configuration file (`docs/reference/host.md` 3.2).
-    fn client_config(self) -> &'static str;
+    fn daemon_config(self) -> &'static str;
 
     /// Returns the path of CloudHSM CLI's configuration file
     /// (`docs/reference/cloudhsm-cli.md` 2.1).
@@ -37,7 +37,7 @@ impl ClientPaths for Flavour {
         }
     }
 
-    fn client_config(self) -> &'static str {
+    fn daemon_config(self) -> &'static str {
         match self {
             Self::Linux => "/opt/cloudhsm/etc/cloudhsm_client.cfg",
             Self::Windows => r"C:\ProgramData\Amazon\CloudHSM\data\cloudhsm_client.cfg",

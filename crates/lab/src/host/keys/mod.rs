@@ -5,14 +5,14 @@ mod staging;
 
 use dojo_base::bytes::to_hex;
 use dojo_cluster::{
-    cloud::{Cluster, merged},
+    cloud::{Cluster, group_by_handle},
     cloudhsm_cli::attributes::Setting,
-    hsm::{Class, DeviceKind, Flag, Hsm, Key},
+    hsm::{Class, Flag, Hsm, HsmType, Key},
 };
 
 pub(super) use self::presets::finish_preset;
 pub(crate) use self::staging::from_description;
-pub use self::staging::numbers;
+pub use self::staging::sample_material;
 
 /// Returns `true` if the HSM has a key that meets all of the conditions, which are separated by
 /// spaces or commas.
@@ -39,7 +39,7 @@ fn split_conditions(conditions: &str) -> Vec<&str> {
 
 /// Returns the keys that meet all of the conditions. No key matches if a condition is invalid.
 fn matching_keys<'h>(hsm: &'h Hsm, conditions: &[&str]) -> Vec<&'h Key> {
-    let Ok(predicates) = parse_conditions(conditions, hsm.policy().kind) else {
+    let Ok(predicates) = parse_conditions(conditions, hsm.policy().hsm_type) else {
         return Vec::new();
     };
     hsm.keys()
@@ -61,30 +61,30 @@ pub(super) fn duplicate_check_value(hsm: &Hsm, conditions: &str) -> Option<Strin
         .iter()
         .find(|key| !wanted.contains(key))
         .or(duplicates.last())?;
-    Some(format!("0x{}", to_hex(&unwanted.material.check.0)))
+    Some(format!("0x{}", to_hex(&unwanted.material.check_value.0)))
 }
 
 /// Validates a string of conditions for [`has_key`].
 ///
 /// # Errors
 /// Returns a message that describes the first invalid condition.
-pub fn check(conditions: &str) -> Result<(), String> {
-    check_conditions(&split_conditions(conditions))
+pub fn validate_conditions(conditions: &str) -> Result<(), String> {
+    validate_condition_list(&split_conditions(conditions))
 }
 
 /// Validates a list of conditions for [`has_key_with`].
 ///
 /// # Errors
 /// Returns a message that describes the first invalid condition.
-pub fn check_conditions(conditions: &[&str]) -> Result<(), String> {
-    parse_conditions(conditions, DeviceKind::default()).map(drop)
+pub fn validate_condition_list(conditions: &[&str]) -> Result<(), String> {
+    parse_conditions(conditions, HsmType::default()).map(drop)
 }
 
 type KeyPredicate<'a> = Box<dyn Fn(&Key) -> bool + 'a>;
 
 fn parse_conditions<'a>(
     conditions: &[&'a str],
-    hsm_type: DeviceKind,
+    hsm_type: HsmType,
 ) -> Result<Vec<KeyPredicate<'a>>, String> {
     conditions
         .iter()
@@ -92,7 +92,7 @@ fn parse_conditions<'a>(
         .collect()
 }
 
-fn parse_condition(condition: &str, hsm_type: DeviceKind) -> Result<KeyPredicate<'_>, String> {
+fn parse_condition(condition: &str, hsm_type: HsmType) -> Result<KeyPredicate<'_>, String> {
     Ok(match condition.split_once('=').unwrap_or_default() {
         ("owner", name) => Box::new(move |key| key.is_owned_by(name)),
         ("shared", name) => Box::new(move |key| key.is_shared_with(name)),
@@ -100,14 +100,14 @@ fn parse_condition(condition: &str, hsm_type: DeviceKind) -> Result<KeyPredicate
         ("count", count) if count.parse::<usize>().is_ok() => Box::new(|_| true),
         ("quorum", value) => Box::new(move |key| value.parse() == Ok(key.quorum.usage)),
         _ => {
-            let setting = Setting::read(condition)?;
-            Box::new(move |key| setting.holds(key, hsm_type))
+            let setting = Setting::parse(condition)?;
+            Box::new(move |key| setting.matches(key, hsm_type))
         }
     })
 }
 
 /// Returns `true` for a private or secret key that can be exported from the HSMs.
-pub fn may_leave(key: &Key) -> bool {
+pub fn is_extractable(key: &Key) -> bool {
     key.class != Class::Public && key.has(Flag::Extractable)
 }
 
@@ -115,7 +115,8 @@ pub fn may_leave(key: &Key) -> bool {
 /// missing some of the cluster's token keys, its count is a fraction, such as `6/7`.
 pub(crate) fn summaries(cluster: &Cluster) -> Vec<String> {
     let hsms = || cluster.nodes().iter().map(|node| node.hsm());
-    let cluster_total = merged(hsms().flat_map(Hsm::keys).filter(|key| key.is_token())).len();
+    let cluster_total =
+        group_by_handle(hsms().flat_map(Hsm::keys).filter(|key| key.is_token())).len();
     hsms().map(|hsm| summarize(hsm, cluster_total)).collect()
 }
 
@@ -132,6 +133,6 @@ fn summarize(hsm: &Hsm, cluster_total: usize) -> String {
     } else {
         "s"
     };
-    let extractable = keys.iter().filter(|key| may_leave(key)).count();
+    let extractable = keys.iter().filter(|key| is_extractable(key)).count();
     format!("{count} key{plural}, {extractable} extractable")
 }

@@ -1,7 +1,7 @@
 //! The extra setup for the `keys` and `active-cluster` presets, beyond their HSMs and users.
 
 use dojo_base::clock::Era;
-use dojo_cluster::{assets::CUSTOMER_CA, cloud::Cluster, hsm::DeviceKind, service::Account};
+use dojo_cluster::{assets::CUSTOMER_CA, cloud::Cluster, hsm::HsmType, service::Account};
 use dojo_machine::files::Contents;
 
 use super::from_description;
@@ -40,9 +40,7 @@ fn add_keys(world: &mut World) {
     for description in KEYS {
         for key in from_description(description, world).expect("the preset's keys are valid") {
             for address in &addresses {
-                world
-                    .cluster
-                    .change_device(address, |hsm| hsm.put_key(&key));
+                world.cluster.update_hsm(address, |hsm| hsm.put_key(&key));
             }
         }
     }
@@ -53,7 +51,7 @@ fn add_keys(world: &mut World) {
 fn upgrade_to_2026(world: &mut World) {
     let flavour = world.instance.flavour;
     let era = Era::Y2026;
-    world.laptop = install::laptop(flavour).of_era(era);
+    world.laptop = install::laptop(flavour).with_era(era);
     world.instance = install::unconfigured_instance(flavour, era, Software::Sdk5);
 
     let addresses: Vec<_> = world
@@ -62,7 +60,7 @@ fn upgrade_to_2026(world: &mut World) {
         .iter()
         .map(|node| node.eni_ip.as_str())
         .collect();
-    let configuration = Contents::text(config::cli(flavour, &addresses).text());
+    let configuration = Contents::text(config::cli(flavour, &addresses).to_json());
     for (path, contents) in [
         (flavour.cli_config(), configuration),
         (flavour.customer_ca(), install::asset(CUSTOMER_CA)),
@@ -72,13 +70,13 @@ fn upgrade_to_2026(world: &mut World) {
             .files
             .put(path, contents, flavour.owner(), 0o644, world.clock);
     }
-    world.begin_at(era.beginning());
+    world.set_start_time(era.start_time());
 
-    for hsm in world.cluster.devices_mut() {
-        *hsm = hsm.clone().of_kind(DeviceKind::Hsm2m);
+    for hsm in world.cluster.hsms_mut() {
+        *hsm = hsm.clone().with_type(HsmType::Hsm2m);
     }
 
-    let mut account = Account::around(
+    let mut account = Account::with_cluster(
         Cluster::clone(&world.cluster),
         &world.instance.address,
         &world.salt,

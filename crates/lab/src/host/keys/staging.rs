@@ -3,9 +3,9 @@
 
 use std::rc::Rc;
 
-use dojo_base::{crypto::keys::Material, saved};
+use dojo_base::{crypto::keys::KeyMaterial, saved};
 use dojo_cluster::{
-    client::number_keys,
+    client::assign_key_handles,
     cloudhsm_cli::attributes::Setting,
     hsm::{Class, Flag, Key, KeyQuorum},
 };
@@ -13,16 +13,16 @@ use dojo_cluster::{
 use crate::host::World;
 
 /// Returns pregenerated key material by name, such as `aes-1`, `rsa-1`, or `ec-1`.
-pub fn numbers(name: &str) -> Option<Material> {
+pub fn sample_material(name: &str) -> Option<KeyMaterial> {
     let materials = saved::parse(include_str!("numbers.json")).ok()?;
-    saved::read_tree(materials.get(name)?).ok()
+    saved::from_value(materials.get(name)?).ok()
 }
 
 /// Builds a key or key pair, using the cluster's next free handles. Returns `None` unless the
 /// description has the form `MATERIAL LABEL OWNER`, followed by optional `NAME=VALUE` settings.
 pub(crate) fn from_description(description: &str, world: &World) -> Option<Vec<Rc<Key>>> {
     let mut keys = parse_description(description, world)?;
-    number_keys(&mut keys, &world.cluster);
+    assign_key_handles(&mut keys, &world.cluster);
     Some(keys.into_iter().map(Rc::new).collect())
 }
 
@@ -31,7 +31,7 @@ fn parse_description(description: &str, world: &World) -> Option<Vec<Key>> {
     let [material_name, label, owner, settings @ ..] = &fields[..] else {
         return None;
     };
-    let material = numbers(material_name)?;
+    let material = sample_material(material_name)?;
     let new_key = |class, label: &str| Key {
         owner: (*owner).to_owned(),
         created: world.clock,
@@ -46,7 +46,7 @@ fn parse_description(description: &str, world: &World) -> Option<Vec<Key>> {
     let mut key = new_key(class, label);
     for setting in settings {
         match setting.split_once('=')? {
-            ("shared", name) => key.shared.push(name.to_owned()),
+            ("shared", name) => key.shared_with.push(name.to_owned()),
             ("quorum", value) => {
                 let approvals = value.parse().ok()?;
                 key.quorum = KeyQuorum {
@@ -54,7 +54,7 @@ fn parse_description(description: &str, world: &World) -> Option<Vec<Key>> {
                     usage: approvals,
                 };
             }
-            _ => key.apply(&Setting::read(setting).ok()?.change()),
+            _ => key.apply(&Setting::parse(setting).ok()?.change()),
         }
     }
 

@@ -7,7 +7,7 @@ use dojo_base::{
     program::{Event, InputKind, Outcome, Waiting},
 };
 use dojo_cluster::{
-    aws_cli::{AwsCli, Context, Home, VARIABLES, take_variables, with_home},
+    aws_cli::{AwsCli, Context, Home, VARIABLES, expand_home, take_variables},
     cloud::Cluster,
     service::{Account, network::REGION},
 };
@@ -42,11 +42,11 @@ impl Interactive for Aws {
 
 impl Run for Aws {
     fn handle(&mut self, mut event: Event, context: &mut ProgramContext) -> Outcome {
-        if let Event::ProgramsEnded(_) = event {
-            return Outcome::Ended(0);
+        if let Event::ChildrenExited(_) = event {
+            return Outcome::Exited(0);
         }
         if let Event::Started(arguments) = &mut event
-            && context.has_no_shell()
+            && context.is_standalone()
         {
             self.caller_variables = take_variables(arguments);
         }
@@ -54,7 +54,9 @@ impl Run for Aws {
             .variable("HOME")
             .or_else(|| context.variable("USERPROFILE"));
         let event = match (event, home_directory) {
-            (Event::Started(arguments), Some(home)) => Event::Started(with_home(arguments, &home)),
+            (Event::Started(arguments), Some(home)) => {
+                Event::Started(expand_home(arguments, &home))
+            }
             (event, _) => event,
         };
 
@@ -74,7 +76,7 @@ impl Run for Aws {
             account
         } else {
             let cluster = Cluster::clone(&world.cluster);
-            new_account.insert(Account::around(
+            new_account.insert(Account::with_cluster(
                 cluster,
                 &world.instance.address,
                 &world.salt,
@@ -95,11 +97,11 @@ impl Run for Aws {
         let request_succeeded = console
             .events()
             .iter()
-            .any(|event| matches!(event, ToolEvent::ServiceAnswered { .. }));
+            .any(|event| matches!(event, ToolEvent::ServiceResponded { .. }));
         if request_succeeded && let Some(account) = new_account {
             world.cluster = account.into();
         }
-        context.pass_on(console);
+        context.forward_output(console);
         if home != original_home {
             write_home(&home, context);
         }
@@ -112,7 +114,7 @@ impl Run for Aws {
         } else {
             context.print(&exit.output);
         }
-        Outcome::Ended(exit.status)
+        Outcome::Exited(exit.status)
     }
 }
 
@@ -121,7 +123,7 @@ impl Run for Aws {
 pub(super) fn has_role(context: &ProgramContext) -> bool {
     let account = lab_world(context.world).account();
     let instance_has_role = account.is_some_and(|account| account.has_role);
-    context.has_no_shell() || (context.machine == MachineId::Instance && instance_has_role)
+    context.is_standalone() || (context.machine == MachineId::Instance && instance_has_role)
 }
 
 /// Returns the path of a file in the current user's `~/.aws` directory.
@@ -148,7 +150,7 @@ fn read_home(context: &ProgramContext, caller_variables: &[(String, String)]) ->
     // Without a shell, use only the caller's environment. The emulated machine's own
     // `AWS_DEFAULT_REGION` would override every profile.
     let value = |variable: &str| {
-        if context.has_no_shell() {
+        if context.is_standalone() {
             caller_variables
                 .iter()
                 .find(|(name, _)| name == variable)
@@ -163,7 +165,7 @@ fn read_home(context: &ProgramContext, caller_variables: &[(String, String)]) ->
 
     let mut config = read_aws_file("config", context);
     // When a script runs `aws` directly, default to the lab's Region.
-    if config.is_empty() && context.has_no_shell() {
+    if config.is_empty() && context.is_standalone() {
         config = format!("[default]\nregion = {REGION}\n");
     }
 
@@ -172,7 +174,7 @@ fn read_home(context: &ProgramContext, caller_variables: &[(String, String)]) ->
         credentials: read_aws_file("credentials", context),
         variables: variables.collect(),
         has_role: has_role(context),
-        has_learner: !context.has_no_shell(),
+        in_lab_shell: !context.is_standalone(),
     }
 }
 
@@ -180,7 +182,7 @@ fn read_home(context: &ProgramContext, caller_variables: &[(String, String)]) ->
 /// credentials are only stored in a lab shell.
 fn write_home(home: &Home, context: &mut ProgramContext) {
     write_aws_file("config", &home.config, context);
-    if home.has_learner {
+    if home.in_lab_shell {
         write_aws_file("credentials", &home.credentials, context);
     }
 }

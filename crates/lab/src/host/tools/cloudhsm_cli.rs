@@ -29,7 +29,7 @@ impl Run for Cli {
         if let Event::Started(arguments) = &event
             && try_print_version(cli::PROGRAM, arguments, context)
         {
-            return Outcome::Ended(0);
+            return Outcome::Exited(0);
         }
 
         let mut console = Console::default();
@@ -62,7 +62,7 @@ impl Run for Cli {
                  doesn't have those details for hsm2m.medium.",
             );
         }
-        context.pass_on(console);
+        context.forward_output(console);
         outcome
     }
 }
@@ -76,9 +76,9 @@ impl Interactive for Cli {
         self.cli.input_kind()
     }
 
-    fn passwords(&self, line: &str, view: View) -> Vec<Range<usize>> {
+    fn password_ranges(&self, line: &str, view: View) -> Vec<Range<usize>> {
         let cluster = &lab_world(view.world).cluster;
-        let passwords = cli::line::passwords(line);
+        let passwords = cli::line::password_ranges(line);
         // Learners also type CMU commands here by mistake.
         if passwords.is_empty() && !cli::line::is_command(line) {
             cmu::passwords(line, cluster)
@@ -87,8 +87,8 @@ impl Interactive for Cli {
         }
     }
 
-    fn recorded(&self, line: &str, view: View) -> Option<String> {
-        if super::is_at_hidden_prompt(self, view) || cli::line::passwords(line).is_empty() {
+    fn line_to_record(&self, line: &str, view: View) -> Option<String> {
+        if super::is_at_hidden_prompt(self, view) || cli::line::password_ranges(line).is_empty() {
             Some(super::redact_passwords(self, line, view))
         } else {
             Some(cli::line::with_stand_ins(&lab_world(view.world).salt, line))

@@ -26,10 +26,10 @@ impl Run for CloudhsmMgmtUtil {
         let outcome = self
             .cmu
             .handle(event, &mut tool_context(context, &mut console));
-        context.pass_on(console);
+        context.forward_output(console);
 
         // CMU has no servers if it failed to start, and lessons shouldn't see that as an exit.
-        if let Outcome::Ended(status) = outcome
+        if let Outcome::Exited(status) = outcome
             && !self.cmu.servers().is_empty()
         {
             context.console.report(ToolEvent::ProgramEnded {
@@ -50,19 +50,19 @@ impl Interactive for CloudhsmMgmtUtil {
         self.cmu.input_kind()
     }
 
-    fn passwords(&self, line: &str, view: View) -> Vec<Range<usize>> {
+    fn password_ranges(&self, line: &str, view: View) -> Vec<Range<usize>> {
         let cluster = &lab_world(view.world).cluster;
         let passwords = cmu::passwords(line, cluster);
         // Learners also type CloudHSM CLI commands here by mistake. Its `login` needs a special
         // case, because CMU reads that as an abbreviation of `loginHSM`.
         if line.starts_with("login --") || (passwords.is_empty() && line.contains("--")) {
-            cloudhsm_cli::line::passwords(line)
+            cloudhsm_cli::line::password_ranges(line)
         } else {
             passwords
         }
     }
 
-    fn recorded(&self, line: &str, view: View) -> Option<String> {
+    fn line_to_record(&self, line: &str, view: View) -> Option<String> {
         Some(super::redact_passwords(self, line, view))
     }
 

@@ -1,7 +1,7 @@
 //! The Client SDK 3 `configure` tool. Only the options that set which HSMs the client connects to
 //! are simulated (`docs/reference/cmu.md` 2.3, `docs/reference/host.md` 9).
 
-use dojo_cluster::{client::PORT, inferred, inferred::fill};
+use dojo_cluster::{client::CMU_PORT, inferred, inferred::fill};
 use dojo_machine::{ProgramContext, SimpleProgram};
 use serde::{Deserialize, Serialize};
 
@@ -35,7 +35,7 @@ impl SimpleProgram for Configure {
                 "HSM Dojo doesn't simulate configure --ssl. {consequence}."
             ));
             if words.is_empty() {
-                context.refuse("configure", "not-yet");
+                context.report_rejection("configure", "not-yet");
                 return 1;
             }
         }
@@ -60,7 +60,7 @@ impl SimpleProgram for Configure {
         match outcome {
             Ok(()) => 0,
             Err(message) => {
-                context.error_line(&message);
+                context.print_error_line(&message);
                 1
             }
         }
@@ -87,9 +87,9 @@ fn without_ssl<'a>(mut words: &[&'a str]) -> Vec<&'a str> {
 fn configure_address(address: &str, context: &mut ProgramContext) -> Result<(), String> {
     validate_address(address)?;
     let machine = context.machine();
-    let daemon_config = machine.client_for(address);
-    let cmu_config = machine.configured_for(&[address]);
-    update_config(machine.client_config(), daemon_config, context)?;
+    let daemon_config = machine.daemon_config_for(address);
+    let cmu_config = machine.cmu_config_for(&[address]);
+    update_config(machine.daemon_config(), daemon_config, context)?;
     update_config(context.machine().cmu_config(), cmu_config, context)
 }
 
@@ -101,15 +101,16 @@ fn configure_from_cluster(address: &str, context: &mut ProgramContext) -> Result
     world.cluster.select_by_address([address].into_iter());
     world.clock = world
         .clock
-        .plus_micros(world.cluster.opening_delay(address, PORT));
+        .plus_micros(world.cluster.connect_delay(address, CMU_PORT));
 
     let nodes = world.cluster.nodes();
-    let can_connect = world.cluster.is_reached(address, PORT) && world.has_right_certificate();
+    let can_connect =
+        world.cluster.can_connect(address, CMU_PORT) && world.has_correct_certificate();
     let first = match nodes.iter().position(|node| node.eni_ip == address) {
         Some(index) if can_connect => index,
         _ => {
             context.console.explain(explain_trust_anchor(world));
-            context.refuse("configure", "no-hsm");
+            context.report_rejection("configure", "no-hsm");
             return Err(fill(inferred::CONFIGURE_NO_HSM, &[("value", address)]));
         }
     };
@@ -119,7 +120,7 @@ fn configure_from_cluster(address: &str, context: &mut ProgramContext) -> Result
         .chain(&nodes[..first])
         .map(|node| &*node.eni_ip)
         .collect();
-    let text = world.instance.configured_for(&addresses);
+    let text = world.instance.cmu_config_for(&addresses);
     update_config(world.instance.cmu_config(), text, context)
 }
 
@@ -132,7 +133,7 @@ fn is_daemon_id(word: &str) -> bool {
 /// Handles `-m`, which copies the HSMs that a daemon has discovered into CMU's configuration.
 fn configure_from_daemon(daemon: &str, context: &mut ProgramContext) -> Result<(), String> {
     let machine = context.machine();
-    let path = &machine.cluster_info(daemon);
+    let path = &machine.cluster_info_path(daemon);
     let cluster_info = context
         .read(path)
         .ok()
@@ -140,10 +141,10 @@ fn configure_from_daemon(daemon: &str, context: &mut ProgramContext) -> Result<(
         .ok_or_else(|| fill(inferred::CONFIGURE_NO_CLUSTER, &[("path", path)]))?;
     let addresses: Vec<&str> = cluster_info.split_whitespace().collect();
 
-    let text = machine.configured_for(&addresses);
+    let text = machine.cmu_config_for(&addresses);
     let config = machine.cmu_config();
     write_config(config, text, context)?;
-    context.line(&format!("Updating '{config}' from cluster state"));
+    context.print_line(&format!("Updating '{config}' from cluster state"));
     Ok(())
 }
 
@@ -151,7 +152,7 @@ fn configure_from_daemon(daemon: &str, context: &mut ProgramContext) -> Result<(
 fn validate_address(address: &str) -> Result<(), String> {
     let is_allowed = |c: char| c.is_ascii_alphanumeric() || matches!(c, '.' | '-' | ':');
     if address.is_empty() || address.starts_with('-') || !address.chars().all(is_allowed) {
-        return Err(fill(inferred::CONFIGURE_NO_ADDRESS, &[("value", address)]));
+        return Err(fill(inferred::CONFIGURE_BAD_ADDRESS, &[("value", address)]));
     }
     Ok(())
 }
@@ -159,7 +160,7 @@ fn validate_address(address: &str) -> Result<(), String> {
 /// Writes a configuration file and prints a confirmation.
 fn update_config(path: &str, text: String, context: &mut ProgramContext) -> Result<(), String> {
     write_config(path, text, context)?;
-    context.line(&format!("Updating server config in {path}"));
+    context.print_line(&format!("Updating server config in {path}"));
     Ok(())
 }
 
@@ -171,7 +172,7 @@ fn write_config(path: &str, text: String, context: &mut ProgramContext) -> Resul
         .files_mut()
         .write_as(&resolved, text.into_bytes(), &user, now);
     result.map_err(|_| {
-        context.refuse("configure", "no-permission");
+        context.report_rejection("configure", "no-permission");
         fill(inferred::CONFIGURE_DENIED, &[("path", path)])
     })
 }

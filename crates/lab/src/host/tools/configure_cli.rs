@@ -3,15 +3,18 @@
 
 use dojo_base::{
     arguments,
-    arguments::{CommandSpec, EarlyExit, Matches, Name, Opt, Value},
+    arguments::{BinName, CommandSpec, EarlyExit, Matches, Opt, Value},
     diagnosis::{self, Expected},
     saved,
 };
 use dojo_cluster::{
-    cloudhsm_cli::{CLIENT_FILES, Config, NO_ADDRESS, SEVERAL_CLUSTERS, other_cluster},
+    cloudhsm_cli::{
+        ADDRESS_PLACEHOLDER, CLIENT_FILE_KEYS, Config, MULTIPLE_CLUSTERS_ERROR,
+        unknown_cluster_notice,
+    },
     inferred,
     inferred::fill,
-    service::{Phase, network::REGION},
+    service::{HsmPhase, network::REGION},
 };
 use dojo_machine::{ProgramContext, SimpleProgram};
 use serde::{Deserialize, Serialize};
@@ -99,7 +102,7 @@ pub static TABLE: CommandSpec = CommandSpec {
     options: &[
         Opt {
             name: "a",
-            value: Value::Several("ENI IP address"),
+            value: Value::OneOrMore("ENI IP address"),
             ..Opt::PLAIN
         },
         option("hsm-ca-cert", "CustomerCA/certificate/file"),
@@ -109,11 +112,11 @@ pub static TABLE: CommandSpec = CommandSpec {
         option("server-client-cert-file", "Client/certificate/file"),
         option("server-client-key-file", "Private/key/file"),
         Opt {
-            possible: &["error", "warn", "info", "debug", "trace"],
+            possible_values: &["error", "warn", "info", "debug", "trace"],
             ..option("log-level", "LOG_LEVEL")
         },
         Opt {
-            possible: &["weekly", "daily", "hourly", "never"],
+            possible_values: &["weekly", "daily", "hourly", "never"],
             ..option("log-rotation", "LOG_ROTATION")
         },
         option("log-file", "Log/file/path"),
@@ -122,18 +125,18 @@ pub static TABLE: CommandSpec = CommandSpec {
         switch("disable-validate-key-at-init"),
         switch("enable-validate-key-at-init"),
         Opt {
-            possible: &["term", "file"],
+            possible_values: &["term", "file"],
             ..option("log-type", "LOG TYPE")
         },
         Opt {
-            possible: &["off", "standard"],
+            possible_values: &["off", "standard"],
             ..option("default-retry-mode", "RETRY MODE")
         },
         CLIENT_CERTIFICATE,
         CLIENT_KEY,
         switch("enable-ecdsa-with-weak-hash-function"),
     ],
-    commands: &[ADD_CLUSTER, REMOVE_CLUSTER],
+    subcommands: &[ADD_CLUSTER, REMOVE_CLUSTER],
     version: "5.8.0",
     help: Some(SYNTAX),
     ..CommandSpec::PLAIN
@@ -148,15 +151,15 @@ impl SimpleProgram for ConfigureCli {
         if try_print_version(TABLE.name, arguments, context) {
             return 0;
         }
-        let matches = match arguments::parse(&TABLE, arguments, Name::Shown) {
+        let matches = match arguments::parse(&TABLE, arguments, BinName::Shown) {
             Ok(matches) => matches,
             Err(EarlyExit { text, status: 0 }) => {
                 context.print(&text);
                 return 0;
             }
             Err(EarlyExit { text, status }) => {
-                context.error(&text);
-                context.refuse(TABLE.name, "usage");
+                context.print_error(&text);
+                context.report_rejection(TABLE.name, "usage");
                 return status;
             }
         };
@@ -166,7 +169,7 @@ impl SimpleProgram for ConfigureCli {
         };
 
         let (simulated, ignored): (Vec<_>, Vec<_>) = matches
-            .given()
+            .option_names()
             .partition(|name| !NOT_SIMULATED.contains(name));
         if !ignored.is_empty() {
             let notice = format!(
@@ -184,7 +187,7 @@ impl SimpleProgram for ConfigureCli {
         if let Some(cause) = diagnose_config(context) {
             // In a lab shell, this is how a learner repairs the file. But a script's file could be
             // the only copy of its settings, so don't overwrite that.
-            if context.has_no_shell() {
+            if context.is_standalone() {
                 context.console.notice(format!(
                     "{cause} Nothing was changed. Fix or delete the file, then try again."
                 ));
@@ -198,7 +201,7 @@ impl SimpleProgram for ConfigureCli {
         match configure(&matches, &addresses, context) {
             Ok(()) => 0,
             Err(message) => {
-                context.error_line(&message);
+                context.print_error_line(&message);
                 1
             }
         }
@@ -218,7 +221,7 @@ const NOT_SIMULATED: [&str; 6] = [
 /// Prints a "not simulated" notice and returns the exit status.
 fn reject_unsupported(notice: String, context: &mut ProgramContext) -> i32 {
     context.console.not_simulated(notice);
-    context.refuse(TABLE.name, "not-yet");
+    context.report_rejection(TABLE.name, "not-yet");
     1
 }
 
@@ -230,16 +233,16 @@ fn reject_unsupported(notice: String, context: &mut ProgramContext) -> i32 {
 fn resolve_addresses(matches: &Matches, context: &mut ProgramContext) -> Result<Vec<String>, i32> {
     let id = match matches.get("cluster-id") {
         Some(id) if matches.command() != REMOVE_CLUSTER.name => id,
-        _ => return Ok(matches.all("a").to_vec()),
+        _ => return Ok(matches.get_all("a").to_vec()),
     };
     if !has_role(context) {
-        context.error_line(NO_CREDENTIALS);
-        context.refuse(TABLE.name, "no-credentials");
+        context.print_error_line(NO_CREDENTIALS);
+        context.report_rejection(TABLE.name, "no-credentials");
         return Err(1);
     }
     if matches.has("a") {
-        context.error_line(inferred::CONFIGURE_ADDRESS_AND_CLUSTER);
-        context.refuse(TABLE.name, "usage");
+        context.print_error_line(inferred::CONFIGURE_ADDRESS_AND_CLUSTER);
+        context.report_rejection(TABLE.name, "usage");
         return Err(2);
     }
 
@@ -254,7 +257,7 @@ fn resolve_addresses(matches: &Matches, context: &mut ProgramContext) -> Result<
         .collect();
 
     let Some(account) = world.account() else {
-        return match other_cluster(id, &world.cluster) {
+        return match unknown_cluster_notice(id, &world.cluster) {
             None => Ok(addresses),
             Some(notice) => Err(reject_unsupported(
                 notice + " Nothing was changed.",
@@ -266,17 +269,17 @@ fn resolve_addresses(matches: &Matches, context: &mut ProgramContext) -> Result<
     // An HSM in an uninitialized cluster isn't a node yet, but it already has an IP address.
     if let Some(record) = account.selected_record() {
         let unclaimed = record
-            .slots
+            .pending_hsms
             .iter()
-            .filter(|slot| slot.phase == Phase::Unclaimed);
+            .filter(|slot| slot.phase == HsmPhase::Uninitialized);
         addresses.extend(unclaimed.map(|slot| slot.address.clone()));
     }
 
     let region = matches.get("region").unwrap_or(REGION);
     let cluster_exists = world.cluster.id() == id && region == REGION;
     if !cluster_exists || addresses.is_empty() {
-        context.error_line(&fill(inferred::CONFIGURE_NO_ACTIVE_HSM, &[("id", id)]));
-        context.refuse(TABLE.name, "no-hsm");
+        context.print_error_line(&fill(inferred::CONFIGURE_NO_ACTIVE_HSM, &[("id", id)]));
+        context.report_rejection(TABLE.name, "no-hsm");
         return Err(1);
     }
     Ok(addresses)
@@ -287,7 +290,7 @@ fn resolve_addresses(matches: &Matches, context: &mut ProgramContext) -> Result<
 fn diagnose_config(context: &ProgramContext) -> Option<String> {
     let path = context.flavour().cli_config();
     let bytes = context.read(path).ok()?;
-    let error = Config::read(&String::from_utf8_lossy(bytes)).err()?;
+    let error = Config::parse(&String::from_utf8_lossy(bytes)).err()?;
     diagnosis::explain(path, bytes, Expected::Text).or_else(|| {
         Some(format!(
             "{path} isn't a valid configuration file ({error})."
@@ -308,15 +311,15 @@ fn configure(
         .read(path)
         .ok()
         .map(|bytes| String::from_utf8_lossy(bytes).into_owned())
-        .filter(|text| Config::read(text).is_ok())
+        .filter(|text| Config::parse(text).is_ok())
         .and_then(|text| saved::parse(&text).ok());
-    let defaults = saved::write_tree(&config::cli(flavour, &[]));
+    let defaults = saved::to_value(&config::cli(flavour, &[]));
     let blank_entry = defaults["clusters"][0].clone();
     let mut file = existing.unwrap_or(defaults);
 
     if let Some(entries) = file["clusters"].as_array_mut() {
         change_clusters(entries, blank_entry, matches, addresses)
-            .inspect_err(|_| context.refuse(TABLE.name, "several-clusters"))?;
+            .inspect_err(|_| context.report_rejection(TABLE.name, "several-clusters"))?;
     }
     for (option, field) in [
         ("log-type", "log_type"),
@@ -332,10 +335,10 @@ fn configure(
     let resolved = context.resolve(path);
     let user = context.user.clone();
     let now = context.now();
-    let bytes = saved::write_indented(&file).into_bytes();
+    let bytes = saved::write_pretty(&file).into_bytes();
     let result = context.files_mut().write_as(&resolved, bytes, &user, now);
     result.map_err(|_| {
-        context.refuse(TABLE.name, "no-permission");
+        context.report_rejection(TABLE.name, "no-permission");
         fill(inferred::CONFIGURE_DENIED, &[("path", path)])
     })
 }
@@ -365,7 +368,9 @@ fn change_clusters(
             let servers = entry["cluster"]["servers"].as_array().into_iter().flatten();
             servers
                 .filter_map(|server| server["hostname"].as_str())
-                .all(|host| host == NO_ADDRESS || addresses.iter().any(|address| address == host))
+                .all(|host| {
+                    host == ADDRESS_PLACEHOLDER || addresses.iter().any(|address| address == host)
+                })
         };
         entries
             .iter()
@@ -373,7 +378,7 @@ fn change_clusters(
             .or_else(|| entries.iter().position(is_reusable))
             .unwrap_or(entries.len())
     } else if entries.len() > 1 {
-        return Err(SEVERAL_CLUSTERS.to_owned());
+        return Err(MULTIPLE_CLUSTERS_ERROR.to_owned());
     } else {
         0
     };
@@ -384,7 +389,7 @@ fn change_clusters(
     Ok(())
 }
 
-/// Applies the options to one entry's `cluster` object. The file must have passed [`Config::read`].
+/// Applies the options to one entry's `cluster` object. The file must have passed [`Config::parse`].
 fn change_cluster(cluster: &mut saved::Value, matches: &Matches, addresses: &[String]) {
     if !addresses.is_empty() {
         // A cluster ID from an earlier run might not match the new addresses.
@@ -394,14 +399,14 @@ fn change_cluster(cluster: &mut saved::Value, matches: &Matches, addresses: &[St
             fields.shift_remove("cluster_id");
         }
         cluster["servers"] =
-            Config::servers_member(&addresses.iter().map(String::as_str).collect::<Vec<_>>());
+            Config::servers_json(&addresses.iter().map(String::as_str).collect::<Vec<_>>());
     }
 
     for (option, field) in [
         ("hsm-ca-cert", "hsm_ca_file"),
         ("cluster-id", "cluster_id"),
-        (CLIENT_CERTIFICATE.name, CLIENT_FILES[0]),
-        (CLIENT_KEY.name, CLIENT_FILES[1]),
+        (CLIENT_CERTIFICATE.name, CLIENT_FILE_KEYS[0]),
+        (CLIENT_KEY.name, CLIENT_FILE_KEYS[1]),
     ] {
         if let Some(value) = matches.get(option) {
             cluster[field] = value.into();

@@ -28,11 +28,12 @@ pub struct KeyMgmtUtil {
 impl Run for KeyMgmtUtil {
     fn handle(&mut self, event: Event, context: &mut ProgramContext) -> Outcome {
         let mut console = Console::default();
-        let has_no_shell = context.has_no_shell();
+        let has_no_shell = context.is_standalone();
         let world = lab_world_mut(context.world);
         // When a script runs KMU directly, assume that the daemon is running.
         let daemon = daemon::select_cluster(world, has_no_shell, self.kmu.servers());
-        let cannot_start = matches!(event, Event::Started(_)) && daemon == kmu::Daemon::Lost;
+        let cannot_start =
+            matches!(event, Event::Started(_)) && daemon == kmu::DaemonState::Disconnected;
 
         let network = Network {
             cluster: &mut world.cluster,
@@ -52,7 +53,7 @@ impl Run for KeyMgmtUtil {
         if cannot_start {
             console.explain(explain_trust_anchor(world));
         }
-        context.pass_on(console);
+        context.forward_output(console);
         outcome
     }
 }
@@ -66,7 +67,7 @@ impl Interactive for KeyMgmtUtil {
         self.kmu.input_kind()
     }
 
-    fn passwords(&self, line: &str, view: View) -> Vec<Range<usize>> {
+    fn password_ranges(&self, line: &str, view: View) -> Vec<Range<usize>> {
         let passwords = kmu::table::passwords(line);
         if !passwords.is_empty() {
             return passwords;
@@ -74,7 +75,7 @@ impl Interactive for KeyMgmtUtil {
 
         // Learners also type CloudHSM CLI and CMU login commands here by mistake.
         if line.contains("--") {
-            dojo_cluster::cloudhsm_cli::line::passwords(line)
+            dojo_cluster::cloudhsm_cli::line::password_ranges(line)
         } else if line.contains(" -") {
             Vec::new()
         } else {
@@ -82,7 +83,7 @@ impl Interactive for KeyMgmtUtil {
         }
     }
 
-    fn recorded(&self, line: &str, view: View) -> Option<String> {
+    fn line_to_record(&self, line: &str, view: View) -> Option<String> {
         Some(super::redact_passwords(self, line, view))
     }
 

@@ -24,38 +24,40 @@ use dojo_cluster::{
     cloudhsm_cli::{self as cli, Environment},
     cmu, kmu, secret,
 };
-use dojo_machine::{Code, Installed, Interactive, ProgramContext, View};
+use dojo_machine::{InstalledProgram, Interactive, ProgramCode, ProgramContext, View};
 
 pub use self::{
     cloudhsm_cli::Cli, cloudhsm_mgmt_util::CloudhsmMgmtUtil, key_mgmt_util::KeyMgmtUtil,
 };
 use super::{ClientPaths, World};
 
-const CMU: Installed = Installed::file("cmu", cmu::PROGRAM);
-const CONFIGURE: Installed = Installed::file("configure", "configure");
-const CLI: Installed = Installed::file("cli", cli::PROGRAM);
-const CONFIGURE_CLI: Installed = Installed::file("configure-cli", "configure-cli");
-const KMU: Installed = Installed::file("kmu", kmu::PROGRAM);
-const AWS: Installed = Installed::linux("aws", &[aws_cli::PROGRAM]);
-const AWS_ON_WINDOWS: Installed = Installed::windows("windows-aws", &[aws_cli::PROGRAM]);
+const CMU: InstalledProgram = InstalledProgram::file("cmu", cmu::PROGRAM);
+const CONFIGURE: InstalledProgram = InstalledProgram::file("configure", "configure");
+const CLI: InstalledProgram = InstalledProgram::file("cli", cli::PROGRAM);
+const CONFIGURE_CLI: InstalledProgram = InstalledProgram::file("configure-cli", "configure-cli");
+const KMU: InstalledProgram = InstalledProgram::file("kmu", kmu::PROGRAM);
+const AWS: InstalledProgram = InstalledProgram::linux("aws", &[aws_cli::PROGRAM]);
+const AWS_ON_WINDOWS: InstalledProgram =
+    InstalledProgram::windows("windows-aws", &[aws_cli::PROGRAM]);
 
 /// The names that a shell can run the tools by, with their program IDs.
-pub const INSTALLED: &[Installed] = &[CMU, CONFIGURE, CLI, CONFIGURE_CLI, KMU, AWS, AWS_ON_WINDOWS];
+pub const INSTALLED: &[InstalledProgram] =
+    &[CMU, CONFIGURE, CLI, CONFIGURE_CLI, KMU, AWS, AWS_ON_WINDOWS];
 
 /// The code for CMU, CloudHSM CLI, and their configure tools, which the web app loads as a group.
-pub static TOOL_CODE: &[Code] = &[
-    Code::of::<CloudhsmMgmtUtil>(CMU.id),
-    Code::of::<configure::Configure>(CONFIGURE.id),
-    Code::of::<Cli>(CLI.id),
-    Code::of::<configure_cli::ConfigureCli>(CONFIGURE_CLI.id),
+pub static TOOL_CODE: &[ProgramCode] = &[
+    ProgramCode::of::<CloudhsmMgmtUtil>(CMU.id),
+    ProgramCode::of::<configure::Configure>(CONFIGURE.id),
+    ProgramCode::of::<Cli>(CLI.id),
+    ProgramCode::of::<configure_cli::ConfigureCli>(CONFIGURE_CLI.id),
 ];
 
 /// The code for KMU and the AWS CLI, including the simulated AWS services. The web app loads this
 /// group last.
-pub static LATE_CODE: &[Code] = &[
-    Code::of::<KeyMgmtUtil>(KMU.id),
-    Code::of::<aws::Aws>(AWS.id),
-    Code::of::<aws::Aws>(AWS_ON_WINDOWS.id),
+pub static DEFERRED_TOOL_CODE: &[ProgramCode] = &[
+    ProgramCode::of::<KeyMgmtUtil>(KMU.id),
+    ProgramCode::of::<aws::Aws>(AWS.id),
+    ProgramCode::of::<aws::Aws>(AWS_ON_WINDOWS.id),
 ];
 
 /// A program that can run on its own, without a shell, the way a script would start it.
@@ -76,7 +78,7 @@ pub enum Tool {
 }
 
 impl Tool {
-    pub(super) const fn installed(self) -> &'static Installed {
+    pub(super) const fn installed(self) -> &'static InstalledProgram {
         match self {
             Self::Cmu => &CMU,
             Self::Configure => &CONFIGURE,
@@ -124,15 +126,15 @@ fn redact_passwords(tool: &dyn Interactive, line: &str, view: View) -> String {
         return secret::stand_in(&world.salt, word);
     }
 
-    secret::with_stand_ins(&world.salt, line, tool.passwords(line, view))
+    secret::with_stand_ins(&world.salt, line, tool.password_ranges(line, view))
 }
 
 /// Explains what's wrong with the format of the client's `customerCA.crt`, if that's why the
 /// cluster doesn't accept it.
 fn explain_trust_anchor(world: &World) -> Option<String> {
     let path = world.instance.flavour.customer_ca();
-    let file = world.instance.bytes(path)?;
-    if world.has_right_certificate() {
+    let file = world.instance.read_file(path)?;
+    if world.has_correct_certificate() {
         return None;
     }
     diagnosis::explain(path, file, Expected::Certificate)
@@ -147,7 +149,7 @@ fn try_print_version(program: &str, arguments: &[String], context: &mut ProgramC
     match context.machine().era.versions().client_sdk {
         // The tool's own command table reports this version.
         ClientSdk::V5_8 => return false,
-        ClientSdk::V5_17 => context.line(&format!("{program} 5.17.2")),
+        ClientSdk::V5_17 => context.print_line(&format!("{program} 5.17.2")),
     }
     true
 }
@@ -155,7 +157,7 @@ fn try_print_version(program: &str, arguments: &[String], context: &mut ProgramC
 /// Decodes the CloudHSM CLI variables that a machine stores alongside a process's environment.
 /// Corrupted data is treated as no variables.
 pub fn decode_environment(derived: &Value) -> Environment {
-    saved::read_tree(derived).unwrap_or_default()
+    saved::from_value(derived).unwrap_or_default()
 }
 
 /// Encodes CloudHSM CLI's variables for a machine to store. The inverse of [`decode_environment`].
@@ -163,6 +165,6 @@ pub fn encode_environment(environment: &Environment) -> Value {
     if environment.is_empty() {
         Value::Null
     } else {
-        saved::write_tree(environment)
+        saved::to_value(environment)
     }
 }

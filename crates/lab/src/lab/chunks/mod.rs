@@ -43,6 +43,9 @@ pub use writer::ChunkWriter;
 
 use super::LoadError;
 
+#[doc(hidden)]
+pub use crate::deprecated::lab_chunks::*;
+
 /// How many bytes of a chunk's SHA-256 digest are used as its name.
 const KEY_BYTES: usize = 16;
 
@@ -72,7 +75,7 @@ impl From<&str> for ChunkKey {
 
 /// References to the data that was detached from one HSM.
 #[derive(Clone, Debug, Default, PartialEq, Eq, Serialize, Deserialize)]
-pub struct DeviceChunks {
+pub struct HsmChunks {
     /// The newest sealed chunk of the audit log.
     #[serde(default, skip_serializing_if = "Option::is_none")]
     pub log: Option<ChunkKey>,
@@ -87,7 +90,7 @@ pub struct DeviceChunks {
     pub keys: Option<(ChunkKey, KeyCounts)>,
 }
 
-impl DeviceChunks {
+impl HsmChunks {
     /// Returns the names of the user pages and the key index.
     pub fn users_and_keys(&self) -> impl Iterator<Item = &ChunkKey> {
         self.users
@@ -106,7 +109,7 @@ impl DeviceChunks {
 pub struct AccountChunks {
     /// The initial contents of each HSM that's still being created.
     #[serde(default, skip_serializing_if = "Vec::is_empty")]
-    pub pending: Vec<DeviceChunks>,
+    pub pending: Vec<HsmChunks>,
     /// The backup list and a summary of it, or `None` if there are no backups.
     #[serde(default, skip_serializing_if = "Option::is_none")]
     pub backups: Option<(ChunkKey, BackupSummary)>,
@@ -122,7 +125,7 @@ impl AccountChunks {
     pub fn roots(&self) -> impl Iterator<Item = &ChunkKey> {
         self.pending
             .iter()
-            .flat_map(DeviceChunks::roots)
+            .flat_map(HsmChunks::roots)
             .chain(self.backup_list())
     }
 }
@@ -153,7 +156,7 @@ struct KeyIndex {
 #[derive(Serialize, Deserialize)]
 struct BackupChunk<C> {
     #[serde(rename = "devices")]
-    hsms: Vec<DeviceChunks>,
+    hsms: Vec<HsmChunks>,
     cluster: C,
 }
 
@@ -213,7 +216,7 @@ pub fn references(key: &ChunkKey, text: &str) -> Result<Vec<ChunkKey>, LoadError
         Ok(backup
             .hsms
             .iter()
-            .flat_map(DeviceChunks::roots)
+            .flat_map(HsmChunks::roots)
             .cloned()
             .collect())
     } else if text.starts_with(r#"{"backups":"#) {
@@ -252,7 +255,7 @@ fn parse<T: DeserializeOwned>(key: &ChunkKey, text: &str) -> Result<T, LoadError
 }
 
 fn corrupted() -> LoadError {
-    LoadError::Damaged(
+    LoadError::Corrupted(
         "some of its audit records, users, keys, or backups are missing or corrupted".to_owned(),
     )
 }

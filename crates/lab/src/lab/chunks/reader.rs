@@ -11,7 +11,7 @@ use dojo_cluster::{
 use serde::de::DeserializeOwned;
 
 use super::{
-    AccountChunks, BackupChunk, BackupListChunk, ChunkKey, DeviceChunks, KeyIndex, KeyPage,
+    AccountChunks, BackupChunk, BackupListChunk, ChunkKey, HsmChunks, KeyIndex, KeyPage,
     LinkedLogChunk, UserPage, corrupted, parse, references,
 };
 use crate::lab::LoadError;
@@ -41,12 +41,12 @@ pub trait ChunkSource {
         summary: BackupSummary,
     ) -> Result<BackupList, LoadError>;
 
-    /// Reverses [`ChunkWriter::detach_device`](super::ChunkWriter::detach_device) for each HSM, in
+    /// Reverses [`ChunkWriter::detach_hsm`](super::ChunkWriter::detach_hsm) for each HSM, in
     /// the same order.
-    fn attach_devices<'a>(
+    fn attach_hsms<'a>(
         &mut self,
         hsms: impl Iterator<Item = &'a mut Hsm>,
-        chunks: &[DeviceChunks],
+        chunks: &[HsmChunks],
     ) -> Result<(), LoadError> {
         for (hsm, chunks) in pair_up(hsms, chunks)? {
             hsm.attach_sealed(self.log(chunks.log.as_ref(), chunks.log_chunks)?);
@@ -73,7 +73,7 @@ pub trait ChunkSource {
                 Err(corrupted())
             };
         };
-        self.attach_devices(account.pending_devices_mut(), &chunks.pending)?;
+        self.attach_hsms(account.pending_snapshots_mut(), &chunks.pending)?;
         if let Some((key, summary)) = &chunks.backups {
             account.backups = self.backup_list(key, *summary)?;
         }
@@ -177,7 +177,7 @@ impl<'a> ChunkReader<'a> {
     pub fn backup(&mut self, key: &ChunkKey) -> Result<Lazy<Cluster>, LoadError> {
         if !self.backups.contains_key(key) {
             let BackupChunk { hsms, mut cluster } = self.read::<BackupChunk<Cluster>>(key)?;
-            self.attach_devices(cluster.devices_mut(), &hsms)?;
+            self.attach_hsms(cluster.hsms_mut(), &hsms)?;
             let contents = Lazy::new(cluster);
             contents.set_digest(key.as_str());
             self.backups.insert(key.clone(), contents);

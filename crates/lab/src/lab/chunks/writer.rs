@@ -14,7 +14,7 @@ use dojo_cluster::{
 };
 
 use super::{
-    AccountChunks, BackupChunk, BackupListChunk, ChunkKey, ChunkReader, DeviceChunks, KeyIndex,
+    AccountChunks, BackupChunk, BackupListChunk, ChunkKey, ChunkReader, HsmChunks, KeyIndex,
     KeyPage, LinkedLogChunk, UserPage, reachable,
 };
 use crate::lab::LoadError;
@@ -79,7 +79,7 @@ impl ChunkWriter {
     }
 
     /// Caches the pages that `reader` has parsed, so that the next save recognizes unchanged ones.
-    pub fn learn_pages(&mut self, reader: &ChunkReader<'_>) {
+    pub fn cache_pages(&mut self, reader: &ChunkReader<'_>) {
         for (key, page) in &reader.user_pages {
             self.user_pages.insert(key, page);
         }
@@ -107,12 +107,12 @@ impl ChunkWriter {
 
     /// Moves an HSM's sealed audit records and its keys into chunks. Users are moved too if they
     /// don't fit on one page.
-    pub fn detach_device(&mut self, hsm: &mut Hsm) -> DeviceChunks {
+    pub fn detach_hsm(&mut self, hsm: &mut Hsm) -> HsmChunks {
         let log = hsm.detach_sealed();
-        let mut chunks = DeviceChunks {
+        let mut chunks = HsmChunks {
             log: self.add_log(&log),
             log_chunks: log.len(),
-            ..DeviceChunks::default()
+            ..HsmChunks::default()
         };
         if hsm.users().len() > PAGE_SIZE as usize {
             chunks.users = user_pages(&hsm.detach_users())
@@ -131,8 +131,8 @@ impl ChunkWriter {
         let backups = std::mem::take(&mut account.backups);
         AccountChunks {
             pending: account
-                .pending_devices_mut()
-                .map(|hsm| self.detach_device(hsm))
+                .pending_snapshots_mut()
+                .map(|hsm| self.detach_hsm(hsm))
                 .collect(),
             backups: (!backups.is_empty()).then(|| (self.backup_list(&backups), backups.summary())),
         }
@@ -190,11 +190,8 @@ impl ChunkWriter {
             return key;
         }
         let mut cluster = contents.get().clone();
-        let hsms: Vec<_> = cluster
-            .devices_mut()
-            .map(|hsm| self.detach_device(hsm))
-            .collect();
-        let references = hsms.iter().flat_map(DeviceChunks::roots).cloned().collect();
+        let hsms: Vec<_> = cluster.hsms_mut().map(|hsm| self.detach_hsm(hsm)).collect();
+        let references = hsms.iter().flat_map(HsmChunks::roots).cloned().collect();
         self.add_branch(
             contents,
             Branch {
@@ -254,7 +251,7 @@ impl ChunkWriter {
     ///
     /// # Errors
     /// Fails if `text` doesn't match `key` or isn't a log chunk.
-    pub fn learn(&mut self, key: &ChunkKey, text: &str) -> Result<(), LoadError> {
+    pub fn cache_log_chunk(&mut self, key: &ChunkKey, text: &str) -> Result<(), LoadError> {
         LinkedLogChunk::read(key, text).map(|linked| self.cache_log(key, linked))
     }
 
@@ -272,7 +269,7 @@ impl ChunkWriter {
                     &key,
                     LinkedLogChunk {
                         previous: None,
-                        events: AuditChunk::absent(),
+                        events: AuditChunk::placeholder(),
                     },
                 );
             }
@@ -280,7 +277,7 @@ impl ChunkWriter {
             log.push(events);
             next = previous;
         }
-        log.resize(count, AuditChunk::absent());
+        log.resize(count, AuditChunk::placeholder());
         log.reverse();
         log
     }

@@ -20,12 +20,12 @@ use dojo_base::{
 use serde::{Deserialize, Serialize, Serializer};
 
 use super::{
-    context::Stage,
+    context::PipelineStage,
     process::{Processes, SavedProcess},
     program::{Program, SavedProgram},
     streams::{Pipes, Sink, Streams},
 };
-use crate::{Extension, Installed, World, system::machine::MachineId};
+use crate::{Extension, InstalledProgram, World, system::machine::MachineId};
 
 /// The kind of program at the root of a session.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, Serialize, Deserialize)]
@@ -128,16 +128,16 @@ impl Session {
     ///
     /// The front end serves the program's [file requests](Waiting::File). The real computer's
     /// permissions already apply to those, so the program runs as root on the emulated instance.
-    pub fn alone(
+    pub fn standalone(
         number: u32,
-        program: &'static Installed,
+        program: &'static InstalledProgram,
         arguments: &[String],
         derived: Value,
         world: &mut dyn World,
         console: &mut Console,
     ) -> Self {
         let mut session = Self::new(number, FirstProgram::Standalone, derived);
-        let stage = Stage {
+        let stage = PipelineStage {
             program: Program::new(program),
             arguments: arguments.to_vec(),
             user: None,
@@ -168,7 +168,7 @@ impl Session {
 
     /// Sends the editor's unsaved text to the program that opened it. Does nothing if no editor is
     /// open.
-    pub fn keep_draft(&mut self, text: String, world: &mut dyn World) {
+    pub fn store_draft(&mut self, text: String, world: &mut dyn World) {
         if let Some(Waiting::Editor(_)) = self.waiting(world)
             && let Some(editor) = self.processes.foreground()
         {
@@ -227,7 +227,7 @@ impl Session {
     }
 
     /// Delivers the result of a file request that the front end served to the foreground process.
-    pub fn file(
+    pub fn deliver_file(
         &mut self,
         result: Result<Vec<u8>, FileFailure>,
         world: &mut dyn World,
@@ -240,7 +240,7 @@ impl Session {
 
     /// Delivers a job's output to the first process that's waiting for an identical job. Jobs are
     /// deterministic, so it doesn't matter which process requested this one.
-    pub fn job(
+    pub fn deliver_job_output(
         &mut self,
         job: &Job,
         output: JobOutput,
@@ -262,7 +262,7 @@ impl Session {
     /// A session with a shell normally serves a request right after the event that causes it, so no
     /// input would ever complete this one.
     pub fn serve_files(&mut self, world: &mut dyn World) {
-        if matches!(self.waiting(world), Some(Waiting::File(_))) && !self.has_no_shell() {
+        if matches!(self.waiting(world), Some(Waiting::File(_))) && !self.is_standalone() {
             self.run(world, &mut Console::default());
         }
     }

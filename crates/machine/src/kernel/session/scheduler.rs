@@ -13,7 +13,7 @@ use crate::{
     World,
     files::Path,
     kernel::{
-        context::{Launch, ProgramContext, Stage, Variables},
+        context::{Launch, PipelineStage, ProgramContext, Variables},
         process::{PendingEvent, Process, ProcessId},
         program::Program,
         streams::{PipeId, Source, Streams},
@@ -64,7 +64,7 @@ pub(super) enum Action {
 pub(super) struct Location {
     pub machine: MachineId,
     pub user: String,
-    pub folder: Path,
+    pub directory: Path,
 }
 
 /// The result of delivering an event, including what the program left in its context.
@@ -160,7 +160,7 @@ impl Session {
         let waiting = process.program.interactive().waiting(view);
         match (waiting, process.streams.input) {
             (Waiting::Turn, _) => Some(Action::Turn),
-            (Waiting::File(_), _) if !self.has_no_shell() => Some(Action::ServeFile),
+            (Waiting::File(_), _) if !self.is_standalone() => Some(Action::ServeFile),
             (Waiting::Line(_), Source::Pipe(pipe)) => self.pipe_action(pipe, Action::ReadLine),
             (Waiting::Input, Source::Pipe(pipe)) => self.pipe_action(pipe, Action::ReadBytes),
             _ => None,
@@ -208,7 +208,7 @@ impl Session {
         let event = match action {
             Action::DeliverPending => match self.processes.0[index].pending_event.take()? {
                 PendingEvent::Started(arguments) => Event::Started(arguments),
-                PendingEvent::ChildrenExited(status) => Event::ProgramsEnded(status),
+                PendingEvent::ChildrenExited(status) => Event::ChildrenExited(status),
             },
             Action::Turn => Event::Time,
             Action::Refill => {
@@ -248,7 +248,7 @@ impl Session {
                 let location = self.location(id, world);
                 let now = world.now();
                 let machine = world.machine_mut(location.machine);
-                Event::File(machine.serve(request, &location.folder, &location.user, now))
+                Event::File(machine.serve(request, &location.directory, &location.user, now))
             }
         };
         Some(event)
@@ -266,11 +266,11 @@ impl Session {
         let result = self.with_context(id, world, console, |program, context| {
             let mut outcome = program.handle(event, context);
             if context.disk_is_full && program.as_shell().is_none() {
-                context.error_line(&format!(
+                context.print_error_line(&format!(
                     "{}: write error: No space left on device",
                     program.name()
                 ));
-                outcome = Outcome::Ended(1);
+                outcome = Outcome::Exited(1);
                 context.launch = None;
             }
             StepResult {
@@ -288,7 +288,9 @@ impl Session {
             Some(Launch::Programs(stages)) => {
                 if self.processes.0.len() + stages.len() > PROCESSES_MAX {
                     self.with_context(id, world, console, |_, context| {
-                        context.error_line("-bash: fork: retry: Resource temporarily unavailable");
+                        context.print_error_line(
+                            "-bash: fork: retry: Resource temporarily unavailable",
+                        );
                     });
                     self.queue_event(id, PendingEvent::ChildrenExited(CANNOT_FORK));
                 } else {
@@ -300,7 +302,7 @@ impl Session {
                 self.log_in(parent, machine, world, console);
             }
             None => match result.outcome {
-                Outcome::Ended(status) => self.exit(id, status, world, console),
+                Outcome::Exited(status) => self.exit(id, status, world, console),
                 Outcome::Running if result.broken_pipe => {
                     self.exit(id, BROKEN_PIPE, world, console);
                 }
@@ -330,11 +332,11 @@ impl Session {
             session: self.number,
             machine: location.machine,
             user: location.user,
-            folder: location.folder,
+            directory: location.directory,
             shell_prefix: self
                 .processes
                 .shell_of(id)
-                .map(Shell::speaker)
+                .map(Shell::error_prefix)
                 .unwrap_or_default(),
             streams: std::mem::take(&mut self.processes.0[index].streams),
             pipes_with_writers: self
@@ -363,7 +365,7 @@ impl Session {
     pub(super) fn start(
         &mut self,
         parent: Option<ProcessId>,
-        stages: Vec<Stage>,
+        stages: Vec<PipelineStage>,
         clear_env: bool,
         world: &dyn World,
     ) {
@@ -429,7 +431,7 @@ impl Session {
             return Location {
                 machine: MachineId::Instance,
                 user: "root".to_owned(),
-                folder: world.machine(MachineId::Instance).home.clone(),
+                directory: world.machine(MachineId::Instance).home.clone(),
             };
         };
 
@@ -441,7 +443,7 @@ impl Session {
         Location {
             machine: machine.id,
             user: user.unwrap_or_else(|| machine.user.clone()),
-            folder: shell.folder().clone(),
+            directory: shell.directory().clone(),
         }
     }
 
@@ -500,7 +502,7 @@ impl Session {
                 self.queue_event(parent, PendingEvent::ChildrenExited(status));
             }
         } else {
-            console.ask(Effect::Exit(status));
+            console.emit(Effect::Exit(status));
             self.processes = self
                 .reopened(world)
                 .map(|session| session.processes)

@@ -5,7 +5,7 @@ use std::any::Any;
 
 use dojo_base::{
     clock::LabTime,
-    console::{Editing, Prompt},
+    console::{EditRequest, Prompt},
     crypto::Job,
     program::{InputKind, Waiting},
     text::Text,
@@ -81,7 +81,7 @@ impl Session {
     }
 
     /// Returns the file that a program has asked the front end to edit, if any.
-    pub fn editing(&self, world: &dyn World) -> Option<Editing> {
+    pub fn edit_request(&self, world: &dyn World) -> Option<EditRequest> {
         let Some(Waiting::Editor(path)) = self.waiting(world) else {
             return None;
         };
@@ -89,8 +89,8 @@ impl Session {
         let machine = world.machine(self.location(editor.id, world).machine);
 
         // A file that doesn't exist yet starts out empty.
-        let bytes = machine.bytes(&path).unwrap_or_default();
-        Some(Editing {
+        let bytes = machine.read_file(&path).unwrap_or_default();
+        Some(EditRequest {
             path,
             text: String::from_utf8_lossy(bytes).into_owned(),
             draft: editor.program.interactive().draft().map(str::to_owned),
@@ -115,7 +115,7 @@ impl Session {
 
     /// Returns when to call [`Session::tick`], or `None` if the session is waiting for something
     /// other than time.
-    pub fn due(&self, world: &dyn World) -> Option<LabTime> {
+    pub fn wake_time(&self, world: &dyn World) -> Option<LabTime> {
         match self.waiting(world)? {
             Waiting::Time(time) => Some(time),
             _ => None,
@@ -165,10 +165,10 @@ impl Session {
     }
 
     /// Returns the shell's working directory, or `None` if the foreground program isn't a shell.
-    pub fn folder(&self, world: &dyn World) -> Option<String> {
+    pub fn directory(&self, world: &dyn World) -> Option<String> {
         let shell = self.foreground_program()?.as_shell()?;
         let style = world.machine(shell.machine()).files.style();
-        Some(style.display(shell.folder()))
+        Some(style.display(shell.directory()))
     }
 
     /// Returns the foreground program's state if it has type `T`.
@@ -177,7 +177,7 @@ impl Session {
     }
 
     /// Returns `true` if the session was created to run a single program without a shell.
-    pub fn has_no_shell(&self) -> bool {
+    pub fn is_standalone(&self) -> bool {
         self.first == FirstProgram::Standalone
     }
 
@@ -204,7 +204,7 @@ impl Session {
         let passwords = match self.reader(world).and_then(|id| self.processes.get(id)) {
             Some(reader) => {
                 let view = self.view(reader, world);
-                reader.program.interactive().passwords(line, view)
+                reader.program.interactive().password_ranges(line, view)
             }
             None => Vec::new(),
         };
@@ -213,12 +213,12 @@ impl Session {
 
     /// Returns `line` in a form that's safe to store in a recording and has the same effect when
     /// it's replayed.
-    pub fn recorded(&self, line: &str, world: &dyn World) -> String {
+    pub fn line_to_record(&self, line: &str, world: &dyn World) -> String {
         let Some(reader) = self.reader(world).and_then(|id| self.processes.get(id)) else {
             return line.to_owned();
         };
         let view = self.view(reader, world);
-        let replacement = reader.program.interactive().recorded(line, view);
+        let replacement = reader.program.interactive().line_to_record(line, view);
         replacement.unwrap_or_else(|| line.to_owned())
     }
 

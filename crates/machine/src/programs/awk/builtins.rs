@@ -191,14 +191,14 @@ fn format_values(format: &str, values: &[Value]) -> EvalResult<String> {
             continue;
         }
 
-        let (conversion, after_spec) = Conversion::read(spec, || {
+        let (conversion, after_spec) = Conversion::parse(spec, || {
             values.next().map_or(0, |value| value.to_number() as i64)
         });
         if conversion.is_too_wide() {
             return Err(OUT_OF_MEMORY);
         }
         rest = after_spec;
-        if !"cdeEfFgGiosuxX".contains(conversion.letter) {
+        if !"cdeEfFgGiosuxX".contains(conversion.specifier) {
             output += &format!("%{}", &spec[..spec.len() - rest.len()]);
             continue;
         }
@@ -220,13 +220,16 @@ fn format_values(format: &str, values: &[Value]) -> EvalResult<String> {
 }
 
 fn format_value(mut conversion: Conversion, value: &Value) -> String {
-    match (conversion.letter, value) {
-        ('d' | 'i' | 'u' | 'x' | 'X' | 'o', value) => conversion.integer(value.to_number() as i64),
-        ('f' | 'F', value) => conversion.decimal((value.to_number() * decimal::ONE as f64) as i128),
-        ('c', Value::Number(code)) => {
-            conversion.text(&char::from_u32(*code as u32).map_or_else(String::new, String::from))
+    match (conversion.specifier, value) {
+        ('d' | 'i' | 'u' | 'x' | 'X' | 'o', value) => {
+            conversion.format_integer(value.to_number() as i64)
         }
-        ('c', value) => conversion.text(&value.to_text().chars().take(1).collect::<String>()),
+        ('f' | 'F', value) => {
+            conversion.format_decimal((value.to_number() * decimal::ONE as f64) as i128)
+        }
+        ('c', Value::Number(code)) => conversion
+            .format_str(&char::from_u32(*code as u32).map_or_else(String::new, String::from)),
+        ('c', value) => conversion.format_str(&value.to_text().chars().take(1).collect::<String>()),
         (letter @ ('e' | 'E' | 'g' | 'G'), value) => {
             // Take the precision so that it doesn't also truncate the formatted string.
             let precision = conversion.precision.take().unwrap_or(DEFAULT_PRECISION);
@@ -238,8 +241,8 @@ fn format_value(mut conversion: Conversion, value: &Value) -> String {
             if letter.is_ascii_uppercase() {
                 formatted = formatted.to_uppercase();
             }
-            conversion.text(&formatted)
+            conversion.format_str(&formatted)
         }
-        (_, value) => conversion.text(&value.to_text()),
+        (_, value) => conversion.format_str(&value.to_text()),
     }
 }

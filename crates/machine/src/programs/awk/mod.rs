@@ -26,7 +26,7 @@ use crate::{
     files::FileError,
     kernel::context::ProgramContext,
     support::{
-        escapes::{Reader, unescape},
+        escapes::{EscapeDialect, unescape},
         filter::{Filter, Wants},
         options::{parse, value},
         wording,
@@ -86,7 +86,7 @@ impl Filter for Awk {
         let options = parse(Self::NAME, arguments, &supported, "befW", context)?;
         let mut operands = options.operands;
         if operands.is_empty() {
-            context.error_line(
+            context.print_error_line(
                 "Usage: awk [POSIX or GNU style options] -f progfile [--] file ...\n\
                  Usage: awk [POSIX or GNU style options] [--] 'program' file ...",
             );
@@ -98,7 +98,7 @@ impl Filter for Awk {
             .map_err(|error| self.report_parse_error(&error, context))?;
 
         self.init_special_variables(&operands, context);
-        for (letter, argument) in options.given {
+        for (letter, argument) in options.occurrences {
             let assignment = if letter == 'F' {
                 format!("FS={argument}")
             } else {
@@ -127,7 +127,7 @@ impl Filter for Awk {
         }
     }
 
-    fn begin(&mut self, file: Option<&str>, _context: &mut ProgramContext) {
+    fn start_input(&mut self, file: Option<&str>, _context: &mut ProgramContext) {
         self.variables
             .insert("FILENAME".into(), Value::String(file.unwrap_or("").into()));
         self.variables.insert("FNR".into(), Value::Number(0.0));
@@ -137,7 +137,7 @@ impl Filter for Awk {
         true
     }
 
-    fn take(&mut self, bytes: &[u8], context: &mut ProgramContext) -> Wants {
+    fn process(&mut self, bytes: &[u8], context: &mut ProgramContext) -> Wants {
         let text = String::from_utf8_lossy(bytes);
         if &*self.variable("RS").to_text() == "\n" {
             self.process_records(text.lines().collect(), context);
@@ -150,11 +150,11 @@ impl Filter for Awk {
         if self.exit_status.is_some() {
             Wants::Nothing
         } else {
-            Wants::More
+            Wants::MoreInput
         }
     }
 
-    fn end(&mut self, context: &mut ProgramContext) {
+    fn end_input(&mut self, context: &mut ProgramContext) {
         let text = std::mem::take(&mut self.pending_input);
         if text.is_empty() {
             return;
@@ -174,7 +174,7 @@ impl Filter for Awk {
         self.process_records(records, context);
     }
 
-    fn takes_operand(&mut self, operand: &str) -> bool {
+    fn handle_operand(&mut self, operand: &str) -> bool {
         if !is_assignment(operand) {
             return false;
         }
@@ -190,10 +190,10 @@ impl Filter for Awk {
         self.exit_status.unwrap_or(0)
     }
 
-    fn complaint(&self, file: &str, error: FileError) -> (String, i32) {
+    fn read_error(&self, file: &str, error: FileError) -> (String, i32) {
         let message = format!(
             "cmd. line:1: fatal: cannot open file `{file}' for reading ({})",
-            wording::linux(error)
+            wording::linux_error(error)
         );
         (message, EXIT_FATAL)
     }
@@ -238,7 +238,8 @@ impl Awk {
     /// Applies a command-line assignment such as `FS=:`, expanding any escapes in the value.
     fn assign(&mut self, assignment: &str) {
         let (name, escaped) = assignment.split_once('=').unwrap_or((assignment, ""));
-        let text = String::from_utf8_lossy(&unescape(escaped, Reader::Code).0).into_owned();
+        let text =
+            String::from_utf8_lossy(&unescape(escaped, EscapeDialect::Format).0).into_owned();
         self.variables.insert(name.into(), Value::StrNum(text));
     }
 
@@ -291,10 +292,10 @@ impl Awk {
 
         let prefix = format!("awk: cmd. line:{line_number}: ");
         let padding = " ".repeat(offset - line_start);
-        context.error_line(&format!(
+        context.print_error_line(&format!(
             "{prefix}{source_line}\n{prefix}{padding}^ {message}"
         ));
-        context.refuse(Self::NAME, "usage");
+        context.report_rejection(Self::NAME, "usage");
         1
     }
 
@@ -330,7 +331,7 @@ impl Awk {
                         if file.is_empty() { "-" } else { &file }
                     ),
                 };
-                context.error_line(&format!("awk: cmd. line:1: {location}fatal: {message}"));
+                context.print_error_line(&format!("awk: cmd. line:1: {location}fatal: {message}"));
 
                 self.exit_status = Some(EXIT_FATAL);
                 // Discard the program so that its `END` rules don't run.

@@ -7,8 +7,8 @@ use super::{
     value::leading_number,
 };
 use crate::support::{
-    escapes::{Reader, unescape},
-    expression::{Syntax, Wrong, compile, translate},
+    escapes::{EscapeDialect, unescape},
+    expression::{PatternError, Syntax, compile, translate},
 };
 
 pub enum ParseError {
@@ -651,7 +651,7 @@ impl<'a> Parser<'a> {
                 }
             }
             Some('"') => self.delimited('"').map(|text| {
-                let (text, _) = unescape(&text, Reader::Code);
+                let (text, _) = unescape(&text, EscapeDialect::Format);
                 Expression::String(String::from_utf8_lossy(&text).into_owned())
             }),
             Some('/') => {
@@ -770,10 +770,10 @@ pub fn compile_regex(pattern: &str) -> ParseResult<Regex> {
     translate(&unescaped, Syntax::Extended)
         .and_then(|translated| compile(&translated, false))
         .map_err(|error| match error {
-            Wrong::Invalid(message) => ParseError::Unsupported(format!(
+            PatternError::Invalid(message) => ParseError::Unsupported(format!(
                 "how awk handles an invalid regular expression ({message})"
             )),
-            Wrong::Unsupported => {
+            PatternError::Unsupported => {
                 ParseError::Unsupported(r"awk backreferences such as \1".to_owned())
             }
         })

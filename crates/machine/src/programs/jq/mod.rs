@@ -102,11 +102,11 @@ impl Filter for Jq {
         Ok(files)
     }
 
-    fn begin(&mut self, file: Option<&str>, _context: &mut ProgramContext) {
+    fn start_input(&mut self, file: Option<&str>, _context: &mut ProgramContext) {
         self.file = file.unwrap_or("<stdin>").into();
     }
 
-    fn take(&mut self, bytes: &[u8], context: &mut ProgramContext) -> Wants {
+    fn process(&mut self, bytes: &[u8], context: &mut ProgramContext) -> Wants {
         self.pending_input += &String::from_utf8_lossy(bytes);
         if self.pending_input.len() > MAX_INPUT_LEN {
             self.status = self.report_error(Unwind::OutOfMemory, "", context);
@@ -115,7 +115,7 @@ impl Filter for Jq {
 
         // `--slurp` needs all of the input before the filter can run.
         if self.has_flag('s') {
-            Wants::More
+            Wants::MoreInput
         } else {
             self.process_input(false, context)
         }
@@ -132,12 +132,12 @@ impl Filter for Jq {
         }
     }
 
-    fn complaint(&self, file: &str, error: FileError) -> (String, i32) {
+    fn read_error(&self, file: &str, error: FileError) -> (String, i32) {
         let message = match error {
-            FileError::IsAFolder => String::new(),
+            FileError::IsADirectory => String::new(),
             error => format!(
                 "error: Could not open file {file}: {}",
-                wording::linux(error)
+                wording::linux_error(error)
             ),
         };
         (message, EXIT_USAGE)
@@ -246,7 +246,7 @@ impl Jq {
                 }
                 Err(ReadError::Incomplete) => break,
                 Err(ReadError::Syntax(message)) => {
-                    context.error_line(&format!("parse error: {message}"));
+                    context.print_error_line(&format!("parse error: {message}"));
                     self.status = EXIT_NO_JSON;
                     return Wants::Nothing;
                 }
@@ -259,7 +259,7 @@ impl Jq {
 
         self.position = (reader.position.line, reader.position.column);
         self.pending_input = reader.rest.into();
-        Wants::More
+        Wants::MoreInput
     }
 
     /// Runs the filter on `value` and prints the results. `location` identifies the value in error
@@ -304,7 +304,7 @@ impl Jq {
     /// empty if the filter wasn't running on an input value, as with a syntax error.
     fn report_error(&self, unwind: Unwind, location: &str, context: &mut ProgramContext) -> i32 {
         let report_compile_error = |message: String, context: &mut ProgramContext| {
-            context.error_line(&format!("jq: error: {message}\njq: 1 compile error"));
+            context.print_error_line(&format!("jq: error: {message}\njq: 1 compile error"));
             EXIT_COMPILE_ERROR
         };
         let source = self.filter_source();
@@ -324,22 +324,22 @@ impl Jq {
                 report_compile_error(message, context)
             }
             Unwind::Error(Value::String(message)) => {
-                context.error_line(&format!("jq: error (at {location}): {message}"));
+                context.print_error_line(&format!("jq: error (at {location}): {message}"));
                 EXIT_RUNTIME_ERROR
             }
             Unwind::Error(value) => {
                 let value = to_json(&value, COMPACT);
-                context.error_line(&format!(
+                context.print_error_line(&format!(
                     "jq: error (at {location}) (not a string): {value}"
                 ));
                 EXIT_RUNTIME_ERROR
             }
             Unwind::OutOfMemory => {
-                context.error_line("error: cannot allocate memory");
+                context.print_error_line("error: cannot allocate memory");
                 EXIT_ABORTED
             }
             Unwind::Break(_) | Unwind::Aborted => {
-                context.error_line(&format!("jq: error (at {location}): break"));
+                context.print_error_line(&format!("jq: error (at {location}): break"));
                 EXIT_RUNTIME_ERROR
             }
         }
@@ -348,7 +348,7 @@ impl Jq {
 
 /// Prints `message` with a pointer to jq's help, and returns the exit status.
 fn report_usage_error(message: &str, context: &mut ProgramContext) -> i32 {
-    context.error_line(&format!(
+    context.print_error_line(&format!(
         "jq: {message}\n\
          Use jq --help for help with command-line options,\n\
          or see the jq manpage, or online docs  at https://stedolan.github.io/jq"

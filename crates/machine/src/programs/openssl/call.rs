@@ -8,7 +8,7 @@ use std::collections::BTreeMap;
 use dojo_base::{
     bytes::Bytes,
     clock::LabTime,
-    crypto::{Job, JobOutput, Search},
+    crypto::{Job, JobOutput, RsaKeySearch},
     event::ToolEvent,
     replay::{self, Replay},
     versions::OpenSsl,
@@ -64,7 +64,7 @@ pub(super) struct Progress {
     /// When the command started. This also seeds its random bytes.
     pub started: LabTime,
     /// The state of the search for a new RSA key's primes, which takes several jobs.
-    pub search: Option<Search>,
+    pub search: Option<RsaKeySearch>,
     /// The new RSA key, once the search has finished.
     pub key: Option<Bytes>,
     pub input: BufferedInput,
@@ -166,13 +166,13 @@ impl<'a, 'b> Call<'a, 'b> {
         let stop = self.fail(lines);
         self.context
             .console
-            .report(ToolEvent::refused("openssl", self.name, reason));
+            .report(ToolEvent::rejected("openssl", self.name, reason));
         stop
     }
 
     /// Like [`Self::fail`], but also reports a usage error event.
     pub fn usage_error(&mut self, message: &str) -> Stop {
-        self.context.refuse("openssl", "usage");
+        self.context.report_rejection("openssl", "usage");
         self.fail(message)
     }
 
@@ -196,7 +196,7 @@ impl<'a, 'b> Call<'a, 'b> {
         let is_v3 = self.is_v3();
         for line in lines.split('\n') {
             if !(is_v3 && line.starts_with(messages::THREAD_ID)) {
-                self.context.error_line(line);
+                self.context.print_error_line(line);
             }
         }
     }
@@ -260,7 +260,7 @@ impl<'a, 'b> Call<'a, 'b> {
         file: &str,
         v1_error: impl FnOnce(&str, FileError) -> String,
     ) -> Result<Sink, Stop> {
-        self.context.open(file, false).map_err(|error| {
+        self.context.open_output(file, false).map_err(|error| {
             if self.is_v3() {
                 self.fail(&version_3::open_error(file, "writing", error))
             } else {
@@ -326,7 +326,7 @@ impl<'a, 'b> Call<'a, 'b> {
         if self.progress.input_has_ended {
             Ok(self.progress.input.bytes.0.clone())
         } else {
-            Err(Stop::Waits(Need::Input))
+            Err(Stop::Waiting(Need::Input))
         }
     }
 
@@ -334,7 +334,7 @@ impl<'a, 'b> Call<'a, 'b> {
     pub fn job(&mut self, job: Job) -> Result<JobOutput, Stop> {
         self.jobs
             .take(|(finished, output)| (*finished == job).then(|| output.clone()))
-            .ok_or(Stop::Waits(Need::Job(job)))
+            .ok_or(Stop::Waiting(Need::Job(job)))
     }
 
     /// Derives pseudo-random bytes from `label` and the command's start time, so that every replay
@@ -355,12 +355,12 @@ impl<'a, 'b> Call<'a, 'b> {
             .progress
             .search
             .clone()
-            .unwrap_or_else(|| Search::new(bits, self.random_bytes("key")));
-        Err(Stop::Waits(Need::Job(Job::Search(search))))
+            .unwrap_or_else(|| RsaKeySearch::new(bits, self.random_bytes("key")));
+        Err(Stop::Waiting(Need::Job(Job::Search(search))))
     }
 
     /// Returns the next recorded reply, or waits for `need` if there isn't one.
     pub fn next_reply(&mut self, need: Need) -> Result<Reply, Stop> {
-        self.replies.take(Some).cloned().ok_or(Stop::Waits(need))
+        self.replies.take(Some).cloned().ok_or(Stop::Waiting(need))
     }
 }

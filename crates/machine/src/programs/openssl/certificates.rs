@@ -7,8 +7,8 @@ use dojo_base::{
     SIMULATOR,
     bytes::Bytes,
     crypto::x509::{
-        Answer, CERTIFICATES_MAX, Certificate, Extension, Issuance, KEY_USAGES, Kind, Name, Task,
-        Template,
+        CERTIFICATES_MAX, Certificate, Extension, Issuance, KEY_USAGES, Kind, Name, Task,
+        TaskOutput, Template,
     },
     event::ToolEvent,
 };
@@ -53,7 +53,7 @@ impl Call<'_, '_> {
         let contents = match file.map(|file| self.read(file)) {
             None => self.input()?,
             Some(Ok(bytes)) => bytes,
-            Some(Err(FileError::IsAFolder)) => Vec::new(),
+            Some(Err(FileError::IsADirectory)) => Vec::new(),
             Some(Err(error)) => return Ok(Err(error)),
         };
 
@@ -73,8 +73,8 @@ impl Call<'_, '_> {
             kind,
             is_pem,
         };
-        let output = self.job(task.job())?;
-        Ok(Ok(Answer::certificates(&output)))
+        let output = self.job(task.into_job())?;
+        Ok(Ok(TaskOutput::certificates(&output)))
     }
 
     /// Reads the first certificate in a file. `name` is how OpenSSL 1.0.2 refers to it in error
@@ -137,7 +137,7 @@ impl Call<'_, '_> {
             (Ok(None), false) if is_req => format!("unable to load X509 request\n{no_start_line}"),
             (Ok(None), false) => no_start_line,
             (Err(error), false) if is_req => messages::open_error_with_summary(file, "r", error),
-            (Err(error), false) => format!("{file}: {}", wording::linux(error)),
+            (Err(error), false) => format!("{file}: {}", wording::linux_error(error)),
         };
         Err(self.reject("no-request", &message))
     }
@@ -175,8 +175,8 @@ impl Call<'_, '_> {
 
     /// Signs a certificate or CSR. A template that can't be signed is reported as unsupported.
     pub fn sign(&mut self, template: Template) -> Result<Certificate, Stop> {
-        let output = self.job(Task::Sign(Box::new(template)).job())?;
-        Answer::certificates(&output)
+        let output = self.job(Task::Sign(Box::new(template)).into_job())?;
+        TaskOutput::certificates(&output)
             .pop()
             .ok_or_else(|| self.report_unsupported("with this name, key, serial number or date"))
     }

@@ -3,7 +3,7 @@
 
 use dojo_base::{
     bytes::to_hex,
-    crypto::{Form, KeyKind},
+    crypto::{KeyFormat, KeyKind},
 };
 
 use super::{
@@ -68,7 +68,7 @@ pub(super) fn rsa(call: &mut Call) -> Result<(), Stop> {
     }
 
     call.open_output(options.get("out"), |file, error| {
-        format!("{file}: {}", wording::linux(error))
+        format!("{file}: {}", wording::linux_error(error))
     })?;
     let mut preamble = String::new();
     if options.has("modulus") {
@@ -86,7 +86,7 @@ pub(super) fn rsa(call: &mut Call) -> Result<(), Stop> {
     call.print_stderr("writing RSA key");
     let pem = is_pem(options.get("outform"));
     if is_public || options.has("pubout") {
-        return call.write_key(&preamble, key.bytes, Form::Public { pem });
+        return call.write_key(&preamble, key.bytes, KeyFormat::Public { pem });
     }
 
     let encryption = if pem && (options.has("aes256") || options.has("aes-256-cbc")) {
@@ -130,16 +130,16 @@ pub(super) fn pkey(call: &mut Call) -> Result<(), Stop> {
         return Ok(());
     }
     if is_public || options.has("pubout") {
-        return call.write_key("", key.bytes, Form::Public { pem });
+        return call.write_key("", key.bytes, KeyFormat::Public { pem });
     }
 
     let form = if !pem {
-        Form::Traditional {
+        KeyFormat::Traditional {
             pem: false,
             encryption: None,
         }
     } else if !options.has("aes256") && !options.has("aes-256-cbc") {
-        Form::Pkcs8 { pem: true }
+        KeyFormat::Pkcs8 { pem: true }
     } else if let Some(passphrase) = new_passphrase {
         call.encrypted_pkcs8(passphrase)
     } else {

@@ -40,7 +40,7 @@ impl NameStyle {
 /// Formats a distinguished name on one line.
 pub(super) fn name(name: &Name, style: NameStyle) -> String {
     let mut text = String::new();
-    for rdn in &name.parts {
+    for rdn in &name.rdns {
         for (index, (attribute, value)) in rdn.iter().enumerate() {
             text += match style {
                 NameStyle::Slashes => "/",
@@ -199,7 +199,7 @@ fn serial(bytes: &[u8]) -> String {
 
 /// Formats the body of the `Subject Public Key Info` section.
 fn public_key(certificate: &Certificate, is_v3: bool) -> String {
-    let number = &certificate.number.0;
+    let number = &certificate.public_value.0;
     let exponent = certificate.exponent;
     let indent = " ".repeat(16);
     let ec_key = |bits: u32, curve: &str| {

@@ -2,7 +2,7 @@
 
 use dojo_base::{
     bytes::Bytes,
-    crypto::{self, Encryption, Form, Job, JobOutput, KeyKind, Refusal},
+    crypto::{self, Encryption, Job, JobError, JobOutput, KeyFormat, KeyKind},
 };
 
 use super::{
@@ -82,7 +82,7 @@ impl Call<'_, '_> {
                 is_public,
             })?
         } else {
-            JobOutput::Refused(Refusal::NotAKey)
+            JobOutput::Failed(JobError::NotAKey)
         };
         if let JobOutput::Read { kind, key, modulus } = output {
             return Ok(Key {
@@ -97,7 +97,7 @@ impl Call<'_, '_> {
         } else {
             format!("unable to load {name}")
         };
-        let (reason, details) = if output == JobOutput::Refused(Refusal::WrongPassphrase) {
+        let (reason, details) = if output == JobOutput::Failed(JobError::WrongPassphrase) {
             let details = if self.is_v3() {
                 version_3::error_lines(&version_3::BAD_DECRYPT)
             } else {
@@ -120,7 +120,7 @@ impl Call<'_, '_> {
         match self.read(file) {
             Ok(bytes) => Ok(bytes),
             // OpenSSL can open a directory, but then reads nothing from it.
-            Err(FileError::IsAFolder) => Ok(Vec::new()),
+            Err(FileError::IsADirectory) => Ok(Vec::new()),
             Err(error) if self.is_v3() => {
                 Err(self.fail(&version_3::load_error(source.v3_name(), file, error)))
             }
@@ -156,27 +156,27 @@ impl Call<'_, '_> {
     }
 
     /// Writes `preamble` to the command's output, followed by the key in the given format.
-    pub fn write_key(&mut self, preamble: &str, key: Bytes, form: Form) -> Result<(), Stop> {
+    pub fn write_key(&mut self, preamble: &str, key: Bytes, form: KeyFormat) -> Result<(), Stop> {
         let bytes = self.encode_key(key, form)?;
         self.write(&[preamble.as_bytes(), &bytes].concat());
         Ok(())
     }
 
     /// Converts a DER key to the contents of a key file in the given format.
-    pub fn encode_key(&mut self, key: Bytes, form: Form) -> Result<Vec<u8>, Stop> {
-        match self.job(Job::Write { key, form })? {
-            JobOutput::Made(Bytes(bytes)) => Ok(bytes),
+    pub fn encode_key(&mut self, key: Bytes, form: KeyFormat) -> Result<Vec<u8>, Stop> {
+        match self.job(Job::Write { key, format: form })? {
+            JobOutput::Data(Bytes(bytes)) => Ok(bytes),
             _ => Err(self.fail("unable to write key")),
         }
     }
 
     /// Returns the encrypted PKCS#8 format that this version of OpenSSL writes.
-    pub fn encrypted_pkcs8(&self, passphrase: String) -> Form {
+    pub fn encrypted_pkcs8(&self, passphrase: String) -> KeyFormat {
         let encryption = self.encryption(passphrase);
         if self.is_v3() {
-            Form::Protected(encryption)
+            KeyFormat::Protected(encryption)
         } else {
-            Form::ProtectedWithSha1(encryption)
+            KeyFormat::ProtectedWithSha1(encryption)
         }
     }
 
@@ -184,19 +184,19 @@ impl Call<'_, '_> {
     pub fn encryption(&self, passphrase: String) -> Encryption {
         Encryption {
             passphrase,
-            vector: Bytes(self.random_bytes("vector")[..IV_LENGTH].to_vec()),
+            iv: Bytes(self.random_bytes("vector")[..IV_LENGTH].to_vec()),
         }
     }
 
     /// Returns the format that `genrsa` and `rsa` use for a private key: PKCS#8 in OpenSSL 3, and
     /// the traditional format in 1.0.2.
-    pub fn default_private_form(&self, pem: bool, encryption: Option<Encryption>) -> Form {
+    pub fn default_private_form(&self, pem: bool, encryption: Option<Encryption>) -> KeyFormat {
         if !self.is_v3() {
-            return Form::Traditional { pem, encryption };
+            return KeyFormat::Traditional { pem, encryption };
         }
         match encryption {
-            Some(encryption) => Form::Protected(encryption),
-            None => Form::Pkcs8 { pem },
+            Some(encryption) => KeyFormat::Protected(encryption),
+            None => KeyFormat::Pkcs8 { pem },
         }
     }
 }

@@ -2,7 +2,7 @@
 
 use dojo_base::{
     bytes::Bytes,
-    crypto::{Form, Job, JobOutput, KeyKind, Search},
+    crypto::{Job, JobOutput, KeyFormat, KeyKind, RsaKeySearch},
 };
 
 use super::{
@@ -79,7 +79,7 @@ pub(super) fn genrsa(call: &mut Call) -> Result<(), Stop> {
             .map_err(|_| call.usage_error(GENRSA.usage))?,
         None => 2_048,
     };
-    if !Search::is_offered(bits) {
+    if !RsaKeySearch::is_supported_size(bits) {
         return Err(call.report_unsupported(&format!("with a key size of {bits} bits")));
     }
     let file = options.get("out");
@@ -140,7 +140,7 @@ pub(super) fn genpkey(call: &mut Call) -> Result<(), Stop> {
     };
     spec.apply_pkeyopts(&options, call)?;
     if let KeySpec::Rsa(bits) = spec
-        && !Search::is_offered(bits)
+        && !RsaKeySearch::is_supported_size(bits)
     {
         return Err(call.report_unsupported(&format!("with a key size of {bits} bits")));
     }
@@ -162,14 +162,14 @@ pub(super) fn genpkey(call: &mut Call) -> Result<(), Stop> {
     };
 
     if !is_pem(options.get("outform")) {
-        let form = Form::Traditional {
+        let form = KeyFormat::Traditional {
             pem: false,
             encryption: None,
         };
         return call.write_key("", key, form);
     }
     if !options.has("aes256") && !options.has("aes-256-cbc") {
-        return call.write_key("", key, Form::Pkcs8 { pem: true });
+        return call.write_key("", key, KeyFormat::Pkcs8 { pem: true });
     }
     let passphrase = match passphrase {
         Some(passphrase) => Ok(passphrase),
@@ -257,7 +257,7 @@ pub(super) fn ecparam(call: &mut Call) -> Result<(), Stop> {
     }
 
     call.open_output(options.get("out"), |file, error| {
-        format!("{file}: {}", wording::linux(error))
+        format!("{file}: {}", wording::linux_error(error))
     })?;
     let kind = options.get("name").and_then(curve).unwrap_or(KeyKind::P256);
     let parameters = if options.has("noout") {
@@ -274,7 +274,7 @@ pub(super) fn ecparam(call: &mut Call) -> Result<(), Stop> {
 
     call.restrict_to_owner(options.get("out"));
     let key = new_key(call, kind)?;
-    let form = Form::Traditional {
+    let form = KeyFormat::Traditional {
         pem: true,
         encryption: None,
     };
@@ -302,7 +302,7 @@ pub(super) fn new_key(call: &mut Call, kind: KeyKind) -> Result<Bytes, Stop> {
         .concat(),
     };
     match call.job(Job::NewEcKey(Bytes(seed)))? {
-        JobOutput::Made(key) => Ok(key),
+        JobOutput::Data(key) => Ok(key),
         _ => Err(call.fail("Error generating key")),
     }
 }

@@ -32,7 +32,7 @@ pub(super) const DATA_TOO_LARGE: &str =
 pub(super) const KEY_TOO_SMALL: &str =
     "04075070:rsa routines:RSA_sign:digest too big for rsa key:rsa_sign.c:122:";
 /// The errors for reading a directory as if it were a file.
-pub(super) const READ_FOLDER: [&str; 2] = [
+pub(super) const READ_DIRECTORY: [&str; 2] = [
     "0200B015:system library:fread:Is a directory:bss_file.c:255:",
     "20082002:BIO routines:FILE_READ:system lib:bss_file.c:256:",
 ];
@@ -144,7 +144,7 @@ pub(super) fn bundle_open_error(file: &str, error: FileError) -> String {
 pub(super) fn open_error_with_summary(file: &str, mode: &str, error: FileError) -> String {
     format!(
         "{file}: {}\n{}",
-        wording::linux(error),
+        wording::linux_error(error),
         open_error(file, mode, error)
     )
 }
@@ -171,11 +171,11 @@ fn fopen(file: &str, mode: &str, error: FileError, line: u32) -> String {
     let errno = match error {
         FileError::Missing => 2,
         FileError::Denied => 13,
-        FileError::NotAFolder => 20,
-        FileError::IsAFolder => 21,
+        FileError::NotADirectory => 20,
+        FileError::IsADirectory => 21,
         FileError::Full => 28,
     };
-    let reason = wording::linux(error);
+    let reason = wording::linux_error(error);
     format!(
         "02001{errno:03X}:system library:fopen:{reason}:bss_file.c:{line}:fopen('{file}','{mode}')"
     )

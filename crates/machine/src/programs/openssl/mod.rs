@@ -116,7 +116,7 @@ impl Run for Openssl {
             }
             Event::Bytes(bytes) => {
                 if self.progress.input.add(&bytes, "openssl", context) == Wants::Nothing {
-                    return Outcome::Ended(1);
+                    return Outcome::Exited(1);
                 }
                 return Outcome::Running;
             }
@@ -133,9 +133,9 @@ impl Run for Openssl {
             Event::Interrupt if self.is_at_passphrase_prompt() => {
                 self.progress.replies.push(Reply::Interrupt);
             }
-            Event::Interrupt => return Outcome::Ended(INTERRUPTED),
+            Event::Interrupt => return Outcome::Exited(INTERRUPTED),
             Event::Time => {}
-            Event::ProgramsEnded(_) | Event::File(_) => return Outcome::Running,
+            Event::ChildrenExited(_) | Event::File(_) => return Outcome::Running,
         }
         self.run_command(context)
     }
@@ -149,10 +149,10 @@ impl Openssl {
     /// Runs the command from the start, until it exits or needs something that isn't recorded yet.
     fn run_command(&mut self, context: &mut ProgramContext) -> Outcome {
         let Some((name, arguments)) = self.arguments.split_first() else {
-            return Outcome::Ended(context.report_unsupported("openssl without a command"));
+            return Outcome::Exited(context.report_unsupported("openssl without a command"));
         };
         let Some((_, command)) = COMMANDS.iter().find(|(candidate, _)| candidate == name) else {
-            return Outcome::Ended(reject_command(name, context));
+            return Outcome::Exited(reject_command(name, context));
         };
 
         let replies = self.progress.replies.clone();
@@ -170,10 +170,10 @@ impl Openssl {
                 if ["genrsa", "pkey", "rsa"].contains(&name.as_str()) {
                     context.console.report(ToolEvent::KeyWritten);
                 }
-                Outcome::Ended(0)
+                Outcome::Exited(0)
             }
-            Err(Stop::Ended(status)) => Outcome::Ended(status),
-            Err(Stop::Waits(need)) => {
+            Err(Stop::Ended(status)) => Outcome::Exited(status),
+            Err(Stop::Waiting(need)) => {
                 self.progress.waits_for = Some(need);
                 Outcome::Running
             }
@@ -189,17 +189,17 @@ impl Openssl {
         let is_quiet = is_v3 && self.arguments.first().is_some_and(|name| name == "genrsa");
         let mut print_progress = |tested, found| {
             if !is_quiet {
-                context.error(&keygen::progress_marks(tested, found, is_v3));
+                context.print_error(&keygen::progress_marks(tested, found, is_v3));
             }
         };
 
         match (job, output) {
-            (Job::Search(search), JobOutput::Searched { tested, next }) => {
-                let found_prime = next.has_first() && !search.has_first();
+            (Job::Search(search), JobOutput::SearchProgress { tested, next }) => {
+                let found_prime = next.has_first_prime() && !search.has_first_prime();
                 print_progress(tested, found_prime.then_some(search.bits));
                 self.progress.search = Some(next);
             }
-            (Job::Search(search), JobOutput::Found { tested, key }) => {
+            (Job::Search(search), JobOutput::KeyFound { tested, key }) => {
                 print_progress(tested, Some(search.bits));
                 self.progress.key = Some(key);
             }
@@ -218,13 +218,13 @@ fn reject_command(name: &str, context: &mut ProgramContext) -> i32 {
         return context.report_unsupported(&format!("openssl {name}"));
     }
 
-    context.refuse("openssl", "usage");
+    context.report_rejection("openssl", "usage");
     if context.machine().era.versions().openssl >= OpenSsl::V3 {
-        context.error_line(&format!(
+        context.print_error_line(&format!(
             "Invalid command '{name}'; type \"help\" for a list."
         ));
         return 1;
     }
-    context.error_line(&format!("openssl:Error: '{name}' is an invalid command."));
+    context.print_error_line(&format!("openssl:Error: '{name}' is an invalid command."));
     0
 }

@@ -33,7 +33,9 @@ impl Call<'_, '_> {
                     let text = String::from_utf8_lossy(&bytes);
                     return Ok(text.lines().next().map(str::to_owned));
                 }
-                Ok(_) | Err(FileError::IsAFolder) => "Error reading password from BIO".to_owned(),
+                Ok(_) | Err(FileError::IsADirectory) => {
+                    "Error reading password from BIO".to_owned()
+                }
                 Err(_) => format!("Can't open file {rest}"),
             },
             "stdin" => match self.next_reply(Need::Line)? {

@@ -4,7 +4,7 @@
 use dojo_base::{
     bytes::{Bytes, to_hex},
     crypto::{
-        Form, KeyKind, Search,
+        KeyFormat, KeyKind, RsaKeySearch,
         x509::{Certificate, Extension, Template},
     },
 };
@@ -77,7 +77,10 @@ pub(super) fn req(call: &mut Call) -> Result<(), Stop> {
         preamble += &format!("subject={subject}\n");
     }
     if options.has("modulus") {
-        preamble += &format!("Modulus={}\n", to_hex(&request.number.0).to_uppercase());
+        preamble += &format!(
+            "Modulus={}\n",
+            to_hex(&request.public_value.0).to_uppercase()
+        );
     }
     call.write_certificate(&preamble, &request, &options);
     Ok(())
@@ -153,7 +156,7 @@ fn new_key(call: &mut Call, options: &Options) -> Result<Bytes, Stop> {
     let rsa = |bits: &str| {
         bits.parse()
             .ok()
-            .filter(|bits| Search::is_offered(*bits))
+            .filter(|bits| RsaKeySearch::is_supported_size(*bits))
             .map(KeyKind::Rsa)
     };
     let kind = match key_spec.to_ascii_lowercase().as_str() {
@@ -180,7 +183,7 @@ fn new_key(call: &mut Call, options: &Options) -> Result<Bytes, Stop> {
     }
 
     let form = if options.has("nodes") || options.has("noenc") {
-        Form::Pkcs8 { pem: true }
+        KeyFormat::Pkcs8 { pem: true }
     } else {
         let passphrase = match passphrase {
             Some(passphrase) => passphrase,

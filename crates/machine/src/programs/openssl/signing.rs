@@ -2,7 +2,7 @@
 
 use dojo_base::{
     bytes::{Bytes, to_hex},
-    crypto::{Form, Job, JobOutput, KeyKind, Refusal},
+    crypto::{Job, JobError, JobOutput, KeyFormat, KeyKind},
 };
 use md5::Md5;
 use sha2::{Digest, Sha224, Sha256, Sha384, Sha512};
@@ -147,11 +147,11 @@ pub(super) fn dgst(call: &mut Call) -> Result<(), Stop> {
         key: key.bytes,
         digest,
     })? {
-        JobOutput::Made(Bytes(signature)) => {
+        JobOutput::Data(Bytes(signature)) => {
             call.write(&format.render(&signature, file));
             Ok(())
         }
-        JobOutput::Refused(Refusal::TooLong) => Err(call.fail(&format!(
+        JobOutput::Failed(JobError::TooLong) => Err(call.fail(&format!(
             "Error Signing Data\n{}",
             error_lines(&[messages::KEY_TOO_SMALL])
         ))),
@@ -187,13 +187,13 @@ fn read_data(call: &mut Call, file: Option<&str>) -> Result<Option<Vec<u8>>, Sto
     };
     let error = match call.read(file) {
         Ok(bytes) => return Ok(Some(bytes)),
-        Err(FileError::IsAFolder) => {
+        Err(FileError::IsADirectory) => {
             format!(
                 "Read Error in {file}\n{}",
-                error_lines(&messages::READ_FOLDER)
+                error_lines(&messages::READ_DIRECTORY)
             )
         }
-        Err(error) => format!("{file}: {}", wording::linux(error)),
+        Err(error) => format!("{file}: {}", wording::linux_error(error)),
     };
     call.print_stderr(&error);
     Ok(None)
@@ -207,10 +207,10 @@ fn read_signature(call: &mut Call, file: &str, key: &Key) -> Result<Bytes, Stop>
             bytes.truncate(max_signature_size(key));
             return Ok(Bytes(bytes));
         }
-        Err(FileError::IsAFolder) => {
+        Err(FileError::IsADirectory) => {
             format!(
                 "Error reading signature file {file}\n{}",
-                error_lines(&messages::READ_FOLDER)
+                error_lines(&messages::READ_DIRECTORY)
             )
         }
         Err(error) => {
@@ -245,9 +245,9 @@ fn verify_signature(
     } else {
         let output = call.job(Job::Write {
             key: key.bytes,
-            form: Form::Public { pem: false },
+            format: KeyFormat::Public { pem: false },
         })?;
-        let JobOutput::Made(public_key) = output else {
+        let JobOutput::Data(public_key) = output else {
             return Ok(false);
         };
         public_key
@@ -382,7 +382,7 @@ pub(super) fn pkeyutl(call: &mut Call) -> Result<(), Stop> {
     }
 
     let output = if !is_valid_length {
-        JobOutput::Refused(Refusal::NotADigest)
+        JobOutput::Failed(JobError::NotADigest)
     } else if is_digest {
         call.job(Job::Sign {
             key: key.bytes,
@@ -395,11 +395,11 @@ pub(super) fn pkeyutl(call: &mut Call) -> Result<(), Stop> {
         })?
     };
     let details = match output {
-        JobOutput::Made(Bytes(signature)) => {
+        JobOutput::Data(Bytes(signature)) => {
             call.write(&signature);
             return Ok(());
         }
-        JobOutput::Refused(Refusal::TooLong) => messages::DATA_TOO_LARGE,
+        JobOutput::Failed(JobError::TooLong) => messages::DATA_TOO_LARGE,
         _ => messages::INVALID_DIGEST_LENGTH,
     };
     Err(call.fail(&format!(
@@ -415,7 +415,7 @@ fn read_pkeyutl_input(call: &mut Call, file: Option<&str>) -> Result<Vec<u8>, St
     };
     match call.read(file) {
         Ok(bytes) => Ok(bytes),
-        Err(FileError::IsAFolder) => Err(call.fail("Error reading input Data")),
+        Err(FileError::IsADirectory) => Err(call.fail("Error reading input Data")),
         Err(error) => {
             let details = messages::bio_open_error(file, "rb", error);
             Err(call.fail(&format!("Error Opening Input File\n{details}")))

@@ -109,7 +109,7 @@ pub(super) fn read_subject(call: &mut Call, options: &Options) -> Result<Name, S
         }
     }
     Ok(Name {
-        parts: rdns,
+        rdns,
         ..Name::default()
     })
 }

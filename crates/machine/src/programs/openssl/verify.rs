@@ -2,7 +2,7 @@
 //! (`docs/reference/host.md` 7.5 and 7.6).
 
 use dojo_base::{
-    crypto::x509::{Answer, Certificate, Chain, Flaw, Kind, Task},
+    crypto::x509::{Certificate, Chain, ChainError, Kind, Task, TaskOutput},
     event::ToolEvent,
 };
 
@@ -55,7 +55,7 @@ pub(super) fn verify(call: &mut Call) -> Result<(), Stop> {
             untrusted: untrusted.clone(),
             now,
         };
-        let chain = Answer::chain(&call.job(task.job())?);
+        let chain = TaskOutput::chain(&call.job(task.into_job())?);
         if let Some(algorithm) = &chain.unsupported_algorithm {
             return Err(
                 call.report_unsupported(&format!("with the signature algorithm {algorithm}"))
@@ -92,7 +92,7 @@ fn load_bundle(call: &mut Call, file: Option<&str>) -> Result<Vec<Certificate>, 
 fn report(call: &mut Call, file: &str, chain: &Chain) -> bool {
     let is_v3 = call.is_v3();
     let flaws: String = chain
-        .flaws
+        .errors
         .iter()
         .map(|(depth, flaw)| {
             let name = chain
@@ -108,9 +108,14 @@ fn report(call: &mut Call, file: &str, chain: &Chain) -> bool {
         .collect();
 
     // OpenSSL 1.0.2 lists these errors but still prints OK.
-    let is_tolerated =
-        |flaw: Flaw| !is_v3 && matches!(flaw, Flaw::Expired | Flaw::SelfSigned | Flaw::NoCa);
-    let is_valid = chain.flaws.iter().all(|(_, flaw)| is_tolerated(*flaw));
+    let is_tolerated = |flaw: ChainError| {
+        !is_v3
+            && matches!(
+                flaw,
+                ChainError::Expired | ChainError::SelfSigned | ChainError::InvalidCa
+            )
+    };
+    let is_valid = chain.errors.iter().all(|(_, flaw)| is_tolerated(*flaw));
     if is_valid {
         call.print_stdout(&format!("{file}: {flaws}OK\n"));
     } else if is_v3 {
@@ -119,32 +124,32 @@ fn report(call: &mut Call, file: &str, chain: &Chain) -> bool {
         call.print_stdout(&format!("{file}: {flaws}"));
     }
 
-    let event = match (&chain.flaws[..], chain.subjects.last()) {
+    let event = match (&chain.errors[..], chain.subjects.last()) {
         ([], Some(root)) => ToolEvent::ChainVerified {
-            root: root.common().to_owned(),
+            root: root.common_name().to_owned(),
             length: chain.subjects.len(),
         },
-        _ => ToolEvent::refused("openssl", "verify", "broken-chain"),
+        _ => ToolEvent::rejected("openssl", "verify", "broken-chain"),
     };
     call.context.console.report(event);
     is_valid
 }
 
 /// Returns OpenSSL's error code for a flaw, and the text that follows `lookup:`.
-fn describe_flaw(flaw: Flaw, is_v3: bool) -> (u8, String) {
+fn describe_flaw(flaw: ChainError, is_v3: bool) -> (u8, String) {
     let message = match flaw {
-        Flaw::NoIssuer => "unable to get issuer certificate",
-        Flaw::Signature => "certificate signature failure",
-        Flaw::NotYetValid => "certificate is not yet valid",
-        Flaw::Expired => "certificate has expired",
-        Flaw::SelfSigned => "self-signed certificate",
-        Flaw::UntrustedRoot => "self-signed certificate in certificate chain",
-        Flaw::NoLocalIssuer => "unable to get local issuer certificate",
-        Flaw::NoCa => "invalid CA certificate",
+        ChainError::NoIssuer => "unable to get issuer certificate",
+        ChainError::BadSignature => "certificate signature failure",
+        ChainError::NotYetValid => "certificate is not yet valid",
+        ChainError::Expired => "certificate has expired",
+        ChainError::SelfSigned => "self-signed certificate",
+        ChainError::UntrustedRoot => "self-signed certificate in certificate chain",
+        ChainError::NoLocalIssuer => "unable to get local issuer certificate",
+        ChainError::InvalidCa => "invalid CA certificate",
     };
     match (is_v3, flaw) {
         (true, _) => (flaw as u8, format!(" {message}")),
-        (false, Flaw::NoCa) => (V1_INVALID_CA, message.to_owned()),
+        (false, ChainError::InvalidCa) => (V1_INVALID_CA, message.to_owned()),
         (false, _) => (flaw as u8, message.replace('-', " ")),
     }
 }

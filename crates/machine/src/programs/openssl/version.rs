@@ -26,6 +26,6 @@ pub(super) fn version(call: &mut Call) -> Result<(), Stop> {
     } else {
         "OpenSSL 1.0.2k-fips  26 Jan 2017"
     };
-    call.context.line(version);
+    call.context.print_line(version);
     Ok(())
 }

@@ -58,7 +58,7 @@ pub(super) fn error_lines(errors: &[&str]) -> String {
 pub(super) fn open_error(file: &str, purpose: &str, error: FileError) -> String {
     format!(
         "Can't open \"{file}\" for {purpose}, {}",
-        wording::linux(error)
+        wording::linux_error(error)
     )
 }
 
@@ -66,7 +66,7 @@ pub(super) fn open_error(file: &str, purpose: &str, error: FileError) -> String 
 pub(super) fn load_error(what: &str, file: &str, error: FileError) -> String {
     format!(
         "Could not open file or uri for loading {what} from {file}: {}",
-        wording::linux(error)
+        wording::linux_error(error)
     )
 }
 

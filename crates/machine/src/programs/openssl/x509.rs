@@ -4,7 +4,7 @@
 use dojo_base::{
     bytes::{Bytes, from_hex, to_hex},
     crypto::{
-        Form,
+        KeyFormat,
         x509::{Certificate, Extension, Template},
     },
 };
@@ -99,7 +99,10 @@ fn format_field(
         "serial" => format!("serial={:0>2}\n", to_hex(&issuance.serial.0).to_uppercase()),
         "hash" | "subject_hash" => format!("{:08x}\n", certificate.subject.hash),
         "issuer_hash" => format!("{:08x}\n", issuance.issuer.hash),
-        "modulus" => format!("Modulus={}\n", to_hex(&certificate.number.0).to_uppercase()),
+        "modulus" => format!(
+            "Modulus={}\n",
+            to_hex(&certificate.public_value.0).to_uppercase()
+        ),
         "pubkey" => pem("PUBLIC KEY", &certificate.public_key.0),
         "text" => describe::text(certificate, is_v3),
         "fingerprint" => format_fingerprint(certificate, options, is_v3),
@@ -187,7 +190,7 @@ fn sign_request(call: &mut Call, options: &Options) -> Result<Certificate, Stop>
         name,
     })?;
     let (serial, serial_file) = choose_serial(call, options)?;
-    let public_key = call.encode_key(key.bytes.clone(), Form::Public { pem: false })?;
+    let public_key = call.encode_key(key.bytes.clone(), KeyFormat::Public { pem: false })?;
     if ca.as_ref().is_some_and(|ca| ca.public_key.0 != public_key) {
         return Err(call.reject_key_mismatch());
     }

@@ -24,7 +24,7 @@ use crate::{
     support::{
         expression::compile,
         filter::{Filter, Wants},
-        options::{flag, parse, perhaps, usage, value},
+        options::{flag, optional_value, parse, usage, value},
         wording,
     },
 };
@@ -107,7 +107,7 @@ impl Filter for Sed {
             flag('n', "quiet"),
             flag('n', "silent"),
             value('e', "expression"),
-            perhaps('i', "in-place"),
+            optional_value('i', "in-place"),
             flag('E', "regexp-extended"),
             flag('r', ""),
             flag('s', "separate"),
@@ -117,14 +117,14 @@ impl Filter for Sed {
 
         let mut operands = options.operands.clone();
         let mut scripts: Vec<String> = options
-            .given
+            .occurrences
             .iter()
             .filter(|(letter, _)| *letter == 'e')
             .map(|(_, script)| script.clone())
             .collect();
         if scripts.is_empty() {
             if operands.is_empty() {
-                context.error_line(usage(Self::NAME).trim_end());
+                context.print_error_line(usage(Self::NAME).trim_end());
                 return Err(1);
             }
             scripts.push(operands.remove(0));
@@ -143,7 +143,7 @@ impl Filter for Sed {
             }
             Err(ParseError::Syntax(offset, message)) => {
                 let (expression, column) = locate_error(&scripts, offset);
-                context.error_line(&format!(
+                context.print_error_line(&format!(
                     "sed: -e expression #{expression}, char {column}: {message}"
                 ));
                 return Err(1);
@@ -151,13 +151,13 @@ impl Filter for Sed {
         }
 
         if self.in_place_suffix.is_some() && operands.is_empty() {
-            context.error_line("sed: no input files");
+            context.print_error_line("sed: no input files");
             return Err(EXIT_IO_ERROR);
         }
         Ok(operands)
     }
 
-    fn begin(&mut self, file: Option<&str>, _context: &mut ProgramContext) {
+    fn start_input(&mut self, file: Option<&str>, _context: &mut ProgramContext) {
         self.file = file.unwrap_or("-").into();
         if self.is_separate {
             self.line_number = 0;
@@ -168,7 +168,7 @@ impl Filter for Sed {
         true
     }
 
-    fn take(&mut self, bytes: &[u8], context: &mut ProgramContext) -> Wants {
+    fn process(&mut self, bytes: &[u8], context: &mut ProgramContext) -> Wants {
         let text = String::from_utf8_lossy(bytes);
         self.pending_lines
             .extend(text.split_inclusive('\n').map(String::from));
@@ -179,7 +179,7 @@ impl Filter for Sed {
         wants
     }
 
-    fn end(&mut self, context: &mut ProgramContext) {
+    fn end_input(&mut self, context: &mut ProgramContext) {
         if self.is_separate {
             self.run(true, context);
             self.write_in_place(context);
@@ -191,18 +191,18 @@ impl Filter for Sed {
         self.status
     }
 
-    fn complaint(&self, file: &str, error: FileError) -> (String, i32) {
+    fn read_error(&self, file: &str, error: FileError) -> (String, i32) {
         match error {
-            FileError::IsAFolder if self.in_place_suffix.is_some() => (
+            FileError::IsADirectory if self.in_place_suffix.is_some() => (
                 format!("couldn't edit {file}: not a regular file"),
                 EXIT_IO_ERROR,
             ),
-            FileError::IsAFolder => (
-                format!("read error on {file}: {}", wording::linux(error)),
+            FileError::IsADirectory => (
+                format!("read error on {file}: {}", wording::linux_error(error)),
                 EXIT_IO_ERROR,
             ),
             error => (
-                format!("can't read {file}: {}", wording::linux(error)),
+                format!("can't read {file}: {}", wording::linux_error(error)),
                 EXIT_UNREADABLE_INPUT,
             ),
         }
@@ -217,7 +217,7 @@ impl Sed {
             return Wants::Nothing;
         };
 
-        let mut wants = Wants::More;
+        let mut wants = Wants::MoreInput;
         while self.pattern_space.is_some() || self.read_line() {
             match self.run_cycle(&script, is_eof) {
                 CycleEnd::NextLine => {}
@@ -237,7 +237,7 @@ impl Sed {
             .as_ref()
             .is_some_and(|line| line.len() > MAX_LINE_LEN)
         {
-            context.error_line("sed: couldn't re-allocate memory");
+            context.print_error_line("sed: couldn't re-allocate memory");
             self.pattern_space = None;
             self.status = EXIT_IO_ERROR;
             return Wants::Nothing;
@@ -497,11 +497,14 @@ impl Sed {
         let now = context.now();
 
         // GNU sed writes a temporary file first, so the directory has to be writable.
-        let folder = self.file.rsplit_once('/').map_or(".", |(folder, _)| folder);
+        let directory = self
+            .file
+            .rsplit_once('/')
+            .map_or(".", |(directory, _)| directory);
         let temporary_path = path.parent().join("sedlNfc0b");
-        if !context.files().may_write(&temporary_path, &user) {
-            context.error_line(&format!(
-                "sed: couldn't open temporary file {folder}/sedlNfc0b: Permission denied"
+        if !context.files().can_write(&temporary_path, &user) {
+            context.print_error_line(&format!(
+                "sed: couldn't open temporary file {directory}/sedlNfc0b: Permission denied"
             ));
             self.status = EXIT_IO_ERROR;
             return;
@@ -519,9 +522,9 @@ impl Sed {
                 .map_err(|_| FileError::Denied)
         };
         if let Err(error) = backup.and_then(|()| files.write(&path, bytes, &user, now)) {
-            context.error_line(&format!(
-                "sed: cannot rename {folder}/sedlNfc0b: {}",
-                wording::linux(error)
+            context.print_error_line(&format!(
+                "sed: cannot rename {directory}/sedlNfc0b: {}",
+                wording::linux_error(error)
             ));
             self.status = EXIT_IO_ERROR;
         }

@@ -2,7 +2,7 @@
 
 use regex_lite::Regex;
 
-use crate::support::expression::{Syntax, Wrong, compile, translate};
+use crate::support::expression::{PatternError, Syntax, compile, translate};
 
 pub struct Command {
     /// The lines that the command applies to, or `None` for every line.
@@ -334,8 +334,8 @@ impl Parser {
                 }
                 Ok(regex)
             }
-            Err(Wrong::Invalid(message)) => self.syntax_error(message),
-            Err(Wrong::Unsupported) => Err(ParseError::Unsupported(
+            Err(PatternError::Invalid(message)) => self.syntax_error(message),
+            Err(PatternError::Unsupported) => Err(ParseError::Unsupported(
                 r"sed patterns with backreferences such as \1".to_owned(),
             )),
         }

@@ -46,22 +46,22 @@ impl From<FileError> for Error {
             FileError::Missing => Self::Win32 {
                 code: 0x8007_0002,
                 name: "WIN32: 2 ERROR_FILE_NOT_FOUND",
-                message: wording::NO_FILE,
+                message: wording::FILE_NOT_FOUND,
             },
-            FileError::NotAFolder => Self::Win32 {
+            FileError::NotADirectory => Self::Win32 {
                 code: 0x8007_0003,
                 name: "WIN32: 3 ERROR_PATH_NOT_FOUND",
-                message: wording::NO_PATH,
+                message: wording::PATH_NOT_FOUND,
             },
             FileError::Full => Self::Win32 {
                 code: 0x8007_0070,
                 name: "WIN32: 112 ERROR_DISK_FULL",
-                message: wording::windows(error),
+                message: wording::windows_error(error),
             },
-            FileError::IsAFolder | FileError::Denied => Self::Win32 {
+            FileError::IsADirectory | FileError::Denied => Self::Win32 {
                 code: 0x8007_0005,
                 name: "WIN32: 5 ERROR_ACCESS_DENIED",
-                message: wording::DENIED,
+                message: wording::ACCESS_DENIED,
             },
         }
     }
@@ -96,7 +96,7 @@ impl SimpleProgram for Certutil {
 
         match result {
             Ok(()) => {
-                context.line(&format!(
+                context.print_line(&format!(
                     "CertUtil: -{command} command completed successfully."
                 ));
                 0
@@ -106,11 +106,11 @@ impl SimpleProgram for Certutil {
                 name,
                 message,
             }) => {
-                context.error_line(&format!(
+                context.print_error_line(&format!(
                     "CertUtil: -{command} command FAILED: 0x{code:08x} ({name})\n\
                      CertUtil: {message}"
                 ));
-                context.refuse("certutil", "not-done");
+                context.report_rejection("certutil", "not-done");
                 code.cast_signed()
             }
             Err(Error::Unsupported) => 1,
@@ -137,7 +137,7 @@ fn print_digest(file: &str, algorithm: &str, context: &mut ProgramContext) -> Re
         ));
         return Err(Error::Unsupported);
     };
-    context.line(&format!("{algorithm} hash of {file}:\n{digest}"));
+    context.print_line(&format!("{algorithm} hash of {file}:\n{digest}"));
     Ok(())
 }
 
@@ -168,7 +168,7 @@ fn convert(
     let user = context.user.clone();
     let now = context.now();
     context.files_mut().write_as(&path, output, &user, now)?;
-    context.line(&lengths);
+    context.print_line(&lengths);
     Ok(())
 }
 

@@ -42,7 +42,7 @@ impl Run for Date {
 
 impl Run for Time {
     fn handle(&mut self, event: Event, context: &mut ProgramContext) -> Outcome {
-        let short = wording::windows_minute(context.now());
+        let short = wording::windows_listing_time(context.now());
         let long = wording::windows_time(context.now());
         handle_event("time", &short, &long, event, context)
     }
@@ -63,22 +63,22 @@ fn handle_event(
                 .first()
                 .is_some_and(|first| first.eq_ignore_ascii_case("/t")) =>
         {
-            context.line(short);
-            Outcome::Ended(0)
+            context.print_line(short);
+            Outcome::Exited(0)
         }
         Event::Started(arguments) if arguments.is_empty() => {
-            context.line(&format!("The current {command} is: {long}"));
+            context.print_line(&format!("The current {command} is: {long}"));
             Outcome::Running
         }
-        Event::Line(line) if line.trim().is_empty() => Outcome::Ended(0),
+        Event::Line(line) if line.trim().is_empty() => Outcome::Exited(0),
         Event::Started(_) | Event::Line(_) => {
             context
                 .console
                 .not_simulated("You can't change the date or time in a lab.");
-            context.refuse(command, "not-yet");
-            Outcome::Ended(1)
+            context.report_rejection(command, "not-yet");
+            Outcome::Exited(1)
         }
-        Event::EndOfInput => Outcome::Ended(0),
-        _ => Outcome::Ended(INTERRUPTED),
+        Event::EndOfInput => Outcome::Exited(0),
+        _ => Outcome::Exited(INTERRUPTED),
     }
 }

@@ -8,8 +8,8 @@ use crate::{
     files::{CopyError, FileError},
     kernel::context::ProgramContext,
     support::{
-        each_file::FileWork,
-        wording::{self, DENIED, NO_FILE, NO_PATH, SYNTAX},
+        each_file::FileOperation,
+        wording::{self, ACCESS_DENIED, FILE_NOT_FOUND, INCORRECT_SYNTAX, PATH_NOT_FOUND},
     },
 };
 
@@ -30,9 +30,9 @@ pub struct Copy {
     skip_summary: bool,
 }
 
-impl FileWork for Copy {
+impl FileOperation for Copy {
     const NAME: &'static str = "copy";
-    const REFUSAL: &'static str = "not-copied";
+    const REJECTION_REASON: &'static str = "not-copied";
 
     fn start(
         &mut self,
@@ -54,8 +54,8 @@ impl FileWork for Copy {
             1 => ".".to_owned(),
             2 => operands.remove(1),
             _ => {
-                context.error_line(SYNTAX);
-                context.refuse(Self::NAME, "usage");
+                context.print_error_line(INCORRECT_SYNTAX);
+                context.report_rejection(Self::NAME, "usage");
                 return Err(1);
             }
         };
@@ -68,17 +68,17 @@ impl FileWork for Copy {
         if source.contains('+') {
             return Ok(vec![source]);
         }
-        let is_folder = context
+        let is_directory = context
             .files()
-            .enter(&context.resolve(&source), &context.user)
+            .check_can_enter(&context.resolve(&source), &context.user)
             .is_ok();
-        let pattern = if is_folder {
+        let pattern = if is_directory {
             format!(r"{source}\*")
         } else {
             source.clone()
         };
         self.print_names = pattern.contains(['*', '?']);
-        let found = context.matching(&pattern);
+        let found = context.files_matching(&pattern);
         Ok(if found.is_empty() {
             vec![source]
         } else {
@@ -86,7 +86,7 @@ impl FileWork for Copy {
         })
     }
 
-    fn question(
+    fn confirmation_prompt(
         &self,
         file: &str,
         _is_at_terminal: bool,
@@ -100,11 +100,11 @@ impl FileWork for Copy {
             .overwrite_prompt(&self.target.path_for(source), source, context)
     }
 
-    fn may_work(&mut self, answer: &str) -> bool {
+    fn is_confirmed(&mut self, answer: &str) -> bool {
         self.target.confirm_overwrite(answer)
     }
 
-    fn work(&mut self, file: &str, context: &mut ProgramContext) -> Result<(), String> {
+    fn apply(&mut self, file: &str, context: &mut ProgramContext) -> Result<(), String> {
         let result = if file.contains('+') {
             self.concatenate(file, context)
         } else {
@@ -112,15 +112,15 @@ impl FileWork for Copy {
         };
         let Err(message) = result else { return Ok(()) };
 
-        self.skip_summary = message != DENIED;
-        context.error_line(message);
-        context.refuse(Self::NAME, Self::REFUSAL);
+        self.skip_summary = message != ACCESS_DENIED;
+        context.print_error_line(message);
+        context.report_rejection(Self::NAME, Self::REJECTION_REASON);
         Err(String::new())
     }
 
     fn finish(&mut self, context: &mut ProgramContext) {
         if !self.skip_summary {
-            context.line(&format!("        {} file(s) copied.", self.copied));
+            context.print_line(&format!("        {} file(s) copied.", self.copied));
         }
     }
 }
@@ -128,7 +128,7 @@ impl FileWork for Copy {
 impl Copy {
     fn copy(&mut self, file: &str, context: &mut ProgramContext) -> Result<(), &'static str> {
         if self.print_names {
-            context.line(file);
+            context.print_line(file);
         }
         let source = context.resolve(file);
         let target = context.resolve(&self.target.path_for(file));
@@ -139,12 +139,12 @@ impl Copy {
             context
                 .files_mut()
                 .write_as(&target, Vec::new(), &user, now)
-                .map_err(wording::windows)?;
+                .map_err(wording::windows_error)?;
             self.copied += 1;
             return Ok(());
         }
         if source == target && context.read(file).is_ok() {
-            context.error_line("The file cannot be copied onto itself.");
+            context.print_error_line("The file cannot be copied onto itself.");
             return Ok(());
         }
 
@@ -152,9 +152,13 @@ impl Copy {
             .files_mut()
             .copy(&source, &target, &user, now)
             .map_err(|error| match error {
-                CopyError::Source(FileError::Missing | FileError::NotAFolder) => NO_FILE,
-                CopyError::Target(_, FileError::Missing | FileError::NotAFolder) => NO_PATH,
-                CopyError::Source(error) | CopyError::Target(_, error) => wording::windows(error),
+                CopyError::Source(FileError::Missing | FileError::NotADirectory) => FILE_NOT_FOUND,
+                CopyError::Target(_, FileError::Missing | FileError::NotADirectory) => {
+                    PATH_NOT_FOUND
+                }
+                CopyError::Source(error) | CopyError::Target(_, error) => {
+                    wording::windows_error(error)
+                }
             })?;
         self.copied += 1;
         Ok(())
@@ -168,8 +172,8 @@ impl Copy {
     ) -> Result<(), &'static str> {
         let mut bytes = Vec::new();
         for file in files.split('+') {
-            bytes.extend_from_slice(context.read(file).map_err(wording::windows)?);
-            context.line(file);
+            bytes.extend_from_slice(context.read(file).map_err(wording::windows_error)?);
+            context.print_line(file);
         }
         if !self.is_binary {
             bytes.push(EOF_MARKER);
@@ -181,7 +185,7 @@ impl Copy {
         context
             .files_mut()
             .write_as(&target, bytes, &user, now)
-            .map_err(wording::windows)?;
+            .map_err(wording::windows_error)?;
         self.copied = 1;
         Ok(())
     }

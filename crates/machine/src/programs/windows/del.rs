@@ -5,7 +5,7 @@ use serde::{Deserialize, Serialize};
 use super::{Arguments, find_recursively};
 use crate::{
     kernel::context::ProgramContext,
-    support::{each_file::FileWork, wording},
+    support::{each_file::FileOperation, wording},
 };
 
 #[derive(Clone, Debug, Default, PartialEq, Serialize, Deserialize)]
@@ -18,7 +18,7 @@ pub struct Del {
     is_recursive: bool,
 }
 
-impl FileWork for Del {
+impl FileOperation for Del {
     const NAME: &'static str = "del";
 
     fn start(
@@ -37,13 +37,13 @@ impl FileWork for Del {
         self.always_prompt = arguments.has("/p");
         self.is_recursive = arguments.has("/s");
         if arguments.operands.is_empty() {
-            context.error_line(wording::SYNTAX);
+            context.print_error_line(wording::INCORRECT_SYNTAX);
             return Err(1);
         }
         Ok(arguments.operands)
     }
 
-    fn question(
+    fn confirmation_prompt(
         &self,
         file: &str,
         _is_at_terminal: bool,
@@ -55,12 +55,15 @@ impl FileWork for Del {
             return Some(format!("{display_path}, Delete (Y/N)? "));
         }
 
-        let is_folder = context.files().enter(&path, &context.user).is_ok();
-        let deletes_all = is_folder || matches!(path.name(), Some("*" | "*.*"));
+        let is_directory = context
+            .files()
+            .check_can_enter(&path, &context.user)
+            .is_ok();
+        let deletes_all = is_directory || matches!(path.name(), Some("*" | "*.*"));
         if self.is_quiet || !deletes_all {
             return None;
         }
-        let pattern = if is_folder {
+        let pattern = if is_directory {
             format!(r"{display_path}\*")
         } else {
             display_path
@@ -68,11 +71,11 @@ impl FileWork for Del {
         Some(format!("{pattern}, Are you sure (Y/N)? "))
     }
 
-    fn work(&mut self, file: &str, context: &mut ProgramContext) -> Result<(), String> {
+    fn apply(&mut self, file: &str, context: &mut ProgramContext) -> Result<(), String> {
         let path = context.resolve(file);
         let user = context.user.clone();
-        let is_folder = context.files().enter(&path, &user).is_ok();
-        let pattern = if is_folder {
+        let is_directory = context.files().check_can_enter(&path, &user).is_ok();
+        let pattern = if is_directory {
             format!(r"{file}\*")
         } else {
             file.to_owned()
@@ -80,12 +83,12 @@ impl FileWork for Del {
         let found = if self.is_recursive {
             find_recursively(&pattern, context)
         } else {
-            context.matching(&pattern)
+            context.files_matching(&pattern)
         };
-        if found.is_empty() && !is_folder {
+        if found.is_empty() && !is_directory {
             let display_path = context.files().style().display(&path);
-            context.error_line(&format!("Could Not Find {display_path}"));
-            context.refuse(Self::NAME, "no-such-file");
+            context.print_error_line(&format!("Could Not Find {display_path}"));
+            context.report_rejection(Self::NAME, "no-such-file");
             // The real `del` exits with status 0 in this case.
             return Ok(());
         }
@@ -94,12 +97,15 @@ impl FileWork for Del {
             let path = context.resolve(&file);
             let display_path = context.files().style().display(&path);
             if let Err(error) = context.files_mut().remove_as(&path, &user) {
-                context.error_line(&format!("{display_path}\n{}", wording::windows(error)));
-                context.refuse(Self::NAME, Self::REFUSAL);
+                context.print_error_line(&format!(
+                    "{display_path}\n{}",
+                    wording::windows_error(error)
+                ));
+                context.report_rejection(Self::NAME, Self::REJECTION_REASON);
                 return Err(String::new());
             }
             if self.is_recursive {
-                context.line(&format!("Deleted file - {display_path}"));
+                context.print_line(&format!("Deleted file - {display_path}"));
             }
         }
         Ok(())

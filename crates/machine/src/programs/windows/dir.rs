@@ -5,7 +5,7 @@ use std::cmp::Ordering;
 use dojo_base::clock::LabTime;
 use serde::{Deserialize, Serialize};
 
-use super::{Arguments, names::VOLUME, with_commas};
+use super::{Arguments, identity::VOLUME, with_commas};
 use crate::{
     files::{Entry, Path},
     kernel::{context::ProgramContext, run::SimpleProgram},
@@ -48,8 +48,8 @@ fn parse_letters(value: &str) -> impl Iterator<Item = (char, bool)> {
 
 /// Returns `true` if an entry passes the `/a` filter. Folders have only the `d` attribute and files
 /// only `a`, so nothing is hidden or a system file.
-fn has_attributes(is_folder: bool, filter: &str) -> bool {
-    let attribute = if is_folder { 'd' } else { 'a' };
+fn has_attributes(is_directory: bool, filter: &str) -> bool {
+    let attribute = if is_directory { 'd' } else { 'a' };
     parse_letters(filter).all(|(letter, is_negated)| (letter == attribute) != is_negated)
 }
 
@@ -65,7 +65,7 @@ fn compare(a: &Entry, b: &Entry, sort_keys: &str) -> Ordering {
         let next = match key {
             'd' => a.modified.cmp(&b.modified),
             'e' => extension(a).cmp(&extension(b)),
-            'g' => b.is_folder().cmp(&a.is_folder()),
+            'g' => b.is_directory().cmp(&a.is_directory()),
             's' => size(a).cmp(&size(b)),
             _ => a.name.to_lowercase().cmp(&b.name.to_lowercase()),
         };
@@ -79,7 +79,7 @@ struct Listing<'a, 'b> {
     arguments: Arguments,
     total_files: usize,
     total_bytes: u64,
-    total_folders: usize,
+    total_directories: usize,
 }
 
 impl SimpleProgram for Dir {
@@ -104,7 +104,7 @@ impl SimpleProgram for Dir {
             arguments,
             total_files: 0,
             total_bytes: 0,
-            total_folders: 0,
+            total_directories: 0,
         };
         let sections: Vec<Option<String>> = targets
             .iter()
@@ -120,7 +120,7 @@ impl SimpleProgram for Dir {
             match section {
                 Some(text) if index > 0 && !is_bare => context.print(&format!("\n{text}")),
                 Some(text) => context.print(&text),
-                None => context.error_line("File Not Found"),
+                None => context.print_error_line("File Not Found"),
             }
         }
         if found_any && !is_bare {
@@ -142,21 +142,22 @@ impl Listing<'_, '_> {
         } else {
             target
         };
-        let path = files.spelled(&self.context.resolve(target));
-        let (folder, pattern) = if files.enter(&path, user).is_ok() {
+        let path = files.with_stored_case(&self.context.resolve(target));
+        let (directory, pattern) = if files.check_can_enter(&path, user).is_ok() {
             (path, "*".to_owned())
         } else {
             (path.parent(), path.name().unwrap_or_default().to_owned())
         };
 
-        let mut folders = vec![folder.clone()];
+        let mut directories = vec![directory.clone()];
         if self.arguments.has("/s") {
-            let descendants = files.below(&folder).into_iter();
-            folders.extend(descendants.filter(|path| files.enter(path, user).is_ok()));
+            let descendants = files.descendants(&directory).into_iter();
+            directories
+                .extend(descendants.filter(|path| files.check_can_enter(path, user).is_ok()));
         }
-        let listings: Vec<String> = folders
+        let listings: Vec<String> = directories
             .iter()
-            .filter_map(|folder| self.list_folder(folder, &pattern))
+            .filter_map(|directory| self.list_directory(directory, &pattern))
             .collect();
         let separator = if self.arguments.has("/b") { "" } else { "\n" };
         (!listings.is_empty()).then(|| listings.join(separator))
@@ -164,13 +165,13 @@ impl Listing<'_, '_> {
 
     /// Lists the entries of one folder that match `pattern`. Returns `None` if there's nothing to
     /// display or the folder is unreadable.
-    fn list_folder(&mut self, folder: &Path, pattern: &str) -> Option<String> {
+    fn list_directory(&mut self, directory: &Path, pattern: &str) -> Option<String> {
         let files = self.context.files();
         let is_bare = self.arguments.has("/b");
         let attributes = self.arguments.values("/a").pop().unwrap_or_default();
-        let mut entries = files.list(folder, &self.context.user).ok()?;
+        let mut entries = files.list(directory, &self.context.user).ok()?;
         entries.retain(|entry| {
-            matches(pattern, &entry.name) && has_attributes(entry.is_folder(), attributes)
+            matches(pattern, &entry.name) && has_attributes(entry.is_directory(), attributes)
         });
         if let Some(value) = self.arguments.values("/o").pop() {
             let sort_keys = if value.is_empty() { "gn" } else { value };
@@ -179,12 +180,12 @@ impl Listing<'_, '_> {
 
         // The root of a drive has no `.` or `..` entries.
         let has_dots =
-            pattern == "*" && folder.parts().len() > 1 && has_attributes(true, attributes);
+            pattern == "*" && directory.components().len() > 1 && has_attributes(true, attributes);
         if entries.is_empty() && (!has_dots || is_bare) {
             return None;
         }
 
-        let display_path = files.style().display(folder);
+        let display_path = files.style().display(directory);
         if is_bare {
             let prefix = if self.arguments.has("/s") {
                 format!("{display_path}\\")
@@ -208,7 +209,7 @@ impl Listing<'_, '_> {
 
         let sizes: Vec<u64> = entries.iter().filter_map(|entry| size(entry)).collect();
         let bytes: u64 = sizes.iter().sum();
-        self.total_folders += entries.len() - sizes.len() + dots.len();
+        self.total_directories += entries.len() - sizes.len() + dots.len();
         self.total_files += sizes.len();
         self.total_bytes += bytes;
         Some(lines.join("\n") + "\n" + &file_count_row(sizes.len(), bytes))
@@ -224,7 +225,7 @@ impl Listing<'_, '_> {
         };
         format!(
             "{totals}{:>16} Dir(s) {:>15} bytes free\n",
-            self.total_folders,
+            self.total_directories,
             with_commas(BYTES_FREE)
         )
     }
@@ -236,7 +237,7 @@ fn file_count_row(count: usize, bytes: u64) -> String {
 
 /// Returns a file's size in bytes, or `None` for a folder.
 fn size(entry: &Entry) -> Option<u64> {
-    (!entry.is_folder()).then(|| entry.size())
+    (!entry.is_directory()).then(|| entry.size())
 }
 
 fn entry_row(name: &str, size: Option<u64>, modified: LabTime) -> String {
@@ -246,7 +247,7 @@ fn entry_row(name: &str, size: Option<u64>, modified: LabTime) -> String {
     };
     format!(
         "{}  {} {size_column} {name}",
-        wording::windows_day(modified),
-        wording::windows_minute(modified)
+        wording::windows_listing_date(modified),
+        wording::windows_listing_time(modified)
     )
 }

@@ -20,14 +20,14 @@ impl SimpleProgram for Fc {
                 Err(status) => return status,
             };
         let [left_name, right_name] = arguments.operands.as_slice() else {
-            context.error_line("FC: Insufficient number of file specifications");
+            context.print_error_line("FC: Insufficient number of file specifications");
             return 2;
         };
 
         let mut contents = Vec::new();
         for file in [left_name, right_name] {
             let Ok(bytes) = context.read(file) else {
-                context.error_line(&format!(
+                context.print_error_line(&format!(
                     "FC: cannot open {} - No such file or folder\n",
                     file.to_uppercase()
                 ));
@@ -40,7 +40,7 @@ impl SimpleProgram for Fc {
 
         // `fc` prints only the second file's name in uppercase.
         let right_name = right_name.to_uppercase();
-        context.line(&format!("Comparing files {left_name} and {right_name}"));
+        context.print_line(&format!("Comparing files {left_name} and {right_name}"));
         let is_same = left == right;
         let report = if is_same {
             "FC: no differences encountered\n".to_owned()
@@ -49,7 +49,7 @@ impl SimpleProgram for Fc {
         } else {
             diff_lines(left, right, left_name, &right_name)
         };
-        context.line(&report);
+        context.print_line(&report);
         i32::from(!is_same)
     }
 }

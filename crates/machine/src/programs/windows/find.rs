@@ -57,7 +57,7 @@ impl Filter for Find {
             context,
         )?;
         let Some((text, files)) = arguments.operands.split_first() else {
-            context.error_line("FIND: Parameter format not correct");
+            context.print_error_line("FIND: Parameter format not correct");
             return Err(2);
         };
 
@@ -71,7 +71,7 @@ impl Filter for Find {
         })
     }
 
-    fn begin(&mut self, file: Option<&str>, context: &mut ProgramContext) {
+    fn start_input(&mut self, file: Option<&str>, context: &mut ProgramContext) {
         self.line_number = 0;
         self.match_count = 0;
         if let Some(file) = file {
@@ -80,7 +80,7 @@ impl Filter for Find {
         }
     }
 
-    fn take(&mut self, bytes: &[u8], context: &mut ProgramContext) -> Wants {
+    fn process(&mut self, bytes: &[u8], context: &mut ProgramContext) -> Wants {
         for line in lines(bytes) {
             self.line_number += 1;
             if self.matches(&line) == self.invert_match {
@@ -91,18 +91,18 @@ impl Filter for Find {
                 continue;
             }
             if self.show_line_numbers {
-                context.line(&format!("[{}]{line}", self.line_number));
+                context.print_line(&format!("[{}]{line}", self.line_number));
             } else {
-                context.line(&line);
+                context.print_line(&line);
             }
         }
-        Wants::More
+        Wants::MoreInput
     }
 
-    fn end(&mut self, context: &mut ProgramContext) {
+    fn end_input(&mut self, context: &mut ProgramContext) {
         self.found_any |= self.match_count > 0;
         if self.count_only {
-            context.line(&self.match_count.to_string());
+            context.print_line(&self.match_count.to_string());
         }
     }
 

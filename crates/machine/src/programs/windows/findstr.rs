@@ -81,7 +81,7 @@ impl Filter for Findstr {
         let mut files = arguments.operands.as_slice();
         if patterns.is_empty() {
             let Some((first, rest)) = files.split_first() else {
-                context.error_line("FINDSTR: Bad command line");
+                context.print_error_line("FINDSTR: Bad command line");
                 return Err(2);
             };
             patterns.extend(first.split(' ').filter(|pattern| !pattern.is_empty()));
@@ -127,12 +127,12 @@ impl Filter for Findstr {
         })
     }
 
-    fn begin(&mut self, file: Option<&str>, _context: &mut ProgramContext) {
+    fn start_input(&mut self, file: Option<&str>, _context: &mut ProgramContext) {
         self.line_number = 0;
         self.file = file.unwrap_or_default().to_owned();
     }
 
-    fn take(&mut self, bytes: &[u8], context: &mut ProgramContext) -> Wants {
+    fn process(&mut self, bytes: &[u8], context: &mut ProgramContext) -> Wants {
         let Some(regex) = self.regex() else {
             return Wants::Nothing;
         };
@@ -143,8 +143,8 @@ impl Filter for Findstr {
             }
             self.found_any = true;
             if self.names_only {
-                context.line(&self.file);
-                return Wants::Next;
+                context.print_line(&self.file);
+                return Wants::NextInput;
             }
 
             let name = if self.show_file_names {
@@ -157,9 +157,9 @@ impl Filter for Findstr {
             } else {
                 String::new()
             };
-            context.line(&format!("{name}{number}{line}"));
+            context.print_line(&format!("{name}{number}{line}"));
         }
-        Wants::More
+        Wants::MoreInput
     }
 
     fn finish(&mut self, _context: &mut ProgramContext) -> i32 {

@@ -13,7 +13,7 @@ pub struct Md;
 impl SimpleProgram for Md {
     fn run(&self, arguments: &[String], context: &mut ProgramContext) -> i32 {
         if arguments.is_empty() {
-            context.error_line(wording::SYNTAX);
+            context.print_error_line(wording::INCORRECT_SYNTAX);
             return 1;
         }
         arguments
@@ -30,23 +30,26 @@ fn create(operand: &str, context: &mut ProgramContext) -> i32 {
     let user = context.user.clone();
     let now = context.now();
     if context.files().find(&path, &user).is_ok() {
-        context.error_line(&format!("A subdirectory or file {operand} already exists."));
-        context.refuse("md", "not-done");
+        context.print_error_line(&format!("A subdirectory or file {operand} already exists."));
+        context.report_rejection("md", "not-done");
         return 1;
     }
 
     let mut missing = vec![path];
     while let Some(parent) = missing.last().map(|path| path.parent())
-        && parent.parts().len() > 1
+        && parent.components().len() > 1
         && context.files().find(&parent, &user).is_err()
     {
         missing.push(parent);
     }
 
-    for folder in missing.iter().rev() {
-        if let Err(error) = context.files_mut().create_folder(folder, 0o755, &user, now) {
-            context.error_line(wording::windows(error));
-            context.refuse("md", "not-done");
+    for directory in missing.iter().rev() {
+        if let Err(error) = context
+            .files_mut()
+            .create_directory(directory, 0o755, &user, now)
+        {
+            context.print_error_line(wording::windows_error(error));
+            context.report_rejection("md", "not-done");
             return 1;
         }
     }

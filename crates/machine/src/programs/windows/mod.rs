@@ -13,11 +13,11 @@ pub mod dir;
 pub mod fc;
 pub mod find;
 pub mod findstr;
+pub mod identity;
 pub mod md;
 pub mod more;
 pub mod r#move;
 pub mod msiexec;
-pub mod names;
 pub mod net;
 pub mod rd;
 pub mod ren;
@@ -72,8 +72,8 @@ impl Arguments {
                     return Err(context.report_unsupported(&format!("{command} {name}")));
                 }
                 if !supported.contains(&name.as_str()) {
-                    context.error_line(&format!("Invalid switch - \"{switch}\"."));
-                    context.refuse(command, "usage");
+                    context.print_error_line(&format!("Invalid switch - \"{switch}\"."));
+                    context.report_rejection(command, "usage");
                     return Err(1);
                 }
                 parsed.switches.push(name + value);
@@ -100,19 +100,21 @@ impl Arguments {
 fn find_recursively(path: &str, context: &ProgramContext) -> Vec<String> {
     let name_start = path.rfind(['\\', '/', ':']).map_or(0, |index| index + 1);
     let (prefix, pattern) = path.split_at(name_start);
-    let folder = context.resolve(prefix);
+    let directory = context.resolve(prefix);
     let files = context.files();
 
     files
-        .below(&folder)
+        .descendants(&directory)
         .iter()
         .filter(|path| matches(pattern, path.name().unwrap_or_default()))
         .filter(|path| {
             files
                 .find(path, &context.user)
-                .is_ok_and(|entry| !entry.is_folder())
+                .is_ok_and(|entry| !entry.is_directory())
         })
-        .map(|path| prefix.to_owned() + &path.parts()[folder.parts().len()..].join("\\"))
+        .map(|path| {
+            prefix.to_owned() + &path.components()[directory.components().len()..].join("\\")
+        })
         .collect()
 }
 
@@ -129,10 +131,10 @@ fn readable_files(
 ) -> Result<Vec<String>, i32> {
     let mut files = Vec::new();
     for operand in operands {
-        let mut found = context.matching(operand);
+        let mut found = context.files_matching(operand);
         found.retain(|file| context.read(file).is_ok());
         if found.is_empty() {
-            context.error_line(&format_error(operand));
+            context.print_error_line(&format_error(operand));
         }
         files.extend(found);
     }

@@ -34,11 +34,11 @@ impl Filter for More {
         })
     }
 
-    fn take(&mut self, bytes: &[u8], context: &mut ProgramContext) -> Wants {
+    fn process(&mut self, bytes: &[u8], context: &mut ProgramContext) -> Wants {
         context.write(bytes);
         self.needs_newline = !bytes.ends_with(b"\n");
         self.lines += bytes.iter().filter(|byte| **byte == b'\n').count();
-        Wants::More
+        Wants::MoreInput
     }
 
     fn finish(&mut self, context: &mut ProgramContext) -> i32 {

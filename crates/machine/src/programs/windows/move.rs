@@ -6,8 +6,8 @@ use super::{Arguments, target::Target};
 use crate::{
     kernel::context::ProgramContext,
     support::{
-        each_file::FileWork,
-        wording::{self, NO_FILE, SYNTAX},
+        each_file::FileOperation,
+        wording::{self, FILE_NOT_FOUND, INCORRECT_SYNTAX},
     },
 };
 
@@ -17,12 +17,12 @@ pub struct Move {
     #[serde(rename = "files")]
     files_moved: usize,
     #[serde(rename = "folders")]
-    folders_moved: usize,
+    directories_moved: usize,
     #[serde(rename = "is_explained")]
     has_failed: bool,
 }
 
-impl FileWork for Move {
+impl FileOperation for Move {
     const NAME: &'static str = "move";
 
     fn start(
@@ -35,14 +35,14 @@ impl FileWork for Move {
             [source] => (source.clone(), "."),
             [source, target] => (source.clone(), target.as_str()),
             _ => {
-                context.error_line(SYNTAX);
-                context.refuse(Self::NAME, "usage");
+                context.print_error_line(INCORRECT_SYNTAX);
+                context.report_rejection(Self::NAME, "usage");
                 return Err(1);
             }
         };
         self.target = Target::new(target, arguments.has("/y"), context);
 
-        let found = context.matching(&source);
+        let found = context.files_matching(&source);
         Ok(if found.is_empty() {
             vec![source]
         } else {
@@ -50,7 +50,7 @@ impl FileWork for Move {
         })
     }
 
-    fn question(
+    fn confirmation_prompt(
         &self,
         file: &str,
         _is_at_terminal: bool,
@@ -65,34 +65,34 @@ impl FileWork for Move {
             .overwrite_prompt(&files.style().display(&destination), file, context)
     }
 
-    fn may_work(&mut self, answer: &str) -> bool {
+    fn is_confirmed(&mut self, answer: &str) -> bool {
         self.target.confirm_overwrite(answer)
     }
 
-    fn work(&mut self, file: &str, context: &mut ProgramContext) -> Result<(), String> {
+    fn apply(&mut self, file: &str, context: &mut ProgramContext) -> Result<(), String> {
         let from = context.resolve(file);
         let to = context.resolve(&self.target.path_for(file));
         let user = context.user.clone();
-        let is_folder = context.files().enter(&from, &user).is_ok();
+        let is_directory = context.files().check_can_enter(&from, &user).is_ok();
         let result = match context.files().find(&from, &user) {
-            Err(_) => Err(NO_FILE),
-            Ok(_) if is_folder && to.parts().starts_with(from.parts()) => Err(
+            Err(_) => Err(FILE_NOT_FOUND),
+            Ok(_) if is_directory && to.components().starts_with(from.components()) => Err(
                 "The process cannot access the file because it is being used by another process.",
             ),
             Ok(_) => context
                 .files_mut()
                 .rename(&from, &to, &user)
-                .map_err(wording::windows),
+                .map_err(wording::windows_error),
         };
         if let Err(message) = result {
             self.has_failed = true;
-            context.error_line(message);
-            context.refuse(Self::NAME, Self::REFUSAL);
+            context.print_error_line(message);
+            context.report_rejection(Self::NAME, Self::REJECTION_REASON);
             return Err(String::new());
         }
 
-        if is_folder {
-            self.folders_moved += 1;
+        if is_directory {
+            self.directories_moved += 1;
         } else {
             self.files_moved += 1;
         }
@@ -100,10 +100,10 @@ impl FileWork for Move {
     }
 
     fn finish(&mut self, context: &mut ProgramContext) {
-        match (self.folders_moved, self.files_moved) {
+        match (self.directories_moved, self.files_moved) {
             (0, 0) if self.has_failed => {}
-            (0, files) => context.line(&format!("        {files} file(s) moved.")),
-            (folders, _) => context.line(&format!("        {folders} dir(s) moved.")),
+            (0, files) => context.print_line(&format!("        {files} file(s) moved.")),
+            (directories, _) => context.print_line(&format!("        {directories} dir(s) moved.")),
         }
     }
 }

@@ -28,12 +28,12 @@ impl SimpleProgram for Msiexec {
             .files()
             .find(&context.resolve(file), &context.user)
             .ok();
-        let Some(package) = entry.and_then(|entry| Package::in_file(&entry.contents, context))
+        let Some(package) = entry.and_then(|entry| Package::find_in_file(&entry.contents, context))
         else {
             context.console.notice(format!(
                 "{file} doesn't exist or isn't an installer package. Nothing was installed."
             ));
-            context.refuse("msiexec", "no-such-file");
+            context.report_rejection("msiexec", "no-such-file");
             return PACKAGE_OPEN_FAILED;
         };
 

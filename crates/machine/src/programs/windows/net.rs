@@ -27,7 +27,7 @@ impl SimpleProgram for Net {
             ("start", name) => set_running(&name.join(" "), true, context),
             ("stop", name) if !name.is_empty() => set_running(&name.join(" "), false, context),
             ("" | "stop", _) => {
-                context.error_line(SYNTAX);
+                context.print_error_line(SYNTAX);
                 1
             }
             (other, _) => context.report_unsupported(&format!("net {other}")),
@@ -39,11 +39,11 @@ fn list_running(context: &mut ProgramContext) -> i32 {
     let machine = context.machine();
     let running = context
         .services()
-        .filter(|service| machine.runs_since(service).is_some());
+        .filter(|service| machine.running_since(service).is_some());
     let titles: Vec<String> = running
         .map(|service| format!("   {}", service.title))
         .collect();
-    context.line(&format!(
+    context.print_line(&format!(
         "These Windows services are started:\n\n{}\n\nThe command completed successfully.\n",
         titles.join("\n")
     ));
@@ -56,7 +56,7 @@ fn set_running(name: &str, start: bool, context: &mut ProgramContext) -> i32 {
         return fail("The service name is invalid.", 2185, context);
     };
     let title = service.title;
-    let is_running = context.machine().runs_since(service).is_some();
+    let is_running = context.machine().running_since(service).is_some();
     if start && is_running {
         return fail(
             "The requested service has already been started.",
@@ -72,13 +72,13 @@ fn set_running(name: &str, start: bool, context: &mut ProgramContext) -> i32 {
         );
     }
 
-    context.set_service(service, start);
+    context.set_service_running(service, start);
     let (pending, done) = if start {
         ("starting", "started")
     } else {
         ("stopping", "stopped")
     };
-    context.line(&format!(
+    context.print_line(&format!(
         "The {title} service is {pending}.\nThe {title} service was {done} successfully.\n"
     ));
     0
@@ -86,9 +86,9 @@ fn set_running(name: &str, start: bool, context: &mut ProgramContext) -> i32 {
 
 /// Prints an error with its `NET HELPMSG` number, and returns the exit status.
 fn fail(message: &str, help_number: u16, context: &mut ProgramContext) -> i32 {
-    context.error_line(&format!(
+    context.print_error_line(&format!(
         "{message}\n\nMore help is available by typing NET HELPMSG {help_number}.\n"
     ));
-    context.refuse("net", "service");
+    context.report_rejection("net", "service");
     2
 }

@@ -6,7 +6,7 @@ use super::Arguments;
 use crate::{
     files::{FileError, Path},
     kernel::context::ProgramContext,
-    support::{each_file::FileWork, wording},
+    support::{each_file::FileOperation, wording},
 };
 
 #[derive(Clone, Debug, Default, PartialEq, Serialize, Deserialize)]
@@ -17,7 +17,7 @@ pub struct Rd {
     is_quiet: bool,
 }
 
-impl FileWork for Rd {
+impl FileOperation for Rd {
     const NAME: &'static str = "rd";
 
     fn start(
@@ -29,13 +29,13 @@ impl FileWork for Rd {
         self.is_recursive = arguments.has("/s");
         self.is_quiet = arguments.has("/q");
         if arguments.operands.is_empty() {
-            context.error_line(wording::SYNTAX);
+            context.print_error_line(wording::INCORRECT_SYNTAX);
             return Err(1);
         }
         Ok(arguments.operands)
     }
 
-    fn question(
+    fn confirmation_prompt(
         &self,
         file: &str,
         _is_at_terminal: bool,
@@ -43,18 +43,18 @@ impl FileWork for Rd {
     ) -> Option<String> {
         let exists = context
             .files()
-            .enter(&context.resolve(file), &context.user)
+            .check_can_enter(&context.resolve(file), &context.user)
             .is_ok();
         (exists && self.is_recursive && !self.is_quiet)
             .then(|| format!("{file}, Are you sure (Y/N)? "))
     }
 
-    fn work(&mut self, file: &str, context: &mut ProgramContext) -> Result<(), String> {
+    fn apply(&mut self, file: &str, context: &mut ProgramContext) -> Result<(), String> {
         let Err(message) = self.remove(&context.resolve(file), context) else {
             return Ok(());
         };
-        context.error_line(message);
-        context.refuse(Self::NAME, Self::REFUSAL);
+        context.print_error_line(message);
+        context.report_rejection(Self::NAME, Self::REJECTION_REASON);
         Err(String::new())
     }
 }
@@ -65,19 +65,23 @@ impl Rd {
         let user = context.user.clone();
         context
             .files()
-            .enter(path, &user)
+            .check_can_enter(path, &user)
             .map_err(|error| match error {
-                FileError::NotAFolder => "The directory name is invalid.",
-                _ => wording::windows(error),
+                FileError::NotADirectory => "The directory name is invalid.",
+                _ => wording::windows_error(error),
             })?;
-        if context.folder.parts().starts_with(path.parts()) {
+        if context
+            .directory
+            .components()
+            .starts_with(path.components())
+        {
             return Err(
                 "The process cannot access the file because it is being used by another process.",
             );
         }
 
         let descendants = if self.is_recursive {
-            context.files().below(path)
+            context.files().descendants(path)
         } else {
             Vec::new()
         };
@@ -87,8 +91,8 @@ impl Rd {
                 .files_mut()
                 .remove_as(path, &user)
                 .map_err(|error| match error {
-                    FileError::IsAFolder => "The directory is not empty.",
-                    _ => wording::windows(error),
+                    FileError::IsADirectory => "The directory is not empty.",
+                    _ => wording::windows_error(error),
                 })?;
         }
         Ok(())

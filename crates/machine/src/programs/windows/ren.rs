@@ -14,12 +14,12 @@ impl SimpleProgram for Ren {
     fn run(&self, arguments: &[String], context: &mut ProgramContext) -> i32 {
         let result = match arguments {
             [from, to] if !to.contains(['\\', '/', ':']) => rename(from, to, context),
-            _ => Err(wording::SYNTAX),
+            _ => Err(wording::INCORRECT_SYNTAX),
         };
         let Err(message) = result else { return 0 };
 
-        context.error_line(message);
-        context.refuse("ren", "not-done");
+        context.print_error_line(message);
+        context.report_rejection("ren", "not-done");
         1
     }
 }
@@ -30,13 +30,13 @@ fn rename(from: &str, to: &str, context: &mut ProgramContext) -> Result<(), &'st
     let sources = match context.files().find(&path, &user) {
         Ok(_) => vec![path],
         Err(_) => context
-            .matching(from)
+            .files_matching(from)
             .iter()
             .map(|file| context.resolve(file))
             .collect(),
     };
     if sources.is_empty() {
-        return Err(wording::NO_FILE);
+        return Err(wording::FILE_NOT_FOUND);
     }
 
     for source in sources {
@@ -52,7 +52,7 @@ fn rename(from: &str, to: &str, context: &mut ProgramContext) -> Result<(), &'st
         context
             .files_mut()
             .rename(&source, &target, &user)
-            .map_err(wording::windows)?;
+            .map_err(wording::windows_error)?;
     }
     Ok(())
 }

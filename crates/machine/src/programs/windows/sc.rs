@@ -25,7 +25,7 @@ impl SimpleProgram for Sc {
                 let machine = context.machine();
                 let output: String = context
                     .services()
-                    .filter(|service| machine.runs_since(service).is_some())
+                    .filter(|service| machine.running_since(service).is_some())
                     .map(|service| format_status(service, true))
                     .collect();
                 context.print(&output);
@@ -49,7 +49,7 @@ fn control_service(command: &str, name: &str, context: &mut ProgramContext) -> i
         return fail(api_call, ERROR_SERVICE_DOES_NOT_EXIST, message, context);
     };
 
-    let is_running = context.machine().runs_since(service).is_some();
+    let is_running = context.machine().running_since(service).is_some();
     match command {
         "start" if is_running => {
             let message = "An instance of the service is already running.";
@@ -70,7 +70,7 @@ fn control_service(command: &str, name: &str, context: &mut ProgramContext) -> i
         }
         _ => {
             let start = command == "start";
-            context.set_service(service, start);
+            context.set_service_running(service, start);
             context.print(&format_status(service, start));
             0
         }
@@ -79,8 +79,8 @@ fn control_service(command: &str, name: &str, context: &mut ProgramContext) -> i
 
 /// Prints the error for a failed Windows API call, and returns `code` as the exit status.
 fn fail(api_call: &str, code: u16, message: &str, context: &mut ProgramContext) -> i32 {
-    context.error_line(&format!("[SC] {api_call} FAILED {code}:\n\n{message}\n"));
-    context.refuse("sc", "service");
+    context.print_error_line(&format!("[SC] {api_call} FAILED {code}:\n\n{message}\n"));
+    context.report_rejection("sc", "service");
     i32::from(code)
 }
 

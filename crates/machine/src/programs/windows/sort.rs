@@ -38,15 +38,15 @@ impl Filter for Sort {
         })
     }
 
-    fn take(&mut self, bytes: &[u8], context: &mut ProgramContext) -> Wants {
+    fn process(&mut self, bytes: &[u8], context: &mut ProgramContext) -> Wants {
         if self.input.0.len() + bytes.len() > MAX_INPUT_BYTES {
-            context.error_line("Not enough storage is available to process this command.");
+            context.print_error_line("Not enough storage is available to process this command.");
             self.input.0.clear();
             self.has_failed = true;
             return Wants::Nothing;
         }
         self.input.0.extend_from_slice(bytes);
-        Wants::More
+        Wants::MoreInput
     }
 
     fn finish(&mut self, context: &mut ProgramContext) -> i32 {
@@ -59,7 +59,7 @@ impl Filter for Sort {
         if self.is_reversed {
             sorted.reverse();
         }
-        context.line(&sorted.join("\n"));
+        context.print_line(&sorted.join("\n"));
         0
     }
 }

@@ -11,7 +11,8 @@ pub(super) struct Target {
     #[serde(rename = "written")]
     path: String,
     /// Whether the path is an existing folder, in which case files go inside it.
-    is_folder: bool,
+    #[serde(rename = "is_folder")]
+    is_directory: bool,
     /// Whether to overwrite files without prompting, because of `/y` or an answer of "All".
     #[serde(rename = "replaces")]
     overwrite_all: bool,
@@ -19,13 +20,13 @@ pub(super) struct Target {
 
 impl Target {
     pub fn new(path: &str, overwrite_all: bool, context: &ProgramContext) -> Self {
-        let is_folder = context
+        let is_directory = context
             .files()
-            .enter(&context.resolve(path), &context.user)
+            .check_can_enter(&context.resolve(path), &context.user)
             .is_ok();
         Self {
             path: path.into(),
-            is_folder,
+            is_directory,
             overwrite_all,
         }
     }
@@ -33,7 +34,7 @@ impl Target {
     /// Returns the destination path for the source `file`, without making it absolute.
     pub fn path_for(&self, file: &str) -> String {
         let name = file.rsplit(['\\', '/', ':']).next().unwrap_or_default();
-        if !self.is_folder {
+        if !self.is_directory {
             self.path.clone()
         } else if self.path == "." {
             name.to_owned()
@@ -54,7 +55,7 @@ impl Target {
         let exists = context
             .files()
             .find(&destination, &context.user)
-            .is_ok_and(|entry| !entry.is_folder());
+            .is_ok_and(|entry| !entry.is_directory());
         let is_same = destination == context.resolve(file);
         (exists && !is_same && !self.overwrite_all)
             .then(|| format!("Overwrite {display_path}? (Yes/No/All): "))

@@ -63,9 +63,9 @@ impl SimpleProgram for Tasklist {
             .collect();
 
         if rows.is_empty() {
-            context.line("INFO: No tasks are running which match the specified criteria.");
+            context.print_line("INFO: No tasks are running which match the specified criteria.");
         } else {
-            context.line(&format!("{HEADER}\n{}", rows.join("\n")));
+            context.print_line(&format!("{HEADER}\n{}", rows.join("\n")));
         }
         0
     }

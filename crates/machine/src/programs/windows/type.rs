@@ -7,7 +7,7 @@ use crate::{
     kernel::{context::ProgramContext, run::SimpleProgram, streams::Sink},
     support::{
         encoding,
-        wording::{DENIED, NO_FILE, SYNTAX},
+        wording::{ACCESS_DENIED, FILE_NOT_FOUND, INCORRECT_SYNTAX},
     },
 };
 
@@ -17,13 +17,13 @@ pub struct Type;
 impl SimpleProgram for Type {
     fn run(&self, arguments: &[String], context: &mut ProgramContext) -> i32 {
         if arguments.is_empty() {
-            context.error_line(SYNTAX);
+            context.print_error_line(INCORRECT_SYNTAX);
             return 1;
         }
 
         let mut files = Vec::new();
         for argument in arguments {
-            let found = context.matching(argument);
+            let found = context.files_matching(argument);
             if found.is_empty() {
                 // Keep the argument so that it gets an error message below.
                 files.push(argument.clone());
@@ -37,13 +37,17 @@ impl SimpleProgram for Type {
             match context.read(file).map(<[u8]>::to_vec) {
                 Ok(bytes) => {
                     if files.len() > 1 {
-                        context.error(&format!("\n{file}\n\n\n"));
+                        context.print_error(&format!("\n{file}\n\n\n"));
                     }
                     print(&bytes, context);
                 }
                 Err(error) => {
-                    let denied = matches!(error, FileError::Denied | FileError::IsAFolder);
-                    context.error_line(if denied { DENIED } else { NO_FILE });
+                    let denied = matches!(error, FileError::Denied | FileError::IsADirectory);
+                    context.print_error_line(if denied {
+                        ACCESS_DENIED
+                    } else {
+                        FILE_NOT_FOUND
+                    });
                     status = 1;
                 }
             }

@@ -13,9 +13,9 @@ pub struct Where;
 
 impl SimpleProgram for Where {
     fn run(&self, arguments: &[String], context: &mut ProgramContext) -> i32 {
-        let (folder, names) = match arguments {
-            [option, folder, names @ ..] if option.eq_ignore_ascii_case("/r") => {
-                (Some(folder), names)
+        let (directory, names) = match arguments {
+            [option, directory, names @ ..] if option.eq_ignore_ascii_case("/r") => {
+                (Some(directory), names)
             }
             _ => (None, arguments),
         };
@@ -25,20 +25,20 @@ impl SimpleProgram for Where {
 
         let mut status = 0;
         for name in names {
-            let found = match folder {
-                Some(folder) => {
-                    let folder = context.files().style().display(&context.resolve(folder));
-                    let pattern = format!(r"{}\{name}", folder.trim_end_matches('\\'));
+            let found = match directory {
+                Some(directory) => {
+                    let directory = context.files().style().display(&context.resolve(directory));
+                    let pattern = format!(r"{}\{name}", directory.trim_end_matches('\\'));
                     find_recursively(&pattern, context)
                 }
                 None => search_path(name, context),
             };
             if found.is_empty() {
-                context.error_line("INFO: Could not find files for the given pattern(s).");
+                context.print_error_line("INFO: Could not find files for the given pattern(s).");
                 status = 1;
             }
             for path in &found {
-                context.line(path);
+                context.print_line(path);
             }
         }
         status
@@ -49,15 +49,15 @@ impl SimpleProgram for Where {
 /// A simulated system program is reported as being in `System32`.
 fn search_path(name: &str, context: &ProgramContext) -> Vec<String> {
     let path = context.variable("path").unwrap_or_default();
-    let current = context.files().style().display(&context.folder);
-    let folders = std::iter::once(current.as_str())
-        .chain(path.split(';').filter(|folder| !folder.is_empty()));
+    let current = context.files().style().display(&context.directory);
+    let directories = std::iter::once(current.as_str())
+        .chain(path.split(';').filter(|directory| !directory.is_empty()));
 
     let mut found = Vec::new();
-    for folder in folders {
+    for directory in directories {
         for extension in ["", ".com", ".exe", ".bat", ".cmd"] {
-            let candidate = format!(r"{}\{name}{extension}", folder.trim_end_matches('\\'));
-            found.extend(context.matching(&candidate));
+            let candidate = format!(r"{}\{name}{extension}", directory.trim_end_matches('\\'));
+            found.extend(context.files_matching(&candidate));
         }
     }
 

@@ -50,7 +50,7 @@ impl Shell {
             }
             "let" => self.run_let(arguments, context),
             "umask" => {
-                context.line("0002");
+                context.print_line("0002");
                 0
             }
             "set" => self.run_set(arguments, context),
@@ -101,20 +101,23 @@ impl Shell {
             }
         };
 
-        let folder = if target == "-" {
-            let Some(folder) = self.last_folder.clone() else {
+        let directory = if target == "-" {
+            let Some(directory) = self.last_directory.clone() else {
                 self.print_error("cd: OLDPWD not set", context);
                 return 1;
             };
-            context.line(&context.files().style().display(&folder));
-            folder
+            context.print_line(&context.files().style().display(&directory));
+            directory
         } else {
             context.resolve(target)
         };
 
-        if let Err(error) = self.change_folder(&folder, context) {
-            self.print_error(&format!("cd: {target}: {}", wording::linux(error)), context);
-            context.refuse("cd", "no-such-file");
+        if let Err(error) = self.change_directory(&directory, context) {
+            self.print_error(
+                &format!("cd: {target}: {}", wording::linux_error(error)),
+                context,
+            );
+            context.report_rejection("cd", "no-such-file");
             return 1;
         }
         0
@@ -123,7 +126,7 @@ impl Shell {
     fn run_export(&mut self, arguments: &[String], context: &mut ProgramContext) -> i32 {
         if arguments.is_empty() || arguments == ["-p"] {
             for (name, value) in self.exported() {
-                context.line(&format!("declare -x {name}=\"{value}\""));
+                context.print_line(&format!("declare -x {name}=\"{value}\""));
             }
             return 0;
         }
@@ -137,7 +140,7 @@ impl Shell {
             if !is_identifier(name) {
                 let message = format!("export: `{argument}': not a valid identifier");
                 self.print_error(&message, context);
-                context.refuse("export", "usage");
+                context.report_rejection("export", "usage");
                 status = 1;
                 continue;
             }
@@ -175,7 +178,7 @@ impl Shell {
             Some(_) => self.bash.arguments = arguments.to_vec(),
             None => {
                 for (name, value) in self.exported() {
-                    context.line(&format!("{name}={value}"));
+                    context.print_line(&format!("{name}={value}"));
                 }
             }
         }
@@ -216,10 +219,10 @@ impl Shell {
         if arguments.is_empty() {
             // The predefined `ll` isn't stored with the other aliases.
             if self.bash.is_interactive() && !self.bash.aliases.contains_key("ll") {
-                context.line(&format!("alias ll='{LL_ALIAS}'"));
+                context.print_line(&format!("alias ll='{LL_ALIAS}'"));
             }
             for (name, definition) in &self.bash.aliases {
-                context.line(&format!("alias {name}='{definition}'"));
+                context.print_line(&format!("alias {name}='{definition}'"));
             }
             return 0;
         }
@@ -229,7 +232,7 @@ impl Shell {
             if let Some((name, definition)) = argument.split_once('=') {
                 self.bash.aliases.insert(name.to_owned(), definition.into());
             } else if let Some(definition) = self.bash.aliases.get(argument) {
-                context.line(&format!("alias {argument}='{definition}'"));
+                context.print_line(&format!("alias {argument}='{definition}'"));
             } else {
                 self.print_error(&format!("alias: {argument}: not found"), context);
                 status = 1;
@@ -258,7 +261,7 @@ impl Shell {
         let skipped = self.bash.history.len().saturating_sub(count);
         for (index, command) in self.bash.history.iter().enumerate().skip(skipped) {
             let number = self.bash.history_offset + index + 1;
-            context.line(&format!("{number:>5}  {command}"));
+            context.print_line(&format!("{number:>5}  {command}"));
         }
         0
     }
@@ -337,7 +340,7 @@ impl Shell {
                     }
                     _ => {
                         self.print_error(&format!("read: -{flag}: invalid option"), context);
-                        context.error_line(READ_USAGE);
+                        context.print_error_line(READ_USAGE);
                         self.status = 2;
                         return None;
                     }
@@ -434,14 +437,14 @@ impl Shell {
     ) -> i32 {
         let Some((file, arguments)) = arguments.split_first() else {
             self.print_error(&format!("{name}: filename argument required"), context);
-            context.error_line(&format!("{name}: usage: {name} filename [arguments]"));
+            context.print_error_line(&format!("{name}: usage: {name} filename [arguments]"));
             return 2;
         };
         let text = match context.read(file) {
             Ok(bytes) => String::from_utf8_lossy(bytes).into_owned(),
             Err(error) => {
-                self.print_error(&format!("{file}: {}", wording::linux(error)), context);
-                context.refuse(name, "no-such-file");
+                self.print_error(&format!("{file}: {}", wording::linux_error(error)), context);
+                context.report_rejection(name, "no-such-file");
                 return 1;
             }
         };
@@ -487,7 +490,7 @@ impl Shell {
             .filter_map(|name| self.describe_command(name, context))
             .collect();
         for description in &descriptions {
-            context.line(description);
+            context.print_line(description);
         }
         i32::from(descriptions.is_empty())
     }
@@ -499,7 +502,7 @@ impl Shell {
         } else if self.bash.functions.contains_key(name) || context.is_built_in(name) {
             Some(name.to_owned())
         } else {
-            context.path_of(name)
+            context.program_path(name)
         }
     }
 
@@ -507,13 +510,13 @@ impl Shell {
         let mut status = 0;
         for name in names {
             if let Some(definition) = self.bash.aliases.get(name) {
-                context.line(&format!("{name} is aliased to `{definition}'"));
+                context.print_line(&format!("{name} is aliased to `{definition}'"));
             } else if self.bash.functions.contains_key(name) {
-                context.line(&format!("{name} is a function"));
+                context.print_line(&format!("{name} is a function"));
             } else if context.is_built_in(name) {
-                context.line(&format!("{name} is a shell builtin"));
-            } else if let Some(path) = context.path_of(name) {
-                context.line(&format!("{name} is {path}"));
+                context.print_line(&format!("{name} is a shell builtin"));
+            } else if let Some(path) = context.program_path(name) {
+                context.print_line(&format!("{name} is {path}"));
             } else {
                 self.print_error(&format!("type: {name}: not found"), context);
                 status = 1;

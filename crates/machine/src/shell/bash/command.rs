@@ -12,8 +12,8 @@ use super::{
 use crate::{
     files::FileError,
     kernel::{
-        context::{Launch, ProgramContext, Stage},
-        launch::{self, NotStarted},
+        context::{Launch, PipelineStage, ProgramContext},
+        launch::{self, LaunchError},
         streams::{Source, Streams},
     },
     shell::redirection::{Redirection, sink_mut},
@@ -163,7 +163,7 @@ impl Shell {
     ) -> Flow {
         match launch::find(name, &context.user, context) {
             Ok(program) => {
-                let stage = Stage {
+                let stage = PipelineStage {
                     program,
                     arguments: arguments.to_vec(),
                     user: None,
@@ -180,13 +180,18 @@ impl Shell {
         }
     }
 
-    fn report_launch_error(&mut self, name: &str, error: NotStarted, context: &mut ProgramContext) {
+    fn report_launch_error(
+        &mut self,
+        name: &str,
+        error: LaunchError,
+        context: &mut ProgramContext,
+    ) {
         let message = match error {
-            NotStarted::Unsupported => return self.report_unsupported(name, context),
-            NotStarted::OtherMachine => return self.report_other_machine(name, context),
-            NotStarted::Unknown => "command not found",
-            NotStarted::Foreign => "cannot execute binary file",
-            NotStarted::File(error) => wording::linux(error),
+            LaunchError::Unsupported => return self.report_unsupported(name, context),
+            LaunchError::OtherMachine => return self.report_other_machine(name, context),
+            LaunchError::NotFound => "command not found",
+            LaunchError::InvalidFormat => "cannot execute binary file",
+            LaunchError::File(error) => wording::linux_error(error),
         };
         self.print_error(&format!("{name}: {message}"), context);
         self.reject(name, error.reason(), error.status(), context);
@@ -225,7 +230,7 @@ impl Shell {
                     appends,
                 } => {
                     let path = expander.expand_string(file)?;
-                    match expander.context.open(&path, *appends) {
+                    match expander.context.open_output(&path, *appends) {
                         Ok(sink) => {
                             for descriptor in descriptors {
                                 *sink_mut(&mut streams, *descriptor) = sink.clone();
@@ -265,7 +270,7 @@ impl Shell {
         error: FileError,
         context: &mut ProgramContext,
     ) {
-        self.print_error(&format!("{path}: {}", wording::linux(error)), context);
+        self.print_error(&format!("{path}: {}", wording::linux_error(error)), context);
         self.reject(path, "redirection", 1, context);
     }
 }
@@ -339,7 +344,7 @@ fn print_trace(variables: &[(String, String)], words: &[String], context: &mut P
         .map(|(name, value)| format!("{name}={}", quote_for_trace(value)))
         .chain(words.iter().map(|word| quote_for_trace(word)))
         .collect();
-    context.error_line(&format!("+ {}", parts.join(" ")));
+    context.print_error_line(&format!("+ {}", parts.join(" ")));
 }
 
 /// Wraps `word` in single quotes if it's empty or has special characters.

@@ -102,7 +102,7 @@ impl Shell {
         expanded += rest;
 
         if expanded != line {
-            context.line(&expanded);
+            context.print_line(&expanded);
         }
         Some(expanded)
     }

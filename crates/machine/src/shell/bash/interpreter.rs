@@ -12,7 +12,7 @@ use super::{
 };
 use crate::{
     kernel::{
-        context::{Launch, ProgramContext, Stage},
+        context::{Launch, PipelineStage, ProgramContext},
         program::Program,
         run::INTERRUPTED,
         streams::{Sink, Source, Streams},
@@ -109,7 +109,7 @@ impl Shell {
                 return if self.bash.is_interactive() {
                     Outcome::Running
                 } else {
-                    Outcome::Ended(self.status)
+                    Outcome::Exited(self.status)
                 };
             };
             let Some(step) = frame.script.get(frame.next).cloned() else {
@@ -118,7 +118,7 @@ impl Shell {
             };
             if self.should_exit_on_error() {
                 self.abort(self.status, context);
-                return Outcome::Ended(self.status);
+                return Outcome::Exited(self.status);
             }
 
             self.current_frame().next += 1;
@@ -137,7 +137,7 @@ impl Shell {
                     match flow {
                         Flow::Continue => {}
                         Flow::Wait => return Outcome::Running,
-                        Flow::Exit => return Outcome::Ended(self.status),
+                        Flow::Exit => return Outcome::Exited(self.status),
                     }
                 }
                 Err(halt) => self.handle_halt(halt, context),
@@ -185,7 +185,7 @@ impl Shell {
                 context.console.not_simulated(format!(
                     "{SIMULATOR} doesn't simulate {feature} in Bash. The command wasn't run."
                 ));
-                context.refuse("", "not-yet");
+                context.report_rejection("", "not-yet");
                 self.abort(1, context);
             }
         }
@@ -399,7 +399,7 @@ impl Shell {
             .iter()
             .map(|word| expander.expand_string(word))
             .collect::<Result<Vec<_>, _>>()?;
-        Ok(test::status("[[", &arguments, context))
+        Ok(test::evaluate_condition("[[", &arguments, context))
     }
 
     fn print_elapsed_time(&mut self, context: &mut ProgramContext) {
@@ -408,7 +408,7 @@ impl Shell {
         let minutes = total_millis / 60_000;
         let seconds = total_millis / 1000 % 60;
         let millis = total_millis % 1000;
-        context.error_line(&format!(
+        context.print_error_line(&format!(
             "\nreal\t{minutes}m{seconds}.{millis:03}s\nuser\t0m0.000s\nsys\t0m0.000s"
         ));
     }
@@ -521,14 +521,14 @@ impl Shell {
     }
 
     /// Prepares a copy of this shell that runs `script` as a child process.
-    fn subshell(&self, script: Script, streams: Streams) -> Stage {
+    fn subshell(&self, script: Script, streams: Streams) -> PipelineStage {
         let mut shell = self.clone();
         // `set -e` doesn't apply inside a command substitution or a condition.
         if self.bash.capture.is_some() || self.is_status_tested() {
             shell.bash.options.retain(|letter| letter != 'e');
         }
         shell.bash.become_subshell(script);
-        Stage {
+        PipelineStage {
             program: Program::Shell(shell),
             arguments: Vec::new(),
             user: None,

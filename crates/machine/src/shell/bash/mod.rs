@@ -211,7 +211,7 @@ impl Bash {
             .filter_map(|frame| frame.saved_streams.as_ref())
     }
 
-    pub fn waiting(&self, folder: &Path, user: &str, machine: &Machine) -> Waiting {
+    pub fn waiting(&self, directory: &Path, user: &str, machine: &Machine) -> Waiting {
         if let Some(read) = &self.pending_read {
             return Waiting::Line(if read.hidden {
                 Prompt::hidden(read.prompt.as_str())
@@ -225,26 +225,26 @@ impl Bash {
         } else if self.has_pending_input() {
             Waiting::Line(Prompt::command("> "))
         } else {
-            Waiting::Line(Prompt::command(prompt(folder, user, machine)))
+            Waiting::Line(Prompt::command(prompt(directory, user, machine)))
         }
     }
 }
 
 /// Formats the primary prompt, such as `[ec2-user@ip-10-0-0-10 ~]$ ` on the instance or
 /// `learner@laptop:~$ ` on the laptop.
-fn prompt(folder: &Path, user: &str, machine: &Machine) -> String {
+fn prompt(directory: &Path, user: &str, machine: &Machine) -> String {
     let host = &machine.host_name;
     let symbol = if user == "root" { '#' } else { '$' };
     let home = machine.home_of(user);
     match machine.id {
-        MachineId::Instance if *folder == home => format!("[{user}@{host} ~]{symbol} "),
+        MachineId::Instance if *directory == home => format!("[{user}@{host} ~]{symbol} "),
         MachineId::Instance => {
-            let name = folder.name().unwrap_or("/");
+            let name = directory.name().unwrap_or("/");
             format!("[{user}@{host} {name}]{symbol} ")
         }
         MachineId::Laptop => {
             let style = machine.files.style();
-            let full_path = style.display(folder);
+            let full_path = style.display(directory);
             let path = match full_path.strip_prefix(&style.display(&home)) {
                 Some(rest) => format!("~{rest}"),
                 None => full_path,
@@ -271,7 +271,7 @@ pub(super) fn handle(shell: &mut Shell, event: Event, context: &mut ProgramConte
         }
         Event::Line(line) => return shell.handle_line(&line, context),
         Event::EndOfInput => return shell.handle_end_of_input(context),
-        Event::ProgramsEnded(status) => shell.handle_child_exit(status, context),
+        Event::ChildrenExited(status) => shell.handle_child_exit(status, context),
         Event::Interrupt => {
             shell.bash.pending_input = None;
             shell.bash.here_delimiter = None;
@@ -387,7 +387,7 @@ impl Shell {
             ParseError::Incomplete | ParseError::UnterminatedHereDocument { .. } => {
                 let line = text.lines().count() + 1;
                 self.print_error_at(line, "syntax error: unexpected end of file", context);
-                context.refuse("", "syntax");
+                context.report_rejection("", "syntax");
             }
             ParseError::Unexpected { token, line } => {
                 let message = format!("syntax error near unexpected token `{token}'");
@@ -396,13 +396,13 @@ impl Shell {
                     let source = text.lines().nth(line - 1).unwrap_or_default();
                     self.print_error_at(*line, &format!("`{source}'"), context);
                 }
-                context.refuse("", "syntax");
+                context.report_rejection("", "syntax");
             }
             ParseError::Unsupported(feature) => {
                 context.console.not_simulated(format!(
                     "{SIMULATOR} doesn't simulate {feature} in Bash. Nothing was run."
                 ));
-                context.refuse("", "not-yet");
+                context.report_rejection("", "not-yet");
             }
         }
     }
@@ -415,13 +415,13 @@ impl Shell {
             return self.resume(context);
         }
         self.print_exit_message(context);
-        Outcome::Ended(self.status)
+        Outcome::Exited(self.status)
     }
 
     /// Prints `logout` or `exit` to standard error, as an interactive shell does when it exits.
     fn print_exit_message(&self, context: &mut ProgramContext) {
         if self.bash.is_interactive() {
-            context.error_line(if self.can_log_out() { "logout" } else { "exit" });
+            context.print_error_line(if self.can_log_out() { "logout" } else { "exit" });
         }
     }
 
@@ -432,15 +432,15 @@ impl Shell {
 
     /// Prints `message` to standard error, prefixed with the shell's name.
     fn print_error(&self, message: &str, context: &mut ProgramContext) {
-        context.error_line(&format!("{}: {message}", self.speaker()));
+        context.print_error_line(&format!("{}: {message}", self.error_prefix()));
     }
 
     fn print_error_at(&self, line: usize, message: &str, context: &mut ProgramContext) {
-        context.error_line(&format!("{}: {message}", self.error_prefix_at(line)));
+        context.print_error_line(&format!("{}: {message}", self.error_prefix_at(line)));
     }
 
     /// Returns the prefix for Bash's error messages, such as `-bash` or `setup.sh: line 3`.
-    pub fn speaker(&self) -> String {
+    pub fn error_prefix(&self) -> String {
         self.error_prefix_at(self.bash.frames.last().map_or(0, |frame| frame.line))
     }
 

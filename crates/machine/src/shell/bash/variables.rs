@@ -64,8 +64,8 @@ impl Shell {
 
         let display = |path| context.files().style().display(path);
         match name {
-            "OLDPWD" => self.last_folder.as_ref().map(display),
-            "PWD" => Some(display(&self.folder)),
+            "OLDPWD" => self.last_directory.as_ref().map(display),
+            "PWD" => Some(display(&self.directory)),
             "BASH_VERSION" => Some("4.2.46(2)-release".to_owned()),
             "HOSTNAME" => Some(context.machine().host_name.clone()),
             "SECONDS" => Some((context.now().micros() / 1_000_000).to_string()),

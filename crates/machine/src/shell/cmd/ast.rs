@@ -139,7 +139,8 @@ pub enum ForKind {
     /// `/f` iterates over lines of text. Contains the loop's options, such as `tokens=2`.
     Lines(String),
     /// `/d` iterates over words, expanding wildcards to directory names.
-    Folders,
+    #[serde(rename = "folders")]
+    Directories,
     /// `/r` iterates over the words once for this directory and once for each directory below it.
     #[serde(rename = "below")]
     Recursive(String),

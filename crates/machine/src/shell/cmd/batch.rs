@@ -110,8 +110,9 @@ impl Interpreter<'_, '_> {
     /// Prints the prompt followed by a command that's about to run, unless echo is off.
     pub fn echo_command(&mut self, text: &str) {
         if !self.shell.cmd.echo_off {
-            let folder = self.display_folder();
-            self.context.line(&format!("\n{folder}>{}", text.trim()));
+            let directory = self.display_directory();
+            self.context
+                .print_line(&format!("\n{directory}>{}", text.trim()));
         }
     }
 

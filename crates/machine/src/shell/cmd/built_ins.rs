@@ -18,7 +18,7 @@ use crate::{
         arithmetic,
         bash::{Expander, Halt},
     },
-    support::wording::{DENIED, NO_PATH, SYNTAX},
+    support::wording::{ACCESS_DENIED, INCORRECT_SYNTAX, PATH_NOT_FOUND},
 };
 
 /// The `%ERRORLEVEL%` after `set /a` divides by zero.
@@ -59,22 +59,22 @@ impl Interpreter<'_, '_> {
             }
             "cd" | "chdir" => self.run_cd(tail),
             "pushd" => {
-                let previous = self.shell.folder.clone();
+                let previous = self.shell.directory.clone();
                 self.run_cd(tail);
                 if !self.shell.cmd.has_failed {
-                    self.shell.cmd.folders.push(previous);
+                    self.shell.cmd.directories.push(previous);
                 }
             }
             "popd" => {
-                if let Some(folder) = self.shell.cmd.folders.pop() {
-                    self.shell.folder = folder;
+                if let Some(directory) = self.shell.cmd.directories.pop() {
+                    self.shell.directory = directory;
                 }
             }
             "echo" => self.run_echo(&line.tail),
             "set" => self.run_set(line.tail.trim_start_matches([' ', '\t'])),
             "path" if tail.is_empty() => {
                 let path = variable(self.shell, "path", self.context).unwrap_or_default();
-                self.context.line(&format!("PATH={path}"));
+                self.context.print_line(&format!("PATH={path}"));
             }
             "path" => set_variable(
                 self.shell,
@@ -110,18 +110,18 @@ impl Interpreter<'_, '_> {
             .replace('"', "");
         let target = unquoted.trim();
         if target.is_empty() || target.eq_ignore_ascii_case("c:") {
-            let folder = self.display_folder();
-            self.context.line(&folder);
+            let directory = self.display_directory();
+            self.context.print_line(&directory);
             return;
         }
 
         let style = self.context.files().style();
-        let folder = style.resolve(&self.shell.folder, target);
-        if let Err(error) = self.shell.change_folder(&folder, self.context) {
+        let directory = style.resolve(&self.shell.directory, target);
+        if let Err(error) = self.shell.change_directory(&directory, self.context) {
             let message = match error {
-                FileError::NotAFolder => "The directory name is invalid.",
-                FileError::Missing | FileError::IsAFolder => NO_PATH,
-                _ => DENIED,
+                FileError::NotADirectory => "The directory name is invalid.",
+                FileError::Missing | FileError::IsADirectory => PATH_NOT_FOUND,
+                _ => ACCESS_DENIED,
             };
             self.fail("cd", "no-such-file", 1, message);
         }
@@ -135,9 +135,9 @@ impl Interpreter<'_, '_> {
             "off" => self.shell.cmd.echo_off = true,
             "" => {
                 let state = if self.shell.cmd.echo_off { "off" } else { "on" };
-                self.context.line(&format!("ECHO is {state}."));
+                self.context.print_line(&format!("ECHO is {state}."));
             }
-            _ => self.context.line(tail.get(1..).unwrap_or_default()),
+            _ => self.context.print_line(tail.get(1..).unwrap_or_default()),
         }
     }
 
@@ -148,7 +148,7 @@ impl Interpreter<'_, '_> {
             _ => {
                 let assignment = strip_outer_quotes(tail);
                 match assignment.split_once('=') {
-                    Some(("", _)) => self.fail("set", "usage", 1, SYNTAX),
+                    Some(("", _)) => self.fail("set", "usage", 1, INCORRECT_SYNTAX),
                     Some((name, value)) => set_variable(self.shell, name, value, self.context),
                     None => self.list_variables(assignment.trim()),
                 }
@@ -175,7 +175,7 @@ impl Interpreter<'_, '_> {
             let message = format!("Environment variable {prefix} not defined");
             self.fail("set", "usage", 1, &message);
         } else {
-            self.context.line(&lines.join("\n"));
+            self.context.print_line(&lines.join("\n"));
         }
     }
 
@@ -187,7 +187,7 @@ impl Interpreter<'_, '_> {
                 self.shell.cmd.pending_prompt =
                     Some(PendingPrompt::Variable(name.to_owned(), text));
             }
-            _ => self.fail("set", "usage", 1, SYNTAX),
+            _ => self.fail("set", "usage", 1, INCORRECT_SYNTAX),
         }
     }
 

@@ -217,10 +217,10 @@ fn apply_path_modifiers(value: &str, modifiers: &str) -> String {
     let mut result = String::new();
     for modifier in modifiers.chars() {
         match modifier {
-            'd' => result += path.parts().first().map_or("", |drive| drive),
+            'd' => result += path.components().first().map_or("", |drive| drive),
             'p' => {
                 result += "\\";
-                for component in path.parent().parts().iter().skip(1) {
+                for component in path.parent().components().iter().skip(1) {
                     result += component;
                     result += "\\";
                 }

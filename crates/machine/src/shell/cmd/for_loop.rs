@@ -122,8 +122,8 @@ impl Interpreter<'_, '_> {
     pub fn start_for_loop(&mut self, kind: ForKind, variable: char, set: &str, body: Node) {
         let set = self.expand_at_run_time(set);
         match kind {
-            ForKind::Words | ForKind::Folders => {
-                let words = self.expand_set(&set, "", kind == ForKind::Folders);
+            ForKind::Words | ForKind::Directories => {
+                let words = self.expand_set(&set, "", kind == ForKind::Directories);
                 self.push_loop(variable, LoopValues::from_words(words), body);
             }
             ForKind::Recursive(root) => {
@@ -147,22 +147,22 @@ impl Interpreter<'_, '_> {
     }
 
     /// Splits a loop's set into words and prepends `prefix` to each. A word with wildcards expands
-    /// to the matching files, or to the matching directories if `has_folders` is `true`.
-    fn expand_set(&self, set: &str, prefix: &str, has_folders: bool) -> Vec<String> {
+    /// to the matching files, or to the matching directories if `has_directories` is `true`.
+    fn expand_set(&self, set: &str, prefix: &str, has_directories: bool) -> Vec<String> {
         let mut values = Vec::new();
         for word in words::split_keeping_quotes(&set.replace([',', ';', '=', '\n'], " ")) {
             let path = prefix.to_owned() + &word.replace('"', "");
             if !word.contains(['*', '?']) {
                 values.push(if prefix.is_empty() { word } else { path });
-            } else if has_folders {
+            } else if has_directories {
                 let name_start = path.rfind(['\\', '/', ':']).map_or(0, |index| index + 1);
                 for entry in self.context.entries_matching(&path) {
-                    if entry.is_folder() {
+                    if entry.is_directory() {
                         values.push(path[..name_start].to_owned() + &entry.name);
                     }
                 }
             } else {
-                values.extend(self.context.matching(&path));
+                values.extend(self.context.files_matching(&path));
             }
         }
         values
@@ -171,10 +171,10 @@ impl Interpreter<'_, '_> {
     /// Expands a loop's set in the directory `root` and in every directory below it.
     fn expand_set_recursively(&self, set: &str, root: &str) -> Vec<String> {
         let files = self.context.files();
-        let root = files.spelled(&self.context.resolve(&self.expand_word(root)));
+        let root = files.with_stored_case(&self.context.resolve(&self.expand_word(root)));
 
         let mut values = Vec::new();
-        for path in iter::once(root.clone()).chain(files.below(&root)) {
+        for path in iter::once(root.clone()).chain(files.descendants(&root)) {
             if self.can_enter(&path) {
                 let prefix = files
                     .style()
@@ -224,9 +224,9 @@ impl Interpreter<'_, '_> {
     fn read_files(&self, set: &str) -> Result<String, String> {
         let mut text = String::new();
         for file in words::split(set, SplitRules::BuiltIn) {
-            match self.context.read(&file).map_err(wording::windows) {
+            match self.context.read(&file).map_err(wording::windows_error) {
                 Ok(bytes) => text += &String::from_utf8_lossy(bytes),
-                Err(wording::NO_FILE) => {
+                Err(wording::FILE_NOT_FOUND) => {
                     return Err(format!("The system cannot find the file {file}."));
                 }
                 Err(message) => return Err(message.to_owned()),

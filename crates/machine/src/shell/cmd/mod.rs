@@ -34,12 +34,12 @@ use super::{
 use crate::{
     files::{FileError, Path},
     kernel::{
-        context::{Launch, ProgramContext, Stage},
+        context::{Launch, PipelineStage, ProgramContext},
         program::Program,
         run::INTERRUPTED,
         streams::{PipeId, Sink, Source, Streams},
     },
-    support::wording::{self, NO_PATH, SYNTAX},
+    support::wording::{self, INCORRECT_SYNTAX, PATH_NOT_FOUND},
 };
 
 /// The number of tasks that the shell runs before it yields, so that Ctrl-C can stop a busy loop.
@@ -56,11 +56,11 @@ pub(super) fn handle(shell: &mut Shell, event: Event, context: &mut ProgramConte
         Event::EndOfInput => {
             let Some(prompt) = interpreter.shell.cmd.pending_prompt.take() else {
                 interpreter.context.print("\n");
-                return Outcome::Ended(0);
+                return Outcome::Exited(0);
             };
             interpreter.handle_answer(prompt, None);
         }
-        Event::ProgramsEnded(status) => interpreter.handle_child_exit(status),
+        Event::ChildrenExited(status) => interpreter.handle_child_exit(status),
         Event::Interrupt => interpreter.interrupt(),
         Event::Time => interpreter.shell.cmd.has_yielded = false,
         Event::Started(_) | Event::Bytes(_) | Event::File(_) | Event::Job(_) => {}
@@ -75,7 +75,7 @@ pub(super) fn variable(shell: &Shell, name: &str, context: &ProgramContext) -> O
         return (!value.is_empty()).then(|| value.to_owned());
     }
     match name.to_ascii_lowercase().as_str() {
-        "cd" => Some(context.files().style().display(&shell.folder)),
+        "cd" => Some(context.files().style().display(&shell.directory)),
         "errorlevel" => Some(shell.status.to_string()),
         "date" => Some(wording::windows_date(context.now())),
         "time" => Some(wording::windows_time(context.now())),
@@ -115,7 +115,7 @@ impl<'a, 'b> Interpreter<'a, 'b> {
     fn resume(&mut self) -> Outcome {
         for _ in 0..TASKS_PER_TURN {
             if let Some(status) = self.exit_status {
-                return Outcome::Ended(status);
+                return Outcome::Exited(status);
             }
             let is_waiting =
                 self.context.launch.is_some() || self.shell.cmd.pending_prompt.is_some();
@@ -125,7 +125,7 @@ impl<'a, 'b> Interpreter<'a, 'b> {
             match self.shell.cmd.tasks.pop() {
                 Some(task) => self.run_task(task),
                 None if self.shell.cmd.mode == Mode::OneShot => {
-                    return Outcome::Ended(self.shell.status);
+                    return Outcome::Exited(self.shell.status);
                 }
                 None => return Outcome::Running,
             }
@@ -216,11 +216,11 @@ impl<'a, 'b> Interpreter<'a, 'b> {
     }
 
     /// Prepares a copy of this shell that runs `node` as a child process.
-    fn subshell(&self, node: Node, streams: Streams) -> Stage {
+    fn subshell(&self, node: Node, streams: Streams) -> PipelineStage {
         let mut shell = self.shell.clone();
         shell.cmd.mode = Mode::OneShot;
         shell.cmd.tasks = vec![Task::Run(node)];
-        Stage {
+        PipelineStage {
             program: Program::Shell(shell),
             arguments: Vec::new(),
             user: None,
@@ -267,7 +267,11 @@ impl<'a, 'b> Interpreter<'a, 'b> {
             match redirection {
                 Redirection::Read(file) => {
                     let path = self.expand_word(file);
-                    let bytes = self.context.read(&path).map_err(wording::windows)?.to_vec();
+                    let bytes = self
+                        .context
+                        .read(&path)
+                        .map_err(wording::windows_error)?
+                        .to_vec();
                     streams.input = Source::Pipe(self.context.pipes.open(bytes));
                 }
                 Redirection::Write {
@@ -276,10 +280,10 @@ impl<'a, 'b> Interpreter<'a, 'b> {
                     appends,
                 } => {
                     let path = self.expand_word(file);
-                    let sink = match self.context.open(&path, *appends) {
+                    let sink = match self.context.open_output(&path, *appends) {
                         Ok(sink) => sink,
-                        Err(FileError::Missing) => return Err(NO_PATH),
-                        Err(error) => return Err(wording::windows(error)),
+                        Err(FileError::Missing) => return Err(PATH_NOT_FOUND),
+                        Err(error) => return Err(wording::windows_error(error)),
                     };
                     for descriptor in descriptors {
                         *sink_mut(&mut streams, *descriptor) = sink.clone();
@@ -316,8 +320,8 @@ impl<'a, 'b> Interpreter<'a, 'b> {
     }
 
     /// Formats the working directory as the prompt shows it.
-    fn display_folder(&self) -> String {
-        self.context.files().style().display(&self.shell.folder)
+    fn display_directory(&self) -> String {
+        self.context.files().style().display(&self.shell.directory)
     }
 
     fn evaluate_condition(&self, condition: &Condition) -> bool {
@@ -346,12 +350,16 @@ impl<'a, 'b> Interpreter<'a, 'b> {
     /// Returns `true` if a file or directory matches `pattern`, whose last component can have
     /// wildcards.
     fn exists(&self, pattern: &str) -> bool {
-        self.can_enter(&self.context.resolve(pattern)) || !self.context.matching(pattern).is_empty()
+        self.can_enter(&self.context.resolve(pattern))
+            || !self.context.files_matching(pattern).is_empty()
     }
 
     /// Returns `true` if `path` is a directory that the current user can enter.
     fn can_enter(&self, path: &Path) -> bool {
-        self.context.files().enter(path, &self.context.user).is_ok()
+        self.context
+            .files()
+            .check_can_enter(path, &self.context.user)
+            .is_ok()
     }
 
     /// Handles a line entered at the prompt, and schedules the command if it's now complete.
@@ -387,7 +395,9 @@ impl<'a, 'b> Interpreter<'a, 'b> {
                 let message = format!("{token} was unexpected at this time.");
                 self.fail("", "syntax", 255, &message);
             }
-            ParseError::Incomplete | ParseError::Syntax => self.fail("", "syntax", 255, SYNTAX),
+            ParseError::Incomplete | ParseError::Syntax => {
+                self.fail("", "syntax", 255, INCORRECT_SYNTAX);
+            }
             ParseError::TooLong => self.fail("", "syntax", 1, "The input line is too long."),
             ParseError::Unsupported(feature) => {
                 self.context.console.not_simulated(format!(
@@ -400,7 +410,7 @@ impl<'a, 'b> Interpreter<'a, 'b> {
 
     /// Prints `message` to standard error, then fails the command as [`Self::reject`] does.
     fn fail(&mut self, command: &str, reason: &'static str, status: i32, message: &str) {
-        self.context.error_line(message);
+        self.context.print_error_line(message);
         self.reject(command, reason, status);
     }
 

@@ -475,7 +475,7 @@ impl Parser {
                     ForKind::Lines(String::new())
                 }
             }
-            "/d" => ForKind::Folders,
+            "/d" => ForKind::Directories,
             "/r" => {
                 self.skip_spaces();
                 if self.peek() == Some('%') {

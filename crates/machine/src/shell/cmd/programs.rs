@@ -11,13 +11,13 @@ use super::{
 use crate::{
     files::{Contents, Path},
     kernel::{
-        context::{Launch, Stage},
-        installed::{self, Installed},
+        context::{Launch, PipelineStage},
+        installed::{self, InstalledProgram},
         program::Program,
     },
     programs::registry,
     shell::Shell,
-    support::wording::NO_PATH,
+    support::wording::PATH_NOT_FOUND,
 };
 
 /// The extensions that are tried, in order, when looking for the file that a command names.
@@ -79,7 +79,7 @@ impl Interpreter<'_, '_> {
     }
 
     /// Looks up an emulated program by name. A `quoted` name can't refer to one of cmd's built-ins.
-    pub fn find_installed(&self, name: &str, quoted: bool) -> Option<&'static Installed> {
+    pub fn find_installed(&self, name: &str, quoted: bool) -> Option<&'static InstalledProgram> {
         let context = &self.context;
         installed::find(
             context.world.extension(),
@@ -92,7 +92,7 @@ impl Interpreter<'_, '_> {
 
     /// Asks the kernel to start `program` with the shell's current streams.
     pub fn launch(&mut self, program: Program, arguments: Vec<String>) {
-        let stage = Stage {
+        let stage = PipelineStage {
             program,
             arguments,
             user: None,
@@ -131,7 +131,7 @@ impl Interpreter<'_, '_> {
             "press a key to continue ..."
         };
         self.context
-            .line(&format!("\nWaiting for {seconds} seconds, {hint}"));
+            .print_line(&format!("\nWaiting for {seconds} seconds, {hint}"));
         self.launch(
             Program::new(registry::by_id("sleep")),
             vec![seconds.clone()],
@@ -167,22 +167,22 @@ impl Interpreter<'_, '_> {
     pub fn find_file(&self, command: &str) -> Option<(Path, Contents)> {
         let files = self.context.files();
         let style = files.style();
-        let mut folders = vec![self.shell.folder.clone()];
+        let mut directories = vec![self.shell.directory.clone()];
         if !is_path(command) {
             let search_path = variable(self.shell, "path", self.context).unwrap_or_default();
-            folders.extend(
+            directories.extend(
                 search_path
                     .split(';')
-                    .filter(|folder| !folder.is_empty())
-                    .map(|folder| style.path(folder)),
+                    .filter(|directory| !directory.is_empty())
+                    .map(|directory| style.path(directory)),
             );
         }
 
-        for folder in &folders {
+        for directory in &directories {
             for extension in EXTENSIONS {
-                let path = style.resolve(folder, &format!("{command}{extension}"));
+                let path = style.resolve(directory, &format!("{command}{extension}"));
                 if let Ok(entry) = files.find(&path, &self.context.user)
-                    && !entry.is_folder()
+                    && !entry.is_directory()
                 {
                     return Some((path, entry.contents.clone()));
                 }
@@ -207,7 +207,7 @@ impl Interpreter<'_, '_> {
             self.shell.report_other_machine(command, self.context);
         } else if command.contains('\\') && !self.can_enter(&self.context.resolve(command).parent())
         {
-            self.fail(command, "command-not-found", 1, NO_PATH);
+            self.fail(command, "command-not-found", 1, PATH_NOT_FOUND);
         } else {
             let quote = if line.quoted { "\"" } else { "" };
             let message = format!(
@@ -240,7 +240,7 @@ impl Interpreter<'_, '_> {
             Some("/c" | "/C") => shell.cmd.mode = Mode::OneShot,
             Some("/k" | "/K") => {}
             _ => {
-                self.context.line(CMD_BANNER);
+                self.context.print_line(CMD_BANNER);
                 self.launch(Program::Shell(shell), Vec::new());
                 return;
             }
@@ -288,7 +288,7 @@ impl Interpreter<'_, '_> {
                 .replace("\\\"", "\"");
             Interpreter::new(&mut shell, self.context).schedule_powershell(text, true);
         } else {
-            self.context.line(POWERSHELL_BANNER);
+            self.context.print_line(POWERSHELL_BANNER);
         }
         self.launch(Program::Shell(shell), Vec::new());
     }

@@ -39,7 +39,8 @@ pub struct Cmd {
     #[serde(rename = "question")]
     pub pending_prompt: Option<PendingPrompt>,
     /// The directory stack for `pushd` and `popd`.
-    pub folders: Vec<Path>,
+    #[serde(rename = "folders")]
+    pub directories: Vec<Path>,
     /// Whether `echo off` is in effect, which hides the prompt and the commands in batch files.
     #[serde(rename = "is_quiet")]
     pub echo_off: bool,
@@ -104,7 +105,7 @@ impl Cmd {
         })
     }
 
-    pub fn waiting(&self, folder: &str) -> Waiting {
+    pub fn waiting(&self, directory: &str) -> Waiting {
         if let Some(prompt) = &self.pending_prompt {
             return Waiting::Line(Prompt::answer(prompt.text()));
         }
@@ -119,11 +120,11 @@ impl Cmd {
                 "More? "
             })
         } else if self.is_powershell() {
-            format!("PS {folder}> ")
+            format!("PS {directory}> ")
         } else if self.echo_off {
             String::new()
         } else {
-            format!("{folder}>")
+            format!("{directory}>")
         };
         Waiting::Line(Prompt::command(prompt))
     }

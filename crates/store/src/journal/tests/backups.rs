@@ -44,14 +44,14 @@ fn add_keys(world: &mut World, count: u32) {
     else {
         return;
     };
-    let first = world.cluster.next_key();
+    let first = world.cluster.next_key_handle();
     for handle in first..first + count {
         let key = Rc::new(Key {
             handle,
             label: format!("key-{handle}"),
             ..Key::clone(&template)
         });
-        for hsm in world.cluster.devices_mut() {
+        for hsm in world.cluster.hsms_mut() {
             hsm.put_key(&key);
         }
     }
@@ -159,10 +159,10 @@ fn has_parsed_backup_contents(world: &World) -> bool {
 
 #[test]
 fn command_parses_only_keys_and_backups_it_uses() {
-    let folder = Folder::new();
+    let directory = Directory::new();
     let mut world = world_with_keys(100);
     back_up_twice(&mut world);
-    save(&folder.file(), &world);
+    save(&directory.file(), &world);
 
     // Whether each command parses the keys, the list of backups, and the contents of a backup.
     let cases = [
@@ -183,7 +183,7 @@ fn command_parses_only_keys_and_backups_it_uses() {
         (restore(-1), [false, true, true]),
     ];
     for (line, expected) in cases {
-        let file = folder.file();
+        let file = directory.file();
         let before = read(&file);
         let mut after = before.clone();
         let output = shell(&mut after, &line);
@@ -200,11 +200,11 @@ fn command_parses_only_keys_and_backups_it_uses() {
 
 #[test]
 fn backups_share_pages_with_live_keys_and_are_read_only_when_needed() {
-    let folder = Folder::new();
+    let directory = Directory::new();
     let mut world = world_with_keys(640);
     let bytes_read = |world: &World| {
-        fs::remove_file(&folder.path).ok();
-        save(&folder.file(), world);
+        fs::remove_file(&directory.path).ok();
+        save(&directory.file(), world);
 
         let scope = Scope {
             old_records: false,
@@ -212,7 +212,7 @@ fn backups_share_pages_with_live_keys_and_are_read_only_when_needed() {
         };
         let mut journal = Journal::default();
         journal
-            .read(&File::open(&folder.path).unwrap(), scope)
+            .read(&File::open(&directory.path).unwrap(), scope)
             .unwrap();
 
         let last = journal.last.unwrap();
@@ -221,7 +221,7 @@ fn backups_share_pages_with_live_keys_and_are_read_only_when_needed() {
     };
 
     let read_without = bytes_read(&world);
-    let size_without = folder.size();
+    let size_without = directory.size();
     for _ in 0..26 {
         back_up_twice(&mut world);
     }
@@ -237,33 +237,33 @@ fn backups_share_pages_with_live_keys_and_are_read_only_when_needed() {
         "{read_without} bytes without backups, {read_with} with them"
     );
     assert!(
-        folder.size() < 2 * size_without,
+        directory.size() < 2 * size_without,
         "{size_without} bytes without backups, {} with them",
-        folder.size()
+        directory.size()
     );
 }
 
 #[test]
 fn compaction_keeps_keys_that_exist_only_in_backup() {
-    let folder = Folder::new();
+    let directory = Directory::new();
     let mut expected = world_with_keys(100);
     back_up_twice(&mut expected);
-    for hsm in expected.cluster.devices_mut() {
+    for hsm in expected.cluster.hsms_mut() {
         hsm.remove_keys(|key| key.handle > 20);
     }
-    save(&folder.file(), &expected);
-    compact(&folder.file().recent_records_only());
-    assert!(saved::write(&folder.read()) == saved::write(&expected));
+    save(&directory.file(), &expected);
+    compact(&directory.file().recent_records_only());
+    assert!(saved::write(&directory.read()) == saved::write(&expected));
 }
 
 #[test]
 fn oversized_change_is_rejected_and_file_stays_usable() {
-    let folder = Folder::new();
+    let directory = Directory::new();
     for keys in [0, 100] {
         let before = world_with_keys(keys);
-        save(&folder.file(), &before);
-        let bytes = fs::read(&folder.path).unwrap();
-        let file = folder.file().with_size_limit(folder.size() + 5_000);
+        save(&directory.file(), &before);
+        let bytes = fs::read(&directory.path).unwrap();
+        let file = directory.file().with_size_limit(directory.size() + 5_000);
 
         let mut too_large = read(&file);
         add_keys(&mut too_large, 40);
@@ -281,14 +281,14 @@ fn oversized_change_is_rejected_and_file_stays_usable() {
             ),
             "{rejected:?}"
         );
-        assert!(fs::read(&folder.path).unwrap() == bytes);
+        assert!(fs::read(&directory.path).unwrap() == bytes);
 
         // This fits only by compacting instead of appending.
         let mut small = read(&file);
         assert!(small == before);
         add_keys(&mut small, 1);
         save(&file, &small);
-        assert!(saved::write(&folder.read()) == saved::write(&small));
+        assert!(saved::write(&directory.read()) == saved::write(&small));
     }
 }
 
@@ -307,20 +307,20 @@ impl Step {
         match self {
             Self::AddKeys(count) => add_keys(world, *count),
             Self::DeleteKeys(divisor) => {
-                for hsm in world.cluster.devices_mut() {
+                for hsm in world.cluster.hsms_mut() {
                     hsm.remove_keys(|key| key.handle > 6 && key.handle % divisor == 0);
                 }
             }
             Self::AddUsers(count) => {
                 let password = password(1);
-                for hsm in world.cluster.devices_mut() {
+                for hsm in world.cluster.hsms_mut() {
                     *hsm = hsm.clone().with_crypto_users(*count, &password);
                 }
             }
             Self::ChangePassword(number) => {
                 let password = password(*number);
                 // Changing just one HSM makes its pages differ from the others'.
-                if let Some(hsm) = world.cluster.devices_mut().next() {
+                if let Some(hsm) = world.cluster.hsms_mut().next() {
                     hsm.set_user_password(UserType::Cu, "bob", password);
                 }
             }
@@ -377,10 +377,10 @@ proptest! {
     fn every_step_reopens_from_state_file_browser_chunks_and_lab_file(
         steps in prop::collection::vec((step(), 0..3_usize, prop::bool::weighted(0.2)), 15..25),
     ) {
-        let folder = Folder::new();
+        let directory = Directory::new();
         let mut expected = world_with_keys(0);
-        save(&folder.file(), &world_with_keys(0));
-        let long_running = [folder.file(), folder.file().recent_records_only()];
+        save(&directory.file(), &world_with_keys(0));
+        let long_running = [directory.file(), directory.file().recent_records_only()];
         let mut writer = ChunkWriter::default();
 
         // Every case starts by restoring a second cluster from a backup with several pages of keys.
@@ -399,7 +399,7 @@ proptest! {
 
             // As in the real program, only a command that can restore a backup reads its contents.
             let restores = matches!(&step, Step::Shell(line) if line.contains("create-cluster"));
-            let mut one_shot = folder.file().recent_records_only();
+            let mut one_shot = directory.file().recent_records_only();
             if restores {
                 one_shot = one_shot.with_backup_contents();
             }
@@ -417,14 +417,14 @@ proptest! {
                 compact(file);
             }
 
-            let reopened = folder.read();
+            let reopened = directory.read();
             prop_assert!(reopened == expected, "state file, after {:?}", step);
 
             let lab = lab_in(&reopened);
-            let chunked = lab.save_parts(&mut writer);
+            let chunked = lab.save_chunked(&mut writer);
             writer.retain(&chunked.chunks);
             let mut reader = ChunkReader::new(|key| writer.text(key));
-            let from_chunks = SavedLab::read_parts(&chunked.head, &mut reader).unwrap();
+            let from_chunks = SavedLab::read_chunked(&chunked.head, &mut reader).unwrap();
             prop_assert!(*from_chunks.world() == expected, "browser chunks, after {:?}", step);
 
             let from_file = SavedLab::read(&lab.save()).unwrap();

@@ -5,7 +5,7 @@ use serde::{Deserialize, Serialize};
 
 use super::{
     definition::{Definition, Parameters},
-    error::{CmdletError, Failure},
+    error::{CmdletError, ErrorRecord},
 };
 use crate::{kernel::context::ProgramContext, support::wildcards::matches};
 
@@ -72,7 +72,7 @@ impl Call {
 
     /// Prints an error in PowerShell's format, underlining the part of the line that caused it.
     /// `cmdlet` is the cmdlet's full name, or empty if the command wasn't found.
-    pub fn complain(&self, failure: &Failure, cmdlet: &str, context: &mut ProgramContext) {
+    pub fn print_error(&self, failure: &ErrorRecord, cmdlet: &str, context: &mut ProgramContext) {
         let is_unknown_parameter = failure.id == UNKNOWN_PARAMETER;
         let target = if failure.target.is_empty() || is_unknown_parameter {
             ":".to_owned()
@@ -100,7 +100,7 @@ impl Call {
             self.line.find(&self.text).unwrap_or(0) + self.text.find(underlined).unwrap_or(0);
         let column = self.line[..offset].chars().count();
 
-        context.error_line(&format!(
+        context.print_error_line(&format!(
             concat!(
                 "{message}\n",
                 "At line:1 char:{position}\n",
@@ -175,7 +175,7 @@ impl Call {
                     definition.name
                 )));
             } else {
-                return Err(CmdletError::Failed(Failure::new(
+                return Err(CmdletError::Failed(ErrorRecord::new(
                     format!("A parameter cannot be found that matches parameter name '{name}'."),
                     "InvalidArgument",
                     argument,
@@ -198,7 +198,7 @@ impl Call {
         if definition.positional_count > 0
             && let Some(extra) = params.unbound.first()
         {
-            return Err(CmdletError::Failed(Failure::new(
+            return Err(CmdletError::Failed(ErrorRecord::new(
                 format!("A positional parameter cannot be found that accepts argument '{extra}'."),
                 "InvalidArgument",
                 "",

@@ -5,7 +5,7 @@ use regex_lite::{Regex, RegexBuilder};
 
 use super::{
     definition::{Definition, Parameters},
-    error::{CmdletError, Failure},
+    error::{CmdletError, ErrorRecord},
 };
 use crate::{
     kernel::{context::ProgramContext, streams::Sink},
@@ -103,7 +103,7 @@ pub(super) const TABLE: &[Definition] = &[
         switches: &[],
         reads_input: true,
         run: |params, context| {
-            context.line(&input_items(params)?.len().to_string());
+            context.print_line(&input_items(params)?.len().to_string());
             Ok(())
         },
     },
@@ -155,7 +155,7 @@ pub(super) const TABLE: &[Definition] = &[
         switches: &[],
         reads_input: false,
         run: |_, context| {
-            context.console.ask(Effect::Clear);
+            context.console.emit(Effect::Clear);
             Ok(())
         },
     },
@@ -182,7 +182,7 @@ fn input_lines(params: &Parameters) -> Vec<String> {
 
 fn print_lines(lines: &[String], context: &mut ProgramContext) {
     if !lines.is_empty() {
-        context.line(&lines.join("\n"));
+        context.print_line(&lines.join("\n"));
     }
 }
 
@@ -255,7 +255,7 @@ fn measure_object(params: &Parameters, context: &mut ProgramContext) -> Result<(
             lines.len()
         )
     };
-    context.line(&table);
+    context.print_line(&table);
     Ok(())
 }
 
@@ -275,7 +275,7 @@ fn get_content(params: &Parameters, context: &mut ProgramContext) -> Result<(), 
         let text = context
             .read(&path)
             .map(encoding::decode)
-            .map_err(|error| Failure::from_file_error(&display_path, error))?;
+            .map_err(|error| ErrorRecord::from_file_error(&display_path, error))?;
         let lines: Vec<String> = text.lines().map(str::to_owned).collect();
 
         let first = ["TotalCount", "Head", "First"]
@@ -327,8 +327,8 @@ fn write_file(
         .unwrap_or(default_encoding)
         .to_ascii_lowercase();
     let bytes = match encoding_name.as_str() {
-        "unicode" => encoding::utf_16(&text, existing.is_empty()),
-        "utf8" if existing.is_empty() => [encoding::UTF_8, text.as_bytes()].concat(),
+        "unicode" => encoding::encode_utf_16(&text, existing.is_empty()),
+        "utf8" if existing.is_empty() => [encoding::UTF_8_BOM, text.as_bytes()].concat(),
         "ascii" | "default" | "oem" | "utf8" | "string" => text.into_bytes(),
         other => {
             return Err(CmdletError::Unsupported(format!(
@@ -342,16 +342,16 @@ fn write_file(
     context
         .files_mut()
         .write_as(&path, [existing, bytes].concat(), &user, now)
-        .map_err(|error| Failure::from_file_error(&display_path, error).into())
+        .map_err(|error| ErrorRecord::from_file_error(&display_path, error).into())
 }
 
 /// Compiles a regular expression, which ignores case unless `-CaseSensitive` is given.
-fn compile_regex(params: &Parameters, pattern: &str) -> Result<Regex, Failure> {
+fn compile_regex(params: &Parameters, pattern: &str) -> Result<Regex, ErrorRecord> {
     RegexBuilder::new(pattern)
         .case_insensitive(!params.has("CaseSensitive"))
         .build()
         .map_err(|_| {
-            Failure::new(
+            ErrorRecord::new(
                 format!("The string {pattern} is not a valid regular expression."),
                 "InvalidArgument",
                 "",

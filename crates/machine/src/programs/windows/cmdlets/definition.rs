@@ -1,6 +1,6 @@
 //! How a cmdlet is defined, and the parameters that its implementation receives.
 
-use super::error::{CmdletError, Failure};
+use super::error::{CmdletError, ErrorRecord};
 use crate::kernel::context::ProgramContext;
 
 /// A cmdlet's names, parameters, and implementation.
@@ -90,9 +90,9 @@ impl Parameters {
 
             let resolved = context.resolve(path);
             let exists = files.find(&resolved, &context.user).is_ok()
-                || files.enter(&resolved, &context.user).is_ok();
+                || files.check_can_enter(&resolved, &context.user).is_ok();
             if !exists {
-                return Err(Failure::no_path(&files.style().display(&resolved)).into());
+                return Err(ErrorRecord::path_not_found(&files.style().display(&resolved)).into());
             }
             paths.push(path.to_owned());
         }

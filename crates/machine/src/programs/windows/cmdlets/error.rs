@@ -5,20 +5,20 @@ use crate::files::FileError;
 /// Why a cmdlet didn't succeed.
 pub enum CmdletError {
     /// The real cmdlet would fail too.
-    Failed(Failure),
+    Failed(ErrorRecord),
     /// The command uses a feature that isn't simulated. The string describes the feature for the
     /// notice, such as "object properties".
     Unsupported(String),
 }
 
-impl From<Failure> for CmdletError {
-    fn from(failure: Failure) -> Self {
+impl From<ErrorRecord> for CmdletError {
+    fn from(failure: ErrorRecord) -> Self {
         Self::Failed(failure)
     }
 }
 
 /// A PowerShell error, with the details that PowerShell prints below the message.
-pub struct Failure {
+pub struct ErrorRecord {
     pub message: String,
     /// The first item on the `CategoryInfo` line, such as `ObjectNotFound`.
     pub category: &'static str,
@@ -30,7 +30,7 @@ pub struct Failure {
     pub id: &'static str,
 }
 
-impl Failure {
+impl ErrorRecord {
     pub fn new(
         message: String,
         category: &'static str,
@@ -47,7 +47,7 @@ impl Failure {
         }
     }
 
-    pub fn no_path(path: &str) -> Self {
+    pub fn path_not_found(path: &str) -> Self {
         Self::new(
             format!("Cannot find path '{path}' because it does not exist."),
             "ObjectNotFound",
@@ -57,7 +57,7 @@ impl Failure {
         )
     }
 
-    pub fn unknown(command: &str) -> Self {
+    pub fn command_not_found(command: &str) -> Self {
         let message = format!(
             "The term '{command}' is not recognized as the name of a cmdlet, function, script \
              file, or operable program. Check the spelling of the name, or if a path was included, \

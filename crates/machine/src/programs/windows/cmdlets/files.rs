@@ -4,7 +4,7 @@ use dojo_base::clock::LabTime;
 
 use super::{
     definition::{Definition, Parameters},
-    error::{CmdletError, Failure},
+    error::{CmdletError, ErrorRecord},
 };
 use crate::{
     files::{CopyError, Entry, FileError, Path},
@@ -32,7 +32,7 @@ pub(super) const TABLE: &[Definition] = &[
         reads_input: false,
         run: |params, context| {
             for path in params.paths("Path", context)? {
-                let path = context.files().spelled(&context.resolve(&path));
+                let path = context.files().with_stored_case(&context.resolve(&path));
                 print_item(&path, context);
             }
             Ok(())
@@ -115,7 +115,7 @@ pub(super) const TABLE: &[Definition] = &[
             let exists = params
                 .paths("Path", context)
                 .is_ok_and(|found| !found.is_empty());
-            context.line(if exists { "True" } else { "False" });
+            context.print_line(if exists { "True" } else { "False" });
             Ok(())
         },
     },
@@ -127,8 +127,8 @@ pub(super) const TABLE: &[Definition] = &[
         switches: &[],
         reads_input: false,
         run: |_, context| {
-            let folder = context.files().style().display(&context.folder);
-            context.line(&format!("\nPath\n----\n{folder}\n\n"));
+            let directory = context.files().style().display(&context.directory);
+            context.print_line(&format!("\nPath\n----\n{directory}\n\n"));
             Ok(())
         },
     },
@@ -144,8 +144,8 @@ pub(super) const TABLE: &[Definition] = &[
 ];
 
 /// Formats entries as a PowerShell table, under a heading that names their folder.
-fn format_listing(folder: &Path, entries: &[&Entry], context: &ProgramContext) -> String {
-    let display_path = context.files().style().display(folder);
+fn format_listing(directory: &Path, entries: &[&Entry], context: &ProgramContext) -> String {
+    let display_path = context.files().style().display(directory);
     let rows: String = entries.iter().map(|entry| format_row(entry)).collect();
     format!(
         "\n\n    Directory: {display_path}\n\n\n\
@@ -164,7 +164,7 @@ fn print_item(path: &Path, context: &mut ProgramContext) {
 }
 
 fn format_row(entry: &Entry) -> String {
-    let (mode, size) = if entry.is_folder() {
+    let (mode, size) = if entry.is_directory() {
         ("d-----", String::new())
     } else {
         ("-a----", entry.size().to_string())
@@ -195,7 +195,7 @@ fn list_variables(pattern: &str, context: &mut ProgramContext) {
         .iter()
         .map(|(name, value)| format!("{name:<30} {value}\n"))
         .collect();
-    context.line(&format!(
+    context.print_line(&format!(
         "\n{:<30} Value\n{:<30} -----\n{rows}\n",
         "Name", "----"
     ));
@@ -214,7 +214,7 @@ fn get_child_item(params: &Parameters, context: &mut ProgramContext) -> Result<(
     } else {
         vec![".".to_owned()]
     };
-    let groups = entries_by_folder(&targets, params.has("Recurse"), context);
+    let groups = entries_by_directory(&targets, params.has("Recurse"), context);
 
     let filter = params.get("Filter").or(params.get("Include"));
     if params.get("Include").is_some() && !params.has("Recurse") {
@@ -228,7 +228,7 @@ fn get_child_item(params: &Parameters, context: &mut ProgramContext) -> Result<(
                 .split(',')
                 .any(|pattern| matches(pattern, &entry.name))
         });
-        let is_excluded = if entry.is_folder() {
+        let is_excluded = if entry.is_directory() {
             params.has("File")
         } else {
             params.has("Directory")
@@ -237,14 +237,14 @@ fn get_child_item(params: &Parameters, context: &mut ProgramContext) -> Result<(
     };
 
     let mut text = String::new();
-    for (folder, mut entries) in groups {
+    for (directory, mut entries) in groups {
         entries.retain(is_selected);
         // PowerShell lists folders before files.
-        entries.sort_by_key(|entry| !entry.is_folder());
+        entries.sort_by_key(|entry| !entry.is_directory());
         if params.has("Name") {
             text.extend(entries.iter().map(|entry| format!("{}\n", entry.name)));
         } else if !entries.is_empty() {
-            text += &format_listing(&folder, &entries, context);
+            text += &format_listing(&directory, &entries, context);
         }
     }
     let end = if text.is_empty() || params.has("Name") {
@@ -258,7 +258,7 @@ fn get_child_item(params: &Parameters, context: &mut ProgramContext) -> Result<(
 
 /// Collects the entries that `Get-ChildItem` lists, grouped by folder. A target that's a folder
 /// contributes its contents, and a file contributes itself.
-fn entries_by_folder<'a>(
+fn entries_by_directory<'a>(
     targets: &[String],
     recurse: bool,
     context: &'a ProgramContext,
@@ -267,25 +267,26 @@ fn entries_by_folder<'a>(
     let user = &context.user;
     let mut groups: Vec<(Path, Vec<&Entry>)> = Vec::new();
     for target in targets {
-        let path = files.spelled(&context.resolve(target));
-        if files.enter(&path, user).is_err()
+        let path = files.with_stored_case(&context.resolve(target));
+        if files.check_can_enter(&path, user).is_err()
             && let Ok(entry) = files.find(&path, user)
         {
             match groups.last_mut() {
-                Some((folder, entries)) if *folder == path.parent() => entries.push(entry),
+                Some((directory, entries)) if *directory == path.parent() => entries.push(entry),
                 _ => groups.push((path.parent(), vec![entry])),
             }
             continue;
         }
 
-        let mut folders = vec![path.clone()];
+        let mut directories = vec![path.clone()];
         if recurse {
-            let descendants = files.below(&path).into_iter();
-            folders.extend(descendants.filter(|path| files.enter(path, user).is_ok()));
+            let descendants = files.descendants(&path).into_iter();
+            directories
+                .extend(descendants.filter(|path| files.check_can_enter(path, user).is_ok()));
         }
-        for folder in folders {
-            let entries = files.list(&folder, user).unwrap_or_default();
-            groups.push((folder, entries));
+        for directory in directories {
+            let entries = files.list(&directory, user).unwrap_or_default();
+            groups.push((directory, entries));
         }
     }
     groups
@@ -293,7 +294,7 @@ fn entries_by_folder<'a>(
 
 /// Returns the new path for `from`: inside `to` if that's a folder, and otherwise `to` itself.
 fn destination_path(from: &Path, to: &Path, context: &ProgramContext) -> Path {
-    match context.files().enter(to, &context.user) {
+    match context.files().check_can_enter(to, &context.user) {
         Ok(()) => to.join(from.name().unwrap_or_default()),
         Err(_) => to.clone(),
     }
@@ -308,36 +309,36 @@ fn copy_item(params: &Parameters, context: &mut ProgramContext) -> Result<(), Cm
         let to = destination_path(&from, &destination, context);
         let mut sources = vec![from.clone()];
         if params.has("Recurse") {
-            sources.extend(context.files().below(&from));
+            sources.extend(context.files().descendants(&from));
         }
-        if to.parts().starts_with(from.parts()) {
+        if to.components().starts_with(from.components()) {
             let message = format!("Cannot overwrite the item {path} with itself.");
             return Err(
-                Failure::new(message, "WriteError", &path, "IOException", "CopyError").into(),
+                ErrorRecord::new(message, "WriteError", &path, "IOException", "CopyError").into(),
             );
         }
 
         for source in sources {
-            let relative = &source.parts()[from.parts().len()..];
+            let relative = &source.components()[from.components().len()..];
             let target = relative
                 .iter()
-                .fold(to.clone(), |folder, name| folder.join(name));
+                .fold(to.clone(), |directory, name| directory.join(name));
             let display_path = context.files().style().display(&target);
-            let is_folder = context.files().enter(&source, &user).is_ok();
+            let is_directory = context.files().check_can_enter(&source, &user).is_ok();
 
             let files = context.files_mut();
-            let result = if !is_folder {
+            let result = if !is_directory {
                 files
                     .copy(&source, &target, &user, now)
                     .map_err(|error| match error {
                         CopyError::Source(error) | CopyError::Target(_, error) => error,
                     })
-            } else if files.enter(&target, &user).is_ok() {
+            } else if files.check_can_enter(&target, &user).is_ok() {
                 Ok(())
             } else {
-                files.create_folder(&target, 0o755, &user, now)
+                files.create_directory(&target, 0o755, &user, now)
             };
-            result.map_err(|error| Failure::from_file_error(&display_path, error))?;
+            result.map_err(|error| ErrorRecord::from_file_error(&display_path, error))?;
         }
     }
     Ok(())
@@ -362,8 +363,8 @@ fn rename(
     let user = context.user.clone();
     let display_path = context.files().style().display(to);
     let would_overwrite = !params.has("Force") && context.files().find(to, &user).is_ok();
-    if would_overwrite || to.parts().starts_with(from.parts()) {
-        return Err(Failure::new(
+    if would_overwrite || to.components().starts_with(from.components()) {
+        return Err(ErrorRecord::new(
             "Cannot create a file when that file already exists.".to_owned(),
             "WriteError",
             &display_path,
@@ -376,7 +377,7 @@ fn rename(
     context
         .files_mut()
         .rename(from, to, &user)
-        .map_err(|error| Failure::from_file_error(&display_path, error).into())
+        .map_err(|error| ErrorRecord::from_file_error(&display_path, error).into())
 }
 
 fn remove_item(params: &Parameters, context: &mut ProgramContext) -> Result<(), CmdletError> {
@@ -384,16 +385,21 @@ fn remove_item(params: &Parameters, context: &mut ProgramContext) -> Result<(), 
     for path in params.paths("Path", context)? {
         let path = context.resolve(&path);
         let display_path = context.files().style().display(&path);
-        let descendants = context.files().below(&path);
-        let is_folder = context.files().enter(&path, &user).is_ok();
-        if is_folder && !descendants.is_empty() && !params.has("Recurse") {
+        let descendants = context.files().descendants(&path);
+        let is_directory = context.files().check_can_enter(&path, &user).is_ok();
+        if is_directory && !descendants.is_empty() && !params.has("Recurse") {
             return Err(CmdletError::Unsupported(
                 "the confirmation prompt for deleting a non-empty folder without -Recurse"
                     .to_owned(),
             ));
         }
-        if is_folder && context.folder.parts().starts_with(path.parts()) {
-            return Err(Failure::new(
+        if is_directory
+            && context
+                .directory
+                .components()
+                .starts_with(path.components())
+        {
+            return Err(ErrorRecord::new(
                 format!("Cannot remove the item at '{display_path}' because it is in use."),
                 "InvalidOperation",
                 "",
@@ -408,7 +414,7 @@ fn remove_item(params: &Parameters, context: &mut ProgramContext) -> Result<(), 
         for path in descendants.iter().rev().chain([&path]) {
             files
                 .remove_as(path, &user)
-                .map_err(|error| Failure::from_file_error(&display_path, error))?;
+                .map_err(|error| ErrorRecord::from_file_error(&display_path, error))?;
         }
     }
     Ok(())
@@ -417,7 +423,7 @@ fn remove_item(params: &Parameters, context: &mut ProgramContext) -> Result<(), 
 /// Creates a file or folder along with any missing parents, and prints its listing.
 fn create_item(
     params: &Parameters,
-    is_folder: bool,
+    is_directory: bool,
     context: &mut ProgramContext,
 ) -> Result<(), CmdletError> {
     let mut path = context.resolve(params.get("Path").unwrap_or("."));
@@ -428,7 +434,7 @@ fn create_item(
     let now = context.now();
     let display_path = context.files().style().display(&path);
     if context.files().find(&path, &user).is_ok() && !params.has("Force") {
-        let (message, id) = if is_folder {
+        let (message, id) = if is_directory {
             (
                 format!("An item with the specified name {display_path} already exists."),
                 "DirectoryExist",
@@ -440,31 +446,33 @@ fn create_item(
             )
         };
         return Err(
-            Failure::new(message, "ResourceExists", &display_path, "IOException", id).into(),
+            ErrorRecord::new(message, "ResourceExists", &display_path, "IOException", id).into(),
         );
     }
 
     let files = context.files_mut();
     let failure =
-        |error: FileError| CmdletError::from(Failure::from_file_error(&display_path, error));
-    let parts = path.parts();
-    let max_depth = if is_folder {
+        |error: FileError| CmdletError::from(ErrorRecord::from_file_error(&display_path, error));
+    let parts = path.components();
+    let max_depth = if is_directory {
         parts.len()
     } else {
         parts.len() - 1
     };
     // Depth 1 is the drive itself.
     for depth in 2..=max_depth {
-        let folder = parts[..depth]
+        let directory = parts[..depth]
             .iter()
-            .fold(files.style().path(""), |folder, name| folder.join(name));
-        if files.enter(&folder, &user).is_err() {
+            .fold(files.style().path(""), |directory, name| {
+                directory.join(name)
+            });
+        if files.check_can_enter(&directory, &user).is_err() {
             files
-                .create_folder(&folder, 0o755, &user, now)
+                .create_directory(&directory, 0o755, &user, now)
                 .map_err(failure)?;
         }
     }
-    if !is_folder {
+    if !is_directory {
         let text = params.get("Value").unwrap_or_default().to_owned();
         files
             .write_as(&path, text.into_bytes(), &user, now)
@@ -485,7 +493,7 @@ fn get_file_hash(params: &Parameters, context: &mut ProgramContext) -> Result<()
         let display_path = context.files().style().display(&context.resolve(&path));
         let bytes = context
             .read(&path)
-            .map_err(|error| Failure::from_file_error(&display_path, error))?;
+            .map_err(|error| ErrorRecord::from_file_error(&display_path, error))?;
         let Some(digest) = digest(&algorithm, bytes) else {
             return Err(CmdletError::Unsupported(format!(
                 "Get-FileHash -Algorithm {algorithm}"

@@ -22,7 +22,7 @@ use dojo_base::{
 };
 use serde::{Deserialize, Serialize};
 
-pub use self::{call::Call, error::Failure};
+pub use self::{call::Call, error::ErrorRecord};
 use self::{definition::Definition, error::CmdletError};
 use crate::kernel::{
     context::ProgramContext,
@@ -47,7 +47,7 @@ impl Interactive for Cmdlet {}
 impl Run for Cmdlet {
     fn handle(&mut self, event: Event, context: &mut ProgramContext) -> Outcome {
         let Some(definition) = find_definition(&self.call.name) else {
-            return Outcome::Ended(1);
+            return Outcome::Exited(1);
         };
         let has_input = definition.reads_input && context.streams.input != Source::Terminal;
         match event {
@@ -57,11 +57,13 @@ impl Run for Cmdlet {
                 return Outcome::Running;
             }
             Event::Bytes(_) => {
-                context.error_line("Exception of type 'System.OutOfMemoryException' was thrown.");
-                return Outcome::Ended(1);
+                context.print_error_line(
+                    "Exception of type 'System.OutOfMemoryException' was thrown.",
+                );
+                return Outcome::Exited(1);
             }
             Event::Started(_) | Event::EndOfInput => {}
-            _ => return Outcome::Ended(INTERRUPTED),
+            _ => return Outcome::Exited(INTERRUPTED),
         }
 
         let input = has_input
@@ -72,16 +74,16 @@ impl Run for Cmdlet {
         });
 
         match result {
-            Ok(()) => Outcome::Ended(0),
+            Ok(()) => Outcome::Exited(0),
             Err(CmdletError::Unsupported(what)) => {
-                Outcome::Ended(report_unsupported(&what, context))
+                Outcome::Exited(report_unsupported(&what, context))
             }
             Err(CmdletError::Failed(failure)) => {
                 if !self.call.is_silent() {
-                    self.call.complain(&failure, definition.name, context);
+                    self.call.print_error(&failure, definition.name, context);
                 }
-                context.refuse(definition.name, "not-done");
-                Outcome::Ended(1)
+                context.report_rejection(definition.name, "not-done");
+                Outcome::Exited(1)
             }
         }
     }
@@ -92,7 +94,7 @@ pub fn report_unsupported(what: &str, context: &mut ProgramContext) -> i32 {
     context.console.not_simulated(format!(
         "{SIMULATOR} doesn't simulate {what} in PowerShell. Nothing was run."
     ));
-    context.refuse(what, "not-yet");
+    context.report_rejection(what, "not-yet");
     1
 }
 
@@ -120,7 +122,10 @@ mod tests {
 
     #[test]
     fn error_messages_wrap_at_the_window_width() {
-        let wrapped = call::wrap(&format!("foo : {}", Failure::unknown("foo").message));
+        let wrapped = call::wrap(&format!(
+            "foo : {}",
+            ErrorRecord::command_not_found("foo").message
+        ));
         assert_eq!(
             wrapped.lines().next().unwrap().split(' ').next_back(),
             Some("the"),

@@ -2,14 +2,14 @@
 
 use super::{
     definition::{Definition, Parameters},
-    error::{CmdletError, Failure},
+    error::{CmdletError, ErrorRecord},
 };
 use crate::{
     kernel::{context::ProgramContext, run::SimpleProgram},
     programs::windows::msiexec::Msiexec,
     system::{
         archive,
-        internet::{Found, find, save, say_not_here},
+        internet::{Download, find, report_unsupported_url, save},
     },
 };
 
@@ -49,7 +49,7 @@ fn invoke_web_request(
 ) -> Result<(), CmdletError> {
     let url = params.require("Uri")?;
     let failure = |message: &str| {
-        Failure::new(
+        ErrorRecord::new(
             message.to_owned(),
             "InvalidOperation",
             "",
@@ -59,17 +59,17 @@ fn invoke_web_request(
     };
 
     match (find(url, context), params.get("OutFile")) {
-        (Found::Package(package), Some(file)) => {
+        (Download::Package(package), Some(file)) => {
             save(file, package.file(), context).map_err(|message| failure(message).into())
         }
-        (Found::Package(_), None) => Err(CmdletError::Unsupported(
+        (Download::Package(_), None) => Err(CmdletError::Unsupported(
             "Invoke-WebRequest without -OutFile".to_owned(),
         )),
-        (Found::Refused, _) => {
+        (Download::Rejected, _) => {
             Err(failure("The remote server returned an error: (403) Forbidden.").into())
         }
-        (Found::Unsupported, _) => {
-            say_not_here(url, context);
+        (Download::Unsupported, _) => {
+            report_unsupported_url(url, context);
             Ok(())
         }
     }
@@ -116,7 +116,7 @@ fn expand_archive(params: &Parameters, context: &mut ProgramContext) -> Result<(
             .trim_end_matches(".zip");
         let path = format!("{}\\{name}", params.get("DestinationPath").unwrap_or(stem));
         archive::unpack(&path, text, context)
-            .map_err(|error| Failure::from_file_error(&path, error))?;
+            .map_err(|error| ErrorRecord::from_file_error(&path, error))?;
     }
     Ok(())
 }

@@ -2,7 +2,7 @@
 
 use super::{
     definition::{Definition, Parameters},
-    error::{CmdletError, Failure},
+    error::{CmdletError, ErrorRecord},
 };
 use crate::{
     kernel::context::ProgramContext, support::wildcards::matches, system::services::Service,
@@ -55,8 +55,8 @@ pub(super) const TABLE: &[Definition] = &[
         reads_input: true,
         run: |params, context| {
             for service in selected_services(params, context)? {
-                let is_running = context.machine().runs_since(service).is_some();
-                context.line(status(is_running));
+                let is_running = context.machine().running_since(service).is_some();
+                context.print_line(status(is_running));
             }
             Ok(())
         },
@@ -75,7 +75,7 @@ pub(super) const TABLE: &[Definition] = &[
 fn get_date(params: &Parameters, context: &mut ProgramContext) -> Result<(), CmdletError> {
     let now = context.now();
     let Some(format) = params.get("Format") else {
-        context.line(&now.format("\n%A, %B %-d, %Y %-I:%M:%S %p\n\n"));
+        context.print_line(&now.format("\n%A, %B %-d, %Y %-I:%M:%S %p\n\n"));
         return Ok(());
     };
 
@@ -89,7 +89,7 @@ fn get_date(params: &Parameters, context: &mut ProgramContext) -> Result<(), Cmd
             "Get-Date -Format {format}"
         )));
     }
-    context.line(&text);
+    context.print_line(&text);
     Ok(())
 }
 
@@ -128,7 +128,7 @@ fn selected_services(
             continue;
         }
         found.push(context.service(name).ok_or_else(|| {
-            Failure::new(
+            ErrorRecord::new(
                 format!("Cannot find any service with service name '{name}'."),
                 "ObjectNotFound",
                 name,
@@ -157,7 +157,7 @@ fn get_service(params: &Parameters, context: &mut ProgramContext) -> Result<(), 
         .into_iter()
         .map(|service| {
             row(
-                status(machine.runs_since(service).is_some()),
+                status(machine.running_since(service).is_some()),
                 service.name,
                 service.title,
             )
@@ -184,9 +184,9 @@ fn set_running(
 
     for service in selected_services(params, context)? {
         for &should_run in states {
-            let is_running = context.machine().runs_since(service).is_some();
+            let is_running = context.machine().running_since(service).is_some();
             if is_running != should_run {
-                context.set_service(service, should_run);
+                context.set_service_running(service, should_run);
             }
         }
     }

@@ -230,7 +230,7 @@ impl<'a, 'b> Expander<'a, 'b> {
                 }),
                 WordPiece::SingleQuotedText(text) => segments.push(Segment::literal(text)),
                 WordPiece::AnsiCQuotedText(text) => {
-                    let (bytes, _) = escapes::unescape(&text, escapes::Reader::Code);
+                    let (bytes, _) = escapes::unescape(&text, escapes::EscapeDialect::Format);
                     let unescaped = String::from_utf8_lossy(&bytes).into_owned();
                     segments.push(Segment::literal(unescaped));
                 }

@@ -157,7 +157,7 @@ impl Interpreter<'_, '_> {
         }
 
         match name.as_str() {
-            "pwd" => self.display_folder(),
+            "pwd" => self.display_directory(),
             "home" => self.context.variable("userprofile").unwrap_or_default(),
             "lastexitcode" => self.shell.status.to_string(),
             "psversiontable" => VERSION_TABLE.to_owned(),

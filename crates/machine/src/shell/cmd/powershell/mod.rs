@@ -21,7 +21,7 @@ use crate::{
     kernel::{installed, program::Program},
     programs::{
         registry,
-        windows::cmdlets::{self, Call, Cmdlet, Failure},
+        windows::cmdlets::{self, Call, Cmdlet, ErrorRecord},
     },
 };
 
@@ -40,7 +40,7 @@ impl Interpreter<'_, '_> {
     }
 
     /// Parses `text` and schedules it to run. If it's incomplete, the shell waits for another line,
-    /// or reports an error if `is_final` is `true`.
+    /// or reports an error if `is_once_per_enrollment` is `true`.
     pub fn schedule_powershell(&mut self, text: String, is_final: bool) {
         if let Some(powershell) = &mut self.shell.cmd.powershell {
             powershell.line.clone_from(&text);
@@ -113,7 +113,7 @@ impl Interpreter<'_, '_> {
             let value = self.evaluate_expression(text)?;
             // An empty variable prints nothing, but an empty string literal prints a blank line.
             if !value.is_empty() || !text.starts_with('$') {
-                self.context.line(&value);
+                self.context.print_line(&value);
             }
             return Ok(());
         }
@@ -209,10 +209,14 @@ impl Interpreter<'_, '_> {
         };
 
         let style = self.context.files().style();
-        let folder = style.resolve(&self.shell.folder, &target);
-        if self.shell.change_folder(&folder, self.context).is_err() {
-            let failure = Failure::no_path(&style.display(&folder));
-            call.complain(&failure, "Set-Location", self.context);
+        let directory = style.resolve(&self.shell.directory, &target);
+        if self
+            .shell
+            .change_directory(&directory, self.context)
+            .is_err()
+        {
+            let failure = ErrorRecord::path_not_found(&style.display(&directory));
+            call.print_error(&failure, "Set-Location", self.context);
             self.reject("cd", "no-such-file", 1);
         }
     }
@@ -224,7 +228,7 @@ impl Interpreter<'_, '_> {
             self.report_not_recognized(call, command, false);
             return;
         };
-        if !is_path(command) && path.parent() == self.shell.folder {
+        if !is_path(command) && path.parent() == self.shell.directory {
             self.report_not_recognized(call, command, true);
             return;
         }
@@ -248,9 +252,9 @@ impl Interpreter<'_, '_> {
             return;
         }
 
-        call.complain(&Failure::unknown(command), "", self.context);
+        call.print_error(&ErrorRecord::command_not_found(command), "", self.context);
         if exists_here {
-            self.context.error_line(&format!(
+            self.context.print_error_line(&format!(
                 "\nSuggestion [3,General]: The command {command} was not found, but does exist in \
                  the current location. Windows PowerShell does not load commands from the current \
                  location by default. If you trust this command, instead type: \".\\{command}\". \

@@ -18,7 +18,7 @@ impl SimpleProgram for Whoami {
             return context.report_unsupported(&format!("whoami {option}"));
         }
         let name = format!(r"{}\{}", context.machine().host_name, context.user);
-        context.line(&name.to_lowercase());
+        context.print_line(&name.to_lowercase());
         0
     }
 }
@@ -28,7 +28,7 @@ pub struct Hostname;
 
 impl SimpleProgram for Hostname {
     fn run(&self, _arguments: &[String], context: &mut ProgramContext) -> i32 {
-        context.line(&context.machine().host_name.clone());
+        context.print_line(&context.machine().host_name.clone());
         0
     }
 }
@@ -38,7 +38,7 @@ pub struct Ver;
 
 impl SimpleProgram for Ver {
     fn run(&self, _arguments: &[String], context: &mut ProgramContext) -> i32 {
-        context.line("\nMicrosoft Windows [Version 10.0.17763.4252]");
+        context.print_line("\nMicrosoft Windows [Version 10.0.17763.4252]");
         0
     }
 }

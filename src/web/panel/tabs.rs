@@ -13,62 +13,64 @@ use crate::web::{
     elements::{bool_attribute, keyed},
     state::{
         Action, LabHandle,
-        dock::{DockChange, DockTab},
+        panel::{PanelChange, PanelTab},
     },
 };
 
 /// Returns the stable name that's used in a tab's element IDs, such as `users` in `tab-users`.
-const fn tab_id(tab: DockTab) -> &'static str {
+const fn tab_id(tab: PanelTab) -> &'static str {
     match tab {
-        DockTab::Users => "users",
-        DockTab::Keys => "keys",
-        DockTab::Audit => "audit",
-        DockTab::Files => "files",
-        DockTab::Commands => "commands",
-        DockTab::Faults => "faults",
+        PanelTab::Users => "users",
+        PanelTab::Keys => "keys",
+        PanelTab::Audit => "audit",
+        PanelTab::Files => "files",
+        PanelTab::Commands => "commands",
+        PanelTab::Faults => "faults",
     }
 }
 
-const fn tab_title(tab: DockTab) -> &'static str {
+const fn tab_title(tab: PanelTab) -> &'static str {
     match tab {
-        DockTab::Users => "Users",
-        DockTab::Keys => "Keys",
-        DockTab::Audit => "Audit log",
-        DockTab::Files => "Files",
-        DockTab::Commands => "Commands",
-        DockTab::Faults => "Faults",
+        PanelTab::Users => "Users",
+        PanelTab::Keys => "Keys",
+        PanelTab::Audit => "Audit log",
+        PanelTab::Files => "Files",
+        PanelTab::Commands => "Commands",
+        PanelTab::Faults => "Faults",
     }
 }
 
-fn tab_contents(handle: &LabHandle, tab: DockTab) -> Vec<Html> {
+fn tab_contents(handle: &LabHandle, tab: PanelTab) -> Vec<Html> {
     match tab {
-        DockTab::Users => users::render(handle),
-        DockTab::Keys => keys::render(handle),
-        DockTab::Audit => audit::render(handle),
-        DockTab::Files => files::render(handle),
-        DockTab::Commands => commands::render(handle),
-        DockTab::Faults => faults::render(handle),
+        PanelTab::Users => users::render(handle),
+        PanelTab::Keys => keys::render(handle),
+        PanelTab::Audit => audit::render(handle),
+        PanelTab::Files => files::render(handle),
+        PanelTab::Commands => commands::render(handle),
+        PanelTab::Faults => faults::render(handle),
     }
 }
 
 /// Returns the tabs to show. The Faults tab appears only if the lab offers faults, and the Keys tab
 /// usually doesn't appear until there's a key.
-fn available_tabs(handle: &LabHandle) -> Vec<DockTab> {
+fn available_tabs(handle: &LabHandle) -> Vec<PanelTab> {
     let lab = handle.model().lab();
-    let selected = handle.model().dock().tab;
-    let is_available = |tab: &DockTab| match tab {
-        DockTab::Faults => lab.offers_faults(),
-        DockTab::Keys => {
-            *tab == selected || lab.start().preset.is_furnished() || lab.world().cluster.has_keys()
+    let selected = handle.model().panel().tab;
+    let is_available = |tab: &PanelTab| match tab {
+        PanelTab::Faults => lab.allows_faults(),
+        PanelTab::Keys => {
+            *tab == selected
+                || lab.start().preset.is_for_key_management()
+                || lab.world().cluster.has_keys()
         }
         _ => true,
     };
-    DockTab::ALL.into_iter().filter(is_available).collect()
+    PanelTab::ALL.into_iter().filter(is_available).collect()
 }
 
 /// Renders the row of tab buttons, which supports the arrow keys, Home, and End.
 pub fn tab_list(handle: &LabHandle) -> Html {
-    let selected = handle.model().dock().tab;
+    let selected = handle.model().panel().tab;
     let tabs = available_tabs(handle);
     let buttons: Vec<_> = tabs
         .iter()
@@ -85,7 +87,7 @@ pub fn tab_list(handle: &LabHandle) -> Html {
             return;
         };
         event.prevent_default();
-        handle.act(Action::Dock(DockChange::Tab(tabs[next])));
+        handle.dispatch(Action::Panel(PanelChange::Tab(tabs[next])));
         browser::focus(&format!("tab-{}", tab_id(tabs[next])));
     });
     html! {
@@ -95,7 +97,7 @@ pub fn tab_list(handle: &LabHandle) -> Html {
     }
 }
 
-fn tab_button(handle: &LabHandle, tab: DockTab, is_selected: bool) -> Html {
+fn tab_button(handle: &LabHandle, tab: PanelTab, is_selected: bool) -> Html {
     let id = tab_id(tab);
     html! {
         <button
@@ -105,7 +107,7 @@ fn tab_button(handle: &LabHandle, tab: DockTab, is_selected: bool) -> Html {
             aria-controls={format!("panel-{id}")}
             aria-selected={bool_attribute(is_selected)}
             tabindex={if is_selected { "0" } else { "-1" }}
-            onclick={change_on_click(handle, DockChange::Tab(tab))}
+            onclick={change_on_click(handle, PanelChange::Tab(tab))}
         >
             { tab_title(tab) }
         </button>
@@ -131,13 +133,13 @@ pub fn tab_panels(handle: &LabHandle) -> impl Iterator<Item = Html> {
         .map(|tab| tab_panel(handle, tab))
 }
 
-fn tab_panel(handle: &LabHandle, tab: DockTab) -> Html {
+fn tab_panel(handle: &LabHandle, tab: PanelTab) -> Html {
     let id = tab_id(tab);
     let lab = handle.model().lab();
-    let state = handle.model().dock();
+    let state = handle.model().panel();
     let is_selected = tab == state.tab;
     // Keep an open editor in the DOM while another tab is selected, so unsaved edits aren't lost.
-    let has_open_editor = tab == DockTab::Files
+    let has_open_editor = tab == PanelTab::Files
         && (state.files_editing || lab.editing(handle.terminal_id()).is_some());
     let children = match concealed_placeholder(handle, id) {
         Some(placeholder) if is_selected => vec![placeholder],

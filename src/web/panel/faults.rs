@@ -4,7 +4,7 @@
 use dojo_cluster::{
     cloud::{Fault, Faults, Node},
     hsm::{HsmError, UserType},
-    hsm_text::{parse_user_type, user_type_word},
+    hsm_text::{parse_user_type, user_type_name},
 };
 use yew::prelude::*;
 
@@ -81,7 +81,10 @@ fn fault_options(current: &Faults) -> Vec<SelectOption> {
     for value in ["healthy", "slow", "unreachable", "drops", "drops done"] {
         values.push(value.to_owned());
     }
-    for error in HsmError::OWN.iter().filter(|error| error.code().is_some()) {
+    for error in HsmError::INTRINSIC
+        .iter()
+        .filter(|error| error.code().is_some())
+    {
         for count in FAILURE_COUNTS {
             values.push(format!("fails {count} {}", error.id()));
         }
@@ -95,7 +98,7 @@ fn fault_options(current: &Faults) -> Vec<SelectOption> {
     values
         .into_iter()
         .map(|value| {
-            let label = Faults::from(Fault::find_all(&value).unwrap_or_default()).to_string();
+            let label = Faults::from(Fault::parse_list(&value).unwrap_or_default()).to_string();
             let is_selected = value == current_value;
             (value, label, is_selected)
         })
@@ -103,7 +106,7 @@ fn fault_options(current: &Faults) -> Vec<SelectOption> {
 }
 
 fn parse_faults(value: &str) -> NodeChange {
-    NodeChange::Faults(Fault::find_all(value).unwrap_or_default())
+    NodeChange::Faults(Fault::parse_list(value).unwrap_or_default())
 }
 
 /// Lists the users that another client can log in as, which excludes the appliance user and anyone
@@ -116,7 +119,7 @@ fn login_options(node: &Node) -> Vec<SelectOption> {
         let is_selected = logged_in == Some(user);
         let can_log_in = user.user_type() != UserType::Au && !hsm.is_locked(user);
         if is_selected || can_log_in {
-            let value = format!("{} {}", user_type_word(user.user_type()), user.name());
+            let value = format!("{} {}", user_type_name(user.user_type()), user.name());
             options.push((value.clone(), value, is_selected));
         }
     }

@@ -6,20 +6,20 @@ use crate::{
     view,
     web::{
         browser,
-        effects::{NOT_COPIED, copy_then, then_focus},
+        effects::{CLIPBOARD_BLOCKED, copy_then, then_focus},
         elements::{text_element, text_node},
-        state::{Action, LabHandle, dock::DockChange},
+        state::{Action, LabHandle, panel::PanelChange},
     },
 };
 
 /// Returns a click handler that applies `change` to the cluster panel's state.
-pub fn change_on_click(handle: &LabHandle, change: DockChange) -> Callback<MouseEvent> {
-    handle.on_click(Action::Dock(change))
+pub fn change_on_click(handle: &LabHandle, change: PanelChange) -> Callback<MouseEvent> {
+    handle.on_click(Action::Panel(change))
 }
 
 /// Returns the search text for the selected tab.
 pub fn search_text(handle: &LabHandle) -> &str {
-    let state = handle.model().dock();
+    let state = handle.model().panel();
     state.search(state.tab)
 }
 
@@ -29,7 +29,7 @@ pub fn search_field(handle: &LabHandle, label: &'static str) -> Html {
     let handle = handle.clone();
     let oninput = Callback::from(move |event: InputEvent| {
         let text = browser::event_value(&event);
-        handle.act(Action::Dock(DockChange::Search(text)));
+        handle.dispatch(Action::Panel(PanelChange::Search(text)));
     });
     html! {
         <input
@@ -57,7 +57,10 @@ pub fn row_count(
 ) -> Html {
     let children = if visible < total {
         // The button disappears once every row is visible, so focus falls back to the count.
-        let onclick = then_focus(change_on_click(handle, DockChange::More), ["more", "count"]);
+        let onclick = then_focus(
+            change_on_click(handle, PanelChange::More),
+            ["more", "count"],
+        );
         vec![
             text_element("span", "", &format!("{visible} of {total} {noun}s")),
             html! {
@@ -73,14 +76,14 @@ pub fn row_count(
 
 /// Copies `text`, then shows either `success_message` or an error in the cluster panel.
 pub fn copy_to_clipboard(handle: &LabHandle, text: &str, success_message: String) {
-    let on_success = Action::Dock(DockChange::Say(success_message));
-    let on_failure = Action::Dock(DockChange::Say(NOT_COPIED.to_owned()));
+    let on_success = Action::Panel(PanelChange::Status(success_message));
+    let on_failure = Action::Panel(PanelChange::Status(CLIPBOARD_BLOCKED.to_owned()));
     copy_then(handle, text, on_success, on_failure);
 }
 
 /// Shows `message` in the cluster panel's status line.
 pub fn show_message(handle: &LabHandle, message: String) {
-    handle.act(Action::Dock(DockChange::Say(message)));
+    handle.dispatch(Action::Panel(PanelChange::Status(message)));
 }
 
 /// Renders a placeholder for a section of the panel that would give away the current step's answer.
@@ -88,5 +91,5 @@ pub fn show_message(handle: &LabHandle, message: String) {
 /// A step can conceal `users`, `audit`, or `picture`. Returns `None` if `section` isn't concealed.
 pub fn concealed_placeholder(handle: &LabHandle, section: &str) -> Option<Html> {
     let is_concealed = handle.model().lab().conceals(section);
-    is_concealed.then(|| text_element("p", "concealed", view::CONCEALED))
+    is_concealed.then(|| text_element("p", "concealed", view::CONCEALED_MESSAGE))
 }

@@ -21,7 +21,7 @@ const SEARCH_THRESHOLD: usize = 8;
 /// Renders the contents of the Keys tab.
 pub fn render(handle: &LabHandle) -> Vec<Html> {
     let query = search_text(handle);
-    let limit = PAGE_SIZE.saturating_mul(handle.model().dock().more + 1);
+    let limit = PAGE_SIZE.saturating_mul(handle.model().panel().extra_pages + 1);
     let (rows, total) = view::keys(handle.model().lab().world(), query, limit);
     if total == 0 && query.is_empty() {
         let message = "There are no keys on the HSMs yet. Log in as a crypto user to generate one.";
@@ -44,12 +44,16 @@ pub fn render(handle: &LabHandle) -> Vec<Html> {
 }
 
 fn key_cell(row: &KeyRow) -> Html {
-    let location_class = if row.is_odd { "differs" } else { "role" };
+    let location_class = if row.is_out_of_sync {
+        "differs"
+    } else {
+        "role"
+    };
     let children = vec![
         text_node(&row.key.label),
         caption(&row.kind),
         caption(&row.handle),
-        text_element("span", location_class, &row.place),
+        text_element("span", location_class, &row.location),
     ];
     group("td", "", children)
 }
@@ -60,8 +64,11 @@ fn users_cell(row: &KeyRow) -> Html {
     if key.class == Class::Public {
         children.push(caption("all crypto users"));
     }
-    if !key.shared.is_empty() {
-        children.push(caption(&format!("shared with {}", key.shared.join(", "))));
+    if !key.shared_with.is_empty() {
+        children.push(caption(&format!(
+            "shared with {}",
+            key.shared_with.join(", ")
+        )));
     }
     if key.quorum.usage > 1 {
         let quorum = format!("signing requires {} approvals", key.quorum.usage);
@@ -80,8 +87,8 @@ fn usage_cell(row: &KeyRow) -> Html {
     if row.key.has(Flag::Trusted) {
         children.push(caption("trusted"));
     }
-    if !row.leaves.is_empty() {
-        children.push(caption(row.leaves));
+    if !row.extractability.is_empty() {
+        children.push(caption(row.extractability));
     }
     group("td", "", children)
 }

@@ -8,7 +8,7 @@ use crate::{
     view::{self, CommandRow},
     web::{
         elements::{button, group, text_element, toggle},
-        state::{Action, LabHandle, dock::DockChange},
+        state::{Action, LabHandle, panel::PanelChange},
     },
 };
 
@@ -27,7 +27,7 @@ pub fn render(handle: &LabHandle) -> Vec<Html> {
     let mut children = Vec::new();
     if tools.len() > 1 {
         let toggles = tools.iter().map(|&tool| {
-            let onclick = change_on_click(handle, DockChange::CommandsTool(tool, running));
+            let onclick = change_on_click(handle, PanelChange::CommandsTool(tool, running));
             toggle(view::tool_name(tool), tool == selected, onclick)
         });
         children.push(group("div", "row", toggles.collect()));
@@ -48,7 +48,7 @@ fn selected_tool(
     tools: &[&'static str],
     running: &'static str,
 ) -> &'static str {
-    let preferred = match handle.model().dock().commands_tool {
+    let preferred = match handle.model().panel().commands_tool {
         Some((tool, program)) if program == running => tool,
         _ => running,
     };
@@ -63,7 +63,7 @@ fn command_section(handle: &LabHandle, command: CommandRow) -> Html {
     let CommandRow {
         name,
         syntax,
-        about,
+        description,
         params,
     } = command;
 
@@ -85,7 +85,7 @@ fn command_section(handle: &LabHandle, command: CommandRow) -> Html {
         .flat_map(|(param, help)| [text_element("dt", "", param), text_element("dd", "", help)]);
     let children = vec![
         group("div", "row", header),
-        text_element("p", "", about),
+        text_element("p", "", description),
         group("dl", "", definitions.collect()),
     ];
     group("section", "command", children)

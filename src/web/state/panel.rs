@@ -2,9 +2,12 @@
 
 use crate::host::MachineId;
 
+#[doc(hidden)]
+pub use crate::web::deprecated::state_panel::*;
+
 /// A tab in the cluster panel.
 #[derive(Clone, Copy, Debug, Default, PartialEq, Eq)]
-pub enum DockTab {
+pub enum PanelTab {
     /// The users on the HSMs.
     #[default]
     Users,
@@ -20,7 +23,7 @@ pub enum DockTab {
     Faults,
 }
 
-impl DockTab {
+impl PanelTab {
     /// Every tab, in display order.
     pub const ALL: [Self; 6] = [
         Self::Users,
@@ -34,17 +37,17 @@ impl DockTab {
 
 /// The cluster panel's selections, filters, and search text. None of it is saved.
 #[derive(Clone, Debug, Default)]
-pub struct DockState {
+pub struct PanelState {
     /// The selected tab.
-    pub tab: DockTab,
+    pub tab: PanelTab,
     /// Whether the panel is expanded, or `None` until the learner chooses.
     pub wide: Option<bool>,
     /// How many extra pages of rows the learner has requested in the selected tab.
-    pub more: usize,
+    pub extra_pages: usize,
     /// The panel's status message. The next change clears it.
-    pub said: String,
-    /// The search text for each tab, indexed by [`DockTab`].
-    searches: [String; DockTab::ALL.len()],
+    pub status: String,
+    /// The search text for each tab, indexed by [`PanelTab`].
+    searches: [String; PanelTab::ALL.len()],
     /// The tool selected in the Commands tab, and the program that was running when the learner
     /// selected it. The selection applies only while that program is running.
     pub commands_tool: Option<(&'static str, &'static str)>,
@@ -62,11 +65,11 @@ pub struct DockState {
     pub files_editing: bool,
 }
 
-/// An update to the cluster panel's [`DockState`].
+/// An update to the cluster panel's [`PanelState`].
 #[derive(Clone, Debug)]
-pub enum DockChange {
+pub enum PanelChange {
     /// Switches to a tab.
-    Tab(DockTab),
+    Tab(PanelTab),
     /// Expands (`true`) or narrows (`false`) the panel.
     Wide(bool),
     /// Sets the selected tab's search text.
@@ -88,46 +91,46 @@ pub enum DockChange {
     /// Starts (`true`) or stops (`false`) editing the open file.
     EditFile(bool),
     /// Shows a status message.
-    Say(String),
+    Status(String),
 }
 
-impl DockState {
+impl PanelState {
     /// Returns a tab's search text, which is empty if the tab has no search field.
-    pub fn search(&self, tab: DockTab) -> &str {
+    pub fn search(&self, tab: PanelTab) -> &str {
         &self.searches[tab as usize]
     }
 
     /// Applies a change and clears the previous status message.
-    pub fn apply(&mut self, change: DockChange) {
-        self.said.clear();
+    pub fn apply(&mut self, change: PanelChange) {
+        self.status.clear();
         match change {
-            DockChange::Tab(tab) => {
+            PanelChange::Tab(tab) => {
                 self.tab = tab;
-                self.more = 0;
+                self.extra_pages = 0;
             }
-            DockChange::Wide(wide) => self.wide = Some(wide),
-            DockChange::Search(text) => {
+            PanelChange::Wide(wide) => self.wide = Some(wide),
+            PanelChange::Search(text) => {
                 self.searches[self.tab as usize] = text;
-                self.more = 0;
+                self.extra_pages = 0;
             }
-            DockChange::More => self.more += 1,
-            DockChange::AuditHsm(index) => self.audit_hsm = index,
-            DockChange::ToggleAuditFailedOnly => self.audit_failed_only = !self.audit_failed_only,
-            DockChange::ToggleAuditFollow => self.audit_follow_off = !self.audit_follow_off,
-            DockChange::CommandsTool(tool, program) => self.commands_tool = Some((tool, program)),
-            DockChange::FilesMachine(machine) => {
+            PanelChange::More => self.extra_pages += 1,
+            PanelChange::AuditHsm(index) => self.audit_hsm = index,
+            PanelChange::ToggleAuditFailedOnly => self.audit_failed_only = !self.audit_failed_only,
+            PanelChange::ToggleAuditFollow => self.audit_follow_off = !self.audit_follow_off,
+            PanelChange::CommandsTool(tool, program) => self.commands_tool = Some((tool, program)),
+            PanelChange::FilesMachine(machine) => {
                 self.files_machine = Some(machine);
                 self.files_editing = false;
                 self.files_open.clear();
             }
-            DockChange::OpenFile(machine, path) => {
+            PanelChange::OpenFile(machine, path) => {
                 // Pin the machine so that the file stays open if the terminal connects to another.
                 self.files_machine = Some(machine);
                 self.files_open = path;
                 self.files_editing = false;
             }
-            DockChange::EditFile(editing) => self.files_editing = editing,
-            DockChange::Say(text) => self.said = text,
+            PanelChange::EditFile(editing) => self.files_editing = editing,
+            PanelChange::Status(text) => self.status = text,
         }
     }
 }

@@ -9,7 +9,7 @@ use yew::prelude::*;
 
 use super::controls::show_message;
 use crate::{
-    lab::{Editing, Input},
+    lab::{EditRequest, Input},
     web::{
         browser,
         elements::{group, text_element, text_node},
@@ -40,7 +40,7 @@ enum Exit {
 }
 
 /// Renders the editor for a file that a program in the terminal has opened.
-pub fn program_editor(handle: &LabHandle, editing: &Editing) -> Vec<Html> {
+pub fn program_editor(handle: &LabHandle, editing: &EditRequest) -> Vec<Html> {
     let exit_button = |label, exit| {
         let handle = handle.clone();
         file_button(None, label, Callback::from(move |_| close(&handle, exit)))
@@ -61,7 +61,7 @@ pub fn program_editor(handle: &LabHandle, editing: &Editing) -> Vec<Html> {
     let oninput = {
         let handle = handle.clone();
         Callback::from(move |event: InputEvent| {
-            handle.act(Action::Draft(browser::event_value(&event)));
+            handle.dispatch(Action::Draft(browser::event_value(&event)));
         })
     };
     let path = &editing.path;
@@ -130,7 +130,7 @@ fn close(handle: &LabHandle, exit: Exit) {
     let text = browser::field_value(&field);
     let contents = match exit {
         Exit::Save => Ok(text.into_bytes()),
-        Exit::IfUnchanged if text != browser::as_in_field(&editing.text) => {
+        Exit::IfUnchanged if text != browser::normalize_newlines(&editing.text) => {
             let message = "You have unsaved changes. Choose \"Save\" or \"Discard.\"";
             show_message(handle, message.to_owned());
             return;
@@ -161,7 +161,7 @@ fn on_key_down(handle: &LabHandle, is_vim: bool) -> Callback<KeyboardEvent> {
                     return;
                 };
                 field.set_value(contents);
-                handle.act(Action::Draft(contents.to_owned()));
+                handle.dispatch(Action::Draft(contents.to_owned()));
                 exit
             }
             _ => return,

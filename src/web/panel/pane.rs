@@ -12,15 +12,15 @@ use crate::web::{
     elements::{bool_attribute, text_node},
     state::{
         LabHandle,
-        dock::{DockChange, DockTab},
+        panel::{PanelChange, PanelTab},
     },
 };
 
 /// Renders the cluster panel, including its diagrams and tabs.
 pub fn cluster_panel(handle: &LabHandle) -> Html {
-    let state = handle.model().dock();
+    let state = handle.model().panel();
     // Only the Users tab fits in a narrow panel.
-    let is_wide = state.wide.unwrap_or(state.tab != DockTab::Users);
+    let is_wide = state.wide.unwrap_or(state.tab != PanelTab::Users);
 
     // Render both the narrow and the wide diagram. The style sheet shows the one that fits.
     let diagrams = concealed_placeholder(handle, "picture").unwrap_or_else(|| {
@@ -31,7 +31,7 @@ pub fn cluster_panel(handle: &LabHandle) -> Html {
     });
     let status = html! {
         <p class="said" role="status" aria-label="Cluster panel messages">
-            { text_node(&state.said) }
+            { text_node(&state.status) }
         </p>
     };
     let mut children = vec![
@@ -45,7 +45,7 @@ pub fn cluster_panel(handle: &LabHandle) -> Html {
 
     let class = if is_wide {
         "pane pane-cluster wide"
-    } else if state.tab == DockTab::Users && handle.model().lab().conceals("users") {
+    } else if state.tab == PanelTab::Users && handle.model().lab().conceals("users") {
         "pane pane-cluster is-concealed"
     } else {
         "pane pane-cluster"
@@ -69,7 +69,7 @@ fn header(handle: &LabHandle, is_wide: bool) -> Html {
                 aria-pressed={bool_attribute(is_wide)}
                 title="Expand or shrink this panel"
                 aria-label="Expand cluster panel"
-                onclick={change_on_click(handle, DockChange::Wide(!is_wide))}
+                onclick={change_on_click(handle, PanelChange::Wide(!is_wide))}
             >
                 { if is_wide { "›‹" } else { "‹›" } }
             </button>

@@ -7,7 +7,7 @@ use dojo_cluster::cloudhsm_cli::Config;
 
 use super::helpers::{EXIT_NOT_SIMULATED, assert_contains, assert_occurrences, assert_status};
 use crate::support::{
-    native::{CONFIG, Native},
+    native::{CMU_CONFIG_PATH, NativeEnv},
     real_programs,
 };
 
@@ -18,60 +18,62 @@ const CREATE_ALICE: &str =
 
 /// Runs a Bash script that must exit with status 1, and returns its standard error.
 #[track_caller]
-fn run_failing(native: &Native, script: &str) -> String {
+fn run_failing(native: &NativeEnv, script: &str) -> String {
     let result = native.bash(script);
     assert_eq!(
         result.status,
         Some(1),
         "{script}: {}{}",
-        result.out,
-        result.words
+        result.stdout,
+        result.stderr
     );
-    result.words
+    result.stderr
 }
 
 #[test]
 fn etc_is_next_to_bin_or_inside_any_other_target() {
-    let native = Native::installed("");
+    let native = NativeEnv::installed("");
     let files = "client.crt client.key cloudhsm-cli.cfg cloudhsm_client.cfg \
                  cloudhsm_mgmt_util.cfg customerCA.crt\n";
-    assert_eq!(native.ok("cd etc; echo *"), files);
+    assert_eq!(native.bash_ok("cd etc; echo *"), files);
     assert_eq!(
-        native.ok("hsm-dojo install tools --state w.json; cd tools/etc; echo *"),
+        native.bash_ok("hsm-dojo install tools --state w.json; cd tools/etc; echo *"),
         files
     );
 }
 
 #[test]
 fn scripts_and_tools_see_each_others_config_edits() {
-    real_programs::need("jq");
-    let native = Native::installed("--preset three-hsms");
-    let hostnames = native.ok("configure-cli -a 10.0.3.11; \
-         jq -r '.clusters[0].cluster.servers[].hostname' etc/cloudhsm-cli.cfg");
+    real_programs::require("jq");
+    let native = NativeEnv::installed("--preset three-hsms");
+    let hostnames = native.bash_ok(
+        "configure-cli -a 10.0.3.11; \
+         jq -r '.clusters[0].cluster.servers[].hostname' etc/cloudhsm-cli.cfg",
+    );
     assert_eq!(hostnames, "10.0.3.11\n");
 
     let edit = "sed s/10.0.3.11/10.9.9.9/ etc/cloudhsm-cli.cfg >new; mv new etc/cloudhsm-cli.cfg";
     let stderr = run_failing(&native, &format!("{edit}; cloudhsm-cli user list"));
     assert!(stderr.starts_with("Failed to initialize hsm1"), "{stderr}");
 
-    native.ok("configure -a 10.0.1.12; grep 10.0.1.12 etc/cloudhsm_client.cfg");
-    native.ok(
+    native.bash_ok("configure -a 10.0.1.12; grep 10.0.1.12 etc/cloudhsm_client.cfg");
+    native.bash_ok(
         "jq '.servers[0].name = \"mine\"' etc/cloudhsm_mgmt_util.cfg >new; \
          mv new etc/cloudhsm_mgmt_util.cfg",
     );
-    for path in [CONFIG, "etc/cloudhsm_mgmt_util.cfg"] {
-        let output = native.ok(&format!("cloudhsm_mgmt_util {path} <<<quit"));
+    for path in [CMU_CONFIG_PATH, "etc/cloudhsm_mgmt_util.cfg"] {
+        let output = native.bash_ok(&format!("cloudhsm_mgmt_util {path} <<<quit"));
         assert_contains(&output, "E2E enabled on server 0(mine)");
     }
 
     // `configure-cli` preserves fields that a script added or changed.
-    native.ok(
+    native.bash_ok(
         "jq '.clusters[0].type = \"hsm2m\" | .mine = 7' etc/cloudhsm-cli.cfg >new; \
          mv new etc/cloudhsm-cli.cfg",
     );
-    native.ok("configure-cli -a 10.0.2.9; cloudhsm-cli user list");
+    native.bash_ok("configure-cli -a 10.0.2.9; cloudhsm-cli user list");
     assert_eq!(
-        native.ok("jq -c '[.clusters[0].type, .mine]' etc/cloudhsm-cli.cfg"),
+        native.bash_ok("jq -c '[.clusters[0].type, .mine]' etc/cloudhsm-cli.cfg"),
         "[\"hsm2m\",7]\n"
     );
 
@@ -81,36 +83,39 @@ fn scripts_and_tools_see_each_others_config_edits() {
 
 #[test]
 fn emulated_shell_shares_the_real_files() {
-    let native = Native::installed("--preset three-hsms");
-    let shell = |lines: &str| native.ok(&format!("hsm-dojo --state w.json <<'END'\n{lines}\nEND"));
+    let native = NativeEnv::installed("--preset three-hsms");
+    let shell =
+        |lines: &str| native.bash_ok(&format!("hsm-dojo --state w.json <<'END'\n{lines}\nEND"));
 
-    native.ok("echo from-outside >etc/other.crt; echo secret >etc/own.key");
+    native.bash_ok("echo from-outside >etc/other.crt; echo secret >etc/own.key");
     let output =
         shell("cat /opt/cloudhsm/etc/other.crt; sudo /opt/cloudhsm/bin/configure-cli -a 10.7.7.7");
     assert_contains(&output, "from-outside");
-    native.ok("grep 10.7.7.7 etc/cloudhsm-cli.cfg; if grep secret w.json; then false; fi");
+    native.bash_ok("grep 10.7.7.7 etc/cloudhsm-cli.cfg; if grep secret w.json; then false; fi");
 
     shell(
         "sudo rm /opt/cloudhsm/etc/other.crt\n\
          sudo /opt/cloudhsm/bin/configure-cli -a 10.8.8.8\n:undo",
     );
-    native.ok("test ! -e etc/other.crt; test -e etc/own.key; grep 10.7.7.7 etc/cloudhsm-cli.cfg");
+    native.bash_ok(
+        "test ! -e etc/other.crt; test -e etc/own.key; grep 10.7.7.7 etc/cloudhsm-cli.cfg",
+    );
 }
 
 #[test]
 fn never_overwrites_files_that_install_did_not_create() {
-    let native = Native::new();
+    let native = NativeEnv::new();
     fs::create_dir(native.path("etc")).unwrap();
     let text = Config::new(
         "/opt/cloudhsm/etc/customerCA.crt",
         "real.log",
         &["192.0.2.7"],
     )
-    .text();
-    let config_path = native.put("etc/cloudhsm-cli.cfg", &text);
+    .to_json();
+    let config_path = native.write_file("etc/cloudhsm-cli.cfg", &text);
 
     let installed = native.bash("hsm-dojo init w.json; hsm-dojo install bin --state w.json");
-    assert_contains(&installed.words, "never overwrite them: cloudhsm-cli.cfg.");
+    assert_contains(&installed.stderr, "never overwrite them: cloudhsm-cli.cfg.");
 
     for setup in [
         "true",
@@ -130,46 +135,52 @@ fn never_overwrites_files_that_install_did_not_create() {
         &native,
         "echo real >etc/late.crt; hsm-dojo --state w.json <<<'sudo rm /opt/cloudhsm/etc/late.crt'",
     );
-    native.ok(
+    native.bash_ok(
         "echo real >etc/client.key; hsm-dojo init w.json --force; grep real etc/client.key; \
          grep real etc/late.crt",
     );
 
-    native.ok(
+    native.bash_ok(
         "rm etc/cloudhsm-cli.cfg; hsm-dojo install bin --state w.json; configure-cli -a 10.0.1.12",
     );
-    native.ok(ACTIVATE);
+    native.bash_ok(ACTIVATE);
 }
 
 #[test]
 fn copied_installation_is_independent() {
-    let native = Native::new();
-    native.ok("mkdir a; hsm-dojo init a/w.json --preset single; \
-               hsm-dojo install a/bin --state a/w.json; cp -R a b");
-    native.ok(&format!(
+    let native = NativeEnv::new();
+    native.bash_ok(
+        "mkdir a; hsm-dojo init a/w.json --preset single; \
+               hsm-dojo install a/bin --state a/w.json; cp -R a b",
+    );
+    native.bash_ok(&format!(
         "{EXPORT_ADMIN_LOGIN}; b/bin/{CREATE_ALICE}; \
          hsm-dojo configure-cli --state b/w.json -a 10.7.7.7"
     ));
-    native.ok("hsm-dojo check a/w.json 'not user alice' cli-configured");
-    native.ok(
+    native.bash_ok("hsm-dojo check a/w.json 'not user alice' cli-configured");
+    native.bash_ok(
         "hsm-dojo check b/w.json 'user alice' 'not cli-configured'; \
          grep 10.7.7.7 b/etc/cloudhsm-cli.cfg",
     );
 
     // A copy of just the state file isn't connected to the original's `etc` directory.
-    native.ok("cp a/w.json a/copy.json; hsm-dojo configure-cli --state a/copy.json -a 10.7.7.7");
-    native.ok("a/bin/cloudhsm-cli user list");
+    native
+        .bash_ok("cp a/w.json a/copy.json; hsm-dojo configure-cli --state a/copy.json -a 10.7.7.7");
+    native.bash_ok("a/bin/cloudhsm-cli user list");
 }
 
 #[test]
 fn skipped_setup_steps_produce_the_real_errors() {
     for options in ["--preset new-client", "--preset activation --unconfigured"] {
-        let native = Native::installed(options);
+        let native = NativeEnv::installed(options);
         assert_eq!(
             run_failing(&native, ACTIVATE),
             "Config key hostname has invalid value %%HSM_IP_ADDRESS%%\n"
         );
-        assert_status(&native.bash(&format!("cloudhsm_mgmt_util {CONFIG}")), 1);
+        assert_status(
+            &native.bash(&format!("cloudhsm_mgmt_util {CMU_CONFIG_PATH}")),
+            1,
+        );
 
         let stderr = run_failing(
             &native,
@@ -181,39 +192,41 @@ fn skipped_setup_steps_produce_the_real_errors() {
         );
         assert_contains(&stderr, "'hsm-dojo certificate' to print that certificate");
 
-        native.ok(&format!(
+        native.bash_ok(&format!(
             "hsm-dojo certificate w.json >etc/customerCA.crt; {ACTIVATE}"
         ));
-        native.ok("hsm-dojo check w.json 'state ACTIVE'");
+        native.bash_ok("hsm-dojo check w.json 'state ACTIVE'");
     }
 }
 
 #[test]
 fn new_world_updates_only_unmodified_files() {
-    let native = Native::new();
-    native.ok("hsm-dojo install bin --state w.json; echo mine >etc/cloudhsm_client.cfg");
-    let output = native.ok(&format!(
-        "HSM_DOJO_PRESET=quorum cloudhsm_mgmt_util {CONFIG} <<<quit"
+    let native = NativeEnv::new();
+    native.bash_ok("hsm-dojo install bin --state w.json; echo mine >etc/cloudhsm_client.cfg");
+    let output = native.bash_ok(&format!(
+        "HSM_DOJO_PRESET=quorum cloudhsm_mgmt_util {CMU_CONFIG_PATH} <<<quit"
     ));
     assert_contains(&output, "E2E enabled on server 1(10.0.1.4)");
 
     assert_eq!(
-        native.ok("hsm-dojo install bin --state w.json; cat etc/cloudhsm_client.cfg"),
+        native.bash_ok("hsm-dojo install bin --state w.json; cat etc/cloudhsm_client.cfg"),
         "mine\n"
     );
 
-    native.ok("hsm-dojo init w.json --force --preset new-client; test ! -e etc/customerCA.crt");
-    native.ok("grep hostname etc/cloudhsm_client.cfg; grep HSM_IP_ADDRESS etc/cloudhsm-cli.cfg");
+    native
+        .bash_ok("hsm-dojo init w.json --force --preset new-client; test ! -e etc/customerCA.crt");
+    native
+        .bash_ok("grep hostname etc/cloudhsm_client.cfg; grep HSM_IP_ADDRESS etc/cloudhsm-cli.cfg");
 }
 
 #[test]
 fn reports_unsupported_config_encoding() {
-    let native = Native::installed("");
+    let native = NativeEnv::installed("");
     for (name, command) in [
         ("cloudhsm-cli.cfg", "cloudhsm-cli user list".to_owned()),
         (
             "cloudhsm_mgmt_util.cfg",
-            format!("cloudhsm_mgmt_util {CONFIG}"),
+            format!("cloudhsm_mgmt_util {CMU_CONFIG_PATH}"),
         ),
     ] {
         let text = fs::read_to_string(native.path("etc").join(name)).unwrap();
@@ -231,24 +244,26 @@ fn reports_unsupported_config_encoding() {
             (utf_16(&with_bom, u16::to_be_bytes), "is in UTF-16"),
             (utf_16(&text, u16::to_le_bytes), "is in UTF-16"),
         ] {
-            native.put(&format!("etc/{name}"), bytes);
+            native.write_file(&format!("etc/{name}"), bytes);
             let stderr = run_failing(&native, &command);
             assert_contains(&stderr, &format!("{name} {cause}."));
             assert_occurrences(&stderr, "hsm-dojo:", 1);
         }
 
-        native.put(&format!("etc/{name}"), text.replace('\n', "\r\n"));
-        native.ok(&command);
+        native.write_file(&format!("etc/{name}"), text.replace('\n', "\r\n"));
+        native.bash_ok(&command);
     }
 }
 
 #[test]
 fn each_new_client_needs_the_certificate_installed_again() {
-    let native = Native::new();
-    native.ok("hsm-dojo install bin --state w.json");
+    let native = NativeEnv::new();
+    native.bash_ok("hsm-dojo install bin --state w.json");
     for _ in 0..2 {
-        native.ok("hsm-dojo init w.json --preset new-client --force; test ! -e etc/customerCA.crt");
-        native.ok(&format!(
+        native.bash_ok(
+            "hsm-dojo init w.json --preset new-client --force; test ! -e etc/customerCA.crt",
+        );
+        native.bash_ok(&format!(
             "hsm-dojo certificate w.json >etc/customerCA.crt; configure-cli -a 10.0.1.12; \
              {ACTIVATE}"
         ));
@@ -257,13 +272,13 @@ fn each_new_client_needs_the_certificate_installed_again() {
 
 #[test]
 fn reports_invalid_config_without_overwriting_it() {
-    let native = Native::installed("");
+    let native = NativeEnv::installed("");
     let text = fs::read_to_string(native.path("etc/cloudhsm-cli.cfg")).unwrap();
     for (broken, cause) in [
         (format!("\u{feff}{text}"), "byte-order mark"),
         ("{ broken".to_owned(), "isn't a valid configuration"),
     ] {
-        let file = native.put("etc/cloudhsm-cli.cfg", &broken);
+        let file = native.write_file("etc/cloudhsm-cli.cfg", &broken);
         assert!(
             run_failing(&native, "configure-cli -a 10.0.1.12").contains(cause),
             "{cause}"
@@ -276,29 +291,29 @@ fn reports_invalid_config_without_overwriting_it() {
         ("2223", "2224"),
         ("true", "false"),
     ] {
-        native.put("etc/cloudhsm-cli.cfg", text.replace(original, replacement));
+        native.write_file("etc/cloudhsm-cli.cfg", text.replace(original, replacement));
         assert!(
             run_failing(&native, ACTIVATE).contains("has an enabled server on port 2223"),
             "{replacement}"
         );
     }
 
-    native.ok(&format!(
+    native.bash_ok(&format!(
         "rm etc/cloudhsm-cli.cfg; configure-cli -a 10.0.1.12; {ACTIVATE}"
     ));
 }
 
 #[test]
 fn older_installation_without_etc_works_and_can_be_upgraded() {
-    let native = Native::installed("--preset single");
+    let native = NativeEnv::installed("--preset single");
     let old_settings = concat!(
         r#"{"program":"hsm-dojo","kind":"installation","format":1,"#,
         r#""settings":{"state":"../w.json","seed":1,"strict":true}}"#
     );
-    native.put("bin/hsm-dojo.json", old_settings);
-    native.ok("rm -r etc; configure-cli -a 10.0.2.9; cloudhsm-cli user list; test ! -e etc");
+    native.write_file("bin/hsm-dojo.json", old_settings);
+    native.bash_ok("rm -r etc; configure-cli -a 10.0.2.9; cloudhsm-cli user list; test ! -e etc");
     let result = native.bash("cloudhsm-cli quorum token-sign set-timeout --generated 5");
     assert_status(&result, EXIT_NOT_SIMULATED);
 
-    native.ok("hsm-dojo install bin --state w.json; grep 10.0.2.9 etc/cloudhsm-cli.cfg");
+    native.bash_ok("hsm-dojo install bin --state w.json; grep 10.0.2.9 etc/cloudhsm-cli.cfg");
 }

@@ -10,7 +10,7 @@ use crate::{
     lab::Input,
     view::{self, AccountView, Zone},
     web::{
-        effects::{then_focus, waiting_speed},
+        effects::{delay_speedup, then_focus},
         elements::{group, text_element, text_node},
         state::{Action, LabHandle},
     },
@@ -26,19 +26,19 @@ pub fn account_diagram(handle: &LabHandle) -> Html {
         return Html::default();
     };
     // Labs about keys start after cluster setup, and they need the space for their HSMs.
-    if handle.model().lab().start().preset.is_furnished() && view.pending.is_none() {
+    if handle.model().lab().start().preset.is_for_key_management() && view.pending.is_none() {
         return Html::default();
     }
 
     let due = view.pending.as_ref().map(|(_, due)| *due);
     let wait_millis = due.map(|due| {
         let simulated_micros = due.micros().saturating_sub(world.clock.micros());
-        simulated_micros / waiting_speed(handle) / 1_000
+        simulated_micros / delay_speedup(handle) / 1_000
     });
     let handle = handle.clone();
     let finish_wait = Callback::from(move |()| {
         if let Some(due) = due {
-            handle.act(Action::Input(Input::WaitUntil(due)));
+            handle.dispatch(Action::Input(Input::WaitUntil(due)));
         }
     });
     html! { <Account {view} {wait_millis} {finish_wait} /> }
@@ -73,7 +73,7 @@ fn Account(props: &AccountProps) -> Html {
         network_frame(view),
         activation_checklist(view),
     ];
-    for cluster in &view.others {
+    for cluster in &view.other_clusters {
         children.push(text_element("p", "cluster-id", cluster));
     }
 
@@ -126,7 +126,7 @@ fn zone_frame(zone: &Zone) -> Html {
 
 /// Renders the milestones from the cluster's CSR to its activation, marking the completed ones.
 fn activation_checklist(view: &AccountView) -> Html {
-    let items = view.trust.iter().map(|&(name, is_done)| {
+    let items = view.milestones.iter().map(|&(name, is_done)| {
         let class = if is_done { "done" } else { "" };
         let state = if is_done { ": done" } else { ": not yet" };
         let state_label = text_element("span", "visually-hidden", state);

@@ -13,11 +13,11 @@ use crate::{
     view,
     web::{
         browser,
-        effects::{focus_after_drawing, then_focus},
+        effects::{focus_after_render, then_focus},
         elements::{button, group, text_element, text_node, toggle},
         state::{
             Action, LabHandle,
-            dock::{DockChange, DockTab},
+            panel::{PanelChange, PanelTab},
         },
     },
 };
@@ -38,7 +38,7 @@ pub fn render(handle: &LabHandle) -> Vec<Html> {
 
     let machine = selected_machine(handle);
     let machine_toggle = |id: MachineId, label| {
-        let onclick = change_on_click(handle, DockChange::FilesMachine(id));
+        let onclick = change_on_click(handle, PanelChange::FilesMachine(id));
         toggle(label, machine.id == id, onclick)
     };
     let toggles = vec![
@@ -47,7 +47,7 @@ pub fn render(handle: &LabHandle) -> Vec<Html> {
     ];
 
     let mut children = vec![group("div", "row", toggles)];
-    match view::file(machine, &handle.model().dock().files_open) {
+    match view::file(machine, &handle.model().panel().files_open) {
         Some(entry) => children.extend(file_viewer(handle, machine, entry)),
         None => children.extend(file_list(handle, machine)),
     }
@@ -62,7 +62,7 @@ fn selected_machine(handle: &LabHandle) -> &Machine {
     } else {
         MachineId::Laptop
     };
-    let id = model.dock().files_machine.unwrap_or(default);
+    let id = model.panel().files_machine.unwrap_or(default);
     model.lab().world().machine(id)
 }
 
@@ -74,14 +74,14 @@ fn file_list(handle: &LabHandle, machine: &Machine) -> Vec<Html> {
     ];
     let mut children = vec![text_element("p", "", INTRO), group("div", "row", controls)];
 
-    let query = handle.model().dock().search(DockTab::Files);
-    for (folder, rows) in view::listing(machine, query) {
+    let query = handle.model().panel().search(PanelTab::Files);
+    for (directory, rows) in view::listing(machine, query) {
         let items = rows.iter().map(|row| {
-            let open = DockChange::OpenFile(machine.id, row.path.clone());
+            let open = PanelChange::OpenFile(machine.id, row.path.clone());
             let open_button = button(&row.entry.name, change_and_focus(handle, open, TITLE_ID));
             group("li", "", vec![open_button, metadata(row.entry)])
         });
-        children.push(text_element("h3", "", &folder));
+        children.push(text_element("h3", "", &directory));
         children.push(group("ul", "files", items.collect()));
     }
     children
@@ -95,9 +95,9 @@ fn metadata(entry: &Entry) -> Html {
 
 /// Renders the open file, either read-only or in the editor.
 fn file_viewer(handle: &LabHandle, machine: &Machine, entry: &Entry) -> Vec<Html> {
-    let state = handle.model().dock();
+    let state = handle.model().panel();
     let path = &state.files_open;
-    let close = DockChange::OpenFile(machine.id, String::new());
+    let close = PanelChange::OpenFile(machine.id, String::new());
     let on_close = change_and_focus(handle, close, TAB_ID);
     let mut buttons = vec![file_button(None, "All files", on_close)];
 
@@ -113,7 +113,7 @@ fn file_viewer(handle: &LabHandle, machine: &Machine, entry: &Entry) -> Vec<Html
     };
 
     let body = if state.files_editing {
-        let on_cancel = change_and_focus(handle, DockChange::EditFile(false), EDIT_BUTTON_ID);
+        let on_cancel = change_and_focus(handle, PanelChange::EditFile(false), EDIT_BUTTON_ID);
         buttons.push(file_button(None, "Save", on_save(handle, machine.id)));
         buttons.push(file_button(None, "Cancel", on_cancel));
 
@@ -121,7 +121,7 @@ fn file_viewer(handle: &LabHandle, machine: &Machine, entry: &Entry) -> Vec<Html
         let key = format!("{:?} {path}", machine.id);
         text_area(key, path, contents, None, None)
     } else {
-        let on_edit = change_and_focus(handle, DockChange::EditFile(true), EDITOR_ID);
+        let on_edit = change_and_focus(handle, PanelChange::EditFile(true), EDITOR_ID);
         let name = entry.name.clone();
         let text = contents.to_owned();
         let on_download = Callback::from(move |_| browser::download(&name, &text));
@@ -144,7 +144,7 @@ fn file_viewer(handle: &LabHandle, machine: &Machine, entry: &Entry) -> Vec<Html
 /// Returns a file's text, or a message that explains why it can't be displayed.
 fn text_contents(entry: &Entry) -> Result<&str, &'static str> {
     match &entry.contents {
-        Contents::Folder | Contents::Program { .. } => {
+        Contents::Directory | Contents::Program { .. } => {
             Err("This file is a program, so you can't view or edit it.")
         }
         file => std::str::from_utf8(file.bytes())
@@ -156,7 +156,7 @@ fn text_contents(entry: &Entry) -> Result<&str, &'static str> {
 /// focus to the element `focus_id`.
 fn change_and_focus(
     handle: &LabHandle,
-    change: DockChange,
+    change: PanelChange,
     focus_id: &'static str,
 ) -> Callback<MouseEvent> {
     then_focus(change_on_click(handle, change), [focus_id, TAB_ID])
@@ -171,12 +171,12 @@ fn on_save(handle: &LabHandle, machine: MachineId) -> Callback<MouseEvent> {
         };
 
         // A new undo snapshot means that the lab accepted the change.
-        let previous_snapshot = handle.model().lab().last_snapshot();
+        let previous_snapshot = handle.model().lab().next_undo_snapshot();
         put_open_file(&handle, machine, Some(browser::field_value(&editor)));
-        if handle.model().lab().last_snapshot() != previous_snapshot {
-            handle.act(Action::Dock(DockChange::EditFile(false)));
+        if handle.model().lab().next_undo_snapshot() != previous_snapshot {
+            handle.dispatch(Action::Panel(PanelChange::EditFile(false)));
         }
-        focus_after_drawing([EDIT_BUTTON_ID, EDITOR_ID]);
+        focus_after_render([EDIT_BUTTON_ID, EDITOR_ID]);
     })
 }
 
@@ -185,7 +185,7 @@ fn on_delete(handle: &LabHandle, machine: MachineId) -> Callback<MouseEvent> {
     let handle = handle.clone();
     Callback::from(move |_| {
         put_open_file(&handle, machine, None);
-        focus_after_drawing([TITLE_ID, TAB_ID]);
+        focus_after_render([TITLE_ID, TAB_ID]);
     })
 }
 
@@ -193,7 +193,7 @@ fn on_delete(handle: &LabHandle, machine: MachineId) -> Callback<MouseEvent> {
 fn put_open_file(handle: &LabHandle, machine: MachineId, text: Option<String>) {
     handle.input(Input::PutFile {
         machine,
-        path: handle.model().dock().files_open.clone(),
+        path: handle.model().panel().files_open.clone(),
         text,
     });
 }
@@ -202,7 +202,7 @@ fn put_open_file(handle: &LabHandle, machine: MachineId, text: Option<String>) {
 fn upload_button(handle: &LabHandle, machine: MachineId) -> Html {
     let handle = handle.clone();
     let onchange = Callback::from(move |event: Event| {
-        if let Some(file) = browser::chosen_file(&event) {
+        if let Some(file) = browser::take_selected_file(&event) {
             upload(handle.clone(), machine, &file);
         }
     });

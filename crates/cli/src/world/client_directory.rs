@@ -17,7 +17,9 @@ use dojo_lab::{
 };
 use dojo_store::{
     State,
-    paths::{absolute, copy_ownership, folder_of, is_same, place, reference},
+    paths::{
+        absolute, copy_ownership, directory_of, is_same_file, portable_path, replace_atomically,
+    },
 };
 use sha2::{Digest, Sha256};
 
@@ -38,7 +40,7 @@ pub(crate) type Files = BTreeMap<String, Vec<u8>>;
 
 /// A real directory that's kept in sync with the simulated instance's `/opt/cloudhsm/etc`.
 #[derive(Clone, Debug)]
-pub(crate) struct ClientFolder {
+pub(crate) struct ClientDirectory {
     installation: Installation,
     manifest: EtcManifest,
 }
@@ -55,12 +57,12 @@ pub(crate) fn is_synced(name: &str) -> bool {
 }
 
 /// Returns `true` if a file can be overwritten or deleted when the directory is repopulated.
-fn is_replaceable(manifest: &EtcManifest, name: &str, folder: &Path) -> bool {
+fn is_replaceable(manifest: &EtcManifest, name: &str, directory: &Path) -> bool {
     match manifest.created.get(name) {
         // Scripts are expected to edit these files, so changes don't protect them.
         Some(_) if is_synced(name) => true,
         Some(original) => {
-            fs::read(folder.join(name)).is_ok_and(|bytes| digest(&bytes) == *original)
+            fs::read(directory.join(name)).is_ok_and(|bytes| digest(&bytes) == *original)
         }
         // A leftover certificate would let the next script pass without installing its own.
         None => name == TRUST_ANCHOR && manifest.preexisting.is_empty(),
@@ -72,7 +74,7 @@ fn linked_installation(file: &Path, state: Option<&State>) -> Option<Installatio
     let Some(State::World(shared)) = state else {
         return None;
     };
-    Installation::read(&folder_of(file).join(shared.installation.as_ref()?)).ok()
+    Installation::read(&directory_of(file).join(shared.installation.as_ref()?)).ok()
 }
 
 /// Returns `true` if `install` created a file with this name in the real `/opt/cloudhsm/etc`.
@@ -83,7 +85,7 @@ pub(crate) fn is_installed_at_real_path(name: &str) -> bool {
         .is_some_and(|manifest| manifest.created.contains_key(name))
 }
 
-impl ClientFolder {
+impl ClientDirectory {
     /// Finds the configuration directory for the state file at `file`.
     ///
     /// This tries the installation that the program was `started_from`, then the one that `state`
@@ -106,31 +108,31 @@ impl ClientFolder {
     /// the installation uses the state file at `file`.
     pub fn for_state_file(installation: Installation, file: &Path) -> Option<Self> {
         let manifest = installation.etc.clone()?;
-        let folder = Self {
+        let directory = Self {
             installation,
             manifest,
         };
-        let uses_file = is_same(folder.installation.state.as_deref()?, file);
-        (uses_file && folder.path().is_dir()).then_some(folder)
+        let uses_file = is_same_file(directory.installation.state.as_deref()?, file);
+        (uses_file && directory.path().is_dir()).then_some(directory)
     }
 
     /// Creates an installation's configuration directory and writes `files` to it. Files from an
     /// earlier installation are replaced or deleted, but the user's own files are left alone.
     pub fn populate(mut installation: Installation, files: &Files) -> Result<Self, Failure> {
-        let is_in_bin = folder_of(&absolute(&installation.file)).ends_with("bin");
+        let is_in_bin = directory_of(&absolute(&installation.file)).ends_with("bin");
         let previous = installation.etc.take();
         let manifest = EtcManifest {
-            folder: PathBuf::from(if is_in_bin { "../etc" } else { "etc" }),
+            directory: PathBuf::from(if is_in_bin { "../etc" } else { "etc" }),
             ..EtcManifest::default()
         };
-        let mut folder = Self {
+        let mut directory = Self {
             installation,
             manifest,
         };
-        let path = folder.path();
+        let path = directory.path();
         fs::create_dir_all(&path).map_err(|error| write_error(&path, &error))?;
 
-        let (replaceable, preexisting): (Vec<_>, _) = folder
+        let (replaceable, preexisting): (Vec<_>, _) = directory
             .file_names()
             .into_iter()
             .filter(|name| is_synced(name) || files.contains_key(name))
@@ -143,25 +145,25 @@ impl ClientFolder {
             .iter()
             .filter(|(name, _)| !preexisting.contains(name))
             .collect();
-        folder.manifest.created = to_write
+        directory.manifest.created = to_write
             .iter()
             .map(|(name, bytes)| ((*name).clone(), digest(bytes)))
             .collect();
-        folder.manifest.preexisting = preexisting;
+        directory.manifest.preexisting = preexisting;
 
         // Save the manifest first, so that no files change if it can't be saved.
-        folder.installation.etc = Some(folder.manifest.clone());
-        folder.installation.save()?;
+        directory.installation.etc = Some(directory.manifest.clone());
+        directory.installation.save()?;
 
         for name in &replaceable {
             if !files.contains_key(name) {
-                folder.write(name, None)?;
+                directory.write(name, None)?;
             }
         }
         for (name, bytes) in to_write {
-            folder.write(name, Some(bytes))?;
+            directory.write(name, Some(bytes))?;
         }
-        Ok(folder)
+        Ok(directory)
     }
 
     /// Resets the directory for a new world that replaces the old one, as `init --force` does.
@@ -191,7 +193,7 @@ impl ClientFolder {
 
     /// Returns the directory's absolute path.
     pub fn path(&self) -> PathBuf {
-        absolute(&folder_of(&self.installation.file).join(&self.manifest.folder))
+        absolute(&directory_of(&self.installation.file).join(&self.manifest.directory))
     }
 
     /// Returns the names of the files that were there before `install` ran.
@@ -202,7 +204,7 @@ impl ClientFolder {
     /// Returns `true` if `state`, which was read from `file`, links to this installation.
     pub fn is_linked_from(&self, file: &Path, state: Option<&State>) -> bool {
         linked_installation(file, state)
-            .is_some_and(|linked| is_same(&linked.file, &self.installation.file))
+            .is_some_and(|linked| is_same_file(&linked.file, &self.installation.file))
     }
 
     /// Records this installation in `state`, so that the shell can find the directory. With
@@ -214,7 +216,7 @@ impl ClientFolder {
             && linked_installation(file, Some(state))
                 .and_then(|linked| Self::for_state_file(linked, file))
                 .is_some();
-        let path = reference(
+        let path = portable_path(
             file,
             &self.installation.file,
             &self.installation.project_root(),
@@ -354,10 +356,10 @@ impl ClientFolder {
 
     /// Reads the synced files from disk, skipping any that are oversized or unreadable.
     fn read(&self) -> Files {
-        let folder = self.path();
+        let directory = self.path();
         let mut files = Files::new();
         for name in self.file_names().into_iter().filter(|name| is_synced(name)) {
-            let path = folder.join(&name);
+            let path = directory.join(&name);
             // Only read regular files, because reading a pipe could block forever.
             let can_import = fs::metadata(&path)
                 .is_ok_and(|metadata| metadata.is_file() && metadata.len() <= FILE_MAX as u64);
@@ -373,7 +375,7 @@ impl ClientFolder {
     fn write(&self, name: &str, bytes: Option<&Vec<u8>>) -> Result<(), Failure> {
         let path = self.path().join(name);
         let result = match bytes {
-            Some(bytes) => place(&path, |temporary| {
+            Some(bytes) => replace_atomically(&path, |temporary| {
                 fs::write(temporary, bytes)?;
                 if let Ok(old) = fs::metadata(&path) {
                     copy_ownership(&fs::File::open(temporary)?, &old)?;
@@ -399,7 +401,7 @@ pub(crate) fn etc_files(world: &World) -> Files {
         .list(&machine.files.style().path(ETC), "root")
         .unwrap_or_default()
         .into_iter()
-        .filter(|entry| !entry.is_folder())
+        .filter(|entry| !entry.is_directory())
         .map(|entry| (entry.name.clone(), entry.contents.bytes().to_vec()))
         .collect()
 }

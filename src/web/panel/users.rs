@@ -1,9 +1,9 @@
 //! The Users tab. If the cluster has several HSMs, the tab highlights how their users differ.
 
 use dojo_cluster::{
-    cloudhsm_cli::{self, role_word},
+    cloudhsm_cli::{self, role_name},
     hsm::UserType,
-    hsm_text::user_type_word,
+    hsm_text::user_type_name,
 };
 use yew::prelude::*;
 
@@ -38,7 +38,7 @@ pub fn render(handle: &LabHandle) -> Vec<Html> {
     let users = view::users(lab.world(), query);
 
     let page_size = (CELLS_PER_PAGE / nodes.len().max(1)).clamp(MIN_PAGE_SIZE, MAX_PAGE_SIZE);
-    let limit = page_size.saturating_mul(handle.model().dock().more + 1);
+    let limit = page_size.saturating_mul(handle.model().panel().extra_pages + 1);
     let visible = &users[..users.len().min(limit)];
     let is_searchable = !query.is_empty()
         || nodes
@@ -120,7 +120,7 @@ fn comparison(
 
     let other_layout = if row_per_hsm { "users" } else { "hsms" };
     let handle = handle.clone();
-    let onclick = Callback::from(move |_| handle.choose("table", other_layout));
+    let onclick = Callback::from(move |_| handle.change_setting("table", other_layout));
     let transpose_button = toggle("One row per HSM", row_per_hsm, onclick);
     [table, group("p", "row", vec![transpose_button])]
 }
@@ -181,7 +181,7 @@ fn user_cell(user: &UserRow, column: usize, addresses: &[&str], show_roles: bool
 
 /// Renders a user's ID and status on one HSM. `cell` is `None` if that HSM doesn't have the user.
 fn hsm_cell(user: &UserRow, cell: &Option<UserCell>) -> Html {
-    let class = if user.is_odd(cell) { "odd" } else { "" };
+    let class = if user.is_out_of_sync(cell) { "odd" } else { "" };
     let Some(cell) = cell else {
         let label = text_element("span", "visually-hidden", "missing");
         return group("td", class, vec![text_node("–"), label]);
@@ -215,18 +215,18 @@ fn badges(cell: &UserCell) -> Vec<Html> {
 
 /// Formats a user's failed logins against the lockout limit, such as "2 of 6".
 fn failed_logins(cell: &UserCell) -> String {
-    format!("{} of {}", cell.failures, cell.failures_lock)
+    format!("{} of {}", cell.failures, cell.lockout_threshold)
 }
 
 /// Returns the CloudHSM CLI role for a user type, without the appliance user's parenthesized
 /// suffix.
 fn short_role(user_type: UserType) -> &'static str {
-    role_word(user_type).split('(').next().unwrap_or_default()
+    role_name(user_type).split('(').next().unwrap_or_default()
 }
 
 /// Renders a user's type, with the equivalent CloudHSM CLI role below it if `show_roles` is set.
 fn type_cell(user: &UserRow, show_roles: bool) -> Html {
-    let mut children = vec![text_node(&user.types(user_type_word))];
+    let mut children = vec![text_node(&user.types(user_type_name))];
     if show_roles {
         children.push(text_element("span", "role", &user.types(short_role)));
     }

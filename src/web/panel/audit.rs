@@ -11,7 +11,7 @@ use crate::{
         elements::{button, group, keyed, select, text_element, toggle},
         state::{
             Action, LabHandle,
-            dock::{DockChange, DockTab},
+            panel::{PanelChange, PanelTab},
         },
     },
 };
@@ -24,7 +24,7 @@ const END_ID: &str = "audit-end";
 
 /// Renders the contents of the Audit log tab.
 pub fn render(handle: &LabHandle) -> Vec<Html> {
-    let state = handle.model().dock();
+    let state = handle.model().panel();
     let (rows, total) = visible_records(handle);
     let has_multiple_hsms = handle.model().lab().world().cluster.nodes().len() > 1;
 
@@ -36,12 +36,12 @@ pub fn render(handle: &LabHandle) -> Vec<Html> {
         toggle(
             "Failures only",
             state.audit_failed_only,
-            change_on_click(handle, DockChange::ToggleAuditFailedOnly),
+            change_on_click(handle, PanelChange::ToggleAuditFailedOnly),
         ),
         toggle(
             "Auto-scroll",
             !state.audit_follow_off,
-            change_on_click(handle, DockChange::ToggleAuditFollow),
+            change_on_click(handle, PanelChange::ToggleAuditFollow),
         ),
         button("Copy", on_export(handle, Export::Copy)),
         button("Download", on_export(handle, Export::Download)),
@@ -61,24 +61,27 @@ pub fn render(handle: &LabHandle) -> Vec<Html> {
 /// Keeps the newest audit record in view while the Audit log tab is open and auto-scroll is on.
 #[hook]
 pub fn use_audit_auto_scroll(handle: &LabHandle) {
-    let state = handle.model().dock();
-    let is_enabled = state.tab == DockTab::Audit && !state.audit_follow_off;
-    use_effect_with((is_enabled, handle.model().inputs()), |&(is_enabled, _)| {
-        if is_enabled && let Some(end) = browser::element(END_ID) {
-            end.scroll_into_view_with_bool(false);
-        }
-    });
+    let state = handle.model().panel();
+    let is_enabled = state.tab == PanelTab::Audit && !state.audit_follow_off;
+    use_effect_with(
+        (is_enabled, handle.model().change_count()),
+        |&(is_enabled, _)| {
+            if is_enabled && let Some(end) = browser::element(END_ID) {
+                end.scroll_into_view_with_bool(false);
+            }
+        },
+    );
 }
 
 /// Returns the records to display, along with the total number that match the filters.
 fn visible_records(handle: &LabHandle) -> (Vec<AuditRow<'_>>, usize) {
-    let state = handle.model().dock();
+    let state = handle.model().panel();
     let filter = AuditFilter {
         hsm: selected_hsm(handle),
-        find: state.search(DockTab::Audit),
+        query: state.search(PanelTab::Audit),
         failed_only: state.audit_failed_only,
     };
-    let limit = PAGE_SIZE.saturating_mul(state.more + 1);
+    let limit = PAGE_SIZE.saturating_mul(state.extra_pages + 1);
     view::audit(handle.model().lab().world(), &filter, limit)
 }
 
@@ -88,7 +91,7 @@ fn visible_records(handle: &LabHandle) -> (Vec<AuditRow<'_>>, usize) {
 fn selected_hsm(handle: &LabHandle) -> Option<usize> {
     let model = handle.model();
     let hsm_count = model.lab().world().cluster.nodes().len();
-    model.dock().audit_hsm.filter(|index| *index < hsm_count)
+    model.panel().audit_hsm.filter(|index| *index < hsm_count)
 }
 
 fn hsm_select(handle: &LabHandle) -> Html {
@@ -103,7 +106,7 @@ fn hsm_select(handle: &LabHandle) -> Html {
     let handle = handle.clone();
     let onchange = Callback::from(move |event: Event| {
         let index = browser::event_value(&event).parse().ok();
-        handle.act(Action::Dock(DockChange::AuditHsm(index)));
+        handle.dispatch(Action::Panel(PanelChange::AuditHsm(index)));
     });
     select("HSM", options, onchange)
 }
@@ -119,10 +122,10 @@ fn on_export(handle: &LabHandle, export: Export) -> Callback<MouseEvent> {
     let handle = handle.clone();
     Callback::from(move |_| {
         let (rows, _) = visible_records(&handle);
-        let raw = view::raw(handle.model().lab().world(), &rows);
+        let raw = view::raw_audit_log(handle.model().lab().world(), &rows);
         match export {
             Export::Copy => {
-                let message = format!("Copied {}.", view::counted(rows.len(), "record"));
+                let message = format!("Copied {}.", view::pluralize(rows.len(), "record"));
                 copy_to_clipboard(&handle, &raw, message);
             }
             Export::Download => browser::download("audit-log.txt", &raw),
@@ -145,7 +148,7 @@ fn record_item(handle: &LabHandle, row: &AuditRow, show_address: bool) -> Html {
         text_element("span", "soft", &columns.sequence),
         text_element("span", "soft", address),
         text_element("span", "opcode", event.opcode.name()),
-        text_element("span", "about", &columns.about),
+        text_element("span", "about", &columns.subject),
         text_element("span", "response", &columns.response),
     ];
     let details = vec![

@@ -6,7 +6,7 @@
 use yew::prelude::*;
 
 use crate::{
-    view::{self, Area, Card, Gate},
+    view::{self, Area, Card, HsmIcon},
     web::{
         elements::{group, safe_text, text_node},
         state::LabHandle,
@@ -33,11 +33,15 @@ const MACHINE_CARDS: usize = 2;
 
 /// Renders the diagram, laid out for either a wide or a narrow panel.
 pub fn cluster_diagram(handle: &LabHandle, is_wide: bool) -> Html {
-    let diagram = view::picture(handle.model().lab(), is_wide);
+    let diagram = view::diagram(handle.model().lab(), is_wide);
 
     let mut shapes = Vec::new();
     for card in &diagram.cards {
-        let class = if card.linked { "link linked" } else { "link" };
+        let class = if card.connected {
+            "link linked"
+        } else {
+            "link"
+        };
         shapes.push(path(class, &card.link));
     }
     for card in &diagram.cards {
@@ -87,7 +91,7 @@ fn rect(class: &'static str, area: Area) -> Html {
 
 fn push_card(shapes: &mut Vec<Html>, card: &Card) {
     shapes.push(rect("card", card.area));
-    if let Some(gate) = card.gate {
+    if let Some(gate) = card.icon {
         shapes.push(gate_icon(gate));
     }
     for label in &card.labels {
@@ -97,15 +101,22 @@ fn push_card(shapes: &mut Vec<Html>, card: &Card) {
     }
 }
 
-fn gate_icon(gate: Gate) -> Html {
+fn gate_icon(gate: HsmIcon) -> Html {
     let transform = format!(
         "translate({} {}) scale({}.{:02})",
         gate.x,
         gate.y,
-        gate.percent / 100,
-        gate.percent % 100
+        gate.scale_percent / 100,
+        gate.scale_percent % 100
     );
-    let outline = path(if gate.built { "gate" } else { "gate unbuilt" }, GATE_PATH);
+    let outline = path(
+        if gate.activated {
+            "gate"
+        } else {
+            "gate unbuilt"
+        },
+        GATE_PATH,
+    );
     let keyhole_class = if gate.open { "keyhole open" } else { "keyhole" };
     let keyhole = path(keyhole_class, KEYHOLE_PATH);
     let cross = if gate.locked {
@@ -128,7 +139,7 @@ fn event_pulses(handle: &LabHandle, cards: &[Card], frame: Area) -> Html {
             continue;
         };
         let class = if pulse.succeeded { "good" } else { "bad" };
-        let tooltip = html! { <title>{ pulse.words }</title> };
+        let tooltip = html! { <title>{ pulse.label }</title> };
         let shapes = vec![tooltip, path("pulse", &card.link), rect("flash", card.area)];
         groups.push(group("g", class, shapes));
     }

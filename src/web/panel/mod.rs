@@ -4,7 +4,7 @@
 //! Users, Keys, Audit log, Files, Commands, and Faults tabs.
 //!
 //! Each tab is a plain function rather than a component. Its UI state, such as the search text,
-//! lives in [`DockState`](super::state::dock::DockState), so it survives switching tabs. A tab gets
+//! lives in [`PanelState`](super::state::panel::PanelState), so it survives switching tabs. A tab gets
 //! its data from [`crate::view`] and changes the lab only by sending an
 //! [`Input`](crate::lab::Input).
 

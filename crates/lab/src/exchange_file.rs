@@ -16,7 +16,7 @@ const FILE_STEM_MAX: usize = 40;
 ///
 /// # Errors
 /// Returns a message for the user if the file is too large, empty, or not valid text.
-pub fn text(bytes: &[u8]) -> Result<String, String> {
+pub fn decode_text(bytes: &[u8]) -> Result<String, String> {
     if bytes.len() > BYTES_MAX {
         return Err(format!(
             "the file is larger than the {} MB limit",
@@ -59,7 +59,7 @@ fn decode_utf8(bytes: &[u8]) -> Result<String, String> {
 /// # Errors
 /// Returns a message for the user if the text isn't JSON, is another kind of file, or uses a newer
 /// format.
-pub fn tree(text: &str, kind: &str, format: u32) -> Result<Value, String> {
+pub fn parse_json(text: &str, kind: &str, format: u32) -> Result<Value, String> {
     let tree = saved::parse(text).map_err(|error| match error {
         Error::NotJson(why) if text.trim_start().starts_with('{') => {
             format!("the file is truncated or corrupted ({why})")
@@ -119,15 +119,15 @@ mod tests {
             utf16(u16::to_le_bytes),
             utf16(u16::to_be_bytes),
         ] {
-            assert_eq!(text(&bytes).as_deref(), Ok("ä\nb"));
+            assert_eq!(decode_text(&bytes).as_deref(), Ok("ä\nb"));
         }
 
         assert_eq!(
-            text(b"a\n\xe4").unwrap_err(),
+            decode_text(b"a\n\xe4").unwrap_err(),
             "line 2 isn't valid UTF-8 text"
         );
-        assert!(text(b"\xff\xfea").unwrap_err().contains("truncated"));
-        assert_eq!(text(b" \n").unwrap_err(), "the file is empty");
+        assert!(decode_text(b"\xff\xfea").unwrap_err().contains("truncated"));
+        assert_eq!(decode_text(b" \n").unwrap_err(), "the file is empty");
     }
 
     #[test]
