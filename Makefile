@@ -72,7 +72,7 @@ quick: ## Run the lints and native tests with fewer test cases, for fast feedbac
 	cargo fmt --all --check
 	$(LINTED) cargo test --locked --workspace
 
-check: ## Check formatting, Rust and script lints, and dependency licenses and sources
+check: ## Check formatting, lints, the API docs, and dependency licenses and sources
 	@scripts/setup rust cargo-deny
 	cargo fmt --all --check
 	scripts/lint-scripts
@@ -80,6 +80,8 @@ check: ## Check formatting, Rust and script lints, and dependency licenses and s
 	$(LINTED) cargo build --locked --workspace --test journey --test oracle
 	$(LINTED) cargo build --locked --target $(WASM) --bins --test browser $(COMPONENT_TESTS)
 	$(LINTED) cargo build --locked --target $(WASM) --package dojo-jobs
+	RUSTDOCFLAGS='-D warnings' cargo doc --locked --workspace --no-deps
+	RUSTDOCFLAGS='-D warnings' cargo doc --locked --target $(WASM) --lib --no-deps
 	cargo deny --locked --workspace check bans licenses sources
 
 test-native: ## Test the simulator and the hsm-dojo command (no browser needed)
