@@ -283,8 +283,8 @@ fn compare_first_visits() {
     );
 }
 
-/// Serves `directory` and opens it in a new browser profile with an empty cache. Returns the time in
-/// milliseconds that `script` stores in the global variable named `variable`.
+/// Serves `directory` and opens it in a new browser profile with an empty cache. Returns the time
+/// in milliseconds that `script` stores in the global variable named `variable`.
 fn time_first_visit(directory: &Path, route: &str, script: &str, variable: &str) -> f64 {
     let browser = Browser::open();
     let site = site::Site::start();

@@ -125,7 +125,8 @@ fn read_key(file: &[u8], passphrase: Option<&str>, is_public: bool) -> Result<Jo
     })
 }
 
-/// Re-encodes a private key in `form`. For [`KeyFormat::Public`], the input can also be a public key.
+/// Re-encodes a private key in `form`. For [`KeyFormat::Public`], the input can also be a public
+/// key.
 fn convert_key(file: &[u8], form: &KeyFormat) -> Result<Vec<u8>, JobError> {
     match (PrivateKey::read(file, None), form) {
         (Err(JobError::NotAKey), KeyFormat::Public { pem }) => PublicKey::read(file)?.write(*pem),

@@ -68,8 +68,8 @@ pub struct Change {
     pub action: WorldChange,
 }
 
-/// An action that a [`Change`] performs. Only [`Self::RunLines`] and [`UserState::LoggedInElsewhere`] leave
-/// records in the audit log.
+/// An action that a [`Change`] performs. Only [`Self::RunLines`] and
+/// [`UserState::LoggedInElsewhere`] leave records in the audit log.
 #[derive(Clone, Debug, Serialize, Deserialize)]
 #[serde(rename_all = "kebab-case")]
 pub enum WorldChange {

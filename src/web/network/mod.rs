@@ -1,8 +1,8 @@
 //! Downloads that happen after the web app starts: certificates, lessons, and updates.
 //!
-//! [`use_lesson`] fetches a lesson when it's opened. [`fetch_certificates`] fetches the HSM certificates
-//! in the background, and [`use_offline`] starts the service worker that caches the app. Both of
-//! those wait until the more urgent downloads are done. See `docs/loading.md`.
+//! [`use_lesson`] fetches a lesson when it's opened. [`fetch_certificates`] fetches the HSM
+//! certificates in the background, and [`use_offline`] starts the service worker that caches the
+//! app. Both of those wait until the more urgent downloads are done. See `docs/loading.md`.
 
 mod assets;
 mod lesson;

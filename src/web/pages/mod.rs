@@ -1,9 +1,10 @@
 //! The pages that learners see, one for each kind of [`Route`].
 //!
 //! [`Home`], [`Workspace`] (the lab page), and [`not_found()`] are part of the first download. The
-//! task, exam, result, and worksheet pages load later, and [`deferred_page`] and [`wrap_lab`] are their
-//! entry points. The app calls those two functions only through [`deferred`](super::deferred),
-//! because a direct call would pull their pages into the first download.
+//! task, exam, result, and worksheet pages load later, and [`deferred_page`] and [`wrap_lab`] are
+//! their entry points. The app calls those two functions only through
+//! [`deferred`](super::deferred), because a direct call would pull their pages into the first
+//! download.
 
 mod exam;
 mod home;

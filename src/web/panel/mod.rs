@@ -4,8 +4,8 @@
 //! Users, Keys, Audit log, Files, Commands, and Faults tabs.
 //!
 //! Each tab is a plain function rather than a component. Its UI state, such as the search text,
-//! lives in [`PanelState`](super::state::panel::PanelState), so it survives switching tabs. A tab gets
-//! its data from [`crate::view`] and changes the lab only by sending an
+//! lives in [`PanelState`](super::state::panel::PanelState), so it survives switching tabs. A tab
+//! gets its data from [`crate::view`] and changes the lab only by sending an
 //! [`Input`](crate::lab::Input).
 
 mod account;

@@ -8,7 +8,8 @@
 //! browser's, and `scorm` and `cmi5` implement the `Connection` trait. The data formats and limits
 //! of each standard are in [`crate::platform`].
 //!
-//! Only [`connect_if_packaged`] is in the first download. The rest of this module loads in a later chunk.
+//! Only [`connect_if_packaged`] is in the first download. The rest of this module loads in a later
+//! chunk.
 
 mod cmi5;
 mod connection;

@@ -6,7 +6,7 @@
 //!
 //! | Key | Contents | Type |
 //! | --- | --- | --- |
-//! | `lab.<name>` | A lab, or its head if it has chunks | See `lab/save.rs` and `lab/parts.rs` |
+//! | `lab.<name>` | A lab, or its head if it has chunks | See `lab/save.rs` and `lab/chunked.rs` |
 //! | `trail.<name>` | Its undo history | Same as the lab |
 //! | `log.<name>.<digest>` | A chunk of either one | See `lab/chunks/` |
 //! | `screen.<name>` | Its terminal output | `SavedScreens` in `screens.rs` |

@@ -1,7 +1,8 @@
 //! Tests that run the `hsm-dojo` command as a real process.
 //!
-//! Each test works in its own temporary directory, a [`NativeEnv`](crate::support::native::NativeEnv),
-//! which is deleted when it's dropped. Keep it alive for as long as any process is using it.
+//! Each test works in its own temporary directory, a
+//! [`NativeEnv`](crate::support::native::NativeEnv), which is deleted when it's dropped. Keep it
+//! alive for as long as any process is using it.
 
 mod audit;
 mod broken_scripts;

@@ -30,7 +30,7 @@ pub fn require(name: &str) {
     );
 }
 
-/// Returns a command that has only the environment variables from [`surround`].
+/// Returns a command that has only the environment variables from [`set_environment`].
 pub fn program(name: impl AsRef<OsStr>) -> Command {
     let mut command = Command::new(name);
     set_environment(command.env_clear());

@@ -18,7 +18,8 @@ pub const CREATE_CERTIFICATES: [&str; 3] = [
      openssl x509 -req -in me.csr -CA ca.crt -CAkey ca.key -CAcreateserial -out me.crt",
 ];
 
-/// The `configure-cli` options that select the client certificate and key from [`CREATE_CERTIFICATES`].
+/// The `configure-cli` options that select the client certificate and key from
+/// [`CREATE_CERTIFICATES`].
 pub const CLIENT_TLS_OPTIONS: &str = "--client-cert-hsm-tls-file /home/ec2-user/me.crt \
                           --client-key-hsm-tls-file /home/ec2-user/me.key";
 

@@ -1,8 +1,8 @@
 //! Tests CMU's exact output against the AWS activation page and the transcripts in the reference.
 //!
-//! `repository/wording.rs` searches this file's source for every line of the activation page. It
-//! depends on the names of the two activation tests, the `activation` function, and the constants
-//! that they use.
+//! `repository/activation_page.rs` searches this file's source for every line of the activation
+//! page. It depends on the names of the two activation tests, the `activation` function, and the
+//! constants that they use.
 
 use hsm_dojo::{
     host::{Flavour, Preset},

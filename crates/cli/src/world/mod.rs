@@ -6,8 +6,8 @@
 //! processes can share it.
 //!
 //! `hsm-dojo install` creates an [`Installation`](installation::Installation), which connects a
-//! directory of links to a state file. Its [`ClientDirectory`](client_folder::ClientFolder) holds the
-//! tools' configuration as real files that scripts can edit.
+//! directory of links to a state file. Its [`ClientDirectory`](client_folder::ClientFolder) holds
+//! the tools' configuration as real files that scripts can edit.
 
 pub(crate) mod client_directory;
 pub(crate) mod handle;

@@ -22,8 +22,8 @@ pub fn all_succeeded(responses: &Responses) -> Result<(), HsmError> {
     }
 }
 
-/// Like [`all_succeeded`], but tolerates HSMs that return `already_applied` because an earlier attempt
-/// made the change there.
+/// Like [`all_succeeded`], but tolerates HSMs that return `already_applied` because an earlier
+/// attempt made the change there.
 ///
 /// # Errors
 /// Returns the first other error, or `already_applied` itself if every HSM returned it.

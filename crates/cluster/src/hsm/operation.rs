@@ -38,7 +38,8 @@ pub enum Operation<'a> {
     CreateUser {
         /// Must be CO, PCO, or CU. A PCO is created as a CO.
         user_type: UserType,
-        /// The new user's name, which must satisfy [`is_valid_user_name`](super::is_valid_user_name).
+        /// The new user's name, which must satisfy
+        /// [`is_valid_user_name`](super::is_valid_user_name).
         name: &'a str,
         /// The initial password, which must be 7 to 32 printable characters.
         password: &'a Secret,

@@ -28,8 +28,8 @@ const KEY_CLASSES: &[u32] = &[2, 3, 4];
 /// The PKCS #11 key type numbers that `findKey -t` accepts.
 const KEY_TYPES: &[u32] = &[0, 1, 3, 16, 18, 21, 31];
 
-/// The number of attributes, from the start of [`key_text::ATTRIBUTE_ORDER`], that `getAttribute` includes
-/// when it's asked for all of them.
+/// The number of attributes, from the start of [`key_text::ATTRIBUTE_ORDER`], that `getAttribute`
+/// includes when it's asked for all of them.
 const ATTRIBUTE_COUNT: usize = 20;
 
 /// The ID of `OBJ_ATTR_TOKEN`, the only attribute that `setAttribute` can change.

@@ -1,8 +1,9 @@
 //! The simulated AWS APIs: CloudHSM, plus the parts of EC2, KMS, and STS that a cluster needs
 //! (`docs/reference/lifecycle.md`, `docs/reference/road-from-an-empty-account.md`).
 //!
-//! An [`Account`] holds all of the state: security groups, backups, key stores, and one [`ClusterRecord`]
-//! per cluster. A lab reaches its account and its current cluster through [`Clusters`].
+//! An [`Account`] holds all of the state: security groups, backups, key stores, and one
+//! [`ClusterRecord`] per cluster. A lab reaches its account and its current cluster through
+//! [`Clusters`].
 //!
 //! To call an operation, a client puts a [`Request`] in a [`Call`] and passes it to [`invoke`],
 //! which validates it against the [operation table](table) and runs the handler. The result is a

@@ -110,7 +110,8 @@ fn tries_left(scene: &Scene) -> Option<u32> {
 }
 
 /// Returns the first candidate that's the user's password on every HSM that has the user, or
-/// [`PASSWORD_PLACEHOLDER`] if there's no match. If the user doesn't exist yet, the first candidate is used.
+/// [`PASSWORD_PLACEHOLDER`] if there's no match. If the user doesn't exist yet, the first candidate
+/// is used.
 fn correct_password<'a>(name: &str, candidates: &[&'a str], scene: &Scene) -> &'a str {
     let nodes = scene.world.cluster.nodes();
     candidates

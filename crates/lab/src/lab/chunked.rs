@@ -330,8 +330,8 @@ impl Lab {
         head.finish(chunk_writer, || self.save_undo_history(steps_max))
     }
 
-    /// Replaces the undo history with one that [`Lab::save_undo_chunked`] saved. Pass the reader that
-    /// loaded the lab, so that the lab and its snapshots share chunks in memory.
+    /// Replaces the undo history with one that [`Lab::save_undo_chunked`] saved. Pass the reader
+    /// that loaded the lab, so that the lab and its snapshots share chunks in memory.
     ///
     /// # Errors
     /// Fails without changing anything if the history is invalid, belongs to another lab, or refers

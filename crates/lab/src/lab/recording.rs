@@ -422,8 +422,8 @@ impl Lab {
         }
     }
 
-    /// Replays a recorded input once, regardless of its repeat count. For [`RecordedInput::Job`], the caller
-    /// runs the [awaited job](Lab::awaited_job) and passes it with its output in `job`.
+    /// Replays a recorded input once, regardless of its repeat count. For [`RecordedInput::Job`],
+    /// the caller runs the [awaited job](Lab::awaited_job) and passes it with its output in `job`.
     pub fn replay(
         &mut self,
         recorded: &RecordingEntry,

@@ -2,8 +2,8 @@
 //!
 //! A [`ResultFile`] contains one learner's attempts at an exercise. Each attempt has its recorded
 //! inputs and a [`Claim`] that reports the outcome. [`check`] validates the file's checksum,
-//! replays the inputs, and returns a [`Verdict`]. [`ClassReport`] combines many checked results into a
-//! report, which [`csv()`] exports.
+//! replays the inputs, and returns a [`Verdict`]. [`ClassReport`] combines many checked results
+//! into a report, which [`csv()`] exports.
 //!
 //! Verification doesn't involve a server or a secret. It shows that the inputs produce the claimed
 //! outcome and that the file wasn't edited by hand, but not who typed the inputs.

@@ -2,8 +2,9 @@
 //!
 //! [`load`] and [`load_all`] parse the file, apply its per-host overrides, merge in the shared
 //! notes and situations that it includes, and validate the result. They return the lesson together
-//! with its tests (see [`LoadedLesson`]). Loading stops at the first problem, and the [`LessonError`]
-//! identifies the file, line, and field. `docs/lesson-format.md` describes the format for authors.
+//! with its tests (see [`LoadedLesson`]). Loading stops at the first problem, and the
+//! [`LessonError`] identifies the file, line, and field. `docs/lesson-format.md` describes the
+//! format for authors.
 
 mod compile;
 mod convert;

@@ -93,8 +93,8 @@ impl Files {
     /// Removes a file or an empty directory as `user`.
     ///
     /// # Errors
-    /// Returns [`FileError::IsADirectory`] if the directory isn't empty. Also fails if the entry can't
-    /// be found or [`Files::check_can_modify`] fails.
+    /// Returns [`FileError::IsADirectory`] if the directory isn't empty. Also fails if the entry
+    /// can't be found or [`Files::check_can_modify`] fails.
     pub fn remove_as(&mut self, path: &Path, user: &str) -> Result<(), FileError> {
         let is_directory = self.find(path, user)?.is_directory();
         if is_directory && !self.descendants(path).is_empty() {

@@ -5,7 +5,8 @@
 //!
 //! - [`SimpleProgram`](crate::SimpleProgram), for a program that does all its work at startup
 //! - [`Filter`](crate::support::filter::Filter), for one that reads files or standard input
-//! - [`FileOperation`](crate::support::each_file::FileOperation), for one that acts on each file operand
+//! - [`FileOperation`](crate::support::each_file::FileOperation), for one that acts on each file
+//!   operand
 //!
 //! The rest implement [`Run`](crate::Run) directly. To be available in a shell, a program must be
 //! listed in [`registry`].

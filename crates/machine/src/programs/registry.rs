@@ -1,8 +1,8 @@
 //! The table of all this crate's programs.
 //!
-//! Each row has the program's ID, its type, and the [`InstalledProgram`] constructor that determines how a
-//! shell finds it. IDs appear in saved sessions, so they must not change. The code is divided into
-//! three lists so that a front end can load each one separately.
+//! Each row has the program's ID, its type, and the [`InstalledProgram`] constructor that
+//! determines how a shell finds it. IDs appear in saved sessions, so they must not change. The code
+//! is divided into three lists so that a front end can load each one separately.
 
 use super::*;
 use crate::{

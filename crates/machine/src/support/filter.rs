@@ -58,8 +58,9 @@ impl BufferedInput {
         Wants::MoreInput
     }
 
-    /// Appends `bytes` like [`BufferedInput::add`], but returns [`Wants::NextInput`] once the buffer has
-    /// `length` bytes after the first `offset`. A `length` of `None` means there's no limit.
+    /// Appends `bytes` like [`BufferedInput::add`], but returns [`Wants::NextInput`] once the
+    /// buffer has `length` bytes after the first `offset`. A `length` of `None` means there's no
+    /// limit.
     pub fn add_up_to(
         &mut self,
         (offset, length): (usize, Option<usize>),
@@ -80,8 +81,9 @@ impl BufferedInput {
 
 /// A program that processes its input incrementally. Register it as [`FilterProgram<Self>`].
 ///
-/// [`Filter::start`] is called first. Each input then gets a call to [`Filter::start_input`], any number
-/// of calls to [`Filter::process`], and a call to [`Filter::end_input`]. [`Filter::finish`] is called last.
+/// [`Filter::start`] is called first. Each input then gets a call to [`Filter::start_input`], any
+/// number of calls to [`Filter::process`], and a call to [`Filter::end_input`]. [`Filter::finish`]
+/// is called last.
 pub trait Filter {
     /// The program name that prefixes error messages.
     const NAME: &'static str;
@@ -89,8 +91,8 @@ pub trait Filter {
     /// Whether input is delivered in whole lines. If not, bytes are delivered as they arrive.
     const BY_LINES: bool = true;
 
-    /// Whether [`Filter::start_input`] and [`Filter::end_input`] are called for a directory operand, as if it
-    /// were opened successfully and only reading it failed.
+    /// Whether [`Filter::start_input`] and [`Filter::end_input`] are called for a directory
+    /// operand, as if it were opened successfully and only reading it failed.
     const OPENS_DIRECTORIES: bool = false;
 
     /// Parses the arguments and returns the files to read, in order. Both `-` and an empty list

@@ -389,7 +389,8 @@ fn change_clusters(
     Ok(())
 }
 
-/// Applies the options to one entry's `cluster` object. The file must have passed [`Config::parse`].
+/// Applies the options to one entry's `cluster` object. The file must have passed
+/// [`Config::parse`].
 fn change_cluster(cluster: &mut saved::Value, matches: &Matches, addresses: &[String]) {
     if !addresses.is_empty() {
         // A cluster ID from an earlier run might not match the new addresses.
