@@ -17,23 +17,23 @@ pub(super) fn check(
     let top = chain[depth];
 
     let is_root = names_as_issuer(top, top);
-    let trust_flaw = match (is_root, trusted.contains(top)) {
+    let trust_error = match (is_root, trusted.contains(top)) {
         (true, true) => None,
         (true, false) if depth == 0 => Some(ChainError::SelfSigned),
         (true, false) => Some(ChainError::UntrustedRoot),
         (false, true) if depth > 0 => Some(ChainError::NoIssuer),
         (false, _) => Some(ChainError::NoLocalIssuer),
     };
-    let errors = match trust_flaw {
-        Some(flaw) => vec![(depth, flaw)],
+    let errors = match trust_error {
+        Some(error) => vec![(depth, error)],
         None => validate(&chain, now),
     };
 
     // An empty digest means that the signature failed only because its algorithm isn't simulated.
     let unsupported_algorithm = errors
         .iter()
-        .find(|(depth, flaw)| {
-            *flaw == ChainError::BadSignature && chain[*depth].digest.0.is_empty()
+        .find(|(depth, error)| {
+            *error == ChainError::BadSignature && chain[*depth].digest.0.is_empty()
         })
         .map(|(depth, _)| signature_algorithm::describe_unsupported(&chain[*depth].algorithm));
     Chain {
@@ -94,22 +94,24 @@ fn validate(chain: &[&Certificate], now: u64) -> Vec<(usize, ChainError)> {
         return vec![(depth, ChainError::InvalidCa)];
     }
 
-    let mut flaws = Vec::new();
+    let mut errors = Vec::new();
     for (depth, link) in chain.iter().enumerate().rev() {
         if chain
             .get(depth + 1)
             .is_some_and(|issuer| !is_signed_by(link, issuer))
         {
-            flaws.push((depth, ChainError::BadSignature));
+            errors.push((depth, ChainError::BadSignature));
             break;
         }
         match &link.issuance {
             Some(issuance) if now < issuance.not_before => {
-                flaws.push((depth, ChainError::NotYetValid));
+                errors.push((depth, ChainError::NotYetValid));
             }
-            Some(issuance) if now >= issuance.not_after => flaws.push((depth, ChainError::Expired)),
+            Some(issuance) if now >= issuance.not_after => {
+                errors.push((depth, ChainError::Expired));
+            }
             _ => {}
         }
     }
-    flaws
+    errors
 }

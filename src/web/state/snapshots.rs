@@ -4,7 +4,7 @@ use serde::{Deserialize, Serialize};
 
 use crate::{
     lab::{Lab, TerminalId},
-    view::{SAVED_LINES, Screen},
+    view::{SAVED_LINES, Screen, ScreenPosition},
 };
 
 /// How many undo snapshots, and how many redo snapshots, have their screens saved.
@@ -191,8 +191,9 @@ pub fn end_positions(screens: &Screens) -> Vec<usize> {
     screens
         .iter()
         .flat_map(|(id, screen)| {
-            let [block, line] = screen.end();
-            [*id as usize, block, line]
+            let end = screen.end();
+            // There are never enough blocks for the cast to truncate.
+            [*id as usize, end.next_id as usize, end.line_count]
         })
         .collect()
 }
@@ -203,7 +204,11 @@ fn truncate(screens: &Screens, ends: &[usize]) -> Screens {
         .iter()
         .filter_map(|(id, screen)| {
             let end = ends.chunks_exact(3).find(|end| end[0] == *id as usize)?;
-            Some((*id, screen.up_to([end[1], end[2]])))
+            let position = ScreenPosition {
+                next_id: end[1] as u64,
+                line_count: end[2],
+            };
+            Some((*id, screen.up_to(position)))
         })
         .collect()
 }

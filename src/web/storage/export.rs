@@ -14,8 +14,8 @@ use crate::{
 };
 
 /// The privacy warning to show wherever saved work can be exported.
-pub const EXPORT_WARNING: &str = "Anyone who has the exported file can read the files in your lab and \
-    everything you typed in a shell, so use only made-up passwords.";
+pub const EXPORT_WARNING: &str = "Anyone who has the exported file can read the files in your lab \
+    and everything you typed in a shell, so use only made-up passwords.";
 
 #[derive(Serialize)]
 struct RecordsFile<'a> {

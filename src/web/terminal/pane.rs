@@ -32,7 +32,8 @@ pub fn terminals(handle: &LabHandle) -> Html {
         .iter()
         .map(|terminal| {
             let id = terminal.id;
-            html! { <TerminalPane key={id} handle={handle.for_terminal(id)} hidden={id != model.active_terminal()} /> }
+            let hidden = id != model.active_terminal();
+            html! { <TerminalPane key={id} handle={handle.for_terminal(id)} {hidden} /> }
         })
         .collect();
     html! { <>{ panes }{ plain_text::dialog() }</> }

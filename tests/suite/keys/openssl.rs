@@ -361,7 +361,8 @@ fn ed25519ph_and_ml_dsa_agree_with_recorded_signatures() {
             &format!("ml-dsa --mldsa-algorithm ML-DSA-{set} {SIGN_AND_VERIFY}"),
         );
         let lengths = [".pub", ""].map(|half| {
-            fixture.shell.describe_key(&format!("m{set}{half}"))["attributes"]["key-length-bytes"].take()
+            let mut key = fixture.shell.describe_key(&format!("m{set}{half}"));
+            key["attributes"]["key-length-bytes"].take()
         });
         assert_eq!(lengths, [public_length, private_length]);
 

@@ -246,8 +246,7 @@ fn card_is_linked_only_if_its_hsm_is_connected_and_reachable() {
     set_fault(&mut terminal, "10.0.3.11", Fault::Unreachable);
     assert_eq!(linked(&terminal), vec![true, false, true]);
 
-    let description =
-        view::hsm_description(&terminal.lab, &terminal.lab.world().cluster.nodes()[0]);
+    let description = view::hsm_description(&terminal.lab, &terminal.cluster().nodes()[0]);
     assert!(
         description.contains("admin logged in elsewhere"),
         "{description}"

@@ -8,6 +8,7 @@ use hsm_dojo::{
     lab::Input,
 };
 
+use crate::support::assert_contains;
 use crate::{support::Terminal, tools::helpers::set_fault};
 
 /// Returns whether each HSM still shares its allocation with its counterpart in `before`.
@@ -43,11 +44,7 @@ fn reading_copies_no_hsms() {
         terminal.play(&[line]);
         assert_eq!(shared_hsms(&before, &terminal), [true; 3], "{line}");
     }
-    assert!(
-        terminal.screen.contains("getCert Success"),
-        "{}",
-        terminal.screen
-    );
+    assert_contains(&terminal.screen, "getCert Success");
 }
 
 #[test]

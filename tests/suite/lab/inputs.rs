@@ -7,7 +7,7 @@ use hsm_dojo::{
     lab::{FILE_MAX, FIRST_TERMINAL, Input, LINE_MAX, Lab, Start},
 };
 
-use crate::support::Terminal;
+use crate::support::{Terminal, assert_contains, assert_not_contains};
 
 #[test]
 fn same_inputs_produce_identical_output_and_saves() {
@@ -29,7 +29,7 @@ fn rejects_an_overlong_line_or_one_with_nul() {
     ] {
         terminal.screen.clear();
         terminal.apply(Input::Line(line));
-        assert!(!terminal.screen.contains("ran"), "{}", terminal.screen);
+        assert_not_contains(&terminal.screen, "ran");
         assert!(
             terminal.notices.last().unwrap().contains(cause),
             "{:?}",
@@ -38,7 +38,7 @@ fn rejects_an_overlong_line_or_one_with_nul() {
     }
 
     terminal.apply(Input::Line(padded(LINE_MAX)));
-    assert!(terminal.screen.contains("\nran\n"), "{}", terminal.screen);
+    assert_contains(&terminal.screen, "\nran\n");
 }
 
 #[test]
@@ -83,10 +83,7 @@ fn quit_and_interrupt_log_different_audit_events() {
     let opcodes = |lines: &[&str]| {
         let mut terminal = Terminal::cmu(Preset::Activation);
         terminal.play(lines);
-        let log = terminal.lab.world().cluster.nodes()[0]
-            .hsm()
-            .audit_log()
-            .clone();
+        let log = terminal.cluster().nodes()[0].hsm().audit_log().clone();
         assert!(
             log.iter()
                 .enumerate()
@@ -174,15 +171,15 @@ fn file_edits_are_visible_to_programs_and_can_be_undone() {
         &format!("cat {config}"),
         &format!("/opt/cloudhsm/bin/cloudhsm_mgmt_util {config}"),
     ]);
-    assert!(terminal.screen.contains("{ broken"), "{}", terminal.screen);
+    assert_contains(&terminal.screen, "{ broken");
     assert!(!terminal.prompt().contains("aws"), "{}", terminal.screen);
 
     terminal.apply(put(MachineId::Instance, "notes.txt", Some("mine\n")));
     terminal.play(&["cat notes.txt"]);
-    assert!(terminal.screen.contains("mine\n"));
+    assert_contains(&terminal.screen, "mine\n");
     terminal.apply(put(MachineId::Instance, "/home/ec2-user/notes.txt", None));
     terminal.play(&["cat notes.txt"]);
-    assert!(terminal.screen.contains("No such file"));
+    assert_contains(&terminal.screen, "No such file");
 
     for _ in 0..7 {
         terminal.apply(Input::Undo);

@@ -11,7 +11,7 @@ use crate::{
 /// Returns `true` if a user is locked out on any HSM, which is enough for CloudHSM CLI to reject
 /// the user's logins.
 fn is_locked(terminal: &Terminal, name: &str) -> bool {
-    let nodes = terminal.lab.world().cluster.nodes();
+    let nodes = terminal.cluster().nodes();
     nodes.iter().any(|node| {
         let hsm = node.hsm();
         hsm.users()

@@ -399,7 +399,7 @@ fn scheduled_fault_waits_for_its_operation_and_expires_with_its_step() {
 #[test]
 fn staged_activity_is_not_credited_to_the_learner() {
     let has_event = |terminal: &Terminal, ip: &str, opcode, code| {
-        let log = terminal.lab.world().cluster.hsm_at(ip).unwrap().audit_log();
+        let log = terminal.cluster().hsm_at(ip).unwrap().audit_log();
         log.iter()
             .any(|event| event.opcode == opcode && event.response.code == code)
     };

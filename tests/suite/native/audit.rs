@@ -6,8 +6,11 @@ use std::collections::BTreeMap;
 use hsm_dojo::hsm::Hsm;
 use serde_json::Value;
 
-use super::helpers::{assert_contains, assert_status, parse_json_lines, run_dojo};
-use crate::support::native::{CMU_CONFIG_PATH, NativeEnv, run};
+use super::helpers::{assert_status, parse_json_lines, run_dojo};
+use crate::support::{
+    assert_contains,
+    native::{CMU_CONFIG_PATH, NativeEnv, run},
+};
 
 /// The field names of a text record in order, each with the tabs that follow it. The last two
 /// appear only in records about a user.

@@ -5,8 +5,9 @@ use std::fs;
 
 use dojo_cluster::cloudhsm_cli::Config;
 
-use super::helpers::{EXIT_NOT_SIMULATED, assert_contains, assert_occurrences, assert_status};
+use super::helpers::{EXIT_NOT_SIMULATED, assert_status};
 use crate::support::{
+    assert_contains, assert_occurrences,
     native::{CMU_CONFIG_PATH, NativeEnv},
     real_programs,
 };

@@ -4,8 +4,9 @@
 use hsm_dojo::hsm::UserType;
 use serde_json::{Value, json};
 
-use super::helpers::{assert_contains, assert_occurrences, assert_status};
+use super::helpers::assert_status;
 use crate::support::{
+    assert_contains, assert_occurrences,
     native::{NativeEnv, RunOutput, run},
     pty::PtyTerminal,
 };

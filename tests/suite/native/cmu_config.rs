@@ -3,10 +3,12 @@
 use std::{fs, process::Command};
 
 use super::helpers::{
-    assert_contains, assert_not_contains, assert_status, cmu_config_json, run_dojo,
-    three_hsm_installation, without_env,
+    assert_status, cmu_config_json, command_without_env, run_dojo, three_hsm_installation,
 };
-use crate::support::native::{CMU_CONFIG_PATH, NativeEnv, run};
+use crate::support::{
+    assert_contains, assert_not_contains,
+    native::{CMU_CONFIG_PATH, NativeEnv, run},
+};
 
 #[test]
 fn reads_config_from_a_fifo_or_stdin() {
@@ -170,7 +172,7 @@ fn distinguishes_missing_config_from_other_errors() {
     );
 
     run(
-        without_env(&native, "bin/configure", &["-a", "10.9.9.9"]),
+        command_without_env(&native, "bin/configure", &["-a", "10.9.9.9"]),
         "",
     );
     let unknown = run(native.cmu_with_state_file(), "listUsers\n").stderr;

@@ -5,8 +5,11 @@ use std::collections::BTreeSet;
 
 use hsm_dojo::course;
 
-use super::helpers::{assert_contains, assert_not_contains, assert_status, run_dojo};
-use crate::support::native::{CMU_CONFIG_PATH, NativeEnv, run};
+use super::helpers::{assert_status, run_dojo};
+use crate::support::{
+    assert_contains, assert_not_contains,
+    native::{CMU_CONFIG_PATH, NativeEnv, run},
+};
 
 /// Returns the output of `hsm-dojo --generate FORMAT`.
 fn generate(format: &str) -> String {

@@ -1,7 +1,8 @@
 //! Tests clusters that trust a custom CA (`--trust-anchor`), and the errors for other certificates.
 
-use super::helpers::{assert_contains, assert_not_contains, assert_status};
+use super::helpers::assert_status;
 use crate::support::{
+    assert_contains, assert_not_contains,
     native::{CMU_CONFIG_PATH, NativeEnv},
     real_programs,
 };

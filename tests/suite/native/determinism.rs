@@ -4,8 +4,11 @@ use std::{fs, process::Command};
 
 use hsm_dojo::hsm::Opcode;
 
-use super::helpers::{assert_contains, without_env};
-use crate::support::native::{CMU_CONFIG_PATH, NativeEnv, run};
+use super::helpers::command_without_env;
+use crate::support::{
+    assert_contains,
+    native::{CMU_CONFIG_PATH, NativeEnv, run},
+};
 
 /// Everything that [`run_scenario`] produces.
 struct Artifacts {
@@ -32,14 +35,14 @@ fn run_scenario(seed_args: &[&str]) -> Artifacts {
     let lines = "loginHSM CO admin co12345\ncreateUser CU alice password1\ny\nlistUsers\nquit\n";
     for _ in 0..2 {
         run_step(
-            without_env(&native, "bin/cloudhsm_mgmt_util", &[CMU_CONFIG_PATH]),
+            command_without_env(&native, "bin/cloudhsm_mgmt_util", &[CMU_CONFIG_PATH]),
             lines,
         );
     }
     // Log in often enough that the state file also contains earlier saves.
     for _ in 0..30 {
         run_step(
-            without_env(&native, "bin/cloudhsm_mgmt_util", &[CMU_CONFIG_PATH]),
+            command_without_env(&native, "bin/cloudhsm_mgmt_util", &[CMU_CONFIG_PATH]),
             "loginHSM CO admin co12345\nquit\n",
         );
     }
@@ -49,7 +52,7 @@ fn run_scenario(seed_args: &[&str]) -> Artifacts {
         "",
     );
     run_step(
-        without_env(&native, "bin/configure", &["--cmu", "10.0.3.11"]),
+        command_without_env(&native, "bin/configure", &["--cmu", "10.0.3.11"]),
         "",
     );
     let shell = format!(

@@ -15,29 +15,6 @@ pub const UNSIMULATED_COMMAND: &str = "quorum token-sign set-timeout --generated
 /// The start of the notice that [`UNSIMULATED_COMMAND`] produces.
 pub const UNSIMULATED_NOTICE: &str = "HSM Dojo doesn't simulate quorum token-sign set-timeout";
 
-#[track_caller]
-pub fn assert_contains(text: &str, expected: &str) {
-    assert!(text.contains(expected), "expected {expected:?} in:\n{text}");
-}
-
-#[track_caller]
-pub fn assert_not_contains(text: &str, unexpected: &str) {
-    assert!(
-        !text.contains(unexpected),
-        "didn't expect {unexpected:?} in:\n{text}"
-    );
-}
-
-/// Asserts that `pattern` occurs exactly `count` times in `text`.
-#[track_caller]
-pub fn assert_occurrences(text: &str, pattern: &str, count: usize) {
-    assert_eq!(
-        text.matches(pattern).count(),
-        count,
-        "occurrences of {pattern:?} in:\n{text}"
-    );
-}
-
 /// Asserts that a process exited with `status`, and shows its output if it didn't.
 #[track_caller]
 pub fn assert_status(result: &RunOutput, status: i32) {
@@ -56,7 +33,7 @@ pub fn run_dojo(native: &NativeEnv, args: &[&str]) -> RunOutput {
 }
 
 /// Returns a command that runs `program` through `env -i`, which clears its environment.
-pub fn without_env(native: &NativeEnv, program: &str, args: &[&str]) -> Command {
+pub fn command_without_env(native: &NativeEnv, program: &str, args: &[&str]) -> Command {
     let mut command = native.command("/usr/bin/env", &["-i", program]);
     command.args(args);
     command
@@ -65,14 +42,13 @@ pub fn without_env(native: &NativeEnv, program: &str, args: &[&str]) -> Command 
 /// Creates a state file named `world` with three HSMs, and installs the tools for it in `bin`.
 pub fn three_hsm_installation() -> NativeEnv {
     let native = NativeEnv::new();
-    for args in [
-        &["init", "world", "--preset", "three-hsms"][..],
-        &["install", "bin", "--state", "world"],
-    ] {
+    let run_quietly = |args: &[&str]| {
         let result = run_dojo(&native, args);
         assert_status(&result, 0);
         assert_eq!(result.stdout, "");
-    }
+    };
+    run_quietly(&["init", "world", "--preset", "three-hsms"]);
+    run_quietly(&["install", "bin", "--state", "world"]);
     native
 }
 

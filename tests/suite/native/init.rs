@@ -2,8 +2,11 @@
 
 use std::{ffi::OsStr, fs, os::unix::ffi::OsStrExt};
 
-use super::helpers::{assert_contains, assert_status, run_dojo, three_hsm_installation};
-use crate::support::native::{CMU_CONFIG_PATH, NativeEnv, run};
+use super::helpers::{assert_status, run_dojo, three_hsm_installation};
+use crate::support::{
+    assert_contains,
+    native::{CMU_CONFIG_PATH, NativeEnv, run},
+};
 
 #[test]
 fn init_creates_a_world_and_overwrites_it_only_with_force() {

@@ -5,10 +5,11 @@ use std::{fs, os::unix::fs::symlink, rc::Rc};
 use serde_json::Value;
 
 use super::helpers::{
-    EXIT_NOT_SIMULATED, UNSIMULATED_COMMAND, UNSIMULATED_NOTICE, assert_contains, assert_status,
-    run_dojo, three_hsm_installation, without_env,
+    EXIT_NOT_SIMULATED, UNSIMULATED_COMMAND, UNSIMULATED_NOTICE, assert_status,
+    command_without_env, run_dojo, three_hsm_installation,
 };
 use crate::support::{
+    assert_contains,
     native::{CMU_CONFIG_PATH, NativeEnv, PROGRAM, run},
     pty::{CMU_BANNER, MAIN_PROMPT, PtyTerminal, QUIT_OUTPUT},
 };
@@ -27,7 +28,11 @@ fn links_find_their_state_file_however_they_are_started() {
         absolute.to_str().unwrap(),
         "./other/cloudhsm_mgmt_util",
     ] {
-        let output = run(without_env(&native, program, &[CMU_CONFIG_PATH]), "quit\n").stdout;
+        let output = run(
+            command_without_env(&native, program, &[CMU_CONFIG_PATH]),
+            "quit\n",
+        )
+        .stdout;
         assert!(
             output.contains("E2E enabled on server 2(10.0.1.12)"),
             "{program}: {output}"
@@ -44,7 +49,7 @@ fn links_find_their_state_file_however_they_are_started() {
     );
     assert_contains(&run(by_path, "quit\n").stdout, "server 2(10.0.1.12)");
 
-    let with_variable = without_env(
+    let with_variable = command_without_env(
         &native,
         "HSM_DOJO_STATE=elsewhere",
         &["bin/cloudhsm_mgmt_util", CMU_CONFIG_PATH],
@@ -85,11 +90,14 @@ fn installation_keeps_its_preset_and_can_be_reinstalled_or_moved() {
     }
 
     let first = run(
-        without_env(&native, "bin/cloudhsm_mgmt_util", &[CMU_CONFIG_PATH]),
+        command_without_env(&native, "bin/cloudhsm_mgmt_util", &[CMU_CONFIG_PATH]),
         "listUsers\n",
     );
     assert_contains(&first.stdout, "PCO");
-    let result = run(without_env(&native, "bin/configure", &["--ssl"]), "");
+    let result = run(
+        command_without_env(&native, "bin/configure", &["--ssl"]),
+        "",
+    );
     assert_status(&result, EXIT_NOT_SIMULATED);
     let result = run_dojo(&native, &["init", "later"]);
     assert_contains(&result.stderr, "(preset old-cluster, host linux, seed 9)");
@@ -103,7 +111,7 @@ fn installation_keeps_its_preset_and_can_be_reinstalled_or_moved() {
     fs::rename(native.path("bin"), native.path("moved/bin")).unwrap();
     fs::rename(native.path("later"), native.path("moved/later")).unwrap();
     let moved = run(
-        without_env(&native, "moved/bin/cloudhsm_mgmt_util", &[CMU_CONFIG_PATH]),
+        command_without_env(&native, "moved/bin/cloudhsm_mgmt_util", &[CMU_CONFIG_PATH]),
         "listUsers\n",
     );
     assert_contains(&moved.stdout, "PCO");
@@ -126,7 +134,7 @@ fn install_reports_damaged_settings_existing_files_and_bad_arguments() {
     ] {
         native.write_file("bin/hsm-dojo.json", text);
         let result = run(
-            without_env(&native, "bin/configure", &["-a", "10.0.2.9"]),
+            command_without_env(&native, "bin/configure", &["-a", "10.0.2.9"]),
             "",
         );
         assert_eq!(result.stdout, "", "{text}");
@@ -203,7 +211,7 @@ fn installation_saves_every_setting() {
     }
 
     let result = run(
-        without_env(&native, "bin/cloudhsm_mgmt_util", &[r"C:\none.cfg"]),
+        command_without_env(&native, "bin/cloudhsm_mgmt_util", &[r"C:\none.cfg"]),
         "",
     );
     assert_contains(&result.stderr, r"C:\ProgramData");
@@ -336,7 +344,7 @@ fn link_named_after_an_unsupported_tool_reports_it() {
     let native = three_hsm_installation();
     symlink(PROGRAM, native.path("bin/pkpspeed")).unwrap();
     let result = run(
-        without_env(&native, "bin/pkpspeed", &["singlecmd"]),
+        command_without_env(&native, "bin/pkpspeed", &["singlecmd"]),
         "quit\n",
     );
     assert_eq!(result.stdout, "");

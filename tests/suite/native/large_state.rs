@@ -9,8 +9,9 @@ use hsm_dojo::{
 };
 use serde_json::json;
 
-use super::helpers::{assert_contains, assert_status, run_dojo};
+use super::helpers::{assert_status, run_dojo};
 use crate::support::{
+    assert_contains,
     aws_shell::Shell,
     native::{NativeEnv, PipedProcess, RunOutput, run},
 };

@@ -4,10 +4,11 @@ use std::fs;
 
 use hsm_dojo::lab::SAVE_FORMAT;
 
-use super::helpers::{
-    assert_contains, assert_occurrences, assert_status, parse_json_lines, run_dojo,
+use super::helpers::{assert_status, parse_json_lines, run_dojo};
+use crate::support::{
+    assert_contains, assert_occurrences,
+    native::{CMU_CONFIG_PATH, NativeEnv, PipedProcess, run},
 };
-use crate::support::native::{CMU_CONFIG_PATH, NativeEnv, PipedProcess, run};
 
 /// A journal saved in format 2.
 const FORMAT_2: &str = include_str!("../../samples/long_log.txt");

@@ -2,8 +2,11 @@
 
 use rustix::process::{Pid, Signal, kill_process};
 
-use super::helpers::{assert_contains, assert_status};
-use crate::support::native::{CMU_CONFIG_PATH, CMU_PROMPT, NativeEnv, PipedProcess, run};
+use super::helpers::assert_status;
+use crate::support::{
+    assert_contains,
+    native::{CMU_CONFIG_PATH, CMU_PROMPT, NativeEnv, PipedProcess, run},
+};
 
 const BANNER: &str = "\
 Connecting to the server(s), it may take time

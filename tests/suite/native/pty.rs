@@ -14,8 +14,9 @@ use hsm_dojo::course;
 use rexpect::process::{PtyProcess, WaitStatus};
 use rustix::termios::{LocalModes, tcgetattr};
 
-use super::helpers::{assert_contains, run_dojo};
+use super::helpers::run_dojo;
 use crate::support::{
+    assert_contains,
     native::{CMU_CONFIG_PATH, NativeEnv, PROGRAM, run},
     pty::{
         CMU_BANNER, DISABLE_BRACKETED_PASTE, INSTANCE_PROMPT, LOGIN_OUTPUT, MAIN_PROMPT,

@@ -12,8 +12,11 @@ use std::{
 use hsm_dojo::cloud::Fault;
 use rustix::process::{Pid, Signal, kill_process};
 
-use super::helpers::{assert_not_contains, assert_status, run_dojo};
-use crate::support::native::{CMU_CONFIG_PATH, NativeEnv, run};
+use super::helpers::{assert_status, run_dojo};
+use crate::support::{
+    assert_not_contains,
+    native::{CMU_CONFIG_PATH, NativeEnv, run},
+};
 
 const CONNECTING: &str = "Connecting to server '10.0.2.9': hostname '10.0.2.9', port 2225...\n";
 

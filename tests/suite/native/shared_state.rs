@@ -10,18 +10,18 @@ use hsm_dojo::{course, hsm::Opcode};
 use rustix::process::{Pid, WaitId, WaitIdOptions, waitid};
 
 use super::{
-    helpers::{
-        assert_contains, assert_not_contains, assert_occurrences, assert_status, run_dojo,
-        three_hsm_installation, without_env,
-    },
+    helpers::{assert_status, command_without_env, run_dojo, three_hsm_installation},
     pipe::{ACTIVATION_INPUT, ACTIVATION_OUTPUT},
 };
-use crate::support::native::{CMU_CONFIG_PATH, CMU_PROMPT, NativeEnv, PipedProcess, run};
+use crate::support::{
+    assert_contains, assert_not_contains, assert_occurrences,
+    native::{CMU_CONFIG_PATH, CMU_PROMPT, NativeEnv, PipedProcess, run},
+};
 
 /// Starts CMU and returns the names of the servers that it connects to, in order.
 fn connected_servers(native: &NativeEnv) -> Vec<String> {
     let output = run(
-        without_env(native, "bin/cloudhsm_mgmt_util", &[CMU_CONFIG_PATH]),
+        command_without_env(native, "bin/cloudhsm_mgmt_util", &[CMU_CONFIG_PATH]),
         "quit\n",
     )
     .stdout;
@@ -41,7 +41,7 @@ fn every_command_shares_one_state_file() {
     );
 
     let configured = run(
-        without_env(&native, "bin/configure", &["-a", "10.0.3.11"]),
+        command_without_env(&native, "bin/configure", &["-a", "10.0.3.11"]),
         "",
     );
     let updating = |file: &str| format!("Updating server config in /opt/cloudhsm/etc/{file}.cfg\n");
@@ -97,7 +97,7 @@ fn every_command_shares_one_state_file() {
         &["bin/configure-cli", "-a", "10.0.3.11"][..],
         &["bin/cloudhsm-cli", "user", "list"],
     ] {
-        let result = run(without_env(&native, args[0], &args[1..]), "");
+        let result = run(command_without_env(&native, args[0], &args[1..]), "");
         let lists_users = args[0] == "bin/cloudhsm-cli";
         assert_eq!(result.stdout.contains("alice"), lists_users, "{args:?}");
         assert_eq!(result.status, Some(0), "{args:?}");

@@ -2,11 +2,9 @@
 
 use hsm_dojo::{course, lab::FIRST_TERMINAL};
 
-use super::helpers::{
-    assert_contains, assert_not_contains, assert_occurrences, assert_status, run_dojo,
-};
+use super::helpers::{assert_status, run_dojo};
 use crate::support::{
-    Terminal,
+    Terminal, assert_contains, assert_not_contains, assert_occurrences,
     native::{CMU_CONFIG_PATH, NativeEnv, lesson_listing, run},
 };
 

@@ -11,12 +11,13 @@ use std::{
 use serde_json::Value;
 
 use super::{
-    helpers::{
-        assert_contains, assert_not_contains, assert_status, run_dojo, three_hsm_installation,
-    },
+    helpers::{assert_status, run_dojo, three_hsm_installation},
     pipe::{ACTIVATION_INPUT, ACTIVATION_OUTPUT},
 };
-use crate::support::native::{CMU_CONFIG_PATH, NativeEnv, run};
+use crate::support::{
+    assert_contains, assert_not_contains,
+    native::{CMU_CONFIG_PATH, NativeEnv, run},
+};
 
 #[test]
 fn passwords_are_never_saved() {

@@ -8,8 +8,11 @@ use std::{
     process::Command,
 };
 
-use super::helpers::{assert_not_contains, assert_status, run_dojo};
-use crate::support::native::{CMU_CONFIG_PATH, NativeEnv, PROGRAM, run};
+use super::helpers::{assert_status, run_dojo};
+use crate::support::{
+    assert_not_contains,
+    native::{CMU_CONFIG_PATH, NativeEnv, PROGRAM, run},
+};
 
 /// Returns a command that runs the shell line `setup`, then executes `program` in the same process.
 fn command_with_setup(

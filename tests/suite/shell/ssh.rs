@@ -1,7 +1,7 @@
 //! Tests connecting from the laptop to the Linux instance with `ssh`.
 
 use super::helpers::{PROMPT, last_output};
-use crate::support::Terminal;
+use crate::support::{Terminal, assert_contains};
 
 #[test]
 fn connects_disconnects_and_reconnects() {
@@ -40,12 +40,9 @@ https://aws.amazon.com/amazon-linux-2/
 
     terminal.screen.clear();
     terminal.play(&["ssh -i cloudhsm-client.pem ec2-user@10.0.0.10"]);
-    assert!(
-        terminal
-            .screen
-            .contains("\nLast login: Fri May 12 14:02:11 2023 from 203.0.113.25\n"),
-        "{}",
-        terminal.screen
+    assert_contains(
+        &terminal.screen,
+        "\nLast login: Fri May 12 14:02:11 2023 from 203.0.113.25\n",
     );
     assert!(
         !terminal.screen.contains("authenticity"),
@@ -57,12 +54,9 @@ https://aws.amazon.com/amazon-linux-2/
 fn key_path_is_relative_to_the_current_directory() {
     let mut terminal = Terminal::lesson("activate-linux");
     terminal.play(&["cd /", "ssh -i cloudhsm-client.pem ec2-user@10.0.0.10"]);
-    assert!(
-        terminal
-            .screen
-            .contains("Warning: Identity file cloudhsm-client.pem not accessible"),
-        "{}",
-        terminal.screen
+    assert_contains(
+        &terminal.screen,
+        "Warning: Identity file cloudhsm-client.pem not accessible",
     );
 
     terminal.play(&[

@@ -10,7 +10,7 @@ use hsm_dojo::{
 };
 
 use super::helpers::{PROMPT, last_output};
-use crate::support::{Terminal, load_lab};
+use crate::support::{Terminal, assert_contains, load_lab};
 
 const PACKAGE_URL: &str = "https://s3.amazonaws.com/cloudhsmv2-software/CloudHsmClient/EL7/\
                            cloudhsm-client-latest.el7.x86_64.rpm";
@@ -90,10 +90,9 @@ fn client_package_can_be_removed_and_reinstalled() {
         "sudo rm -r /opt/cloudhsm",
         &format!("wget {PACKAGE_URL}"),
     ]);
-    assert!(
-        terminal
-            .screen
-            .contains("‘cloudhsm-client-latest.el7.x86_64.rpm’ saved [1982292/1982292]\n")
+    assert_contains(
+        &terminal.screen,
+        "‘cloudhsm-client-latest.el7.x86_64.rpm’ saved [1982292/1982292]\n",
     );
     assert_eq!(
         last_output(&mut terminal, &["rpm -q cloudhsm-client"]),
@@ -364,11 +363,7 @@ fn sandbox_explains_why_a_username_is_rejected() {
         "/opt/cloudhsm/bin/cloudhsm-cli user create --username cu-web-outbound --role crypto-user \
          --password Kiyomizu8",
     ]);
-    assert!(
-        terminal.screen.contains("Invalid input data/params"),
-        "{}",
-        terminal.screen
-    );
+    assert_contains(&terminal.screen, "Invalid input data/params");
     assert_eq!(terminal.notices.len(), 1);
     assert!(terminal.notices[0].contains("letters, digits, or underscores"));
 }

@@ -8,7 +8,7 @@ use hsm_dojo::{
 };
 
 use super::helpers::PROMPT;
-use crate::support::{Terminal, load_lab};
+use crate::support::Terminal;
 
 /// Enters `lines` and returns the screen without its first line. If `reload` is set, the lab is
 /// saved and reloaded before each line.
@@ -16,7 +16,7 @@ fn screen_after(lines: &[&str], reload: bool) -> String {
     let mut terminal = Terminal::sandbox(Preset::Activation);
     for line in lines {
         if reload {
-            terminal.lab = load_lab(&terminal.lab.save()).unwrap();
+            terminal.save_and_reload();
         }
         terminal.play(&[line]);
     }

@@ -11,7 +11,8 @@ use crate::support::{self, Terminal};
 pub const SUBNETS: &str = "subnet-fd54af9b subnet-49a1bc00";
 
 /// A command line that creates a CA and uses it to sign `cluster.csr`.
-pub const CREATE_CA_AND_SIGN: &str = "openssl req -x509 -newkey ec -pkeyopt ec_paramgen_curve:P-256 -nodes \
+pub const CREATE_CA_AND_SIGN: &str = "\
+    openssl req -x509 -newkey ec -pkeyopt ec_paramgen_curve:P-256 -nodes \
     -days 3652 -subj /CN=Ours -keyout ca.key -out ca.crt \
     && openssl x509 -req -days 3652 -in cluster.csr -CA ca.crt -CAkey ca.key \
     -CAcreateserial -out cluster.crt";

@@ -11,6 +11,7 @@
 //! Other test binaries include `effort.rs`, `solution.rs`, and `walk_through.rs` by path, so those
 //! three files can't depend on the rest of this module.
 
+mod assertions;
 pub mod aws_shell;
 pub mod effort;
 pub mod key_tools;
@@ -26,6 +27,7 @@ mod terminal;
 pub mod walk_through;
 pub mod world_builder;
 
+pub use assertions::*;
 pub use labs::*;
 pub use standalone_tool::*;
 pub use terminal::*;

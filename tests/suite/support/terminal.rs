@@ -5,6 +5,7 @@ use std::{cell::RefCell, collections::BTreeMap};
 use hsm_dojo::{
     authoring::script::{self, ScriptDriver},
     clock::LabTime,
+    cloud::Cluster,
     course::{Exercise, Scene},
     host::{Flavour, Preset},
     lab::{Effect, FIRST_TERMINAL, Input, Lab, PromptKind, Start, TerminalId},
@@ -229,6 +230,16 @@ impl Terminal {
     pub fn completed_steps(&self) -> Vec<String> {
         let progress = self.lab.progress().unwrap();
         progress.done().iter().cloned().collect()
+    }
+
+    /// Returns the lab's selected cluster.
+    pub fn cluster(&self) -> &Cluster {
+        &self.lab.world().cluster
+    }
+
+    /// Replaces the lab with a copy that has been saved and loaded again.
+    pub fn save_and_reload(&mut self) {
+        self.lab = super::load_lab(&self.lab.save()).unwrap();
     }
 
     /// Returns the current cluster's state as the AWS API spells it, such as `ACTIVE`.

@@ -11,6 +11,7 @@ use hsm_dojo::{
     saved::{self, Value},
 };
 
+use crate::support::{assert_contains, assert_not_contains};
 use crate::{
     support::Terminal,
     tools::helpers::{cli_error, output_of, set_fault},
@@ -127,7 +128,7 @@ fn added_hsm_is_discovered_on_restart() {
         .unwrap();
     assert_eq!(cli.user_summary("alice"), None);
 
-    let nodes = cli.terminal.lab.world().cluster.nodes();
+    let nodes = cli.terminal.cluster().nodes();
     let node_ids: BTreeSet<_> = nodes.iter().map(|node| node.hsm().node_id()).collect();
     assert_eq!(node_ids.len(), 4);
 }
@@ -248,7 +249,7 @@ fn startup_reports_configuration_errors() {
     ] {
         let mut terminal = Terminal::sandbox(Preset::Single);
         terminal.play(lines);
-        assert!(!terminal.screen.contains("rror"), "{}", terminal.screen);
+        assert_not_contains(&terminal.screen, "rror");
         terminal.screen.clear();
         terminal.play(&[START]);
         let expected = format!("{START}\n{error}\n{}", terminal.prompt());
@@ -278,7 +279,7 @@ fn run_single_command(setup: &[&str], command: &str) -> (String, bool) {
     let output = output_of(&mut terminal, command);
     assert_eq!(terminal.scene().session.unwrap().program(), "shell");
 
-    let hsm = terminal.lab.world().cluster.hsm_at(SECOND).unwrap();
+    let hsm = terminal.cluster().hsm_at(SECOND).unwrap();
     (output, hsm.user(UserType::Cu, "alice").is_some())
 }
 
@@ -332,12 +333,9 @@ fn export_rejects_spaces_around_the_equals_sign() {
     let mut terminal = Terminal::sandbox(Preset::Single);
     terminal.screen.clear();
     terminal.play(&["export CLOUDHSM_ROLE = admin"]);
-    assert!(
-        terminal
-            .screen
-            .contains("-bash: export: `=': not a valid identifier\n"),
-        "{}",
-        terminal.screen
+    assert_contains(
+        &terminal.screen,
+        "-bash: export: `=': not a valid identifier\n",
     );
 }
 

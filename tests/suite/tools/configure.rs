@@ -7,6 +7,7 @@ use hsm_dojo::{
     lab::{Input, Start},
 };
 
+use crate::support::assert_contains;
 use crate::{
     support::Terminal,
     tools::helpers::{output_of, set_fault},
@@ -42,12 +43,9 @@ fn option_a_writes_the_address_to_both_config_files() {
 fn option_cmu_lists_every_hsm_with_the_given_one_first() {
     let mut terminal = Terminal::sandbox(Preset::ThreeHsms);
     terminal.play(&[&format!("sudo {CONFIGURE} -a 10.0.9.9"), START]);
-    assert!(
-        terminal
-            .screen
-            .contains("Connection to one of servers failed, exiting..."),
-        "{}",
-        terminal.screen
+    assert_contains(
+        &terminal.screen,
+        "Connection to one of servers failed, exiting...",
     );
 
     let expected = "Updating server config in /opt/cloudhsm/etc/cloudhsm_mgmt_util.cfg\n";

@@ -7,6 +7,7 @@ use hsm_dojo::{
     lab::Input,
 };
 
+use crate::support::assert_contains;
 use crate::{
     support::Terminal,
     tools::helpers::{output_of, set_fault},
@@ -118,12 +119,9 @@ fn invalid_user_type_does_not_mask_a_lost_connection() {
     terminal.play(&["loginHSM CO admin co12345"]);
     set_fault(&mut terminal, "10.0.2.9", Fault::Unreachable);
     terminal.play(&["createUser XX bob password1", "y"]);
-    assert!(
-        terminal
-            .screen
-            .contains("createUser failed: connection to the server is lost"),
-        "{}",
-        terminal.screen
+    assert_contains(
+        &terminal.screen,
+        "createUser failed: connection to the server is lost",
     );
 }
 

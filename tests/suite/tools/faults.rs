@@ -11,7 +11,7 @@ use hsm_dojo::{
     lab::{Effect, FIRST_TERMINAL, Input, Lab, NodeChange, TerminalId},
 };
 
-use crate::support::{Terminal, load_lab, native::CMU_CONFIG_PATH};
+use crate::support::{Terminal, assert_contains, load_lab, native::CMU_CONFIG_PATH};
 
 /// The IP address of the second HSM in [`Preset::ThreeHsms`].
 const SECOND: &str = "10.0.3.11";
@@ -87,13 +87,7 @@ fn unreachable_hsm_times_out_while_the_others_continue() {
         terminal.screen.matches("Number of users found:2").count(),
         2
     );
-    assert!(
-        terminal
-            .screen
-            .contains("listUsers failed on server 1(10.0.3.11)"),
-        "{}",
-        terminal.screen
-    );
+    assert_contains(&terminal.screen, "listUsers failed on server 1(10.0.3.11)");
 
     set_second_hsm_fault(&mut terminal, Fault::Healthy);
     terminal.play(&["loginHSM CO admin co12345"]);
@@ -113,11 +107,7 @@ fn startup_fails_on_an_unreachable_hsm_but_waits_for_a_slow_one() {
     let start = &format!("/opt/cloudhsm/bin/cloudhsm_mgmt_util {CMU_CONFIG_PATH}");
     set_second_hsm_fault(&mut terminal, Fault::Unreachable);
     terminal.play(&[start]);
-    assert!(
-        terminal.screen.contains("Connection timed out"),
-        "{}",
-        terminal.screen
-    );
+    assert_contains(&terminal.screen, "Connection timed out");
 
     set_second_hsm_fault(&mut terminal, Fault::Slow);
     assert_eq!(elapsed_millis(&mut terminal, start), 4_150);
@@ -165,18 +155,11 @@ fn connection_lost_during_sync_user_or_get_cert_stays_closed() {
         terminal.play(&[line]);
         set_second_hsm_fault(&mut terminal, Fault::Healthy);
         terminal.play(&["info server 1"]);
-        assert!(
-            terminal
-                .screen
-                .contains("failed: connection to the server is lost\n"),
-            "{}",
-            terminal.screen
+        assert_contains(
+            &terminal.screen,
+            "failed: connection to the server is lost\n",
         );
-        assert!(
-            terminal.screen.contains("Not connected"),
-            "{}",
-            terminal.screen
-        );
+        assert_contains(&terminal.screen, "Not connected");
     }
 }
 
@@ -264,7 +247,7 @@ fn invalid_hsm_change_is_explained_and_has_no_effect() {
 fn simulated_logins_do_not_complete_lesson_steps() {
     let mut terminal = Terminal::lesson("activate-linux");
     terminal.play(&["^before prove"]);
-    let address = terminal.lab.world().cluster.nodes()[0].eni_ip.clone();
+    let address = terminal.cluster().nodes()[0].eni_ip.clone();
     let done = terminal.lab.progress().unwrap().done().clone();
 
     change_hsm(&mut terminal, &address, log_in(UserType::Co, "admin"));
@@ -321,21 +304,9 @@ fn user_logged_in_elsewhere_is_busy_until_logout() {
         "10.0.2.9 has no users logged in from another session. You can undo this."
     );
     terminal.play(&["changePswd CU example_user fresh-one", "y", "A"]);
-    assert!(
-        terminal
-            .screen
-            .contains("changePswd success on server 0(10.0.2.9)"),
-        "{}",
-        terminal.screen
-    );
+    assert_contains(&terminal.screen, "changePswd success on server 0(10.0.2.9)");
 
-    let log = terminal
-        .lab
-        .world()
-        .cluster
-        .hsm_at("10.0.2.9")
-        .unwrap()
-        .audit_log();
+    let log = terminal.cluster().hsm_at("10.0.2.9").unwrap().audit_log();
     let user_events = |opcode| {
         log.iter()
             .filter(|event| event.opcode == opcode && event.user.is_some())

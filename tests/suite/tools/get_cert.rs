@@ -45,8 +45,7 @@ fn saved_certificates_match_the_hsm() {
                 let base = files.style().path(directory);
                 let path = files.style().resolve(&base, &format!("{kind}.crt"));
                 let saved = files.read(&path, "root");
-                let expected =
-                    expected_certificate(terminal.lab.world().cluster.hsm_at(ip).unwrap(), kind);
+                let expected = expected_certificate(terminal.cluster().hsm_at(ip).unwrap(), kind);
                 assert_eq!(saved, Ok(expected.as_bytes()), "{}", terminal.screen);
             }
         }

@@ -338,7 +338,7 @@ fn del_token_deletes_by_id() {
     );
     assert!(screen_after(&mut terminal, &["delToken 1"]).contains(error));
 
-    let nodes = terminal.lab.world().cluster.nodes();
+    let nodes = terminal.cluster().nodes();
     let remaining: Vec<Vec<_>> = nodes
         .iter()
         .map(|node| node.hsm().tokens().iter().map(Token::id).collect())
@@ -348,7 +348,7 @@ fn del_token_deletes_by_id() {
 
 /// Counts the approvals on every token of every HSM.
 fn approval_count(terminal: &Terminal) -> usize {
-    let nodes = terminal.lab.world().cluster.nodes();
+    let nodes = terminal.cluster().nodes();
     nodes
         .iter()
         .flat_map(|node| node.hsm().tokens())

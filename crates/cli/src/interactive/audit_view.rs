@@ -14,7 +14,7 @@ const FULL: &str = "full";
 ///
 /// `arguments` has the form `[full] [TEXT]`, where `TEXT` is searched for in each record's opcode,
 /// response, and username.
-pub(crate) fn lines(world: &World, arguments: &str) -> Vec<String> {
+pub(crate) fn format_records(world: &World, arguments: &str) -> Vec<String> {
     let arguments = arguments.trim();
     let (full, query) = match arguments.split_once(' ').unwrap_or((arguments, "")) {
         (FULL, query) => (true, query),
@@ -24,10 +24,11 @@ pub(crate) fn lines(world: &World, arguments: &str) -> Vec<String> {
         query,
         ..AuditFilter::default()
     };
-    let (rows, _) = view::audit(world, &filter, usize::MAX);
+    let (rows, _total) = view::audit(world, &filter, usize::MAX);
 
     match rows.as_slice() {
         [] => vec!["No matching audit records.".to_owned()],
+        // The raw log is aligned with tabs, which would otherwise be escaped.
         rows if full => view::raw_audit_log(world, rows)
             .lines()
             .map(|line| escape_control(&line.replace('\t', "")).into_owned())
@@ -49,12 +50,8 @@ fn summary_line(world: &World, row: &AuditRow) -> String {
     } = row.columns();
     let session = row.event.session;
     let opcode = row.event.opcode.name();
-    let subject = if subject.is_empty() {
-        subject
-    } else {
-        format!(" {subject}")
-    };
-    format!("{time} {address:<9} {sequence:>5} {session} {opcode}{subject} {response}")
+    let separator = if subject.is_empty() { "" } else { " " };
+    format!("{time} {address:<9} {sequence:>5} {session} {opcode}{separator}{subject} {response}")
 }
 
 #[cfg(test)]
@@ -66,7 +63,7 @@ mod tests {
     #[test]
     fn lists_matching_records_one_per_line() {
         let world = Preset::ThreeHsms.world(Flavour::Linux, 1);
-        let search = |arguments: &str| lines(&world, arguments);
+        let search = |arguments: &str| format_records(&world, arguments);
         assert_eq!(search("").len(), 12);
         assert_eq!(
             search(" appliance")[0],
@@ -82,7 +79,7 @@ mod tests {
     #[test]
     fn full_records_start_with_the_hsm_id() {
         let world = Preset::ThreeHsms.world(Flavour::Linux, 1);
-        let text = lines(&world, " full init_done").join("\n");
+        let text = format_records(&world, " full init_done").join("\n");
         for node in world.cluster.nodes() {
             assert!(
                 text.contains(&format!(

@@ -326,12 +326,12 @@ pub(super) fn issuers(
             untrusted: chain.clone(),
             now,
         };
-        let flaws = TaskOutput::chain(replay.job(task.into_job())?).errors;
+        let errors = TaskOutput::chain(replay.job(task.into_job())?).errors;
         // A script may create certificates on a real machine whose clock is ahead of the lab's, so
         // accept ones that aren't valid yet.
-        if flaws
+        if errors
             .iter()
-            .all(|(_, flaw)| *flaw == ChainError::NotYetValid)
+            .all(|(_, error)| *error == ChainError::NotYetValid)
         {
             issuers.push(anchor);
         }

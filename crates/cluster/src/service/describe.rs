@@ -115,7 +115,8 @@ impl Call<'_> {
             "CreateTimestamp": timestamp(record.created),
             "Hsms": hsms,
             "HsmType": record.hsm_type,
-            "SecurityGroup": (state != ClusterState::CreateInProgress).then_some(&record.security_group),
+            "SecurityGroup": (state != ClusterState::CreateInProgress)
+                .then_some(&record.security_group),
             "SourceBackupId": record.source_backup,
             "State": record.state_name(),
             "StateMessage": state_message,

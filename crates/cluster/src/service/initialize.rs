@@ -126,11 +126,11 @@ fn check_chain(
         )));
     }
 
-    let first_flaw = chain
+    let first_error = chain
         .errors
         .into_iter()
-        .find(|(_, flaw)| !matches!(flaw, ChainError::NotYetValid | ChainError::Expired));
-    match first_flaw {
+        .find(|(_, error)| !matches!(error, ChainError::NotYetValid | ChainError::Expired));
+    match first_error {
         None => Ok(()),
         Some((0, _)) => Err(invalid_request("other-ca", inferred::API_ISSUER_MISMATCH)),
         Some(_) => Err(invalid_request("trust-anchor", inferred::API_TRUST_ANCHOR)),

@@ -16,7 +16,8 @@ use crate::{
 };
 
 /// Explains what verification does and doesn't prove, for display alongside results.
-pub const VERIFICATION_DISCLAIMER: &str = "Verification confirms that the recorded commands produce this result and \
+pub const VERIFICATION_DISCLAIMER: &str = "\
+    Verification confirms that the recorded commands produce this result and \
     that the file wasn't edited by hand. It doesn't show who typed the commands, whether they had \
     help, or what they tried in another browser. Dates come from the learner's computer. Someone \
     with programming skills could forge a result that passes verification.";

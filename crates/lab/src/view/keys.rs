@@ -124,9 +124,9 @@ fn describe_type(key: &Key) -> String {
             .unwrap_or_default()
     };
     let name = match key.material.algorithm {
-        Algorithm::Aes => format!("AES {}", 8 * key.length()),
+        Algorithm::Aes => format!("AES {}", 8 * key.reported_length()),
         Algorithm::Des3 => "Triple DES".to_owned(),
-        Algorithm::GenericSecret => format!("Generic secret, {} bytes", key.length()),
+        Algorithm::GenericSecret => format!("Generic secret, {} bytes", key.reported_length()),
         Algorithm::Rsa => format!("RSA {}", key.modulus_bits()),
         Algorithm::Ec(_) => attribute_text(Attribute::Curve),
         Algorithm::MlDsa(_) => attribute_text(Attribute::Parameters),

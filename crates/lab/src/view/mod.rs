@@ -38,7 +38,7 @@ pub use lesson::{
 };
 pub use listing::{FileRow, file, listing};
 pub use pulse::{Pulse, Pulses};
-pub use screen::{Block, PAGE_BLOCKS, Page, SAVED_LINES, SCREEN_LINES, Screen};
+pub use screen::{Block, PAGE_BLOCKS, Page, SAVED_LINES, SCREEN_LINES, Screen, ScreenPosition};
 pub use settings::{SETTINGS, Setting, Settings, WIDTHS, percentage};
 pub use summary::{Summary, mistakes, summary};
 pub use users::{UserCell, UserRow, users};

@@ -26,7 +26,8 @@ const MAX_BYTES: usize = 4_000_000;
 pub const PAGE_BLOCKS: u64 = 64;
 
 /// Once a block has more lines than this, the next answer to a prompt starts a new block. Each
-/// answer renders its whole block again, which would get slow.
+/// answer renders its whole block again, which would get slow. A block this long also triggers a
+/// trim of the scrollback when the next block starts.
 const LONG_BLOCK_LINES: usize = 200;
 
 /// Consecutive blocks that are shared and rendered as a unit, so that a long scrollback doesn't
@@ -46,31 +47,13 @@ pub struct Screen {
     prompt: Option<Prompt>,
 }
 
-/// Serializes the pages as one flat list of blocks.
-mod saved_pages {
-    use std::rc::Rc;
-
-    use serde::{Deserialize, Deserializer, Serializer};
-
-    use super::{Block, Page, pages_of};
-
-    pub fn serialize<S: Serializer>(
-        pages: &Rc<Vec<Rc<Page>>>,
-        serializer: S,
-    ) -> Result<S::Ok, S::Error> {
-        serializer.collect_seq(pages.iter().flat_map(|page| page.iter()))
-    }
-
-    pub fn deserialize<'de, D: Deserializer<'de>>(
-        deserializer: D,
-    ) -> Result<Rc<Vec<Rc<Page>>>, D::Error> {
-        Vec::<Rc<Block>>::deserialize(deserializer).map(|blocks| pages_of(&blocks))
-    }
-}
-
-fn pages_of(blocks: &[Rc<Block>]) -> Rc<Vec<Rc<Page>>> {
-    let pages = blocks.chunk_by(|a, b| a.id / PAGE_BLOCKS == b.id / PAGE_BLOCKS);
-    Rc::new(pages.map(|page| Rc::new(page.to_vec())).collect())
+/// The point that a [`Screen`]'s output had reached at some moment.
+#[derive(Clone, Copy, Debug, Default, PartialEq, Eq)]
+pub struct ScreenPosition {
+    /// The ID that the next block would get.
+    pub next_id: u64,
+    /// The number of lines in the last block.
+    pub line_count: usize,
 }
 
 /// A command and its output, including any prompts that it showed and the answers to them.
@@ -243,11 +226,13 @@ impl Screen {
         let mut truncated = self.truncated;
         for block in self.blocks().rev() {
             let first_line = block.lines.len().saturating_sub(remaining);
-            truncated |= remaining == 0 || first_line > 0;
             // Only the newest block can be truncated. Older ones are kept whole or dropped.
-            if remaining == 0 || (first_line > 0 && !blocks.is_empty()) {
+            let is_newest = blocks.is_empty();
+            if remaining == 0 || (first_line > 0 && !is_newest) {
+                truncated = true;
                 break;
             }
+            truncated |= first_line > 0;
             remaining -= block.lines.len() - first_line;
             blocks.push(copy(block, first_line));
         }
@@ -261,14 +246,12 @@ impl Screen {
         }
     }
 
-    /// Returns the current end position, which [`Screen::up_to`] can later rewind to. It consists
-    /// of the next block's ID and the number of lines in the last block.
-    pub fn end(&self) -> [usize; 2] {
-        // In practice, there are never enough blocks for the cast to truncate.
-        [
-            self.next_id as usize,
-            self.last().map_or(0, |block| block.lines.len()),
-        ]
+    /// Returns the current end position, which [`Screen::up_to`] can later rewind to.
+    pub fn end(&self) -> ScreenPosition {
+        ScreenPosition {
+            next_id: self.next_id,
+            line_count: self.last().map_or(0, |block| block.lines.len()),
+        }
     }
 
     /// Returns a copy that's rewound to a position from [`Screen::end`].
@@ -276,8 +259,11 @@ impl Screen {
     /// Output that has since been dropped isn't restored. If the last block has grown, any line
     /// that was unfinished at that position is left empty.
     #[must_use]
-    pub fn up_to(&self, [next_id, line_count]: [usize; 2]) -> Self {
-        let next_id = next_id as u64;
+    pub fn up_to(&self, position: ScreenPosition) -> Self {
+        let ScreenPosition {
+            next_id,
+            line_count,
+        } = position;
         let mut pages: Vec<_> = self
             .pages
             .iter()
@@ -348,6 +334,7 @@ impl Screen {
         if prompt.kind == PromptKind::Command || should_split {
             self.new_block();
         }
+        // A single-key prompt and its answer aren't echoed.
         if prompt.kind == PromptKind::Key {
             return;
         }
@@ -392,7 +379,7 @@ impl Screen {
 
     /// Drops the oldest blocks until the screen is within its limits, always keeping the newest.
     fn trim(&mut self) {
-        let mut first_id = self.last().map_or(0, |block| block.id);
+        let mut oldest_kept_id = self.last().map_or(0, |block| block.id);
         let mut lines = 0;
         let mut bytes = 0;
         for block in self.blocks().rev() {
@@ -401,20 +388,47 @@ impl Screen {
             if lines > SCREEN_LINES || bytes > MAX_BYTES {
                 break;
             }
-            first_id = block.id;
+            oldest_kept_id = block.id;
         }
 
         if self
             .blocks()
             .next()
-            .is_some_and(|oldest| oldest.id < first_id)
+            .is_some_and(|oldest| oldest.id < oldest_kept_id)
         {
             self.truncated = true;
             let pages = Rc::make_mut(&mut self.pages);
-            pages.retain(|page| page.iter().any(|block| block.id >= first_id));
-            Rc::make_mut(&mut pages[0]).retain(|block| block.id >= first_id);
+            pages.retain(|page| page.iter().any(|block| block.id >= oldest_kept_id));
+            Rc::make_mut(&mut pages[0]).retain(|block| block.id >= oldest_kept_id);
         }
     }
+}
+
+/// Serializes the pages as one flat list of blocks.
+mod saved_pages {
+    use std::rc::Rc;
+
+    use serde::{Deserialize, Deserializer, Serializer};
+
+    use super::{Block, Page, pages_of};
+
+    pub fn serialize<S: Serializer>(
+        pages: &Rc<Vec<Rc<Page>>>,
+        serializer: S,
+    ) -> Result<S::Ok, S::Error> {
+        serializer.collect_seq(pages.iter().flat_map(|page| page.iter()))
+    }
+
+    pub fn deserialize<'de, D: Deserializer<'de>>(
+        deserializer: D,
+    ) -> Result<Rc<Vec<Rc<Page>>>, D::Error> {
+        Vec::<Rc<Block>>::deserialize(deserializer).map(|blocks| pages_of(&blocks))
+    }
+}
+
+fn pages_of(blocks: &[Rc<Block>]) -> Rc<Vec<Rc<Page>>> {
+    let pages = blocks.chunk_by(|a, b| a.id / PAGE_BLOCKS == b.id / PAGE_BLOCKS);
+    Rc::new(pages.map(|page| Rc::new(page.to_vec())).collect())
 }
 
 fn last_block_mut(page: &mut Rc<Page>) -> &mut Block {
@@ -443,6 +457,21 @@ mod tests {
             text: Text::of(Meaning::Typed, text),
             newline,
         }
+    }
+
+    /// Simulates entering a command whose output is `text`.
+    fn run_command(screen: &mut Screen, text: &str) {
+        for effect in [
+            Effect::Prompt(Prompt::command("$ ")),
+            typed("x", true),
+            output(text),
+        ] {
+            screen.apply(&effect);
+        }
+    }
+
+    fn line_count(screen: &Screen) -> usize {
+        screen.blocks().map(|block| block.lines.len()).sum()
     }
 
     #[test]
@@ -556,11 +585,14 @@ mod tests {
             [vec!["welcome"], vec!["$ one", "box", "sure?^C", "gone"]]
         );
         assert_eq!(
-            plain(&screen.up_to([usize::MAX, usize::MAX])),
+            plain(&screen.up_to(ScreenPosition {
+                next_id: u64::MAX,
+                line_count: usize::MAX
+            })),
             plain(&screen)
         );
         assert!(screen.up_to(before_answer).is_valid());
-        assert!(screen.up_to([0, 0]).is_empty());
+        assert!(screen.up_to(ScreenPosition::default()).is_empty());
     }
 
     #[test]
@@ -568,7 +600,7 @@ mod tests {
         let mut screen = Screen::default();
         assert!(screen.is_valid());
         screen.apply(&output("one\n"));
-        run(&mut screen, "");
+        run_command(&mut screen, "");
         assert!(screen.is_valid());
         assert!(screen.masked_tail(1).is_valid());
 
@@ -592,21 +624,6 @@ mod tests {
         assert_eq!(plain(&screen.masked_tail(0)), Vec::<Vec<String>>::new());
     }
 
-    /// Simulates entering a command whose output is `text`.
-    fn run(screen: &mut Screen, text: &str) {
-        for effect in [
-            Effect::Prompt(Prompt::command("$ ")),
-            typed("x", true),
-            output(text),
-        ] {
-            screen.apply(&effect);
-        }
-    }
-
-    fn lines(screen: &Screen) -> usize {
-        screen.blocks().map(|block| block.lines.len()).sum()
-    }
-
     #[test]
     fn scrollback_is_limited_in_lines_and_bytes() {
         let wide = "x".repeat(MAX_BYTES / 1_000) + "\n";
@@ -615,14 +632,17 @@ mod tests {
             let mut screen = Screen::default();
             let mut printed = 0;
             while printed < SCREEN_LINES * 3 / 2 {
-                run(&mut screen, text);
-                printed += text.lines().count() + text.len() * SCREEN_LINES / MAX_BYTES + 1;
+                run_command(&mut screen, text);
+                // Scale bytes to lines, so that wide output also ends the loop.
+                let bytes_as_lines = text.len() * SCREEN_LINES / MAX_BYTES;
+                printed += text.lines().count() + bytes_as_lines + 1;
             }
 
             // Trimming happens only at a new page or after a large block, so allow some slack.
             let bytes: usize = screen.blocks().map(|block| block.bytes()).sum();
             assert!(
-                lines(&screen) <= SCREEN_LINES * 5 / 4 + LONG_BLOCK_LINES * PAGE_BLOCKS as usize
+                line_count(&screen)
+                    <= SCREEN_LINES * 5 / 4 + LONG_BLOCK_LINES * PAGE_BLOCKS as usize
             );
             assert!(bytes <= MAX_BYTES * 2 + text.len(), "{bytes}");
             assert!(screen.is_truncated());
@@ -637,19 +657,20 @@ mod tests {
     #[test]
     fn trimming_keeps_the_newest_block_whole() {
         let mut screen = Screen::default();
-        run(&mut screen, "early\n");
+        run_command(&mut screen, "early\n");
         for _ in 0..3 {
-            run(&mut screen, &"row\n".repeat(SCREEN_LINES * 2));
+            run_command(&mut screen, &"row\n".repeat(SCREEN_LINES * 2));
         }
-        run(&mut screen, "late\n");
-        assert_eq!(lines(&screen), SCREEN_LINES * 2 + 2 + 3);
+        run_command(&mut screen, "late\n");
+        // Each block has a command line and an empty last line, and "late" adds one more.
+        assert_eq!(line_count(&screen), SCREEN_LINES * 2 + 2 + 3);
         assert_eq!(screen.blocks().count(), 2);
     }
 
     #[test]
     fn repeated_prompts_are_split_across_blocks() {
         let mut screen = Screen::default();
-        run(&mut screen, "");
+        run_command(&mut screen, "");
         for _ in 0..LONG_BLOCK_LINES * 5 {
             for effect in [Effect::Prompt(Prompt::answer("sure?")), typed("what", true)] {
                 screen.apply(&effect);
@@ -664,10 +685,10 @@ mod tests {
     fn new_output_copies_only_the_last_page() {
         let mut screen = Screen::default();
         for _ in 0..PAGE_BLOCKS * 5 / 2 {
-            run(&mut screen, "row\n");
+            run_command(&mut screen, "row\n");
         }
         let before = screen.clone();
-        run(&mut screen, "row\n");
+        run_command(&mut screen, "row\n");
         let earlier = screen.up_to(before.end());
         for later in [&screen, &earlier] {
             let shared = before

@@ -7,7 +7,7 @@ use hsm_dojo::{
 };
 
 use super::{exit_status, transcript};
-use crate::support::{Terminal, load_lab};
+use crate::support::{Terminal, assert_contains, load_lab};
 
 const PROMPT: &str = "Enter pass phrase for a.key:\n";
 const VERIFY: &str = "Verifying - Enter pass phrase for a.key:\n";
@@ -186,11 +186,5 @@ fn passphrase_is_not_echoed_inside_a_pipeline() {
         "echo a | openssl dgst -sha256 -sign a.key | wc -c",
         "Kiyomizu7",
     ]);
-    assert!(
-        terminal
-            .screen
-            .contains("Enter pass phrase for a.key:\n128\n"),
-        "{}",
-        terminal.screen
-    );
+    assert_contains(&terminal.screen, "Enter pass phrase for a.key:\n128\n");
 }

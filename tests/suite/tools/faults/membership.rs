@@ -9,7 +9,16 @@ use hsm_dojo::{
 };
 
 use super::{SECOND, change_hsm, enter_in_terminal};
-use crate::support::{Terminal, load_lab, native::CMU_CONFIG_PATH};
+use crate::support::{
+    Terminal, assert_contains, assert_not_contains, assert_occurrences, native::CMU_CONFIG_PATH,
+};
+
+/// The IP addresses of the other two HSMs in [`Preset::ThreeHsms`].
+const FIRST: &str = "10.0.2.9";
+const THIRD: &str = "10.0.1.12";
+
+/// The IP address of the first HSM that's added to a cluster of three.
+const FOURTH: &str = "10.0.1.11";
 
 /// Adds an HSM and returns the resulting notice.
 fn add_hsm(terminal: &mut Terminal) -> String {
@@ -18,12 +27,12 @@ fn add_hsm(terminal: &mut Terminal) -> String {
 }
 
 fn hsm_addresses(terminal: &Terminal) -> Vec<&str> {
-    let nodes = terminal.lab.world().cluster.nodes();
+    let nodes = terminal.cluster().nodes();
     nodes.iter().map(|node| node.eni_ip.as_str()).collect()
 }
 
 fn distinct_hsm_ids(terminal: &Terminal) -> BTreeSet<&str> {
-    let nodes = terminal.lab.world().cluster.nodes();
+    let nodes = terminal.cluster().nodes();
     nodes.iter().map(|node| node.hsm().id()).collect()
 }
 
@@ -38,13 +47,16 @@ fn added_hsm_is_an_unconfigured_copy_of_the_first() {
          can undo this."
     );
 
-    let cluster = &terminal.lab.world().cluster;
-    let first = cluster.hsm_at("10.0.2.9").unwrap();
-    let added = cluster.hsm_at("10.0.1.11").unwrap();
+    let cluster = terminal.cluster();
+    let first = cluster.hsm_at(FIRST).unwrap();
+    let added = cluster.hsm_at(FOURTH).unwrap();
     assert_eq!(first.users(), added.users());
     assert_eq!(first.policy(), added.policy());
     assert_eq!(
-        added.users()[3].login_failures(),
+        added
+            .user(UserType::Cu, "example_user")
+            .unwrap()
+            .login_failures(),
         1,
         "login failure counts are copied too"
     );
@@ -57,18 +69,14 @@ fn added_hsm_is_an_unconfigured_copy_of_the_first() {
             .all(|node| node.hsm().id() != added.id())
     );
 
+    // CMU isn't configured for the new HSM, so it reaches only the original three.
     terminal.play(&["loginHSM CO admin co12345"]);
-    assert_eq!(
-        terminal
-            .screen
-            .matches("loginHSM success on server")
-            .count(),
-        3
-    );
+    assert_occurrences(&terminal.screen, "loginHSM success on server", 3);
 
+    // Undo the login, then the addition.
     terminal.apply(Input::Undo);
     terminal.apply(Input::Undo);
-    assert_eq!(terminal.lab.world().cluster.nodes().len(), 3);
+    assert_eq!(terminal.cluster().nodes().len(), 3);
 }
 
 #[test]
@@ -90,7 +98,6 @@ fn cluster_holds_up_to_28_distinct_hsms() {
 
 #[test]
 fn old_session_is_invalid_on_a_new_hsm_at_the_same_address() {
-    const FOURTH: &str = "10.0.1.11";
     let mut terminal = Terminal::sandbox(Preset::ThreeHsms);
     add_hsm(&mut terminal);
     terminal.play(&[&format!("sudo /opt/cloudhsm/bin/configure -a {FOURTH}")]);
@@ -110,16 +117,12 @@ fn old_session_is_invalid_on_a_new_hsm_at_the_same_address() {
     ] {
         enter_in_terminal(&mut terminal.lab, other, line);
     }
-    let hsm = terminal.lab.world().cluster.hsm_at(FOURTH).unwrap();
+    let hsm = terminal.cluster().hsm_at(FOURTH).unwrap();
     assert_eq!(hsm.logged_in_users().count(), 1);
 
     terminal.play(&["createUser CU bob bob1234", "y"]);
-    assert!(
-        !terminal.screen.contains("createUser success"),
-        "{}",
-        terminal.screen
-    );
-    let hsm = terminal.lab.world().cluster.hsm_at(FOURTH).unwrap();
+    assert_not_contains(&terminal.screen, "createUser success");
+    let hsm = terminal.cluster().hsm_at(FOURTH).unwrap();
     assert_eq!(hsm.users().len(), 2);
     assert_eq!(hsm.logged_in_users().count(), 1);
 }
@@ -128,12 +131,11 @@ fn old_session_is_invalid_on_a_new_hsm_at_the_same_address() {
 fn restored_hsm_does_not_reuse_session_handles() {
     let mut terminal = Terminal::cmu(Preset::Single);
     terminal.play(&["loginHSM CO admin co12345"]);
-    let next_handle =
-        |terminal: &Terminal| terminal.lab.world().cluster.nodes()[0].hsm().next_session();
+    let next_handle = |terminal: &Terminal| terminal.cluster().nodes()[0].hsm().next_session();
     let before = next_handle(&terminal);
 
-    change_hsm(&mut terminal, "10.0.2.9", NodeChange::Remove);
-    terminal.lab = load_lab(&terminal.lab.save()).unwrap();
+    change_hsm(&mut terminal, FIRST, NodeChange::Remove);
+    terminal.save_and_reload();
     add_hsm(&mut terminal);
     assert_eq!(next_handle(&terminal), before);
 }
@@ -141,7 +143,7 @@ fn restored_hsm_does_not_reuse_session_handles() {
 #[test]
 fn added_hsms_have_unique_ids() {
     let mut terminal = Terminal::sandbox(Preset::ThreeHsms);
-    for address in ["10.0.2.9", SECOND, "10.0.1.12"] {
+    for address in [FIRST, SECOND, THIRD] {
         add_hsm(&mut terminal);
         change_hsm(&mut terminal, address, NodeChange::Remove);
     }
@@ -156,7 +158,7 @@ fn empty_cluster_is_restored_from_its_backup() {
         "changePswd CO admin new12345",
         "y",
     ]);
-    for address in ["10.0.2.9", SECOND, "10.0.1.12"] {
+    for address in [FIRST, SECOND, THIRD] {
         let notice = change_hsm(&mut terminal, address, NodeChange::Remove);
         assert_eq!(
             notice,
@@ -169,20 +171,13 @@ fn empty_cluster_is_restored_from_its_backup() {
     let notice = change_hsm(&mut terminal, SECOND, NodeChange::Remove);
     assert_eq!(notice, "Nothing was changed: there is no HSM at 10.0.3.11.");
     terminal.play(&["listUsers"]);
-    assert!(
-        terminal.screen.contains("listUsers failed"),
-        "{}",
-        terminal.screen
-    );
+    assert_contains(&terminal.screen, "listUsers failed");
 
-    terminal.lab = load_lab(&terminal.lab.save()).unwrap();
+    terminal.save_and_reload();
     add_hsm(&mut terminal);
     assert_eq!(hsm_addresses(&terminal), vec!["10.0.1.10"]);
     assert_eq!(terminal.cluster_state(), "ACTIVE");
-    assert_eq!(
-        terminal.lab.world().cluster.nodes()[0].hsm().users().len(),
-        2
-    );
+    assert_eq!(terminal.cluster().nodes()[0].hsm().users().len(), 2);
 }
 
 #[test]
@@ -196,6 +191,6 @@ fn unactivated_cluster_is_limited_to_one_hsm() {
     change_hsm(&mut terminal, "10.0.1.12", NodeChange::Remove);
     add_hsm(&mut terminal);
     assert_eq!(terminal.cluster_state(), "INITIALIZED");
-    let officer = &terminal.lab.world().cluster.nodes()[0].hsm().users()[0];
+    let officer = &terminal.cluster().nodes()[0].hsm().users()[0];
     assert_eq!(officer.user_type(), UserType::Preco);
 }

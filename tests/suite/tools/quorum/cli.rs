@@ -306,7 +306,7 @@ fn admin_can_deregister_a_quorum_key() {
         admin_response("officer1")
     );
 
-    let hsm = terminal.lab.world().cluster.nodes()[0].hsm();
+    let hsm = terminal.cluster().nodes()[0].hsm();
     let keys = hsm
         .users()
         .iter()

@@ -171,7 +171,7 @@ impl Key {
             (Attribute::Class, _) => AttributeValue::Class(self.class),
             (Attribute::Label, _) => AttributeValue::Text(&self.label),
             (Attribute::Id, _) => AttributeValue::Bytes(&self.id.0),
-            (Attribute::Length, _) => AttributeValue::Number(self.length()),
+            (Attribute::Length, _) => AttributeValue::Number(self.reported_length()),
             (Attribute::CheckValue, _) if !material.check_value.0.is_empty() => {
                 AttributeValue::Bytes(&material.check_value.0)
             }

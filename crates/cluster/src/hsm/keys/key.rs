@@ -10,7 +10,7 @@ use dojo_base::{
 };
 use serde::{Deserialize, Serialize};
 
-use super::{Flag, Flags};
+use super::{Flag, Flags, Source};
 use crate::hsm::{SessionHandle, User, UserType};
 
 /// A key's PKCS #11 object class.
@@ -112,6 +112,7 @@ impl Key {
             material
         };
         Self {
+            // The client assigns the real handle when it stores the key.
             handle: 0,
             class,
             label: label.to_owned(),
@@ -128,7 +129,8 @@ impl Key {
 
     /// Sets the `local`, `always-sensitive`, and `never-extractable` attributes, which depend on
     /// whether the key was generated on an HSM.
-    pub fn set_origin(&mut self, is_local: bool) {
+    pub fn set_origin(&mut self, source: Source) {
+        let is_local = source == Source::Generated;
         self.flags.set(Flag::Local, is_local);
         self.flags
             .set(Flag::AlwaysSensitive, is_local && self.has(Flag::Sensitive));
@@ -177,7 +179,7 @@ impl Key {
     /// Returns the length in bytes that the tools report.
     ///
     /// For a key pair, this isn't the nominal key size (`docs/reference/cloudhsm-cli-keys.md` 9).
-    pub fn length(&self) -> usize {
+    pub fn reported_length(&self) -> usize {
         let KeyMaterial {
             algorithm,
             secret,
@@ -185,12 +187,14 @@ impl Key {
             ..
         } = &*self.material;
         match (*algorithm, self.class) {
+            // These are the FIPS 204 key sizes. The third parameter set is ML-DSA-87.
             (Algorithm::MlDsa(44), Class::Public) => 1_312,
             (Algorithm::MlDsa(44), _) => 2_560,
             (Algorithm::MlDsa(65), Class::Public) => 1_952,
             (Algorithm::MlDsa(65), _) => 4_032,
             (Algorithm::MlDsa(_), Class::Public) => 2_592,
             (Algorithm::MlDsa(_), _) => 4_896,
+            // CloudHSM reports twice the modulus length, such as 512 for RSA-2048.
             (Algorithm::Rsa, Class::Public) => 2 * public_value.0.len(),
             (_, Class::Public) => public_value.0.len(),
             _ => secret.0.len(),

@@ -140,7 +140,7 @@ impl Hsm {
             created: at,
             ..key.clone()
         };
-        key.set_origin(source == Source::Generated);
+        key.set_origin(source);
         Ok(key)
     }
 

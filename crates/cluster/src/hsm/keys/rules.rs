@@ -231,7 +231,7 @@ impl Hsm {
         let size = if algorithm == Algorithm::Rsa {
             key.modulus_bits()
         } else {
-            key.length()
+            key.reported_length()
         };
         self.check_algorithm(algorithm, size)?;
         require(self.key(key.handle).is_none(), HsmError::ObjectExists)?;

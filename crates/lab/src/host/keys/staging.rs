@@ -7,7 +7,7 @@ use dojo_base::{crypto::keys::KeyMaterial, saved};
 use dojo_cluster::{
     client::assign_key_handles,
     cloudhsm_cli::attributes::Setting,
-    hsm::{Class, Flag, Key, KeyQuorum},
+    hsm::{Class, Flag, Key, KeyQuorum, Source},
 };
 
 use crate::host::World;
@@ -69,7 +69,7 @@ fn parse_description(description: &str, world: &World) -> Option<Vec<Key>> {
 
     // Sample keys should look as if the HSM generated them.
     for key in &mut keys {
-        key.set_origin(true);
+        key.set_origin(Source::Generated);
     }
     Some(keys)
 }

@@ -91,15 +91,15 @@ fn load_bundle(call: &mut Call, file: Option<&str>) -> Result<Vec<Certificate>, 
 /// of OpenSSL accepts the chain.
 fn report(call: &mut Call, file: &str, chain: &Chain) -> bool {
     let is_v3 = call.is_v3();
-    let flaws: String = chain
+    let errors: String = chain
         .errors
         .iter()
-        .map(|(depth, flaw)| {
+        .map(|(depth, error)| {
             let name = chain
                 .subjects
                 .get(*depth)
                 .map(|name| describe::name(name, NameStyle::Spaced.or_v3(is_v3)));
-            let (code, message) = describe_flaw(*flaw, is_v3);
+            let (code, message) = describe_error(*error, is_v3);
             format!(
                 "{}\nerror {code} at {depth} depth lookup:{message}\n",
                 name.unwrap_or_default()
@@ -108,20 +108,20 @@ fn report(call: &mut Call, file: &str, chain: &Chain) -> bool {
         .collect();
 
     // OpenSSL 1.0.2 lists these errors but still prints OK.
-    let is_tolerated = |flaw: ChainError| {
+    let is_tolerated = |error: ChainError| {
         !is_v3
             && matches!(
-                flaw,
+                error,
                 ChainError::Expired | ChainError::SelfSigned | ChainError::InvalidCa
             )
     };
-    let is_valid = chain.errors.iter().all(|(_, flaw)| is_tolerated(*flaw));
+    let is_valid = chain.errors.iter().all(|(_, error)| is_tolerated(*error));
     if is_valid {
-        call.print_stdout(&format!("{file}: {flaws}OK\n"));
+        call.print_stdout(&format!("{file}: {errors}OK\n"));
     } else if is_v3 {
-        call.print_stderr(&format!("{flaws}error {file}: verification failed"));
+        call.print_stderr(&format!("{errors}error {file}: verification failed"));
     } else {
-        call.print_stdout(&format!("{file}: {flaws}"));
+        call.print_stdout(&format!("{file}: {errors}"));
     }
 
     let event = match (&chain.errors[..], chain.subjects.last()) {
@@ -135,9 +135,9 @@ fn report(call: &mut Call, file: &str, chain: &Chain) -> bool {
     is_valid
 }
 
-/// Returns OpenSSL's error code for a flaw, and the text that follows `lookup:`.
-fn describe_flaw(flaw: ChainError, is_v3: bool) -> (u8, String) {
-    let message = match flaw {
+/// Returns OpenSSL's error code for `error`, and the text that follows `lookup:`.
+fn describe_error(error: ChainError, is_v3: bool) -> (u8, String) {
+    let message = match error {
         ChainError::NoIssuer => "unable to get issuer certificate",
         ChainError::BadSignature => "certificate signature failure",
         ChainError::NotYetValid => "certificate is not yet valid",
@@ -147,9 +147,9 @@ fn describe_flaw(flaw: ChainError, is_v3: bool) -> (u8, String) {
         ChainError::NoLocalIssuer => "unable to get local issuer certificate",
         ChainError::InvalidCa => "invalid CA certificate",
     };
-    match (is_v3, flaw) {
-        (true, _) => (flaw as u8, format!(" {message}")),
+    match (is_v3, error) {
+        (true, _) => (error as u8, format!(" {message}")),
         (false, ChainError::InvalidCa) => (V1_INVALID_CA, message.to_owned()),
-        (false, _) => (flaw as u8, message.replace('-', " ")),
+        (false, _) => (error as u8, message.replace('-', " ")),
     }
 }
