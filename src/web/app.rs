@@ -124,7 +124,7 @@ pub fn App(AppProps { certificates }: &AppProps) -> Html {
     };
 
     html! {
-        <div class={classes!("frame", in_lab.then_some("at-work"))}>
+        <div class={classes!("app-shell", in_lab.then_some("lab-open"))}>
             <button type="button" class="skip-link" onclick={skip_to_main}>
                 { "Skip to main content" }
             </button>

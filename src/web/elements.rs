@@ -128,7 +128,7 @@ pub fn page(class: &str, children: Vec<Html>) -> Html {
 ///
 /// Render it even when `text` is empty, so that screen readers announce the next message.
 pub fn status(text: &str) -> Html {
-    html! { <p role="status" class="outcome">{ text_node(text) }</p> }
+    html! { <p role="status" class="status-message">{ text_node(text) }</p> }
 }
 
 /// Renders a labeled, single-line text input. The input keeps its own value and passes each edit to
@@ -170,7 +170,7 @@ pub fn bullet_list(items: impl IntoIterator<Item = String>) -> Html {
         .into_iter()
         .map(|item| text_element("li", "", &item))
         .collect();
-    group("ul", "points", items)
+    group("ul", "bullet-list", items)
 }
 
 /// Renders `(name, value)` pairs as a description list, skipping pairs with an empty value.
@@ -183,5 +183,5 @@ pub fn description_list(entries: &[(&str, String)]) -> Html {
             group("div", "", children)
         })
         .collect();
-    group("dl", "result", rows)
+    group("dl", "detail-list", rows)
 }

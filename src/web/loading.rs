@@ -132,7 +132,7 @@ fn placeholder(status: Status, retry: &Callback<()>) -> Html {
     // `Failed` and `Retrying` render the same elements so that the button doesn't lose focus.
     let text = match status {
         Status::Loading => {
-            return html! { <p class="loading late" role="status">{ "Loading…" }</p> };
+            return html! { <p class="loading delayed" role="status">{ "Loading…" }</p> };
         }
         Status::Failed => LOAD_FAILED,
         Status::Retrying => "Retrying…",

@@ -60,10 +60,10 @@ async fn diagram_animates_once_per_event_and_has_description() {
     let page = TestPage::fresh(SANDBOX).await;
     assert!(page.find(".pulse").is_none());
     page.submit_all(&[CMU, "loginHSM PRECO admin wrong"]).await;
-    assert!(page.find(".picture .bad .flash").is_some());
-    assert_contains(&page.text(".picture"), "login failed");
+    assert!(page.find(".diagram .pulse-failed .flash").is_some());
+    assert_contains(&page.text(".diagram"), "login failed");
 
-    let pulse = page.get(".picture .pulse");
+    let pulse = page.get(".diagram .pulse");
     page.click("Audit log").await;
     assert!(
         pulse.is_connected(),
@@ -72,24 +72,24 @@ async fn diagram_animates_once_per_event_and_has_description() {
 
     page.submit("loginHSM PRECO admin password").await;
     assert!(!pulse.is_connected());
-    assert!(page.find(".picture .good .flash").is_some());
-    assert!(page.find(".picture .gate.unbuilt").is_some());
-    assert!(page.find(".picture .keyhole.open").is_some());
-    assert!(page.find(".picture .activated").is_none());
-    assert_eq!(page.text(".picture .good title"), "login");
+    assert!(page.find(".diagram .good .flash").is_some());
+    assert!(page.find(".diagram .gate.not-activated").is_some());
+    assert!(page.find(".diagram .keyhole.open").is_some());
+    assert!(page.find(".diagram .activated").is_none());
+    assert_eq!(page.text(".diagram .good title"), "login");
 
     page.submit_all(&["changePswd PRECO admin new-one-1", "y"])
         .await;
-    let activated = page.get(".picture .activated");
+    let activated = page.get(".diagram .activated");
     page.click("Users").await;
     assert!(
         activated.is_connected(),
         "switching tabs shouldn't replay the activation"
     );
-    assert!(page.find(".picture .gate.unbuilt").is_none());
-    assert_contains(&page.text(".picture"), "PRECO is now CO");
+    assert!(page.find(".diagram .gate.not-activated").is_none());
+    assert_contains(&page.text(".diagram"), "PRECO is now CO");
 
-    let diagram = page.get(".picture");
+    let diagram = page.get(".diagram");
     assert_eq!(diagram.get_attribute("role").as_deref(), Some("img"));
     assert_contains(
         &diagram.get_attribute("aria-label").unwrap(),

@@ -100,7 +100,7 @@ async fn exam_is_timed_disables_help_and_cannot_be_retaken() {
         assert!(page.button(label).is_none(), "{label}");
     }
     assert!(!page.notes().contains("Coach"));
-    assert!(page.find(".missing").is_none());
+    assert!(page.find(".unmet-conditions").is_none());
     assert!(page.text("[role=timer]").ends_with(" left"));
 
     let file = download(&page, "Export this lab").await;

@@ -76,7 +76,7 @@ async fn import_file(page: &TestPage, text: &str) {
 }
 
 fn status_message(page: &TestPage) -> String {
-    page.text(".news")
+    page.text(".app-notifications")
 }
 
 #[wasm_bindgen_test]

@@ -83,11 +83,11 @@ async fn fault_affects_tools_and_can_be_undone() {
 #[wasm_bindgen_test]
 async fn diagram_shows_unreachable_hsm() {
     let page = open_faults_tab("three-hsms").await;
-    assert!(!page.text(".picture").contains("unreachable"));
+    assert!(!page.text(".diagram").contains("unreachable"));
     select_option(&page, "Condition", SECOND_HSM, "unreachable").await;
-    assert_contains(&page.text(".picture .fault"), "unreachable");
+    assert_contains(&page.text(".diagram .fault"), "unreachable");
 
-    let label = || page.get(".picture").get_attribute("aria-label").unwrap();
+    let label = || page.get(".diagram").get_attribute("aria-label").unwrap();
     assert_contains(&label(), "1 HSM is slow or unreachable.");
     page.click("Users").await;
     assert_contains(
@@ -104,7 +104,7 @@ async fn diagram_shows_unreachable_hsm() {
         "will drop the connection after performing its next operation",
     )
     .await;
-    assert_contains(&page.text(".picture .fault"), "unreachable");
+    assert_contains(&page.text(".diagram .fault"), "unreachable");
 
     select_option(&page, "Condition", SECOND_HSM, "healthy").await;
     select_option(
@@ -115,7 +115,7 @@ async fn diagram_shows_unreachable_hsm() {
     )
     .await;
     assert!(
-        page.find(".picture .fault").is_none(),
+        page.find(".diagram .fault").is_none(),
         "the diagram shouldn't show a scheduled fault"
     );
 }

@@ -53,7 +53,7 @@ async fn lessons_are_grouped_by_client_with_a_starting_point_for_each() {
         links(&main, ".lesson-card a"),
         [&sdk_3[..], &sdk_5[..], &cluster_setup[..], &keys[..]].concat()
     );
-    assert_eq!(links(&main, ".road-drills a").len(), 17);
+    assert_eq!(links(&main, ".troubleshooting-list a").len(), 17);
     assert_eq!(
         links(&main, ".lesson-group:first-of-type .lesson-card a"),
         sdk_3
@@ -62,7 +62,7 @@ async fn lessons_are_grouped_by_client_with_a_starting_point_for_each() {
     let first_lessons: Vec<_> = [&sdk_3, &sdk_5, &cluster_setup]
         .map(|group| group[0].clone())
         .into();
-    assert_eq!(links(&main, ".begin .primary"), first_lessons);
+    assert_eq!(links(&main, ".start-buttons .primary"), first_lessons);
     assert!(
         page.text("main")
             .starts_with("Practice activating and managing AWS CloudHSM clusters")
@@ -70,7 +70,7 @@ async fn lessons_are_grouped_by_client_with_a_starting_point_for_each() {
     assert!(page.find(".next-step").is_none());
     assert_contains(&page.text(".lesson-group:first-of-type"), "end of support");
     assert_eq!(
-        links(&main, ".besides .beside:first-child a"),
+        links(&main, ".section-cards .section-card:first-child a"),
         ["#/lesson/shell-basics"]
     );
 
@@ -113,7 +113,7 @@ async fn suggests_lesson_after_last_completed_one() {
 #[wasm_bindgen_test]
 async fn drill_number_selects_fixed_drills() {
     let page = TestPage::fresh("#/").await;
-    let drills = || links(&page.get(".beside:has(.drill-number)"), "a");
+    let drills = || links(&page.get(".section-card:has(.drill-number)"), "a");
     let random = drills();
     let levels = drill::Level::ALL.map(|level| format!("#/lesson/drill-{}-4711", level.name()));
     let numbered: Vec<_> = ["#/lesson/drill-4711".to_owned()]
@@ -131,7 +131,7 @@ async fn drill_number_selects_fixed_drills() {
         wait_for_render().await;
         assert_eq!(drills(), *expected, "{text}");
         assert_eq!(
-            page.text(".beside [role=status]")
+            page.text(".section-card [role=status]")
                 .contains("isn't a valid drill number"),
             text == "47x"
         );

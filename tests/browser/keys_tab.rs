@@ -19,7 +19,7 @@ async fn reflects_key_changes_and_escapes_labels() {
     page.submit_all(&[CLI, LOGIN, set_label]).await;
     assert_contains(&page.text("#panel-keys"), "<b>cards</b>");
     assert!(page.find("#panel-keys b").is_none());
-    assert_contains(&page.text(".picture"), "10 keys");
+    assert_contains(&page.text(".diagram"), "10 keys");
 
     page.click("Undo").await;
     assert_contains(&page.text("#panel-keys"), "card-data");

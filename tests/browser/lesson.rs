@@ -241,7 +241,10 @@ async fn show_me_completes_every_step_without_adding_to_history() {
     }
     assert_eq!(steps_shown, 8);
     assert_eq!(page.text("[aria-label='Cluster state']"), "ACTIVE");
-    assert_contains(&page.text(".shown"), "the password for admin to Kiyomizu7");
+    assert_contains(
+        &page.text(".demo-status"),
+        "the password for admin to Kiyomizu7",
+    );
 
     page.press_key("ArrowUp");
     wait_for_render().await;
@@ -277,7 +280,7 @@ async fn show_me_leaves_unknown_password_to_learner() {
     ])
     .await;
     assert!(
-        page.find(".shown").is_none(),
+        page.find(".demo-status").is_none(),
         "no demonstration has chosen a password"
     );
 
@@ -373,11 +376,11 @@ async fn irreversible_step_warns_until_completed() {
 #[wasm_bindgen_test]
 async fn undo_history_jumps_to_any_command() {
     let page = TestPage::fresh("#/lesson/activate-linux").await;
-    assert!(page.find(".journey").is_none());
+    assert!(page.find(".undo-history").is_none());
     page.click(CONNECT).await;
     page.submit_all(&[CMU, "listUsers", "loginHSM PRECO admin password"])
         .await;
-    let undo_history = || page.text(".journey");
+    let undo_history = || page.text(".undo-history");
     assert!(
         undo_history()
             .ends_with("Before listUsersBefore loginHSM PRECO admin ********You are here"),
@@ -519,18 +522,18 @@ async fn completion_is_announced_once_and_shown_above_terminal() {
         announcement()
     );
     assert!(
-        page.text(".step-now")
+        page.text(".step-banner")
             .starts_with("Lesson complete. Step 8 of 8"),
         "{}",
-        page.text(".step-now")
+        page.text(".step-banner")
     );
 
     page.click("Skip").await;
     assert_eq!(announcement(), "No steps remaining.");
     assert!(
-        page.text(".step-now").starts_with("Lesson complete"),
+        page.text(".step-banner").starts_with("Lesson complete"),
         "{}",
-        page.text(".step-now")
+        page.text(".step-banner")
     );
     assert!(
         page.find("[aria-label='Lesson result'][role='status']")
@@ -546,24 +549,24 @@ async fn step_shows_what_is_missing_after_failed_try() {
     page.submit(CMU).await;
     page.click("Skip").await;
     assert!(
-        page.find(".missing").is_none(),
+        page.find(".unmet-conditions").is_none(),
         "the step hasn't been tried yet"
     );
 
     page.submit("loginHSM PRECO admin wrong-one").await;
     assert!(
-        page.text(".missing").starts_with("Still to do:"),
+        page.text(".unmet-conditions").starts_with("Still to do:"),
         "{}",
-        page.text(".missing")
+        page.text(".unmet-conditions")
     );
     assert_contains(
-        &page.text(".missing"),
+        &page.text(".unmet-conditions"),
         "You aren't logged in as the PRECO user admin",
     );
 
     page.submit("loginHSM PRECO admin password").await;
     assert!(
-        page.find(".missing").is_none(),
+        page.find(".unmet-conditions").is_none(),
         "the next step hasn't been tried yet"
     );
 }
@@ -588,17 +591,17 @@ async fn drill_hides_answer_and_ends_when_learner_says_done() {
             "{tab}"
         );
     }
-    assert!(page.find(".picture").is_none());
+    assert!(page.find(".diagram").is_none());
 
     page.submit("loginHSM CO admin co12345").await;
     assert!(
-        page.find(".missing").is_none(),
+        page.find(".unmet-conditions").is_none(),
         "the learner hasn't asked for a check yet"
     );
 
     page.click("I'm done").await;
     assert_contains(
-        &page.text(".missing"),
+        &page.text(".unmet-conditions"),
         "A user listed on the handoff sheet is missing",
     );
 
@@ -613,7 +616,7 @@ async fn drill_hides_answer_and_ends_when_learner_says_done() {
         "{result}"
     );
     assert_contains(&result, "payroll was missing from 10.0.3.11.");
-    assert!(page.find(".picture").is_some());
+    assert!(page.find(".diagram").is_some());
     assert_contains(
         &page.text("[aria-label='Lesson result']"),
         "Failed \"I'm done\" checks",
@@ -649,7 +652,7 @@ async fn command_precedes_shortcut_and_shell_lesson_has_no_shortcut() {
     assert!(
         TestPage::fresh("#/lesson/shell-basics")
             .await
-            .find(".shortcut")
+            .find(".connect-shortcut")
             .is_none()
     );
 }
@@ -660,12 +663,12 @@ async fn step_completed_early_still_shows_instructions() {
     page.click(CONNECT).await;
     page.submit_all(&[CMU, "loginHSM CO admin co12345"]).await;
     assert_eq!(page.step_state("log-in"), "todo");
-    assert!(page.find(".ahead").is_none());
+    assert!(page.find(".completed-early").is_none());
 
     page.submit("listUsers").await;
     wait_until("the log-in step to complete", || {
         page.step_state("log-in") == "done"
     })
     .await;
-    assert_contains(&page.text(".ahead"), "loginHSM CO admin");
+    assert_contains(&page.text(".completed-early"), "loginHSM CO admin");
 }

@@ -30,7 +30,7 @@ async fn splitter_keys_set_width_that_survives_reload() {
     document.head().unwrap().append_child(&layout).unwrap();
 
     let widen = |page: &TestPage| {
-        let frame: HtmlElement = page.get(".frame").unchecked_into();
+        let frame: HtmlElement = page.get(".app-shell").unchecked_into();
         frame.style().set_property("width", "1000px").unwrap();
     };
     let page = TestPage::fresh("#/lesson/activate-linux").await;
@@ -128,7 +128,7 @@ async fn side_panes_can_be_hidden_and_shown() {
     assert_eq!(view(), "cluster");
 
     // Clicking the current step above the terminal reopens the lesson pane.
-    page.click_element(".step-now").await;
+    page.click_element(".step-banner").await;
     assert_eq!(view(), "all");
 }
 
@@ -143,7 +143,7 @@ async fn current_step_is_between_result_and_introduction() {
     };
     // The leading spaces come from the heading and the summary's container, which have no class.
     assert!(
-        class_names().starts_with("   step-head current-step intro steps "),
+        class_names().starts_with("   step-header current-step intro steps "),
         "{}",
         class_names()
     );

@@ -54,7 +54,7 @@ async fn old_output_collapses_to_plain_text() {
     assert_eq!(output.lines().count(), 3_000);
 
     let muted_region = page
-        .get("[role='log'] .piece")
+        .get("[role='log'] .segment")
         .closest("[aria-live='off']")
         .unwrap();
     assert!(

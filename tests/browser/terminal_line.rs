@@ -50,19 +50,19 @@ async fn overflowing_input_is_shown_in_full_unless_it_is_a_password() {
     // This variable normally comes from a style sheet that the tests don't load.
     let frame: HtmlElement = page.get(".terminal").unchecked_into();
     frame.style().set_property("--space-2", "8px").unwrap();
-    let full_line = || page.text(".whole");
+    let full_line = || page.text(".wrapped-line");
     page.set_input("ls /opt");
     assert_eq!(full_line(), "");
-    assert!(page.get(".whole").has_attribute("hidden"));
+    assert!(page.get(".wrapped-line").has_attribute("hidden"));
 
     let long_line = format!("ls {}", "/opt/cloudhsm/bin ".repeat(40));
     page.set_input(&long_line);
     assert_eq!(full_line(), long_line);
-    assert!(!page.get(".whole").has_attribute("hidden"));
+    assert!(!page.get(".wrapped-line").has_attribute("hidden"));
 
     page.input().set_selection_range(3, 7).unwrap();
     wait_until("the selection to be mirrored in the full line", || {
-        page.text(".whole > :nth-child(2)") == "/opt"
+        page.text(".wrapped-line > :nth-child(2)") == "/opt"
     })
     .await;
     page.submit(&long_line).await;
@@ -194,7 +194,7 @@ async fn bidi_characters_are_escaped() {
     let page = TestPage::fresh("#/sandbox").await;
     page.set_input("cat \u{202e}txt.x");
     assert_eq!(
-        page.text(".whole"),
+        page.text(".wrapped-line"),
         "cat <U+202E>txt.x",
         "the character should be escaped while it's being typed"
     );

@@ -358,7 +358,7 @@ async fn long_output_is_complete_announced_once_and_opens_as_plain_text() {
     );
 
     let muted_region = page
-        .get("[aria-label='Terminal output'] .piece")
+        .get("[aria-label='Terminal output'] .segment")
         .closest("[aria-live='off']")
         .unwrap();
     assert!(
@@ -366,7 +366,7 @@ async fn long_output_is_complete_announced_once_and_opens_as_plain_text() {
         "screen readers shouldn't announce every line"
     );
 
-    page.click_element(".open-plain").await;
+    page.click_element(".open-plain-text").await;
     let plain: HtmlTextAreaElement = page.get("#plain-text-field").dyn_into().unwrap();
     assert!(plain.value().starts_with("aws-cloudhsm>listUsers\n"));
     assert!(output.ends_with(&plain.value()));

@@ -84,8 +84,8 @@ async fn user_type_is_shown_in_each_installed_tools_terms() {
     page.submit_all(&[CLI, "cluster activate", "new-one-1", "new-one-1"])
         .await;
     assert_eq!(user_types(), "COadmin");
-    assert_contains(&page.text(".picture"), "CloudHSM CLI");
-    assert!(page.find(".picture .activated").is_some());
+    assert_contains(&page.text(".diagram"), "CloudHSM CLI");
+    assert!(page.find(".diagram .activated").is_some());
 
     page.close().await;
     let page = TestPage::fresh("#/lesson/activate-linux").await;

@@ -35,7 +35,7 @@ fn steps_are_announced_on_a_phone() {
     let announcements = record_announcements(&page, |page| complete_lesson(page, &LINUX));
     assert_progress(&announcements, &titles);
 
-    let step_line: String = page.eval("document.querySelector('.step-now').innerText");
+    let step_line: String = page.eval("document.querySelector('.step-banner').innerText");
     assert!(
         step_line.to_lowercase().contains("lesson complete"),
         "completion should also be shown next to the terminal: {step_line}"

@@ -154,18 +154,18 @@ fn current_step_stays_visible() {
 
     page.eval::<u32>("(named('Lesson').scrollTop = 100000, 0)");
     let step_is_visible = "(({ top, bottom }, pane) => top >= pane.top && bottom <= pane.bottom)(
-        document.querySelector('.step-head h2').getBoundingClientRect(),
+        document.querySelector('.step-header h2').getBoundingClientRect(),
         named('Lesson').getBoundingClientRect())";
     page.wait_until_js("the step to be visible", step_is_visible);
 
     page.eval::<u32>("(named('Lesson').scrollTop = 0, 0)");
-    let undo_is_visible = step_is_visible.replace(".step-head h2", ".time-controls button");
+    let undo_is_visible = step_is_visible.replace(".step-header h2", ".undo-controls button");
     page.wait_until_js("the Undo button to be visible", &undo_is_visible);
 
     page.click("Left panel");
     page.wait_until_js(
         "the step above the terminal",
-        "document.querySelector('.step-now').checkVisibility()",
+        "document.querySelector('.step-banner').checkVisibility()",
     );
     page.assert_no_errors();
 }
@@ -259,7 +259,7 @@ fn lesson_commands_and_user_list_fit_common_screens() {
     page.click("Connect to the client instance");
     page.await_prompt(LINUX.instance_prompt);
 
-    let command_rows = "new Set([...document.querySelectorAll('.current-step .piece')]
+    let command_rows = "new Set([...document.querySelectorAll('.current-step .segment')]
         .map(piece => piece.offsetTop)).size";
     let screens = [(1280, 720, 2), (1440, 900, 1), (1920, 1080, 1)];
     for (width, height, rows_max) in screens {
@@ -296,11 +296,11 @@ fn projector_view_shows_key_content_above_large_terminal() {
     for (line, prompt) in LINUX.activation_lines() {
         page.run(&line, prompt);
     }
-    await_above_large_terminal(&page, ".finish h2");
+    await_above_large_terminal(&page, ".lesson-summary h2");
     await_above_large_terminal(&page, ".cluster-state");
 
     page.goto("#/lesson/audit-log");
-    await_above_large_terminal(&page, ".dock-panel:not([hidden])");
+    await_above_large_terminal(&page, ".cluster-tab-panel:not([hidden])");
     page.await_text("CN_DELETE_USER");
 }
 

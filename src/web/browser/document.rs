@@ -199,7 +199,7 @@ pub fn has_unsaved_edits() -> bool {
     let editor = document()
         .and_then(|document| {
             document
-                .query_selector(".dock-panel textarea")
+                .query_selector(".cluster-tab-panel textarea")
                 .ok()
                 .flatten()
         })

@@ -56,7 +56,7 @@ pub fn current_step(handle: &LabHandle, connect_shortcut: Html) -> Html {
 
     // The header is sticky, so scrolling to the step needs a separate anchor.
     let anchor = html! { <span id="current-step" /> };
-    Html::from_iter([anchor, group("div", "step-head", header), section])
+    Html::from_iter([anchor, group("div", "step-header", header), section])
 }
 
 /// Lists the parts of the current step's goal that haven't been met.
@@ -76,7 +76,7 @@ fn unmet_conditions(handle: &LabHandle) -> Html {
         text_element("p", "eyebrow", view::MISSING_HEADING),
         group("ul", "", items.collect()),
     ];
-    group("div", "missing", children)
+    group("div", "unmet-conditions", children)
 }
 
 /// Renders the warning for a step that can't be undone on a real cluster.
@@ -105,7 +105,7 @@ pub fn step_banner(handle: &LabHandle, on_open: &Callback<()>) -> Html {
         None => (String::from("Lesson complete"), "View your result"),
     };
     html! {
-        <button type="button" class="step-now" onclick={on_open.reform(|_| ())}>
+        <button type="button" class="step-banner" onclick={on_open.reform(|_| ())}>
             <span class="eyebrow">{ position }</span>
             { title }
         </button>

@@ -16,14 +16,14 @@ pub fn demonstration_status(handle: &LabHandle) -> Html {
             text_node("\"Show me\" is typing the commands."),
             button("Stop", handle.on_click(Action::StopDemonstration)),
         ];
-        messages.push(group("p", "shown row", children));
+        messages.push(group("p", "demo-status row", children));
     }
     if let Some((user, password)) = model.lab().demonstrated_password() {
         let message = format!(
             "\"Show me\" set the password for {user} to {password}. In production, record \
              passwords only on paper."
         );
-        messages.push(text_element("p", "shown", &message));
+        messages.push(text_element("p", "demo-status", &message));
     }
     messages.into_iter().collect()
 }

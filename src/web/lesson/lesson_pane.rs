@@ -65,5 +65,5 @@ fn connect_shortcut(on_connect: &Callback<()>) -> Html {
     let onclick = on_connect.reform(|_| ());
     let button = quiet_button("Connect to the client instance", None, onclick);
     let children = vec![text_node("Simulator shortcut: "), button];
-    group("p", "shortcut", children)
+    group("p", "connect-shortcut", children)
 }

@@ -41,7 +41,10 @@ pub fn notes(handle: &LabHandle, placeholder: &Html) -> Html {
 
     if model.is_waiting_for_chunk() {
         let body = group("div", "note-body", vec![placeholder.clone()]);
-        notes.push(keyed("waits", group("div", "note notice late", vec![body])));
+        notes.push(keyed(
+            "waits",
+            group("div", "note notice delayed", vec![body]),
+        ));
     }
     if model.is_stuck() {
         let message = text_element("p", "", WORKER_UNAVAILABLE);

@@ -53,7 +53,7 @@ fn code_block(handle: &LabHandle, code: &str) -> Html {
 
     let lines = code.split_inclusive('\n').map(code_line).collect();
     let pre = group("pre", "", vec![group("code", "", lines)]);
-    group("div", "listing", vec![pre, group("p", "row", controls)])
+    group("div", "code-block", vec![pre, group("p", "row", controls)])
 }
 
 fn insert_button(handle: &LabHandle, code: &str) -> Html {
@@ -93,7 +93,7 @@ fn code_line(line: &str) -> Html {
 
         let mut segments = Vec::new();
         for segment in word.split_inclusive(['/', '\\']) {
-            segments.push(text_element("span", "piece", segment));
+            segments.push(text_element("span", "segment", segment));
             segments.push(group("wbr", "", Vec::new()));
         }
         children.push(group("span", "word", segments));

@@ -50,7 +50,7 @@ pub fn sandbox_pane(handle: &LabHandle) -> Html {
             <p>{ for tools_help }</p>
             { prose(handle, &Document(start_commands)) }
             { deferred::saved_labs().map(|saved_labs| (saved_labs.task_form)(handle)) }
-            { list("ul", "worlds", "Scenarios", scenarios) }
+            { list("ul", "scenario-list", "Scenarios", scenarios) }
             { undo_controls(handle) }
         </section>
     }
@@ -88,7 +88,11 @@ fn scenario_card(preset: Preset, current: LabAddress) -> Html {
         .into_iter()
         .any(|flavour| current == LabAddress::Sandbox { preset, flavour });
 
-    let class = if is_current { "world here" } else { "world" };
+    let class = if is_current {
+        "scenario-card is-current"
+    } else {
+        "scenario-card"
+    };
     let children = vec![
         text_element("h2", "", preset.id()),
         text_element("p", "", preset.summary()),

@@ -39,7 +39,7 @@ pub fn steps_completed_early(handle: &LabHandle) -> Html {
                 text_element("p", "help", view::COMPLETED_EARLY_HEADING),
                 step_instructions(handle, step),
             ];
-            group("section", "ahead", children)
+            group("section", "completed-early", children)
         })
         .collect()
 }

@@ -21,8 +21,13 @@ use crate::{
 /// This isn't a live region, because the lesson pane might be hidden.
 /// [`step_status`](super::step_status) announces completion instead.
 pub fn lesson_summary(handle: &LabHandle) -> Html {
-    let section = view::summary(handle.model().lab())
-        .map(|summary| group("section", "finish", summary_contents(handle, &summary)));
+    let section = view::summary(handle.model().lab()).map(|summary| {
+        group(
+            "section",
+            "lesson-summary",
+            summary_contents(handle, &summary),
+        )
+    });
     html! { <div id="lesson-result" role="group" aria-label="Lesson result">{ section }</div> }
 }
 

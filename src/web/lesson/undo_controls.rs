@@ -45,7 +45,7 @@ pub fn undo_controls(handle: &LabHandle) -> Html {
     ];
     children.push(group("div", "row", buttons));
     html! {
-        <section class="time-controls" aria-labelledby="time-controls-title">
+        <section class="undo-controls" aria-labelledby="time-controls-title">
             { for children }
         </section>
     }
@@ -66,7 +66,7 @@ fn undo_history(handle: &LabHandle) -> Html {
 
     let children = vec![
         text_element("summary", "", "Go back to…"),
-        list("ol", "journey", "Undo history", items),
+        list("ol", "undo-history", "Undo history", items),
     ];
     group("details", "", children)
 }

@@ -218,7 +218,7 @@ fn report_if_slow(
 fn loading_page() -> Html {
     page(
         "",
-        vec![html! { <p class="loading late" role="status">{ "Loading lesson…" }</p> }],
+        vec![html! { <p class="loading delayed" role="status">{ "Loading lesson…" }</p> }],
     )
 }
 

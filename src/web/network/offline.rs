@@ -125,7 +125,9 @@ pub fn notification_area(
     }
 
     html! {
-        <div class="news" role="status" aria-label="App notifications">{ for children }</div>
+        <div class="app-notifications" role="status" aria-label="App notifications">
+            { for children }
+        </div>
     }
 }
 

@@ -179,7 +179,7 @@ fn Countdown(props: &CountdownProps) -> Html {
         format!("Less than {remaining} left.")
     });
     html! {
-        <section class={classes!("exam-bar", threshold.map(|_| "soon"))} aria-label="Exam">
+        <section class={classes!("exam-bar", threshold.map(|_| "time-low"))} aria-label="Exam">
             <span class="eyebrow">{ "Exam" }</span>
             <span role="timer" aria-label="Time remaining">
                 { view::format_stopwatch(*seconds_left as usize) }{ " left" }

@@ -55,7 +55,7 @@ fn hero() -> Html {
         text_element("h1", "", title),
         text_element("p", "lead", lead),
     ];
-    let children = vec![group("div", "hero-words", text), example_terminal()];
+    let children = vec![group("div", "hero-text", text), example_terminal()];
     group("div", "hero", children)
 }
 
@@ -81,7 +81,7 @@ fn example_terminal() -> Html {
         ];
         group("span", "line", children)
     });
-    html! { <div class="slice" aria-hidden="true"><pre>{ for lines }</pre></div> }
+    html! { <div class="example-terminal" aria-hidden="true"><pre>{ for lines }</pre></div> }
 }
 
 /// Renders shortcuts to the shell basics lesson and the drills.
@@ -97,7 +97,7 @@ fn other_starting_points() -> Html {
         browser::focus(DRILLS_ID);
     });
     let children = vec![shell_link, quiet_button("Go to drills", None, onclick)];
-    group("p", "row other-beginnings", children)
+    group("p", "row other-starting-points", children)
 }
 
 /// Renders a link to a drill at each level, followed by the learner's recent results.
@@ -171,7 +171,7 @@ fn drills_section(
         children.push(html! { <ul aria-label="Recent results">{ for results }</ul> });
     }
     html! {
-        <section id={DRILLS_ID} tabindex="-1" class="beside drills">{ for children }</section>
+        <section id={DRILLS_ID} tabindex="-1" class="section-card drills">{ for children }</section>
     }
 }
 
@@ -223,7 +223,7 @@ fn extras() -> Html {
             "Password worksheet",
         ),
     ];
-    group("div", "besides", cards)
+    group("div", "section-cards", cards)
 }
 
 fn extra_card(title: &str, description: &str, href: &str, link_label: &str) -> Html {
@@ -232,7 +232,7 @@ fn extra_card(title: &str, description: &str, href: &str, link_label: &str) -> H
         text_element("p", "", description),
         group("p", "row", vec![link("button", href, link_label)]),
     ];
-    group("section", "beside", children)
+    group("section", "section-card", children)
 }
 
 fn footer() -> Html {
@@ -241,7 +241,7 @@ fn footer() -> Html {
         link("", addresses::INSTRUCTORS, "For instructors"),
     ];
     let children = vec![
-        group("p", "row others", links),
+        group("p", "row footer-links", links),
         text_element(
             "p",
             "",

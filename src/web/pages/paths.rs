@@ -128,7 +128,7 @@ pub fn start_buttons() -> Html {
         ];
         Some(group("div", "", children))
     });
-    group("div", "begin", cards.collect())
+    group("div", "start-buttons", cards.collect())
 }
 
 /// Renders a link to the next lesson in each path that the learner has started.
@@ -203,7 +203,7 @@ fn lesson_card(lesson: &Entry, progress: &SavedProgress, is_next: bool) -> Html 
     let title = link("", &lesson_hash(lesson.id), lesson.title);
     let mut children = vec![
         group("h3", "", vec![title]),
-        text_element("span", "progress-word", &status),
+        text_element("span", "progress-label", &status),
     ];
     if !is_variant(lesson) {
         children.push(text_element("p", "", lesson.summary));
@@ -220,9 +220,9 @@ pub fn troubleshooting_list(progress: &SavedProgress) -> Html {
         .map(|scenario| troubleshooting_item(scenario, progress));
     let children = vec![
         text_element("summary", "", "Troubleshooting scenarios"),
-        group("ul", "road-drills", items.collect()),
+        group("ul", "troubleshooting-list", items.collect()),
     ];
-    group("details", "mistakes", children)
+    group("details", "troubleshooting", children)
 }
 
 fn troubleshooting_item(scenario: &Entry, progress: &SavedProgress) -> Html {
@@ -230,7 +230,7 @@ fn troubleshooting_item(scenario: &Entry, progress: &SavedProgress) -> Html {
     let status = if is_complete { " Completed" } else { "" };
     let children = vec![
         link("", &lesson_hash(scenario.id), scenario.title),
-        text_element("span", "progress-word", status),
+        text_element("span", "progress-label", status),
     ];
     group("li", "", children)
 }

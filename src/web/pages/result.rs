@@ -117,7 +117,7 @@ fn export_form(
         status(message),
     ];
     html! {
-        <div class="form unprinted">
+        <div class="form no-print">
             { for controls }
             { text_element("p", "help", PRIVACY_NOTICE) }
         </div>

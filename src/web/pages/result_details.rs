@@ -30,7 +30,7 @@ pub fn result_details(result: &ResultFile) -> Html {
         let mark_as_graded = result.graded_index() == Some(index) && result.attempts.len() > 1;
         children.push(attempt_section(index + 1, attempt, mark_as_graded));
     }
-    group("div", "handed", children)
+    group("div", "result-details", children)
 }
 
 fn attempt_section(number: usize, attempt: &AttemptEntry, mark_as_graded: bool) -> Html {

@@ -66,9 +66,9 @@ pub fn worksheet(cluster_id: &str) -> Html {
         text_element("span", "rule", ""),
     ];
     let form = html! {
-        <form class="sheet" autocomplete="off">
+        <form class="worksheet" autocomplete="off">
             { for fields }
-            { group("div", "by-hand", password_line) }
+            { group("div", "handwritten", password_line) }
         </form>
     };
 

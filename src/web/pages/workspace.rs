@@ -94,7 +94,7 @@ pub fn Workspace(props: &WorkspaceProps) -> Html {
             class={classes!("workspace", mode_class, pane.class())}
             data-shows={featured_section.unwrap_or_default().to_owned()}
         >
-            { text_element("h1", "visually-hidden heading-elsewhere", title) }
+            { text_element("h1", "visually-hidden fallback-heading", title) }
             { step_status(&handle) }
             { pane_buttons(address, *pane, &show_pane) }
             { lesson_or_sandbox(&handle, &show_pane) }
@@ -144,7 +144,11 @@ fn terminal_pane_contents(
         terminals(handle),
         notes(handle, placeholder),
         demonstration_status(handle),
-        text_element("p", "foot", "Use made-up passwords here, never real ones."),
+        text_element(
+            "p",
+            "terminal-footer",
+            "Use made-up passwords here, never real ones.",
+        ),
     ]
 }
 

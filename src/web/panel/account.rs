@@ -132,5 +132,5 @@ fn activation_checklist(view: &AccountView) -> Html {
         let state_label = text_element("span", "visually-hidden", state);
         group("li", class, vec![text_node(name), state_label])
     });
-    group("ol", "trust", items.collect())
+    group("ol", "activation-checklist", items.collect())
 }

@@ -144,9 +144,9 @@ fn record_item(handle: &LabHandle, row: &AuditRow, show_address: bool) -> Html {
         ""
     };
     let summary = vec![
-        text_element("span", "soft", &columns.time),
-        text_element("span", "soft", &columns.sequence),
-        text_element("span", "soft", address),
+        text_element("span", "muted", &columns.time),
+        text_element("span", "muted", &columns.sequence),
+        text_element("span", "muted", address),
         text_element("span", "opcode", event.opcode.name()),
         text_element("span", "about", &columns.subject),
         text_element("span", "response", &columns.response),

@@ -61,9 +61,9 @@ pub fn cluster_diagram(handle: &LabHandle, is_wide: bool) -> Html {
         diagram.height + 2 * MARGIN
     );
     let class = if is_wide {
-        "picture wide-picture"
+        "diagram wide-diagram"
     } else {
-        "picture"
+        "diagram"
     };
     html! {
         <svg role="img" aria-label={safe_text(&diagram.summary)} viewBox={view_box} {class}>
@@ -113,7 +113,7 @@ fn gate_icon(gate: HsmIcon) -> Html {
         if gate.activated {
             "gate"
         } else {
-            "gate unbuilt"
+            "gate not-activated"
         },
         GATE_PATH,
     );
@@ -138,7 +138,11 @@ fn event_pulses(handle: &LabHandle, cards: &[Card], frame: Area) -> Html {
         let Some(card) = cards.get(MACHINE_CARDS + pulse.hsm) else {
             continue;
         };
-        let class = if pulse.succeeded { "good" } else { "bad" };
+        let class = if pulse.succeeded {
+            "good"
+        } else {
+            "pulse-failed"
+        };
         let tooltip = html! { <title>{ pulse.label }</title> };
         let shapes = vec![tooltip, path("pulse", &card.link), rect("flash", card.area)];
         groups.push(group("g", class, shapes));

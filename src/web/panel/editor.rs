@@ -70,7 +70,7 @@ pub fn program_editor(handle: &LabHandle, editing: &EditRequest) -> Vec<Html> {
     vec![
         file_title(path),
         group("div", "row", buttons),
-        text_element("p", "soft", help),
+        text_element("p", "muted", help),
         text_area(key, path, text, Some(onkeydown), Some(oninput)),
     ]
 }

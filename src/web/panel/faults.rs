@@ -159,7 +159,7 @@ fn change_select(
     });
 
     let children = vec![
-        text_element("span", "soft", label),
+        text_element("span", "muted", label),
         select(&accessible_name, options, onchange),
     ];
     group("label", "fault", children)

@@ -90,7 +90,7 @@ fn file_list(handle: &LabHandle, machine: &Machine) -> Vec<Html> {
 /// Renders a file's owner, mode, and size.
 fn metadata(entry: &Entry) -> Html {
     let text = format!("{} {:o}, {} bytes", entry.owner, entry.mode, entry.size());
-    text_element("span", "soft", &text)
+    text_element("span", "muted", &text)
 }
 
 /// Renders the open file, either read-only or in the editor.

@@ -45,9 +45,9 @@ pub fn render(handle: &LabHandle) -> Vec<Html> {
 
 fn key_cell(row: &KeyRow) -> Html {
     let location_class = if row.is_out_of_sync {
-        "differs"
+        "mismatch-note"
     } else {
-        "role"
+        "cell-caption"
     };
     let children = vec![
         text_node(&row.key.label),
@@ -95,5 +95,5 @@ fn usage_cell(row: &KeyRow) -> Html {
 
 /// Renders a line of secondary text below a cell's main text.
 fn caption(text: &str) -> Html {
-    text_element("span", "role", text)
+    text_element("span", "cell-caption", text)
 }

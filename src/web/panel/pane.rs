@@ -30,7 +30,7 @@ pub fn cluster_panel(handle: &LabHandle) -> Html {
         ])
     });
     let status = html! {
-        <p class="said" role="status" aria-label="Cluster panel messages">
+        <p class="panel-status" role="status" aria-label="Cluster panel messages">
             { text_node(&state.status) }
         </p>
     };
@@ -65,7 +65,7 @@ fn header(handle: &LabHandle, is_wide: bool) -> Html {
             <span {class} role="status" aria-label="Cluster state">{ state }</span>
             <button
                 type="button"
-                class="quiet widen"
+                class="quiet expand-button"
                 aria-pressed={bool_attribute(is_wide)}
                 title="Expand or shrink this panel"
                 aria-label="Expand cluster panel"

@@ -91,7 +91,7 @@ pub fn tab_list(handle: &LabHandle) -> Html {
         browser::focus(&format!("tab-{}", tab_id(tabs[next])));
     });
     html! {
-        <div class="dock-tabs" role="tablist" aria-label="Cluster details" {onkeydown}>
+        <div class="cluster-tabs" role="tablist" aria-label="Cluster details" {onkeydown}>
             { for buttons }
         </div>
     }
@@ -158,7 +158,7 @@ fn tab_panel(handle: &LabHandle, tab: PanelTab) -> Html {
     });
     html! {
         <div
-            class="dock-panel"
+            class="cluster-tab-panel"
             role="tabpanel"
             id={format!("panel-{id}")}
             aria-labelledby={format!("tab-{id}")}

@@ -75,7 +75,7 @@ pub fn render(handle: &LabHandle) -> Vec<Html> {
     }
     for node in nodes {
         let description = view::hsm_description(lab, node);
-        children.push(text_element("p", "facts", &description));
+        children.push(text_element("p", "hsm-description", &description));
     }
     children
 }
@@ -109,7 +109,7 @@ fn comparison(
     // The table can be wider than the panel, so make it focusable to allow keyboard scrolling.
     let table = html! {
         <div
-            class={classes!("hsm", "over", is_dense.then_some("dense"))}
+            class={classes!("hsm", "scroll-x", is_dense.then_some("dense"))}
             tabindex="0"
             role="region"
             aria-label="Users on each HSM"
@@ -171,7 +171,7 @@ fn header_cell(column: usize, addresses: &[&str]) -> Html {
 fn user_cell(user: &UserRow, column: usize, addresses: &[&str], show_roles: bool) -> Html {
     match column {
         0 => {
-            let differences = text_element("span", "differs", &user.differences(addresses));
+            let differences = text_element("span", "mismatch-note", &user.differences(addresses));
             group("th", "user-name", vec![text_node(user.name), differences])
         }
         1 => type_cell(user, show_roles),
@@ -181,7 +181,11 @@ fn user_cell(user: &UserRow, column: usize, addresses: &[&str], show_roles: bool
 
 /// Renders a user's ID and status on one HSM. `cell` is `None` if that HSM doesn't have the user.
 fn hsm_cell(user: &UserRow, cell: &Option<UserCell>) -> Html {
-    let class = if user.is_out_of_sync(cell) { "odd" } else { "" };
+    let class = if user.is_out_of_sync(cell) {
+        "mismatch"
+    } else {
+        ""
+    };
     let Some(cell) = cell else {
         let label = text_element("span", "visually-hidden", "missing");
         return group("td", class, vec![text_node("–"), label]);
@@ -191,7 +195,7 @@ fn hsm_cell(user: &UserRow, cell: &Option<UserCell>) -> Html {
     children.extend(badges(cell));
     if cell.failures > 0 {
         let label = failed_logins(cell) + " failed";
-        children.push(text_element("span", "mark failures", &label));
+        children.push(text_element("span", "badge failures", &label));
     }
     group("td", class, children)
 }
@@ -200,15 +204,15 @@ fn hsm_cell(user: &UserRow, cell: &Option<UserCell>) -> Html {
 fn badges(cell: &UserCell) -> Vec<Html> {
     let mut badges = Vec::new();
     if cell.logged_in {
-        badges.push(text_element("span", "mark logged-in", "logged in"));
+        badges.push(text_element("span", "badge logged-in", "logged in"));
     }
     if cell.two_factor {
-        badges.push(text_element("span", "mark key", "2FA"));
+        badges.push(text_element("span", "badge key", "2FA"));
     } else if cell.quorum_key {
-        badges.push(text_element("span", "mark key", "quorum key"));
+        badges.push(text_element("span", "badge key", "quorum key"));
     }
     if cell.locked {
-        badges.push(text_element("span", "mark locked", "locked"));
+        badges.push(text_element("span", "badge locked", "locked"));
     }
     badges
 }
@@ -228,7 +232,11 @@ fn short_role(user_type: UserType) -> &'static str {
 fn type_cell(user: &UserRow, show_roles: bool) -> Html {
     let mut children = vec![text_node(&user.types(user_type_name))];
     if show_roles {
-        children.push(text_element("span", "role", &user.types(short_role)));
+        children.push(text_element(
+            "span",
+            "cell-caption",
+            &user.types(short_role),
+        ));
     }
 
     let is_preco = user

@@ -142,7 +142,7 @@ fn shortcut_reference() -> Html {
     });
     let children = vec![
         text_element("summary", "", "Keyboard shortcut reference"),
-        group("dl", "keys", entries.collect()),
+        group("dl", "shortcut-list", entries.collect()),
     ];
     group("details", "", children)
 }

@@ -75,7 +75,7 @@ pub fn AnswerKey() -> Html {
         status(cards.as_ref().err().map_or("", String::as_str)),
     ];
     let content = vec![
-        group("div", "form unprinted", form),
+        group("div", "form no-print", form),
         list("ul", "cards", "Answers", cards.unwrap_or_default()),
     ];
     subpage("", "Answer key", LEAD, content)

@@ -110,7 +110,7 @@ pub fn ClassResults(ClassResultsProps { certificates }: &ClassResultsProps) -> H
         content.push(entry_details(entry));
     }
     content.push(text_element("p", "small-print", VERIFICATION_DISCLAIMER));
-    subpage("broad", "Class results", LEAD, content)
+    subpage("page-wide", "Class results", LEAD, content)
 }
 
 /// Verifies the files one at a time, updating the page after each. Exact duplicates are ignored.
@@ -230,7 +230,7 @@ fn common_mistakes(class: &ClassReport) -> Html {
         )
     };
     let list = |mistakes: &[results::CommonMistake]| {
-        group("ul", "points", mistakes.iter().map(item).collect())
+        group("ul", "bullet-list", mistakes.iter().map(item).collect())
     };
     let (first, rest) = class
         .mistakes
@@ -317,7 +317,7 @@ fn result_cell(
         ),
     ];
 
-    let css_class = if is_verified(entry) { "" } else { "doubted" };
+    let css_class = if is_verified(entry) { "" } else { "unverified" };
     group(
         "td",
         css_class,

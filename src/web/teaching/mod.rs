@@ -63,7 +63,7 @@ fn subpage(class: &str, title: &str, lead: &str, content: Vec<Html>) -> Html {
     let mut children = vec![
         group("p", "help", vec![back]),
         text_element("h1", "", title),
-        text_element("p", "lead unprinted", lead),
+        text_element("p", "lead no-print", lead),
     ];
     children.extend(content);
     elements::page(class, children)

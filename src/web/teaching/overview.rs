@@ -64,7 +64,7 @@ pub fn Overview() -> Html {
 fn section(title: &str, description: &str, controls: Html) -> Html {
     group(
         "section",
-        "beside",
+        "section-card",
         vec![
             text_element("h2", "", title),
             text_element("p", "", description),

@@ -72,7 +72,7 @@ fn styled_line(index: usize, line: &Text, ends_block: bool) -> Html {
     let class = classes!(
         "line",
         (ends_block && line.is_empty()).then_some("blank"),
-        is_table_row(line).then_some("in-columns")
+        is_table_row(line).then_some("tabular")
     );
 
     // Without a key, Yew would reuse this element for a different line when lines are added, and
@@ -107,7 +107,7 @@ fn long_output(block_id: u64, lines: &[Text]) -> Html {
         <>
             <button
                 type="button"
-                class="open-plain"
+                class="open-plain-text"
                 data-open={block_id.to_string()}
                 aria-label={format!("View these {} lines as plain text", lines.len())}
             ></button>
@@ -131,12 +131,12 @@ pub fn unstyled_lines<'a>(lines: impl IntoIterator<Item = &'a Text>) -> Html {
 
         line_count += 1;
         if line_count == SEGMENT_LINES {
-            segments.push(html! { <div class="piece full">{ std::mem::take(&mut text) }</div> });
+            segments.push(html! { <div class="segment full">{ std::mem::take(&mut text) }</div> });
             line_count = 0;
         }
     }
     if line_count > 0 {
-        segments.push(html! { <div class="piece">{ text }</div> });
+        segments.push(html! { <div class="segment">{ text }</div> });
     }
     html! { <div class="block" aria-live="off">{ segments }</div> }
 }

@@ -199,7 +199,7 @@ fn scroll_to_center(range: &Range) {
 
     // A segment of long output isn't laid out until it's near the viewport, so bring it into view
     // before measuring.
-    if parent.class_list().contains("piece") {
+    if parent.class_list().contains("segment") {
         parent.scroll_into_view();
     }
 

@@ -91,9 +91,9 @@ fn TerminalPane(TerminalPaneProps { handle, hidden }: &TerminalPaneProps) -> Htm
                 onclick={on_output_click(handle)}
                 oncopy={Callback::from(copy_exact_text)}
             >
-                <div class="paper">
+                <div class="terminal-content">
                     if screen.is_truncated() {
-                        <p class="dropped">{ truncation_notice() }</p>
+                        <p class="truncation-notice">{ truncation_notice() }</p>
                     }
                     <div
                         role="log"
@@ -108,7 +108,7 @@ fn TerminalPane(TerminalPaneProps { handle, hidden }: &TerminalPaneProps) -> Htm
                 </div>
             </div>
             if auto_scroll.is_scrolled_up {
-                <button type="button" class="to-latest" onclick={on_jump}>
+                <button type="button" class="jump-to-latest" onclick={on_jump}>
                     { "↓ Jump to latest" }
                 </button>
             }

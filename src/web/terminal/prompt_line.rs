@@ -79,15 +79,17 @@ pub fn PromptLine(PromptLineProps { handle, hidden }: &PromptLineProps) -> Html 
                     {oninput}
                     {onselectionchange}
                 />
-                <span class="whole" aria-hidden="true" hidden=true><span /><span /><span /></span>
+                <span class="wrapped-line" aria-hidden="true" hidden=true>
+                    <span /><span /><span />
+                </span>
             </div>
-            <p class="choices" role="status" aria-label="Completions">
+            <p class="prompt-status" role="status" aria-label="Completions">
                 { text_node(&completions.join("   ")) }
             </p>
-            <p class="choices" role="status" aria-label="History search">
+            <p class="prompt-status" role="status" aria-label="History search">
                 { text_node(&search_status(handle, search.as_ref())) }
             </p>
-            <p class="choices" role="status" aria-label="Queued lines">
+            <p class="prompt-status" role="status" aria-label="Queued lines">
                 { queue_status(handle.model().queued_lines(terminal)) }
             </p>
         </>

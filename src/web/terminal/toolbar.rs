@@ -59,8 +59,8 @@ pub fn toolbar(
     ];
 
     html! {
-        <div class="terminal-bar">
-            <div class="terminal-choices" role="group" aria-label="Terminals">
+        <div class="terminal-toolbar">
+            <div class="terminal-tabs" role="group" aria-label="Terminals">
                 { for switcher }
             </div>
             <div class="terminal-views" role="group" aria-label="View">
@@ -96,7 +96,7 @@ fn terminal_tab(handle: &LabHandle, terminal: TerminalId) -> Html {
     }
     keyed(
         &terminal.to_string(),
-        group("span", "terminal-choice", buttons),
+        group("span", "terminal-tab", buttons),
     )
 }
 
@@ -170,7 +170,7 @@ fn view_toggle(
     html! {
         <button
             type="button"
-            class={classes!("view", icon_class)}
+            class={classes!("view-toggle", icon_class)}
             aria-pressed={bool_attribute(is_pressed)}
             aria-label={label}
             title={label}

@@ -116,7 +116,7 @@ impl TestPage {
     /// Counts the `h1` headings, except for the one that stands in for a hidden pane's heading.
     pub fn h1_count(&self) -> u32 {
         self.root
-            .query_selector_all("h1:not(.heading-elsewhere)")
+            .query_selector_all("h1:not(.fallback-heading)")
             .unwrap()
             .length()
     }

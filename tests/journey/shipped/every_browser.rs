@@ -45,13 +45,13 @@ fn long_input_line_wraps_and_shows_caret() {
 
     let wrapped_text = "(whole =>
         whole.checkVisibility() && whole.scrollWidth <= innerWidth ? whole.textContent : ''
-    )(document.querySelector('.whole'))";
+    )(document.querySelector('.wrapped-line'))";
     page.wait_until("the wrapped line", || {
         page.eval::<String>(wrapped_text) == LINUX.cmu_command
     });
 
     page.press(Key::Left);
-    let text_after_caret = "document.querySelector('.whole > :last-child').textContent";
+    let text_after_caret = "document.querySelector('.wrapped-line > :last-child').textContent";
     page.wait_until("the caret to move before the last character", || {
         page.eval::<String>(text_after_caret) == "g"
     });

@@ -73,8 +73,9 @@ fn corrupt_index_page_does_not_appear_to_load_forever() {
         page.site().set_fault("index.html", fault);
         page.goto_nonblocking(LINUX.route);
 
-        let has_started_or_shows_advice = "!document.querySelector('.stuck')
-            || document.querySelector('.stuck').checkVisibility({ visibilityProperty: true })";
+        let has_started_or_shows_advice = "!document.querySelector('.reload-hint')
+            || document.querySelector('.reload-hint')
+                .checkVisibility({ visibilityProperty: true })";
         page.wait_until_js(
             "the app or troubleshooting advice",
             has_started_or_shows_advice,

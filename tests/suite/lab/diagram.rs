@@ -276,7 +276,7 @@ fn login_label_starts_with_the_user_name() {
         view::diagram(&terminal.lab, false).cards[2]
             .labels
             .iter()
-            .filter(|label| label.class == "inside")
+            .filter(|label| label.class == "has-login")
             .map(|label| label.text.clone())
             .collect()
     };
@@ -309,7 +309,7 @@ fn single_hsm_card_lists_users_and_counts_the_rest() {
         let labels = view::diagram(&terminal.lab, false).cards.remove(2).labels;
         let listed = labels
             .iter()
-            .filter(|label| ["user", "inside"].contains(&label.class))
+            .filter(|label| ["user", "has-login"].contains(&label.class))
             .count();
         let more = labels
             .into_iter()

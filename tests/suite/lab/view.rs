@@ -118,7 +118,7 @@ fn assert_diagram_matches(lab: &Lab, diagram: &Diagram) {
             .count();
         assert_eq!(label_count("locked"), locked);
         assert_eq!(
-            label_count("inside"),
+            label_count("has-login"),
             hsm.users()
                 .iter()
                 .filter(|user| is_logged_in(hsm, user.id()) && !hsm.is_locked(user))

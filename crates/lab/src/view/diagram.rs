@@ -387,7 +387,7 @@ fn add_compact_labels(card: &mut Card, lab: &Lab, node: &Node) {
     } = card.area;
     // Allow 5.5 units per character.
     let address = shorten_address(lab, &node.eni_ip, width * 2 / 11);
-    card.add_label(x + width / 2, y + height - PADDING, "tile", address);
+    card.add_label(x + width / 2, y + height - PADDING, "tile-label", address);
 
     if let Some((symbol, _)) = slow_or_unreachable(node) {
         card.add_label(x + width - 11, y + 12, "fault", symbol.to_owned());
@@ -478,9 +478,9 @@ fn user_label(lab: &Lab, hsm: &Hsm, user: &User, max_chars: usize) -> (&'static 
     } else if !is_logged_in(hsm, user) {
         ("user", &[""])
     } else if origins.is_empty() {
-        ("inside", &[" logged in", " in"])
+        ("has-login", &[" logged in", " in"])
     } else {
-        ("inside", &[" logged in", " in", ""])
+        ("has-login", &[" logged in", " in", ""])
     };
 
     // Use the longest status that leaves room for the whole name. If none does, use the shortest
