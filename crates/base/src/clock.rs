@@ -20,8 +20,8 @@ const DAYS_UNTIL_2026_ERA: u64 = 1_221;
 #[derive(Clone, Copy, Debug, Default, PartialEq, Eq, PartialOrd, Ord, Serialize, Deserialize)]
 pub struct LabTime(u64);
 
-/// When a lab takes place. [`Era::versions`] lists what depends on it. Later eras compare as
-/// greater.
+/// The period in which a lab is set, which determines its software versions (see
+/// [`Era::versions`]). Eras are ordered chronologically.
 #[derive(Clone, Copy, Debug, Default, PartialEq, Eq, PartialOrd, Ord, Serialize, Deserialize)]
 pub enum Era {
     /// May 2023: Amazon Linux 2, `hsm1.medium`, and both Client SDK 3 and Client SDK 5.
@@ -53,7 +53,7 @@ impl LabTime {
         )
     }
 
-    /// Creates the time that's `micros` microseconds after the lab epoch.
+    /// Creates a time from a number of microseconds since the lab epoch.
     pub const fn from_micros(micros: u64) -> Self {
         Self(micros)
     }

@@ -1,7 +1,7 @@
-//! Collects a program's output, its requests to the front end, and its events for the lesson.
+//! Collects a program's output, its requests to the front end, and the events that it reports.
 //!
-//! A program gets a [`Console`] along with each event that it handles. It writes the same way
-//! regardless of where its output ends up or where its input comes from.
+//! A program gets a [`Console`] along with each event that it handles. It uses the same methods
+//! whether its output goes to a terminal, a pipe, or a file.
 
 use crate::{
     clock::LabTime,
@@ -42,8 +42,8 @@ pub enum Effect {
     /// Reads a file for a standalone tool, given the path that the user typed. The front end sends
     /// the contents back as an input.
     ReadFile(String),
-    /// Hashes a file for a standalone tool. The front end sends back a file input that contains the
-    /// digest instead of the contents.
+    /// Hashes a file for a standalone tool. The front end replies as it does to
+    /// [`Effect::ReadFile`], but with the digest instead of the contents.
     DigestFile {
         /// The path as the user typed it, which may be relative.
         path: String,
@@ -59,15 +59,15 @@ pub enum Effect {
     },
     /// Runs a cryptographic job. The front end sends the job's output back as an input.
     RunJob(Job),
-    /// Signals that the program's code hasn't been downloaded yet. This only happens in the
-    /// throwaway copy of a lab that the web app uses to try out an input.
+    /// Signals that the program's code hasn't been downloaded yet. The web app detects this by
+    /// trying an input on a throwaway copy of the lab, so the real lab never produces this effect.
     AwaitCode,
     /// Opens a file in the front end's editor. The front end sends back an input with the saved
     /// text, or a failure if the learner quit without saving.
     Edit(EditRequest),
     /// Signals that the learner's progress through the lesson has changed.
     Progress,
-    /// Shows the lesson's coach note with this ID.
+    /// Shows the coach note that has this ID in the current lesson.
     Coach(String),
     /// Signals that the terminal's last program exited with this status.
     Exit(i32),
@@ -176,7 +176,7 @@ impl Console {
         self.effects.push(Effect::Notice(text.into()));
     }
 
-    /// Shows a notice that explains a tool's error, if the cause is known.
+    /// Shows `cause` as a notice that explains a tool's error. Does nothing if `cause` is `None`.
     pub fn explain(&mut self, cause: Option<String>) {
         self.effects.extend(cause.map(Effect::Notice));
     }

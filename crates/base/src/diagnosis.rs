@@ -10,7 +10,7 @@ use crate::saved;
 
 const UTF_8_BOM: &[u8] = b"\xef\xbb\xbf";
 
-/// The longest PEM label that's repeated in a notice. Real labels are much shorter.
+/// The maximum length of a PEM label that a notice will quote. Real labels are much shorter.
 const LABEL_MAX: usize = 64;
 
 /// What a tool expects to find in a file.
@@ -43,7 +43,7 @@ pub enum Cause {
     Der,
     /// The file is an OpenSSH public key.
     OpenSsh,
-    /// The file is PEM, but of another type. Holds the label of its first block.
+    /// The file is PEM, but not the expected type. Holds the label of its first block.
     PemType(String),
     /// The file is a private key that's protected by a passphrase.
     Encrypted,
@@ -73,8 +73,8 @@ pub fn diagnose(bytes: &[u8], expected: Expected) -> Option<Diagnosis> {
     Some(Diagnosis { expected, cause })
 }
 
-/// Returns the notice for a rejected file: `name` followed by the result of [`diagnose`], with
-/// `name` in the commands that it suggests.
+/// Builds a notice that explains why the file `name` was rejected, or returns `None` if
+/// [`diagnose`] finds nothing wrong. Any command that the notice suggests uses `name` as its file.
 pub fn explain(name: &str, bytes: &[u8], expected: Expected) -> Option<String> {
     let explanation = diagnose(bytes, expected)?.to_string().replace("FILE", name);
     Some(format!("{name} {explanation}"))
@@ -109,8 +109,8 @@ fn find_cause(bytes: &[u8], expected: Expected) -> Option<Cause> {
     }
 }
 
-/// Recognizes UTF-16 text without a byte-order mark by the zero bytes in its first two ASCII
-/// characters.
+/// Detects UTF-16 text that has no byte-order mark. In UTF-16, every ASCII character includes a
+/// zero byte, so this looks for one in each of the first two characters.
 fn is_unmarked_utf_16(bytes: &[u8]) -> bool {
     matches!(
         bytes,
@@ -261,7 +261,8 @@ fn describe(label: &str) -> &'static str {
     }
 }
 
-/// Returns a command that extracts the expected data from a PEM block with this label, if any can.
+/// Suggests a command that extracts the `expected` data from a PEM block with this label. Returns
+/// `None` if there's no such command.
 fn conversion(label: &str, expected: Expected) -> Option<&'static str> {
     Some(match (expected, label) {
         (_, "OPENSSH PRIVATE KEY") => return None,

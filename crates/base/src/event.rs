@@ -1,4 +1,4 @@
-//! What programs report while they run, so that lessons can react to it.
+//! The events that programs report as they run, so that lessons can react to them.
 //!
 //! Events aren't saved, and they never contain the password from a command that parsed
 //! successfully. Lessons refer to events and their fields by their serialized, kebab-case names,
@@ -12,7 +12,7 @@ use crate::{
     saved::{self, Value},
 };
 
-/// Something that happened in a program. An `address` is the IP address of an HSM.
+/// Something that happened in a program. In every variant, `address` is an HSM's IP address.
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, EnumIter, IntoStaticStr)]
 #[serde(untagged, rename_all_fields = "kebab-case")]
 #[strum(serialize_all = "kebab-case")]
@@ -20,17 +20,18 @@ use crate::{
 pub enum ToolEvent {
     /// The terminal connected to the client instance.
     Connected,
-    /// The terminal left the client instance.
+    /// The terminal disconnected from the client instance.
     Disconnected,
     /// An HSM tool finished connecting to its servers.
     ProgramStarted { program: &'static str },
     /// An HSM tool exited.
     ProgramEnded { program: &'static str, status: i32 },
-    /// A program that was reading a file, pipe, or here-document exited.
+    /// A program exited, and its standard input was a file, pipe, or here-document.
     ScriptEnded { program: &'static str },
-    /// Everything that one input printed to standard output.
+    /// Programs wrote to standard output. `text` is everything they printed in response to a single
+    /// input.
     Printed { text: String },
-    /// The shell expanded `$?`.
+    /// The shell expanded `$?`. `failed` is `true` if the exit status was nonzero.
     StatusRead { failed: bool },
     /// The shell opened a here-document.
     HereDocument,
@@ -38,7 +39,7 @@ pub enum ToolEvent {
     DocumentEndMissed,
     /// `openssl` wrote a key.
     KeyWritten,
-    /// The `openssl` subcommand `of` printed the public key of its input.
+    /// `openssl` printed the public key from its input file. `of` is the subcommand that was run.
     PublicKeyShown { of: String },
     /// `diff` or `cmp` found that two public key files are identical.
     PublicKeysEqual,
@@ -48,14 +49,15 @@ pub enum ToolEvent {
     /// An `aws` command succeeded.
     #[strum(serialize = "service-answered")]
     ServiceResponded { operation: String },
-    /// A shell command contained a word in angle brackets.
+    /// A shell command contained a literal placeholder, such as `<NewPassword>`.
     PlaceholderTyped,
-    /// A password is visible on screen, either `alone` on its line or after `--password`.
+    /// A password is visible on screen. `alone` is `true` if it was typed on a line by itself, or
+    /// `false` if it followed `--password`.
     PasswordShown { alone: bool },
     /// A shell command was entered in an HSM tool.
     ShellCommandTyped,
-    /// The learner answered a prompt. `answer` is the choice in lowercase, or `invalid`. For a
-    /// free-text prompt, it's `given` or `blank`.
+    /// The learner answered a prompt. For a multiple-choice prompt, `answer` is the choice in
+    /// lowercase, or `"invalid"`. For a free-text prompt, it's `"given"` or `"blank"`.
     PromptAnswered {
         prompt: InputKind,
         answer: &'static str,
@@ -70,7 +72,8 @@ pub enum ToolEvent {
         user: String,
         new: bool,
     },
-    /// CMU switched to `global` mode, or to `server` mode for `address`.
+    /// CMU switched modes. `mode` is `"global"` or `"server"`. In server mode, `address` identifies
+    /// the selected HSM.
     ModeEntered {
         mode: &'static str,
         address: Option<String>,
@@ -86,7 +89,7 @@ pub enum ToolEvent {
     ServerInfoShown { address: String },
     /// A tool printed an HSM's hardware details.
     HsmInfoShown,
-    /// CMU saved a certificate. `kind` is its number in `getCert`.
+    /// CMU saved a certificate. `kind` is the certificate type number that was passed to `getCert`.
     CertificateSaved { kind: u32 },
     /// A tool printed the quorum minimum value of a service on one HSM.
     MValueShown { service: u16, address: String },
@@ -95,9 +98,9 @@ pub enum ToolEvent {
         program: &'static str,
         address: String,
     },
-    /// The terminal no longer has a quorum token.
+    /// The terminal had a quorum token, but that token no longer exists on any HSM.
     TokenGone,
-    /// A tool listed keys. For CMU, `verbose` means that it included their hashes.
+    /// A tool listed keys. For CMU, `verbose` is `true` if the list included each key's hash.
     KeysListed {
         program: &'static str,
         verbose: bool,
@@ -106,8 +109,8 @@ pub enum ToolEvent {
     Changed(HsmChange, EventOrigin),
 }
 
-/// A change that a tool made on one HSM. `placeholder` means that the password is in angle
-/// brackets.
+/// A change that a tool made on one HSM. A `placeholder` field is `true` if the learner typed a
+/// literal placeholder, such as `<NewPassword>`, as the password.
 #[derive(Clone, Debug, Default, PartialEq, Eq, Serialize, EnumIter, IntoStaticStr)]
 #[serde(untagged, rename_all_fields = "kebab-case")]
 #[strum(serialize_all = "kebab-case")]
@@ -167,8 +170,8 @@ pub enum HsmChange {
     KeySaved(EventKey),
 }
 
-/// The key that an event is about. For a new key pair, it's the private key. For wrapping, it's the
-/// payload.
+/// The key that an event refers to. For a new key pair, this is the private key. For a wrap
+/// operation, it's the key being wrapped rather than the wrapping key.
 #[derive(Clone, Debug, Default, PartialEq, Eq, Serialize)]
 pub struct EventKey {
     /// The key's `label` attribute, which is how lessons identify it.
@@ -177,7 +180,7 @@ pub struct EventKey {
     pub class: &'static str,
 }
 
-/// Who made a change, and where.
+/// The tool and user that made an [`HsmChange`], and the HSM that it was made on.
 #[derive(Clone, Debug, Default, PartialEq, Eq, Serialize)]
 pub struct EventOrigin {
     /// The tool that made the change.
@@ -200,15 +203,15 @@ pub struct Rejection {
     pub program: &'static str,
     /// The name of the command, or an empty string if the failure wasn't about a particular one.
     pub command: String,
-    /// An ID from section 4 of `docs/reference/errors.md`.
+    /// The error's ID, as listed in section 4 of `docs/reference/errors.md`.
     pub reason: &'static str,
-    /// The user type that the command named.
+    /// The user type specified in the command, if any.
     pub user_type: Option<String>,
-    /// The user that the command named.
+    /// The username specified in the command, if any.
     pub user: Option<String>,
-    /// Whether the command's password is in angle brackets.
+    /// Whether the password in the command is a literal placeholder, such as `<NewPassword>`.
     pub placeholder: bool,
-    /// Whether the command's password is correct for that user on at least one HSM.
+    /// Whether the password in the command is correct for `user` on at least one HSM.
     pub right_password: bool,
 }
 
@@ -231,11 +234,12 @@ impl ToolEvent {
         }
     }
 
-    /// Returns the names and values that a lesson can match. An optional field without a value is
-    /// `None`.
+    /// Returns the event's fields as `(name, value)` pairs for a lesson to match against. The value
+    /// is `None` for an optional field that isn't set.
     pub fn fields(&self) -> Vec<(String, Option<String>)> {
         match self {
-            // Each of these names selects a different way to search the text.
+            // All three fields hold the same text. A lesson uses `line` to match any line, `lines`
+            // to match every line, or `result` to match the last word.
             Self::Printed { text } => ["line", "lines", "result"]
                 .map(|name| (name.to_owned(), Some(text.clone())))
                 .into(),

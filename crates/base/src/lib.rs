@@ -1,6 +1,6 @@
 //! The foundation that every other HSM Dojo crate builds on.
 //!
-//! The simulator does no I/O, so this crate defines the values that take its place. A simulated
+//! The simulator does no I/O, so this crate represents input and output as values. A simulated
 //! program receives a [`program::Event`], writes to a [`console::Console`], and reports what it's
 //! [waiting for](program::Waiting). A front end then carries out the resulting
 //! [`console::Effect`]s.

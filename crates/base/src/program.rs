@@ -1,8 +1,8 @@
 //! The interface between a simulated program and the session that runs it.
 //!
 //! A program is a state machine that handles one [`Event`] at a time. It's a plain value, so it can
-//! be saved at any point. What it's [`Waiting`] for is derived from its state, which lets a front
-//! end redraw the terminal after a reload.
+//! be saved at any point. Its state also determines what it's [`Waiting`] for, so a front end can
+//! redraw the terminal after a reload.
 //!
 //! A program never opens a file that might be on the real machine. It makes a [`FileRequest`] and
 //! receives the result as an event. Slow computations work the same way, as a [`Job`].
@@ -49,17 +49,17 @@ pub enum Waiting {
     Input,
     /// Input from the keyboard, even if standard input is a pipe.
     Keyboard(Prompt),
-    /// Its next turn. The program has more work to do, but is yielding to other processes.
+    /// The program has more work to do but is yielding so that other processes can run.
     Turn,
-    /// The clock to reach this time.
+    /// The program is sleeping until the simulated clock reaches this time.
     Time(LabTime),
     /// The result of a file operation on the machine that the program runs on.
     File(FileRequest),
     /// The output of a cryptographic job.
     Job(Job),
-    /// The program's own code, which the front end loads on demand.
+    /// The program's code hasn't been downloaded yet. The front end loads it on demand.
     Code,
-    /// The user to finish editing the file at this path in the front end's editor.
+    /// The program is waiting for the user to edit the file at this path in the front end's editor.
     ///
     /// After each change, the program receives the draft as [`Event::Bytes`]. When the editor
     /// closes, it receives an [`Event::File`] with the saved text, or a failure if the user quit
@@ -119,13 +119,13 @@ pub enum InputKind {
     Continuation,
     /// A password, which isn't echoed.
     Hidden,
-    /// Yes or no, before a command continues.
+    /// A yes-or-no confirmation before a command continues.
     Confirm,
-    /// Whether to retry, ignore, or abort after a failure.
+    /// A choice between retrying, ignoring, and aborting after a failure.
     Retry,
-    /// Whether to retry, roll back, or ignore after a failure.
+    /// A choice between retrying, rolling back, and ignoring after a failure.
     Rollback,
-    /// Whether to trust an SSH host key.
+    /// A confirmation that an SSH host key should be trusted.
     HostKey,
     /// The answer to any other question.
     Answer,

@@ -38,7 +38,7 @@ pub enum Need {
         /// The hash function to apply to the file's contents.
         hash: Hash,
     },
-    /// A file to be created or overwritten.
+    /// A request to create or overwrite a file.
     Write {
         /// The path as the user typed it, which may be relative.
         path: String,
@@ -67,9 +67,10 @@ impl From<Need> for Waiting {
 /// The reason that a command returned early.
 #[derive(Debug, PartialEq)]
 pub enum Stop<E, N = Need> {
-    /// The command needs something, and should be called again once it's available.
+    /// The command is waiting for input, such as a line, a file, or a job's result. Call it again
+    /// when that arrives.
     Waiting(N),
-    /// The command is over, with an error or an exit status.
+    /// The command ended with this error or exit status.
     Ended(E),
 }
 
@@ -81,13 +82,14 @@ impl<E> From<Need> for Stop<E> {
 
 /// The response to a [`Need`], in the form that's saved.
 ///
-/// `T` lists whatever else a program records, and `B` determines how the bytes of a file are saved.
+/// `T` is the type of any extra, program-specific responses. `B` is the type that holds a file's
+/// contents, which determines how they're serialized.
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
 #[serde(rename_all = "lowercase")]
 pub enum RecordedResponse<T = NoExtra, B = Bytes> {
     /// A line of input.
     Line(String),
-    /// The contents of a file that was read, no bytes for a file that was written, or `None` if the
+    /// The result of a file request: the contents for a read, empty for a write, or `None` if the
     /// request failed.
     File(Option<B>),
     /// The digest of a file, or `None` if the file couldn't be read.
@@ -99,13 +101,14 @@ pub enum RecordedResponse<T = NoExtra, B = Bytes> {
     Other(T),
 }
 
-/// The `T` of a [`RecordedResponse`] for a program that records only the standard responses.
+/// The default type for [`RecordedResponse::Other`], used by programs that have no extra responses
+/// to record.
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
 pub enum NoExtra {}
 
 impl<T, B: AsRef<[u8]>> RecordedResponse<T, B> {
-    /// Returns the result of a file request, which is `Some(None)` if the request failed. Returns
-    /// `None` for any other kind of response.
+    /// Returns the value of a [`Self::File`] response, or `None` for any other variant. A failed
+    /// file request is therefore `Some(None)`.
     pub fn file(&self) -> Option<Option<&[u8]>> {
         if let Self::File(file) = self {
             Some(file.as_ref().map(B::as_ref))
@@ -123,7 +126,7 @@ pub struct Replay<'a, R> {
 }
 
 impl<'a, R> Replay<'a, R> {
-    /// Starts a run of a command with all of the responses so far.
+    /// Starts a run of a command that will replay `responses` from the beginning.
     pub fn new(responses: &'a [R]) -> Self {
         Self {
             responses: responses.iter(),

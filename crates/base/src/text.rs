@@ -135,14 +135,14 @@ impl Text {
     }
 }
 
-/// Returns `true` if `range` isn't directly next to an ASCII letter, digit, or hyphen.
+/// Returns `true` if the text in `range` has no ASCII letter, digit, or hyphen on either side.
 fn is_whole_word(text: &str, range: Range<usize>) -> bool {
     let is_word_char = |c: char| c.is_ascii_alphanumeric() || c == '-';
     !text[..range.start].ends_with(is_word_char) && !text[range.end..].starts_with(is_word_char)
 }
 
-/// Describes why a text file isn't plain UTF-8, if it has a byte-order mark or is in UTF-16.
-/// Windows editors often save files that way.
+/// Describes a text file's encoding problem (a byte-order mark or UTF-16), or returns `None` if it
+/// has neither. Both are common in files saved by Windows editors.
 #[deprecated(note = "use `diagnosis::diagnose` with `Expected::Text`")]
 pub fn encoding_flaw(bytes: &[u8]) -> Option<&'static str> {
     use crate::diagnosis::{Cause, Expected, diagnose};

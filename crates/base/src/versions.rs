@@ -2,8 +2,8 @@
 
 use crate::clock::Era;
 
-/// Everything that depends on when a lab takes place. Behavior that the AWS APIs gained at some
-/// point is instead tied to the first era that has it, as in `era >= Era::Y2026`.
+/// The software and hardware versions for one [`Era`]. Changes in AWS API behavior aren't listed
+/// here. Code checks for those by comparing eras directly, as in `era >= Era::Y2026`.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub struct Versions {
     /// The distribution on Linux machines.
@@ -74,16 +74,16 @@ pub enum ClientSdk {
 /// A release of the AWS CLI.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord)]
 pub enum AwsCli {
-    /// The release from May 2023.
+    /// Version 2.11, which was current in May 2023.
     V2_11,
-    /// The release that comes with Amazon Linux 2023.
+    /// Version 2.33, which comes with Amazon Linux 2023.
     V2_33,
-    /// The Windows installer's release in 2026.
+    /// Version 2.36, which Windows machines have in the 2026 era.
     V2_36,
 }
 
 impl AwsCli {
-    /// Returns the era of the service models that this release ships with.
+    /// Returns the era whose AWS API definitions (service models) are bundled with this release.
     pub const fn era(self) -> Era {
         match self {
             Self::V2_11 => Era::Y2023,

@@ -1,4 +1,4 @@
-//! Builds a clap command from a table.
+//! Builds a clap command from a tool's table of `CommandSpec`s.
 
 use clap::{Arg, ArgAction, ArgGroup, Command, builder::PossibleValuesParser};
 
@@ -21,7 +21,8 @@ pub(super) fn tool(root: &'static CommandSpec, name: BinName) -> Command {
         .propagate_version(true)
         .subcommand_required(false)
         .no_binary_name(true)
-        // `command` adds its own flags, because some published help pages leave out `--version`.
+        // Some published help pages leave out `--version`, so the `command` function defines the
+        // help and version flags itself instead of using clap's.
         .disable_help_flag(true)
         .disable_version_flag(true);
     match name {
@@ -50,7 +51,7 @@ fn command(spec: &'static CommandSpec) -> Command {
 }
 
 fn help_flag(spec: &CommandSpec) -> Arg {
-    // clap moves every description to its own line if any one option asks for that.
+    // Setting `next_line_help` on one option makes clap put every description on its own line.
     let flag = Arg::new("help")
         .short('h')
         .long("help")

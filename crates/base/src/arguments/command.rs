@@ -134,8 +134,8 @@ impl Opt {
         help: "",
     };
 
-    /// Returns `true` if the description has several paragraphs, which gives the whole help page
-    /// clap's long layout.
+    /// Returns `true` if the option's description has several paragraphs. One such option is enough
+    /// to switch the whole help page to clap's long layout.
     pub(super) fn has_long_help(&self) -> bool {
         self.help.contains("\n\n")
     }

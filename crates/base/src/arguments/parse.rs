@@ -7,7 +7,7 @@ use super::{
     command::{CommandSpec, Opt, Value},
 };
 
-/// Text that's printed instead of running a command.
+/// Help, version, or error text to print instead of running a command, along with the exit status.
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub struct EarlyExit {
     /// The complete text, including its final line break.

@@ -11,7 +11,8 @@ use crate::{bytes::Bytes, saved::embedded};
 pub enum Job {
     /// Runs the next step of RSA key generation. Each step is short so that the user can interrupt.
     Search(RsaKeySearch),
-    /// Generates an EC key from a seed. A 32-byte seed selects P-256, and a 48-byte seed P-384.
+    /// Generates an EC key from a seed. The curve is P-256 for a 32-byte seed or P-384 for a
+    /// 48-byte seed.
     NewEcKey(Bytes),
     /// Parses a key file, decrypting it if necessary.
     Read {
@@ -37,7 +38,7 @@ pub enum Job {
         /// The digest to sign. Its length identifies the hash function.
         digest: Bytes,
     },
-    /// Signs raw bytes without marking them as a digest, as `openssl pkeyutl` does when no digest
+    /// Signs raw bytes without a `DigestInfo` wrapper, as `openssl pkeyutl` does when no digest
     /// algorithm is specified. An HSM rejects such a signature.
     SignBytes {
         /// The contents of the private key file.

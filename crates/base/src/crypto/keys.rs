@@ -67,7 +67,7 @@ pub struct KeyMaterial {
 }
 
 impl KeyMaterial {
-    /// Returns a copy without the secret, which leaves the public key of a key pair.
+    /// Returns a copy with `secret` cleared. For a key pair, the result is the public key.
     #[must_use]
     pub fn to_public(&self) -> Self {
         Self {
@@ -77,7 +77,7 @@ impl KeyMaterial {
     }
 }
 
-/// A hash function. Stronger functions compare as greater.
+/// A hash function. The variants are ordered from weakest to strongest.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord, Serialize, Deserialize)]
 #[serde(rename_all = "kebab-case")]
 pub enum Hash {
@@ -107,7 +107,8 @@ pub enum Scheme {
     Ed25519,
     /// Prehashed Ed25519, which signs the message's SHA-512 digest.
     Ed25519ph,
-    /// ML-DSA. Prehashed data must be the message representative, `mu`.
+    /// ML-DSA. Prehashed data must be the value that FIPS 204 calls the message representative
+    /// (`mu`).
     MlDsa,
 }
 
@@ -201,7 +202,7 @@ pub enum ImportFormat {
 pub enum KeyFile {
     /// A standard `PUBLIC KEY` file.
     Public,
-    /// A PKCS #8 `PRIVATE KEY` file in which this key handle replaces the secret values.
+    /// A PKCS #8 `PRIVATE KEY` file that contains this key handle instead of the secret values.
     Reference(u32),
     /// A `CLOUDHSM KEY REFERENCE` file that contains this key handle and the public key.
     #[serde(rename = "own-reference")]

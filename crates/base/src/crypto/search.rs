@@ -23,7 +23,7 @@ pub struct RsaKeySearch {
 }
 
 impl RsaKeySearch {
-    /// The smallest and largest supported modulus sizes, in bits. OpenSSL can go beyond both, but
+    /// The smallest and largest supported modulus sizes, in bits. OpenSSL allows a wider range, but
     /// smaller keys aren't accepted anywhere and larger ones take minutes to generate.
     pub const BITS_RANGE: [u32; 2] = [1_024, 4_096];
 

@@ -9,7 +9,8 @@ use crate::bytes::Bytes;
 #[doc(hidden)]
 pub use crate::deprecated::crypto_x509::*;
 
-/// The maximum number of certificates in one file. Parsing each one requires a signature check.
+/// The maximum number of certificates in one file. The limit bounds parsing time, because each
+/// certificate requires a signature check.
 pub const CERTIFICATES_MAX: usize = 200;
 
 /// A certificate operation to run as a [`Job`].
@@ -59,7 +60,8 @@ impl Task {
 }
 
 impl TaskOutput {
-    /// Extracts the certificates that a job parsed or signed. Any other output gives an empty list.
+    /// Extracts the certificates that a job parsed or signed. Returns an empty list for any other
+    /// kind of output.
     pub fn certificates(output: &JobOutput) -> Vec<Certificate> {
         if let JobOutput::X509(Self::Read(certificates)) = output {
             certificates.clone()
@@ -68,8 +70,8 @@ impl TaskOutput {
         }
     }
 
-    /// Extracts the chain that a job verified. Any other output gives a chain that fails with
-    /// [`ChainError::NoLocalIssuer`].
+    /// Extracts the chain that a job verified. For any other kind of output, returns a chain with
+    /// the error [`ChainError::NoLocalIssuer`].
     pub fn chain(output: &JobOutput) -> Chain {
         match output {
             JobOutput::X509(Self::Checked(chain)) => chain.clone(),
@@ -139,8 +141,8 @@ impl Name {
     }
 }
 
-/// The key usage flags in bit order. Each pair is the name in an OpenSSL configuration file and the
-/// name that OpenSSL prints.
+/// The key usage flags in bit order, as `(name in an OpenSSL configuration file, name that OpenSSL
+/// prints)` pairs.
 pub const KEY_USAGES: [(&str, &str); 9] = [
     ("digitalSignature", "Digital Signature"),
     ("nonRepudiation", "Non Repudiation"),
@@ -216,7 +218,7 @@ pub struct Certificate {
     pub extensions: Vec<(bool, Extension)>,
     /// OpenSSL's name for the signature algorithm, such as `sha256WithRSAEncryption`.
     pub algorithm: String,
-    /// The signature of the issuer, or of the subject in a CSR.
+    /// The issuer's signature. A CSR is signed by its subject instead.
     pub signature: Bytes,
     /// The digest that was signed. It's empty if the signature algorithm isn't simulated.
     pub digest: Bytes,
@@ -226,7 +228,7 @@ pub struct Certificate {
 
 impl Certificate {
     /// Returns `true` if this certificate can sign other certificates. A self-signed version 1
-    /// certificate can, even though it has no extensions.
+    /// certificate counts as a CA, even though it has no extensions.
     pub fn is_ca(&self) -> bool {
         let mut is_ca = self.version == 1 && self.is_self_signed;
         for (_, extension) in &self.extensions {

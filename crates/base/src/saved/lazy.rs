@@ -14,7 +14,7 @@ pub struct Lazy<T>(Rc<Shared<T>>);
 struct Shared<T> {
     value: OnceCell<T>,
     digest: OnceCell<String>,
-    /// Always present if `value` started out empty.
+    /// Produces `value` on first use. It's `None` only if `value` was set from the start.
     parse: Option<Box<dyn Fn() -> T>>,
 }
 
@@ -28,7 +28,8 @@ impl<T> Lazy<T> {
         }))
     }
 
-    /// Creates a value that is stored under `digest` and produced by `parse` on first use.
+    /// Creates a value that calls `parse` on first use. `digest` is the content digest that the
+    /// value is stored under.
     ///
     /// `parse` must work from bytes that are already in memory, because the simulation does no I/O.
     pub fn unparsed(digest: &str, parse: impl Fn() -> T + 'static) -> Self {
@@ -74,8 +75,8 @@ impl<T> Lazy<T> {
 }
 
 impl<T: Clone> Lazy<T> {
-    /// Returns the value for modification. Clones keep the old value, and this one loses its
-    /// digest.
+    /// Returns a mutable reference to the value and clears its content digest. Existing clones keep
+    /// the old value.
     pub fn make_mut(&mut self) -> &mut T {
         if Rc::strong_count(&self.0) > 1 || self.parsed().is_none() {
             *self = Self::new(self.get().clone());
