@@ -62,7 +62,7 @@ impl Failure {
         }
     }
 
-    /// Returns the message without the pointer to `--help`, for use inside another message.
+    /// Returns the message without the suggestion to run `--help`, for use inside another message.
     pub fn message(&self) -> String {
         if let Self::Usage(message) = self {
             message.clone()

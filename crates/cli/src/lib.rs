@@ -182,7 +182,8 @@ impl Invocation {
             return Self::Tool(entry.tool);
         }
 
-        // Unlike a link, the executable itself can have any name.
+        // A link with an unknown name is an unsupported tool, but the user may have renamed the
+        // executable itself.
         let is_executable = executable.is_some_and(|path| path.file_name() == file_name);
         if is_executable || stem.is_empty() || stem.starts_with("hsm-dojo") {
             Self::Dojo

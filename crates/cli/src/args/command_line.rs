@@ -51,7 +51,7 @@ fn definition(to_arg: fn(&Flag) -> Arg) -> clap::Command {
             .about(subcommand.summary())
             .arg(operands())
     });
-    // The tool gets everything from the first argument that isn't an `hsm-dojo` option.
+    // The first argument that isn't an `hsm-dojo` option goes to the tool, as do all later ones.
     let tools = TOOLS.map(|entry| {
         command(entry.subcommand, &Flag::applies_to_tools)
             .about(tool_summary(entry.tool))
@@ -68,8 +68,8 @@ fn definition(to_arg: fn(&Flag) -> Arg) -> clap::Command {
         .subcommand(help)
 }
 
-/// Converts an option to a clap argument that accepts any value. Values are validated later by
-/// [`lookup`], because there are too many drill IDs to list.
+/// Converts an option to a clap argument that accepts any value. There are too many drill IDs to
+/// give clap a list of allowed values, so [`lookup`] validates values later.
 fn clap_arg(flag: &Flag) -> Arg {
     let arg = Arg::new(flag.name)
         .long(flag.name)
@@ -156,7 +156,8 @@ pub(crate) fn parse(args: impl Iterator<Item = OsString>) -> Result<Action, Fail
     }
 }
 
-/// Removes a `--` that comes before the subcommand, since clap doesn't look for one after it.
+/// Removes a `--` that comes before the subcommand, since clap doesn't recognize a subcommand after
+/// `--`.
 fn remove_separator_before_subcommand(args: &mut Vec<OsString>) {
     let Some(index) = args.iter().position(|arg| arg == "--") else {
         return;
@@ -233,7 +234,8 @@ fn command_names() -> Vec<&'static str> {
         .collect()
 }
 
-/// Finds the page for `hsm-dojo help [NAME]`. A tool can be specified by either of its names.
+/// Finds the topic for `hsm-dojo help [NAME]`. A tool can be specified by its subcommand (`cmu`) or
+/// its real name (`cloudhsm_mgmt_util`).
 fn parse_topic(operands: &[OsString]) -> Result<Topic, Failure> {
     let name = operands
         .first()
@@ -262,7 +264,8 @@ fn parse_topic(operands: &[OsString]) -> Result<Topic, Failure> {
     Err(lookup::unknown_error("help topic", &name, valid))
 }
 
-/// Returns the page for `-h` or `--help`, which depends on the subcommand that comes before it.
+/// Returns the help topic for `-h` or `--help`: the preceding subcommand, or the overview if there
+/// isn't one.
 fn help_flag_topic(args: &[OsString]) -> Topic {
     let index = args
         .iter()
@@ -304,7 +307,8 @@ fn check_shell_options(options: &ShellOptions, json: bool) -> Result<(), Failure
     Err(Failure::Usage(message.to_owned()))
 }
 
-/// Parses the simulation options. `defaults` has the ones that came before the subcommand.
+/// Parses options such as `--state` and `--preset`. Any that aren't in `matches` are taken from
+/// `defaults`, which holds the options that came before the subcommand.
 fn parse_world_options(
     matches: &ArgMatches,
     defaults: WorldOptions,

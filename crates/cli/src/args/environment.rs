@@ -42,7 +42,7 @@ pub(crate) fn seed() -> Result<Option<u64>, Failure> {
         .map_err(|reason| Failure::Usage(format!("HSM_DOJO_SEED: {reason}")))
 }
 
-/// Returns whether `HSM_DOJO_STRICT` turns on strict mode. Any value other than `0` does.
+/// Reads the strict mode setting from `HSM_DOJO_STRICT`. Any value other than `0` turns it on.
 pub(crate) fn strict() -> Option<bool> {
     variable("HSM_DOJO_STRICT").map(|value| value != "0")
 }
@@ -56,7 +56,8 @@ pub(crate) fn tool_variables(salt: &Salt) -> Environment {
     variables
 }
 
-/// Encodes the AWS CLI's environment variables and the home directory into its arguments.
+/// Prepares the arguments for the simulated AWS CLI, which can't read the real environment. This
+/// expands `~` in `file://` paths and encodes variables such as `AWS_REGION` as extra arguments.
 ///
 /// Access keys and the files in `~/.aws` are never read, because they could be real credentials.
 pub(crate) fn aws_arguments(arguments: Vec<String>) -> Vec<String> {

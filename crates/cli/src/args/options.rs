@@ -3,7 +3,8 @@
 //! [`FLAGS`] drives the parser, the help, the man page, and the shell completions.
 //!
 //! The options in [`WorldOptions`] can come before or after the subcommand. For a tool such as
-//! `cmu`, everything from the first other argument on is passed to the tool.
+//! `cmu`, the first argument that isn't one of those options is passed to the tool, along with
+//! everything after it.
 
 use std::{ffi::OsString, path::PathBuf};
 
@@ -25,7 +26,7 @@ pub(crate) enum Action {
     List {
         json: bool,
     },
-    /// Print the completion script for a shell, or the man page if there's no shell.
+    /// Print the completion script for this shell, or the man page if the value is `None`.
     Generate(Option<Shell>),
     /// Run a simulated tool with these arguments.
     Tool(Tool, WorldOptions, Vec<OsString>),
@@ -50,7 +51,7 @@ pub(crate) enum Topic {
     All,
 }
 
-/// The help topics that aren't commands, by the name that follows `hsm-dojo help`.
+/// The help topics other than commands, keyed by the `NAME` in `hsm-dojo help NAME`.
 pub(crate) const TOPICS: [(&str, Topic); 6] = [
     ("shell", Topic::Shell),
     ("options", Topic::Options),
@@ -60,7 +61,7 @@ pub(crate) const TOPICS: [(&str, Topic); 6] = [
     ("all", Topic::All),
 ];
 
-/// A simulated tool and the two names that run it.
+/// A simulated tool, along with its `hsm-dojo` subcommand and the real program's name.
 #[derive(Clone, Copy)]
 pub(crate) struct ToolEntry {
     pub tool: Tool,
@@ -112,7 +113,8 @@ pub(crate) fn link_names(with_aws: bool) -> Vec<&'static str> {
         .collect()
 }
 
-/// The values of `--generate`, each with the shell that it prints completions for.
+/// Maps each value of `--generate` to the shell to print completions for, or `None` for the man
+/// page.
 pub(crate) const GENERATE_FORMATS: [(&str, Option<Shell>); 5] = [
     ("man", None),
     ("bash", Some(Shell::Bash)),
@@ -140,13 +142,14 @@ pub(crate) enum Value {
     Text(&'static str),
     /// A value from a list. The fields are its placeholder and a function that returns the list.
     Choice(&'static str, fn() -> Vec<&'static str>),
-    /// A value from a list that defaults to the first entry. It must be written as `--name=value`.
+    /// Like `Choice`, but the value can be omitted to select the first entry in the list. A value
+    /// must be written as `--name=value`.
     OptionalChoice(&'static str, fn() -> Vec<&'static str>),
 }
 
 /// The subcommands that accept an option.
 enum Scope {
-    /// Everything that works on a world, including the shell and the tools.
+    /// Every command that operates on a world, including the shell and the simulated tools.
     Simulation,
     /// Only these subcommands, where `None` means `hsm-dojo` without a subcommand.
     Only(&'static [Option<Subcommand>]),

@@ -36,7 +36,7 @@ pub(crate) fn run(command_args: CommandArgs) -> Result<i32, Failure> {
     Screen::new().print(cluster.trust_anchor()).map(|()| 0)
 }
 
-/// Removes private keys from PEM text, so that a key that's stored with a certificate doesn't end
+/// Removes private keys from PEM text, so that a key in the same file as a certificate doesn't end
 /// up in the state file.
 ///
 /// If the file has nothing but keys, this returns an empty key block, so that a notice can still

@@ -157,7 +157,8 @@ pub(crate) fn run(command_args: CommandArgs) -> Result<i32, Failure> {
     Ok(if report.is_empty() { 0 } else { EXIT_FAILED })
 }
 
-/// Lists the calls that weren't simulated. Returns an empty string if there were none.
+/// Lists the recorded calls to features that aren't simulated. Returns an empty string if there
+/// were none.
 fn describe_unsupported(calls: &UnsupportedCalls) -> String {
     let mut text = match calls.total() {
         0 => return String::new(),
@@ -184,8 +185,9 @@ fn describe_unsupported(calls: &UnsupportedCalls) -> String {
 impl Condition {
     /// Parses a condition.
     ///
-    /// Passwords and labels can contain quotes, so quotes are taken literally at first. They're
-    /// removed only if that fails to parse, or if no key has a label that includes them.
+    /// Passwords and labels can contain quotes, so this first treats quotes as ordinary characters.
+    /// It treats them as delimiters instead if that fails to parse, or if the result is a `key`
+    /// condition that doesn't name an existing label.
     fn parse(text: &str, world: &World) -> Result<Self, String> {
         let unquoted = words::unquoted(text).and_then(|words| Self::from_words(&words, world));
         let Ok(literal) = Self::from_words(&words::literal(text), world) else {
@@ -231,7 +233,8 @@ impl Condition {
                 ("type", user_type) if !USER_TYPES.contains(&user_type) => {
                     return Err(lookup::unknown_message("type", user_type, &USER_TYPES));
                 }
-                // Otherwise, `not user bob` would pass while one HSM still has that user.
+                // A negated condition must be false on every HSM. Otherwise, `not user bob` would
+                // pass while one HSM still has that user.
                 ("on", "all" | "everywhere") if is_negated => *value = "somewhere".into(),
                 ("on", "all" | "everywhere") => *value = "everywhere".into(),
                 ("on", "any" | "somewhere") => *value = "somewhere".into(),
@@ -285,8 +288,8 @@ impl Condition {
         self.facts.iter().any(is_true) != self.is_negated
     }
 
-    /// Returns the user that the condition is about, if no HSM has that user. That's probably a
-    /// typo, so the condition fails even when it's negated.
+    /// Returns the username in the condition if it doesn't exist on any HSM. Such a name is
+    /// probably a typo, so the condition fails even when it's negated.
     fn unknown_user(&self, world: &World) -> Option<&str> {
         let (Fact::PasswordIs { name, .. }
         | Fact::LockedOut { name, .. }
@@ -307,8 +310,8 @@ impl Condition {
         (!users.any(|user| user.name().eq_ignore_ascii_case(name))).then_some(name)
     }
 
-    /// Returns a suffix that lists the HSMs on which the condition fails. It's empty if that's all
-    /// of them, or if the condition is about one specific HSM.
+    /// Returns a suffix for the failure message that lists the HSMs where the condition isn't met.
+    /// The suffix is empty if the condition fails on every HSM or targets one specific HSM.
     fn describe_failing_hsms(&self, world: &World) -> String {
         let nodes = world.cluster.nodes();
         let failing: Vec<_> = nodes
@@ -327,7 +330,7 @@ impl Condition {
     }
 }
 
-/// Returns a condition's syntax from [`FORMS`] and the kind of fact that it's parsed into.
+/// Looks up a condition by name and returns its syntax (from [`FORMS`]) and its kind of fact.
 fn find_form(name: &str) -> Result<(&'static str, &'static FactKind), String> {
     // Lessons call the `state` condition `cluster-state`. Both names are accepted here.
     let (condition_name, fact_name) = match name {
@@ -386,8 +389,8 @@ fn parse_fields(kind: &FactKind, form: &str, arguments: &[&str]) -> Result<Field
     Ok(fields)
 }
 
-/// Returns the `NAME=VALUE` pairs in `text`. They're taken from the matching entry in `words`,
-/// which distinguishes quoted commas from separators.
+/// Splits `text` into the `NAME=VALUE` pairs of a `key` condition and validates them. The pairs
+/// come from the matching entry in `words`, because `text` doesn't show which commas were quoted.
 fn parse_key_conditions(text: &str, words: &[Word]) -> Result<Vec<String>, String> {
     let conditions = words
         .iter()
@@ -400,7 +403,8 @@ fn parse_key_conditions(text: &str, words: &[Word]) -> Result<Vec<String>, Strin
     Ok(conditions)
 }
 
-/// Fails unless each of the space-separated `names` is a valid username and a word of its own.
+/// Checks that each of the space-separated `names` is a valid username and was typed as a separate
+/// word. For example, a quoted `"alice bob"` is rejected.
 fn check_user_names(names: &str, words: &[Word], form: &str) -> Result<(), String> {
     for name in names.split(' ') {
         // An unquoted `on` among the names is more likely a misplaced `on WHERE` than a user.

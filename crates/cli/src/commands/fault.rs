@@ -20,7 +20,7 @@ use crate::{
     world::{handle::WorldHandle, lookup, settings::Settings, target::Target},
 };
 
-/// The changes that can follow an HSM's IP address, with their descriptions for the help.
+/// The syntax and help text for each `CHANGE` in `hsm-dojo fault ADDRESS CHANGE`.
 pub(crate) const CHANGES: &[(&str, &str)] = &[
     ("healthy", "Clear all of the HSM's faults"),
     ("slow", "Delay the HSM's responses"),
@@ -108,7 +108,7 @@ fn apply(world: &mut World, input: Input) -> Result<String, Failure> {
 struct Row<'a> {
     address: &'a str,
     hsm: &'a str,
-    /// The HSM's faults, in the same syntax that sets them.
+    /// The HSM's faults, written as arguments to `hsm-dojo fault`, such as `slow`.
     conditions: Vec<String>,
     #[serde(skip_serializing_if = "Option::is_none")]
     elsewhere: Option<OtherLogin<'a>>,
@@ -122,7 +122,8 @@ struct OtherLogin<'a> {
     name: &'a str,
 }
 
-/// Formats an HSM's faults in the same syntax that sets them. An HSM without faults is `healthy`.
+/// Formats an HSM's faults as arguments to `hsm-dojo fault`, such as `slow`. An HSM without faults
+/// is reported as `healthy`.
 fn conditions(node: &Node) -> Vec<String> {
     match node.faults().list() {
         [] => vec![Fault::Healthy.to_spec()],
@@ -149,7 +150,8 @@ fn list_json(world: &World) -> String {
     output
 }
 
-/// Returns a line for each HSM that shows its faults and any user who's logged in elsewhere.
+/// Returns one line per HSM, showing its faults and any user logged in from another simulated
+/// session.
 pub(crate) fn list(world: &World) -> Vec<String> {
     let nodes = world.cluster.nodes();
     let Some(width) = nodes.iter().map(|node| node.eni_ip.len()).max() else {

@@ -1,5 +1,5 @@
-//! `hsm-dojo init`, which creates a state file, and `hsm-dojo install`, which creates links and a
-//! configuration directory for the tools that use it.
+//! `hsm-dojo init` and `hsm-dojo install`. The first creates a state file. The second creates links
+//! and a configuration directory so that the simulated tools use that file.
 
 use std::path::PathBuf;
 
@@ -181,8 +181,8 @@ fn set_up_client_directory(
     let directory = if let Some(existing) = existing
         && let Some(State::World(shared)) = state
     {
-        // The current world still has copies of any files that the user removed, so take their
-        // replacements from the world as it was first created.
+        // Restore any files that the user deleted to their original contents. The current world
+        // only has copies of the deleted files, so use the world as it was first created.
         let initial_world = shared.origin.as_ref().map_or(world, Origin::world);
         existing.replace_missing(&initial_world)?
     } else {
@@ -195,7 +195,8 @@ fn set_up_client_directory(
         ClientDirectory::populate(installation, &files)?
     };
 
-    // If the state file can't be locked now, the first tool that uses it adds the link instead.
+    // Record this installation in the state file so that the shell can find the directory. If the
+    // file can't be locked now, the first tool that uses it does this instead.
     if matches!(state, Some(State::World(_)))
         && let Ok(lock) = file.lock()
         && let Some(mut state) = lock.read()?

@@ -29,7 +29,8 @@ struct Row<'a> {
     locked: bool,
     quorum_key: bool,
     two_factor: bool,
-    /// How many sessions the user is logged in to, not counting the one in `elsewhere`.
+    /// The number of sessions in which the user is logged in, not counting a session that
+    /// `hsm-dojo fault` simulates.
     sessions: usize,
     /// Whether `hsm-dojo fault` has logged the user in from another simulated session.
     elsewhere: bool,

@@ -20,11 +20,11 @@ pub(crate) struct Coach {
     completed_steps: BTreeSet<String>,
     /// The ID of the most recently announced step.
     announced_step: Option<String>,
-    /// The hints that have been shown for the announced step.
+    /// Tracks which hints have been shown for the most recently announced step.
     hints: HintLadder,
     /// Whether the lesson was complete at the last update.
     is_complete: bool,
-    /// The most recent report of what the current step is still missing.
+    /// The lines most recently printed to list the current step's unmet requirements.
     last_missing: Vec<String>,
 }
 
@@ -46,7 +46,7 @@ impl Coach {
     }
 
     /// Returns the updates to print between a command's output and the next prompt: newly completed
-    /// steps, then the next step if it changed, and finally what the current step is still missing.
+    /// steps, then the next step if it changed, and finally the current step's unmet requirements.
     pub fn after_input(&mut self, lab: &Lab, terminal: TerminalId, width: usize) -> Vec<String> {
         let Some(lesson) = lab.lesson() else {
             return Vec::new();
@@ -73,7 +73,7 @@ impl Coach {
             lines.extend(self.announce_step(lab, terminal, width));
         }
 
-        // If a command is still prompting for input, it's too early to say what's missing.
+        // Don't report unmet requirements while a command is still prompting for input.
         if lab
             .prompt(terminal)
             .is_some_and(|prompt| prompt.kind == PromptKind::Command)
@@ -127,7 +127,7 @@ impl Coach {
         }
     }
 
-    /// Returns the current step's instructions, and starts over with its first hint.
+    /// Returns the current step's instructions and resets the hints to the first one.
     fn announce_step(&mut self, lab: &Lab, terminal: TerminalId, width: usize) -> Vec<String> {
         self.announced_step = lab.current_step().map(|step| step.id.clone());
         self.hints = HintLadder::default();
@@ -141,8 +141,8 @@ const COMMANDS_OVERVIEW: &str = "Simulator commands start with a colon and work 
     current step again, and :done to check your work. Use :terminal to switch between two \
     terminals and :sheet to see this introduction again. Run :help for the full list.";
 
-/// Announces a completed step. If the learner finished it before seeing its instructions, they're
-/// included too.
+/// Announces a completed step. If the learner finished the step early, this also includes the
+/// instructions that they never saw.
 fn step_completed(lab: &Lab, step: &Step, terminal: TerminalId, width: usize) -> Vec<String> {
     let mut lines = vec![format!("Done: {}", step.title)];
     if lab
@@ -181,8 +181,8 @@ pub(crate) fn step(lab: &Lab, terminal: TerminalId, width: usize) -> Vec<String>
     lines
 }
 
-/// Lists what the current step is still missing. Returns nothing until the learner has attempted
-/// the step, unless the learner `requested` the list with `:done`.
+/// Lists the current step's unmet requirements. The list is empty until the learner attempts the
+/// step, unless `requested` is `true` because they typed `:done`.
 pub(crate) fn missing(
     lab: &Lab,
     terminal: TerminalId,
@@ -283,7 +283,8 @@ pub(crate) fn steps(lab: &Lab) -> Vec<String> {
         .collect()
 }
 
-/// Formats a coach note. At a dead end, this adds a reminder about `:undo` and `:reset`.
+/// Formats a coach note. If no command can fix the learner's mistake, this adds a reminder about
+/// `:undo` and `:reset`.
 pub(crate) fn note(lab: &Lab, terminal: TerminalId, id: &str, width: usize) -> Vec<String> {
     let Some(note) = lab.lesson().and_then(|lesson| lesson.note(id)) else {
         return Vec::new();

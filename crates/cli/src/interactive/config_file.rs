@@ -1,5 +1,5 @@
-//! Finds a standalone tool's configuration file, and explains problems with it that keep the tool
-//! from starting.
+//! Finds a standalone tool's configuration file and explains any configuration problem that keeps
+//! the tool from starting.
 
 use std::path::PathBuf;
 
@@ -25,8 +25,8 @@ pub(crate) struct ConfigFile {
     pub tool: Tool,
     /// The path as the tool requests it.
     pub path: String,
-    /// Where the real file is, which may be in the configuration directory. If there's no real
-    /// file, this is the same as `path`.
+    /// The file's location on this computer, which may be in the configuration directory. If the
+    /// file only exists in the lab or is missing, this is the same as `path`.
     pub real_path: PathBuf,
     pub file: LocalFile,
 }
@@ -113,8 +113,8 @@ impl ConfigFile {
         })
     }
 
-    /// Explains why the tool failed to start, or returns `None` if there's nothing to add about its
-    /// configuration.
+    /// Explains the configuration problem that kept the tool from starting. Returns `None` if the
+    /// configuration looks correct or the problem has already been explained.
     pub fn explain(&self, world: &World) -> Option<String> {
         let real_path = self.real_path.display();
         if let LocalFile::Unreadable(error) = &self.file {
@@ -124,7 +124,7 @@ impl ConfigFile {
             return Some(self.explain_missing(world));
         };
         if diagnose(&bytes, Expected::Text).is_some() {
-            // The lab has already printed a notice about this.
+            // The lab has already printed a notice about the file's encoding.
             return None;
         }
 
@@ -168,8 +168,7 @@ impl ConfigFile {
             ));
         }
 
-        // CloudHSM CLI only needs one valid address, because it discovers the other HSMs from
-        // there.
+        // CloudHSM CLI only needs the address of one HSM, which it uses to discover the others.
         if lists_an_hsm && self.tool != Tool::Cmu {
             return None;
         }

@@ -42,8 +42,8 @@ pub(crate) fn run(tool: Tool, settings: Settings, args: &[String]) -> Result<i32
     } else {
         flavour.cli_config()
     };
-    // Without a configuration directory, the other tools would read a real file at this path
-    // instead of the one that's about to be written.
+    // Without a configuration directory, this tool only updates the file in the lab. A real file at
+    // the same path would take precedence when the other tools read their configuration.
     let shadowing_file = if handle.directory().is_none() {
         locate(config_path, None)
     } else {

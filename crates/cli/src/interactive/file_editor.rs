@@ -31,8 +31,8 @@ fn try_edit(editing: &EditRequest) -> io::Result<Option<String>> {
         .filter(|name| !name.is_empty())
         .unwrap_or("text");
     let file = directory.path().join(name);
-    // If there's no text yet, let the editor create the file, so that its existence shows whether
-    // the user saved.
+    // For an empty file, leave it to the editor to create the temporary file. If that file exists
+    // afterward, the user saved it.
     if !editing.text.is_empty() {
         fs::write(&file, &editing.text)?;
     }

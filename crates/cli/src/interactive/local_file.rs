@@ -24,11 +24,11 @@ use crate::{
     },
 };
 
-/// The largest file that's read into memory. A larger one is rejected. Files that are only hashed
-/// have no limit.
+/// The maximum size of a file that's read into memory, in bytes. Larger files are rejected. The
+/// limit doesn't apply to hashing, which streams the file.
 const FILE_BYTES_MAX: u64 = 1 << 20;
 
-/// How much of a file is in memory at a time while it's hashed.
+/// The size of the read buffer for hashing a file, in bytes.
 const BUFFER_BYTES: usize = 64 << 10;
 
 /// The result of reading a real file.
@@ -115,8 +115,8 @@ pub(crate) fn digest(
     let mut buffer = vec![0; BUFFER_BYTES];
     loop {
         let read = stream.read(&mut buffer);
-        // Check after the read. Ctrl-C also kills the program that's writing to a pipe, which would
-        // look like the end of the file.
+        // Check for cancellation after the read, not before. Ctrl-C also kills the process at the
+        // other end of a pipe, which would otherwise look like a normal end of file.
         if is_canceled() {
             return Ok(None);
         }
@@ -144,8 +144,8 @@ pub(crate) fn locate(path: &str, directory: Option<&ClientDirectory>) -> Option<
         }
     }
 
-    // If `install` created the file at the real path, it belongs to another world. Otherwise, it
-    // would have been found in this world's configuration directory.
+    // Ignore a file that `install` created in the real `/opt/cloudhsm/etc`. If it belonged to this
+    // world, the lookup above would have found it, so it must belong to another world.
     let is_usable = may_exist(Path::new(path))
         && !etc_name.is_some_and(client_directory::is_installed_at_real_path);
     is_usable.then(|| PathBuf::from(path))

@@ -109,7 +109,8 @@ pub(crate) fn run(options: ShellOptions) -> Result<i32, Failure> {
             let lesson = load_lesson(lab.start());
             lab.open(lesson)
         }
-        // Only a lesson saves its whole lab. Any other state file holds a world that can be shared.
+        // Create a private lab for a lesson, or if there's no state file. Otherwise, the state file
+        // holds only a world, which other processes can share.
         None if lesson.is_some() || file.is_none() => new_lab(&settings, lesson)?,
         _ => {
             drop(lock);
@@ -200,7 +201,7 @@ struct Shell<'a> {
     clock: LabClock,
     /// A signal that arrived during a simulated delay and hasn't been handled yet.
     pending_signal: Option<KeyboardInput>,
-    /// Text from the external editor that the lab failed to save, kept so that the user can retry.
+    /// Edited text that the lab couldn't write to its file. It's kept so that the user can retry.
     unsaved_text: Option<String>,
     storage: Storage<'a>,
 }
@@ -465,7 +466,8 @@ impl<'a> Shell<'a> {
         }
     }
 
-    /// Applies an undo, redo, or reset, without announcing steps that the new state has completed.
+    /// Applies an undo, redo, or reset. Steps that are already complete in the restored state
+    /// aren't announced again.
     fn restore_state(&mut self, input: Input) -> Result<Vec<Effect>, Failure> {
         let effects = self.apply(input)?;
         self.coach.catch_up(&self.lab.borrow());
@@ -553,7 +555,8 @@ impl<'a> Shell<'a> {
         self.leave_closed_terminal(effects)
     }
 
-    /// Starts over. A shared world is rebuilt from the initial settings in its state file.
+    /// Resets the lab to its starting state. A shared world is rebuilt from the initial settings in
+    /// its state file.
     fn reset(&mut self) -> Result<Vec<Effect>, Failure> {
         let Storage::World(handle) = &self.storage else {
             return self.restore_state(Input::Reset);
@@ -578,7 +581,8 @@ impl<'a> Shell<'a> {
         })
     }
 
-    /// Calls `change` on the lab, skips any delays that the pace allows, and saves the result.
+    /// Calls `change` on the lab and saves the result. Simulated delays are skipped if the pace is
+    /// `Pace::Skip`.
     fn update_lab(
         &mut self,
         change: impl FnOnce(&mut Lab) -> Vec<Effect>,
@@ -605,7 +609,7 @@ impl<'a> Shell<'a> {
             }
         };
 
-        // Wait out the time that the HSMs took before showing their responses.
+        // Simulate the HSMs' response time by sleeping before the output is shown.
         self.pending_signal = self.keyboard.sleep(pace.real_duration(elapsed));
         self.clock.set(lab.world().clock);
         Ok(effects)

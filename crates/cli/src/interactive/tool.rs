@@ -28,8 +28,8 @@ use crate::{
     },
 };
 
-/// The error for piped input that isn't UTF-8. Decoding replaces invalid bytes, which would
-/// silently change a label or a path.
+/// The error for piped input that isn't UTF-8. Such input is rejected because replacing the invalid
+/// bytes could silently change a label or a path.
 const NOT_UTF_8: &str =
     "A line on standard input isn't valid UTF-8, so it wasn't run. Convert the input to UTF-8.";
 
@@ -47,8 +47,8 @@ pub(crate) fn run(tool: Tool, settings: Settings, args: &[String]) -> Result<i32
         let _ = process.apply(process.clock.now(), Input::Interrupt);
     }
     match outcome {
-        // An interactive tool exits with 0 even if a command failed, which would hide the lost
-        // input from a script.
+        // An interactive tool exits with 0 even if a command failed. Exit with 1 instead, so that a
+        // script can tell that an oversized file wasn't read.
         Ok(0) if process.has_oversized_file && !keyboard.is_terminal() => Ok(1),
         outcome => outcome,
     }
@@ -96,7 +96,7 @@ fn run_until_exit(
         let interrupted = matches!(input, Input::Interrupt);
         effects = process.apply(now, input)?;
 
-        // Wait out the time that the HSMs took before showing their responses.
+        // Simulate the HSMs' response time by sleeping before the output is shown.
         signal = keyboard.sleep(process.real_time_elapsed());
         process.clock.set(process.lab.world().clock);
 
@@ -183,7 +183,7 @@ impl Process {
             if has_failed {
                 explanation = config.explain(world);
             }
-            // CMU starts even without a valid CA certificate, so check that either way.
+            // CMU starts even without a valid CA certificate, so always check its certificate.
             if explanation.is_none() && (has_failed || tool == Tool::Cmu) {
                 explanation = config.explain_trust_anchor(world, directory.as_ref());
             }
@@ -294,8 +294,9 @@ impl Process {
     }
 }
 
-/// Runs the tool for as long as it only reads files from the simulated instance, which doesn't
-/// require unlocking the world. `config` is the configuration file, if it has already been read.
+/// Runs the tool until it prompts, waits, exits, or needs a real file. Reads from the simulated
+/// instance are handled here, because the world can stay locked for those. `config` is the
+/// configuration file, if it has already been read.
 fn run_in_lab(
     lab: &mut Lab,
     effects: Vec<Effect>,

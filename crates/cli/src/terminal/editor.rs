@@ -246,8 +246,8 @@ impl LineEditor {
 
     /// Runs a reverse history search (Ctrl-R) and puts the match on the line.
     ///
-    /// Returns the key that ended the search, which the caller still has to handle. The inner error
-    /// is a signal or the end of input.
+    /// Returns the key that ended the search, which the caller still has to handle. Returns
+    /// `Ok(Err(_))` if a signal or the end of input interrupted the search.
     fn search(
         &self,
         keyboard: &mut Keyboard,
@@ -392,7 +392,7 @@ impl LineView<'_> {
         }
         rows.push(row);
 
-        // Finish a copy of the line, so that the original keeps its cursor position.
+        // `finish` moves the cursor to the end of the line, so call it on a temporary copy.
         let line = mem::take(&mut self.line);
         self.line = Line::new(line.text().to_owned());
         self.finish(&format!("\n{}\n", rows.join("\n")))?;

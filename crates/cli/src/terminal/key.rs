@@ -4,7 +4,7 @@ use super::keyboard::{Keyboard, KeyboardInput};
 
 /// A stream of terminal input. Tests implement this to decode keys without a terminal.
 pub(crate) trait ByteSource {
-    /// Waits for the next byte. The error is the signal or end of input that came first.
+    /// Waits for the next byte. Returns `Err` if a signal arrives or the input ends first.
     fn next(&mut self) -> Result<u8, KeyboardInput>;
     /// Unreads a byte that turned out to belong to the next key.
     fn put_back(&mut self, byte: u8);
@@ -66,7 +66,7 @@ pub(crate) enum Key {
     Unknown,
 }
 
-/// Waits for a complete key press. The error is the signal or end of input that came first.
+/// Waits for a complete key press. Returns `Err` if a signal arrives or the input ends first.
 pub(crate) fn read(bytes: &mut impl ByteSource) -> Result<Key, KeyboardInput> {
     Ok(match bytes.next()? {
         b'\n' | b'\r' => Key::Enter,
@@ -181,8 +181,8 @@ fn read_paste(bytes: &mut impl ByteSource) -> Result<Key, KeyboardInput> {
     ))
 }
 
-/// Reads the rest of a UTF-8 character. An invalid sequence becomes U+FFFD, and the byte that cut
-/// it short is left for the next key.
+/// Reads the rest of a UTF-8 character. An invalid sequence becomes U+FFFD, and the unexpected byte
+/// is put back to be read as the next key.
 fn read_character(first: u8, bytes: &mut impl ByteSource) -> Result<char, KeyboardInput> {
     let length = match first {
         0xc2..=0xdf => 2,

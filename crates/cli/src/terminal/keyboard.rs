@@ -44,8 +44,8 @@ use signal_hook::{
 use super::{screen, screen::Screen};
 use crate::failure::Failure;
 
-/// The most bytes of a line that are buffered. A line that reaches this is far over [`LINE_MAX`],
-/// so it's rejected.
+/// The maximum number of bytes buffered for one line. Any line this long also exceeds
+/// [`LINE_MAX`], so a truncated line is always rejected.
 const LINE_BYTES_MAX: usize = 4 << 20;
 
 /// The longest line that Linux's terminal driver delivers, in bytes. It silently drops the rest.
@@ -89,7 +89,8 @@ struct Shared {
     settings: Mutex<Option<TerminalSettings>>,
 }
 
-/// Tells long-running work whether a signal is waiting for [`Keyboard::take_signal`].
+/// Lets a long-running task check for a pending signal without consuming it. The signal stays
+/// queued for [`Keyboard::take_signal`].
 #[derive(Debug, Default)]
 pub(crate) struct SignalFlag(Arc<Shared>);
 
@@ -174,7 +175,7 @@ impl Drop for RestoreGuard {
     }
 }
 
-/// Standard input, which can be a terminal or a pipe, together with the process's signals.
+/// Reads standard input (a terminal or a pipe) and receives the process's signals.
 #[derive(Debug)]
 pub(crate) struct Keyboard {
     shared: Arc<Shared>,
@@ -287,7 +288,8 @@ impl Keyboard {
         RestoreGuard(Arc::clone(&self.shared))
     }
 
-    /// Modifies a change that's already in effect. Does nothing if there isn't one.
+    /// Updates the temporary terminal settings that are in effect. Does nothing if the terminal has
+    /// its original settings.
     fn adjust_settings(&self, change: impl FnOnce(&mut TerminalSettings)) {
         if let Some(settings) = &mut *self.shared.settings() {
             change(settings);
@@ -300,7 +302,7 @@ impl Keyboard {
         self.shared.suspend();
     }
 
-    /// Gives up the terminal while `run` runs another program, such as a text editor.
+    /// Lets another program, such as a text editor, use the terminal for the duration of `run`.
     pub fn hand_over<T>(&mut self, run: impl FnOnce() -> T) -> T {
         self.enter_line_mode();
         let result = run();
@@ -314,7 +316,7 @@ impl Keyboard {
         !self.keys.is_empty() || stdin_is_ready()
     }
 
-    /// Waits for the next byte in key mode. The error is the signal or end of input that came
+    /// Waits for the next byte in key mode. Returns `Err` if a signal arrives or the input ends
     /// first.
     pub fn key_byte(&mut self) -> Result<u8, KeyboardInput> {
         loop {
@@ -393,8 +395,9 @@ impl Keyboard {
 
     /// Prints a prompt and waits for a line or a signal. Echo is off if the prompt is for a secret.
     ///
-    /// If a line can't be passed on intact, a person is prompted again. A script fails instead,
-    /// because its next line would otherwise answer the wrong prompt.
+    /// On a terminal, a line that may have been truncated is discarded and the prompt is repeated.
+    /// With piped input, a line that's too long or contains NUL is an error, because skipping it
+    /// would make the script's next line answer the wrong prompt.
     pub fn read_line(
         &mut self,
         screen: &mut Screen,
@@ -445,7 +448,8 @@ impl Keyboard {
         }
     }
 
-    /// Edits and echoes the keys that were typed ahead, as the terminal driver would have done.
+    /// Echoes the type-ahead keys and applies line editing to them, as the terminal driver would
+    /// have done in line mode.
     ///
     /// Returns `None` if they don't complete a line, in which case they become the start of the
     /// next line that's read.
@@ -500,7 +504,7 @@ impl Keyboard {
             return None;
         }
 
-        // In line mode, Ctrl-C raises a signal.
+        // Switch to line mode so that Ctrl-C raises a signal and interrupts the sleep.
         self.enter_line_mode();
         let deadline = Instant::now().checked_add(duration);
         loop {

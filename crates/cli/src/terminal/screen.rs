@@ -25,9 +25,9 @@ const NOTICE_PREFIX: &str = "hsm-dojo: ";
 pub(crate) const CODE_INDENT: &str = "    ";
 /// Moves the cursor home and erases the screen and the scrollback, as `clear` does.
 const CLEAR: &str = "\x1b[H\x1b[2J\x1b[3J";
-/// The most columns that lesson text fills, even on a wider terminal.
+/// The maximum width of lesson text in columns, even on a wider terminal.
 const MAX_WIDTH: usize = 100;
-/// The fewest columns that lesson text is wrapped to, not counting the notice prefix.
+/// The minimum width of lesson text in columns, not counting the notice prefix.
 const MIN_PROSE_WIDTH: usize = 20;
 /// The width to assume if there's no terminal or its size is unknown.
 const DEFAULT_WIDTH: usize = 80;
@@ -36,7 +36,7 @@ const DEFAULT_WIDTH: usize = 80;
 pub(crate) enum Waiting {
     /// An answer to this prompt, which hasn't been printed yet.
     Prompt(Prompt),
-    /// Nothing, because the program exited with this status.
+    /// The program exited with this status, so it isn't waiting for anything.
     Exit(i32),
     /// A timer that's due at this simulated time.
     Time(LabTime),
@@ -158,7 +158,7 @@ impl Screen {
                 effect => on_other(effect),
             }
         }
-        // The program isn't waiting for anything, so it could never continue. Treat it as failed.
+        // The program neither exited nor asked for input, so it's stuck. Treat that as a failure.
         Ok(Waiting::Exit(1))
     }
 

@@ -12,7 +12,8 @@ use crate::{
 };
 
 pub(super) fn subcommand(command: Subcommand) -> Page {
-    // Most commands accept the options for a new environment, but they only matter to these two.
+    // Most subcommands accept options such as `--preset`, but only `init` and `install` list them,
+    // because those options only matter when a world is created.
     let creates_world = matches!(command, Subcommand::Init | Subcommand::Install);
     let is_shown = |flag: &Flag| {
         flag.applies_to(Some(command))

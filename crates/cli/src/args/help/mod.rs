@@ -10,7 +10,7 @@ use super::options::{FLAGS, Flag, Subcommand, TOOLS, TOPICS, Topic, Value, tool_
 
 const SUMMARY: &str = "a training simulator for AWS CloudHSM";
 
-/// The options that the overview has room for, in the order it lists them.
+/// The options shown on the overview page, in order. The rest are left out to save space.
 const COMMON_OPTIONS: [&str; 7] = [
     "list", "lesson", "drill", "preset", "state", "help", "version",
 ];

@@ -2,7 +2,8 @@
 
 use crate::terminal::prose;
 
-/// The width of a standard terminal. Narrower ones wrap the text again when it's printed.
+/// The width of a standard terminal, in columns. On a narrower terminal, the text is wrapped again
+/// when it's printed.
 const WIDTH: usize = 80;
 
 pub(super) type Page = Vec<Block>;
@@ -80,7 +81,7 @@ pub(super) fn roff(page: &[Block]) -> String {
     page.iter().map(block).collect()
 }
 
-/// Escapes the characters that roff would interpret or turn into typographic ones.
+/// Escapes characters that roff would treat as markup or replace with typographic equivalents.
 pub(super) fn escape(text: &str) -> String {
     text.replace('\\', "\\e")
         .replace('-', "\\-")
