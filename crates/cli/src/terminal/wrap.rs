@@ -1,6 +1,6 @@
 //! Wraps preformatted lines to fit the terminal, breaking between words or after a `/` in a path.
 
-/// The narrowest width to wrap to. A terminal that's narrower than this wraps the rows again.
+/// The minimum wrap width, in columns. A narrower terminal wraps the resulting rows a second time.
 const MIN_WIDTH: usize = 20;
 
 /// Splits a line into rows of at most `width` characters. Continuation rows are indented so that
@@ -23,8 +23,8 @@ pub(crate) fn rows(line: &str, width: usize) -> Vec<String> {
     rows
 }
 
-/// Picks a byte offset to break at, no later than `limit`. It prefers the last space, then the end
-/// of the last slash, and finally `limit` itself.
+/// Returns the byte offset at which to break `row`, at most `limit`. The break goes at the last
+/// space if there is one, then after the last slash, and as a last resort at `limit` itself.
 fn break_offset(row: &str, indent: usize, limit: usize) -> usize {
     let space = row.as_bytes()[indent..=limit]
         .iter()

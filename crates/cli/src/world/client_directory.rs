@@ -29,7 +29,8 @@ use crate::{commands::certificate::without_private_keys, failure::Failure};
 /// The path of the configuration directory on a client instance, whether real or simulated.
 pub(crate) const ETC: &str = "/opt/cloudhsm/etc/";
 
-/// The settings file of an installation at the real tools' location, as in the container image.
+/// The path of the settings file when HSM Dojo is installed in the same place as the real tools, as
+/// it is in the container image.
 const STANDARD_INSTALLATION: &str = "/opt/cloudhsm/bin/hsm-dojo.json";
 
 /// The name of the CA certificate file, which a setup script normally provides.
@@ -45,8 +46,8 @@ pub(crate) struct ClientDirectory {
     manifest: EtcManifest,
 }
 
-/// Returns `true` if a file with this name is copied into the lab. Private keys and other programs'
-/// files aren't.
+/// Returns `true` for the tools' configuration files and for `.crt` files, which are copied into
+/// the lab. Private keys and other programs' files are never copied.
 pub(crate) fn is_synced(name: &str) -> bool {
     const CONFIG_FILES: [&str; 3] = [
         "cloudhsm-cli.cfg",
@@ -59,12 +60,13 @@ pub(crate) fn is_synced(name: &str) -> bool {
 /// Returns `true` if a file can be overwritten or deleted when the directory is repopulated.
 fn is_replaceable(manifest: &EtcManifest, name: &str, directory: &Path) -> bool {
     match manifest.created.get(name) {
-        // Scripts are expected to edit these files, so changes don't protect them.
+        // Scripts are expected to edit synced files, so replace them even if they've changed.
         Some(_) if is_synced(name) => true,
         Some(original) => {
             fs::read(directory.join(name)).is_ok_and(|bytes| digest(&bytes) == *original)
         }
-        // A leftover certificate would let the next script pass without installing its own.
+        // Clear a CA certificate left by an earlier script. Otherwise, a script that forgets to
+        // install its own would still pass.
         None => name == TRUST_ANCHOR && manifest.preexisting.is_empty(),
     }
 }
@@ -171,7 +173,8 @@ impl ClientDirectory {
         Self::populate(self.installation, &etc_files(world))
     }
 
-    /// Writes `world`'s version of each preexisting file that the user has since removed.
+    /// Checks whether the user has removed any files that were there before `install` ran, and
+    /// replaces each one with `world`'s version. Those files then count as created by `install`.
     pub fn replace_missing(mut self, world: &World) -> Result<Self, Failure> {
         let on_disk = self.file_names();
         let files = etc_files(world);
@@ -246,7 +249,7 @@ impl ClientDirectory {
         Ok(())
     }
 
-    /// Returns `true` if a file is as `install` left it, which includes still being absent.
+    /// Returns `true` if the user hasn't created, changed, or deleted the file since `install` ran.
     fn is_untouched(&self, name: &String, on_disk: &Files) -> bool {
         let current = on_disk.get(name).map(|bytes| digest(bytes));
         current.as_ref() == self.manifest.created.get(name)
@@ -305,8 +308,8 @@ impl ClientDirectory {
             .filter(|name| before.get(*name) != after.get(*name))
             .collect();
 
-        // The lab never saw an oversized file, so writing its own version would discard the real
-        // one's contents.
+        // Oversized files aren't imported, so writing the lab's version of one would destroy its
+        // contents.
         for name in &changed {
             self.check_size(name)?;
         }

@@ -36,7 +36,7 @@ pub(crate) struct WorldHandle {
 }
 
 impl WorldHandle {
-    /// Opens the state file in `settings`, and returns a lab with the saved world or a new one.
+    /// Opens the state file in `settings` and returns a lab with the saved world or a new one.
     ///
     /// A new world uses `default_flavour` unless the settings specify an operating system. It isn't
     /// saved until the first [`Self::update`].
@@ -55,8 +55,8 @@ impl WorldHandle {
         let state = lock.as_ref().map(|lock| lock.read()).transpose()?.flatten();
 
         let origin = settings.origin(default_flavour);
-        // A saved world replaces the preset anyway, and building the largest preset takes longer
-        // than running a command.
+        // If a world is saved, it replaces the preset, so don't build the requested one. Building
+        // the largest preset takes longer than running a command.
         let preset = if state.is_some() {
             Preset::default()
         } else {
@@ -103,8 +103,8 @@ impl WorldHandle {
         self.directory.as_ref()
     }
 
-    /// Rebuilds a new world so that it has HSMs at the IP addresses from a configuration file. Has
-    /// no effect on a world that was loaded from the state file.
+    /// Rebuilds a newly created world with HSMs at `hosts`, the IP addresses from a configuration
+    /// file. Has no effect on a world that was loaded from the state file.
     pub fn adopt_addresses(&mut self, lab: &mut Lab, hosts: &[String]) {
         if self.is_new
             && !hosts.is_empty()
@@ -174,8 +174,9 @@ impl WorldHandle {
             }
         }
 
-        // Undo must not revert another process's changes. Only the shell has an undo history, and a
-        // standalone tool couldn't compare the worlds anyway, since it doesn't load backups.
+        // If another process changed the world, clear the undo history so that undo can't revert
+        // that change. Skip the comparison if there's no history: a standalone tool has none, and
+        // it couldn't compare the worlds anyway because it doesn't load backups.
         let has_history = lab.undo_labels().chain(lab.redo_labels()).next().is_some();
         if has_history && world != *lab.world() {
             lab.clear_undo_history();
@@ -193,8 +194,8 @@ impl WorldHandle {
         }
 
         let files_before = synced_files(&world);
-        // Replace the world even if it's equal, because the state file recognizes the audit records
-        // that it has already saved by their addresses in memory.
+        // Replace the lab's world even if the two are equal. The state file uses pointer identity
+        // to tell which audit records it has already saved.
         lab.set_world(world);
         // Client numbers are reused. On the first update, any sessions under this process's number
         // were left by an earlier process.

@@ -32,7 +32,8 @@ const NOT_UTF_8: &str = "'hsm-dojo install' requires a state file path that's va
 /// How many symbolic links to follow when looking for the settings file.
 const MAX_LINK_DEPTH: usize = 40;
 
-/// The settings that `hsm-dojo install` saves for the tools that it links.
+/// The settings that `hsm-dojo install` saves. A tool reads them when it's started through one of
+/// the installed links.
 #[derive(Clone, Debug, Default, Serialize, Deserialize)]
 pub(crate) struct Installation {
     /// The path of the state file. When saved, it can be relative to the settings file's directory.
@@ -87,8 +88,8 @@ impl Installation {
         self.speed.as_deref().and_then(Pace::parse)
     }
 
-    /// Finds the installation that the program was started from. `name` is `argv[0]`, which can
-    /// reach the installed link through `PATH` and through other links.
+    /// Finds the installation that the program was started from. `name` is `argv[0]`, which is
+    /// looked up in `PATH` and then followed through any symbolic links.
     pub fn find(name: &Path) -> Result<Option<Self>, Failure> {
         let mut next = environment::find_program(name);
         for _ in 0..MAX_LINK_DEPTH {
@@ -127,7 +128,7 @@ impl Installation {
 
     /// Creates the settings file and a link to this executable for each of `names` in `directory`.
     ///
-    /// Fails without changing anything if that would overwrite a file that an earlier installation
+    /// Fails without changing anything if one of those paths is taken by a file that `install`
     /// didn't create.
     pub fn link(self, directory: &Path, names: &[&str]) -> Result<Self, Failure> {
         self.check_state_path()?;
@@ -173,8 +174,8 @@ impl Installation {
             .map_err(|error| path_error(&self.file, &error.to_string()))
     }
 
-    /// Returns the parent of the directory that has the links. Paths inside it are saved as
-    /// relative paths, so that a copy of the whole project is independent of the original.
+    /// Returns the parent of the links' directory. Paths under this root are saved as relative
+    /// paths, so a copy of the whole project doesn't refer back to the original.
     pub fn project_root(&self) -> PathBuf {
         directory_of(directory_of(&absolute(&self.file))).to_owned()
     }

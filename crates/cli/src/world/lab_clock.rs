@@ -29,7 +29,7 @@ impl Pace {
         (speed.is_finite() && speed > 0.0).then_some(Self::Speed(speed))
     }
 
-    /// Returns how long to really wait for `micros` microseconds of simulated time. Saturates at
+    /// Converts `micros` microseconds of simulated time to the real time to wait. Saturates at
     /// [`Duration::MAX`].
     pub fn real_duration(self, micros: u64) -> Duration {
         match self {
@@ -101,8 +101,8 @@ impl LabClock {
 
 /// Fast-forwards through a program's timers if `pace` is [`Pace::Skip`], appending to `effects`.
 ///
-/// This stops at a timer that's already due. Such a timer means that the program is just yielding,
-/// and the caller needs the chance to check for Ctrl-C.
+/// Stops at a timer that's already due, because a program sets one only to yield. Returning at that
+/// point lets the caller check for Ctrl-C.
 pub(crate) fn run_until_idle(
     lab: &mut Lab,
     terminal: TerminalId,

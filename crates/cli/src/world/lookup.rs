@@ -34,7 +34,7 @@ pub(crate) fn preset_ids() -> Vec<&'static str> {
     Preset::ALL.map(Preset::id).to_vec()
 }
 
-/// Returns the IDs of the lessons in the catalog. There are too many drills to include.
+/// Returns the IDs of the lessons in the catalog. Drills are left out because there are too many.
 pub(crate) fn lesson_ids() -> Vec<&'static str> {
     course::catalog().iter().map(|lesson| lesson.id).collect()
 }
@@ -47,7 +47,7 @@ pub(crate) fn flavour_ids() -> Vec<&'static str> {
     Flavour::ALL.map(Flavour::id).to_vec()
 }
 
-/// Returns the position in the cluster of the HSM that has this IP address.
+/// Finds the HSM at the IP address `address` and returns its index in the cluster.
 pub(crate) fn hsm_index(world: &World, address: &str) -> Result<usize, Failure> {
     let addresses: Vec<_> = world
         .cluster

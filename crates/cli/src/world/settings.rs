@@ -43,8 +43,9 @@ pub(crate) struct Settings {
     pub installation: Option<Installation>,
 }
 
-/// The values from options and environment variables, which an existing world has to match. An
-/// installation's values aren't included, since they only apply to a new world.
+/// The settings that the user explicitly requested through options or environment variables. An
+/// existing world must match them. An installation's settings aren't included, since they apply
+/// only to a new world.
 #[derive(Clone, Copy, Debug, Default)]
 struct Requested {
     preset: Option<Preset>,
@@ -132,8 +133,8 @@ impl Settings {
         Origin::from_start(&origin.start().with_real_date(unix_now()))
     }
 
-    /// Fails if the user requested a preset, seed, or operating system that `state` wasn't created
-    /// with. The preset and seed are only checked if the file records them.
+    /// Fails if the requested preset, seed, or operating system differs from the one that `state`
+    /// was created with. The preset and seed are checked only if the file records them.
     pub fn check(&self, file: &StateFile, state: &State) -> Result<(), Failure> {
         let Requested {
             preset,

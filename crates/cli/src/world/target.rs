@@ -64,7 +64,8 @@ impl Target {
         }
     }
 
-    /// Fails if any keys that were accessed since [`Target::world`] turned out to be damaged.
+    /// Fails if damaged key data has been found in the state file. Keys are parsed on first use, so
+    /// [`Target::world`] can't detect the damage itself.
     pub fn ensure_intact(&self) -> Result<(), Failure> {
         Ok(self.file.ensure_intact()?)
     }
@@ -91,8 +92,8 @@ impl Target {
             }
         }
 
-        // Closing sessions adds audit records. `audit` shouldn't show those until a later command
-        // has saved them.
+        // Closing the sessions of dead processes adds audit records that this read-only command
+        // never saves. Skip it for `audit`, which should show only saved records.
         if self.command != Subcommand::Audit {
             world.drop_lost_clients(|client| self.file.is_client_alive(&state, client));
         }
