@@ -10,18 +10,18 @@ use std::fmt;
 
 use sha2::{Digest, Sha256};
 
-/// The complete bundle, which the web app downloads instead of embedding.
+/// The full text of `static/assets.pem`. Only native builds embed it; the web app downloads it.
 #[cfg(not(target_arch = "wasm32"))]
 const FILE: &str = include_str!("../../../static/assets.pem");
 
-/// Names the customer's CA certificate, which is the trust anchor that the cluster was initialized
-/// with (`docs/reference/host.md` 3.5).
+/// The bundle entry for the customer's CA certificate, which is the trust anchor that the cluster
+/// was initialized with (`docs/reference/host.md` 3.5).
 pub const CUSTOMER_CA: &str = "customerCA.crt";
-/// Names the client software's default certificate (`docs/reference/host.md` 3.1).
+/// The bundle entry for the client software's default certificate (`docs/reference/host.md` 3.1).
 pub const CLIENT_CRT: &str = "client.crt";
-/// Names the private key for the client's default certificate (`docs/reference/host.md` 3.1).
+/// The bundle entry for the client software's default private key (`docs/reference/host.md` 3.1).
 pub const CLIENT_KEY: &str = "client.key";
-/// Names the SSH key that the learner uses to connect to the client instance.
+/// The bundle entry for the SSH key that the learner uses to connect to the client instance.
 pub const LEARNER_KEY: &str = "cloudhsm-client.pem";
 
 /// The name and contents of each entry that the build script extracts from the bundle.

@@ -4,7 +4,7 @@
 //! Like the real AWS CLI, the parser makes three passes. The first takes the global options and the
 //! service name, the second takes the operation name, and the third parses what's left. As a
 //! result, any option can come before the operation, as long as its value can't be mistaken for a
-//! name.
+//! service or operation name.
 
 use super::{
     Version,
@@ -32,7 +32,7 @@ pub(super) enum Command {
 /// What the simulator does with a global option.
 #[derive(Clone, Copy, PartialEq, Eq)]
 enum Support {
-    /// The option works, or it can't affect a call that never leaves the lab.
+    /// The option is either implemented or irrelevant to a simulated request, like a timeout.
     Accepted,
     /// Like `Accepted`, but only with one of these values.
     OneOf(&'static [&'static str]),
@@ -65,11 +65,11 @@ const GLOBALS: [(&str, Arity, Support); 19] = [
     ("cli-error-format", Arity::One, Support::NotSimulated),
 ];
 
-/// The simulated services, plus `configure` and `cloudhsm` (CloudHSM Classic), which is easy to
-/// type by mistake.
+/// The recognized service names: the simulated services, the `configure` command, and `cloudhsm`
+/// (CloudHSM Classic), which is easy to type by mistake for `cloudhsmv2`.
 const SERVICES: [&str; 6] = ["cloudhsmv2", "cloudhsm", "ec2", "kms", "sts", "configure"];
 
-/// The supported commands, as notices list them.
+/// The list of supported commands, for the notice about a command that isn't simulated.
 const SUPPORTED_COMMANDS: &str = "aws cloudhsmv2, aws ec2, aws kms, aws sts and aws configure";
 
 impl CommandLine {
@@ -176,7 +176,8 @@ fn parse_command(mut words: Vec<String>, version: Version) -> Result<Command, Fa
     if name == "help" {
         return Err(help(&names.join(", ")));
     }
-    // The table has every CloudHSM operation, but only some of the other services' operations.
+    // The table has every CloudHSM operation, so an unknown one is a usage error. For the other
+    // services, a plausible name may be a real operation that isn't simulated.
     if service == "cloudhsmv2" || !is_name(&name) {
         let valid: Vec<&str> = names.iter().map(String::as_str).chain(["help"]).collect();
         return Err(Failure::choice("operation", &name, &valid));

@@ -1,4 +1,4 @@
-//! Sends a command's requests to the simulated service, and notifies the learner of side effects.
+//! Sends a command's requests to the simulated service and notifies the learner of side effects.
 
 use dojo_base::{SIMULATOR, clock::LabTime, event::ToolEvent, replay};
 use serde_json::Value;
@@ -123,7 +123,8 @@ impl Client {
         })
     }
 
-    /// Reports the outcome and any surprising side effects, once for the whole command.
+    /// Prints notices about surprising side effects, such as the lab's clock advancing, and reports
+    /// an event if the command succeeded. Call this once, after the last request.
     pub fn finish(self, has_succeeded: bool, context: &mut Context) {
         let Some(before) = self.before else { return };
         let Self {

@@ -1,4 +1,4 @@
-//! The ways in which a command can fail, and how each AWS CLI version words them
+//! Errors from `aws` commands, and the message that each AWS CLI version prints for them
 //! (`docs/reference/host.md` 6.1, `docs/reference/road-from-an-empty-account.md` 4).
 
 use dojo_base::{SIMULATOR, event::ToolEvent};
@@ -6,14 +6,14 @@ use dojo_base::{SIMULATOR, event::ToolEvent};
 use super::{Context, Exit, PROGRAM, Version};
 use crate::service::ApiError;
 
-// Exit statuses. All but the last are the real AWS CLI's.
+// Exit statuses. These match the real AWS CLI, except for `STATUS_NOT_SIMULATED`.
 const STATUS_USAGE: i32 = 252;
 const STATUS_CONFIGURATION: i32 = 253;
 const STATUS_SERVICE_ERROR: i32 = 254;
 const STATUS_GENERAL_ERROR: i32 = 255;
 const STATUS_NOT_SIMULATED: i32 = 127;
 
-/// How similar a valid choice must be to a mistyped one to be suggested, in percent.
+/// The similarity threshold, in percent, for suggesting a valid choice in place of a mistyped one.
 const SUGGESTION_THRESHOLD: u32 = 78;
 
 /// Returns what `aws --version` prints.
@@ -51,7 +51,7 @@ pub(super) enum Failure {
         value: String,
         valid: Vec<String>,
     },
-    /// These arguments aren't options of the operation or values of an option.
+    /// The operation doesn't recognize these arguments as either options or option values.
     Unknown(Vec<String>),
     /// An option's value is invalid. The message is printed without the usage text.
     Value(String),
@@ -64,7 +64,8 @@ pub(super) enum Failure {
     /// The command needs something that isn't simulated. The text completes the sentence "HSM Dojo
     /// doesn't simulate ...".
     NotSimulated(String),
-    /// Like `NotSimulated`, but found in `--query` after the operation has run.
+    /// The `--query` expression needs something that isn't simulated. Unlike with `NotSimulated`,
+    /// the operation has already run.
     NotSimulatedInQuery(String),
 }
 

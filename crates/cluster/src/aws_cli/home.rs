@@ -3,7 +3,7 @@
 use crate::service::network::REGION;
 
 /// The environment variables that the AWS CLI reads, each with the setting that it overrides. If
-/// two variables have the same setting, the earlier one takes precedence.
+/// two variables override the same setting, the one listed first takes precedence.
 pub const VARIABLES: [(&str, &str); 7] = [
     ("AWS_PROFILE", "profile"),
     ("AWS_REGION", "region"),
@@ -14,7 +14,7 @@ pub const VARIABLES: [(&str, &str); 7] = [
     ("AWS_SECRET_ACCESS_KEY", SECRET_KEY),
 ];
 
-/// Marks an argument that carries an environment variable. No operating system allows this
+/// The prefix of an argument that encodes an environment variable. No operating system allows a NUL
 /// character in a real argument.
 const VARIABLE_MARK: char = '\0';
 
@@ -43,7 +43,8 @@ pub struct Home {
 impl Home {
     /// Returns the profile to use: the `--profile` option, then `AWS_PROFILE`, then `default`.
     pub(super) fn profile(&self, option: Option<&str>) -> String {
-        // CI environments often set AWS_PROFILE to a real profile that's unrelated to the lab.
+        // Outside a lab's shell, ignore `AWS_PROFILE` unless the lab has that profile. CI
+        // environments often set it to an unrelated real profile.
         let variable = self
             .variable("profile")
             .filter(|profile| self.in_lab_shell || self.has_profile(profile));
@@ -108,7 +109,8 @@ impl Home {
 
     /// Writes a setting to `config` or `credentials`, leaving all other lines unchanged.
     pub(super) fn write_setting(&mut self, profile: &str, name: &str, value: &str) {
-        // Outside a lab's shell, any other setting could hold a real credential, so don't save it.
+        // Outside a lab's shell, save only settings that are known to be harmless. Any others could
+        // hold real credentials.
         if !self.in_lab_shell && !["region", "output", "cli_pager"].contains(&name) {
             // Create the profile anyway, because the script will expect it to exist.
             if !self.has_profile(profile) {
@@ -146,13 +148,13 @@ impl Home {
     }
 }
 
-/// Encodes one of a real computer's environment variables as an argument, because arguments are all
-/// that the `hsm-dojo` command passes into the lab. [`take_variables`] decodes it.
+/// Encodes a real environment variable as a command-line argument, because the `hsm-dojo` command
+/// can pass only arguments into the lab. [`take_variables`] decodes it.
 pub fn variable_argument(name: &str, value: &str) -> String {
     format!("{VARIABLE_MARK}{name}={value}")
 }
 
-/// Removes the arguments that [`variable_argument`] created, and returns their names and values.
+/// Removes the arguments created by [`variable_argument`] and returns their names and values.
 pub fn take_variables(arguments: &mut Vec<String>) -> Vec<(String, String)> {
     let decode = |argument: String| {
         let (name, value) = argument.strip_prefix(VARIABLE_MARK)?.split_once('=')?;
@@ -175,7 +177,8 @@ fn setting_value<'a>(line: &'a str, name: &str) -> Option<&'a str> {
     (key.trim() == name).then(|| value.trim())
 }
 
-/// Returns the line that starts a profile's section, which differs between the two files.
+/// Returns a profile's section header, such as `[profile dev]` in `config` or `[dev]` in
+/// `credentials`.
 fn section_header(profile: &str, is_credentials: bool) -> String {
     if is_credentials || profile == DEFAULT_PROFILE {
         format!("[{profile}]")

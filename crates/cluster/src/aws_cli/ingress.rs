@@ -39,7 +39,7 @@ pub(super) fn applies_to(operation: &Operation) -> bool {
         .any(|member| member.name == PERMISSIONS)
 }
 
-/// Adds the permission that the shortcuts describe to `request`.
+/// Builds a permission from shortcut options such as `--port` and adds it to `request`.
 pub(super) fn apply(options: &Options, request: &mut Request) -> Result<(), Failure> {
     let has_permissions = request
         .get(PERMISSIONS)

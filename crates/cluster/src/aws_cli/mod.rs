@@ -181,8 +181,8 @@ pub fn may_read_backups(arguments: &[String]) -> bool {
         .any(|word| ["create-cluster", "update-custom-key-store"].contains(&word.as_str()))
 }
 
-/// Runs a command. `file_notices` collects notices about its input files, which are shown only if
-/// it fails.
+/// Runs a parsed command line. Notices about its input files are added to `file_notices` and shown
+/// only if the command fails.
 fn run(
     line: &CommandLine,
     replay: &mut Replay,
@@ -281,7 +281,7 @@ fn run_operation(
                     Failure::NotSimulated(feature) => Failure::NotSimulatedInQuery(feature),
                     other => other,
                 };
-                // The real AWS CLI has already printed the earlier pages by now.
+                // Keep the output of earlier pages, which the real AWS CLI would've printed by now.
                 return Ok(Exit {
                     output,
                     ..failure.report(&operation.command(), context)

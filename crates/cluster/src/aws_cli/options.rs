@@ -1,4 +1,4 @@
-//! Derives an operation's options from its row in the operation table, and parses them
+//! Derives an operation's options from its row in the operation table and parses them
 //! (`docs/reference/road-from-an-empty-account.md` 11.2).
 
 use super::{
@@ -13,7 +13,7 @@ use crate::service::table::{Member, Operation, Service, Shape, kebab_case};
 /// The options that follow an operation, in command-line order.
 pub(super) type Options = Vec<Parsed<Meaning>>;
 
-/// The effect that one of an operation's options has.
+/// What an option does, such as setting a request member or controlling pagination.
 #[derive(Clone, Copy, PartialEq, Eq)]
 pub(super) enum Meaning {
     /// Sets a request member to the option's value. Without a value, it sets a Boolean to true.
@@ -36,8 +36,8 @@ impl Meaning {
     }
 }
 
-/// Returns `true` for a structure that only wraps a Boolean. For EC2, the CLI offers these as `--x`
-/// and `--no-x`.
+/// Returns `true` for a structure whose only member is a Boolean named `Value`. The CLI exposes
+/// these EC2 members as a pair of flags, `--<name>` and `--no-<name>`.
 fn is_wrapped_boolean(shape: Shape) -> bool {
     matches!(
         shape,
@@ -99,8 +99,8 @@ fn specs(operation: &Operation, version: Version) -> Vec<Spec<Meaning>> {
     specs
 }
 
-/// Returns the notice that replaces a help page. The real pages are AWS's text, so the simulator
-/// lists what it supports instead.
+/// Returns the notice to show instead of a help page. The simulator doesn't reproduce AWS's help
+/// text, so the notice lists the `supported` commands or options.
 pub(super) fn help(supported: &str) -> Failure {
     Failure::NotSimulated(format!("the AWS CLI help pages. It supports {supported}"))
 }
@@ -146,8 +146,9 @@ pub(super) fn parse(
         return Err(not_simulated(&option.name));
     }
 
-    // A required Boolean has two spellings, so it's left to request validation. So are all required
-    // members when `--cli-input-json` might provide them.
+    // Don't report a required Boolean as missing here, since either `--x` or `--no-x` can set it.
+    // The same goes for any member that `--cli-input-json` might set. Request validation checks
+    // both cases later.
     let needs_option = |member: &Member| {
         member.is_required && member.shape != Shape::Boolean && !has(Meaning::InputJson)
     };
@@ -164,7 +165,8 @@ pub(super) fn parse(
         )));
     }
 
-    // The real parser sets the first stray value aside in case it's `help`, so it's reported last.
+    // The real parser consumes the first positional argument to check whether it's `help`, so that
+    // argument comes last in the list of unknown ones.
     unknown.extend(first_value);
     if !unknown.is_empty() {
         return Err(Failure::Unknown(unknown));
@@ -194,8 +196,8 @@ pub(super) fn last_value(options: &Options, meaning: Meaning) -> Option<&str> {
         .map(Parsed::value)
 }
 
-/// Describes a feature that `member` needs and that isn't simulated, along with the option that set
-/// the member.
+/// Builds the notice text for an unsimulated `feature` that `member` needs. The text names the
+/// option that set the member.
 pub(super) fn describe_missing_feature(
     options: &Options,
     member: &Member,

@@ -55,8 +55,8 @@ impl Format {
     }
 }
 
-/// Appends a value, indented as Python's `json.dump` does it. `serde_json` would write the
-/// exponents of floats differently.
+/// Appends `value` as indented JSON, matching Python's `json.dump`. This doesn't use `serde_json`,
+/// which formats float exponents differently.
 fn write_json(output: &mut String, value: &Value, depth: usize) {
     let (open, close, entries): (_, _, Vec<_>) = match value {
         Value::Array(items) => ('[', ']', items.iter().map(|item| (None, item)).collect()),
@@ -178,7 +178,7 @@ fn render_text(value: &Value, label: Option<&str>, columns: Option<&[&str]>) -> 
     }
 }
 
-/// Joins the uppercase label and the cells with tabs. Without any cells, there's no line.
+/// Joins the uppercase label and the cells with tabs. Produces no output if `cells` is empty.
 fn text_line(label: Option<&str>, cells: &[String]) -> String {
     if cells.is_empty() {
         return String::new();

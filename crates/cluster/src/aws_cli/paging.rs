@@ -53,8 +53,9 @@ pub(super) struct Pages {
 }
 
 impl<'a> Paginator<'a> {
-    /// Returns `None` if the command makes a single call: the operation isn't paginated,
-    /// `--no-paginate` is set, or the request has the service's own token or limit.
+    /// Creates a paginator, or returns `None` if the command should make only one call. That's the
+    /// case if the operation isn't paginated, `--no-paginate` is set, or the request sets the API's
+    /// own page token or limit.
     pub fn new(
         operation: &'static Operation,
         options: &'a Options,
@@ -116,8 +117,8 @@ impl<'a> Paginator<'a> {
 
         let mut pages = Vec::new();
         let resume_token = loop {
-            // Text output prints `None` when there's no token, and shell loops pass that back in.
-            // It means the first page.
+            // Treat the token `None` as a request for the first page. Text output prints that word
+            // when there's no token, and shell loops pass it back in.
             if !token.is_null() && token != "None" {
                 request.insert(input_token.to_owned(), token.clone());
             }
@@ -181,8 +182,8 @@ impl Pages {
         response
     }
 
-    /// Returns one response for each page and one for the token. Text output queries and prints
-    /// them separately.
+    /// Returns a separate response for each page, plus one for the resume token if there is one.
+    /// `--output text` applies the query to each response and prints it separately.
     pub fn separate(self) -> Vec<Value> {
         let token = self
             .resume_token

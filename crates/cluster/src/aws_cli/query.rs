@@ -35,8 +35,8 @@ pub(super) struct Query {
 enum Error {
     /// The Python library raises an exception with this message.
     Raised(String),
-    /// The library handles this and we don't. The text completes the sentence "HSM Dojo doesn't
-    /// simulate ...".
+    /// The Python library supports the expression, but the simulator doesn't. The text completes
+    /// the sentence "HSM Dojo doesn't simulate ...".
     Unsupported(String),
 }
 
@@ -57,8 +57,8 @@ impl Error {
 }
 
 impl Query {
-    /// Parses an expression. As in the AWS CLI, unknown functions and invalid arguments go
-    /// unnoticed until the search.
+    /// Parses an expression. As in the AWS CLI, unknown functions and invalid arguments aren't
+    /// detected until the expression is evaluated.
     pub fn new(text: &str) -> Result<Self, Failure> {
         if text.len() > LENGTH_MAX {
             return Err(Failure::NotSimulated(format!(
@@ -74,8 +74,8 @@ impl Query {
         }
     }
 
-    /// Fails if the expression reads one of the `omitted` fields, because it would silently get
-    /// null.
+    /// Fails if the expression reads one of the `omitted` fields, which the simulator leaves out of
+    /// its response. Otherwise, the query would return a misleading null.
     pub fn check_fields(&self, omitted: &[Vec<&str>]) -> Result<(), Failure> {
         match fields::first_read(&self.root, omitted)? {
             Some(name) => Err(Failure::NotSimulated(format!(

@@ -8,7 +8,7 @@ pub(super) struct Spec<T> {
     /// The name without its leading hyphens.
     pub name: String,
     pub arity: Arity,
-    /// What the caller does with the option.
+    /// A caller-defined tag that's copied to each [`Parsed`] occurrence of the option.
     pub meaning: T,
 }
 
@@ -90,7 +90,7 @@ pub(super) fn scan<T: Copy>(
     Ok((options, others))
 }
 
-/// Finds the option that `word` names, in full or by an unambiguous prefix.
+/// Looks up `word` in `specs`, by either the option's full name or an unambiguous prefix.
 fn find<'a, T>(word: &str, specs: &'a [Spec<T>]) -> Result<Option<&'a Spec<T>>, Failure> {
     let name = word.split_once('=').map_or(word, |(name, _)| name);
     let Some(name) = name.strip_prefix("--").filter(|name| !name.is_empty()) else {
@@ -117,8 +117,8 @@ fn find<'a, T>(word: &str, specs: &'a [Spec<T>]) -> Result<Option<&'a Spec<T>>, 
     Ok(candidates.first().copied())
 }
 
-/// Returns `true` if an unrecognized word counts as an option. Negative numbers and words that
-/// contain a space don't.
+/// Returns `true` if an unrecognized word should be treated as an option instead of a value.
+/// Negative numbers and words that contain a space are values.
 fn looks_like_option(word: &str) -> bool {
     let Some(rest) = word.strip_prefix('-').filter(|rest| !rest.is_empty()) else {
         return false;

@@ -71,8 +71,8 @@ fn with_caret(text: &str, position: usize) -> String {
     )
 }
 
-/// An [`Error`] without its message, which is costly to build and would be discarded whenever the
-/// parser backtracks.
+/// A lightweight form of [`Error`] with no formatted message. Messages are costly to build and
+/// would be discarded whenever the parser backtracks.
 enum Problem<E> {
     Expected {
         expected: String,
@@ -90,10 +90,10 @@ enum Problem<E> {
 /// The context of an unquoted value, which determines the characters that end it.
 #[derive(Clone, Copy, PartialEq, Eq)]
 enum Place {
-    /// After `=` or inside brackets. It may be empty and may contain `=`.
+    /// The value follows `=` or is inside brackets. It may be empty and may contain `=`.
     First,
-    /// After a comma in a list without brackets. It ends at `=`, which reveals that it was really
-    /// the next key.
+    /// The value follows a comma in a list without brackets, like `b` in `Values=a,b`. If the
+    /// parser reaches an `=`, the text was actually the next key.
     Later,
 }
 
@@ -147,8 +147,8 @@ impl<'a, E> Parser<'a, E> {
         Ok(key)
     }
 
-    /// Reads one scalar, or several as a list. The list ends before the comma that precedes the
-    /// next key.
+    /// Reads a single scalar or a comma-separated list of them, such as `a,b` in
+    /// `Values=a,b,Name=c`. Stops at the comma before the next key.
     fn comma_separated(&mut self) -> Result<Value, Problem<E>> {
         let mut values = vec![self.scalar(Place::First)?];
         self.skip_whitespace();
@@ -163,7 +163,7 @@ impl<'a, E> Parser<'a, E> {
                         }
                     }
                     Err(Problem::Expected { .. }) if self.peek().is_some() => {
-                        // That was the next key, so back up to the comma before it.
+                        // The item turned out to be the next key, so back up to its leading comma.
                         if self.peek() != Some(',') {
                             self.position =
                                 self.text[..self.position].rfind(',').unwrap_or_default();
@@ -181,8 +181,8 @@ impl<'a, E> Parser<'a, E> {
         })
     }
 
-    /// Reads an item of a list without brackets, and the comma after it. Also returns whether the
-    /// text ends there.
+    /// Reads the second or a later item of a list without brackets, along with its trailing comma.
+    /// Returns the item and whether the parser has reached the end of the input.
     fn later_item(&mut self) -> Result<(Value, bool), Problem<E>> {
         let value = self.scalar(Place::Later)?;
         self.skip_whitespace();
@@ -260,8 +260,8 @@ impl<'a, E> Parser<'a, E> {
         }
     }
 
-    /// Reads a quoted string. It ends at the first quote that doesn't follow a backslash, or else
-    /// at the last quote.
+    /// Reads a quoted string up to the first unescaped `quote`. If every remaining quote is
+    /// escaped, the last one closes the string.
     fn quoted(&mut self, quote: char) -> Option<String> {
         let inside = &self.rest()[1..];
         let unescaped = inside

@@ -76,7 +76,8 @@ fn add_sections(sections: &mut Vec<Section>, title: &str, value: &Value, depth: 
 
     let headers = scalar_names(objects);
     let nested = nested_names(objects);
-    // Objects share one section, unless each has to be followed by its own nested sections.
+    // Flat objects are rows of a single section. If the objects have nested members, each one gets
+    // its own section so that its nested sections can follow it.
     let objects_per_section = if nested.is_empty() { objects.len() } else { 1 };
     for group in objects.chunks(objects_per_section) {
         sections.push(match headers[..] {

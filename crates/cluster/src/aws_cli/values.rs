@@ -64,7 +64,7 @@ pub(super) fn request(
     Ok(request)
 }
 
-/// Replaces `~` with the home directory in `file://` paths, where a shell leaves it alone.
+/// Expands `~` to `home` in `file://` paths, because a shell doesn't expand it in that position.
 pub fn expand_home(arguments: Vec<String>, home: &str) -> Vec<String> {
     let expand = |word: String| {
         let Some((before, path)) = word.split_once("file://~") else {
@@ -131,9 +131,9 @@ fn load<'a>(
     })
 }
 
-/// Returns a notice for a certificate that comes with a readable dump, as `openssl ca` and
-/// `openssl x509 -text` write it. The other tools skip such text, but CloudHSM's API allows only
-/// PEM characters, and a colon isn't one of them.
+/// Returns a notice if a certificate file also has a human-readable dump, such as `openssl ca` and
+/// `openssl x509 -text` produce. Other tools skip that text, but the CloudHSM API allows only PEM
+/// characters. The dump is detected by its colons, which aren't valid there.
 fn explain_extra_text(path: &str, bytes: &[u8], expected: Expected) -> Option<String> {
     (expected == Expected::Certificate && bytes.contains(&b':')).then(|| {
         format!(
@@ -167,7 +167,7 @@ fn input_json(
     }
 }
 
-/// Converts the values of one option to the shape of its member.
+/// Converts an option's command-line values to the JSON type that its request member expects.
 struct Reader<'a, 'r> {
     option: &'a Parsed<Meaning>,
     member: &'a Member,
@@ -205,8 +205,8 @@ impl Reader<'_, '_> {
             Shape::List { .. } if words.len() == 1 && text.trim_start().starts_with('[') => {
                 self.json(text)
             }
-            // A file has to hold the whole list as JSON. Anything else fails validation because it
-            // isn't a list.
+            // A file must contain the whole list as JSON. Pass any other contents on as a string,
+            // which validation then rejects.
             Shape::List { .. } if file.is_some() => Ok(text.into()),
             Shape::List {
                 item: Shape::Structure(_),
@@ -223,7 +223,7 @@ impl Reader<'_, '_> {
         }
     }
 
-    /// Loads the option's value from a file, if it has exactly one value and that's a path.
+    /// Returns the file's contents if the option's only value is a `file://` path.
     fn file_contents(&mut self) -> Result<Option<String>, Stop> {
         let [word] = &self.option.values[..] else {
             return Ok(None);

@@ -141,8 +141,8 @@ impl Connections {
         self.close_if_lost(index, network, outcome)
     }
 
-    /// Performs an operation on several servers in parallel, and returns their responses in the
-    /// same order.
+    /// Performs an operation on several servers in parallel and returns their responses in the same
+    /// order.
     pub fn perform_on(
         &mut self,
         servers: &[usize],
@@ -164,7 +164,7 @@ impl Connections {
             .collect()
     }
 
-    /// Contacts a server for a read-only `command`, and returns its HSM for the caller to inspect.
+    /// Contacts a server for a read-only `command` and returns its HSM for the caller to inspect.
     ///
     /// # Errors
     /// Fails if a fault makes the HSM reject the command, or if the connection has been lost.
@@ -178,8 +178,7 @@ impl Connections {
         self.read_now(index, command, network)
     }
 
-    /// Contacts all connected servers in parallel for a read-only `command`, and returns any
-    /// errors.
+    /// Contacts all connected servers in parallel for a read-only `command` and returns any errors.
     pub fn read_all(&mut self, command: &str, network: &mut Network) -> Vec<HsmError> {
         network.advance_clock(MICROS_PER_SERVER);
         self.connected()

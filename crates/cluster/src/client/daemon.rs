@@ -37,7 +37,7 @@ pub type NodeResults = Vec<(u32, Result<(), HsmError>)>;
 /// An error from a [`DaemonClient`].
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub enum DaemonError {
-    /// The daemon has stopped, or has lost its last HSM.
+    /// The daemon has stopped or can no longer reach any HSM.
     NotConnected,
     /// The request was rejected, and there are no per-HSM results.
     Rejected(HsmError),
@@ -49,7 +49,7 @@ pub enum DaemonError {
 pub struct CreatedKeys {
     /// Which HSMs received the keys.
     pub nodes: NodeResults,
-    /// The number of HSMs that were meant to receive them.
+    /// The number of HSMs that should have received the keys.
     pub targets: usize,
     /// Whether the keys were deleted because they reached too few HSMs.
     pub rolled_back: bool,
@@ -60,7 +60,8 @@ pub struct CreatedKeys {
 /// This only borrows the application's state, so create one for each call.
 pub struct DaemonClient<'a> {
     client: ClusterClient<'a>,
-    /// The daemon keeps these so that it can log in to HSMs that join the cluster later.
+    /// The logged-in user's name and password, which the daemon keeps so that it can log in to HSMs
+    /// that join the cluster later.
     credentials: &'a mut Option<(String, Secret)>,
 }
 
@@ -92,8 +93,8 @@ impl<'a> DaemonClient<'a> {
         }
     }
 
-    /// Updates the sessions to match the daemon, which has a session on every HSM that responds,
-    /// and none once it stops.
+    /// Opens or closes sessions to match the daemon's state. A running daemon has a session on
+    /// every HSM that responds, and a stopped daemon has none.
     pub fn refresh(&mut self, daemon: DaemonState) {
         let ClusterClient {
             connections,
@@ -136,7 +137,7 @@ impl<'a> DaemonClient<'a> {
                     .is_ok()
                 && let Some((name, password)) = &self.credentials
             {
-                // If this fails, the next command reports it in this HSM's result.
+                // Ignore a failed login here. The next command reports it in this HSM's result.
                 _ = connections.perform(
                     index,
                     &login_operation(UserType::Cu, name, password),
@@ -148,9 +149,9 @@ impl<'a> DaemonClient<'a> {
 
     /// Logs a crypto user in on every HSM.
     ///
-    /// One HSM checks the password first. The HSMs take turns, based on `attempts`, which the
-    /// application keeps between logins. HSMs that don't have the user, or have locked the user
-    /// out, are skipped if possible.
+    /// The password is checked on a single HSM first. The `attempts` counter, which the application
+    /// keeps between logins, picks that HSM in round-robin order. If possible, it skips HSMs that
+    /// don't have the user or have locked the user out.
     ///
     /// # Errors
     /// Fails if the first HSM rejects the login or the user isn't a crypto user.
@@ -256,8 +257,8 @@ impl<'a> DaemonClient<'a> {
             .ok_or(DaemonError::NotConnected)
     }
 
-    /// Contacts every HSM for a `command` that reads keys, after any key synchronization that's
-    /// due.
+    /// Runs any pending key synchronization, then contacts every HSM for a `command` that reads
+    /// keys.
     ///
     /// # Errors
     /// Fails if no user is logged in, an HSM rejects the command, or none responds.
@@ -331,7 +332,8 @@ impl<'a> DaemonClient<'a> {
     /// Assigns handles to a new key or key pair, stores it on `creator`, and copies token keys to
     /// the other HSMs.
     ///
-    /// If the keys reach fewer than `min_copies` HSMs, and the cluster has more, they're deleted.
+    /// The keys are deleted again if they reach fewer than `min_copies` HSMs. If there aren't that
+    /// many HSMs to copy them to, reaching all of them is enough.
     ///
     /// # Errors
     /// Fails if the HSM at `creator` rejects the keys.
@@ -392,7 +394,7 @@ impl<'a> DaemonClient<'a> {
         Ok(self.node_results(&results))
     }
 
-    /// Deletes every copy of a key that the user can use.
+    /// Deletes a key from every HSM where the user has access to it.
     ///
     /// # Errors
     /// Returns [`DaemonError::Failed`] if no HSM has the key, or [`DaemonError::Rejected`] if no
@@ -414,7 +416,7 @@ impl<'a> DaemonClient<'a> {
         Ok(self.node_results(&results))
     }
 
-    /// Returns the error for a request that every connected HSM rejects with `error`.
+    /// Builds a [`DaemonError`] that reports `error` as the result from every connected HSM.
     pub fn rejected_everywhere(&self, error: HsmError) -> DaemonError {
         let results = self
             .client

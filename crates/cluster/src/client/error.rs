@@ -11,7 +11,7 @@ pub enum ClientError {
     Hsm(HsmError),
     /// An HSM rejected the key operation itself.
     KeyOperation(HsmError),
-    /// A token key must be on at least two HSMs, and this one isn't or wouldn't be.
+    /// The key availability check failed: a token key must be on at least two HSMs.
     KeyUnavailable,
     /// The hash function has fewer bits of security than the ECDSA key.
     WeakHash,

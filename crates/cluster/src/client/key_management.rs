@@ -36,12 +36,12 @@ impl ClusterClient<'_> {
         }
     }
 
-    /// Returns the keys that have at least one copy that matches `filter`. If `allow_admin` is set,
-    /// an admin can search too.
+    /// Returns every key for which at least one HSM's copy matches `filter`. The caller must be a
+    /// crypto user or, if `allow_admin` is set, an admin.
     ///
     /// # Errors
-    /// Fails if the right type of user isn't logged in, or too few HSMs respond for token keys to
-    /// be available.
+    /// Fails if the right type of user isn't logged in, or if too few HSMs respond to pass the key
+    /// availability check.
     pub fn find_keys(
         &mut self,
         allow_admin: bool,
@@ -103,7 +103,8 @@ impl ClusterClient<'_> {
     /// Generates key material for [`ClusterClient::store`] from 32 random bytes.
     ///
     /// # Errors
-    /// Fails if the HSMs don't support the requested key. Also returns early to wait for a job.
+    /// Fails if the HSMs don't support the requested key. If the key generation job hasn't run yet,
+    /// returns a [`Stop`] that requests it.
     pub fn generate<T>(
         &self,
         spec: KeySpec,
@@ -258,7 +259,7 @@ impl ClusterClient<'_> {
         Ok(())
     }
 
-    /// Checks that a change wouldn't turn a session key into a token key that isn't available.
+    /// Runs the key availability check if `change` would turn a session key into a token key.
     ///
     /// # Errors
     /// Returns [`ClientError::KeyUnavailable`] if too few HSMs are connected.

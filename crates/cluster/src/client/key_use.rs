@@ -1,9 +1,9 @@
 //! Signing, verifying, wrapping, and unwrapping
 //! (`docs/reference/cloudhsm-cli-keys.md` 4.12, 4.13 and 5).
 //!
-//! The computation is a job, and a call that waits for a job is repeated from the start. The HSM
-//! must see each operation only once, so the job comes first, and [`ClusterClient::authorize`] is a
-//! separate step.
+//! Each computation runs as a job, and the calling command reruns from the start when the job
+//! finishes. To keep the HSM from seeing an operation twice, the result is computed first and only
+//! then sent to the HSM, in a separate call to [`ClusterClient::authorize`].
 
 use dojo_base::{
     bytes::Bytes,
@@ -32,11 +32,12 @@ pub struct Prepared<'k> {
 }
 
 impl ClusterClient<'_> {
-    /// Computes a signature, using 32 random bytes.
+    /// Computes a signature over `message`, with `seed` as the source of randomness. Pass the
+    /// result to [`ClusterClient::authorize`] before using it.
     ///
     /// # Errors
-    /// Fails if the key is unavailable or can't sign this message, or if the hash is too weak. Also
-    /// returns early to wait for a job.
+    /// Fails if the key is unavailable or can't sign this message, or if the hash is too weak. If
+    /// the signing job hasn't run yet, returns a [`Stop`] that requests it.
     pub fn sign<'k, T>(
         &self,
         found: &'k FoundKey,
@@ -72,7 +73,8 @@ impl ClusterClient<'_> {
     ///
     /// # Errors
     /// Returns [`HsmError::BadSignature`] if the signature is invalid, and fails if the key is
-    /// unavailable or can't verify it. Also returns early to wait for a job.
+    /// unavailable or can't verify it. If the verification job hasn't run yet, returns a [`Stop`]
+    /// that requests it.
     pub fn verify<T>(
         &mut self,
         found: &FoundKey,
@@ -104,11 +106,12 @@ impl ClusterClient<'_> {
         Ok(())
     }
 
-    /// Computes the wrapped form of `payload`, using 32 random bytes.
+    /// Wraps the `payload` key, with `seed` as the source of randomness. Pass the result to
+    /// [`ClusterClient::authorize`] before using it.
     ///
     /// # Errors
     /// Fails if either key is unavailable or unsuitable for the mechanism, or if the mechanism
-    /// isn't allowed. Also returns early to wait for a job.
+    /// isn't allowed. If the wrapping job hasn't run yet, returns a [`Stop`] that requests it.
     pub fn wrap<'k, T>(
         &self,
         payload: &'k FoundKey,
@@ -147,11 +150,11 @@ impl ClusterClient<'_> {
         })
     }
 
-    /// Computes the key material in `wrapped`, for [`ClusterClient::store_unwrapped`].
+    /// Decrypts `wrapped` and returns the key material for [`ClusterClient::store_unwrapped`].
     ///
     /// # Errors
     /// Fails if the key is unavailable or can't unwrap the data, or if the mechanism isn't allowed.
-    /// Also returns early to wait for a job.
+    /// If the unwrapping job hasn't run yet, returns a [`Stop`] that requests it.
     pub fn unwrap<T>(
         &self,
         unwrapping_key: &FoundKey,
@@ -173,8 +176,8 @@ impl ClusterClient<'_> {
 
     /// Sends a prepared operation to an HSM for authorization.
     ///
-    /// `approvals` has an entry for the signing key, or for the payload and then the wrapping key.
-    /// Missing entries count as `None`.
+    /// `approvals` has one entry per key: the signing key for a signature, or the payload key
+    /// followed by the wrapping key for a wrap. Missing entries count as `None`.
     ///
     /// # Errors
     /// Fails if a key's quorum isn't met or the HSM rejects the operation.
@@ -209,7 +212,8 @@ impl ClusterClient<'_> {
     }
 
     /// Returns the error to report for a failed job. If the HSM would have rejected the operation
-    /// anyway, that takes precedence. Otherwise, the key and the data are incompatible.
+    /// anyway, this is the HSM's error. Otherwise, it's [`HsmError::InvalidInput`], meaning that
+    /// the key and the data are incompatible.
     fn job_error(&self, found: &FoundKey, operation: KeyOperation) -> Stop<ClientError> {
         let server = &self.connections.servers()[found.servers()[0]];
         let authorization =

@@ -149,8 +149,8 @@ impl Connections {
         servers
     }
 
-    /// Copies several token keys from one server to the others. Returns a result for every server,
-    /// which is the server's first error if it had any.
+    /// Copies several token keys from one server to the others. Returns one result per server: its
+    /// first error, or `Ok` if it had none.
     pub fn distribute_keys(
         &mut self,
         handles: impl IntoIterator<Item = u32>,

@@ -84,7 +84,8 @@ impl ClusterClient<'_> {
             let operation = Operation::ApproveToken { records, approvals };
             match all_succeeded(&self.perform_on(&[*server], &operation)) {
                 Ok(()) => token_found = true,
-                // An HSM that has already carried out the operation has spent its token.
+                // This HSM may have spent its token already, in an earlier attempt that succeeded
+                // on only some HSMs.
                 Err(HsmError::NoSuchToken) => {}
                 Err(error) => {
                     return Err(self.approval_error(error, *server, records, approvals.len()));
@@ -128,10 +129,10 @@ impl ClusterClient<'_> {
         }
     }
 
-    /// Submits the approvals for the keys of one operation.
+    /// Submits the quorum approvals for each key that an operation uses.
     pub(super) fn approve_keys(&mut self, guards: &[GuardedKey]) -> Result<(), ClientError> {
-        // A token stays approved after a failed operation, but it only counts if its approvals are
-        // presented again.
+        // A failed operation can leave an approved token on the HSMs. If the caller has no
+        // approvals for a key this time, spend that token so that it can't authorize the operation.
         for guard in guards.iter().filter(|guard| guard.approvals.is_none()) {
             self.spend_tokens(guard, &self.connections.connected());
         }

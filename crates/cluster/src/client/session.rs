@@ -17,7 +17,7 @@ use crate::{
     secret::Secret,
 };
 
-/// The settings from a client's configuration file that affect what it's allowed to do.
+/// The client configuration settings that turn off safety checks.
 #[derive(Clone, Copy, Debug, Default, PartialEq, Eq)]
 pub struct ClientOptions {
     /// Whether token keys can be created and used even if only one HSM has them.
@@ -49,7 +49,7 @@ pub struct ClusterClient<'a> {
 pub enum ConnectError {
     /// None of the configured HSMs responds.
     Unreachable,
-    /// The trust anchor isn't the cluster's.
+    /// The configured CA certificate doesn't match the cluster's trust anchor.
     WrongTrustAnchor,
     /// An HSM requires mutual TLS and doesn't accept the client's certificate.
     ClientCertificateRejected,
@@ -76,7 +76,7 @@ pub struct Login<'a> {
 /// [`HsmError::LoginFailure`].
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub enum LoginError {
-    /// The client has to log out first.
+    /// A user is already logged in and must log out first.
     AlreadyLoggedIn,
     /// The user exists on only some of the HSMs.
     Inconsistent,
@@ -214,9 +214,9 @@ impl ClusterClient<'_> {
 
     /// Logs a user in on every HSM.
     ///
-    /// One HSM checks the password first, so a wrong password counts against that HSM only. The
-    /// HSMs take turns, based on `attempts`, which the client keeps between logins
-    /// (`docs/reference/cloudhsm-cli.md` 6.4).
+    /// The password is checked on a single HSM first, so a wrong password counts against that HSM
+    /// only. The `attempts` counter, which the client keeps between logins, picks that HSM in
+    /// round-robin order (`docs/reference/cloudhsm-cli.md` 6.4).
     ///
     /// # Errors
     /// Fails if a user is already logged in, the user exists on only some HSMs, or any HSM rejects
@@ -319,7 +319,7 @@ impl ClusterClient<'_> {
         all_succeeded(&self.perform_on(&self.connections.connected(), &Operation::Logout))
     }
 
-    /// Contacts every HSM for a read-only `command`, and returns the servers that responded.
+    /// Contacts every HSM for a read-only `command` and returns the servers that responded.
     ///
     /// # Errors
     /// Fails if an HSM rejects the command or none responds.
@@ -336,10 +336,10 @@ impl ClusterClient<'_> {
         }
     }
 
-    /// Performs an operation on several servers in parallel, and returns their responses in the
-    /// same order.
+    /// Performs an operation on several servers in parallel and returns their responses in the same
+    /// order.
     pub fn perform_on(&mut self, servers: &[usize], operation: &Operation) -> Responses {
-        // An event describes its key as it was before the operation.
+        // Build the events first, because they describe the key as it was before the operation.
         let events: Vec<_> = servers
             .iter()
             .map(|index| self.event(*index, operation))
@@ -356,7 +356,7 @@ impl ClusterClient<'_> {
         responses
     }
 
-    /// Returns the program, user, and HSM to attribute an event on the given server to.
+    /// Returns the origin (program, user, and HSM) to record in events from the server at `index`.
     pub fn origin(&self, index: usize) -> EventOrigin {
         let server = &self.connections.servers()[index];
         let username = server

@@ -12,7 +12,8 @@ use crate::hsm::{HsmError, KeyOperation, Operation};
 
 /// A simulated problem with an HSM.
 ///
-/// Command lines, lessons, and saved data all use the syntax that [`Fault::parse`] parses.
+/// Faults are written the same way on command lines, in lessons, and in saved data. See
+/// [`Fault::parse`] for the syntax.
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
 #[serde(try_from = "String", into = "String")]
 pub enum Fault {
@@ -263,7 +264,7 @@ impl Fault {
         }
     }
 
-    /// Formats the fault in the syntax that [`Fault::parse`] parses.
+    /// Formats the fault as text that [`Fault::parse`] accepts.
     pub fn to_spec(&self) -> String {
         match self {
             Self::Healthy => "healthy".to_owned(),

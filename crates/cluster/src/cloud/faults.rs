@@ -23,7 +23,7 @@ pub(super) const TIMEOUT_MICROS: u64 = 3_000_000;
 
 /// An HSM's active faults: at most one persistent fault, followed by any number of scheduled ones.
 ///
-/// The list is empty for a healthy HSM. It's saved in the syntax that [`Fault::parse_list`] parses.
+/// The list is empty for a healthy HSM. It's saved as text that [`Fault::parse_list`] accepts.
 #[derive(Clone, Debug, Default, PartialEq, Eq, Serialize, Deserialize)]
 #[serde(try_from = "String", into = "String")]
 pub struct Faults(Vec<Fault>);
@@ -49,7 +49,8 @@ impl Faults {
         }
     }
 
-    /// Returns the persistent fault, if any, followed by the scheduled faults in matching order.
+    /// Returns the persistent fault, if any, followed by the scheduled faults in the order that
+    /// they're checked against a request.
     pub fn list(&self) -> &[Fault] {
         &self.0
     }
@@ -110,7 +111,8 @@ impl Faults {
         self.0.first() == Some(fault)
     }
 
-    /// Decides what happens to a request, and uses up one firing of the first matching fault.
+    /// Decides what happens to a request. The first matching scheduled fault fires, which
+    /// decrements its count or, on its last use, removes it.
     fn deliver(&mut self, request: &Request) -> Delivery {
         if !self.is_reachable() {
             return Delivery::TimedOut;

@@ -8,8 +8,7 @@ use dojo_base::clock::LabTime;
 use super::Cluster;
 use crate::hsm::Key;
 
-/// How long after a token key is created, in simulated minutes, AWS copies it to every reachable
-/// HSM.
+/// The delay, in simulated minutes, before AWS copies a new token key to every reachable HSM.
 pub const SYNCHRONIZATION_MINUTES: u64 = 20;
 
 impl Cluster {

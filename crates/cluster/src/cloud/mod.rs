@@ -88,7 +88,7 @@ pub struct Node {
     pub availability_zone: String,
     #[serde(default, rename = "fault", skip_serializing_if = "Faults::is_healthy")]
     faults: Faults,
-    /// Shared with snapshots until it changes, which keeps snapshots cheap.
+    /// The HSM is copy-on-write, so undo snapshots share it until it changes.
     #[serde(rename = "device")]
     hsm: Rc<Hsm>,
 }
@@ -137,8 +137,9 @@ pub struct Cluster {
     /// (`docs/reference/lifecycle.md` 5.6).
     #[serde(default, skip_serializing_if = "Vec::is_empty")]
     backup: Vec<Node>,
-    /// The lowest session handle that an added HSM may assign, or 0 if no HSM has been removed. IP
-    /// addresses are reused, so this keeps new handles distinct from a removed HSM's.
+    /// The lowest session handle that a newly added HSM may assign, or 0 if no HSM has been
+    /// removed. A new HSM can reuse a removed one's IP address, so this keeps a client's stale
+    /// handle from matching a new session.
     #[serde(
         rename = "sessions_given",
         default,

@@ -52,8 +52,7 @@ impl From<ClientError> for Stop {
     }
 }
 
-/// Converts the reason that a client call stopped (an error or a pending job) to the tool's own
-/// [`Stop`].
+/// Converts an error or pending job from the cluster client to CloudHSM CLI's own [`Stop`] type.
 pub(super) fn convert_stop(stop: replay::Stop<ClientError>) -> Stop {
     match stop {
         replay::Stop::Waiting(need) => need.into(),

@@ -1,7 +1,7 @@
 //! Switching between the clusters in the configuration file
 //! (`docs/reference/cloudhsm-cli-keys.md` 8).
 //!
-//! The tool works with one cluster at a time, and keeps its sessions on the others open.
+//! The tool works with one cluster at a time but keeps its sessions on the others open.
 
 use std::mem::swap;
 
@@ -87,7 +87,7 @@ impl CloudhsmCli {
             swap(&mut self.cluster_config, config);
             swap(&mut self.connections, connections);
             self.other_clusters.rotate_left(1);
-            // After a failed connection there are no servers left to identify the cluster by.
+            // Select by ID, because a failed connection leaves no server addresses to select by.
             context.network.cluster.select_id(&self.cluster_config.id);
             context.network.select(&self.connections);
         }
@@ -113,8 +113,8 @@ impl CloudhsmCli {
     ///
     /// # Errors
     ///
-    /// Fails if the cluster isn't configured, or if there are multiple clusters and no ID to choose
-    /// by.
+    /// Fails if the cluster isn't configured, or if there are multiple clusters and no ID was
+    /// specified.
     pub(super) fn select_cluster(
         &mut self,
         id: Option<&str>,

@@ -39,7 +39,8 @@ impl CloudhsmCli {
         replay: &mut Replay,
         context: &mut Context,
     ) -> Result<String, Stop> {
-        // A replay that still has recorded inputs has already logged in on its first run.
+        // Log in only on the command's first run. If there are recorded inputs to replay, this is a
+        // rerun and the login has already happened.
         if self.single_command && request.action.needs_login() && replay.is_caught_up() {
             let environment = context.environment;
             if let Some(credentials) = environment.credentials()? {
@@ -139,7 +140,7 @@ impl CloudhsmCli {
         self.perform_on(&servers, operation, context)
     }
 
-    /// Performs an operation on `servers`, and reports an event for each one where it succeeds.
+    /// Performs an operation on `servers` and reports an event for each one where it succeeds.
     pub(super) fn perform_on(
         &mut self,
         servers: &[usize],
@@ -321,8 +322,8 @@ impl CloudhsmCli {
         })
     }
 
-    /// Sets a user's password, and registers or removes their MFA and quorum keys as the options
-    /// specify.
+    /// Sets a user's password. Depending on the options, also registers or removes the user's MFA
+    /// and quorum keys.
     fn change_password(
         &mut self,
         request: &Request,
@@ -394,7 +395,8 @@ impl CloudhsmCli {
             self.connections
                 .require_login(*index, true, &mut context.network)?;
         }
-        // Replicating within one cluster is how an inconsistent user gets repaired, so allow that.
+        // Skip the consistency check when the source and destination are the same cluster, since
+        // that's how an inconsistent user is repaired.
         if request.option(SOURCE_CLUSTER_ID) != request.option(DESTINATION_CLUSTER_ID) {
             self.check_coverage(user_type, name, context)?;
         }
@@ -501,7 +503,7 @@ impl CloudhsmCli {
 /// A user as one HSM reports it.
 struct UserCopy {
     rank: u8,
-    /// In lowercase.
+    /// The username, converted to lowercase.
     username: String,
     role: &'static str,
     is_locked: bool,
@@ -521,7 +523,7 @@ impl UserCopy {
         }
     }
 
-    /// Returns the key that matches up copies of the same user and orders the list.
+    /// Returns the sort key for `user list`. Copies of a user on different HSMs have the same key.
     fn identity(&self) -> (u8, &str) {
         (self.rank, &self.username)
     }

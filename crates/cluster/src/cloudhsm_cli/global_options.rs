@@ -24,7 +24,7 @@ pub(super) static GLOBAL: CommandSpec = CommandSpec {
     ..CommandSpec::PLAIN
 };
 
-/// Parses the global options in `words`, and returns them along with the remaining words.
+/// Parses the global options in `words` and returns them along with the remaining words.
 ///
 /// # Errors
 ///
@@ -66,7 +66,7 @@ pub fn config_path_argument(arguments: &[String]) -> Option<String> {
     value(arguments, "config")
 }
 
-/// Returns a notice explaining that `id` isn't the lab's only cluster, or `None` if it is.
+/// Returns a notice that the lab has only one cluster, or `None` if `id` is that cluster's ID.
 pub fn unknown_cluster_notice(id: &str, cluster: &Cluster) -> Option<String> {
     let actual_id = cluster.id();
     (id != actual_id).then(|| {

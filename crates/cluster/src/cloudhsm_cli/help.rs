@@ -282,8 +282,8 @@ Options:
           - user: Deletes all token(s) of currently logged in user
           - all:  Deletes all token(s) on the HSM";
 
-/// Stored verbatim because its layout differs from the generated help of the other `crypto`
-/// commands (`docs/reference/cloudhsm-cli-keys.md` 5.1).
+/// The help for `crypto sign ml-dsa`. It's stored verbatim because its layout differs from the
+/// generated help of the other `crypto` commands (`docs/reference/cloudhsm-cli-keys.md` 5.1).
 pub(super) const CRYPTO_SIGN_ML_DSA: &str = "\
 Signs data with a ML-DSA private key
 
@@ -311,7 +311,8 @@ Options:
   -h, --help
           Print help";
 
-/// Copied from `docs/reference/cloudhsm-cli-keys.md` 6.2.
+/// The help for deregistering a mutual TLS trust anchor
+/// (`docs/reference/cloudhsm-cli-keys.md` 6.2).
 pub(super) const MTLS_DEREGISTER: &str = "\
 Deregister a trust anchor for mtls
 

@@ -7,21 +7,22 @@ use serde_json::{Map, Value};
 
 use super::{DEPTH_MAX, Error, functions, lexer::Comparison, parser::Node, python};
 
-/// Units of work that any search may use. Evaluating a node costs one, and so does copying or
-/// comparing a value.
+/// The minimum work budget for evaluating a query. Evaluating a node costs one unit, as does
+/// copying or comparing a value.
 const BASE_BUDGET: usize = 500_000;
 
-/// How many times a search may copy the whole response, in addition to [`BASE_BUDGET`].
+/// The extra work budget on top of [`BASE_BUDGET`], measured in copies of the whole response.
 const RESPONSE_COPIES: usize = 64;
 
 /// The number of bytes of text that cost one unit of work.
 const BYTES_PER_UNIT: usize = 32;
 
-/// Levels of nesting that cost one more unit per value, because the output indents them.
+/// The number of nesting levels that add one unit of work to a value's cost. This accounts for the
+/// indentation of deeply nested values in the output.
 const LEVELS_PER_UNIT: usize = 8;
 
-/// Maximum depth of recursion. One level of an expression, such as a projection, can take two
-/// nodes.
+/// The maximum recursion depth. It's twice [`DEPTH_MAX`] because one level of an expression, such
+/// as a projection, can parse to two nested nodes.
 const RECURSION_MAX: usize = 2 * DEPTH_MAX;
 
 /// Tracks the work and recursion depth of one search.
@@ -99,19 +100,19 @@ impl Evaluator {
         built.map(Cow::Owned)
     }
 
-    /// Evaluates a node and charges the budget for copying the result.
+    /// Evaluates a node to an owned value, deducting the cost of copying it from the work budget.
     pub fn evaluate_owned(&mut self, node: &Node, input: &Value) -> Result<Value, Error> {
         let result = self.evaluate(node, input)?;
         self.charge_for(&result)?;
         Ok(result.into_owned())
     }
 
-    /// Charges the budget for one pass over a value.
+    /// Deducts the cost of copying or comparing `value` from the work budget.
     fn charge_for(&mut self, value: &Value) -> Result<(), Error> {
         self.spend(cost(value, 0)?)
     }
 
-    /// Charges the budget for building or hashing a string.
+    /// Deducts the cost of building or hashing a string of `bytes` bytes from the work budget.
     pub fn charge_for_text(&mut self, bytes: usize) -> Result<(), Error> {
         self.spend(bytes / BYTES_PER_UNIT)
     }
@@ -135,7 +136,8 @@ impl Evaluator {
         Ok(current)
     }
 
-    /// Returns the first operand that passes the test, or else the last one.
+    /// Evaluates `operands` in order and returns the first result that passes `test`, or the last
+    /// result if none does. This implements `||` and `&&`.
     fn first_where<'a>(
         &mut self,
         operands: &'a [Node],
@@ -161,8 +163,8 @@ impl Evaluator {
         let mut left = self.evaluate(first, input)?;
         for (comparison, right) in rest {
             let right = self.evaluate(right, input)?;
-            // A comparison stops at the end of its smaller operand, so charging for either one is
-            // enough.
+            // The smaller operand limits how much work a comparison takes, so the cost of either
+            // operand is an upper bound.
             self.charge_for(&right)?;
             left = Cow::Owned(compare(&left, *comparison, &right)?);
         }
@@ -219,7 +221,8 @@ impl Evaluator {
 
         let stride = usize::try_from(step.unsigned_abs()).unwrap_or(usize::MAX);
         let length = items.len() as i64;
-        // Going backward, a bound is the position just after its item.
+        // With a negative step, `start` is the inclusive upper bound and `stop` is the exclusive
+        // lower bound. Adding 1 to each turns them into an ordinary half-open range.
         let shift = if step < 0 { 1 } else { 0 };
         let position = |bound: i64| {
             let index = if bound < 0 { bound + length } else { bound };
@@ -246,7 +249,8 @@ impl Evaluator {
 }
 
 fn compare(left: &Value, comparison: Comparison, right: &Value) -> Result<Value, Error> {
-    // Python treats `true` as 1. The library corrects that, but not inside lists and objects.
+    // In Python, `True == 1`. The jmespath library treats them as unequal, except when they're
+    // nested in a list or object.
     let is_equal = || left.is_boolean() == right.is_boolean() && python::equal(left, right);
     let is_ordered = |value: &Value| value.is_number() || value.is_string();
     let order = || python::order(left, comparison, right);
@@ -274,7 +278,7 @@ fn item_at(items: &[Value], index: i64) -> &Value {
         .unwrap_or(&Value::Null)
 }
 
-/// Returns whether a value counts as true. Unlike in Python, zero does.
+/// Returns `true` if JMESPath considers `value` truthy. Unlike in Python, zero is truthy.
 fn is_truthy(value: &Value) -> bool {
     match value {
         Value::Null => false,

@@ -1,22 +1,25 @@
 //! Determines whether an expression reads certain fields of a response, without having the
 //! response.
 //!
-//! The analysis follows the expression through the structure of the response. Lists are transparent
-//! and every branch counts as taken, so the result doesn't depend on the data.
+//! The analysis tracks which parts of the response each subexpression could return. It treats a
+//! list the same as its items and assumes that every branch is taken, so the result doesn't depend
+//! on the data.
 
 use std::collections::BTreeSet;
 
 use super::{Error, parser::Node};
 
-/// How many origins one analysis may handle. Nested multi-select hashes can multiply them.
+/// The work limit for one analysis, roughly in [`Origin`]s visited. Nested multi-select hashes can
+/// make their number grow exponentially.
 const BUDGET: usize = 200_000;
 
-/// A part of the response that a value may contain.
+/// A part of the response that could appear in a subexpression's result.
 #[derive(Clone, PartialEq, Eq, PartialOrd, Ord)]
 struct Origin<'a> {
-    /// The member names that lead from the top of the response to the part.
+    /// The location of this part, as a path of member names from the root of the response.
     path: &'a [&'a str],
-    /// The keys of the multi-select hashes that the part is wrapped in, innermost first.
+    /// The keys under which multi-select hashes have nested this part, innermost first. For
+    /// example, `{a: {b: @}}` gives `["b", "a"]`.
     keys: Vec<&'a str>,
 }
 
@@ -131,8 +134,8 @@ impl<'a> Analysis<'a> {
         })
     }
 
-    /// Steps into the member called `name`, or into every member if it's `None`. Only the paths
-    /// toward `self.fields` are followed.
+    /// Returns the origins that result from selecting the member `name`, or every member if it's
+    /// `None`. Origins that can't lead to one of `self.fields` are dropped.
     fn members(&mut self, input: &Origins<'a>, name: Option<&str>) -> Origins<'a> {
         let is_selected = |member: &str| name.is_none_or(|name| name == member);
         let mut result = Origins::new();

@@ -52,7 +52,8 @@ impl Type {
         }
     }
 
-    /// Returns the type of the items, for an array whose items must all have one type.
+    /// Returns the item type of a typed array, such as `Number` for `Numbers`, or `None` for any
+    /// other type.
     fn item(self) -> Option<Self> {
         match self {
             Self::Numbers => Some(Self::Number),
@@ -164,7 +165,7 @@ static FUNCTIONS: &[Function] = &[
     }),
 ];
 
-/// A call whose arguments have passed the checks.
+/// A function call whose arguments have been evaluated and type-checked.
 struct Call<'a> {
     evaluator: &'a mut Evaluator,
     name: &'a str,
@@ -193,7 +194,7 @@ impl<'a> Call<'a> {
             .evaluate_owned(self.reference.unwrap_or(&Node::Current), item)
     }
 
-    /// Returns the key that an item is ordered by.
+    /// Returns an item's sort key. Fails unless the key has one of the `allowed` types.
     fn key(&mut self, item: &Value, allowed: &[Type]) -> Result<Value, Error> {
         let key = self.apply(item)?;
         let found = Type::of(&key);
@@ -246,8 +247,8 @@ pub(super) fn call(
     })
 }
 
-/// Returns the error for `&expression` where a value belongs. Python would expose an object and its
-/// memory address.
+/// Returns the error for an `&expression` used as an ordinary value. This isn't simulated, because
+/// the Python library would output an internal object, including its memory address.
 pub(super) fn misplaced_reference() -> Error {
     Error::Unsupported(
         "expression references in a --query, except as arguments of map, max_by, min_by and \
@@ -297,7 +298,8 @@ fn check_type(name: &str, parameter: Parameter, value: &Value) -> Result<(), Err
         .filter(|first| item_types.contains(first))
         .unwrap_or(item_types[0]);
     match items.iter().find(|item| Type::of(item) != item_type) {
-        // For an item, the library names the Python type instead of the JMESPath type.
+        // If an array item has the wrong type, the library's message uses the Python type name
+        // instead of the JMESPath one.
         Some(item) => Err(type_error(name, item, python::type_name(item), parameter)),
         None => Ok(()),
     }
@@ -375,7 +377,8 @@ fn merge(call: &mut Call) -> Result<Value, Error> {
     for value in call.values {
         match value {
             Value::Object(members) => merged.extend(members.clone()),
-            // Python reads these as sequences of pairs, whose keys need not be strings.
+            // Python's `dict.update` treats a list or string as a sequence of key-value pairs. The
+            // keys could be non-strings, which JSON can't represent.
             Value::Array(_) | Value::String(_) => {
                 return Err(Error::Unsupported(
                     "merging a list or a string in a --query".to_owned(),

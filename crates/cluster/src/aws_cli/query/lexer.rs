@@ -206,17 +206,17 @@ fn literal(body: &str) -> Result<Value, Error> {
         .ok_or_else(|| Error::Raised(format!("Bad token {body}")))
 }
 
-/// Parses JSON. Returns `None` if Python would reject it too, and an error if only Python can
-/// represent the value.
+/// Parses a JSON literal. Returns `None` if it's invalid even for Python, or an error if Python
+/// accepts it but `serde_json` can't represent it, as with `NaN`.
 fn json(text: &str) -> Result<Option<Value>, Error> {
-    /// Digits in the shortest integer that may not fit in 64 bits.
+    /// An integer with at least this many digits might not fit in 64 bits.
     const LONG_INTEGER: usize = 19;
 
     match serde_json::from_str::<Value>(text) {
         Ok(Value::Number(_)) => python::parse_number(text).map(Some),
         Ok(value) => {
-            // serde_json silently rounds an oversized integer, which then prints with different
-            // digits.
+            // `serde_json` silently rounds an oversized integer. Detect that by printing the value
+            // and checking that the original digits are still there.
             let printed = value.to_string();
             let mut numbers = text.split(|c: char| !c.is_ascii_alphanumeric() && c != '.');
             let is_long = |number: &str| {
@@ -228,13 +228,14 @@ fn json(text: &str) -> Result<Option<Value>, Error> {
             Ok(Some(value))
         }
         Err(_) => {
-            // Parsing as `IgnoredAny` checks the syntax, but not depth, number ranges, or surrogate
-            // pairs.
+            // Find out whether Python would accept the text. Parsing as `IgnoredAny` checks the
+            // syntax, but not depth, number ranges, or surrogate pairs.
             let finite = text
                 .replace("NaN", "null")
                 .replace("-Infinity", "null")
                 .replace("Infinity", "null");
-            // The replacement would turn the invalid escape in `\NaN` into a valid `\n`.
+            // Replacing `NaN` with `null` turns the invalid escape in `\NaN` into a valid `\n`, so
+            // check the original text for such escapes.
             let has_new_escape = text.contains("\\NaN")
                 || text.contains("\\Infinity")
                 || text.contains("\\-Infinity");

@@ -1,6 +1,7 @@
 //! Parses a JMESPath expression into a tree by operator precedence.
 //!
-//! Paths, pipes, and runs of one operator become flat lists, so a long expression isn't a deep one.
+//! Paths, pipes, and repeated operators (`a || b || c`) are stored as flat lists, so a long
+//! expression doesn't produce a deep tree.
 
 use serde_json::Value;
 
@@ -79,7 +80,7 @@ fn precedence(kind: Kind) -> u8 {
     }
 }
 
-/// Parses a whole expression, and fails if any tokens are left over.
+/// Parses a whole expression and fails if any tokens are left over.
 pub(super) fn parse(text: &str) -> Result<Node, Error> {
     if text.is_empty() {
         return Err(Error::Raised(
@@ -217,8 +218,8 @@ impl<'a> Parser<'a> {
         self.projection(left, Some(Box::new(condition)), Kind::Filter)
     }
 
-    /// Parses the expression that a projection applies to each item of `list`. The precedence of
-    /// `opener` determines how far that expression extends.
+    /// Parses the right side of a projection over `list`, such as `.Name` in `Tags[*].Name`. The
+    /// precedence of the `opener` token determines where the right side ends.
     fn projection(
         &mut self,
         list: Node,

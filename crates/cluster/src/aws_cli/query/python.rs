@@ -73,7 +73,8 @@ impl Number {
             .ok_or_else(Error::number_out_of_range)
     }
 
-    /// Compares exactly, even integers that round to the same float.
+    /// Compares two numbers without losing precision, so large integers that would round to the
+    /// same float are still ordered correctly.
     fn compare(self, other: Self) -> Ordering {
         let whole = |number| match number {
             Self::Integer(integer) => integer,
@@ -87,7 +88,7 @@ impl Number {
     }
 }
 
-/// Parses text as `int()` or else `float()` does. Returns null if it isn't a number.
+/// Parses text like Python's `int()`, falling back to `float()`. Returns null if it isn't a number.
 pub(super) fn parse_number(text: &str) -> Result<Value, Error> {
     let text = text.trim();
     if !text.is_ascii() && text.chars().all(|c| c.is_numeric() || "+-._eE".contains(c)) {
@@ -138,8 +139,8 @@ pub(super) fn equal(left: &Value, right: &Value) -> bool {
     }
 }
 
-/// Orders two numbers, or two strings by code point. Any other pair is an error that names
-/// `operator`.
+/// Compares two numbers by value or two strings by code point. For any other combination, returns
+/// Python's type error, which mentions `operator`.
 pub(super) fn order(left: &Value, operator: Comparison, right: &Value) -> Result<Ordering, Error> {
     match (left, right) {
         (Value::Number(_), Value::Number(_)) => Ok(Number::of(left).compare(Number::of(right))),
@@ -242,8 +243,8 @@ fn json_string(text: &str) -> String {
     escaped
 }
 
-/// Formats a float as `repr()` does. Rust switches to an exponent at the same magnitudes, but
-/// Python signs and pads the exponent.
+/// Formats a float like Python's `repr()`. Rust switches to scientific notation at the same
+/// magnitudes, but Python always gives the exponent a sign and at least two digits.
 pub fn format_float(number: f64) -> String {
     let shortest = format!("{number:?}");
     if let Some((digits, exponent)) = shortest.split_once('e')

@@ -25,7 +25,8 @@ fn search(expression: &str) -> Result<Value, Failure> {
     Query::new(expression)?.search(&response())
 }
 
-/// Compares results as text, so that key order and `3` vs. `3.0` count.
+/// Asserts each expression's result. Results are compared as text, so key order matters and `3`
+/// differs from `3.0`.
 fn assert_results(cases: &[(&str, &str)]) {
     for (expression, expected) in cases {
         assert_eq!(

@@ -192,8 +192,8 @@ impl Setting {
         attribute_json(key, *attribute, hsm_type).as_ref() == Some(value)
     }
 
-    /// Returns the change that applies this setting to a key, or [`Change::ReadOnly`] if no key
-    /// can be changed that way.
+    /// Returns the change that applies this setting to a key, or [`Change::ReadOnly`] if the
+    /// setting can never be applied to an existing key.
     pub fn change(&self) -> Change {
         match self {
             Self(Attribute::Flag(flag), Value::Bool(enabled)) => Change::Flag(*flag, *enabled),

@@ -71,7 +71,8 @@ impl CloudhsmCli {
 
         let key = found.key();
         let mut change = setting.change();
-        // This restriction is documented only for CloudHSM CLI
+        // The `derive` attribute of an RSA key is read-only on hsm1.medium. The check is here
+        // because the restriction is documented only for CloudHSM CLI
         // (`docs/reference/cloudhsm-cli-keys.md` 9).
         let is_hsm1_rsa = self.connections.hsm_type(context.network.cluster) == HsmType::Hsm1
             && key.material.algorithm == Algorithm::Rsa;

@@ -3,7 +3,7 @@
 //! results.
 //!
 //! A command reruns from the beginning after each file or job that it waits for. To make that safe,
-//! it records which key it selected and changes the HSMs last.
+//! it records which key it selected and doesn't change the HSMs until its final step.
 
 pub mod attributes;
 mod create;
@@ -108,7 +108,8 @@ impl CloudhsmCli {
         Ok(found)
     }
 
-    /// Reads the crypto users' approvals from the file that an option names, if it was given.
+    /// Reads the crypto users' quorum approvals from the file specified by an option such as
+    /// `--approval`. Returns `None` if the option is absent.
     fn key_approvals(
         &self,
         request: &Request,
@@ -150,7 +151,7 @@ fn input_bytes(request: &Request, name: &str, replay: &mut Replay) -> Result<Byt
         .map_err(|_| CommandError::new("not-base64", inferred::CLI_NOT_BASE64).into())
 }
 
-/// Returns the hash named by `--hash-function`. Fails if `--mgf` names a different one.
+/// Parses `--hash-function`. Fails if `--mgf` specifies a different hash function.
 fn hash_function(request: &Request) -> Result<Hash, CommandError> {
     let name = request.option("hash-function").unwrap_or_default();
     if request
