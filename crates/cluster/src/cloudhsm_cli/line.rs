@@ -30,7 +30,7 @@ struct Word {
 
 /// Splits a line into words using POSIX shell quoting, where `#` starts a comment.
 ///
-/// This matches the `shlex` crate, which interactive tools like this one use.
+/// This matches the behavior of the `shlex` crate, which is commonly used by interactive tools.
 ///
 /// # Errors
 ///
@@ -120,7 +120,7 @@ fn is_separator(c: char) -> bool {
     [' ', '\t', '\n'].contains(&c)
 }
 
-/// Tracks where the words read so far lead in the command table.
+/// The command and option reached so far while reading a line word by word.
 #[derive(Default)]
 struct Position {
     /// The command and subcommands named so far.
@@ -134,8 +134,8 @@ impl Position {
         self.path.last().copied().unwrap_or(&ROOT)
     }
 
-    /// Moves past one word. Returns `false` if it isn't a subcommand, option, or option value
-    /// that's expected here.
+    /// Consumes the next word. Returns `false` if it isn't a valid subcommand, option, or option
+    /// value at this position.
     fn advance(&mut self, word: &str) -> bool {
         if self.option.take().is_some() {
             return true;
@@ -166,8 +166,8 @@ impl Position {
             .any(|option| PASSWORD_OPTIONS.contains(&option.name))
     }
 
-    /// Returns the simulated subcommands and unused options that could follow `words`, the words
-    /// that led here.
+    /// Returns the completion candidates at this position: simulated subcommands and unused
+    /// options. `words` is the line so far.
     fn next_words(&self, words: &[String]) -> Vec<String> {
         let command = self.command();
         let mut candidates = Vec::new();
@@ -235,8 +235,8 @@ pub fn password_ranges(line: &str) -> Vec<Range<usize>> {
 
 /// Replaces each password in `line` with a stand-in that contains its digest.
 ///
-/// The tool splits the result into the same words as the original line, or rejects it in the same
-/// way.
+/// The replacement doesn't change where the line splits into words, and a line with a quoting error
+/// still has one afterward.
 pub fn with_stand_ins(salt: &Salt, line: &str) -> String {
     let parses_like_original = |candidate: &String| words(candidate).is_ok() == words(line).is_ok();
 
@@ -249,7 +249,8 @@ pub fn with_stand_ins(salt: &Salt, line: &str) -> String {
 
         let before = &masked[..range.start];
         let after = &masked[range.end..];
-        // The stand-in keeps a leading `#`. If that was quoted, it must not start a comment now.
+        // A stand-in keeps the password's leading `#` but not its quotes, so escape a quoted `#` to
+        // keep it from starting a comment.
         let has_quoted_hash = text.starts_with('#') && line[range].starts_with(['"', '\'', '\\']);
         let escape = if has_quoted_hash { "\\" } else { "" };
         let prefix = format!("{before}{escape}{}", secret::stand_in(salt, &text));
@@ -258,7 +259,7 @@ pub fn with_stand_ins(salt: &Salt, line: &str) -> String {
         masked = if parses_like_original(&unquoted) {
             unquoted
         } else {
-            // The password closed an earlier quote or left one open, so put that quote back.
+            // Replacing the password removed an unpaired quote, so put that quote back.
             ["\"", "'"]
                 .into_iter()
                 .map(|quote| format!("{prefix}{quote}{after}"))
@@ -280,9 +281,9 @@ pub(super) fn password_texts(line: &str) -> Vec<String> {
 
 /// Finds the words in `line` that may be passwords.
 ///
-/// The value of a password option counts in any command. In a command that takes a password, so
-/// does any stray value, because the option may have been omitted or misspelled, or the password
-/// may contain a space.
+/// The value of a password option is always included. If the command takes a password, unexpected
+/// values are included too, because the user may have omitted or misspelled the option, or typed a
+/// password that contains a space.
 fn password_words(line: &str) -> Vec<Word> {
     let (mut words, remainder) = split(line);
     // A comment or an unterminated word can contain a password too, so split it without regard to

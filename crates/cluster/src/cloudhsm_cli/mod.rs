@@ -101,8 +101,8 @@ pub struct CloudhsmCli {
     /// Whether the tool exits after running the command in its arguments.
     #[serde(rename = "single")]
     single_command: bool,
-    /// The number of logins tried so far, which determines the HSM that checks the next password
-    /// first.
+    /// The number of login attempts so far. It determines which HSM is the first to check the next
+    /// password.
     #[serde(rename = "logins")]
     login_attempts: usize,
     /// The settings for the current cluster.
@@ -115,7 +115,7 @@ pub struct CloudhsmCli {
     /// The remaining clusters in the configuration file. Their sessions stay open.
     #[serde(rename = "others", default, skip_serializing_if = "Vec::is_empty")]
     other_clusters: Vec<(ClusterConfig, Connections)>,
-    /// The `--cluster-id` that the tool was started with, for commands that don't specify one.
+    /// The `--cluster-id` given at startup, which applies to commands that don't specify a cluster.
     #[serde(rename = "named", default, skip_serializing_if = "Option::is_none")]
     default_cluster_id: Option<String>,
     /// A `user@cluster` prompt that replaces [`PROMPT`] after a login if multiple clusters are
@@ -147,14 +147,15 @@ enum State {
         #[serde(rename = "then")]
         pending: Option<Request>,
     },
-    /// Waiting for the certificate that's needed to encrypt the sessions.
+    /// Waiting for the trust anchor file, which is needed to encrypt the sessions.
     #[serde(rename = "encrypting")]
     ReadingTrustAnchor {
         trust_anchor: String,
         #[serde(rename = "then")]
         pending: Option<Request>,
     },
-    /// Waiting for another file that the configuration refers to, or for a job that checks one.
+    /// Waiting for another file named in the configuration, such as a client certificate, or for a
+    /// job that validates such a file.
     Starting {
         #[serde(rename = "then")]
         pending: Option<Request>,
@@ -175,8 +176,8 @@ enum State {
     },
     /// Waiting until `due`, when the slowest HSM responds.
     Working { request: Request, due: LabTime },
-    /// Waiting for a line, file, or job in the middle of a command, which then reruns with
-    /// everything in `recorded`.
+    /// A command is waiting for a line of input, a file, or a job's result. When that arrives, it's
+    /// added to `recorded` and the command is replayed.
     Replaying {
         request: Request,
         #[serde(rename = "given")]
@@ -187,7 +188,7 @@ enum State {
 }
 
 impl CloudhsmCli {
-    /// Advances the tool by one event, and ignores events that it isn't waiting for.
+    /// Handles one event, ignoring any that the tool isn't waiting for.
     ///
     /// The caller must not send [`Event::Time`] before the time that [`Self::waiting`] returned.
     pub fn handle(&mut self, event: Event, context: &mut Context) -> Outcome {
@@ -242,7 +243,7 @@ impl CloudhsmCli {
         self.connections.servers()
     }
 
-    /// Returns the IP address of each connected HSM, along with the user who's logged in there.
+    /// Returns each connected HSM's IP address and logged-in user, if any.
     pub fn logins<'a>(&'a self, cluster: &'a Cluster) -> Vec<(&'a str, Option<&'a User>)> {
         self.connections
             .servers()
@@ -333,8 +334,8 @@ impl CloudhsmCli {
         }
     }
 
-    /// Runs a command from the beginning until it finishes or needs something that isn't in
-    /// `recorded` yet.
+    /// Runs a command from the beginning, replaying the inputs in `recorded`, until it finishes or
+    /// has to wait for new input.
     fn execute(
         &mut self,
         request: Request,
@@ -357,7 +358,7 @@ impl CloudhsmCli {
         }
     }
 
-    /// Records the input that a command was waiting for, and reruns the command.
+    /// Records the input that a command was waiting for and reruns the command.
     fn resume(
         &mut self,
         request: Request,
@@ -404,8 +405,8 @@ impl CloudhsmCli {
         }
     }
 
-    /// Handles Ctrl-D or the end of piped input, which exits at the main prompt and cancels the
-    /// command at any other prompt.
+    /// Handles Ctrl-D or the end of piped input. At the main prompt, the tool exits. At any other
+    /// prompt, it cancels the command.
     fn handle_end_of_input(&mut self, context: &mut Context) -> Outcome {
         match std::mem::replace(&mut self.state, State::Ready) {
             State::Ready => self.quit(0, context),

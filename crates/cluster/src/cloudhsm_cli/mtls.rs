@@ -69,7 +69,7 @@ impl CloudhsmCli {
         let chain = read_anchor_file(path, replay, context)?;
         self.approve(request, replay, context)?;
 
-        // If some HSMs already have this anchor, reuse its reference on the others.
+        // If some HSMs already have this trust anchor, use the same reference number on the others.
         let pem: String = chain.iter().map(to_pem).collect();
         let states = self.mtls_states(context);
         let existing_reference = states
@@ -212,8 +212,8 @@ impl CloudhsmCli {
 ///
 /// # Errors
 ///
-/// Fails if the file is unreadable or too large, has no certificates, or has one with an
-/// unsupported key.
+/// Fails if the file is unreadable, is too large, contains no certificates, or contains a
+/// certificate with an unsupported key.
 fn read_anchor_file(
     path: &str,
     replay: &mut Replay,
@@ -256,7 +256,7 @@ fn has_supported_key(certificate: &Certificate) -> bool {
     )
 }
 
-/// Runs a job that parses a PEM file. The list is empty if any certificate is malformed.
+/// Runs a job to parse the certificates in a PEM file. Returns an empty list if any is malformed.
 fn parse_certificates(file: &[u8], replay: &mut Replay) -> Result<Vec<Certificate>, Need> {
     let task = Task::Read {
         file: Bytes(file.to_vec()),
@@ -277,8 +277,8 @@ fn to_pem(certificate: &Certificate) -> String {
     format!("-----BEGIN CERTIFICATE-----\n{lines}-----END CERTIFICATE-----\n")
 }
 
-/// Returns the cluster's trust anchors that a client certificate chains to, in PEM format. The list
-/// is empty unless `key` is the certificate's private key.
+/// Checks a client certificate against each of the cluster's trust anchors and returns the ones
+/// that validate it, in PEM format. Returns an empty list if `key` isn't the matching private key.
 pub(super) fn issuers(
     certificate: &[u8],
     key: &[u8],
@@ -301,7 +301,7 @@ pub(super) fn issuers(
         key: Bytes(key.to_vec()),
         format: KeyFormat::Public { pem: false },
     })?;
-    // `Job::Write` also accepts a public key, which proves nothing, so check for a private one.
+    // `Job::Write` also succeeds on a public key, so confirm that the client has the private key.
     let private_key = replay.job(Job::Read {
         key: Bytes(key.to_vec()),
         passphrase: None,

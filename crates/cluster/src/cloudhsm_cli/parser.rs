@@ -1,4 +1,4 @@
-//! Turns the words of a command into a [`Request`], and prints help and usage errors.
+//! Parses a command's words into a [`Request`] and prints help and usage errors.
 
 use dojo_base::{
     arguments::{self, BinName, CommandSpec, EarlyExit},
@@ -48,7 +48,7 @@ pub(super) fn parse(
     Ok(Some(request))
 }
 
-/// Prints the help, version, or usage error that the parser produced, and returns the exit status.
+/// Prints the parser's help text, version, or usage error and returns the exit status.
 fn print_early_exit(
     EarlyExit { mut text, status }: EarlyExit,
     root: &CommandSpec,
@@ -67,7 +67,8 @@ fn print_early_exit(
     let output = output_with_secrets(&text, passwords.iter().map(String::as_str));
     context.console.emit(Effect::PrintError(output));
 
-    // This tool's commands are all lowercase, whereas most CMU commands have capital letters.
+    // CloudHSM CLI commands are all lowercase, so a capital letter suggests that the user typed a
+    // CMU command such as `listUsers`. That mistake gets its own reason in the event.
     let has_capitals = words
         .first()
         .is_some_and(|word| word.contains(char::is_uppercase));
@@ -83,8 +84,7 @@ fn print_early_exit(
     status
 }
 
-/// Shows a notice that a command, option, or attribute isn't simulated, and returns the exit
-/// status.
+/// Shows a notice that a command, option, or attribute isn't simulated. Returns the exit status.
 fn report_not_simulated(feature: &str, context: &mut Context) -> i32 {
     context.console.not_simulated(format!(
         "HSM Dojo doesn't simulate {feature} in CloudHSM CLI. Nothing was sent to the cluster."

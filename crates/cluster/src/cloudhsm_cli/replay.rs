@@ -1,7 +1,7 @@
 //! Helpers for commands that need a file or must avoid repeating a side effect.
 //!
-//! A command is rerun from the beginning each time it receives something that it was waiting for.
-//! See [`dojo_base::replay`] for how that works.
+//! When a command receives the line, file, or job result that it was waiting for, it's rerun from
+//! the beginning. See [`dojo_base::replay`] for how that works.
 
 use dojo_base::{
     bytes::Bytes,
@@ -18,10 +18,10 @@ use crate::{
 
 pub(super) type Replay<'a> = replay::Replay<'a, Recorded>;
 
-/// An input or result that's saved so that later runs of the same command can reuse it.
+/// An input or result, recorded so that it can be reused when the command is replayed.
 pub(super) type Recorded = replay::RecordedResponse<Memo>;
 
-/// Bytes that HSMs returned, each paired with the index of its server.
+/// The token or challenge record from each HSM, paired with that HSM's server index.
 pub(super) type ServerRecords = Vec<(usize, Vec<u8>)>;
 
 /// The saved result of a step that must run only once per command.
@@ -61,7 +61,8 @@ pub(super) fn read_file<'a>(replay: &mut Replay<'a>, path: &str) -> Result<&'a [
 pub(super) fn digest_file(replay: &mut Replay, path: &str, hash: Hash) -> Result<Vec<u8>, Stop> {
     let response = replay.take(|recorded| match recorded {
         Recorded::Digest(digest) => Some(digest.clone().map(|digest| digest.0)),
-        // A lab that an older release saved in the middle of the command has the file itself.
+        // Older releases recorded the whole file instead of its digest, and a saved lab may still
+        // contain that form.
         Recorded::File(file) => Some(file.as_ref().map(|file| hash.digest(&file.0))),
         _ => None,
     });
@@ -89,7 +90,7 @@ pub(super) fn write_file(
     }
 }
 
-/// Calls `fetch` the first time the command gets here, and returns the same records on every rerun.
+/// Calls `fetch` only once per command. When the command is replayed, returns the saved records.
 pub(super) fn once_records(
     replay: &mut Replay,
     fetch: impl FnOnce() -> Result<ServerRecords, HsmError>,
@@ -114,7 +115,7 @@ pub(super) fn once_records(
     Ok(records)
 }
 
-/// Calls `step` the first time the command gets here, and returns the same string on every rerun.
+/// Calls `step` only once per command. When the command is replayed, returns the saved string.
 pub(super) fn once(
     replay: &mut Replay,
     step: impl FnOnce() -> Result<String, CommandError>,

@@ -16,7 +16,7 @@ pub(super) struct CommandError {
     pub id: &'static str,
     /// The message that the tool prints.
     pub message: String,
-    /// The simulator's explanation, for errors whose real wording doesn't name the cause.
+    /// An explanation from the simulator, used when the real tool's message doesn't give the cause.
     pub notice: Option<String>,
 }
 
@@ -49,8 +49,8 @@ impl From<HsmError> for CommandError {
     }
 }
 
-/// Returns the tool's message for an HSM error, falling back to the HSM's own message without its
-/// prefix.
+/// Returns CloudHSM CLI's message for an HSM error. If the tool has no wording of its own, this is
+/// the HSM's standard message without its prefix.
 fn error_text(error: HsmError) -> &'static str {
     match error {
         HsmError::NoSuchUser => "Specified user does not exist",
@@ -102,14 +102,14 @@ pub(super) struct UserRow {
     pub role: &'static str,
     pub locked: &'static str,
     pub mfa: Vec<Strategy>,
-    /// Omitted until some user has a quorum key or a quorum value is above 1
-    /// (`docs/reference/cloudhsm-cli.md` 12).
+    /// Omitted unless at least one user has registered a quorum key or at least one quorum value is
+    /// above 1 (`docs/reference/cloudhsm-cli.md` 12).
     #[serde(skip_serializing_if = "Option::is_none")]
     pub quorum: Option<Vec<Strategy>>,
     pub cluster_coverage: &'static str,
 }
 
-/// An entry in a user's `mfa` or `quorum` list, which shows that they've registered a key.
+/// An entry in a user's `mfa` or `quorum` list, present when the user has registered a key.
 #[derive(Serialize)]
 pub(super) struct Strategy {
     strategy: &'static str,
@@ -117,8 +117,8 @@ pub(super) struct Strategy {
 }
 
 impl Strategy {
-    /// Returns the list to show when `with_key` of a user's `total` copies have the key. It's empty
-    /// if none do.
+    /// Builds the `mfa` or `quorum` list for a user who exists on `total` HSMs and has a registered
+    /// key on `with_key` of them. The list is empty if `with_key` is 0.
     pub fn list(with_key: usize, total: usize) -> Vec<Self> {
         if with_key == 0 {
             return Vec::new();
@@ -253,7 +253,7 @@ pub(super) fn message(text: &str) -> String {
     success(&serde_json::json!({ "message": text }))
 }
 
-/// Returns the value of a coverage field, given whether every HSM has the item.
+/// Returns the value of a `cluster-coverage` field. `is_full` means that every HSM has the item.
 pub(super) const fn coverage(is_full: bool) -> &'static str {
     if is_full { "full" } else { INCONSISTENT }
 }

@@ -159,8 +159,8 @@ impl Action {
         (Self::Quit, "quit"),
     ];
 
-    /// Looks up a command such as `key wrap aes-gcm`, and returns its action and its final
-    /// algorithm or mechanism word. That word is empty if the command has none.
+    /// Splits a command such as `key wrap aes-gcm` into its action and its algorithm or mechanism
+    /// (`aes-gcm`). The string is empty for a command that has neither.
     pub fn find(command: &str) -> Option<(Self, &str)> {
         if let Some(action) = Self::find_exact(command) {
             return Some((action, ""));
@@ -176,7 +176,8 @@ impl Action {
             .map(|(action, _)| *action)
     }
 
-    /// Returns `true` if admins, and not just crypto users, can select a key for this command.
+    /// Returns `true` if an admin can look up a key for this command. Other key commands require a
+    /// crypto user.
     pub(super) fn allows_admins(self) -> bool {
         matches!(self, Self::SetAttribute | Self::ReplicateKey)
     }
@@ -260,7 +261,8 @@ pub(super) struct Request {
     pub username: String,
     pub role: Option<Role>,
     pub password: Option<Secret>,
-    /// The remaining options that take at most one value, by name. A flag has an empty value.
+    /// The flags and single-valued options that don't have their own field, keyed by name. A flag
+    /// has an empty value.
     #[serde(default, skip_serializing_if = "BTreeMap::is_empty")]
     pub options: BTreeMap<String, String>,
     /// The options that can take multiple values, by name.
@@ -330,8 +332,8 @@ impl Request {
         self.option(name)?.parse().ok()
     }
 
-    /// Returns the ID of the cluster to run the command on, if it names one. For a replication,
-    /// that's the source.
+    /// Returns the ID of the cluster to run the command on, if the command specifies one. For
+    /// `user replicate` and `key replicate`, this is the source cluster.
     pub fn cluster_id(&self) -> Option<&str> {
         self.option(SOURCE_CLUSTER_ID).or(self.option("cluster-id"))
     }

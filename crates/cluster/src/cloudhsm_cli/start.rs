@@ -43,10 +43,10 @@ const NOT_ADMITTED: &str = "Error: \"HSM is disconnected\"";
 /// The certificates that the tool needs to connect to one cluster.
 struct TlsCredentials<'a> {
     trust_anchor: &'a [u8],
-    /// The HSMs' mutual TLS trust anchors that the client certificate chains to, in PEM format.
+    /// The mutual TLS trust anchors that validate the client certificate, in PEM format.
     issuers: Vec<String>,
-    /// What's wrong with the format of the client's certificate or key, if no trust anchor accepts
-    /// them.
+    /// A notice that explains a format problem in the client's certificate or key file. It's only
+    /// set when `issuers` is empty.
     client_notice: Option<String>,
 }
 
@@ -118,7 +118,7 @@ impl CloudhsmCli {
         })
     }
 
-    /// Fills in the current cluster's ID if the configuration omits it but lists one of its HSMs.
+    /// If the configuration has no ID for the current cluster, infers it from the configured HSMs.
     fn discover_cluster_id(&mut self, context: &Context) {
         let cluster = &context.network.cluster;
         let lists_an_hsm = self
@@ -130,8 +130,8 @@ impl CloudhsmCli {
         }
     }
 
-    /// Returns when the last attempt to connect to a configured or discovered HSM in the current
-    /// cluster will end, or `None` if there are no HSMs to try.
+    /// Returns the time when every connection attempt for the current cluster will have finished,
+    /// counting both configured and discovered HSMs. Returns `None` if there are no HSMs to try.
     fn connection_deadline(&self, context: &Context) -> Option<LabTime> {
         let network = &context.network;
         let discovered = Connections::for_cluster(network.cluster);
@@ -143,8 +143,8 @@ impl CloudhsmCli {
             .max()
     }
 
-    /// Reruns the rest of startup with the inputs recorded so far. Once it's connected, the tool
-    /// runs the pending command or shows the prompt.
+    /// Replays the connection phase of startup with the inputs recorded so far. Once connected, the
+    /// tool runs the pending command or shows the prompt.
     pub(super) fn resume_startup(
         &mut self,
         pending: Option<Request>,
@@ -187,7 +187,8 @@ impl CloudhsmCli {
         replay: &mut Replay,
         context: &mut Context,
     ) -> Result<(), Stop> {
-        // Load every cluster's files first, so that a rerun never opens the sessions twice.
+        // Load the files for all clusters before opening any sessions. Waiting for a file reruns
+        // this function, which would otherwise open some sessions twice.
         let mut first_need = None;
         let loaded = self.map_clusters(context, |cli, context| {
             if first_need.is_some() {
@@ -233,7 +234,8 @@ impl CloudhsmCli {
         Ok(())
     }
 
-    /// Reads the current cluster's trust anchor, and checks its client certificate if it has one.
+    /// Reads the current cluster's trust anchor and validates the client certificate, if one is
+    /// configured.
     fn load_tls_credentials<'a>(
         &self,
         replay: &mut Replay<'a>,

@@ -34,8 +34,8 @@ pub static PROGRAM: CommandSpec = CommandSpec {
     ..TOOL
 };
 
-/// Returns `true` if `path`, a command followed by its subcommands, names a complete command that
-/// HSM Dojo simulates.
+/// Returns `true` if `path` is a complete command that HSM Dojo simulates. For example, the path
+/// for `user create` is the `user` command followed by its `create` subcommand.
 pub fn is_simulated(path: &[&CommandSpec]) -> bool {
     let Some(last) = path.last().filter(|last| !last.is_group()) else {
         return false;
@@ -406,8 +406,8 @@ pub(super) const fn required(name: &'static str, value: &'static str) -> Opt {
 mod tests {
     use super::*;
 
-    /// Checks the options of the command at `path` and of its subcommands, and returns how many of
-    /// those commands are simulated.
+    /// Recursively validates the options of the command at `path` and its subcommands. Returns the
+    /// number of simulated commands found.
     fn check_and_count(path: &[&'static CommandSpec], inherited_options: &[&str]) -> usize {
         let command = path[path.len() - 1];
         let names: Vec<&str> = inherited_options
@@ -449,8 +449,8 @@ mod tests {
 
     #[test]
     fn tables_define_every_simulated_command() {
-        // Seven actions expand to 34 commands, one per algorithm or mechanism. The totals match
-        // because a shell has `interactive` instead of `quit`.
+        // Seven actions expand to 34 commands, one per algorithm or mechanism. Both tables have the
+        // same total, because `PROGRAM` has `interactive` where `ROOT` has `quit`.
         let expected = Action::ALL.len() - 7 + 34;
         assert_eq!(check_and_count(&[&ROOT], &[]), expected);
         assert_eq!(check_and_count(&[&PROGRAM], &[]), expected);

@@ -43,7 +43,7 @@ struct TokenFile {
 
 #[derive(Serialize, Deserialize)]
 struct UnsignedToken {
-    /// The Base64-encoded challenge records that `unsigned` is the digest of. Empty for MFA.
+    /// The Base64-encoded challenge records, whose digest is in `unsigned`. Empty for MFA.
     #[serde(default, skip_serializing_if = "String::is_empty")]
     approval_data: String,
     /// The Base64-encoded digest for the user to sign.
@@ -56,8 +56,8 @@ struct UnsignedToken {
 #[derive(Serialize, Deserialize)]
 struct QuorumFile {
     version: String,
-    /// Only a token for a key has `service` and `key_reference`
-    /// (`docs/reference/cloudhsm-cli-keys.md` 7.3).
+    /// The quorum service that the token authorizes. This field and `key_reference` are present
+    /// only in key quorum tokens (`docs/reference/cloudhsm-cli-keys.md` 7.3).
     #[serde(default, skip_serializing_if = "Option::is_none")]
     service: Option<String>,
     #[serde(default, skip_serializing_if = "Option::is_none")]
@@ -73,8 +73,8 @@ struct Signature {
     signature: String,
 }
 
-/// Identifies the key quorum tokens that share a row in `quorum token-sign list`. Rows are sorted
-/// in field order.
+/// The fields by which `quorum token-sign list` groups key quorum tokens into rows. The order of
+/// the fields determines how the rows are sorted.
 #[derive(Clone, PartialEq, Eq, PartialOrd, Ord)]
 struct KeyTokenGroup {
     username: String,
@@ -138,7 +138,7 @@ const fn service_name(service: Service) -> &'static str {
 }
 
 impl CloudhsmCli {
-    /// Performs an operation on `servers`, and returns the token or challenge record from each one.
+    /// Performs an operation on `servers` and returns the token or challenge record from each one.
     fn fetch_records(
         &mut self,
         servers: Vec<usize>,
@@ -157,12 +157,12 @@ impl CloudhsmCli {
         Ok(records)
     }
 
-    /// Runs the MFA exchange and returns a proof for each HSM. Without `--token`, returns no
-    /// proofs.
+    /// Runs the MFA exchange and returns a proof for each HSM. The result is empty if the command
+    /// has no `--token` option.
     ///
     /// This writes a challenge from each HSM to the token file, prompts for the signed file, and
-    /// checks the signatures. If `is_registration` is set, they're checked against a new public key
-    /// that it also prompts for. Otherwise, they're checked against the user's key on each HSM.
+    /// checks the signatures. If `is_registration` is set, it also prompts for a new public key and
+    /// checks them against that. Otherwise, it uses the user's registered key on each HSM.
     pub(super) fn run_mfa_exchange(
         &mut self,
         request: &Request,
@@ -224,15 +224,16 @@ impl CloudhsmCli {
             factors.insert(server, Proof::new(&key, digest, output));
         }
 
-        // The command may be replayed again for its approvals, and the notice should appear only
-        // once.
+        // Reading an `--approval` file later replays this code, so show the notice only the first
+        // time.
         if replay.is_caught_up() {
             context.console.explain(notice);
         }
         Ok(factors)
     }
 
-    /// Returns the PEM-encoded MFA public key that the request's user has on one server, if any.
+    /// Returns the MFA public key of the user named in `request`, in PEM format, or `None` if the
+    /// user has no such key on `server`.
     fn mfa_key(&self, server: usize, request: &Request, context: &Context) -> Option<String> {
         let user = self
             .hsm(server, context)?
@@ -255,8 +256,8 @@ impl CloudhsmCli {
         Ok(self.client(context).approve(&approvals)?)
     }
 
-    /// Reads a signed quorum token file, and checks its signatures against the keys of users of
-    /// type `approvers`.
+    /// Reads a signed quorum token file and verifies each signature with the signer's public key.
+    /// `approvers` is the user type that the signers must have.
     pub(super) fn read_approvals(
         &self,
         path: &str,
@@ -354,8 +355,8 @@ impl CloudhsmCli {
         Ok(success(&BTreeMap::from([(field, path)])))
     }
 
-    /// Runs `user change-quorum token-sign register` for the logged-in user, and returns that
-    /// user's name and type.
+    /// Runs `user change-quorum token-sign register` for the logged-in user. Returns that user's
+    /// name and type.
     pub(super) fn register_quorum_key(
         &mut self,
         request: &Request,
@@ -537,8 +538,9 @@ impl CloudhsmCli {
             .collect()
     }
 
-    /// Returns a row for each user, service, and key that has tokens, with the lowest token count
-    /// on any HSM (`docs/reference/cloudhsm-cli-keys.md` 7.3).
+    /// Returns one row of key quorum tokens for each combination of user, service, and key. If the
+    /// HSMs have different token counts, the row shows the lowest
+    /// (`docs/reference/cloudhsm-cli-keys.md` 7.3).
     fn key_token_rows(&self, servers: &[usize], context: &Context) -> Vec<saved::Value> {
         let tokens_by_hsm: Vec<_> = servers
             .iter()
@@ -567,7 +569,8 @@ impl CloudhsmCli {
     }
 }
 
-/// Returns the group of each key quorum token on an HSM, with one entry per token.
+/// Returns one [`KeyTokenGroup`] for each key quorum token on `hsm`, so a group with several tokens
+/// is repeated.
 fn key_token_groups(hsm: &Hsm) -> Vec<KeyTokenGroup> {
     hsm.tokens()
         .iter()

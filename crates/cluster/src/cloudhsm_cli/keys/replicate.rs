@@ -42,8 +42,8 @@ impl CloudhsmCli {
         };
 
         let is_clone = self.select_destination(request, context)?;
-        // If an earlier attempt reached some HSMs, reuse its handle so that this one finishes the
-        // job.
+        // If an earlier attempt copied the key to only some HSMs, give the remaining copies the
+        // same handle.
         let cluster = &*context.network.cluster;
         let earlier_copy = cluster
             .nodes()
@@ -93,7 +93,7 @@ impl CloudhsmCli {
 
         let total = servers.len();
         if failed == 0 {
-            // Nothing was rejected, but no HSM has the key either.
+            // No HSM rejected the key, but none has it either, so count them all as failures.
             failed = total;
         }
         let message = format!("Key replicate failed on {failed} of {total} connections");

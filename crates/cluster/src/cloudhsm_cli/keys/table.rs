@@ -15,8 +15,8 @@ use crate::{
     inferred,
 };
 
-/// Defines a required key filter option. `$target` ends the help text by saying what the filter
-/// selects.
+/// Defines a required key filter option. `$target` completes the help text with a phrase for the
+/// key to select, such as "a key to unwrap with".
 macro_rules! filter {
     ($name:literal, $value:literal, $target:literal) => {
         Opt {
@@ -143,8 +143,8 @@ macro_rules! wrap {
     };
 }
 
-/// Defines a `key unwrap` subcommand. `$extra` lists the options specific to its mechanism, and
-/// `$late` is one that the help lists just before `--approval`.
+/// Defines a `key unwrap` subcommand. `$extra` lists the options specific to its mechanism. `$late`
+/// is an additional option that appears later in the help, just before `--approval`.
 macro_rules! unwrap {
     ($name:literal $(, $extra:expr)* $(; $late:expr)?) => {
         mechanism($name, inferred::ABOUT_UNWRAP, const { &[
@@ -782,7 +782,8 @@ const fn hex(option: Opt) -> Opt {
     }
 }
 
-/// Defines a wrap or unwrap subcommand, whose published help omits the description.
+/// Defines the `key wrap` or `key unwrap` subcommand for one mechanism. Its help omits `about`, as
+/// the published help does.
 const fn mechanism(
     name: &'static str,
     about: &'static str,

@@ -54,7 +54,7 @@ fn wrapping_mechanism(request: &Request, iv: &[u8]) -> Result<Wrapping, CommandE
     })
 }
 
-/// Decodes an option's hex value. Returns no bytes if the option is absent.
+/// Decodes an option's hex value. Returns an empty vector if the option is absent.
 fn hex_option(request: &Request, option: &str) -> Vec<u8> {
     request
         .option(option)
@@ -84,7 +84,8 @@ impl CloudhsmCli {
             self.key_approvals(request, "payload-approval", replay, context)?,
             self.key_approvals(request, "wrapping-approval", replay, context)?,
         ];
-        // Writing the file reruns the command, and the HSM must authorize the wrap only once.
+        // The command is replayed after the file is written, but the HSM must authorize the wrap
+        // only once.
         replay::once(replay, || {
             self.client(context).authorize(&prepared, &approvals)?;
             Ok(String::new())
