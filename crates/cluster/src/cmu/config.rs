@@ -51,7 +51,7 @@ impl From<Entry> for Server {
 pub fn parse(text: &str) -> Result<Vec<Server>, String> {
     let tree = saved::parse(text).map_err(|error| error.to_string())?;
 
-    // serde would accept an array of field values in place of an object.
+    // Require JSON objects explicitly, because serde would also deserialize a struct from an array.
     let mut entries = tree["servers"].as_array().into_iter().flatten();
     if tree.is_array() || entries.any(saved::Value::is_array) {
         return Err("found an array where an object belongs".to_owned());

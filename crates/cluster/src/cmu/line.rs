@@ -62,7 +62,7 @@ impl Request {
         self.hpswd && self.secret.is_none()
     }
 
-    /// Returns the argument that should be a server number, if the command takes one.
+    /// Returns the server number argument as typed, if the command takes one. It may not be valid.
     pub fn server_word(&self) -> Option<&str> {
         let param = self
             .command
@@ -202,8 +202,8 @@ pub fn passwords(line: &str, cluster: &Cluster) -> Vec<Range<usize>> {
         .collect()
 }
 
-/// Finds the word that was probably meant as a command that takes a password. Returns the index of
-/// that word, and the index of the password among the command's parameters.
+/// Guesses whether `words` contains a command that takes a password, even a misspelled one. Returns
+/// the command's index in `words` and the password's index among the command's parameters.
 fn command_with_password(words: &[&str]) -> Option<(usize, usize)> {
     const PASSWORD_PARAM: usize = 2;
 
@@ -216,8 +216,8 @@ fn command_with_password(words: &[&str]) -> Option<(usize, usize)> {
         return None;
     }
 
-    // These commands all start with a user type, a username, and the password, so a user type
-    // reveals the password's position however badly the command name is mangled.
+    // Every command with a password starts with the same three arguments: user type, username, and
+    // password. Finding a user type locates the password even if the command is badly misspelled.
     let is_type = |word: &str| parse_user_type(&word.to_ascii_uppercase()).is_some();
     match words[1..]
         .windows(PASSWORD_PARAM + 1)
@@ -244,8 +244,8 @@ fn bind(command: &CmuCommand, arguments: &[&str]) -> Option<Vec<ParamKind>> {
         match (param.kind, arguments.get(bound.len())) {
             (kind, None) if kind.is_optional() => {}
             (_, None) => return None,
-            // A tab doesn't separate words, so an argument that contains one could be hiding a
-            // password. The password argument itself is left for the HSM to validate.
+            // Reject control characters. CMU doesn't split at tabs, so `name<Tab>password` would be
+            // stored as an ordinary argument. The HSM validates the password argument itself.
             (kind, Some(argument))
                 if kind != ParamKind::Password && argument.contains(char::is_control) =>
             {

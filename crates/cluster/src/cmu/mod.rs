@@ -181,7 +181,7 @@ impl Cmu {
         }
     }
 
-    /// Returns each server's address, along with the user who's logged in there.
+    /// Returns each server's address and logged-in user, if any.
     pub fn logins<'a>(&'a self, cluster: &'a Cluster) -> Vec<(&'a str, Option<&'a User>)> {
         let login = |server: &'a Server| (server.hostname.as_str(), server.logged_in(cluster));
         self.servers().iter().map(login).collect()
@@ -270,7 +270,7 @@ impl Cmu {
         Outcome::Exited(0)
     }
 
-    /// Takes the current state, leaving CMU at its main prompt unless the caller sets another one.
+    /// Returns the current state and replaces it with [`State::Ready`].
     fn take_state(&mut self) -> State {
         std::mem::replace(&mut self.state, State::Ready)
     }

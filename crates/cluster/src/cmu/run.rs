@@ -36,7 +36,7 @@ impl Cmu {
         Outcome::Running
     }
 
-    /// Starts a command, unless it fails CMU's own checks.
+    /// Starts a command, or rejects it if it fails the checks in [`Self::check`].
     pub(super) fn begin(&mut self, request: Request, context: &mut Context) -> Outcome {
         if let Err(error) = self.check(&request, context) {
             commands::reject(&request, &error, context);
@@ -152,7 +152,7 @@ impl Cmu {
         true
     }
 
-    /// Moves `task` to its next stage, if it has one, and runs it from there.
+    /// Moves `task` to its next stage, if there is one, and continues running the command.
     fn proceed_to_next(&mut self, mut task: Task, context: &mut Context) -> Outcome {
         if self.enter_next(&mut task, context) {
             self.proceed(task, context)
@@ -249,8 +249,8 @@ impl Cmu {
         }
     }
 
-    /// Handles the end of input at a command's prompt by choosing the answer that changes the
-    /// least.
+    /// Handles the end of input at a command's prompt. This answers no at the confirmation prompt
+    /// and aborts the command at any other.
     pub(super) fn cancel_prompt(
         &mut self,
         task: Task,
@@ -388,7 +388,7 @@ impl Cmu {
             .filter(|index| *index < self.servers().len())
     }
 
-    /// Parses a server number, and returns it along with the server.
+    /// Parses a server number and returns that server's index and configuration, if it exists.
     pub(super) fn named_server(&self, word: &str) -> Option<(usize, &Server)> {
         let index = self.server_number(word)?;
         Some((index, &self.servers()[index]))
@@ -415,8 +415,8 @@ impl Cmu {
     }
 }
 
-/// Prompts for the password of a request that has `-hpswd`, once for each of the command's hidden
-/// prompts (`docs/reference/cmu.md` 6.6).
+/// Prompts for the password if the command line has `-hpswd`. Commands that confirm the password
+/// prompt twice (`docs/reference/cmu.md` 6.6).
 fn enter_password(task: &mut Task, context: &mut Context) -> Next {
     let request = &task.request;
     if !request.needs_password_prompt() {

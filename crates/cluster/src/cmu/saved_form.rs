@@ -214,7 +214,8 @@ impl SavedState {
                     words: vec![path.clone(), kind.to_string()],
                     ..Request::bare(&GET_CERT)
                 };
-                // `getCert` only runs in server mode, but a handwritten record may omit the server.
+                // `getCert` runs only in server mode, but hand-edited saved data may have no
+                // selected server, so default to server 0.
                 let task = task_on_server(request, server_mode.unwrap_or_default());
                 running(task, WaitsFor::Write { path, bytes })
             }
@@ -222,7 +223,7 @@ impl SavedState {
     }
 }
 
-/// Returns a task that has reached the given server and doesn't need to wait for it again.
+/// Creates a task that's running on server `index` and has already waited out its latency.
 fn task_on_server(request: Request, index: usize) -> Task {
     Task {
         stage: Stage::Server(index),
@@ -231,7 +232,8 @@ fn task_on_server(request: Request, index: usize) -> Task {
     }
 }
 
-/// Returns the state of a command that's at its next hidden prompt after receiving `entries`.
+/// Builds the state for a command that's waiting at a password prompt. `entries` holds the
+/// passwords entered so far.
 fn at_password_prompt(request: Request, entries: Vec<Secret>) -> Result<State, &'static str> {
     let prompt = request
         .command
@@ -274,7 +276,8 @@ fn check_server(index: usize, connections: &Connections) -> Result<(), &'static 
     }
 }
 
-/// Rejects a saved task that no command could have produced, or that refers to an unknown server.
+/// Validates a saved task. Fails if its state is impossible for the command or if it refers to an
+/// unknown server.
 fn check_task(
     task: &Task,
     waits_for: &WaitsFor,

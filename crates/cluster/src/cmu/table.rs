@@ -21,7 +21,7 @@ pub struct CmuCommand {
     pub description: &'static str,
     /// The password prompts that `-hpswd` shows. If there are two, both entries must match.
     pub hidden_prompts: &'static [&'static str],
-    /// The stage that runs before the CAUTION box.
+    /// The function that checks arguments or reads input files before the CAUTION box is shown.
     pub(super) prepare: StageFn,
     /// The text to print before the CAUTION box, either a blank line or nothing
     /// (`docs/reference/cmu.md` 6.2). `None` if the command doesn't show the box.
@@ -233,8 +233,8 @@ pub static COMMANDS: &[&CmuCommand] = &[
     &quorum::SET_M_VALUE,
 ];
 
-/// The names of the [`COMMANDS`]. Code that needs only the names should use this, so that the
-/// command implementations aren't pulled into its chunk of the web app.
+/// The names of the [`COMMANDS`]. Use this when you need only the names. Referring to `COMMANDS`
+/// would link every command's implementation into the caller's chunk of the web app download.
 pub static NAMES: [&str; COMMANDS.len()] = {
     let mut names = [""; COMMANDS.len()];
     let mut index = 0;
@@ -255,7 +255,8 @@ pub fn find(name: &str) -> Option<&'static CmuCommand> {
         .iter()
         .copied()
         .find(|command| command.name == name);
-    // Tests save and reload their own command, so it has to be found by name too.
+    // `COLLECT` is a test-only command that isn't in `COMMANDS`, but restoring a saved session
+    // looks it up by name.
     #[cfg(test)]
     let found = found.or_else(|| Some(&commands::COLLECT).filter(|command| command.name == name));
     found
@@ -292,8 +293,8 @@ pub fn likely_commands(word: &str) -> Vec<&'static str> {
 /// Returns `true` if `word` looks like a misspelling of `name`, such as `loginHMS` or
 /// `changePassword`.
 ///
-/// The name must be long, the word must be all letters, and their common prefix and suffix must
-/// cover nearly all of the name.
+/// To count as a typo, `word` must be all letters, `name` must have at least 8 characters, and
+/// their common prefix and suffix together must cover nearly all of `name`.
 fn is_typo_of(word: &str, name: &str) -> bool {
     const MIN_NAME_LENGTH: usize = 8;
     const MAX_UNMATCHED: usize = 2;

@@ -50,7 +50,7 @@ pub(super) struct Task {
     /// stage or a server stage is dropped when that stage ends.
     #[serde(rename = "answers")]
     pub inputs: Vec<TaskInput>,
-    /// The number of entries in `inputs` that belong to earlier stages.
+    /// The number of entries at the start of `inputs` that belong to earlier stages.
     #[serde(rename = "earlier_answers")]
     pub earlier_inputs: usize,
     /// Data gathered from the servers so far, for `rollBack` or a later stage.
@@ -118,7 +118,7 @@ impl From<Need> for WaitsFor {
     }
 }
 
-/// One piece of input that a command has received, recorded so that it can be replayed.
+/// A line, file, or other input to a command, recorded so that the command can be replayed.
 pub(super) type TaskInput = replay::RecordedResponse<Recorded, Bytes>;
 
 /// The CMU-specific values that a task records, in addition to lines, files, and job results.
@@ -190,20 +190,21 @@ impl<'de> Visitor<'de> for BytesVisitor {
     }
 }
 
-/// An item that a command has gathered, along with the index of the server it came from.
+/// Data that a command has saved from one server, along with that server's index.
 #[derive(Clone, Debug, PartialEq, Serialize, Deserialize)]
 pub(super) struct Collected {
     pub server: usize,
     pub item: Item,
 }
 
-/// Data from a server that a command holds on to for later.
+/// Data from a server that a command keeps for a later stage or for `rollBack`.
 #[derive(Clone, Debug, PartialEq, Serialize, Deserialize)]
 #[serde(rename_all = "lowercase")]
 pub(super) enum Item {
     /// A user that `deleteUser` has deleted, which `rollBack` can restore.
     User(User),
-    /// Raw data, such as one server's share of a file that's written after the last server.
+    /// Raw bytes, such as one server's part of an output file. The parts are combined and written
+    /// after the last server.
     Bytes(Bytes),
 }
 
@@ -294,8 +295,8 @@ impl Task {
         Replay::new(self.stage_inputs())
     }
 
-    /// Returns the contents of the files received so far, in order. A file that was written counts
-    /// as empty.
+    /// Returns the contents of each file that the command has read so far, in order. Each file that
+    /// it has written appears as an empty slice.
     pub fn files(&self) -> Vec<&[u8]> {
         self.inputs
             .iter()
@@ -347,8 +348,7 @@ impl Target<'_> {
             .perform(self.index, operation, &mut context.network)
     }
 
-    /// Contacts the server for a read-only `command`, and returns its HSM for the caller to
-    /// inspect.
+    /// Contacts the server for a read-only `command` and returns its HSM for the caller to inspect.
     pub fn read<'n>(
         &mut self,
         command: &str,
@@ -373,7 +373,7 @@ impl Target<'_> {
             .user(user_type, name)
     }
 
-    /// Returns the program, user, and HSM to attribute an event on this server to.
+    /// Returns the program, user, and HSM to record in an event from this server.
     pub fn origin(&self, context: &Context) -> EventOrigin {
         let server = self.server();
         let username = server
@@ -392,7 +392,8 @@ impl Target<'_> {
     /// Checks that a user is logged in. If `officer_only` is set, the user must be a crypto
     /// officer.
     ///
-    /// This contacts the server, so faults apply, except those scheduled for a specific command.
+    /// This contacts the server, so it can trigger a simulated fault, but not a fault that targets
+    /// a specific command.
     pub fn require_login(
         &mut self,
         officer_only: bool,

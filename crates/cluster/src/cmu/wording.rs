@@ -1,4 +1,4 @@
-//! CMU output whose wording a public source confirms. Unconfirmed messages are in
+//! CMU messages whose wording is confirmed by a public source. Unconfirmed messages are in
 //! [`crate::inferred`].
 
 use dojo_base::clock::LabTime;
@@ -75,8 +75,8 @@ pub const NOT_INSERTED: &str = "user already created, unable to insert object";
 pub const CREATING_FAILED: &str = "creating user on server {i}({name}) failed";
 /// The second line of a `changePswd` failure (`docs/reference/errors.md` 1.17).
 pub const CHANGING_FAILED: &str = "Changing password on node {i}({name}) failed";
-/// The second line of a `deleteUser` failure (`docs/reference/errors.md` 1.4). Its use for most
-/// other commands is inferred (`docs/reference/errors.md` 6).
+/// The second line of a `deleteUser` failure (`docs/reference/errors.md` 1.4). Most other commands
+/// are assumed to print it too (`docs/reference/errors.md` 6).
 pub const FAILED_ON_SERVER: &str = "{cmd} failed on server {i}({name})";
 /// Printed on entering server mode with an encrypted session (`docs/reference/cmu.md` 9.3).
 pub const SERVER_MODE: &str = "Server is in 'E2' mode...";
@@ -128,8 +128,8 @@ pub fn missing_certificate(server: &Server) -> String {
     )
 }
 
-/// Formats the error for a server whose session couldn't be encrypted. `certificate_missing` adds a
-/// line for the case where there was no certificate to verify against.
+/// Formats the error for a server whose session couldn't be encrypted. If `certificate_missing` is
+/// set, an extra line says that the trust anchor file doesn't exist.
 pub fn unencrypted(
     index: usize,
     server: &Server,

@@ -44,7 +44,7 @@ fn finish(_: &mut Cmu, task: &mut Task, context: &mut Context) -> Result<Next, S
     Ok(Next::Done)
 }
 
-/// Tries to encrypt a server's session using its trust anchor `file`, and prints the outcome.
+/// Tries to encrypt a server's session using its trust anchor `file` and prints the outcome.
 /// Returns `true` if the session is now encrypted.
 pub fn encrypt(
     target: &mut Target,
@@ -85,8 +85,8 @@ pub fn encrypt(
     Ok(encryption == Encryption::Established)
 }
 
-/// Reports the overall outcome after the last server, and prints an error if any session is still
-/// unencrypted (`docs/reference/cmu.md` 3.4).
+/// Reports the overall result of enabling encryption, once every server has been tried. Prints an
+/// error if any session is still unencrypted (`docs/reference/cmu.md` 3.4).
 pub fn report_outcome(request: &Request, failed: bool, context: &mut Context) {
     if failed {
         context.console.print_line(wording::ENABLING_FAILED);

@@ -210,7 +210,7 @@ fn write_output_file(_: &mut Cmu, task: &mut Task, _: &mut Context) -> Result<Ne
     Ok(Next::Done)
 }
 
-/// Contacts the server for the current command, and returns its HSM and CMU's session on it.
+/// Contacts the server for a read-only command and returns its HSM and CMU's session handle.
 fn read<'c>(
     target: &mut Target,
     task: &Task,
@@ -365,7 +365,7 @@ fn list_attributes(_: &mut Cmu, _: &mut Task, context: &mut Context) -> Result<N
     Ok(Next::Done)
 }
 
-/// Performs a key operation, and reports its event if it succeeds.
+/// Performs a key operation and reports its event if it succeeds.
 fn perform_and_report(
     operation: KeyOperation,
     target: &mut Target,

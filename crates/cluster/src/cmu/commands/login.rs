@@ -156,7 +156,8 @@ fn info(cmu: &mut Cmu, task: &mut Task, context: &mut Context) -> Result<Next, S
     Ok(Next::Done)
 }
 
-/// Collects the `-2fa` signatures, unless the user type is invalid and the login will fail anyway.
+/// Collects the `-2fa` signatures. This is skipped for an invalid user type, because the login will
+/// fail anyway.
 fn collect_second_factor(
     cmu: &mut Cmu,
     task: &mut Task,

@@ -1,8 +1,8 @@
 //! CMU's commands, grouped by subject.
 //!
 //! Each submodule defines one or more [`CmuCommand`]s along with their stage functions, and
-//! [`table::COMMANDS`] lists them all. This module has the parameters and helpers that they share,
-//! and prints the errors for lines that aren't valid commands.
+//! [`table::COMMANDS`] lists them all. This module contains their shared parameters and helpers,
+//! along with the error output for lines that aren't valid commands.
 
 pub(super) mod certificates;
 pub(super) mod encryption;
@@ -48,7 +48,7 @@ const TWO_FACTOR_PARAM: Param = param(
 
 const SERVER_PARAM: Param = param(ParamKind::Server, "<server ID>", inferred::HELP_ARG_SERVER);
 
-/// The header for a command that prints nothing before the first server.
+/// An empty header, for commands that print nothing before running on the first server.
 pub(super) fn no_header(_: &Request, _: usize, _: bool) -> String {
     String::new()
 }
@@ -68,8 +68,8 @@ pub(super) fn nothing(_: &mut Cmu, _: &mut Task, _: &mut Context) -> Result<Next
     Ok(Next::Done)
 }
 
-/// Prints the error for an unknown command. If `word` is a command from another mode or has the
-/// wrong case, the event names the command that was meant.
+/// Prints the error for an unknown command. If `word` is a real command typed in the wrong mode or
+/// with the wrong capitalization, the reported event includes that command's name.
 pub(super) fn print_unknown(word: &str, context: &mut Context) {
     // A tab-separated line parses as a single word, so the word may contain a password.
     let passwords = super::passwords(word, context.network.cluster)
@@ -405,7 +405,7 @@ mod tests {
             self.run(|cmu, context| cmu.begin(Request::bare(&COLLECT), context));
         }
 
-        /// Starts the command and supplies all the input that it needs before the first server.
+        /// Starts `collect` and supplies input until the command reaches the first server.
         fn collect_up_to_the_servers(&mut self) {
             self.collect();
             self.handle(Event::File(Ok(b"1 ".to_vec())));

@@ -182,8 +182,8 @@ fn register(target: &mut Target, task: &mut Task, context: &mut Context) -> Resu
         .job(Proof::job(&key, digest.clone(), signature.to_vec()))?;
     let proof = &Proof::new(&key, digest, output);
 
-    // An HSM would accept a crypto user's key too, but CMU documents this command only for
-    // officers.
+    // An HSM would register a crypto user's key too, but the CMU documentation limits this command
+    // to officers.
     if let Some(user) = target.server().logged_in(context.network.cluster)
         && !user.user_type().is_officer()
     {
@@ -263,7 +263,7 @@ fn get_token(target: &mut Target, task: &mut Task, context: &mut Context) -> Res
     Ok(Next::Done)
 }
 
-/// Writes every server's token to a single file, unless no server issued one.
+/// Writes the tokens from all servers to a single file. Does nothing if no token was issued.
 fn write_tokens(_: &mut Cmu, task: &mut Task, _: &mut Context) -> Result<Next, Stop> {
     let records: Vec<u8> = task
         .collected
@@ -320,7 +320,7 @@ fn approve(target: &mut Target, task: &mut Task, context: &mut Context) -> Resul
     let mut approvals = Vec::new();
     for (approver, signature) in file.approvers.iter().zip(signatures) {
         let user = target.peek_user(approver.user_type, &approver.name, context);
-        // The HSM rejects an approver who has no registered key.
+        // If the approver has no registered key, use an empty one. The HSM rejects that approval.
         let key = user
             .and_then(User::quorum_key)
             .and_then(PublicKey::pem)

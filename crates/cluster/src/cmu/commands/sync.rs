@@ -69,8 +69,8 @@ fn sync_user(cmu: &mut Cmu, task: &mut Task, context: &mut Context) -> Result<Ne
     }
 }
 
-/// Returns the indexes of the selected server and of the destination server in `request`, or `None`
-/// if either is missing. Fails if they're the same server.
+/// Returns the indexes of the source (the selected server) and the destination (named in
+/// `request`), or `None` if either is missing. Fails if they're the same server.
 pub(super) fn source_and_destination(
     cmu: &Cmu,
     request: &Request,
@@ -96,7 +96,8 @@ fn copy_user(
     to: usize,
     context: &mut Context,
 ) -> Result<String, (usize, HsmError)> {
-    // A missing login on either server takes precedence over the wrong type of user.
+    // Check that both servers have a login before checking that either user is an officer, so that
+    // a missing login is the error that's reported.
     for officer_only in [false, true] {
         for index in [from, to] {
             cmu.connections

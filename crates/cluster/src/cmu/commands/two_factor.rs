@@ -81,15 +81,16 @@ pub fn collect_signatures(
     let signed = read_file(&mut replay, signed_path)?;
     context.console.print("\n");
 
-    // Every server rejects a file that can't be parsed, but its error only mentions the signature.
+    // If the file isn't valid JSON, the servers report only a bad signature, so explain the real
+    // cause.
     context
         .console
         .explain(diagnosis::explain(signed_path, signed, Expected::Json));
     Ok(Next::Done)
 }
 
-/// Requests a challenge from every target server, and returns the contents of the file to sign. A
-/// server that doesn't respond is left out, and fails later when the command reaches it.
+/// Requests a challenge from every target server and returns the contents of the file to sign. An
+/// unresponsive server is left out of the file and fails later, when the command runs on it.
 fn request_challenges(cmu: &mut Cmu, task: &mut Task, context: &mut Context) -> String {
     let mut data = Vec::new();
     for server in cmu.targets() {

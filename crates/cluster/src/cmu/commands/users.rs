@@ -222,7 +222,8 @@ fn change_password(
         None => KeyChange::EndTwoFactor,
     };
 
-    // This is only for the event. A real tool can't compare the old and new passwords.
+    // Lessons can check whether the password actually changed, so record that in the event. A real
+    // tool can't compare the old and new passwords.
     let unchanged = target
         .peek_user(user_type, name, context)
         .is_some_and(|user| user.has_password(password));
@@ -280,8 +281,8 @@ fn bad_user_type() -> CommandError {
     HsmError::BadUserType.into()
 }
 
-/// Returns the request's password. It can only be missing if saved data was damaged, which is
-/// reported as invalid input.
+/// Returns the request's password. Fails with an invalid input error if there isn't one, which can
+/// only happen if saved data was corrupted.
 pub fn secret(request: &Request) -> Result<&Secret, CommandError> {
     request
         .secret
