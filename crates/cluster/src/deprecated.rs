@@ -1,6 +1,7 @@
 //! Former names of public items, kept so that existing programs still compile.
 //!
-//! Each module here is re-exported by the module that had those names.
+//! Each submodule is re-exported by the crate's module of the same name, so the old paths still
+//! resolve.
 
 use crate::{cloud::Cluster, hsm::Hsm};
 

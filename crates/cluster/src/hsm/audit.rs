@@ -37,7 +37,7 @@ pub enum Opcode {
     CreateOfficer,
     /// A request to delete either a crypto user or an officer.
     DeleteUser,
-    /// A password change. The event names the user whose password it is.
+    /// A password change. The event names the user whose password is being changed.
     ChangePassword,
     /// A change to the number of approvals that a quorum service requires.
     SetMValue,
@@ -238,8 +238,8 @@ pub struct AuditEvent {
     /// The name and type of the user that the operation targeted, if any.
     #[serde(rename = "about")]
     pub user: Option<(String, UserType)>,
-    /// For a key operation, the private or secret key's handle and then the public key's. An absent
-    /// key is 0.
+    /// The handles involved in a key operation, as `(private or secret key, public key)`. A handle
+    /// is 0 if there's no such key.
     #[serde(default, skip_serializing_if = "Option::is_none")]
     pub keys: Option<(u32, u32)>,
 }

@@ -40,7 +40,7 @@ impl AuditChunk {
 #[serde(from = "Vec<AuditEvent>")]
 pub struct AuditLog {
     sealed: Vec<Rc<AuditChunk>>,
-    /// Always shorter than [`CHUNK_EVENTS`], because it's sealed as soon as it fills up.
+    /// The newest events. When there are [`CHUNK_EVENTS`] of them, they move to a new sealed chunk.
     tail: Vec<AuditEvent>,
 }
 
@@ -90,7 +90,7 @@ impl AuditLog {
         (index..self.len()).filter_map(|index| self.get(index))
     }
 
-    /// Appends an event, and seals the tail into a new chunk if it's now full.
+    /// Appends an event. If that fills the tail, the tail becomes a new sealed chunk.
     pub fn push(&mut self, event: AuditEvent) {
         self.tail.push(event);
         if self.tail.len() == CHUNK_EVENTS {

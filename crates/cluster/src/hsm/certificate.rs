@@ -70,7 +70,8 @@ impl Card {
         Self((1 + (offset + index - 1) % other_cards) as u8)
     }
 
-    /// Picks the card for an added HSM: the first free one after the last card in `taken`.
+    /// Picks the card for an HSM that's joining a cluster. `taken` lists the cards in use, and the
+    /// search for a free card starts after its last entry.
     pub fn next_free(taken: &[Self]) -> Self {
         let count = SERIAL_NUMBERS.len() as u8;
         let last = taken.last().map_or(0, |card| card.0);
@@ -135,7 +136,8 @@ const TRUST_ANCHOR: [u8; 32] = [
     0x2e, 0x2d, 0x27, 0x62, 0x0a, 0x51, 0x81, 0xc2, 0xa7, 0x18, 0x72, 0x81, 0xcf, 0x74, 0x87, 0x95,
 ];
 
-/// The digest of the owner certificate that older saved labs have in their file systems.
+/// The SHA-256 digest of an earlier built-in owner certificate. It's still trusted because labs
+/// saved by older releases contain that certificate.
 const LEGACY_TRUST_ANCHOR: [u8; 32] = [
     0x82, 0x2a, 0xbd, 0xef, 0x0b, 0x15, 0x9a, 0xad, 0x80, 0x22, 0x6b, 0xcb, 0x2c, 0x5f, 0x38, 0x6b,
     0xbe, 0xa5, 0xe0, 0x66, 0xcc, 0x7f, 0xeb, 0x19, 0x13, 0xfd, 0x48, 0x37, 0xe4, 0x73, 0xbb, 0x86,
@@ -161,8 +163,8 @@ impl Hsm {
 
     /// Returns the asset name of one of the HSM's certificates (`docs/reference/cmu.md` 9.22).
     ///
-    /// The owner's certificates are the same on every HSM in a cluster. They're `None` if the HSM
-    /// has no owner yet.
+    /// The owner's root certificate and the cluster certificate are the same on every HSM in a
+    /// cluster. For those two kinds, this returns `None` if the HSM has no owner yet.
     pub fn certificate(&self, kind: CertificateKind) -> Option<String> {
         let serial = self.serial_number();
         match kind {
@@ -209,11 +211,12 @@ pub fn first_certificate(text: &str) -> Option<Vec<u8>> {
     decode_base64(lines.take_while(|line| *line != PEM_END)).filter(|der| is_der_sequence(der))
 }
 
-/// Extracts the certificates from PEM text exactly as written, and drops everything else, such as
+/// Extracts the certificates from PEM text exactly as written, dropping everything else, such as
 /// private keys.
 pub fn extract_certificates(text: &str) -> String {
     let extract_block = |after_begin: &str| {
-        // The next marker must be the end marker, or the block would swallow whatever follows it.
+        // Require the next PEM marker to be the certificate's end marker. Otherwise, an
+        // unterminated certificate could include a private key that follows it.
         let (body, rest) = after_begin.split_at(after_begin.find("-----")?);
         let rest = rest.strip_prefix(PEM_END)?;
         let line_break = ["\r\n", "\n"]

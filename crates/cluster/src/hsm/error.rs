@@ -124,8 +124,8 @@ impl HsmError {
 
     /// Returns the error's stable ID, such as `user-missing` (`docs/reference/errors.md` 4).
     ///
-    /// Lessons and saved faults refer to errors by ID, so an ID must never change. `limited-mode`
-    /// is named for the mode that CMU is in when its sessions aren't encrypted.
+    /// Lessons and saved faults refer to errors by ID, so an ID must never change. The ID for
+    /// [`Self::NotEncrypted`] is `limited-mode`, after CMU's limited commands mode.
     pub const fn id(self) -> &'static str {
         match self {
             Self::LoginFailure => "login-failure",
@@ -166,7 +166,8 @@ impl HsmError {
         }
     }
 
-    /// Every error, starting with those in [`Self::INTRINSIC`]. The rest come from faults or tools.
+    /// Every error. Those in [`Self::INTRINSIC`] come first. The rest are produced only by an
+    /// injected fault or by a tool.
     ///
     /// When several errors share a response code, a lookup by code finds the first one.
     pub const ALL: &[Self] = &[
@@ -210,9 +211,9 @@ impl HsmError {
     /// The errors that can occur on a simulated HSM without an injected fault.
     pub const INTRINSIC: &[Self] = Self::ALL.split_at(31).0;
 
-    /// Parses an error from its ID, its decimal response code, its published name (such as
-    /// `RET_MXN_AUTH_FAILED`), or the ID of another situation that produces the same response
-    /// (`docs/reference/errors.md` 4).
+    /// Looks up an error by its ID, decimal response code, or published name (such as
+    /// `RET_MXN_AUTH_FAILED`). Also accepts more specific IDs that share an error's response, such
+    /// as `locked` for `login-failure` (`docs/reference/errors.md` 4).
     ///
     /// Returns `None` for connection errors, because they aren't responses from an HSM.
     pub fn from_name(name: &str) -> Option<Self> {
@@ -220,7 +221,7 @@ impl HsmError {
             "RET_USER_LOGIN_FAILURE" | "locked" | "2fa-required" => "login-failure",
             "RET_MXN_AUTH_FAILED" | "approval-too-few" => "quorum-missing",
             "approver-unknown" => "user-missing",
-            // Several errors share code 211, and this is the one that suits any command.
+            // Several errors share code 211. Use `invalid-input`, which can apply to any command.
             "2fa-not-co" | "bad-m-value" | "211" => "invalid-input",
             "user-exists-on-destination" => "user-exists",
             id => id,

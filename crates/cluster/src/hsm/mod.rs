@@ -65,8 +65,8 @@ pub use crate::deprecated::hsm::*;
 pub struct SessionHandle(u32);
 
 impl SessionHandle {
-    /// A placeholder for the lifetime of a new session key. The HSM replaces it with the handle of
-    /// the session that creates the key.
+    /// Stands for the current session in a new session key's lifetime. When the HSM stores the key,
+    /// it substitutes the handle of the session that created it.
     pub const CURRENT: Self = Self(0);
 }
 
@@ -93,7 +93,7 @@ struct Session {
     client: Client,
     /// The ID of the logged-in user.
     user: Option<u32>,
-    /// Whether end-to-end encryption is on. In saved data without this field, it always is.
+    /// Whether end-to-end encryption is on. Defaults to `true` if saved data lacks this field.
     #[serde(default = "is_encrypted_by_default")]
     encrypted: bool,
     /// The digest that the client must sign for two-factor authentication.
@@ -163,12 +163,13 @@ pub struct Hsm {
     next_session: u32,
     reboot_counter: u32,
     log: AuditLog,
-    /// The highest user ID assigned as of the last deletion, or 0. It prevents ID reuse.
+    /// The highest user ID that had been assigned when a user was last deleted, or 0 if none has
+    /// been deleted. New users get higher IDs, so a deleted user's ID is never reused.
     #[serde(default)]
     last_user: u32,
     #[serde(default)]
     card: Card,
-    /// Whether the HSM has no owner yet, and so has only its manufacturer's certificates.
+    /// Whether the HSM has no owner yet. An unclaimed HSM has only manufacturer certificates.
     #[serde(default)]
     unclaimed: bool,
     /// The SHA-256 digest of the owner's DER certificate, or `None` for the built-in one.
@@ -196,10 +197,11 @@ pub struct Hsm {
 /// The maximum number of users on one HSM (`docs/reference/hsm-model.md` 11).
 pub const USERS_MAX: usize = 1_024;
 
-/// The number of consecutive user IDs or key handles in one saved page.
+/// The number of consecutive user IDs or key handles in one page. Long lists of users and keys are
+/// split into pages that are saved separately.
 ///
-/// Saved pages are named by their content, so changing this would only stop existing pages from
-/// being shared.
+/// Changing this value wouldn't break saved labs, because pages are identified by their content.
+/// New saves just couldn't reuse the existing pages.
 pub const PAGE_SIZE: u32 = 64;
 
 /// The maximum length of a user name, in characters (`docs/reference/cmu.md` 7.3). The audit log
@@ -305,8 +307,8 @@ impl Hsm {
         &self.id
     }
 
-    /// Estimates how many bytes of memory this HSM doesn't share with `other`, which is an earlier
-    /// or later snapshot of it.
+    /// Estimates how many bytes of this HSM's memory aren't shared with `other`, an earlier or
+    /// later snapshot of the same HSM.
     pub fn unshared_bytes(&self, other: &Self) -> usize {
         let users = if Rc::ptr_eq(&self.users, &other.users) {
             0
@@ -353,7 +355,8 @@ impl Hsm {
         self.user_by_id(self.session(handle)?.user?)
     }
 
-    /// Returns the user of each session that has one, oldest session first.
+    /// Returns the logged-in user of each session, oldest session first. Sessions with no login are
+    /// skipped.
     pub fn logged_in_users(&self) -> impl Iterator<Item = &User> {
         self.sessions().filter_map(|(_, user)| user)
     }

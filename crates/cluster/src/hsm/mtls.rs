@@ -9,7 +9,7 @@ use serde::{Deserialize, Serialize};
 
 use super::{Hsm, HsmError, HsmType, Service, SessionHandle};
 
-/// The reference numbers available to trust anchors, which limits an HSM to two of them.
+/// The valid trust anchor reference numbers. An HSM can have at most two trust anchors.
 const REFERENCES: [u32; 2] = [1, 2];
 
 /// A CA certificate that an HSM trusts to issue client certificates.
@@ -128,7 +128,7 @@ impl Hsm {
         }
     }
 
-    /// Applies an authorized operation, and returns the sessions that must be closed as a result.
+    /// Applies an authorized operation and returns the sessions that must be closed as a result.
     pub(super) fn apply_mtls(
         &mut self,
         session: SessionHandle,

@@ -25,7 +25,7 @@ pub enum Operation<'a> {
     Logout,
     /// Sets a user's password. Only an officer can change another user's password.
     ChangePassword {
-        /// The target user's type before the change, which turns a PRECO into a CO.
+        /// The target user's current type. Changing a PRECO's password turns that user into a CO.
         user_type: UserType,
         /// The target user's name, which is case-insensitive.
         name: &'a str,
@@ -84,12 +84,13 @@ pub enum Operation<'a> {
     },
     /// Requests a quorum token, which the HSM returns in [`Reply::Token`].
     GetToken {
-        /// The service that the token will authorize one operation for.
+        /// The service that the token is for. Once approved, the token authorizes one operation.
         service: Service,
     },
     /// Submits approvals for one of this session's tokens.
     ApproveToken {
-        /// The token's records from all of the HSMs, concatenated. Approvers sign their digest.
+        /// The token records from all of the HSMs, concatenated. Each approver signs the digest of
+        /// these bytes.
         records: &'a [u8],
         /// One signature from each approver.
         approvals: &'a [Approval],

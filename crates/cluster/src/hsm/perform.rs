@@ -14,7 +14,8 @@ use super::{
 pub(super) struct AuditSubject {
     pub opcode: Opcode,
     pub user: Option<(String, UserType)>,
-    /// The private or secret key's handle, then the public key's, with 0 for an absent key.
+    /// The key handles, as `(private or secret key, public key)`. A handle is 0 if there's no such
+    /// key.
     pub keys: Option<(u32, u32)>,
 }
 
@@ -191,8 +192,8 @@ impl Hsm {
             Operation::ApproveToken { .. } => (Opcode::ApproveToken, None),
             Operation::DeleteTokens(_) => (Opcode::DeleteToken, None),
             Operation::Key(operation) => return self.key_audit_subject(*operation),
-            // No audit events have been published for the first three. `encrypt` and `close` write
-            // their own.
+            // AWS hasn't published audit events for `Mtls`, `Challenge`, or `RegisterQuorumKey`.
+            // `Encrypt` and `Close` are logged by the `encrypt` and `close` methods.
             Operation::Mtls(_)
             | Operation::Challenge
             | Operation::RegisterQuorumKey { .. }
@@ -293,7 +294,7 @@ impl Hsm {
         Ok(Reply::Done)
     }
 
-    /// Logs a user in without checking credentials, and resets the user's failure counter
+    /// Logs a user in without checking credentials and resets the user's failure counter
     /// (`docs/reference/cmu.md` 7.5).
     pub(super) fn log_in(&mut self, handle: SessionHandle, user_type: UserType, name: &str) {
         let Some(user) = self.user_mut(user_type, name) else {
@@ -364,7 +365,7 @@ pub(super) fn audit_identity(user: &User) -> (String, UserType) {
     (user.name().to_owned(), user.user_type())
 }
 
-/// Maps a requested user type to the one that's created. A PCO is created as a CO
+/// Returns the type that a new user actually gets. A requested PCO is created as a CO
 /// (`docs/reference/cmu.md` 9.10).
 fn created_type(user_type: UserType) -> UserType {
     if user_type == UserType::Pco {

@@ -44,7 +44,7 @@ pub enum Flag {
     /// An officer has approved the key for wrapping [`WrapWithTrusted`](Self::WrapWithTrusted)
     /// keys.
     Trusted,
-    /// Only a [`Trusted`](Self::Trusted) key can wrap the key.
+    /// This key can only be wrapped by a [`Trusted`](Self::Trusted) key.
     WrapWithTrusted,
 }
 

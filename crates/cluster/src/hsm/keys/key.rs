@@ -26,7 +26,8 @@ pub enum Class {
 }
 
 impl Class {
-    /// Returns `false` if `flag` would let a public key unwrap or a private key wrap.
+    /// Returns `true` if keys of this class support `flag`. The only exceptions are that a public
+    /// key can't unwrap and a private key can't wrap.
     pub fn supports(self, flag: Flag) -> bool {
         !matches!(
             (self, flag),
@@ -42,11 +43,11 @@ pub enum Lifetime {
     /// The key persists until it's deleted, and is copied to the cluster's other HSMs.
     #[default]
     Token,
-    /// The key exists on only one HSM, and is deleted when this session's login ends.
+    /// The key exists on only one HSM and is deleted when the given session logs out or closes.
     Session(SessionHandle),
 }
 
-/// The number of approvals that operations on a key require
+/// The number of approvals required to use or manage a key
 /// (`docs/reference/cloudhsm-cli-keys.md` 3.4). A value below 2 means that none are required.
 #[derive(Clone, Copy, Debug, Default, PartialEq, Eq, Serialize, Deserialize)]
 pub struct KeyQuorum {
@@ -167,8 +168,8 @@ impl Key {
             .retain(|user| !user.eq_ignore_ascii_case(name));
     }
 
-    /// Returns `true` if `user` is a crypto user who owns or shares the key. Every crypto user can
-    /// use a public key.
+    /// Returns `true` if `user` is a crypto user and the key is public, owned by that user, or
+    /// shared with that user.
     pub fn is_usable_by(&self, user: &User) -> bool {
         user.user_type() == UserType::Cu
             && (self.class == Class::Public
@@ -178,7 +179,8 @@ impl Key {
 
     /// Returns the length in bytes that the tools report.
     ///
-    /// For a key pair, this isn't the nominal key size (`docs/reference/cloudhsm-cli-keys.md` 9).
+    /// For a public or private key, this differs from the nominal key size. For example, an RSA
+    /// public key reports twice its modulus length (`docs/reference/cloudhsm-cli-keys.md` 9).
     pub fn reported_length(&self) -> usize {
         let KeyMaterial {
             algorithm,
@@ -194,7 +196,6 @@ impl Key {
             (Algorithm::MlDsa(65), _) => 4_032,
             (Algorithm::MlDsa(_), Class::Public) => 2_592,
             (Algorithm::MlDsa(_), _) => 4_896,
-            // CloudHSM reports twice the modulus length, such as 512 for RSA-2048.
             (Algorithm::Rsa, Class::Public) => 2 * public_value.0.len(),
             (_, Class::Public) => public_value.0.len(),
             _ => secret.0.len(),

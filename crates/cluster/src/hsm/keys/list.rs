@@ -9,20 +9,20 @@ use super::Key;
 
 /// An HSM's keys, in ascending handle order.
 ///
-/// A list read from a state file stays unparsed until a command looks at a key. Its [`KeyCounts`]
-/// cover what every command needs to know, such as whether a logout has session keys to remove.
+/// A list read from a state file stays unparsed until a command needs one of its keys. Routine
+/// checks, such as whether a logout has session keys to remove, use its [`KeyCounts`] instead.
 #[derive(Clone, Debug, Default, Serialize, Deserialize)]
 #[serde(from = "Lazy<Vec<Rc<Key>>>", into = "Lazy<Vec<Rc<Key>>>")]
 pub struct KeyList {
     keys: Lazy<Vec<Rc<Key>>>,
-    /// The counts that were stored with the list. Any change clears them.
+    /// The counts that were saved with the list, or `None` once the list has been modified.
     stored_counts: Option<KeyCounts>,
 }
 
 /// A summary of a stored [`KeyList`] that's available without parsing the list.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, Serialize, Deserialize)]
 pub struct KeyCounts {
-    /// Token keys and session keys together.
+    /// The number of keys, including both token keys and session keys.
     pub total: usize,
     /// The number of session keys, across all sessions.
     pub session: usize,
@@ -39,7 +39,7 @@ impl KeyCounts {
 }
 
 impl KeyList {
-    /// Creates a list from keys that may still be unparsed, and the counts stored with them.
+    /// Creates a list from saved keys and their saved counts, without parsing the keys.
     pub fn stored(keys: Lazy<Vec<Rc<Key>>>, counts: KeyCounts) -> Self {
         Self {
             keys,
@@ -52,13 +52,13 @@ impl KeyList {
         &self.keys
     }
 
-    /// Counts the keys, using the stored counts if there are any to avoid parsing.
+    /// Returns the key counts. This avoids parsing the list if it has stored counts.
     pub fn counts(&self) -> KeyCounts {
         self.stored_counts
             .unwrap_or_else(|| KeyCounts::of(self.as_slice()))
     }
 
-    /// Returns the number of keys, using the stored counts if there are any to avoid parsing.
+    /// Returns the number of keys. This avoids parsing the list if it has stored counts.
     pub fn len(&self) -> usize {
         self.stored_counts
             .map_or_else(|| self.as_slice().len(), |counts| counts.total)

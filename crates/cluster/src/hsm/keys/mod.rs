@@ -30,7 +30,8 @@ use super::{Hsm, HsmError, PAGE_SIZE, SessionHandle, User, UserType};
 /// The lowest handle that an HSM assigns to a key (`docs/reference/hsm-model.md` 6.1).
 const FIRST_KEY: u32 = 6;
 
-/// Splits keys into the pages they're saved in, so that changing one key changes one page.
+/// Groups keys by handle into pages that are saved separately, so that changing a key only requires
+/// saving its page again.
 pub fn key_pages(keys: &[Rc<Key>]) -> impl Iterator<Item = &[Rc<Key>]> {
     keys.chunk_by(|a, b| a.handle / PAGE_SIZE == b.handle / PAGE_SIZE)
 }
@@ -59,7 +60,7 @@ impl Hsm {
         self.keys().get(self.key_index(handle).ok()?)
     }
 
-    /// Returns a handle above every handle that this HSM has used, including for deleted keys.
+    /// Returns the handle for a new key. Handles aren't reused, even after a key is deleted.
     pub fn next_key_handle(&self) -> u32 {
         self.last_key.saturating_add(1).max(FIRST_KEY)
     }
@@ -81,7 +82,7 @@ impl Hsm {
         }))
     }
 
-    /// Returns a key for the session's crypto user to use.
+    /// Looks up a key and checks that the logged-in crypto user can use it in this session.
     ///
     /// # Errors
     /// Fails for the same reasons as [`Hsm::readable_key`], or if the key is a session key that
@@ -95,8 +96,8 @@ impl Hsm {
         }
     }
 
-    /// Returns a key for the session's crypto user to inspect, even if it's a session key that
-    /// belongs to a different session.
+    /// Looks up a key and checks that the logged-in crypto user can read its attributes. Unlike
+    /// [`Hsm::usable_key`], this allows session keys from other sessions.
     ///
     /// # Errors
     /// Fails if no crypto user is logged in, the key doesn't exist, or the user has no access to
@@ -174,8 +175,8 @@ impl Hsm {
 
     /// Stores a key directly, bypassing authorization and the audit log.
     ///
-    /// Shared users that don't exist on this HSM are dropped from its copy of the key. Returns
-    /// `false` if the owner doesn't exist here, the handle is taken, or the HSM is full.
+    /// If the key is shared with users who don't exist on this HSM, the stored copy omits them.
+    /// Returns `false` if the owner doesn't exist here, the handle is taken, or the HSM is full.
     pub fn put_key(&mut self, key: &Rc<Key>) -> bool {
         if !self.can_import_key(key) {
             return false;
@@ -195,14 +196,16 @@ impl Hsm {
         true
     }
 
-    /// Removes the keys that satisfy `predicate`. If none do, the list stays shared with snapshots.
+    /// Removes the keys that satisfy `predicate`. If none match, this avoids copying the list,
+    /// which may be shared with undo snapshots.
     pub fn remove_keys(&mut self, predicate: impl Fn(&Key) -> bool) {
         if self.keys().iter().any(|key| predicate(key)) {
             self.keys.make_mut().retain(|key| !predicate(key));
         }
     }
 
-    /// Removes the keys of sessions that have ended. A list with no session keys stays unparsed.
+    /// Removes the session keys of every session for which `has_ended` returns `true`. This avoids
+    /// parsing the list if it has no session keys.
     pub(super) fn remove_session_keys(&mut self, has_ended: impl Fn(SessionHandle) -> bool) {
         if self.keys.counts().session > 0 {
             self.remove_keys(
@@ -211,8 +214,8 @@ impl Hsm {
         }
     }
 
-    /// Unshares all keys from a user who's being deleted, so that a new user with the same name
-    /// doesn't inherit access.
+    /// Revokes a user's access to all shared keys. This is done when the user is deleted, so that a
+    /// new user with the same name doesn't inherit access.
     pub(super) fn unshare_keys_from(&mut self, name: &str) {
         let handles: Vec<_> = self
             .keys()

@@ -30,7 +30,8 @@ pub enum KeyOperation<'a> {
     /// Changes one attribute. Only an officer can change `trusted`, and only the owner can change
     /// the others.
     Change(u32, &'a Change),
-    /// Authorizes signing or verifying, depending on the flag. This isn't logged.
+    /// Authorizes using a key to sign ([`Flag::Sign`]) or verify ([`Flag::Verify`]). This isn't
+    /// recorded in the audit log.
     Use(u32, Flag),
     /// Authorizes exporting one key encrypted under another.
     Wrap {
@@ -41,7 +42,8 @@ pub enum KeyOperation<'a> {
     },
     /// Requests a quorum token for using or managing a key.
     GetToken(u32, Service),
-    /// Discards a key's approved token after it was used on another HSM. This isn't logged.
+    /// Discards this HSM's approved quorum token for a key, because another HSM performed the
+    /// approved operation. This isn't recorded in the audit log.
     SpendToken(u32, Service),
 }
 

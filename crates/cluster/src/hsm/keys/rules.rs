@@ -56,7 +56,7 @@ impl Hsm {
         }
     }
 
-    /// Checks that the HSM wraps and unwraps keys with this mechanism at the given time.
+    /// Checks that the HSM allows this key wrapping mechanism at the given time.
     ///
     /// # Errors
     /// Returns [`HsmError::PolicyViolation`] if FIPS mode no longer allows the mechanism.
