@@ -203,7 +203,8 @@ mod tests {
         secret::{Salt, Secret},
     };
 
-    /// Builds a login event that uses the session handle from an HSM's initialization.
+    /// Builds a sample login event. Fields that aren't set here, such as the session handle, come
+    /// from a new HSM's first audit event.
     fn event(response: AuditResponse) -> AuditEvent {
         let officer = (
             UserType::Co,

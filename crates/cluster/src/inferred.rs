@@ -6,9 +6,9 @@
 //!
 //! Inferred messages aren't marked on screen, since a marker would make the output unrealistic.
 //!
-//! Tests read this file's source. The last doc comment line above each message must contain its
-//! citation. A citation of the key reference must also keep the colon after its section number.
-//! They also check that no other source file repeats a message, even in a comment.
+//! Tests read this file's source, so the last doc comment line above each message must contain its
+//! citation. Citations of `cloudhsm-cli-keys.md` must keep the colon after the section number. The
+//! tests also check that no other source file repeats a message, even in a comment.
 
 /// Declares each message as a constant and lists them all in [`ALL`].
 macro_rules! messages {
@@ -63,7 +63,7 @@ messages! {
     /// CMU's error when its configuration file is missing, unreadable, or malformed, or lists no
     /// servers (`docs/reference/errors.md` 4, config-file).
     CONFIG_UNREADABLE = "Failed to parse {path}";
-    /// The error for creating a user on an HSM that already has 1,024
+    /// The error for creating a user on an HSM that already has the maximum of 1,024 users
     /// (`docs/reference/errors.md` 4, max-users).
     TOO_MANY_USERS = "HSM Error: Maximum number of users reached";
     /// The error for deleting a crypto user who still owns keys
@@ -110,7 +110,7 @@ messages! {
     /// The error for an operation that a key's attributes forbid, such as wrapping a
     /// non-extractable key (`docs/reference/errors.md` 4, key-use-denied).
     KEY_USE_DENIED = "HSM Error: The attributes of the key do not permit this operation";
-    /// CMU's error for a command that requires end-to-end encryption when it's off
+    /// CMU's error when a command requires end-to-end encryption but it isn't enabled
     /// (`docs/reference/errors.md` 4, limited-mode).
     NOT_ENCRYPTED = "E2E is not enabled on server {i}({name})";
     /// Printed in place of an HSM error when the session has been lost
@@ -251,7 +251,7 @@ messages! {
     BAD_APPROVAL_FILE = "approveToken failed: invalid approval file";
     /// CMU's help for the user type in `registerQuorumPubKey` (`docs/reference/cmu.md` 9.1).
     HELP_ARG_OFFICER_TYPE = "user-type: CO";
-    /// CMU's help for a name that must be the logged-in user's (`docs/reference/cmu.md` 9.1).
+    /// CMU's help for an argument that must name the logged-in user (`docs/reference/cmu.md` 9.1).
     HELP_ARG_OWN_NAME = "user-name: name of the user who is logged in";
     /// CMU's help for the registration token file (`docs/reference/cmu.md` 9.1).
     HELP_ARG_REGISTRATION = "registration-token: file with any data of at most 245 bytes";
@@ -288,7 +288,7 @@ messages! {
     HELP_ARG_KEY = "key handle: handle of the key, see findAllKeys";
     /// CMU's help for an attribute number argument (`docs/reference/cmu.md` 9.1).
     HELP_ARG_ATTRIBUTE = "attribute id: number of the attribute, see listAttributes";
-    /// CMU's help for a file that replaces screen output (`docs/reference/cmu.md` 9.1).
+    /// CMU's help for an optional output file (`docs/reference/cmu.md` 9.1).
     HELP_ARG_OUTPUT = "file: file to write in place of the screen";
     /// CMU's help for the key hash switch in `findAllKeys` (`docs/reference/cmu.md` 9.1).
     HELP_ARG_HASH = "key hash: 1 also shows the hash over all keys of each HSM";
@@ -385,7 +385,7 @@ messages! {
     /// CloudHSM CLI's error when `--cluster-id` names a cluster that isn't configured
     /// (`docs/reference/cloudhsm-cli-keys.md` 15: inferred messages).
     CLI_NO_CLUSTER = "Cluster {id} is not in the configuration file";
-    /// CloudHSM CLI's error for requesting a key's quorum token without `--filter`
+    /// CloudHSM CLI's error for requesting a quorum token for a key operation without `--filter`
     /// (`docs/reference/cloudhsm-cli-keys.md` 15: inferred messages).
     CLI_TOKEN_WITHOUT_KEY = "A key filter is required for this service";
     /// The summary of `crypto` in CloudHSM CLI's help
@@ -536,7 +536,7 @@ messages! {
     API_TOKEN = "The pagination token is not valid.";
     /// EC2's error for an unknown filter name (`docs/reference/road-from-an-empty-account.md` 13).
     EC2_FILTER = "The filter '{name}' is invalid";
-    /// EC2's error for a rule that doesn't name a security group
+    /// EC2's error when a request to add or revoke a rule doesn't specify a security group
     /// (`docs/reference/road-from-an-empty-account.md` 13).
     EC2_NO_GROUP = "The request must contain the parameter groupName or groupId";
     /// EC2's error for an incomplete rule or an empty list of security groups
@@ -662,8 +662,8 @@ pub const TOO_MANY_KEYS_CODE: u16 = 0xe6;
 /// The response code that the audit log records for [`KEY_USE_DENIED`].
 pub const KEY_USE_DENIED_CODE: u16 = 0xe7;
 
-/// The first of the consecutive codes that KMU prints for errors whose real code is unknown
-/// (`docs/reference/kmu.md` 8).
+/// The base for KMU's made-up error codes. Errors whose real code is unknown are numbered
+/// consecutively from here (`docs/reference/kmu.md` 8).
 pub const KMU_FIRST_CODE: u32 = 0xf0;
 
 /// The code that KMU prints after the client daemon has stopped (`docs/reference/kmu.md` 3).

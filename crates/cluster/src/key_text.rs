@@ -45,8 +45,8 @@ const ATTRIBUTES: [(&str, u32, Option<Attribute>); 29] = [
     ("ALL", ALL_ATTRIBUTES, None),
 ];
 
-/// The attribute numbers that `getAttribute` prints for [`ALL_ATTRIBUTES`], in order. KMU stops
-/// after 20.
+/// The attribute numbers that `getAttribute` prints for [`ALL_ATTRIBUTES`], in order. KMU prints
+/// only the first 20.
 pub const ATTRIBUTE_ORDER: [u32; 26] = [
     0, 256, 1, 2, 260, 261, 262, 263, 264, 266, 355, 259, 354, 3, 258, 353, 371, 288, 289, 290,
     134, 528, 370, 268, 357, 356,
@@ -65,7 +65,7 @@ pub fn attribute(number: u32) -> Option<Attribute> {
     find_attribute(number).map(|(_, attribute)| attribute)
 }
 
-/// Looks up a simulated attribute by number, and returns it along with its name.
+/// Looks up a simulated attribute by number and returns it along with its name.
 fn find_attribute(number: u32) -> Option<(&'static str, Attribute)> {
     let (name, _, attribute) = ATTRIBUTES
         .iter()

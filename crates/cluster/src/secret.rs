@@ -16,7 +16,7 @@ use dojo_base::{
 use serde::{Deserialize, Serialize};
 use sha2::{Digest, Sha256};
 
-/// The prefix that identifies a stand-in.
+/// The prefix that marks a word as a [`stand_in`] for a password.
 const STAND_IN_PREFIX: &str = "typed-digest:";
 
 /// Leading characters that make a tool treat a word as a placeholder, an option, or a comment.
@@ -67,7 +67,7 @@ impl Salt {
 #[derive(Clone, Serialize, Deserialize)]
 pub struct Secret {
     digest: Hex,
-    /// Characters, not bytes.
+    /// The password's length in characters, not bytes.
     length: usize,
     printable: bool,
     placeholder: bool,
@@ -139,8 +139,8 @@ fn is_placeholder(text: &str) -> bool {
 
 /// Encodes a password as a single word that can be recorded and replayed in its place.
 ///
-/// The word contains the password's digest and properties. Of the password itself, it keeps only
-/// the leading and trailing punctuation that affects how a tool parses it.
+/// The word contains the password's digest and properties. The only plaintext it keeps is leading
+/// or trailing punctuation that affects parsing, such as a `-` or angle brackets.
 pub fn stand_in(salt: &Salt, password: &str) -> String {
     let Secret {
         digest,
@@ -161,8 +161,8 @@ pub fn stand_in(salt: &Salt, password: &str) -> String {
 
 /// Replaces the passwords in `line` with stand-ins.
 ///
-/// `ranges` holds the byte range of each password, in ascending order. A range that contains `-h`
-/// is left alone, because that's a request for help.
+/// `ranges` holds the byte range of each password, in ascending order. A password that's exactly
+/// `-h` is left alone, because that's a request for help.
 pub fn with_stand_ins(salt: &Salt, line: &str, ranges: Vec<Range<usize>>) -> String {
     let mut redacted = line.to_owned();
     for range in ranges.into_iter().rev() {

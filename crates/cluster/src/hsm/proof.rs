@@ -13,13 +13,14 @@ use serde::{Deserialize, Serialize};
 
 use super::PublicKey;
 
-/// The only RSA key size that an HSM registers (`docs/reference/hsm-model.md` 7.3 and 8).
+/// The only RSA key size that an HSM accepts for quorum and two-factor keys
+/// (`docs/reference/hsm-model.md` 7.3 and 8).
 const KEY_BITS: u32 = 2_048;
 
 /// The result of verifying a signature against a particular key and digest.
 ///
-/// A valid proof isn't enough on its own. The HSM also checks that the key and digest are the ones
-/// that it expects.
+/// A valid proof isn't enough on its own. The HSM also checks that the proof is for the expected
+/// key and digest.
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
 pub struct Proof {
     /// The public key that the signature was checked against, exactly as it appears in its file.

@@ -14,16 +14,17 @@ use crate::hsm::{Proof, proof::SignatureVerdict};
 /// The maximum number of quorum tokens on one HSM (`docs/reference/hsm-model.md` 11).
 pub const TOKENS_MAX: usize = 1_024;
 
-/// How long after it's issued a quorum token expires, in seconds.
+/// The number of seconds before a newly issued quorum token expires.
 pub const TOKEN_LIFETIME_SECONDS: u64 = 600;
 
-/// The length of a token's record, in bytes (`docs/reference/cloudhsm-cli.md` 8.2).
+/// The length in bytes of the binary record that identifies a quorum token
+/// (`docs/reference/cloudhsm-cli.md` 8.2).
 pub const RECORD_LENGTH: usize = 80;
 
 /// The smallest M value that turns quorum authentication on.
 const QUORUM_MIN: u32 = 2;
 
-/// The M values that a service can be set to.
+/// The valid range for a service's M value (the number of approvals it requires).
 const M_VALUES: std::ops::RangeInclusive<u32> = QUORUM_MIN..=8;
 
 /// A group of operations that can require quorum approval (`docs/reference/hsm-model.md` 7.1).
@@ -43,7 +44,7 @@ pub enum Service {
 }
 
 impl Service {
-    /// The services that have an M value on every type of HSM.
+    /// The services that support quorum authentication on every HSM type.
     pub const ALL: [Self; 2] = [Self::Users, Self::Quorum];
 
     /// Returns the number that identifies the service in CMU commands and token records.
@@ -70,7 +71,8 @@ impl Service {
 pub(super) struct MValues {
     users: u32,
     quorum: u32,
-    /// Stays 0 until it's set, so that it's omitted from saved data. `get` treats 0 as 1.
+    /// The M value for `Service::Cluster`. It defaults to 0 so that it's omitted from saved data
+    /// until it's set, and `get` reports 0 as 1.
     #[serde(default, skip_serializing_if = "saved::is_default")]
     cluster: u32,
 }
@@ -137,7 +139,8 @@ impl Token {
         self.service
     }
 
-    /// Returns the handle of the key that the token applies to, or `None` if it isn't for a key.
+    /// Returns the handle of the key that the token applies to, or `None` if the token is for an
+    /// administrative service.
     pub fn key(&self) -> Option<u32> {
         self.key
     }
@@ -175,11 +178,12 @@ impl Token {
 /// One user's signed approval of a quorum token.
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub struct Approval {
-    /// The approver's type: CO for an administrative service, or CU for a key's token.
+    /// The approver's user type: CO for administrative operations, or CU for key operations.
     pub user_type: UserType,
     /// The approver's user name, which is case-insensitive.
     pub name: String,
-    /// The approver's signature over the token's records from all of the HSMs.
+    /// The result of verifying the approver's signature. The signed data is the concatenation of
+    /// the token's records, one from each HSM.
     pub proof: Proof,
 }
 
@@ -207,7 +211,7 @@ impl Key {
 }
 
 impl Hsm {
-    /// Returns the services that have an M value on this type of HSM.
+    /// Returns the services that support quorum authentication on this HSM type.
     pub fn services(&self) -> &'static [Service] {
         match self.policy.hsm_type {
             HsmType::Hsm1 => &Service::ALL,
@@ -217,8 +221,8 @@ impl Hsm {
         }
     }
 
-    /// Returns the number of approvals that `token` requires, based on its key if it has one and on
-    /// its service otherwise.
+    /// Returns the number of approvals that `token` requires. A token for a key uses that key's
+    /// quorum setting, and any other token uses its service's M value.
     pub fn required_approvals(&self, token: &Token) -> u32 {
         match token.key.and_then(|handle| self.key(handle)) {
             Some(key) => key.required_approvals(token.service),
@@ -299,7 +303,8 @@ impl Hsm {
         }
     }
 
-    /// Returns the index of the session's first token for `service` with at least `approvals`.
+    /// Returns the index of the session's first token for `service` that has at least `approvals`
+    /// approvers.
     fn find_approved_token(
         &self,
         handle: SessionHandle,
@@ -344,7 +349,7 @@ impl Hsm {
     }
 
     /// Returns how many approvals it takes to change a service's M value, or 0 if no token is
-    /// needed. Both the service's own quorum and the one that protects M values must be met.
+    /// needed. This is the larger of the current M values of `service` and `Service::Quorum`.
     fn approvals_for_change(&self, service: Service) -> u32 {
         let required = self.m_value(Service::Quorum).max(self.m_value(service));
         if required < QUORUM_MIN { 0 } else { required }
@@ -375,7 +380,7 @@ impl Hsm {
         Err(HsmError::TooManyTokens)
     }
 
-    /// Issues a token to the logged-in user. If the HSM is full, an expired token is evicted.
+    /// Issues a token to the logged-in user. If the token table is full, evicts an expired token.
     pub(super) fn new_token(
         &mut self,
         at: LabTime,
@@ -398,7 +403,7 @@ impl Hsm {
         }
 
         let mut record = self.build_record(at, handle, service.number(), id, &user_name);
-        // The record for a key's token starts with 2 instead of 1, and includes the key handle
+        // If the token is for a key, its record has version 2 and includes the key handle
         // (`docs/reference/cloudhsm-cli-keys.md` 7.3).
         if let Some(key) = key {
             record[1] = 2;

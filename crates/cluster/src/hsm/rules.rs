@@ -124,8 +124,8 @@ impl Hsm {
         }
     }
 
-    /// Returns `true` if the target of a password change isn't the logged-in user. Only those
-    /// changes are subject to quorum approval (`docs/reference/hsm-model.md` 7.1).
+    /// Returns `true` if a password change targets someone other than the logged-in user. Changing
+    /// your own password never requires quorum approval (`docs/reference/hsm-model.md` 7.1).
     pub(super) fn needs_quorum(
         &self,
         handle: SessionHandle,

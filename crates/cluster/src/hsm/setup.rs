@@ -16,7 +16,8 @@ use crate::secret::Secret;
 impl Hsm {
     /// Sets a user's password and turns off two-factor authentication, creating the user if needed.
     ///
-    /// Always returns `true`, since unlike the other setup methods, it can't fail.
+    /// This can't fail, so it always returns `true`. The return type matches the other setup
+    /// methods.
     pub fn set_user_password(&mut self, user_type: UserType, name: &str, password: Secret) -> bool {
         match self.user_mut(user_type, name) {
             Some(user) => {
@@ -118,7 +119,7 @@ impl Hsm {
     /// - [`HsmError::LoginFailure`] if the user is locked out.
     /// - [`HsmError::NotPermitted`] for the appliance user, whose logins never appear in an audit
     ///   log (`docs/reference/hsm-model.md` 10.1).
-    /// - [`HsmError::UserBusy`] if the user is already logged in this way.
+    /// - [`HsmError::UserBusy`] if the user is already logged in from another machine.
     pub fn log_in_elsewhere(
         &mut self,
         at: LabTime,
@@ -187,7 +188,7 @@ impl Hsm {
         Ok(())
     }
 
-    /// Returns the user that [`Hsm::log_in_elsewhere`] logged in, if that login is still active.
+    /// Returns the user who's currently logged in through [`Hsm::log_in_elsewhere`], if any.
     pub fn logged_in_elsewhere(&self) -> Option<&User> {
         self.sessions()
             .filter(|(client, _)| *client == Client::ELSEWHERE)

@@ -18,7 +18,8 @@ impl Hsm {
         record
     }
 
-    /// Checks that `proof` is a valid signature over the session's challenge, made with any key.
+    /// Checks that `proof` is a valid signature over the session's challenge. Doesn't check which
+    /// key signed it.
     pub(super) fn check_challenge_signature(
         &self,
         handle: SessionHandle,

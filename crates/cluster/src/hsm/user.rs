@@ -52,7 +52,7 @@ pub struct User {
     id: u32,
     user_type: UserType,
     name: String,
-    /// `None` if the customer doesn't know the password, as with the appliance user.
+    /// The hashed password, or `None` if the customer doesn't know it, as with the appliance user.
     password: Option<Secret>,
     login_failures: u32,
     #[serde(with = "saved_key")]
@@ -65,7 +65,8 @@ pub struct User {
 /// A public key that a user registered for quorum approvals or two-factor authentication.
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
 pub struct PublicKey {
-    /// The key file's exact contents, or `None` if saved data recorded only that a key exists.
+    /// The key file's exact contents. `None` if the key was loaded from a save that didn't include
+    /// them.
     pem: Option<String>,
 }
 
@@ -77,8 +78,7 @@ impl PublicKey {
         }
     }
 
-    /// Returns the PEM text, or `None` if the key came from saved data that recorded only its
-    /// existence.
+    /// Returns the PEM text, or `None` if the key was loaded from a save that didn't include it.
     pub fn pem(&self) -> Option<&str> {
         self.pem.as_deref()
     }
@@ -87,12 +87,12 @@ impl PublicKey {
 /// How a password change affects the user's registered public keys.
 #[derive(Clone, Copy, Debug)]
 pub enum KeyChange<'a> {
-    /// Leaves both keys as they are.
+    /// Leaves the quorum key and the two-factor key unchanged.
     Keep,
     /// If two-factor authentication is on, turns it off and removes the quorum key too. This is
     /// CMU's behavior (`docs/reference/hsm-model.md` 3.3).
     EndTwoFactor,
-    /// Unregisters either key or both.
+    /// Unregisters the two-factor key, the quorum key, or both.
     Remove {
         /// Whether to remove the two-factor key.
         two_factor: bool,
@@ -221,7 +221,7 @@ impl User {
         self.two_factor.is_some()
     }
 
-    /// Returns `true` if `password` is correct. No password matches for the appliance user.
+    /// Returns `true` if `password` is correct. Always returns `false` for the appliance user.
     pub fn has_password(&self, password: &Secret) -> bool {
         self.password.as_ref() == Some(password)
     }

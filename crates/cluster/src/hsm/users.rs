@@ -5,7 +5,8 @@ use std::rc::Rc;
 
 use super::{Hsm, PAGE_SIZE, User, UserType};
 
-/// Splits users into the pages they're saved in, so that changing one user changes one page.
+/// Groups users into pages by ID range. Pages are saved separately, so changing a user rewrites
+/// only one page.
 pub fn user_pages(users: &[Rc<User>]) -> impl Iterator<Item = &[Rc<User>]> {
     users.chunk_by(|a, b| a.id() / PAGE_SIZE == b.id() / PAGE_SIZE)
 }
@@ -23,7 +24,7 @@ impl Hsm {
         self.users = users;
     }
 
-    /// Adds an existing user, keeping its ID unless another user already has it.
+    /// Adds a restored or synchronized user, assigning a new ID if its original ID is taken.
     pub(super) fn import_user(&mut self, user: User) {
         let is_taken = self.user_by_id(user.id()).is_some();
         let id = if is_taken {

@@ -16,7 +16,7 @@ use crate::{
     hsm::{Class, Flag, Hsm, HsmError, Key, KeyQuorum, Lifetime, SessionHandle, UserType},
 };
 
-// The library functions that KMU names in its output.
+// Library function names, as they appear in KMU's output.
 const GENERATE_SYMMETRIC_KEY: &str = "GenerateSymmetricKey";
 const GENERATE_KEY_PAIR: &str = "GenerateKeyPair";
 
@@ -133,8 +133,8 @@ impl Kmu {
         self.generate(GENERATE_KEY_PAIR, spec, request, replay, context)
     }
 
-    /// Validates the flags that all three commands share, and checks that a user is logged in.
-    /// Doesn't contact any HSM.
+    /// Validates the flags common to all key generation commands and checks that a user is logged
+    /// in. Doesn't contact any HSM.
     fn check_flags(
         &mut self,
         function: &str,
@@ -234,10 +234,10 @@ impl Kmu {
     }
 }
 
-/// Returns the names of the users that `-u` shares the new key with.
+/// Resolves the `-u` flag to the names of the users to share the new key with.
 ///
-/// Fails if one of them isn't a crypto user, if `-m_value` sets a quorum without `-u`, or if
-/// another key already has the `-id`.
+/// Fails if any of them isn't a crypto user, if `-m_value` sets a quorum without `-u`, or if the
+/// key ID given with `-id` is already in use.
 fn shared_users(request: &Request, hsm: &Hsm) -> Result<Vec<String>, HsmError> {
     let key_id = request.text("-id").as_bytes();
     let is_id_taken = !key_id.is_empty() && hsm.keys().iter().any(|key| key.id.0 == key_id);

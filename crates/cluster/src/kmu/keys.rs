@@ -19,7 +19,7 @@ use crate::{
     key_text::{self, class_number, type_number},
 };
 
-/// The library function that KMU names in the result of a key search.
+/// The library function name that KMU prints in the result of a key search.
 const FIND_KEY: &str = "FindKey";
 
 /// The values that `findKey -c` accepts: public, private, and secret.
@@ -28,8 +28,8 @@ const KEY_CLASSES: &[u32] = &[2, 3, 4];
 /// The PKCS #11 key type numbers that `findKey -t` accepts.
 const KEY_TYPES: &[u32] = &[0, 1, 3, 16, 18, 21, 31];
 
-/// The number of attributes, from the start of [`key_text::ATTRIBUTE_ORDER`], that `getAttribute`
-/// includes when it's asked for all of them.
+/// How many attributes `getAttribute` writes when all are requested. They're taken from the start
+/// of [`key_text::ATTRIBUTE_ORDER`].
 const ATTRIBUTE_COUNT: usize = 20;
 
 /// The ID of `OBJ_ATTR_TOKEN`, the only attribute that `setAttribute` can change.
@@ -269,7 +269,8 @@ fn file_error(reason: &'static str, path: &str) -> Failure {
     }
 }
 
-/// Explains why the file passed to `findKey -m` can't match any key.
+/// Explains why the file passed to `findKey -m` can't match any key. Returns `None` if the file
+/// could contain a modulus.
 fn explain_modulus(path: &str, file: &[u8]) -> Option<String> {
     match diagnosis::diagnose(file, Expected::PublicKey).map(|diagnosis| diagnosis.cause) {
         Some(Cause::NotPem) => None,

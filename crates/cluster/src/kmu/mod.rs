@@ -46,7 +46,7 @@ const NO_DAEMON: i32 = 255;
 /// The exit status after Ctrl-C (`docs/reference/README.md`, "Words and checks").
 const INTERRUPTED: i32 = 130;
 
-/// Everything outside KMU that it needs while handling one event.
+/// The external state that KMU needs in order to handle an event.
 pub struct Context<'a> {
     /// Access to the cluster and the simulated clock.
     pub network: Network<'a>,
@@ -58,20 +58,20 @@ pub struct Context<'a> {
     pub console: &'a mut Console,
 }
 
-/// A running KMU process. Create one with [`Default`], and send it [`Event::Started`] first.
+/// A running KMU process. Create one with [`Default`] and send it [`Event::Started`] first.
 #[derive(Clone, Debug, Default, PartialEq, Serialize, Deserialize)]
 pub struct Kmu {
     #[serde(rename = "servers")]
     connections: Connections,
     state: State,
-    /// In `singlecmd` mode, the command to run after the login, which is emptied when that command
-    /// starts. `None` in interactive mode.
+    /// In `singlecmd` mode, the words of the command to run after logging in. The list is emptied
+    /// when the command starts. `None` in interactive mode.
     #[serde(rename = "single")]
     single_command: Option<Vec<String>>,
-    /// The number of login attempts so far, which determines the HSM that checks the next password.
+    /// The number of login attempts so far. It determines which HSM checks the next password.
     #[serde(rename = "logins")]
     login_attempts: usize,
-    /// The logged-in user's name and password, which the daemon reuses on HSMs that join later.
+    /// The logged-in user's name and password, which the daemon uses to log in to newly added HSMs.
     #[serde(rename = "login")]
     credentials: Option<(String, Secret)>,
 }
@@ -87,9 +87,10 @@ enum State {
     /// At the hidden password prompt of `loginHSM -hpswd`.
     #[serde(rename = "asking")]
     PasswordPrompt(Request),
-    /// Waiting out the latency of the slowest HSM before running a command.
+    /// Simulating latency. The command runs at `due`, when the slowest HSM would have responded.
     Working { request: Request, due: LabTime },
-    /// In the middle of a command that needs a line, file, or job.
+    /// A command is waiting for a line of input, a file, or a job's result. When that arrives, the
+    /// command is replayed from the start.
     Replaying {
         request: Request,
         /// The input that the command has received so far.
@@ -165,7 +166,8 @@ impl Kmu {
                 RecordedResponse::File(file.ok().map(Bytes))
             }
             (Need::Job(_), Event::Job(output)) => {
-                // Only the last output in a chain of jobs is recorded.
+                // If the job has a follow-up job, wait for that too. Only the final output is
+                // recorded.
                 if let Some(job) = output.next_job() {
                     let need = Need::Job(job);
                     return self.wait_in(State::Replaying {

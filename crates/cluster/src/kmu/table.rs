@@ -320,8 +320,8 @@ pub(super) enum Parsed {
     Request(Request),
     /// Text to print without running anything, such as the help for `-h`.
     Text(String),
-    /// An unknown command or a usage error. `reason` is the ID for the event, and `text` is
-    /// printed.
+    /// An unknown command or a usage error. `reason` identifies the error in the reported event,
+    /// and `text` is the message to print.
     Invalid { reason: &'static str, text: String },
     /// A real KMU command that HSM Dojo doesn't simulate.
     NotSimulated,
@@ -394,8 +394,8 @@ pub(super) fn parse(words: &[&str], salt: &Salt) -> Parsed {
 /// Splits the arguments of `singlecmd` into the first command to run and, if that's `loginHSM`, the
 /// command that follows it.
 ///
-/// The second command is truncated after any `-p`, because it's saved as plain text until it runs
-/// and mustn't contain a password. It then fails because the flag has no value.
+/// The second command is saved as plain text until it runs, so everything after a `-p` is dropped
+/// to avoid saving a password. Such a command later fails because its `-p` has no value.
 pub(super) fn split_login(words: &[String]) -> (&[String], &[String]) {
     if words.first().is_none_or(|first| first != "loginHSM") {
         return (words, &[]);
@@ -415,12 +415,12 @@ pub(super) fn split_login(words: &[String]) -> (&[String], &[String]) {
 
 /// Returns the byte ranges in `line` that may contain a password.
 ///
-/// That's everything between `-p` and the next flag. In a login command that uses flags, it's also
-/// any word that isn't a known flag or the value of `-u`, `-s`, or `-2fa`.
+/// This covers everything between `-p` and the next flag. In a login command that uses flags, any
+/// unrecognized word is also treated as a password. The values of `-u`, `-s`, and `-2fa` aren't.
 pub fn passwords(line: &str) -> Vec<Range<usize>> {
     const NON_SECRET_FLAGS: [&str; 3] = ["-u", "-s", "-2fa"];
 
-    /// What the previous word was.
+    /// The role of the previous word, which determines whether the next is part of a password.
     enum Previous {
         PasswordFlag,
         Password,
@@ -458,8 +458,8 @@ pub fn passwords(line: &str) -> Vec<Range<usize>> {
     ranges
 }
 
-/// Returns the completions for the last word of `line`: command names for the first word, and
-/// otherwise the command's flags that haven't been used yet.
+/// Returns the completions for the last word of `line`. The first word completes to a command name,
+/// and later words complete to the command's unused flags.
 pub fn complete(line: &str) -> Vec<&'static str> {
     let (before, last) = line.rsplit_once(' ').unwrap_or(("", line));
     let mut words = match before.split_whitespace().next() {

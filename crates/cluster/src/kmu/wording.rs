@@ -73,7 +73,7 @@ impl Failure {
         }
     }
 
-    /// Like [`Failure::from_error`], but an HSM's rejection isn't indented.
+    /// Like [`Failure::from_error`], but doesn't indent the message if an HSM rejected the request.
     pub fn from_login_error(function: &str, error: DaemonError) -> Self {
         match error {
             DaemonError::NotConnected => Self::from_error(function, error),
@@ -97,7 +97,7 @@ impl Failure {
         }
     }
 
-    /// Removes the indentation, which `loginHSM` and `logoutHSM` don't use.
+    /// Removes the message's indentation to match the output of `loginHSM` and `logoutHSM`.
     pub fn unindented(self) -> Self {
         Self {
             text: unindented(&self.text),
@@ -188,7 +188,7 @@ pub fn generated(function: &str, keys: &[Key], attest: bool, nodes: &[NodeStatus
     )
 }
 
-/// Formats the warning for a `-min_srv` that's larger than the cluster.
+/// Formats the warning printed when `-min_srv` exceeds the number of HSMs in the cluster.
 pub fn too_few_servers(servers: usize) -> String {
     format!(
         "\n Not a valid min_srv count, please check the number of servers in cluster !!\n \
@@ -196,7 +196,8 @@ pub fn too_few_servers(servers: usize) -> String {
     )
 }
 
-/// Formats the error for a new key that was deleted because it didn't reach `-min_srv` HSMs.
+/// Formats the error printed when a new key is rolled back because it was synchronized to fewer
+/// than `-min_srv` HSMs.
 pub fn rolled_back(servers: usize) -> String {
     format!("\n        Couldn't verify key sync on {servers} servers\n\n        Rolling back\n")
         + &result("DeleteKey", Ok(()))
@@ -314,7 +315,7 @@ pub fn attribute_file(values: &[(String, String)]) -> String {
 pub fn attributes_dumped(count: Option<usize>, path: &str) -> String {
     let mut text = "\n".to_owned();
     if let Some(count) = count {
-        // The sizes for 17, 19, and 20 attributes are attested, and the formula is inferred
+        // Only the sizes for 17, 19, and 20 attributes are confirmed. The formula is inferred
         // (`docs/reference/kmu.md` 6.16).
         let size = match count {
             19 => 529,

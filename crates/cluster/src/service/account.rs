@@ -24,10 +24,10 @@ const RDP_PORT: u16 = 3389;
 
 const DEFAULT_RETENTION_DAYS: u16 = 90;
 
-/// Key-value pairs, in the order in which the keys were first added.
+/// A resource's tags, as key-value pairs in insertion order.
 pub(super) type Tags = Vec<(String, String)>;
 
-/// An AWS account. It owns its clusters, one in each [`ClusterRecord`].
+/// An AWS account, which owns its clusters and keeps a [`ClusterRecord`] for each.
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
 pub struct Account {
     /// The simulated year, which determines the HSM type and the API features that are available.
@@ -42,17 +42,16 @@ pub struct Account {
     pub groups: Vec<SecurityGroup>,
     /// The clusters, oldest first.
     pub clusters: Vec<ClusterRecord>,
-    /// The index of the current cluster: the first one, or the one that was most recently changed
-    /// or connected to.
+    /// The index in `clusters` of the current cluster. It starts as the first cluster, then follows
+    /// whichever one was most recently changed or connected to.
     #[serde(rename = "at_hand")]
     pub selected: usize,
     /// The backups in all Regions, oldest first.
     pub backups: BackupList,
-    /// Clusters that are gone but still listed as `DELETED`. The `due` time of each is when it
-    /// leaves the list.
+    /// Deleted clusters that the API still lists as `DELETED`. Each is dropped at its `due` time.
     #[serde(default, skip_serializing_if = "Vec::is_empty")]
     pub(super) deleted_clusters: Vec<ClusterRecord>,
-    /// When expired backups are next purged, if there are any backups.
+    /// The time of the next purge of expired backups, or `None` if there are no backups.
     #[serde(default, skip_serializing_if = "Option::is_none")]
     pub(super) next_purge: Option<LabTime>,
     /// The account's AWS KMS custom key stores, oldest first.
@@ -61,7 +60,7 @@ pub struct Account {
     /// How many resource IDs have been generated. Each new ID is derived from this counter.
     #[serde(rename = "named")]
     pub(super) ids_issued: u32,
-    /// Where the search for an unused [`Identity`] starts.
+    /// The index of the first [`Identity`] to try when a new cluster needs an unused one.
     pub(super) next_identity: usize,
 }
 
@@ -70,7 +69,7 @@ pub struct Account {
 pub struct ClusterRecord {
     /// The cluster itself, with the HSMs that tools can connect to.
     pub cluster: Cluster,
-    /// The HSMs that the API lists but that tools can't connect to.
+    /// HSMs that appear in API responses but don't accept connections, such as those being created.
     #[serde(rename = "slots")]
     pub pending_hsms: Vec<PendingHsm>,
     /// The HSM type as the API spells it, such as `hsm2m.medium`.
@@ -91,7 +90,7 @@ pub struct ClusterRecord {
     pub(super) source_backup: Option<String>,
     /// The index of the first HSM's [`Identity`], once that HSM is ready.
     pub(super) identity: Option<usize>,
-    /// Whether the automatic backup that follows activation has been taken or isn't needed.
+    /// Whether the automatic post-activation backup is done. Also `true` if none is needed.
     pub is_backed_up: bool,
 }
 
@@ -153,7 +152,7 @@ pub struct Backup {
     pub(super) copied: Option<(LabTime, String, String)>,
     /// When the backup will be ready. `None` once it is.
     pub(super) due: Option<LabTime>,
-    /// When a backup that's pending deletion is permanently removed.
+    /// The time at which the backup will be permanently removed, if it's pending deletion.
     #[serde(rename = "ends")]
     pub(super) deletion_time: Option<LabTime>,
     pub(super) never_expires: bool,
@@ -238,7 +237,7 @@ impl Account {
         self.clusters.get(self.selected)
     }
 
-    /// Returns the record of the current cluster, for modification.
+    /// Returns a mutable reference to the current cluster's record, if there is one.
     pub fn selected_record_mut(&mut self) -> Option<&mut ClusterRecord> {
         self.clusters.get_mut(self.selected)
     }
@@ -252,7 +251,7 @@ impl Account {
             .map(|(_, record)| record)
     }
 
-    /// Returns the only HSM type that can be created.
+    /// Returns the HSM type for new clusters. Each era offers only one.
     pub fn hsm_type(&self) -> &'static str {
         self.era.versions().hsm_type
     }

@@ -9,18 +9,18 @@ use super::Backup;
 
 /// An account's backups in all Regions, oldest first.
 ///
-/// A list read from a state file stays unparsed until it's dereferenced. Its [`BackupSummary`] is
-/// enough to tell whether a change is due, so commands that have nothing to do with backups don't
+/// A list read from a state file stays unparsed until it's dereferenced. Its [`BackupSummary`]
+/// records when a backup next changes state, so unrelated commands never parse the list and don't
 /// slow down as backups accumulate.
 #[derive(Clone, Debug, Default, Serialize, Deserialize)]
 #[serde(from = "Lazy<Vec<Backup>>", into = "Lazy<Vec<Backup>>")]
 pub struct BackupList {
     backups: Lazy<Vec<Backup>>,
-    /// The summary that was stored with the list. Any change clears it.
+    /// The summary that was saved with the list. It's cleared whenever the list is modified.
     stored_summary: Option<BackupSummary>,
 }
 
-/// What is known about a stored [`BackupList`] without parsing it.
+/// Metadata saved alongside a [`BackupList`] so that common checks don't have to parse the list.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, Serialize, Deserialize)]
 pub struct BackupSummary {
     count: usize,
@@ -44,8 +44,7 @@ impl BackupSummary {
 }
 
 impl BackupList {
-    /// Creates a list from backups that may not have been parsed yet, and the summary that was
-    /// stored with them.
+    /// Creates a list from saved backups, which may still be unparsed, and their saved summary.
     pub fn stored(backups: Lazy<Vec<Backup>>, summary: BackupSummary) -> Self {
         Self {
             backups,
@@ -74,8 +73,7 @@ impl BackupList {
         self.len() == 0
     }
 
-    /// Marks the backups that have finished as ready, and removes the deleted ones that can no
-    /// longer be restored.
+    /// Marks finished backups as ready and removes deleted backups whose recovery period has ended.
     pub(super) fn settle(&mut self, now: LabTime) {
         if self.summary().next_change.is_some_and(|time| time <= now) {
             self.retain(|backup| backup.deletion_time.is_none_or(|end| now < end));

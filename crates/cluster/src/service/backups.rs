@@ -51,7 +51,8 @@ impl Call<'_> {
         })
     }
 
-    /// Returns the index of the backup whose ID or ARN is in the request member `member`.
+    /// Looks up the backup ID or ARN in the request parameter `member` and returns the backup's
+    /// index.
     fn backup(&self, member: &str) -> Result<usize, Stop> {
         let name = self.get_str(member).unwrap_or_default();
         self.find_backup(name)

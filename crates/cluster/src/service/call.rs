@@ -11,7 +11,7 @@ use serde_json::{Map, Value};
 use super::{Account, ClusterRecord, network::REGION, progress::POLL_STEP_MICROS};
 use crate::{inferred, inferred::fill, secret::Salt};
 
-/// The members of a request, by their names in the API, such as `ClusterId`.
+/// A request's members (parameters), keyed by API name, such as `ClusterId`.
 pub type Request = Map<String, Value>;
 
 /// An error response from an AWS service.
@@ -29,13 +29,13 @@ pub struct ApiError {
 
 const INVALID_REQUEST: &str = "CloudHsmInvalidRequestException";
 
-/// The error code of an [`ApiError`] that comes from the simulator. No AWS service uses it.
+/// The [`ApiError`] code for a feature that isn't simulated. It isn't a real AWS error code.
 const NOT_SIMULATED: &str = "NotSimulated";
 
 impl ApiError {
-    /// Returns `true` if the real service might accept the request, but the simulator lacks a
-    /// feature that it needs. The message then names that feature, and a client must present it as
-    /// a notice instead of a service error.
+    /// Returns `true` if the request failed only because it needs a feature that isn't simulated.
+    /// The message names the feature. The real service might accept the request, so clients must
+    /// show this as a simulator notice instead of a service error.
     pub fn is_not_simulated(&self) -> bool {
         self.code == NOT_SIMULATED
     }
@@ -54,7 +54,8 @@ pub(super) type ApiResult = Result<Value, Stop>;
 pub struct Call<'a> {
     /// The account that the request is for.
     pub account: &'a mut Account,
-    /// The lab's clock. Describing a resource that's still changing advances it.
+    /// The lab's clock. A describe call advances the clock if the resource is still changing, which
+    /// speeds up polling.
     pub clock: &'a mut LabTime,
     /// The Unix time, in seconds, on the real computer that sent the request. `None` for a request
     /// from inside the lab.
@@ -81,7 +82,7 @@ pub(super) fn invalid_request(reason: &'static str, message: impl Into<String>) 
     })
 }
 
-/// Like [`invalid_request`], with a notice that gives the cause.
+/// Like [`invalid_request`], but adds a simulator notice that explains the cause.
 pub(super) fn invalid_request_with_notice(
     reason: &'static str,
     message: &str,
@@ -174,15 +175,15 @@ impl<'a> Call<'a> {
         self.find_cluster(id).ok_or_else(|| resource_not_found(id))
     }
 
-    /// Returns the error for a request that the cluster at `index` can't accept in its current
-    /// state.
+    /// Returns the error for an operation that isn't allowed in the current state of the cluster at
+    /// `index`.
     pub(super) fn wrong_state(&self, index: usize) -> Stop {
         let id = self.account.clusters[index].cluster.id();
         invalid_request("wrong-state", fill(inferred::API_STATE, &[("id", id)]))
     }
 
-    /// Returns the error for a request whose response depends on the network of a Region other than
-    /// the lab's.
+    /// Returns the "not simulated" error for a request that involves another Region's network. Only
+    /// the lab's Region has one.
     pub(super) fn other_region_error(&self) -> Stop {
         let region = self.region;
         not_simulated(format!(
@@ -200,7 +201,7 @@ impl<'a> Call<'a> {
     /// doesn't have to wait for minutes of real time.
     pub(super) fn advance_clock_toward(&mut self, due: Option<LabTime>) {
         let Some(due) = due else { return };
-        // The later pages of a response belong to the same poll.
+        // Requests for later pages are part of the same poll, so they don't advance the clock.
         if !self.get("NextToken").is_null() {
             return;
         }

@@ -1,4 +1,4 @@
-//! The clusters of a lab, and the one that's selected.
+//! A lab's clusters and the selection of the current cluster.
 
 use std::{
     ops::{Deref, DerefMut},
@@ -12,12 +12,12 @@ use crate::cloud::Cluster;
 /// refer to.
 ///
 /// The clusters belong to an [`Account`]. A lab that starts with a ready-made cluster has no
-/// account until the learner first uses `aws`, so until then that cluster stands alone.
+/// account until the learner first uses `aws`. Until then, the cluster is stored on its own.
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub struct Clusters {
     account: Option<Rc<Account>>,
-    /// What this dereferences to if the account has no cluster: the standalone one, or else
-    /// [`Cluster::none`].
+    /// The `Deref` target when no account cluster is selected. Holds the ready-made cluster if
+    /// there's no account yet, and [`Cluster::none`] otherwise.
     standalone: Cluster,
 }
 
@@ -60,17 +60,17 @@ impl DerefMut for Clusters {
 }
 
 impl Clusters {
-    /// Returns the account, or `None` while the only cluster stands alone.
+    /// Returns the account, or `None` if the lab has a ready-made cluster and hasn't used `aws`.
     pub fn account(&self) -> Option<&Account> {
         self.account.as_deref()
     }
 
-    /// Returns the account for modification. Snapshots that share it keep the old one.
+    /// Returns a mutable reference to the account, cloning it first if a snapshot shares it.
     pub fn account_mut(&mut self) -> Option<&mut Account> {
         self.account.as_mut().map(Rc::make_mut)
     }
 
-    /// Iterates over every cluster, starting with the selected one. Saved chunks depend on this
+    /// Iterates over every cluster, starting with the selected one. The save format depends on this
     /// order.
     pub fn all(&self) -> impl Iterator<Item = &Cluster> {
         let others = self
@@ -81,7 +81,7 @@ impl Clusters {
         [&**self].into_iter().chain(others)
     }
 
-    /// Like [`Clusters::all`], for modification.
+    /// Like [`Clusters::all`], but yields mutable references.
     pub fn all_mut(&mut self) -> impl Iterator<Item = &mut Cluster> {
         let mut others = Vec::new();
         let mut selected = &mut self.standalone;
@@ -129,8 +129,8 @@ impl Clusters {
         }
     }
 
-    /// Returns the saved form, in which the selected cluster is separate and its record in the
-    /// account holds a placeholder.
+    /// Splits this into the selected cluster and the account, for saving. In the returned account,
+    /// the selected cluster is replaced with a placeholder.
     pub fn to_saved(&self) -> (Cluster, Option<Account>) {
         let mut account = self.account().cloned();
         let selected = match account.as_mut().and_then(Account::selected_record_mut) {

@@ -17,10 +17,10 @@ use super::{
 };
 use crate::{cloud::ClusterState, inferred, inferred::fill};
 
-/// The quota of clusters per account (`docs/reference/lifecycle.md` 2.2).
+/// The maximum number of clusters per account (`docs/reference/lifecycle.md` 2.2).
 const CLUSTERS_MAX: usize = 4;
 
-/// The backup retention periods that a cluster can have.
+/// The valid range for a cluster's backup retention period, in days.
 const RETENTION_DAYS: RangeInclusive<u16> = 7..=379;
 
 const UNSUPPORTED_TYPE: &str = "Provided HsmType is not supported.";
@@ -81,7 +81,8 @@ pub(super) fn create(call: &mut Call) -> ApiResult {
     record.cluster.set_state(ClusterState::CreateInProgress);
     let description = call.describe_cluster(&record, false);
 
-    // Keep the current cluster selected, in case the learner created a second one by mistake.
+    // Select the new cluster only if there's no current one or it's being deleted, since the
+    // learner may have created a second cluster by mistake.
     if call
         .account
         .selected_record()
@@ -139,8 +140,8 @@ fn requested_retention_days(call: &Call) -> Result<Option<u16>, Stop> {
 pub(super) fn describe(call: &mut Call) -> ApiResult {
     call.check_filters(&["clusterIds", "vpcIds", "states"])?;
 
-    // A script may be polling until a cluster reaches a certain state, so ignore the state filter
-    // when looking for the change that it's waiting for.
+    // A script may be polling for a state that the cluster hasn't reached yet, so ignore the state
+    // filter when deciding which pending change to advance the clock toward.
     let states = strings(&call.get("Filters")["states"]);
     let awaited_state = states.first().copied().unwrap_or_default();
     let next_change = call

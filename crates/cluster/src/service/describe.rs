@@ -62,7 +62,8 @@ impl Backup {
 }
 
 impl Call<'_> {
-    /// Returns `None` in a 2023 lab, for a response member that was added to the API later.
+    /// Wraps the value of a response member that was added to the API after 2023. Returns `None` in
+    /// a 2023 lab, so that the member is omitted.
     pub(super) fn since_2024<T>(&self, value: T) -> Option<T> {
         (self.account.era >= Era::Y2026).then_some(value)
     }
@@ -72,7 +73,7 @@ impl Call<'_> {
         let cluster = &record.cluster;
         let state = cluster.state();
 
-        // The API describes a usable HSM the same way as one that's waiting for initialization.
+        // The API reports usable and uninitialized HSMs identically, so reuse that phase here.
         let usable_hsms = cluster.nodes().iter().map(|node| {
             let id = node.hsm().id();
             self.describe_hsm(

@@ -11,7 +11,7 @@ use super::{
 };
 use crate::{cloud::ClusterState, hsm::Card, inferred, inferred::fill};
 
-/// The quota of HSMs per account (`docs/reference/lifecycle.md` 2.2).
+/// The maximum number of HSMs per account (`docs/reference/lifecycle.md` 2.2).
 const HSMS_MAX: usize = 6;
 
 pub(super) fn create(call: &mut Call) -> ApiResult {

@@ -5,8 +5,8 @@
 
 use crate::assets::section;
 
-/// The number of identities per HSM type. It's one more than the cluster quota, so there's always
-/// an unused one.
+/// The number of pregenerated identities per HSM type. It's one more than the cluster quota, so a
+/// new cluster can always get an unused identity.
 pub(super) const COUNT: usize = 5;
 
 /// Returns the PEM section of `identities.pem` with this name, such as `customer key`, or an empty

@@ -6,11 +6,13 @@ use serde::{Deserialize, Deserializer, Serialize, Serializer};
 use super::{Account, Backup};
 use crate::{cloud::Cluster, hsm::Hsm};
 
-/// The most backups that are still cheap to save inline. A few inline backups also compress better
-/// than chunks, whose digests would push a finished lesson over what SCORM 1.2 can store.
+/// The maximum number of backups to save inline instead of as separate chunks.
+///
+/// A few backups are cheap to rewrite, and they compress better inline. Each chunk adds a digest,
+/// and those digests would push a finished lesson over SCORM 1.2's storage limit.
 const INLINE_BACKUPS_MAX: usize = 4;
 
-/// A cluster as a backup captured it: its certificates, and the users and keys of its first HSM.
+/// The contents of a backup: the cluster's certificates and the users and keys of its first HSM.
 ///
 /// Only restoring the backup needs the contents, so an image read from a state file stays unparsed
 /// until then. It serializes as the [`Cluster`] it holds.
@@ -26,7 +28,7 @@ impl ClusterImage {
         &self.id
     }
 
-    /// Returns a copy of the cluster, which has no HSMs until one is added.
+    /// Returns a copy of the backed-up cluster. The copy starts with no HSMs.
     pub fn restore(&self) -> Cluster {
         self.contents.get().clone()
     }
@@ -66,14 +68,14 @@ impl<'de> Deserialize<'de> for ClusterImage {
 }
 
 impl Backup {
-    /// Returns the contents, so that they can be saved separately.
+    /// Returns the backup's cluster image so that it can be detached and saved separately.
     pub fn image_mut(&mut self) -> &mut ClusterImage {
         &mut self.cluster
     }
 }
 
 impl Account {
-    /// Iterates over the snapshots that HSMs still being created will be restored from.
+    /// Iterates over the source snapshot of each HSM that's still being created.
     pub fn pending_snapshots_mut(&mut self) -> impl Iterator<Item = &mut Hsm> {
         self.clusters
             .iter_mut()

@@ -18,7 +18,7 @@ use super::{
 };
 use crate::{cloud::ClusterState, hsm::extract_certificates, inferred, inferred::fill};
 
-/// How far ahead the clock of the computer that signed a certificate may be.
+/// How far in the future a certificate's start time may be, to allow for the signer's clock skew.
 const CLOCK_SKEW_SECONDS: u64 = 300;
 
 pub(super) fn initialize(call: &mut Call) -> ApiResult {
@@ -49,7 +49,7 @@ pub(super) fn initialize(call: &mut Call) -> ApiResult {
         }
     };
 
-    // Comparing public keys also catches swapping the two files or passing the trust anchor twice.
+    // This also catches swapped certificate and trust anchor files, or a trust anchor passed twice.
     let csrs = parse_pem(call, identity.csr, Kind::Request)?;
     if csrs
         .iter()
@@ -139,9 +139,9 @@ fn check_chain(
 
 /// Checks that all the certificates are valid now.
 ///
-/// A request from a real computer is checked against that computer's clock. Within a lab, a
-/// certificate that starts in the future must have been uploaded from a real computer whose time is
-/// unknown, so "now" moves up to its start.
+/// A request from a real computer is checked against that computer's clock. A request from inside
+/// the lab uses lab time or the latest certificate start time, whichever is later. That's because a
+/// future-dated certificate must have been uploaded from a real computer, whose time is unknown.
 fn check_dates(
     call: &Call,
     certificate: &Certificate,
@@ -155,8 +155,8 @@ fn check_dates(
     let now = call
         .real_time
         .unwrap_or_else(|| lab_seconds(call).max(latest_start.unwrap_or_default()));
-    // The lab's own OpenSSL dates certificates by lab time, which skips ahead of real time whenever
-    // a script waits.
+    // The emulated OpenSSL dates certificates in lab time, which jumps ahead of real time whenever
+    // a script waits. Accept start times up to the later of the two clocks.
     let latest_valid_start = now
         .max(lab_seconds(call))
         .saturating_add(CLOCK_SKEW_SECONDS);

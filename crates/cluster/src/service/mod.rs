@@ -10,9 +10,9 @@
 //! JSON response or a [`Stop`], which is either an [`ApiError`] or a request for a cryptographic
 //! job.
 //!
-//! A slow change, such as creating an HSM, only records the time at which it's due, and
-//! [`Account::settle`] completes it later. That way the service needs no timers, and an account
-//! can be saved at any point during cluster setup.
+//! For a slow change, such as creating an HSM, the handler only records a due time, and
+//! [`Account::settle`] completes the change later. That way the service needs no timers, and an
+//! account can be saved at any point during cluster setup.
 
 mod account;
 mod backup_list;

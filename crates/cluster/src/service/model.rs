@@ -15,8 +15,8 @@ pub struct Member {
     pub is_required: bool,
     /// The first era whose service model has this member.
     pub since: Era,
-    /// The feature that this member belongs to, if the simulator lacks that feature. A request that
-    /// sets the member gets a notice.
+    /// If the member isn't simulated, the name of the feature it requires. A request that sets the
+    /// member fails with a simulator notice.
     pub missing_feature: Option<&'static str>,
 }
 
@@ -80,7 +80,7 @@ pub enum Pattern {
 }
 
 impl Member {
-    /// Returns an optional member that every era has.
+    /// Creates an optional member that exists in every era.
     pub const fn optional(name: &'static str, shape: Shape) -> Self {
         Self {
             name,
@@ -91,7 +91,7 @@ impl Member {
         }
     }
 
-    /// Returns a required member that every era has.
+    /// Creates a required member that exists in every era.
     pub const fn required(name: &'static str, shape: Shape) -> Self {
         Self {
             is_required: true,

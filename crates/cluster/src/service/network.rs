@@ -93,8 +93,8 @@ impl Subnet {
         format!("10.0.{}.0/24", self.third_octet)
     }
 
-    /// Iterates over the IP addresses that an HSM can have, in the order in which they're assigned.
-    /// AWS reserves the first four and the last one.
+    /// Iterates over the IP addresses available to HSMs, in assignment order. AWS reserves the
+    /// first four addresses and the last address in every subnet.
     pub fn addresses(&self) -> impl Iterator<Item = String> {
         (self.first_host..255)
             .chain(4..self.first_host)

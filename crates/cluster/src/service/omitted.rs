@@ -1,4 +1,4 @@
-//! The response fields that AWS returns and the simulator never does
+//! Response fields that AWS returns but the simulator omits
 //! (`docs/reference/road-from-an-empty-account.md` 11.6).
 //!
 //! Fields that AWS would also omit for the lab's resources, such as `OutpostArn`, aren't listed.
@@ -154,8 +154,8 @@ const OMITTED_ON_WINDOWS: Omission = Omission {
 };
 
 impl Operation {
-    /// Returns the fields of the real response that aren't simulated. Each is a path of member
-    /// names from the top of the response, passing through any lists on the way.
+    /// Returns the response fields that AWS includes but the simulator omits. Each is a path of
+    /// member names from the top level of the response, without list indexes.
     pub fn omitted_fields(&self, era: Era, has_windows_instance: bool) -> Vec<Vec<&'static str>> {
         let omissions = OMITTED
             .iter()

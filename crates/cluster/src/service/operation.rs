@@ -26,7 +26,7 @@ pub enum Service {
 }
 
 impl Service {
-    /// Returns the name that the service has in endpoints, SDKs, and the AWS CLI.
+    /// Returns the service's name as used in endpoints, SDKs, and the AWS CLI.
     pub const fn name(self) -> &'static str {
         match self {
             Self::CloudHsm => "cloudhsmv2",
@@ -57,8 +57,9 @@ pub struct Operation {
 /// Calls an operation by its name in the API, such as `CreateCluster`. This is how every client
 /// reaches the service.
 ///
-/// Changes that are due are completed first. An operation that needs a cryptographic job stops
-/// without changing anything, and the client calls it again once [`Call::job`] has the result.
+/// Any pending changes that are due, such as HSM creation, are completed first. An operation that
+/// needs a cryptographic job stops without changing anything, and the client calls it again once
+/// [`Call::job`] has the result.
 ///
 /// # Errors
 ///
@@ -84,8 +85,8 @@ impl Operation {
         era >= self.since
     }
 
-    /// Finds the first top-level member of `request` that needs a feature that isn't simulated.
-    /// Returns the member and the name of the feature.
+    /// Finds the first top-level member of `request` that uses an unsimulated feature. Returns the
+    /// member and the feature's name.
     pub fn missing_feature(&self, request: &Request) -> Option<(&'static Member, &'static str)> {
         let feature = |member| validation::missing_feature(std::slice::from_ref(member), request);
         self.members

@@ -1,4 +1,4 @@
-//! The service's side of pagination: page sizes and continuation tokens
+//! Server-side pagination: page sizes and continuation tokens
 //! (`docs/reference/road-from-an-empty-account.md` 11.4).
 
 use base64::{Engine, engine::general_purpose::STANDARD};
@@ -32,11 +32,11 @@ pub struct Paging {
     pub(super) item_id: &'static str,
 }
 
-/// The first item of a page. Finding it by ID keeps a script from skipping items when it deletes
-/// them as it goes.
+/// The position encoded in a continuation token. It identifies the next page's first item by ID, so
+/// a script that deletes items while paging doesn't skip any.
 struct Position {
     id_digest: String,
-    /// Where to continue if the item itself no longer exists.
+    /// The item's index when the token was issued. Paging resumes here if the item was deleted.
     index: usize,
 }
 

@@ -27,8 +27,8 @@ const DELETED_CLUSTER_LISTED: u64 = 900 * SECOND;
 /// How long a deleted backup can be restored.
 pub(super) const BACKUP_RECOVERY_PERIOD: u64 = 7 * DAY;
 
-/// The most lab time, in microseconds, that one describe call skips while a change is in progress.
-/// It's shorter than any change takes, so the first poll always sees the change in progress.
+/// The maximum amount, in microseconds, by which one describe call advances the lab's clock. Every
+/// change takes longer than this, so the first poll always sees the change in progress.
 pub const POLL_STEP_MICROS: u64 = 110 * SECOND;
 
 /// A change to a cluster or an HSM that's still in progress. Changes are ordered by due time.
@@ -64,7 +64,7 @@ impl ClusterRecord {
             .min()
     }
 
-    /// Returns the HSM variant that the cluster's HSM type and mode call for.
+    /// Maps the cluster's HSM type name and FIPS mode to an `HsmType`.
     fn kind(&self) -> HsmType {
         match (&*self.hsm_type, &*self.mode) {
             ("hsm1.medium", _) => HsmType::Hsm1,
@@ -73,8 +73,8 @@ impl ClusterRecord {
         }
     }
 
-    /// Returns `true` if the cluster comes from an older save that didn't record the type of each
-    /// HSM, so that its HSMs were wrongly loaded as `hsm1.medium`.
+    /// Returns `true` if any HSM is `hsm1.medium` but the cluster isn't. This happens with older
+    /// saves, which didn't record each HSM's type.
     fn needs_kind_migration(&self) -> bool {
         let is_hsm1 = |node: &Node| node.hsm().policy().hsm_type == HsmType::Hsm1;
         self.kind() != HsmType::Hsm1 && self.cluster.nodes().iter().any(is_hsm1)
@@ -113,7 +113,7 @@ impl ClusterRecord {
         self.cluster.set_state(state);
     }
 
-    /// Finishes creating and deleting the HSMs that are due.
+    /// Completes any HSM creation or deletion that's due by `now`.
     fn complete_hsms(&mut self, now: LabTime) {
         for mut pending in std::mem::take(&mut self.pending_hsms) {
             match (pending.phase, pending.source.as_ref()) {
@@ -132,7 +132,7 @@ impl ClusterRecord {
         }
     }
 
-    /// Builds a new HSM for the cluster from the snapshot that was taken when it was requested.
+    /// Builds a new HSM from `source`, the snapshot taken when `CreateHsm` was called.
     fn restore_hsm(&self, source: &Hsm, id: String, time: LabTime) -> Hsm {
         let peers = || self.cluster.nodes().iter().map(Node::hsm);
         let card = Card::next_free(&peers().map(Hsm::card).collect::<Vec<_>>());
@@ -222,7 +222,7 @@ impl Account {
         }
     }
 
-    /// Gives the cluster at `index` an identity that no other cluster is using.
+    /// Assigns an unused identity (a CSR and hardware certificates) to the cluster at `index`.
     fn assign_identity(&mut self, index: usize) {
         let start = self.next_identity % identity::COUNT;
         let is_unused = |candidate: &usize| {
@@ -263,7 +263,7 @@ impl Account {
         }
     }
 
-    /// Recomputes which ports of each cluster the security groups block for the client instance.
+    /// Recomputes which HSM ports the client instance can't reach, based on the security groups.
     pub(super) fn apply_security_groups(&mut self) {
         for record in &mut self.clusters {
             let is_open = |port: u16| {

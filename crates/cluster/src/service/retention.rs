@@ -14,8 +14,8 @@ fn next_midnight(time: LabTime) -> LabTime {
 }
 
 impl Account {
-    /// Catches up on the purges since the last call. Expired backups become `PENDING_DELETION`, as
-    /// if they had been deleted by hand at the time of the purge.
+    /// Runs any daily purges that have come due since the last call. Expired backups become
+    /// `PENDING_DELETION`, as if they had been deleted by hand at the time of the purge.
     ///
     /// A cluster's last backup is never purged. Neither are copies in other Regions or the backups
     /// of a deleted cluster, because no cluster's policy applies to them.

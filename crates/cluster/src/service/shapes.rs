@@ -145,8 +145,8 @@ pub(super) mod ec2 {
         Member::optional("VirtualName", STRING),
         Member::optional("NoDevice", STRING),
     ]));
-    /// The model limits `ResourceType` to about a hundred values. They're left out because these
-    /// tags aren't simulated.
+    /// Tags to apply when an EC2 resource is created. These aren't simulated, so `ResourceType`
+    /// accepts any string instead of the service model's hundred or so values.
     pub const TAG_SPECIFICATIONS: Shape = list(&Shape::Structure(&[
         Member::optional("ResourceType", STRING),
         Member::optional("Tags", list(&TAG)),

@@ -1,5 +1,5 @@
-//! Every simulated operation, with the members and constraints that the public service models give
-//! it (`docs/reference/road-from-an-empty-account.md` 11.1).
+//! The table of simulated operations, with their members and constraints as defined in the public
+//! service models (`docs/reference/road-from-an-empty-account.md` 11.1).
 //!
 //! Clients derive their options and validation from this table, which has nothing specific to any
 //! one client.
@@ -20,7 +20,7 @@ pub use super::{
     pages::Paging,
 };
 
-/// Returns a member that a request may leave out.
+/// Shorthand for [`Member::optional`].
 pub const fn optional(name: &'static str, shape: Shape) -> Member {
     Member::optional(name, shape)
 }

@@ -10,7 +10,7 @@ use super::{
 };
 use crate::{inferred, inferred::fill};
 
-/// The most tags that one resource can have.
+/// The maximum number of tags per resource.
 const TAGS_MAX: usize = 50;
 
 /// Returns `true` for a tag key that only AWS may set or remove.

@@ -1,8 +1,8 @@
 //! Checks a request against the operation table
 //! (`docs/reference/road-from-an-empty-account.md` 11.1).
 //!
-//! [`violations`] finds every broken constraint. A client reports the kinds that AWS SDKs check
-//! before sending a request, and the service reports whatever still reaches it.
+//! [`violations`] finds every constraint violation. Clients report the kinds that AWS SDKs check
+//! before sending a request, and the service reports the rest.
 
 use dojo_base::clock::Era;
 use serde_json::{Map, Value};
@@ -18,14 +18,14 @@ use crate::inferred::{self, fill};
 /// A value that breaks a constraint of the service model.
 #[derive(Clone, Debug, PartialEq)]
 pub struct Violation {
-    /// Where the value is in the request. For a missing or unknown member, this leads to the
-    /// enclosing structure.
+    /// The path to the value within the request. For a missing or unknown member, this is the path
+    /// to the enclosing structure.
     pub path: Vec<Step>,
     /// The offending value, or null for a missing or unknown member.
     pub value: Value,
     /// The rule that the value failed to satisfy.
     pub constraint: Constraint,
-    /// Whether the service leaves the value out of its message.
+    /// Whether the service omits the value from its error message.
     pub is_sensitive: bool,
 }
 
@@ -233,7 +233,8 @@ fn check_bounds(
 
 /// Rejects a request that breaks a constraint, with the error that the operation's service returns.
 pub(super) fn check(operation: &Operation, call: &Call) -> Result<(), Stop> {
-    // A state file may give its cluster any ID, and that cluster has to stay reachable.
+    // A cluster loaded from a state file can have an ID that doesn't match the API's pattern.
+    // Ignore violations for an existing cluster's ID so that it can still be used.
     let names_a_cluster = |violation: &Violation| {
         let is_cluster_member = matches!(
             violation.path[..],
@@ -257,7 +258,8 @@ pub(super) fn check(operation: &Operation, call: &Call) -> Result<(), Stop> {
     }
 }
 
-/// Returns the error for a member that the service needs, although the model marks it as optional.
+/// Returns the error for a missing member that's required in practice, even though the service
+/// model marks it as optional.
 pub(super) fn missing_member(service: Service, name: &'static str) -> Stop {
     let constraint = Constraint::Required(name);
     let violation = Violation {
@@ -293,8 +295,8 @@ fn rejection(service: Service, sentences: &[String]) -> Stop {
     })
 }
 
-/// Returns the service's message for a violation, or `None` for an unknown member, which services
-/// ignore.
+/// Returns the service's error message for a violation. Returns `None` for an unknown member,
+/// because AWS services ignore those.
 fn describe(violation: &Violation) -> Option<String> {
     let with_limit = |text, limit: &i64| fill(text, &[("limit", &limit.to_string())]);
     let mut path = violation.path.clone();
@@ -331,8 +333,8 @@ fn describe(violation: &Violation) -> Option<String> {
     ))
 }
 
-/// Formats a path as the services do, such as `tagList.1.member.key`. The path ends at its last
-/// member, so an invalid string in a list is reported at the list.
+/// Formats a path the way AWS error messages do, such as `tagList.1.member.key`. Trailing list
+/// indexes and map keys are dropped, so an invalid string in a list is reported against the list.
 fn service_path(path: &[Step]) -> String {
     let last_member = path
         .iter()
@@ -346,7 +348,7 @@ fn service_path(path: &[Step]) -> String {
     parts.collect::<Vec<_>>().join(".")
 }
 
-/// Returns the first feature that `object` needs and that isn't simulated, at any depth.
+/// Searches `object` recursively and returns the name of the first unsimulated feature it uses.
 pub(super) fn missing_feature(
     members: &[Member],
     object: &Map<String, Value>,

@@ -56,8 +56,8 @@ enum Step {
     },
     CreateUser(u8),
     DeleteUser(u8),
-    /// Changes an officer's password. A key becomes their new second factor, and `None` turns
-    /// two-factor authentication off.
+    /// Changes an officer's password. `Some` registers that key as the officer's second factor, and
+    /// `None` turns two-factor authentication off.
     ChangePassword(Officer, Option<KeyId>),
 }
 
@@ -161,7 +161,7 @@ impl Model {
         self.sessions[session] = officer;
     }
 
-    /// Applies a step, and returns the result that the HSM should give.
+    /// Applies a step to the model and returns the result that the HSM should give.
     fn apply(&mut self, session: usize, step: &Step) -> Outcome {
         match step {
             Step::Login(officer, key) => {
@@ -449,8 +449,8 @@ impl Harness {
         }
     }
 
-    /// Builds each approver's approval of a token. It's valid only if they use their registered
-    /// quorum key.
+    /// Signs a token on behalf of each approver. An approval is valid only if it's signed with the
+    /// approver's registered quorum key.
     fn sign_token(
         &self,
         records: &[u8],
@@ -504,7 +504,7 @@ impl Harness {
         self.hsm.tokens().iter().map(to_model).collect()
     }
 
-    /// Returns the HSM's m values in the model's representation.
+    /// Returns the HSM's M values in the model's representation.
     fn m_values(&self) -> [Option<u32>; 2] {
         Service::ALL.map(|service| {
             let value = self.hsm.m_value(service);

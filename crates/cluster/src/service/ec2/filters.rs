@@ -1,7 +1,7 @@
 //! The filters of EC2's describe operations (`docs/reference/road-from-an-empty-account.md` 11.5).
 //!
-//! Every filter that the service model documents is listed here. A filter can be simulated only if
-//! the response has the attribute that it tests.
+//! Every filter in the service model is listed here, but a filter is simulated only if the
+//! simulated response includes the attribute it matches against.
 
 use serde_json::Value;
 
@@ -13,11 +13,10 @@ use crate::{
 
 /// The filters that one describe operation accepts.
 pub(super) struct Filters {
-    /// Each filter name with the path of the attribute that it tests. A path passes through every
-    /// item of a list.
+    /// Pairs of a filter name and the response path it matches, such as `("zone-id", "ZoneId")`. If
+    /// the path includes a list, every item in the list is checked.
     simulated: &'static [(&'static str, &'static str)],
-    /// The names of the filters that AWS accepts but that aren't simulated, separated by
-    /// whitespace.
+    /// Whitespace-separated names of valid AWS filters that aren't simulated.
     not_simulated: &'static str,
     /// Whether the operation accepts `tag:<key>`, `tag-key`, and `tag-value`.
     has_tags: bool,
@@ -335,9 +334,9 @@ impl Attribute<'_> {
 /// One element of a wildcard pattern in a filter value.
 enum Token {
     Literal(char),
-    /// `?`
+    /// The `?` wildcard.
     ZeroOrOne,
-    /// `*`
+    /// The `*` wildcard.
     ZeroOrMore,
 }
 

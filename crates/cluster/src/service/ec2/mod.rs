@@ -20,7 +20,7 @@ use super::{
 };
 use crate::{inferred, inferred::fill};
 
-/// The most security groups that an instance can have.
+/// The maximum number of security groups per instance.
 const GROUPS_MAX: usize = 5;
 
 fn error(code: &'static str, message: String) -> Stop {
@@ -65,7 +65,7 @@ fn invalid_value(value: &str) -> Stop {
     )
 }
 
-/// Returns an `InvalidParameterValue` error, with a notice that gives the cause.
+/// Returns an `InvalidParameterValue` error, with a simulator notice that explains the cause.
 fn invalid_value_with_notice(message: String, cause: impl Into<String>) -> Stop {
     Stop::Ended(ApiError {
         code: "InvalidParameterValue",
@@ -75,23 +75,24 @@ fn invalid_value_with_notice(message: String, cause: impl Into<String>) -> Stop 
     })
 }
 
-/// Returns the error for a request that lacks `what`.
+/// Returns the error for a request that's missing a required part, such as a rule's source. `what`
+/// names the part, and `advice` is shown as a simulator notice.
 fn incomplete_request(what: &str, advice: &str) -> Stop {
     invalid_value_with_notice(fill(inferred::EC2_INCOMPLETE, &[("what", what)]), advice)
 }
 
 /// How a describe operation selects its resources.
 struct Listing {
-    /// The request members that select resources by ID or name, each with the response member that
-    /// it's compared with. The first one takes values that are unique across Regions.
+    /// Pairs of a request member that lists IDs or names and the response member to match them
+    /// against. The first pair must use values that are unique across Regions.
     selectors: &'static [(&'static str, &'static str)],
     /// The error code for an unknown ID or name.
     not_found_code: &'static str,
-    /// What the error message calls an unknown ID or name, such as "subnet ID".
+    /// The term for the ID or name in the "not found" message, such as "subnet ID".
     noun: &'static str,
     filters: Filters,
-    /// Whether a real account has such resources in every Region, as it does with Availability
-    /// Zones and usually a default VPC.
+    /// Whether a real account has this kind of resource in every Region. That's true of
+    /// Availability Zones, for example, and usually of default VPCs.
     is_in_every_region: bool,
 }
 
@@ -99,7 +100,8 @@ impl Listing {
     /// Returns the resources that match the request's IDs, names, and filters.
     fn select(&self, call: &Call, mut resources: Vec<Value>) -> Result<Vec<Value>, Stop> {
         if call.region != REGION {
-            // An ID from the lab's Region can't exist anywhere else, so that error is certain.
+            // An ID from the lab's Region can't exist in another Region, so AWS would report it as
+            // not found.
             let (selector, member) = self.selectors[0];
             for id in strings(call.get(selector)) {
                 if resources.iter().any(|resource| resource[member] == id) {

@@ -19,7 +19,7 @@ use crate::{
     },
 };
 
-/// The most inbound rules that a security group can have.
+/// The maximum number of inbound rules per security group.
 const RULES_MAX: usize = 60;
 
 /// The members that describe a single rule, as an alternative to `IpPermissions`.
@@ -73,8 +73,7 @@ fn no_source() -> Stop {
     incomplete_request("source", advice)
 }
 
-/// Returns the rules that the request describes, either in `IpPermissions` or in the members for a
-/// single rule.
+/// Parses the request's rules from either `IpPermissions` or the top-level `SINGLE_RULE_MEMBERS`.
 fn requested_rules(call: &Call) -> Result<Vec<Rule>, Stop> {
     let single = [json!({
         "IpProtocol": call.get("IpProtocol"),
@@ -102,7 +101,7 @@ fn requested_rules(call: &Call) -> Result<Vec<Rule>, Stop> {
     }
 }
 
-/// Returns one rule for each source of a permission.
+/// Expands an `IpPermissions` item into one rule per source (CIDR block or security group).
 fn rules_of(call: &Call, permission: &Value) -> Result<Vec<Rule>, Stop> {
     let (protocol, ports) = protocol_and_ports(permission)?;
     let rule = |source: String, item: &Value| Rule {
@@ -247,7 +246,7 @@ fn describe_added_rule(call: &Call, group_id: &str, rule: &Rule) -> Value {
     }))
 }
 
-/// Looks up the rules that `SecurityGroupRuleIds` lists in the security group at `index`.
+/// Looks up rules by ID (from `SecurityGroupRuleIds`) in the security group at `index`.
 fn rules_by_id(call: &Call, index: usize, ids: &[&str]) -> Result<Vec<Rule>, Stop> {
     let mut other_members = SINGLE_RULE_MEMBERS.into_iter().chain(["IpPermissions"]);
     if let Some(member) = other_members.find(|member| !call.get(member).is_null()) {

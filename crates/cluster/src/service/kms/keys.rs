@@ -34,8 +34,8 @@ const WAITING_PERIOD_DAYS: RangeInclusive<u64> = 7..=30;
 const TAGS_MAX: usize = 50;
 const KEY_BYTES: usize = 32;
 
-/// The most keys to rebuild from an older save. It's more than any HSM holds, and it bounds the
-/// work that a damaged key counter can cause.
+/// The maximum number of keys to rebuild from an older save's key counter. It exceeds any HSM's
+/// capacity and only limits the work done if the counter is corrupt.
 const RESTORED_KEYS_MAX: u32 = 20_000;
 
 /// The metadata of a KMS key. The key material is in the cluster, labeled with the key's ARN.
@@ -95,7 +95,8 @@ impl KmsKey {
 }
 
 impl KeyStore {
-    /// Derives the random bytes that the key with this number uses for `purpose`.
+    /// Derives deterministic random bytes for the store's `number`th key. Each `purpose`, such as
+    /// `"id"`, yields different bytes.
     fn random_bytes(&self, purpose: &str, number: u32, salt: &Salt) -> Vec<u8> {
         salt.random_bytes(&format!("{purpose} {number} of {}", self.id))
             .to_vec()
@@ -108,7 +109,7 @@ impl KeyStore {
             .join("-")
     }
 
-    /// Rebuilds the key list of a key store that was saved with only a counter.
+    /// Rebuilds the key list after loading an older save, which recorded only the number of keys.
     pub(super) fn restore_key_list(&mut self, cluster: Option<&Cluster>, salt: &Salt) {
         if self.kms_keys.is_some() {
             return;
@@ -158,7 +159,8 @@ impl KeyStore {
                 .map(|key| key.handle)
                 .collect();
             for handle in handles {
-                // The HSM rejects this for another user's key that merely has the same label.
+                // Ignore errors. Another user's key may have the same label, and the HSM won't let
+                // KMS delete it.
                 _ = hsm.perform_elsewhere(now, &Operation::Key(KeyOperation::Delete(handle)));
             }
         }
@@ -298,8 +300,8 @@ pub fn create(call: &mut Call) -> ApiResult {
     Ok(response)
 }
 
-/// Creates the key on one HSM as `kmsuser` and copies it to the others. Returns `None` if that HSM
-/// rejects it.
+/// Creates a KMS key's backing key on one HSM as `kmsuser` and copies it to the other HSMs. Returns
+/// `None` if the first HSM rejects the key.
 fn store_backing_key(cluster: &mut Cluster, mut key: Key, now: LabTime) -> Option<()> {
     key.handle = cluster.next_key_handle();
     for flag in [Flag::Encrypt, Flag::Decrypt, Flag::Wrap, Flag::Unwrap] {

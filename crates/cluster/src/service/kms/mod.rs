@@ -37,18 +37,18 @@ pub struct KeyStore {
     /// How many keys have ever been created in the key store. Key IDs are derived from this.
     #[serde(rename = "keys")]
     keys_created: u32,
-    /// The KMS keys. Older saves have only the counter, and [`Account::settle_key_stores`] rebuilds
-    /// this list from it.
+    /// The KMS keys. `None` after loading an older save, until [`Account::settle_key_stores`]
+    /// rebuilds the list from `keys_created`.
     #[serde(default, skip_serializing_if = "Option::is_none")]
     kms_keys: Option<Vec<KmsKey>>,
-    /// The [`lineage`] of the cluster, kept so that the key store can be moved after the cluster is
-    /// deleted.
+    /// The cluster's [`lineage`]. It's stored here so that the key store can still be moved to a
+    /// related cluster after the original is deleted.
     #[serde(default, skip_serializing_if = "Option::is_none")]
     lineage: Option<String>,
 }
 
-/// The connection state of a key store. The API reports every variant after the first two as
-/// `FAILED`, with the variant as the error code.
+/// The connection state of a key store. The API reports anything other than `Connected` and
+/// `Disconnected` as `FAILED`, with the variant name as the error code.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, Serialize, Deserialize)]
 #[serde(rename_all = "SCREAMING_SNAKE_CASE")]
 enum ConnectionState {
@@ -69,7 +69,7 @@ impl KeyStore {
         self.state == ConnectionState::Connected
     }
 
-    /// Returns `true` from a failed connection attempt until the key store is disconnected.
+    /// Returns `true` if the last connection attempt failed. Disconnecting clears the failure.
     pub fn has_failed(&self) -> bool {
         !matches!(
             self.state,
@@ -96,8 +96,8 @@ impl KeyStore {
 }
 
 impl Account {
-    /// Deletes the KMS keys whose waiting period is over, and fills in the fields that key stores
-    /// from older saves lack.
+    /// Deletes the KMS keys whose waiting period is over. Also fills in any key store fields that
+    /// are missing from an older save.
     pub(super) fn settle_key_stores(&mut self, now: LabTime, salt: &Salt) {
         for store in &mut self.key_stores {
             let mut clusters = self.clusters.iter_mut().map(|record| &mut record.cluster);
@@ -165,7 +165,7 @@ fn check_zones(cluster: &Cluster) -> Result<(), Stop> {
 }
 
 impl Call<'_> {
-    /// Returns the key stores in the Region of the request.
+    /// Returns the key stores in the request's Region.
     fn stores(&self) -> &[KeyStore] {
         if self.region == REGION {
             &self.account.key_stores

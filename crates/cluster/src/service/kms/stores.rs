@@ -152,8 +152,8 @@ fn describe_store(call: &Call, store: &KeyStore) -> Value {
     }))
 }
 
-/// Returns the state that a connection attempt ends in. KMS may use any HSM, so the login has to
-/// work on all of them.
+/// Returns the state that would result from connecting to `cluster`. KMS may use any HSM, so the
+/// login has to work on all of them.
 fn try_connection(cluster: &Cluster, password: &Secret) -> ConnectionState {
     if cluster.nodes().is_empty() {
         return ConnectionState::InsufficientCloudhsmHsms;
@@ -186,8 +186,8 @@ fn login_failure(node: &Node, password: &Secret) -> Option<ConnectionState> {
     }
 }
 
-/// Handles `ConnectCustomKeyStore`, which succeeds even if the connection fails. Once connected,
-/// KMS rotates the `kmsuser` password.
+/// Handles `ConnectCustomKeyStore`. The API call succeeds even if the connection attempt fails.
+/// After a successful connection, KMS rotates the `kmsuser` password.
 pub fn connect(call: &mut Call) -> ApiResult {
     let index = call.store()?;
     let store = &call.account.key_stores[index];
@@ -217,7 +217,7 @@ pub fn connect(call: &mut Call) -> ApiResult {
             keys: KeyChange::Keep,
         };
         for hsm in cluster.hsms_mut() {
-            // `try_connection` has ruled out every reason for these to fail.
+            // The login and password change can't fail, because `try_connection` succeeded.
             _ = hsm
                 .log_in_elsewhere(now, UserType::Cu, KMS_USER)
                 .and_then(|()| hsm.perform_elsewhere(now, &change));
@@ -229,7 +229,8 @@ pub fn connect(call: &mut Call) -> ApiResult {
 }
 
 impl Account {
-    /// Logs KMS in to the new HSMs of a cluster whose key store is connected.
+    /// Logs KMS in to any newly added HSMs in the cluster at `index`. Does nothing unless the
+    /// cluster has a connected key store.
     pub(in crate::service) fn log_in_key_store(&mut self, index: usize, now: LabTime) {
         let cluster = &mut self.clusters[index].cluster;
         if self
@@ -282,7 +283,8 @@ pub fn update(call: &mut Call) -> ApiResult {
 
     let cluster_id = new_cluster.unwrap_or(&store.cluster).to_owned();
     let cluster = active_cluster(call, &cluster_id)?;
-    // An older save has no lineage for a key store whose cluster was already deleted.
+    // In an older save, a key store has no lineage if its cluster was already deleted. Recover the
+    // lineage from one of that cluster's backups.
     let from_backup = || {
         let backup = call
             .account
