@@ -64,7 +64,7 @@ struct Body {
     extensions: Option<Vec<ext::Extension>>,
 }
 
-/// The fields that are decoded differently for a certificate and a CSR.
+/// The parsed fields whose encoding differs between a certificate's body and a CSR's.
 struct BodyFields {
     version: u8,
     subject: Name,
@@ -199,7 +199,7 @@ fn decode_name(sequence: &RdnSequence) -> Option<Name> {
     })
 }
 
-/// Returns an attribute's short name, such as `CN`, or its object identifier if it has none.
+/// Returns an attribute's short name, such as `CN`, falling back to its object identifier.
 fn short_name(attribute: &AttributeTypeAndValue) -> String {
     let oid = attribute.oid.to_string();
     ATTRIBUTES
@@ -217,7 +217,8 @@ fn attribute_text(attribute: &AttributeTypeAndValue) -> String {
     }
 }
 
-/// Computes OpenSSL's hash of a name, which ignores case, extra whitespace, and string types.
+/// Computes OpenSSL's hash of a distinguished name. The hash ignores case, extra whitespace, and
+/// ASN.1 string types.
 fn name_hash(sequence: &RdnSequence) -> Option<u32> {
     let mut hasher = Sha1::new();
     for rdn in sequence.iter() {

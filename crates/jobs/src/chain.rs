@@ -4,7 +4,7 @@ use dojo_base::crypto::x509::{Certificate, Chain, ChainError, Extension};
 
 use crate::{certificates::is_signed_by, signature_algorithm};
 
-/// Builds the chain from `certificate` toward a trusted root, and reports any problems with it.
+/// Builds the chain from `certificate` toward a trusted root and reports any problems with it.
 /// `now` is a Unix time in seconds.
 pub(super) fn check(
     certificate: &Certificate,
@@ -29,7 +29,8 @@ pub(super) fn check(
         None => validate(&chain, now),
     };
 
-    // An empty digest means that the signature failed only because its algorithm isn't simulated.
+    // A certificate has an empty digest if its signature algorithm isn't simulated. In that case,
+    // the signature may be valid even though the check failed.
     let unsupported_algorithm = errors
         .iter()
         .find(|(depth, error)| {
@@ -43,7 +44,8 @@ pub(super) fn check(
     }
 }
 
-/// Follows issuers up from `leaf` as far as possible, preferring trusted certificates.
+/// Builds the longest chain it can from `leaf` by repeatedly finding the last certificate's issuer.
+/// Trusted issuers are preferred.
 fn build<'a>(
     leaf: &'a Certificate,
     trusted: &'a [Certificate],
@@ -88,7 +90,7 @@ fn names_as_issuer(certificate: &Certificate, issuer: &Certificate) -> bool {
 }
 
 /// Checks the CA constraints, signatures, and validity periods of a chain that ends in a trusted
-/// root. Returns each problem with its depth.
+/// root. Returns each problem with its depth in the chain, where the leaf is 0.
 fn validate(chain: &[&Certificate], now: u64) -> Vec<(usize, ChainError)> {
     if let Some(depth) = (1..chain.len()).find(|depth| !chain[*depth].is_ca()) {
         return vec![(depth, ChainError::InvalidCa)];

@@ -29,7 +29,7 @@ use rsa::{
 /// minutes to process.
 pub(super) const MAX_KEY_BYTES: usize = 5_000;
 
-/// The highest PBKDF2 iteration count that's accepted in an encrypted key.
+/// The maximum PBKDF2 iteration count allowed when decrypting a key.
 const MAX_PBKDF2_ROUNDS: u32 = 100_000;
 
 /// The PBKDF2 iteration count that OpenSSL uses to encrypt a key.
@@ -97,7 +97,8 @@ impl PrivateKey {
         } else {
             return Self::from_der(block.contents()).ok_or(JobError::NotAKey);
         };
-        // A wrong passphrase occasionally yields valid padding, and then only parsing catches it.
+        // A wrong passphrase occasionally yields valid padding, so a parse failure here also means
+        // that the passphrase was wrong.
         Self::from_der(&decrypted).ok_or(JobError::WrongPassphrase)
     }
 
@@ -208,8 +209,8 @@ impl PublicKey {
             .map_err(|_| JobError::NotAKey)
     }
 
-    /// Returns `true` if `signature` is valid for `bytes`, which aren't hashed. For an RSA key,
-    /// it's never valid without `padding`.
+    /// Returns `true` if `signature` is valid for `bytes`. This doesn't hash `bytes` first. For an
+    /// RSA key, it always returns `false` if `padding` is `None`.
     pub fn verifies(&self, padding: Option<Pkcs1v15Sign>, bytes: &[u8], signature: &[u8]) -> bool {
         match self {
             Self::Rsa(key) => {
@@ -259,7 +260,7 @@ impl PublicKey {
     }
 }
 
-/// Returns the PEM blocks in a file, or none at all if any block is malformed.
+/// Returns the PEM blocks in a file, or an empty list if any block is malformed.
 fn pem_blocks(file: &[u8]) -> Vec<Pem> {
     pem::parse_many(file).unwrap_or_default()
 }
@@ -277,7 +278,7 @@ fn encode_block(block: &Pem) -> Vec<u8> {
     pem::encode_config(block, EncodeConfig::new().set_line_ending(LineEnding::LF)).into_bytes()
 }
 
-/// Encrypts a PKCS #8 key with PBKDF2 and AES-256-CBC, and returns it as PEM.
+/// Encrypts a PKCS #8 key with PBKDF2 and AES-256-CBC and returns it as PEM.
 fn encrypt_pkcs8(der: &[u8], encryption: &Encryption, prf: Pbkdf2Prf) -> Option<Vec<u8>> {
     let iv = <[u8; 16]>::try_from(encryption.iv.0.as_slice()).ok()?;
     let mut parameters =

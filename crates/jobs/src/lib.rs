@@ -107,7 +107,7 @@ fn generate_ec_key(seed: &[u8]) -> Result<Vec<u8>, JobError> {
     PrivateKey::new_ec(seed)?.write(&KeyFormat::Pkcs8 { pem: false })
 }
 
-/// Parses a key file, and returns the key as unencrypted DER along with its type and modulus.
+/// Parses a key file and returns the key as unencrypted DER, along with its type and modulus.
 fn read_key(file: &[u8], passphrase: Option<&str>, is_public: bool) -> Result<JobOutput, JobError> {
     let (public, der) = if is_public {
         let public = PublicKey::read(file)?;

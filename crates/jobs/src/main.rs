@@ -3,9 +3,9 @@
 //! The worker's wasm file is the only one that contains the cryptographic code, and it's fetched
 //! before the first job runs.
 //!
-//! Messages are JSON, and each one from the worker also signals that it's ready for another job. It
-//! sends `null` at startup, then replies to each message with the job's output, or with `null` if
-//! the message isn't a valid job.
+//! Messages are JSON. The worker sends `null` at startup, then replies to each message with the
+//! job's output, or with `null` if the message isn't a valid job. Every message from the worker
+//! also signals that it's ready for another job.
 
 #[cfg(target_arch = "wasm32")]
 fn main() {

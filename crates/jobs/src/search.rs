@@ -20,8 +20,8 @@ const CANDIDATES_PER_JOB: u32 = 8;
 /// OpenSSL's default public exponent.
 const DEFAULT_EXPONENT: u32 = 65_537;
 
-/// Tests the next batch of candidates, and returns either the finished key or the state to continue
-/// from.
+/// Tests the next batch of candidate primes. Returns the finished key, or the search state for the
+/// next job to resume from.
 pub(super) fn run(search: &RsaKeySearch) -> JobOutput {
     let [min_bits, max_bits] = RsaKeySearch::BITS_RANGE;
     let modulus_bits = search.bits.clamp(min_bits, max_bits);
@@ -44,7 +44,7 @@ pub(super) fn run(search: &RsaKeySearch) -> JobOutput {
         next = candidate.wrapping_add(BoxedUint::from(2u8));
     }
     if tested < CANDIDATES_PER_JOB {
-        // The sieve ran out of numbers of this size.
+        // The sieve passed the largest `prime_bits`-bit number without finding a prime.
         return reseed(search, tested);
     }
 
@@ -85,7 +85,8 @@ fn reseed(search: &RsaKeySearch, tested: u32) -> JobOutput {
     }
 }
 
-/// Records `prime` if it's the first one, or builds the key if it's the second.
+/// Handles a newly found prime. The first prime is saved in the search state, and the second one
+/// completes the key.
 fn accept_prime(
     search: &RsaKeySearch,
     prime: BoxedUint,
@@ -110,7 +111,7 @@ fn accept_prime(
     let exponent = BoxedUint::from(search.exponent.unwrap_or(DEFAULT_EXPONENT));
     let key = rsa::PrivateKey::from_p_q(p, q, exponent);
     let Some(der) = key.ok().and_then(|key| key.to_pkcs8_der().ok()) else {
-        // The public exponent has no inverse for one of the primes, so discard both.
+        // The public exponent isn't coprime to both p - 1 and q - 1, so discard both primes.
         let restarted = RsaKeySearch {
             first_prime: None,
             ..search.clone()

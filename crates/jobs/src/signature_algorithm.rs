@@ -13,11 +13,12 @@ use crate::keys::PublicKey;
 const PSS_OID: &str = "1.2.840.113549.1.1.10";
 const PSS_NAME: &str = "rsassaPss";
 const MGF1_OID: &str = "1.2.840.113549.1.1.8";
-/// The salt length of RSA-PSS parameters that don't give one (RFC 4055, section 3.1).
+/// The default salt length, used when the RSA-PSS parameters omit it (RFC 4055, section 3.1).
 const PSS_DEFAULT_SALT_BYTES: u16 = 20;
 
-/// Each algorithm's OpenSSL name, its object identifier, and its scheme and digest if it's
-/// simulated. RSA-PSS specifies its digest in its parameters instead.
+/// The known signature algorithms, as (OpenSSL name, object identifier, scheme and digest). The
+/// last element is `None` for algorithms that aren't simulated, and for RSA-PSS, whose digest comes
+/// from its parameters.
 const ALGORITHMS: [(&str, &str, Option<SignatureAlgorithm>); 14] = [
     (
         "sha256WithRSAEncryption",
@@ -110,7 +111,8 @@ pub(super) fn name(oid: ObjectIdentifier) -> String {
         .map_or(oid, |(name, ..)| (*name).to_owned())
 }
 
-/// Describes an algorithm that [`SignatureAlgorithm::read`] doesn't support, given its [`name`].
+/// Turns the [`name`] of an unsupported algorithm into a phrase for a notice. For RSA-PSS, the
+/// phrase says that only the choice of hash functions is unsupported.
 pub(super) fn describe_unsupported(name: &str) -> String {
     if name == PSS_NAME {
         format!("{name} with these hash functions")
@@ -132,8 +134,8 @@ impl SignatureAlgorithm {
             .and_then(|(.., algorithm)| *algorithm)
     }
 
-    /// Parses RSA-PSS parameters. The message and the mask must use the same SHA-2 hash, as RFC
-    /// 4055 recommends.
+    /// Parses RSA-PSS parameters. Returns `None` unless the message digest and the mask generation
+    /// function use the same SHA-2 hash, as RFC 4055 recommends.
     fn read_pss(parameters: &Any) -> Option<Self> {
         let parameters: PssParameters = parameters.decode_as().ok()?;
         let digest = parameters.digest?.oid;
@@ -169,7 +171,7 @@ impl SignatureAlgorithm {
         }
     }
 
-    /// Returns `true` if `key` made this signature over the digest, using this algorithm.
+    /// Returns `true` if `signature` is a valid signature of `digest` for `key` and this algorithm.
     pub fn verifies(self, key: &PublicKey, digest: &[u8], signature: &[u8]) -> bool {
         match (self.scheme, key) {
             (Scheme::RsaPss { salt_bytes }, PublicKey::Rsa(key))

@@ -4,7 +4,8 @@ use dojo_base::crypto::{Encryption, KeyKind, RsaKeySearch};
 
 use super::*;
 
-/// Generates an RSA key, and returns it with the number of jobs run and candidates tested.
+/// Generates an RSA key. Returns the key, the number of jobs run, and the number of candidate
+/// primes tested.
 fn generate_rsa_key(bits: u32) -> (Bytes, u32, u32) {
     let mut search = RsaKeySearch::new(bits, [7; 32]);
     let mut jobs = 0;

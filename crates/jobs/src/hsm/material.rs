@@ -33,8 +33,8 @@ const CURVES: [Curve; 6] = [
 
 /// Generates a key. `length` is in bytes and applies only to symmetric keys.
 ///
-/// Returns `None` if the parameters are invalid, or for RSA, whose keys come from
-/// [`crate::search`].
+/// Returns `None` if the parameters are invalid. It also returns `None` for RSA, because
+/// [`crate::search`] generates those keys.
 pub(super) fn generate(
     algorithm: Algorithm,
     length: usize,
@@ -82,7 +82,7 @@ fn random_seed(rng: &mut ChaCha20Rng) -> [u8; 32] {
 /// Parses a key of the expected type. Public keys are PEM, private keys are PKCS #8 DER, and
 /// symmetric keys are raw bytes.
 pub(super) fn read(reading: ImportFormat, bytes: &[u8]) -> Option<KeyMaterial> {
-    // For a PEM file, the limit applies to the decoded key instead.
+    // For a PEM file, `public_key_der` applies the size limit to the decoded key instead.
     let is_pem = matches!(reading, ImportFormat::RsaPublic | ImportFormat::EcPublic);
     if !is_pem && bytes.len() > MAX_KEY_BYTES {
         return None;
@@ -188,8 +188,8 @@ fn rsa_public_key(key: &rsa::PublicKey) -> Option<KeyMaterial> {
     })
 }
 
-/// Builds the material for a public key. Its check value is a truncated SHA-1 hash of the same bits
-/// that an X.509 key identifier covers.
+/// Builds the material for a public key. Its check value is a truncated SHA-1 hash of the public
+/// key bits, the same input that an X.509 key identifier is computed from.
 fn public_material(
     algorithm: Algorithm,
     key: &impl EncodePublicKey,

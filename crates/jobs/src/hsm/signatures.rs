@@ -74,7 +74,7 @@ pub(super) fn verify(key: &KeyMaterial, message: &Message, signature: &[u8]) -> 
             let Ok(signature) = ec::ecdsa::Signature::from_slice(signature) else {
                 return Some(false);
             };
-            // Both the high and low values of s are valid, but `k256` accepts only the low one.
+            // If (r, s) is a valid signature, so is (r, -s), but `k256` accepts only the lower s.
             Some(key.verify_prehash(&digest, &signature.normalize_s()).is_ok())
         }),
         (Scheme::RsaPkcs(hash), Algorithm::Rsa) => {
@@ -147,8 +147,8 @@ fn pad_digest(digest: Vec<u8>, field_bytes: usize) -> Vec<u8> {
 
 /// Returns the `DigestInfo` that PKCS #1 v1.5 signs: the hash's identifier followed by the digest.
 ///
-/// A message that's marked as a digest must already be a `DigestInfo` for `hash`, or the result is
-/// `None`.
+/// If the message is marked as prehashed, its data must already be a `DigestInfo` for `hash`.
+/// Returns `None` if it isn't.
 fn digest_info(hash: Hash, message: &Message) -> Option<Vec<u8>> {
     let padding = with_hash!(hash, H => Pkcs1v15Sign::new::<H>());
     if !message.is_digest {
@@ -160,8 +160,8 @@ fn digest_info(hash: Hash, message: &Message) -> Option<Vec<u8>> {
     (Some(digest.len()) == padding.hash_len).then(|| data.clone())
 }
 
-/// A finished SHA-512 digest that poses as a hasher, because `ed25519_dalek` takes a hasher instead
-/// of a digest for Ed25519ph.
+/// Wraps a precomputed SHA-512 digest in the hasher interface, because `ed25519_dalek` takes a
+/// hasher instead of a digest for Ed25519ph.
 #[derive(Default)]
 struct Prehashed(Output<Self>);
 

@@ -116,8 +116,9 @@ fn oaep_decrypt(key: &rsa::PrivateKey, hash: Hash, ciphertext: &[u8]) -> Option<
 
 /// Decrypts with PKCS #1 v1.5 padding, and returns `None` if the padding is invalid.
 ///
-/// The RSA crate returns made-up bytes for invalid padding, to prevent padding oracle attacks.
-/// Those don't matter in a simulator, and a learner should see that the data is corrupt.
+/// The RSA crate's own decryption hides invalid padding by returning made-up bytes, which prevents
+/// padding oracle attacks. A simulator doesn't need that defense, and a learner should see that the
+/// data is corrupt.
 fn pkcs1_decrypt(key: &rsa::PrivateKey, wrapped: &[u8]) -> Option<Vec<u8>> {
     if wrapped.len() != key.size() {
         return None;
@@ -135,7 +136,7 @@ fn pkcs1_decrypt(key: &rsa::PrivateKey, wrapped: &[u8]) -> Option<Vec<u8>> {
     (separator >= MIN_PKCS1_PADDING).then(|| padded[separator + 1..].to_vec())
 }
 
-/// Encrypts with AES-GCM, and returns the ciphertext and the full-length tag.
+/// Encrypts with AES-GCM and returns the ciphertext and the full-length tag.
 fn gcm_encrypt(key: &[u8], iv: &[u8], aad: &[u8], plaintext: &[u8]) -> Option<(Vec<u8>, Vec<u8>)> {
     let mut buffer = plaintext.to_vec();
     let tag = with_aes!(key, Aes => {
